@@ -4,12 +4,16 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-/// Folders of scenarios that only some builds can run, each with its feature.
-const OPTIONAL: [(&str, &str); 4] = [
-    ("etcd", "CARGO_FEATURE_COORDINATION"),
-    ("keeper", "CARGO_FEATURE_COORDINATION"),
-    ("locks", "CARGO_FEATURE_COORDINATION"),
-    ("zab", "CARGO_FEATURE_ZAB"),
+/// The features that are off by default, each with its folders of scenarios.
+const OPTIONAL: [(&str, &[&str]); 5] = [
+    (
+        "CARGO_FEATURE_COORDINATION",
+        &["db-locks", "etcd", "keeper", "locks", "recipes", "zookeeper"],
+    ),
+    ("CARGO_FEATURE_MEMBERSHIP", &["swim", "consul"]),
+    ("CARGO_FEATURE_GOSSIP", &["gossip", "crdt"]),
+    ("CARGO_FEATURE_LEADERLESS", &["dynamo", "cap", "clocks", "snapshots"]),
+    ("CARGO_FEATURE_ZAB", &["zab"]),
 ];
 
 fn main() -> io::Result<()> {
@@ -17,9 +21,9 @@ fn main() -> io::Result<()> {
     println!("cargo::rerun-if-changed={}", root.display());
     let mut files = Vec::new();
     collect(&root, &mut files)?;
-    for (folder, feature) in OPTIONAL {
+    for (feature, folders) in OPTIONAL {
         if env::var_os(feature).is_none() {
-            files.retain(|file| !file.starts_with(root.join(folder)));
+            files.retain(|file| !folders.iter().any(|folder| file.starts_with(root.join(folder))));
         }
     }
     files.sort();

@@ -16,6 +16,17 @@ const FAMILIES: &[Family] = &[
         is_built: cfg!(feature = "coordination"),
         names: &["etcd", "keeper", "locks"],
     },
+    Family {
+        feature: "membership",
+        is_built: cfg!(feature = "membership"),
+        names: &["swim", "consul"],
+    },
+    Family { feature: "gossip", is_built: cfg!(feature = "gossip"), names: &["gossip", "crdt"] },
+    Family {
+        feature: "leaderless",
+        is_built: cfg!(feature = "leaderless"),
+        names: &["dynamo", "cap", "clocks", "snapshots"],
+    },
     Family { feature: "zab", is_built: cfg!(feature = "zab"), names: &["zab"] },
 ];
 

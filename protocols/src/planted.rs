@@ -1,6 +1,8 @@
 //! Declares the planted bugs of a protocol: an enum, and a set of them as a bit mask.
 
 /// Declares the enum `Bug` with a description of each bug, and the set `Bugs` that the protocol queries.
+#[macro_export]
+#[doc(hidden)]
 macro_rules! planted_bugs {
     ($(
         $bug:ident $id:literal [$($breaks:literal)+] [$($needs:ident)*] $words:literal,
@@ -78,8 +80,10 @@ macro_rules! planted_bugs {
 pub(crate) use planted_bugs;
 
 /// Implements the methods of [`Protocol`](crate::protocol::Protocol) that concern planted bugs, for a
-/// configuration with a field `bugs`. With `unmasked`, [`Bug::config`] also changes options that would hide a
+/// configuration with a field `bugs`. With `unmasked`, `Bug::config` also changes options that would hide a
 /// bug.
+#[macro_export]
+#[doc(hidden)]
 macro_rules! plants {
     ($bug:ty) => {
         fn bugs() -> Vec<$crate::protocol::BugAbout> {
@@ -97,7 +101,7 @@ macro_rules! plants {
         }
     };
     ($bug:ty, unmasked) => {
-        $crate::planted::plants!($bug);
+        $crate::plants!($bug);
 
         fn unmask(config: &mut Self::Config, bug: &str) {
             if let Some(bug) = <$bug>::named(bug) {

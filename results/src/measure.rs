@@ -38,79 +38,40 @@ pub struct Measure {
 
 macro_rules! measures {
     ($($name:literal $unit:ident $distribution:literal $about:literal;)*) => {
-        /// All measures.
-        pub const MEASURES: &[Measure] = &[$(Measure {
+        pub(super) const LIST: &[$crate::measure::Measure] = &[$($crate::measure::Measure {
             name: $name,
-            unit: Unit::$unit,
+            unit: $crate::measure::Unit::$unit,
             distribution: $distribution,
             about: $about,
         }),*];
     };
 }
 
-measures! {
-    "latency" Time true "time from a client's call to its success";
-    "failover" Time true "time from the loss of a leader to the first commit under a new one, or to the end of the run";
-    "election-time" Time true "time from the loss of a leader to the election of a new one, or to the end of the run";
-    "rounds" Count true "epochs with a candidate, per election that was won";
-    "unavailable" Time true "longest time in a run during which clients waited and no operation succeeded";
-    "step-down" Time true "time until a leader that lost its majority through a cut steps down";
-    "recovery" Time true "time from the end of all faults to the first success of an operation that started after it";
-    "catch-up" Time true "time that a node needs after its return to learn everything decided until then";
-    "in-doubt" Time true "time from a node's yes vote on a transaction to its knowledge of the outcome";
-    "lock-wait" Time true "time that a transaction waited at a node for locks of other transactions";
-    "wake-ups" Count true "clients that woke up because another client left the queue of a lock";
-    "leaders-overlap" Time false "time during which two live nodes both believed that they led";
-    "leaderless" Time false "time during which no live node believed that it led";
-    "elections" Count false "elections that were won; each has a higher epoch than any before";
-    "campaigns" Count false "times that a node became a candidate";
-    "commits" Count false "slots decided";
-    "commits-after-heal" Count false "slots decided after all faults had healed";
-    "commits-by-deposed" Count false "slots first decided by a leader while a leader of a higher epoch existed";
-    "conflicts" Count false
-        "times that a node decided a value that differs from the one decided earlier for the same slot";
-    "truncated" Count false "times that a node dropped a part of its log because the leader's log was different";
-    "snapshots-installed" Count false "times that a node installed a complete state from another node";
-    "compactions" Count false "times that a node replaced the start of its log by a snapshot";
-    "transfers" Count false "leadership transfers";
-    "reconfigurations" Count false "membership changes";
-    "overtakes" Count false "slots known to be chosen while an earlier slot was not";
-    "log-reads" Count false "reads through the log";
-    "read-index-reads" Count false "reads that the leader served after a majority confirmed it";
-    "follower-reads" Count false "reads that a follower served after asking the leader";
-    "lease-reads" Count false "reads that the leader served under its lease";
-    "local-reads" Count false "reads that a node served from its own state only";
-    "deduplicated" Count false "repeated requests that were not executed again";
-    "operations" Count false "operations that clients called";
-    "ok" Count false "operations that succeeded";
-    "reads" Count false "successful operations that change nothing";
-    "writes" Count false "successful operations that may change something";
-    "failed" Count false "operations that certainly had no effect";
-    "unknown" Count false "operations with an unknown result";
-    "retries" Count false "times that a client sent a request again";
-    "refused" Count false "requests that a node refused, for example because another node leads";
-    "longest-idle" Time false "longest time in a run without a successful operation, even if no client waited";
-    "messages" Count false "messages between nodes";
-    "bytes" Count false "bytes sent between nodes";
-    "syncs" Count false "disk syncs";
-    "messages-per-election" Ratio false "election messages per epoch that got a leader";
-    "messages-per-op" Ratio false "messages between nodes per successful operation";
-    "bytes-per-op" Ratio false "bytes between nodes per successful operation";
-    "syncs-per-op" Ratio false "disk syncs per successful operation";
-    "throughput" Ratio false "successful operations per second of virtual time";
-    "faults-struck" Count false "faults that occurred, including repetitions";
-    "transactions" Count false "transactions that a coordinator started";
-    "committed" Count false "transactions that took effect";
-    "aborted" Count false "transactions that were aborted or undone";
-    "dirty-reads" Count false "reads that returned data of a transaction that had not ended";
-    "dead-letters" Count false "events given up after too many deliveries";
-    "double-holders" Count false "times that a client took a lock while another still believed that it held it";
-    "late-writes" Count false "accepted writes with an older fencing token than one before";
-    "refused-writes" Count false "writes that were refused because of their fencing token";
-    "busiest-share" Ratio false "share of all messages between nodes that the busiest node sent or received";
-    "paid" Count false "money paid out";
-    "paid-out" Count false "money paid out beyond the balances of the accounts";
+mod common;
+mod detection;
+mod recipes;
+mod replicas;
+mod spread;
+
+const FAMILIES: [&[Measure]; 5] =
+    [common::LIST, recipes::LIST, detection::LIST, spread::LIST, replicas::LIST];
+
+/// The number of measures in the first `families` families.
+const fn count(families: usize) -> usize {
+    if families == 0 { 0 } else { count(families - 1) + FAMILIES[families - 1].len() }
 }
+
+/// All measures.
+pub const MEASURES: &[Measure] = &{
+    let mut all = [common::LIST[0]; count(FAMILIES.len())];
+    let mut family = 0;
+    while family < FAMILIES.len() {
+        let place = all.split_at_mut(count(family + 1)).0.split_at_mut(count(family)).1;
+        place.copy_from_slice(FAMILIES[family]);
+        family += 1;
+    }
+    all
+};
 
 impl Measure {
     /// The measure with this name.

@@ -2,8 +2,10 @@
 
 use crate::context::Kinds;
 use crate::nodes::Nodes;
-use crate::observe::{FaultStep, Step};
+use crate::observe::{ClientStep, FaultStep, Step};
+use crate::outcome::Outcome;
 use crate::process::Process;
+use crate::time::Time;
 
 /// A violation of a property. Its text names the facts that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -28,6 +30,15 @@ pub trait Invariant<P: Process>: Default {
 
     /// Called when a fault starts or heals. A crashed process, for example, has lost its memory.
     fn fault(&mut self, _nodes: &Nodes<P>, _step: &FaultStep<'_>) {}
+
+    /// Checks a step of a client, for properties that relate what clients see to what nodes do.
+    #[inline]
+    fn check_client(&mut self, _step: &ClientStep<'_, P>) -> Result<(), Violation> {
+        Ok(())
+    }
+
+    /// Adds the measures that only this protocol has, when the run ends.
+    fn add_measures(&self, _nodes: &Nodes<P>, _end: Time, _outcome: &mut Outcome) {}
 }
 
 /// Several invariants that are checked together, as a tuple.
@@ -38,6 +49,11 @@ pub trait Safety<P: Process>: Default {
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>, report: &mut impl FnMut(Violation));
     /// Passes a fault to each invariant.
     fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>);
+    /// Passes a step of a client to each invariant, and reports all violations.
+    #[inline]
+    fn check_client(&mut self, _step: &ClientStep<'_, P>, _report: &mut impl FnMut(Violation)) {}
+    /// Adds the measures of each invariant.
+    fn add_measures(&self, _nodes: &Nodes<P>, _end: Time, _outcome: &mut Outcome) {}
 }
 
 impl<P: Process> Safety<P> for () {
@@ -70,6 +86,15 @@ macro_rules! check_together {
             }
             fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
                 $(self.$place.fault(nodes, step);)+
+            }
+            #[inline]
+            fn check_client(&mut self, step: &ClientStep<'_, P>, report: &mut impl FnMut(Violation)) {
+                $(if let Err(violation) = self.$place.check_client(step) {
+                    report(violation);
+                })+
+            }
+            fn add_measures(&self, nodes: &Nodes<P>, end: Time, outcome: &mut Outcome) {
+                $(self.$place.add_measures(nodes, end, outcome);)+
             }
         }
     };

@@ -5,12 +5,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 12] = [
+const MAY_USE: [(&str, &[&str]); 15] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
     ("protocols", &["sim-core", "checkers"]),
     ("coordination", &["sim-core", "checkers", "protocols"]),
+    ("membership", &["sim-core", "checkers", "protocols"]),
+    ("gossip", &["sim-core", "checkers", "protocols"]),
+    ("leaderless", &["sim-core", "checkers", "protocols"]),
     ("scenarios", &["sim-core", "checkers", "protocols"]),
     ("reports", &["results"]),
     ("live", &["sim-core", "protocols", "scenarios", "reports"]),
@@ -23,6 +26,9 @@ const MAY_USE: [(&str, &[&str]); 12] = [
             "checkers",
             "protocols",
             "coordination",
+            "membership",
+            "gossip",
+            "leaderless",
             "scenarios",
             "reports",
             "live",
@@ -32,8 +38,8 @@ const MAY_USE: [(&str, &[&str]); 12] = [
     ("tikv-raft", &["splitbrain"]),
 ];
 
-/// A crate whose tests alone use another one.
-const TESTED_WITH: (&str, &str) = ("scenarios", "coordination");
+/// The crates of protocols that are off by default. The tests of `scenarios` use them, too.
+const OPTIONAL: [&str; 4] = ["coordination", "membership", "gossip", "leaderless"];
 
 /// The folder of a crate.
 fn folder(name: &str) -> &str {
@@ -47,12 +53,15 @@ fn folder(name: &str) -> &str {
 }
 
 /// Crates whose code runs inside a simulation. It may depend only on the scenario and the seed.
-const PURE: [&str; 7] = [
+const PURE: [&str; 10] = [
     "results",
     "sim-core",
     "checkers",
     "protocols",
     "coordination",
+    "membership",
+    "gossip",
+    "leaderless",
     "examples/failover",
     "examples/tikv-raft",
 ];
@@ -73,7 +82,9 @@ fn root() -> &'static Path {
 /// Every source file and manifest of the workspace, in order.
 pub fn files() -> Vec<PathBuf> {
     let mut found = vec![root().join("Cargo.toml"), root().join("Cargo.lock")];
-    for folder in ["results", "sim-core", "checkers", "protocols", "coordination", "scenarios"] {
+    for folder in
+        ["results", "sim-core", "checkers", "protocols", "scenarios"].into_iter().chain(OPTIONAL)
+    {
         gather(&root().join(folder), &mut found);
     }
     for folder in ["reports", "live", "src", "tests/it", "examples"] {
@@ -146,8 +157,9 @@ fn dependencies_run_one_way() {
         for section in ["dependencies", "dev-dependencies", "build-dependencies"] {
             let table = manifest.get(section).and_then(toml::Value::as_table);
             for dependency in table.into_iter().flat_map(toml::Table::keys) {
-                let is_for_tests =
-                    section == "dev-dependencies" && (name, dependency.as_str()) == TESTED_WITH;
+                let is_for_tests = section == "dev-dependencies"
+                    && name == "scenarios"
+                    && OPTIONAL.contains(&dependency.as_str());
                 let wrong = crates.contains(dependency.as_str())
                     && !allowed.contains(&dependency.as_str())
                     && !is_for_tests
@@ -369,7 +381,12 @@ fn shipped_scenarios_have_different_short_titles() {
 }
 
 /// The schema beside the library has the protocols of all features.
-#[cfg(all(feature = "coordination", feature = "zab"))]
+#[cfg(all(
+    feature = "coordination",
+    feature = "membership",
+    feature = "gossip",
+    feature = "leaderless"
+))]
 #[test]
 fn the_schema_beside_the_library_is_the_one_that_the_command_prints() {
     let path = root().join("scenarios/scenario.schema.json");

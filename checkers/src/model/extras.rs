@@ -2,7 +2,7 @@
 
 use sim_core::fault::FaultKind;
 use sim_core::observe::ClientCause;
-use sim_core::{ClientEffect, NodeId, RequestId, Service, Time, Violation};
+use sim_core::{ClientEffect, FaultStep, NodeId, RequestId, Service, Time, Violation};
 
 /// A bug that can be planted, with its source and the properties that it violates.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,10 +66,18 @@ pub trait ClientCheck<S: Service> {
     /// Looks at a step of a client.
     fn see(&mut self, act: &ClientAct<'_, S>);
 
+    /// Looks at a fault that starts or heals.
+    fn fault(&mut self, _step: &FaultStep<'_>) {}
+
     /// The first violation of each property so far.
     fn found(&self) -> Vec<Found>;
 
-    /// Its measures: the name of each, with all samples of the run.
+    /// Its measures that are one number in each run.
+    fn counts(&self) -> Vec<(&'static str, u64)> {
+        Vec::new()
+    }
+
+    /// Its other measures: the name of each, with all samples of the run.
     fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {
         Vec::new()
     }

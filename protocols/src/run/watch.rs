@@ -9,7 +9,7 @@ use sim_core::drive::replay::{Digest, Recording};
 use sim_core::history::History;
 use sim_core::measure::Measures;
 use sim_core::observe::Lost;
-use sim_core::outcome::Samples;
+use sim_core::outcome::{Outcome, Samples};
 use sim_core::reach::Reach;
 use sim_core::trace::Trace;
 use sim_core::{
@@ -105,7 +105,11 @@ impl<P: Protocol> Observer<P> for Judge<P::Safety> {
         let (found, at, number) = (&mut self.found, step.at, step.number);
         self.checks.check(nodes, step, &mut |violation| Self::keep(found, violation, at, number));
     }
-    fn client(&mut self, _: &ClientStep<'_, P>) {}
+    #[inline]
+    fn client(&mut self, step: &ClientStep<'_, P>) {
+        let (found, at, number) = (&mut self.found, step.at, step.number);
+        self.checks.check_client(step, &mut |violation| Self::keep(found, violation, at, number));
+    }
     fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
         self.checks.fault(nodes, step);
     }
@@ -119,9 +123,11 @@ impl<S: Service> ByClients<S> {
         self.0.as_ref().map(|check| check.found()).unwrap_or_default()
     }
 
-    pub fn samples(&self) -> impl Iterator<Item = (String, Samples)> {
-        let all = self.0.as_ref().map(|check| check.samples()).unwrap_or_default();
-        all.into_iter().map(|(name, list)| (name.to_owned(), Samples(list)))
+    pub fn add_measures(&self, outcome: &mut Outcome) {
+        let Some(check) = &self.0 else { return };
+        let samples = check.samples().into_iter();
+        outcome.samples.extend(samples.map(|(name, list)| (name.to_owned(), Samples(list))));
+        outcome.counts.extend(check.counts().into_iter().map(|(name, n)| (name.to_owned(), n)));
     }
 }
 
@@ -133,6 +139,11 @@ impl<P: Process> Observer<P> for ByClients<P::Service> {
         let ClientStep { at, number, client, answered, cause, effects, .. } = *step;
         if let Some(check) = &mut self.0 {
             check.see(&ClientAct { at, number, client, answered, cause, effects });
+        }
+    }
+    fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
+        if let Some(check) = &mut self.0 {
+            check.fault(step);
         }
     }
 }

@@ -21,8 +21,12 @@ use protocols::Catalogue;
 
 /// All protocols whose scenarios this build contains.
 fn all() -> Catalogue {
-    match cfg!(feature = "coordination") {
-        true => protocols::all().and(coordination::all()),
-        false => protocols::all(),
-    }
+    let optional = [
+        (cfg!(feature = "coordination"), coordination::all()),
+        (cfg!(feature = "membership"), membership::all()),
+        (cfg!(feature = "gossip"), gossip::all()),
+        (cfg!(feature = "leaderless"), leaderless::all()),
+    ];
+    let built = optional.into_iter().filter(|(is_built, _)| *is_built);
+    built.fold(protocols::all(), |all, (_, more)| all.and(more))
 }

@@ -1,0 +1,3 @@
+//! The measures of failure detectors and health checks.
+
+measures! {}

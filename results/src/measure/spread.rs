@@ -1,0 +1,3 @@
+//! The measures of updates that spread from node to node.
+
+measures! {}
