@@ -31,17 +31,18 @@ macro_rules! planted_bugs {
             /// All planted bugs, in the order of the protocol's parts.
             pub const ALL: &'static [Bug] = &[$(Bug::$bug),+];
 
+            /// The descriptions of all bugs, in the same order.
+            pub const ABOUT: &'static [$crate::protocol::BugAbout] = &[$($crate::protocol::BugAbout {
+                id: $id,
+                origin: $origin,
+                breaks: &[$($breaks),+],
+                needs: &[$(sim_core::fault::FaultKind::$needs),*],
+                about: $words,
+            }),+];
+
             /// The description of the bug.
             pub fn about(self) -> $crate::protocol::BugAbout {
-                match self {
-                    $(Bug::$bug => $crate::protocol::BugAbout {
-                        id: $id,
-                        origin: $origin,
-                        breaks: &[$($breaks),+],
-                        needs: &[$(sim_core::fault::FaultKind::$needs),*],
-                        about: $words,
-                    },)+
-                }
+                Bug::ABOUT[self as usize].clone()
             }
 
             /// The bug with this identifier.
@@ -58,6 +59,12 @@ macro_rules! planted_bugs {
             /// The set of these bugs.
             pub fn of(bugs: &[Bug]) -> Bugs {
                 Bugs(bugs.iter().fold(0, |bits, bug| bits | 1 << *bug as u64))
+            }
+
+            /// The set of the bugs with these identifiers.
+            #[allow(dead_code, reason = "only services get their bugs by name")]
+            pub fn named(ids: &[String]) -> Bugs {
+                Bugs::of(&ids.iter().filter_map(|id| Bug::named(id)).collect::<Vec<_>>())
             }
 
             /// Whether the set contains this bug.
@@ -111,3 +118,9 @@ macro_rules! plants {
     };
 }
 pub(crate) use plants;
+
+/// An error if the service does not have one of these bugs.
+pub(crate) fn unknown_bug<S: checkers::Model>(ids: &[String]) -> Option<String> {
+    let unknown = ids.iter().find(|id| S::bugs().iter().all(|bug| bug.id != *id))?;
+    Some(format!("the service has no bug `{unknown}`"))
+}

@@ -223,7 +223,10 @@ impl Measures {
             Fact::Reads { by } => self.counts.reads[*by as usize] += 1,
             Fact::Deduplicates { .. } => self.counts.deduplicated += 1,
             Fact::Leases { .. } | Fact::Executes { .. } | Fact::Pays { .. } => {}
-            _ => self.transactions.note(me, at, fact),
+            _ => {
+                self.transactions.note(me, at, fact);
+                self.locks.note(me, at, fact);
+            }
         }
     }
 
@@ -549,13 +552,14 @@ impl<P: Process> Observer<P> for Measures {
                     let paid = self.paid.entry(*account).or_insert((0, *opening));
                     paid.0 += amount;
                 }
-                ClientEffect::Claim(fact) => self.locks.note(step.client, fact),
+                ClientEffect::Claim(fact) => self.locks.note(step.client, step.at, fact),
                 _ => {}
             }
         }
     }
 
     fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
+        self.locks.fault(step);
         match step.phase {
             FaultPhase::Strikes => {
                 self.counts.struck += 1;

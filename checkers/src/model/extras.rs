@@ -72,6 +72,11 @@ pub trait ClientCheck<S: Service> {
     /// The first violation of each property so far.
     fn found(&self) -> Vec<Found>;
 
+    /// Whether clients did anything that this property is about. If not, the run has no verdict on it.
+    fn concerns(&self, _property: &str) -> bool {
+        true
+    }
+
     /// Its measures that are one number in each run.
     fn counts(&self) -> Vec<(&'static str, u64)> {
         Vec::new()

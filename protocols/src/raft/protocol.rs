@@ -4,7 +4,7 @@ use super::bugs::Bug;
 use super::config::Config;
 use super::{Raft, promises};
 use crate::ClosedForm;
-use crate::planted::plants;
+use crate::planted::{plants, unknown_bug};
 use crate::promise::Promise;
 use crate::protocol::Protocol;
 use checkers::Model;
@@ -112,9 +112,7 @@ impl<S: Model> Protocol for Raft<S> {
     }
 
     fn complaint(config: &Config) -> Option<String> {
-        let is_known = |id: &&String| S::bugs().iter().any(|bug| bug.id == *id);
-        let unknown = config.service_bugs.iter().find(|id| !is_known(id));
-        unknown.map(|id| format!("the service has no bug `{id}`")).or_else(|| config.complaint())
+        unknown_bug::<S>(&config.service_bugs).or_else(|| config.complaint())
     }
 }
 

@@ -120,9 +120,15 @@ impl<P: Protocol> Observer<P> for Judge<P::Safety> {
 /// The check of what clients claim and are answered.
 pub(super) struct ByClients<S: Service>(Option<Box<dyn ClientCheck<S>>>);
 
-impl<S: Service> ByClients<S> {
+impl<S: Model> ByClients<S> {
     pub fn found(&self) -> Vec<Found> {
         self.0.as_ref().map(|check| check.found()).unwrap_or_default()
+    }
+
+    /// Whether this is a promise of the service that the clients of this run did not put to the test.
+    pub fn is_unused(&self, property: &str) -> bool {
+        let is_own = S::promises().iter().any(|promise| promise.property == property);
+        is_own && self.0.as_ref().is_some_and(|check| !check.concerns(property))
     }
 
     pub fn add_measures(&self, outcome: &mut Outcome) {

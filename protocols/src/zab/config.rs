@@ -41,6 +41,8 @@ pub struct Config {
     pub sessions: u32,
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
     pub bugs: Vec<Bug>,
+    /// Planted bugs of the service and its clients. You can also write them in `bugs`.
+    pub service_bugs: Vec<String>,
 }
 
 /// How reads are served.
@@ -85,6 +87,7 @@ impl Default for Config {
             snapshot_after: 500,
             sessions: 1_000,
             bugs: Vec::new(),
+            service_bugs: Vec::new(),
         }
     }
 }

@@ -204,6 +204,7 @@ impl<S: Service> Zab<S> {
             return;
         }
         self.phase = Phase::Broadcast;
+        self.front.leads();
         ctx.claim(Fact::Leads { epoch: self.epoch });
         if self.initial > self.committed {
             self.committed = self.initial;
@@ -283,7 +284,7 @@ impl<S: Service> Zab<S> {
         }
     }
 
-    /// Sends pings, repeats packets that seem lost, and gives up without a quorum.
+    /// Sends pings, repeats packets that seem lost, ends silent sessions, and gives up without a quorum.
     pub(super) fn on_leader_tick(&mut self, ctx: &mut Context<Self>) {
         let now = ctx.now();
         let patience = match self.phase {
@@ -309,6 +310,11 @@ impl<S: Service> Zab<S> {
             ctx.send(to, learner.channel.ping());
         }
         ctx.set_timer(Timer::Tick, self.config.ping());
+        if self.phase == Phase::Broadcast {
+            for request in self.front.due(&self.service, self.epoch, ctx) {
+                self.on_write(&request, ctx);
+            }
+        }
     }
 
     /// Sends a packet to a learner.

@@ -44,6 +44,7 @@ pub mod reads;
 mod show;
 pub mod snapshot;
 
+use crate::front::Front;
 use crate::session::{self, Sessions};
 use bugs::Bugs;
 use channel::{Channel, Connection};
@@ -109,6 +110,7 @@ pub struct Zab<S: Service> {
     last_checksum: u64,
     service: S,
     sessions: Sessions<S::Reply>,
+    front: Front<S>,
     /// Writes that clients have sent to this server. It answers them when it executes them.
     unanswered: BTreeSet<RequestId>,
 
@@ -186,7 +188,12 @@ impl<S: Service> Process for Zab<S> {
         if let Some(belief) = S::belief(&request.op, leader.map(|it| (it, self.current_epoch))) {
             return ctx.reply(request.id, belief);
         }
+        // As in ZooKeeper, a server without a leader serves no watches.
+        if leader.is_some() && self.front.takes(request, &self.service, ctx) {
+            return;
+        }
         match self.config.reads {
+            _ if S::is_watch(&request.op) => return ctx.refuse(request.id, None),
             config::Reads::Local if S::is_read(&request.op) => {
                 return self.serve(request, sim_core::ReadPath::Local, ctx);
             }
@@ -257,7 +264,8 @@ impl<S: Service> Zab<S> {
             committed: 0,
             applied: 0,
             last_checksum: 0,
-            service: S::default(),
+            service: S::with_bugs(&config.service_bugs),
+            front: Front::default(),
             sessions: Sessions::default(),
             unanswered: BTreeSet::new(),
             role: Role::Looking,
@@ -453,6 +461,7 @@ impl<S: Service> Zab<S> {
                 self.take_snapshot(ctx);
             }
         }
+        self.front.applied(&self.service, ctx);
     }
 
     /// Whether these servers are a quorum. Observers do not count.

@@ -4,7 +4,7 @@ use super::bugs::Bug;
 use super::config::Config;
 use super::{Zab, promises};
 use crate::ClosedForm;
-use crate::planted::plants;
+use crate::planted::{plants, unknown_bug};
 use crate::promise::Promise;
 use crate::protocol::Protocol;
 use checkers::Model;
@@ -39,6 +39,10 @@ impl<S: Model> Protocol for Zab<S> {
 
     plants!(Bug, unmasked);
 
+    fn service_bugs(config: &mut Config) -> Option<&mut Vec<String>> {
+        Some(&mut config.service_bugs)
+    }
+
     fn implied_by(property: &str) -> &'static [&'static str] {
         promises::implied_by(property)
     }
@@ -68,7 +72,7 @@ impl<S: Model> Protocol for Zab<S> {
     }
 
     fn complaint(config: &Config) -> Option<String> {
-        config.complaint()
+        unknown_bug::<S>(&config.service_bugs).or_else(|| config.complaint())
     }
 }
 

@@ -1,8 +1,11 @@
 //! The measures of locks: how often two clients believed that they held the same one, and what became of late writes.
 
 use crate::fact::Fact;
-use crate::outcome::Outcome;
+use crate::fault::FaultKind;
+use crate::observe::{FaultPhase, FaultStep};
+use crate::outcome::{Outcome, Samples};
 use crate::process::NodeId;
+use crate::time::Time;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The locks of a run.
@@ -12,18 +15,22 @@ pub struct Locks {
     holders: BTreeMap<u64, BTreeSet<NodeId>>,
     /// By lock: the newest fencing token of an accepted write.
     newest: BTreeMap<u64, u64>,
+    /// By lock: a holder that has crashed or is paused, and since when.
+    stopped: BTreeMap<u64, (NodeId, Time)>,
+    takeovers: Vec<u64>,
     double_holders: u64,
     late_writes: u64,
     refused_writes: u64,
 }
 
 impl Locks {
-    pub fn note(&mut self, client: NodeId, fact: &Fact) {
+    pub fn note(&mut self, client: NodeId, at: Time, fact: &Fact) {
         match *fact {
             Fact::Enters { lock, .. } => {
                 let holders = self.holders.entry(lock).or_default();
                 holders.insert(client);
                 self.double_holders += u64::from(holders.len() > 1);
+                self.takeovers.extend(self.stopped.remove(&lock).map(|(_, since)| (at - since).0));
             }
             Fact::Leaves { lock, .. } => {
                 if let Some(holders) = self.holders.get_mut(&lock) {
@@ -40,6 +47,24 @@ impl Locks {
         }
     }
 
+    pub fn fault(&mut self, step: &FaultStep<'_>) {
+        let (crashes, pauses) = (step.kind.is_crash(), step.kind == FaultKind::Pause);
+        match step.phase {
+            FaultPhase::Strikes if crashes || pauses => {
+                for (lock, holders) in &mut self.holders {
+                    if let Some(holder) = holders.iter().find(|holder| step.hit.contains(holder)) {
+                        self.stopped.entry(*lock).or_insert((*holder, step.at));
+                    }
+                    holders.retain(|holder| pauses || !step.hit.contains(holder));
+                }
+            }
+            FaultPhase::Heals if pauses => {
+                self.stopped.retain(|_, (holder, _)| !step.hit.contains(holder))
+            }
+            _ => {}
+        }
+    }
+
     /// Runs without locks do not have these measures.
     pub fn finish(self, outcome: &mut Outcome) {
         if self.holders.is_empty() {
@@ -51,5 +76,6 @@ impl Locks {
             ("refused-writes", self.refused_writes),
         ];
         outcome.counts.extend(numbers.map(|(name, n)| (name.to_owned(), n)));
+        outcome.samples.insert("takeover-time".to_owned(), Samples(self.takeovers));
     }
 }
