@@ -4,28 +4,15 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-/// The features that are off by default, each with its folders of scenarios.
-const OPTIONAL: [(&str, &[&str]); 5] = [
-    (
-        "CARGO_FEATURE_COORDINATION",
-        &["db-locks", "etcd", "keeper", "locks", "recipes", "zookeeper"],
-    ),
-    ("CARGO_FEATURE_MEMBERSHIP", &["swim", "consul"]),
-    ("CARGO_FEATURE_GOSSIP", &["gossip", "crdt"]),
-    ("CARGO_FEATURE_LEADERLESS", &["dynamo", "cap", "clocks", "snapshots"]),
-    ("CARGO_FEATURE_ZAB", &["zab"]),
-];
+#[path = "src/library/topics.rs"]
+#[allow(dead_code, reason = "the questions are for the library")]
+mod topics;
 
 fn main() -> io::Result<()> {
     let root = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("library");
     println!("cargo::rerun-if-changed={}", root.display());
     let mut files = Vec::new();
     collect(&root, &mut files)?;
-    for (feature, folders) in OPTIONAL {
-        if env::var_os(feature).is_none() {
-            files.retain(|file| !folders.iter().any(|folder| file.starts_with(root.join(folder))));
-        }
-    }
     files.sort();
     let mut code = String::from(
         "/// Every scenario that ships, by name.\npub static LIBRARY: &[Shipped] = &[\n",
@@ -33,6 +20,9 @@ fn main() -> io::Result<()> {
     for file in files {
         let name = file.strip_prefix(&root).unwrap_or(&file).with_extension("");
         let name = name.to_string_lossy().replace('\\', "/");
+        if topics::topic(&name).is_some_and(|topic| topic.missing_feature().is_some()) {
+            continue;
+        }
         let path = file.to_string_lossy().into_owned();
         let _ = writeln!(code, "    Shipped {{ name: {name:?}, text: include_str!({path:?}) }},");
     }

@@ -1,34 +1,7 @@
 //! Protocols that the default build leaves out, and how to get them.
 
 use crate::{near, program};
-
-/// A family of protocols whose feature is off by default.
-struct Family {
-    feature: &'static str,
-    is_built: bool,
-    /// Its protocols, and its folders of scenarios. The names of its scenarios and bugs start with them.
-    names: &'static [&'static str],
-}
-
-const FAMILIES: &[Family] = &[
-    Family {
-        feature: "coordination",
-        is_built: cfg!(feature = "coordination"),
-        names: &["etcd", "keeper", "locks"],
-    },
-    Family {
-        feature: "membership",
-        is_built: cfg!(feature = "membership"),
-        names: &["swim", "consul"],
-    },
-    Family { feature: "gossip", is_built: cfg!(feature = "gossip"), names: &["gossip", "crdt"] },
-    Family {
-        feature: "leaderless",
-        is_built: cfg!(feature = "leaderless"),
-        names: &["dynamo", "cap", "clocks", "snapshots"],
-    },
-    Family { feature: "zab", is_built: cfg!(feature = "zab"), names: &["zab"] },
-];
+use scenarios::library::{TOPICS, Topic};
 
 /// How to get a protocol that this build lacks. `name` is the protocol, or one of its scenarios or bugs.
 pub fn help(name: &str) -> Option<String> {
@@ -38,8 +11,8 @@ pub fn help(name: &str) -> Option<String> {
     }
     let (name, arguments) = (name.trim(), program::arguments());
     let protocol = name.split('/').next().unwrap_or_default();
-    let has_it = |family: &&Family| family.names.iter().any(|one| near::is_same(one, protocol));
-    let feature = FAMILIES.iter().filter(|family| !family.is_built).find(has_it)?.feature;
+    let has_it = |topic: &&Topic| topic.folders.iter().any(|one| near::is_same(one, protocol));
+    let feature = TOPICS.iter().find(has_it)?.missing_feature()?;
     Some(format!(
         "`{name}` is not in this build, because it needs the feature `{feature}`. In a checkout of splitbrain, run:\n  \
          cargo run --release --features {feature} -- {arguments}"

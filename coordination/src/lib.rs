@@ -1,36 +1,53 @@
-//! Coordination services and the recipes that clients build on them, for any replicated log.
+//! Coordination services, the recipes that clients build on them, and other kinds of locks.
 //!
 //! | module | contents |
 //! |---|---|
 //! | [`services`] | state machines that a log replicates: the store of etcd, the tree of ZooKeeper |
-//! | [`recipes`] | what clients do with a service: a lock with an expiry, copies of keys |
-//! | [`resources`] | systems outside the cluster that a recipe protects: a payment database |
-//! | [`watches`] | the check of what watches report |
-//! | [`queue`] | the checks of a lock with a queue |
-//! | [`session_order`] | the check of reads at any replica |
-//! | [`bugs`], [`tree_bugs`] | planted bugs, which test the checkers |
+//! | [`clients`] | clients that use the own operations of one service: its usual lock, copies of keys |
+//! | [`checks`] | the checks of these services and clients |
+//! | [`bugs`], [`tree_bugs`] | their planted bugs, which test the checkers |
+//! | [`recipes`] | programs that run on either service: locks, elections, barriers, queues and more |
+//! | [`lock_servers`] | Redis, Redlock, and a lock service with fencing tokens |
+//! | [`lease`] | leadership by a lease, among nodes whose clocks drift |
+//! | [`database`] | the locks inside a database |
+//! | [`resources`] | systems outside the cluster that a lock protects |
 //!
-//! [`all`] lists the pairs of a log and a service that ship. A log of your own gets the services, too: it calls
+//! [`all`] lists the protocols that ship. A log of your own gets the services and the recipes, too: it calls
 //! [`Front`](protocols::front::Front) in four places.
 
 pub mod bugs;
-pub mod queue;
+pub mod checks;
+pub mod clients;
+pub mod database;
+pub mod lease;
+pub mod lock_servers;
 pub mod recipes;
 pub mod resources;
 pub mod services;
-pub mod session_order;
 pub mod tree_bugs;
-pub mod watches;
 
 use protocols::raft::Raft;
+use protocols::zab::Zab;
 use protocols::{Catalogue, catalogue};
+use recipes::Recipes;
 use services::keeper::Keeper;
 use services::site::Site;
+use services::store::Store;
+use services::tree::Tree;
 
-/// The pairs of a log and a service. Each takes about 15 seconds to compile.
+/// The protocols of this crate. Each pair of a log and a service is compiled on its own, so the list is short.
 pub fn all() -> Catalogue {
     catalogue! {
         "etcd" => Raft<Site> as "the store of etcd on Raft: revisions, transactions, leases and watches",
+        "zookeeper" => Zab<Keeper> as "the tree and the lock of ZooKeeper on Zab",
         "keeper" => Raft<Keeper> as "the tree and the lock of ZooKeeper on Raft, as in ClickHouse Keeper",
+        "etcd-recipes" => Raft<Recipes<Store>> as "locks, elections, barriers, queues and other recipes on etcd",
+        "zookeeper-recipes" => Zab<Recipes<Tree>>
+            as "locks, elections, barriers, queues and other recipes on ZooKeeper",
+        "redis" => lock_servers::redis::Redis,
+        "redlock" => lock_servers::redlock::Instance,
+        "lock-service" => Raft<lock_servers::LockService> as "a lock with an expiry and fencing tokens, on Raft",
+        "lease-leader" => lease::Node,
+        "db-locks" => database::Database,
     }
 }

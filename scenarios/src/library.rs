@@ -1,5 +1,9 @@
 //! The shipped scenarios: the files under `library/`, which are part of the binary.
 
+mod topics;
+
+pub use topics::{TOPICS, Topic, topic};
+
 /// A shipped scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shipped {

@@ -6,7 +6,7 @@ use crate::{program, sources, terminal};
 use clap::ValueEnum as _;
 use protocols::Entry;
 use reports::export::FORMS;
-use scenarios::library::LIBRARY;
+use scenarios::library::{LIBRARY, TOPICS, topic};
 use serde_json::{Value, json};
 use sim_core::fault::FaultKind;
 use sim_core::measure::MEASURES;
@@ -24,7 +24,12 @@ pub fn run(app: &App, args: &List) -> Exit {
         app.warn("this list is empty");
         return Exit::Held;
     }
-    app.say(&table(&rows));
+    match args.what {
+        Some(Kind::Scenarios) if std::io::stdout().is_terminal() || app.manner.verbose => {
+            app.say(&by_topic(&rows, args.protocol.is_none() && program::name() == "splitbrain"));
+        }
+        _ => app.say(&table(&rows)),
+    }
     if args.what.is_none() {
         app.say(&format!("\nFor example:  {} list scenarios", program::typed()));
     }
@@ -189,10 +194,30 @@ fn scenarios(app: &App, args: &List) -> Vec<Value> {
         rows.push(json!({
             "name": shipped.name, "summary": scenario.title, "title": scenario.title,
             "protocols": protocols, "variants": variants, "claim": scenario.claim,
+            "topic": topic(shipped.name).map(|topic| topic.question),
             "path": format!("scenarios/library/{}.toml", shipped.name)
         }));
     }
     rows
+}
+
+/// The scenarios under the questions that they answer. Scripts get the plain table, in which each line is a scenario.
+fn by_topic(rows: &[Value], with_missing: bool) -> String {
+    let sections = TOPICS.iter().filter_map(|topic| {
+        let mut own: Vec<Value> =
+            rows.iter().filter(|row| row["topic"] == topic.question).cloned().collect();
+        own.sort_by_key(|row| {
+            let folder = row["name"].as_str().and_then(|name| name.split('/').next());
+            topic.folders.iter().position(|known| Some(*known) == folder)
+        });
+        let body = match topic.missing_feature().filter(|_| with_missing) {
+            Some(feature) => format!("Build with `--features {feature}` to get these scenarios."),
+            None => table(&own),
+        };
+        let line = "-".repeat(topic.question.len());
+        (!body.is_empty()).then(|| format!("{}\n{line}\n{body}", topic.question))
+    });
+    sections.collect::<Vec<_>>().join("\n\n")
 }
 
 /// Names on the left, descriptions on the right. In a terminal, long descriptions are wrapped. Elsewhere, each entry is

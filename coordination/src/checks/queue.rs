@@ -1,6 +1,6 @@
 //! The checks of a lock with a queue: `first-come`, `no-herd` and `no-orphans`.
 
-use crate::recipes::queue_lock::place;
+use crate::clients::queue_lock::place;
 use crate::services::keeper::{Keeper, KeeperReply};
 use crate::services::tree::Outcome;
 use checkers::model::{ClientAct, ClientCheck, Found};

@@ -5,7 +5,7 @@
 use crate::services::keeper::{Keeper, KeeperOp, KeeperReply};
 use crate::services::tree::TreeOp;
 use checkers::model::{ClientAct, ClientCheck, Found};
-use sim_core::{Answer, ClientCause, ClientEffect, NodeId, RequestId, Violation};
+use sim_core::{Answer, ClientCause, ClientEffect, NodeId, RequestId, Time, Violation};
 use std::collections::BTreeMap;
 
 /// What the clients have seen.
@@ -13,8 +13,11 @@ use std::collections::BTreeMap;
 pub struct SessionOrder {
     /// The highest zxid in any reply, by client.
     seen: BTreeMap<NodeId, u64>,
-    /// What its client had seen when it sent the read, by request.
-    reads: BTreeMap<RequestId, u64>,
+    /// By request: what its client had seen when it sent the read, and when this was.
+    reads: BTreeMap<RequestId, (u64, Time)>,
+    /// Each zxid that was the highest in any reply, with the time of that reply.
+    known: Vec<(u64, Time)>,
+    lags: Vec<u64>,
     found: Vec<Found>,
 }
 
@@ -23,8 +26,14 @@ impl ClientCheck<Keeper> for SessionOrder {
         if let (Some((node, id)), ClientCause::Answer(Answer::Done(KeeperReply::Tree(reply)))) =
             (act.answered, act.cause)
         {
-            let late = self.reads.get(&id).filter(|seen| reply.zxid < **seen);
-            if let Some(seen) = late.filter(|_| self.found.is_empty()) {
+            let read = self.reads.get(&id);
+            let newer = self.known.get(self.known.partition_point(|(zxid, _)| *zxid <= reply.zxid));
+            self.lags.extend(read.map(|(_, sent)| newer.map_or(0, |(_, at)| sent.since(*at).0)));
+            if self.known.last().is_none_or(|(zxid, _)| *zxid < reply.zxid) {
+                self.known.push((reply.zxid, act.at));
+            }
+            let late = read.filter(|(seen, _)| reply.zxid < *seen);
+            if let Some((seen, _)) = late.filter(|_| self.found.is_empty()) {
                 let why = format!(
                     "{} had seen zxid {seen}, and then read the older state {} at {node}",
                     act.client, reply.zxid
@@ -40,9 +49,12 @@ impl ClientCheck<Keeper> for SessionOrder {
                 && matches!(request.op, KeeperOp::Tree(TreeOp::Read { .. }))
             {
                 let seen = self.seen.get(&act.client).copied().unwrap_or(0);
-                self.reads.insert(request.id, seen);
+                self.reads.insert(request.id, (seen, act.at));
             }
         }
+    }
+    fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {
+        vec![("read-lag", self.lags.clone())]
     }
     fn found(&self) -> Vec<Found> {
         self.found.clone()

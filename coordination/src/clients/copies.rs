@@ -11,7 +11,7 @@ use crate::services::site::{Site, SiteOp, SiteReply};
 use crate::services::store::{Compare, Edit, Entry, Keys, Outcome, StoreOp, StoreReply};
 use checkers::client::{Caller, Ended, Patience, Sends};
 use serde::Serialize;
-use sim_core::{Answer, ClientContext, ClientSettings, Ending, NodeId, RequestId, Span};
+use sim_core::{Answer, ClientContext, ClientSettings, Ending, NodeId, RequestId};
 use std::collections::BTreeMap;
 
 const NEXT: u32 = u32::MAX;
@@ -40,9 +40,7 @@ impl Copier {
 
     /// Waits until the next turn, unless it was the last one.
     pub fn rest(&mut self, ctx: &mut ClientContext<Site>) {
-        let pause = self.settings.think.draw(ctx.rng()).max(Span::micros(1));
-        let ClientSettings { operations, until, .. } = self.settings;
-        if ctx.now() + pause <= until && (operations == 0 || self.turns < operations) {
+        if let Some(pause) = super::pause(&self.settings, self.turns, ctx.now(), ctx.rng()) {
             ctx.set_timer(NEXT, pause);
         }
     }

@@ -5,7 +5,7 @@ use crate::services::keeper::{Keeper, KeeperOp, KeeperReply};
 use crate::services::tree::{Ask, Edit, Node, Outcome, TreeOp, TreeReply};
 use checkers::client::{Caller, Ended, Patience, Sends};
 use serde::Serialize;
-use sim_core::{Answer, ClientContext, ClientSettings, Ending, NodeId, Request, RequestId, Span};
+use sim_core::{Answer, ClientContext, ClientSettings, Ending, NodeId, Request, RequestId};
 use std::collections::BTreeMap;
 
 const NEXT: u32 = u32::MAX;
@@ -41,9 +41,7 @@ impl Editor {
 
     /// Waits until the next turn, unless it was the last one.
     pub fn rest(&mut self, ctx: &mut ClientContext<Keeper>) {
-        let pause = self.settings.think.draw(ctx.rng()).max(Span::micros(1));
-        let ClientSettings { operations, until, .. } = self.settings;
-        if ctx.now() + pause <= until && (operations == 0 || self.turns < operations) {
+        if let Some(pause) = super::pause(&self.settings, self.turns, ctx.now(), ctx.rng()) {
             ctx.set_timer(NEXT, pause);
         }
     }

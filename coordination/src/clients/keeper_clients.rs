@@ -74,8 +74,11 @@ impl Client for Participant {
         let nodes = Load { recipe: Recipe::Nodes, ..Load::default() };
         vec![("lock", Load::default()), ("nodes", nodes)]
     }
+    fn load_complaint(load: &Load) -> Option<String> {
+        super::short_expiry(load.expiry)
+    }
     fn plant(load: &mut Load, bugs: &[String]) {
-        load.bugs = Bugs::of(bugs);
+        load.bugs = Bugs::named(bugs);
     }
     fn new(settings: &ClientSettings<Load>, index: u32, count: u32) -> Participant {
         if settings.load.recipe == Recipe::Nodes {

@@ -135,9 +135,7 @@ impl Worker {
         self.lease = None;
         self.watcher.stop(ctx);
         [RENEW, LAPSE, WORK].into_iter().for_each(|timer| ctx.cancel_timer(timer));
-        let pause = self.settings.think.draw(ctx.rng()).max(Span::micros(1));
-        let ClientSettings { operations, until, .. } = self.settings;
-        if ctx.now() + pause <= until && (operations == 0 || self.turns < operations) {
+        if let Some(pause) = super::pause(&self.settings, self.turns, ctx.now(), ctx.rng()) {
             ctx.set_timer(NEXT, pause);
         }
     }
@@ -158,8 +156,7 @@ impl Worker {
     /// run faster than that of the worker.
     fn lasts(&mut self, ctx: &mut ClientContext<Site>) {
         let expiry = self.settings.load.expiry;
-        let margin = Span(expiry.0 / 1_000_000 * u64::from(DRIFT));
-        self.lapses = self.asked + Span(expiry.0 - margin.0);
+        self.lapses = self.asked + super::reliable(expiry);
         ctx.set_timer(LAPSE, self.lapses.since(ctx.now()));
         ctx.set_timer(RENEW, Span(expiry.0 / 3));
     }
@@ -314,8 +311,11 @@ impl Client for Participant {
         let copies = Load { recipe: Recipe::Copies, ..Load::default() };
         vec![("lock", Load::default()), ("copies", copies)]
     }
+    fn load_complaint(load: &Load) -> Option<String> {
+        super::short_expiry(load.expiry)
+    }
     fn plant(load: &mut Load, bugs: &[String]) {
-        load.bugs = Bugs::of(bugs);
+        load.bugs = Bugs::named(bugs);
     }
     fn new(settings: &ClientSettings<Load>, index: u32, count: u32) -> Participant {
         if settings.load.recipe == Recipe::Copies {

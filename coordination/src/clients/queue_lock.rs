@@ -10,7 +10,7 @@
 //! refuse a late one.
 
 use super::keeper_clients::Load;
-use super::lock::{DRIFT, LOCK};
+use super::lock::LOCK;
 use crate::resources::payments::Pay;
 use crate::services::keeper::{Keeper, KeeperOp, KeeperReply};
 use crate::services::tree::{Ask, Change, Edit, Outcome, Refusal, TreeOp, TreeReply};
@@ -148,9 +148,7 @@ impl Worker {
     /// Waits until the next turn. After the last one, the worker closes its session.
     pub fn rest(&mut self, ctx: &mut ClientContext<Keeper>) {
         self.stage = Stage::Resting;
-        let pause = self.settings.think.draw(ctx.rng()).max(Span::micros(1));
-        let ClientSettings { operations, until, .. } = self.settings;
-        if ctx.now() + pause <= until && (operations == 0 || self.turns < operations) {
+        if let Some(pause) = super::pause(&self.settings, self.turns, ctx.now(), ctx.rng()) {
             ctx.set_timer(NEXT, pause);
         } else {
             self.close(ctx);
@@ -174,8 +172,7 @@ impl Worker {
     /// The leader's clock may run faster than that of the worker.
     fn lasts(&mut self, ctx: &mut ClientContext<Keeper>) {
         let expiry = self.settings.load.expiry;
-        let margin = Span(expiry.0 / 1_000_000 * u64::from(DRIFT));
-        self.lapses = self.asked + Span(expiry.0 - margin.0);
+        self.lapses = self.asked + super::reliable(expiry);
         ctx.set_timer(LAPSE, self.lapses.since(ctx.now()));
         ctx.set_timer(PING, Span(expiry.0 / 3));
     }

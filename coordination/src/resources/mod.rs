@@ -1,3 +1,4 @@
 //! Systems outside the cluster that a recipe protects. Each is a client that other clients ask.
 
 pub mod payments;
+pub mod tasks;

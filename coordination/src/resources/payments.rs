@@ -3,7 +3,7 @@
 //! **Source.** Kleppmann, "How to do distributed locking", 2016.
 
 use crate::bugs::{Bug, Bugs};
-use crate::recipes::lock::LOCK;
+use crate::clients::lock::LOCK;
 use serde::Serialize;
 use sim_core::{ClientContext, Fact, NodeId, Request, RequestId, Service};
 use std::collections::BTreeMap;

@@ -1,15 +1,16 @@
 //! The tree of ZooKeeper together with the payment database that its clients use.
 
-use crate::queue::Queue;
-use crate::recipes::keeper_clients::Participant;
+use crate::checks::events::Events;
+use crate::checks::queue::Queue;
+use crate::checks::session_order::SessionOrder;
+use crate::checks::{FENCED, MUTUAL_EXCLUSION, always, in_time};
+use crate::clients::keeper_clients::Participant;
 use crate::resources::payments::{Paid, Pay, Payments, Till};
 use crate::services::tree::{Tree, TreeOp, TreeReply};
-use crate::session_order::SessionOrder;
-use crate::tree_bugs::{BUGS, Bugs};
+use crate::tree_bugs::{Bug, Bugs};
 use checkers::model::{BugAbout, ClientAct, ClientCheck, Found, Model, ServicePromise};
 use checkers::safety::Locks;
 use serde::Serialize;
-use sim_core::fault::FaultKind;
 use sim_core::{Service, Span};
 
 /// What one correct copy of the tree and one of the database would do.
@@ -55,7 +56,7 @@ impl Service for Keeper {
     type Client = Participant;
 
     fn with_bugs(bugs: &[String]) -> Keeper {
-        Keeper { tree: Tree::with_bugs(Bugs::of(bugs)), payments: Payments::default() }
+        Keeper { tree: Tree::with_bugs(Bugs::named(bugs)), payments: Payments::default() }
     }
     fn apply(&mut self, op: &KeeperOp) -> KeeperReply {
         match op {
@@ -92,47 +93,34 @@ impl Service for Keeper {
 
 impl Model for Keeper {
     fn promises() -> &'static [ServicePromise] {
-        &[
-            ServicePromise {
-                property: "mutual-exclusion",
-                except: &[FaultKind::Pause],
-                drift: Some(crate::recipes::lock::DRIFT),
-                words: "two clients never believe at the same time that they hold the same lock, unless one was paused",
-            },
-            ServicePromise {
-                property: "fenced",
-                except: &[],
-                drift: None,
-                words: "the database accepts no write with an old fencing token after one with a newer token",
-            },
-            ServicePromise {
-                property: "first-come",
-                except: &[FaultKind::Pause],
-                drift: Some(crate::recipes::lock::DRIFT),
-                words: "clients get the lock in the order in which they joined its queue, unless one was paused",
-            },
-            ServicePromise {
-                property: "no-herd",
-                except: &[],
-                drift: None,
-                words: "when a client leaves the queue of the lock, at most one other client wakes up",
-            },
-            ServicePromise {
-                property: "no-orphans",
-                except: &[],
-                drift: None,
-                words: "no session has two places in the queue of the lock, so that no place is forgotten",
-            },
-            ServicePromise {
-                property: "session-order",
-                except: &[],
-                drift: None,
-                words: "a client never reads a state that is older than what it has seen, its own changes included",
-            },
-        ]
+        const PROMISES: &[ServicePromise] = &[
+            MUTUAL_EXCLUSION,
+            FENCED,
+            in_time(
+                "first-come",
+                "clients get the lock in the order in which they joined its queue, unless one was paused",
+            ),
+            always(
+                "no-herd",
+                "when a client leaves the queue of the lock, at most one other client wakes up",
+            ),
+            always(
+                "no-orphans",
+                "no session has two places in the queue of the lock, so that no place is forgotten",
+            ),
+            always(
+                "session-order",
+                "a client never reads a state that is older than what it has seen, its own changes included",
+            ),
+            always(
+                "true-events",
+                "a watch reports only a change that happened after the state that its client had seen",
+            ),
+        ];
+        PROMISES
     }
     fn bugs() -> &'static [BugAbout] {
-        BUGS
+        Bug::ABOUT
     }
     fn client_check() -> Option<Box<dyn ClientCheck<Keeper>>> {
         Some(Box::new(Checks::default()))
@@ -145,6 +133,7 @@ struct Checks {
     locks: Locks,
     queue: Queue,
     order: SessionOrder,
+    events: Events,
 }
 
 impl ClientCheck<Keeper> for Checks {
@@ -152,11 +141,18 @@ impl ClientCheck<Keeper> for Checks {
         self.locks.see(act);
         self.queue.see(act);
         self.order.see(act);
+        self.events.see(act);
     }
     fn found(&self) -> Vec<Found> {
-        [ClientCheck::<Keeper>::found(&self.locks), self.queue.found(), self.order.found()].concat()
+        [
+            ClientCheck::<Keeper>::found(&self.locks),
+            self.queue.found(),
+            self.order.found(),
+            self.events.found(),
+        ]
+        .concat()
     }
     fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {
-        self.queue.samples()
+        [self.queue.samples(), self.order.samples()].concat()
     }
 }

@@ -2,15 +2,15 @@
 //!
 //! A run has one service. The log replicates only the operations of the store; the database is a client.
 
-use crate::bugs::{BUGS, Bugs};
-use crate::recipes::lock::Participant;
+use crate::bugs::{Bug, Bugs};
+use crate::checks::watches::Watches;
+use crate::checks::{FENCED, MUTUAL_EXCLUSION, always};
+use crate::clients::lock::Participant;
 use crate::resources::payments::{Paid, Pay, Payments, Till};
 use crate::services::store::{Store, StoreOp, StoreReply};
-use crate::watches::Watches;
 use checkers::model::{BugAbout, ClientAct, ClientCheck, Found, Model, ServicePromise};
 use checkers::safety::Locks;
 use serde::Serialize;
-use sim_core::fault::FaultKind;
 use sim_core::{Service, Span};
 
 /// What one correct copy of the store and one of the database would do.
@@ -56,7 +56,7 @@ impl Service for Site {
     type Client = Participant;
 
     fn with_bugs(bugs: &[String]) -> Site {
-        Site { store: Store::with_bugs(Bugs::of(bugs)), payments: Payments::default() }
+        Site { store: Store::with_bugs(Bugs::named(bugs)), payments: Payments::default() }
     }
     fn apply(&mut self, op: &SiteOp) -> SiteReply {
         match op {
@@ -96,29 +96,18 @@ impl Service for Site {
 
 impl Model for Site {
     fn promises() -> &'static [ServicePromise] {
-        &[
-            ServicePromise {
-                property: "mutual-exclusion",
-                except: &[FaultKind::Pause],
-                drift: Some(crate::recipes::lock::DRIFT),
-                words: "two clients never believe at the same time that they hold the same lock, unless one was paused",
-            },
-            ServicePromise {
-                property: "gapless-watches",
-                except: &[],
-                drift: None,
-                words: "a watch reports all changes in the order of their revisions, also after it was opened again",
-            },
-            ServicePromise {
-                property: "fenced",
-                except: &[],
-                drift: None,
-                words: "the database accepts no write with an old fencing token after one with a newer token",
-            },
-        ]
+        const PROMISES: &[ServicePromise] = &[
+            MUTUAL_EXCLUSION,
+            always(
+                "gapless-watches",
+                "a watch reports all changes in the order of their revisions, also after it was opened again",
+            ),
+            FENCED,
+        ];
+        PROMISES
     }
     fn bugs() -> &'static [BugAbout] {
-        BUGS
+        Bug::ABOUT
     }
     fn client_check() -> Option<Box<dyn ClientCheck<Site>>> {
         Some(Box::new(Checks::default()))

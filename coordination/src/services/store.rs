@@ -291,7 +291,7 @@ impl Store {
             return reply(Outcome::Compacted(self.compacted));
         }
         let seen = *checked + u64::from(self.bugs.on(Bug::WatchSkipsRevision));
-        let changes = self.keys.iter().filter(|(key, _)| keys.contains(key));
+        let changes = self.versions(keys);
         let changes = changes.flat_map(|(key, versions)| {
             let new = versions.iter().filter(move |version| version.revision > seen);
             new.map(move |Version { revision, entry }| Change {
@@ -313,6 +313,12 @@ impl Store {
         reply(Outcome::Changes { after, changes })
     }
 
+    /// These keys with their versions.
+    fn versions(&self, keys: &Keys) -> impl Iterator<Item = (&String, &Vec<Version>)> {
+        let (Keys::One(first) | Keys::Prefix(first)) = keys;
+        self.keys.range::<String, _>(first..).take_while(|(key, _)| keys.contains(key))
+    }
+
     fn get(&self, key: &str) -> Option<&Entry> {
         self.keys.get(key)?.last()?.entry.as_ref()
     }
@@ -325,7 +331,7 @@ impl Store {
         if at < self.compacted {
             return Outcome::Compacted(self.compacted);
         }
-        let found = self.keys.iter().filter(|(key, _)| keys.contains(key));
+        let found = self.versions(keys);
         let found = found.filter_map(|(key, versions)| {
             let version = versions.iter().rfind(|version| version.revision <= at)?;
             Some((key.clone(), version.entry.clone()?))

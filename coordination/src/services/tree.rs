@@ -318,12 +318,14 @@ impl Tree {
 
     /// The answer to a watch if it fires now, or to a read if the tree is new enough.
     pub fn news(&self, open: &mut TreeOp) -> Option<TreeReply> {
+        let is_watch = matches!(open, TreeOp::Watch { .. });
         let (session, after, done) = match open {
             TreeOp::Read { session, after, answered, .. } => (*session, *after, answered),
             TreeOp::Watch { session, after, fired, .. } => (*session, *after, fired),
             _ => return None,
         };
-        let ignores = self.bugs.on(Bug::ReadsOldState);
+        let ignores =
+            self.bugs.on(Bug::ReadsOldState) || is_watch && self.bugs.on(Bug::WatchFiresEarly);
         if *done || self.zxid < after && !ignores {
             return None;
         }
@@ -356,6 +358,11 @@ impl Tree {
             (Some(node), Change::Children) if node.listed > after => Some(Event::ChildrenChanged),
             _ => None,
         }
+    }
+
+    /// The node with this path.
+    pub(crate) fn node(&self, path: &str) -> Option<&Node> {
+        self.nodes.get(path)
     }
 
     /// The names of a node's children.

@@ -147,6 +147,8 @@ fn general(property: &str) -> Option<&'static str> {
         "live-again" => "clients are served again after the faults",
         "catch-up" => "every node catches up after the faults",
         "all-end" => "every transaction ends after the faults",
+        "mutual-exclusion" => "a lock never has two holders that exclude each other",
+        "fenced" => "no write with an old token follows one with a newer token",
         "no-panic" => "the code of the protocol does not panic",
         _ => return None,
     })

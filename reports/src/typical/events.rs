@@ -61,6 +61,7 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
         waits: Waits::default(),
         details,
         heard: BTreeMap::new(),
+        holders: BTreeMap::new(),
     };
     for place in 0..trace.steps.len() {
         teller.step(place);
@@ -86,6 +87,8 @@ struct Teller<'a> {
     details: bool,
     /// When each node last received a message from a leader.
     heard: BTreeMap<NodeId, Time>,
+    /// The clients that believe that they hold a lock: since when, and with which token.
+    holders: BTreeMap<NodeId, (Time, u64)>,
 }
 
 impl Teller<'_> {
@@ -102,7 +105,7 @@ impl Teller<'_> {
         }
         if let Some(node) = step.node {
             match node.is_client() {
-                true => self.waits.step(step),
+                true => self.client(node, step),
                 false => self.node(node, place, step),
             }
         }
@@ -124,6 +127,12 @@ impl Teller<'_> {
                         _ => format!("; {} lead", join(&leaders)),
                     };
                 }
+                if let [client] = hit[..]
+                    && let Some((since, token)) = self.holders.get(&client)
+                {
+                    words +=
+                        &format!("; it holds the lock with token {token} since {}", since.short());
+                }
                 self.add(step.at, FAULT, words);
             }
             // That a crash is over, the node says itself: it restarts.
@@ -132,6 +141,29 @@ impl Teller<'_> {
                 self.add(step.at, CONSEQUENCE, words);
             }
             _ => {}
+        }
+    }
+
+    fn client(&mut self, client: NodeId, step: &TraceStep) {
+        self.waits.step(step);
+        for fact in facts(step) {
+            let (weight, words) = match *fact {
+                Fact::Enters { token, .. } => {
+                    self.holders.insert(client, (step.at, token));
+                    (DETAIL, format!("takes the lock with token {token}"))
+                }
+                Fact::Leaves { .. } => {
+                    self.holders.remove(&client);
+                    (DETAIL, "gives up the lock".to_owned())
+                }
+                Fact::Rejects { token, .. } => {
+                    (CONSEQUENCE, format!("refuses a write with the old token {token}"))
+                }
+                _ => continue,
+            };
+            if self.details || weight != DETAIL {
+                self.add(step.at, weight, format!("{client} {words}"));
+            }
         }
     }
 

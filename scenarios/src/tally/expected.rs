@@ -32,7 +32,7 @@ impl Collector {
         for property in &expect.holds {
             let kept = self.held.entry(property.clone()).or_default();
             match outcome.finding(property).map(|finding| finding.verdict) {
-                Some(Verdict::NotJudged) => kept.not_judged += 1,
+                Some(Verdict::NotJudged) | None => kept.not_judged += 1,
                 verdict => kept.add(outcome.seed, verdict == Some(Verdict::Holds), None),
             }
         }
@@ -59,7 +59,10 @@ impl Collector {
         let mut list = Vec::new();
         for property in &expect.holds {
             let kept = self.held.get(property).cloned().unwrap_or_default();
-            let why_not = self.reasons.get(property).map_or("", |(_, why)| why.as_str());
+            let why_not = self
+                .reasons
+                .get(property)
+                .map_or("no client did what it is about", |(_, why)| why.as_str());
             let measured = match (kept.seeds, kept.not_judged) {
                 (_, 0) => String::new(),
                 (0, _) if kept.missed_by.is_none() => format!("never judged: {why_not}"),

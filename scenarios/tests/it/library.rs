@@ -2,7 +2,7 @@
 //! show.
 
 use scenarios::format::{Scenario, read};
-use scenarios::library::{LIBRARY, Shipped, named};
+use scenarios::library::{LIBRARY, Shipped, named, topic};
 use scenarios::run::{Course, Extras};
 use sim_core::Span;
 use sim_core::outcome::Verdict;
@@ -64,14 +64,54 @@ const CLAIMS: [&str; 50] = [
     "wait-for-all-blocks",
 ];
 
-/// Folders of the library that need a feature, whether this build has them, and their claims.
-const OPTIONAL: [(&str, bool, &[&str]); 4] = [
-    ("etcd", COORDINATION, &["etcd-watch-lease-mvcc"]),
-    ("keeper", COORDINATION, &[]),
-    ("locks", COORDINATION, &["lock-expiry-pause", "zookeeper-lock"]),
-    ("zab", cfg!(feature = "zab"), &["zab-broadcast"]),
+/// Claims that need a feature, each list with a folder of this feature.
+const OPTIONAL: [(&str, &[&str]); 5] = [
+    ("zab", &["zab-broadcast"]),
+    (
+        "locks",
+        &[
+            "barrier-rendezvous",
+            "config-management",
+            "deadlock",
+            "etcd-lock-once",
+            "etcd-watch-lease-mvcc",
+            "fenced-lock-service",
+            "fencing-and-stonith",
+            "group-communication",
+            "leader-duties",
+            "lease-duration",
+            "lease-leadership",
+            "lock-expiry-pause",
+            "lock-granularity",
+            "lock-kinds",
+            "optimistic-vs-pessimistic",
+            "redis-single-failover",
+            "redlock",
+            "service-registry",
+            "zookeeper-election",
+            "zookeeper-guarantees",
+            "zookeeper-lock",
+            "zookeeper-znodes",
+        ],
+    ),
+    ("swim", &["consul-catalog", "gossip-failure-detection"]),
+    ("gossip", &["gossip-log-n"]),
+    (
+        "dynamo",
+        &[
+            "cap-ap",
+            "cap-choices",
+            "dynamo-siblings",
+            "quorum-not-linearizable",
+            "quorum-rw",
+            "vector-clock-example",
+        ],
+    ),
 ];
-const COORDINATION: bool = cfg!(feature = "coordination");
+
+fn is_built(name: &str) -> bool {
+    topic(name).unwrap_or_else(|| panic!("{name} has no topic")).missing_feature().is_none()
+}
 
 fn scenario(shipped: &Shipped) -> Scenario {
     let words = crate::all();
@@ -97,15 +137,11 @@ fn every_file_of_the_library_is_carried_under_its_name() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("library");
     let mut paths = Vec::new();
     files(&root, &mut paths);
-    for (folder, ..) in OPTIONAL.iter().filter(|(_, is_built, _)| !is_built) {
-        paths.retain(|path| !path.starts_with(root.join(folder)));
-    }
-    assert_eq!(paths.len(), LIBRARY.len());
     for path in paths {
         let name = path.strip_prefix(&root).expect("it is below").with_extension("");
         let name = name.to_string_lossy().replace('\\', "/");
-        let shipped = named(&name).unwrap_or_else(|| panic!("{name} is not carried"));
-        assert_eq!(shipped.text, std::fs::read_to_string(&path).expect("it is text"), "{name}");
+        let text = is_built(&name).then(|| std::fs::read_to_string(&path).expect("it is text"));
+        assert_eq!(named(&name).map(|shipped| shipped.text), text.as_deref(), "{name}");
     }
 }
 
@@ -113,7 +149,7 @@ fn every_file_of_the_library_is_carried_under_its_name() {
 fn every_claim_is_shown() {
     let shown: BTreeSet<String> =
         LIBRARY.iter().filter_map(|shipped| scenario(shipped).claim).collect();
-    let optional = OPTIONAL.iter().filter(|(_, is_built, _)| *is_built);
+    let optional = OPTIONAL.iter().filter(|(folder, _)| is_built(folder));
     let claims = CLAIMS.into_iter().chain(optional.flat_map(|(.., claims)| claims.iter().copied()));
     let missing: Vec<&str> = claims.filter(|claim| !shown.contains(*claim)).collect();
     assert!(missing.is_empty(), "nothing shows {missing:?}");

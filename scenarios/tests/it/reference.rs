@@ -365,6 +365,18 @@ fn the_example_of_each_key_fits_the_schema() {
     }
 }
 
+/// The rows of all tables of measures. Optional protocols have theirs on their own pages.
+fn listed_measures() -> Vec<Vec<String>> {
+    let pages = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).expect("a folder");
+    let text: String =
+        pages.flatten().filter_map(|page| fs::read_to_string(page.path()).ok()).collect();
+    let tables = text.split("| Measure | Unit | Values |").skip(1);
+    let rows =
+        tables.flat_map(|table| table.lines().skip(1).take_while(|line| line.starts_with('|')));
+    let cells = |row: &str| row.split('|').map(|cell| cell.trim().to_owned()).collect();
+    rows.filter(|row| row.starts_with("| `")).map(cells).collect()
+}
+
 #[test]
 fn the_page_lists_what_protocols_and_runs_have() {
     let (rows, words) = (rows(), words());
@@ -382,8 +394,11 @@ fn the_page_lists_what_protocols_and_runs_have() {
         };
         (measure.name, unit, if measure.distribution { "many" } else { "one" })
     });
-    let listed = of(&rows, "Measure").map(|row| (row.name(), &*row.cells[1], &*row.cells[2]));
+    let listed = listed_measures();
+    let listed = listed.iter().map(|cells| (codes(&cells[1])[0], &*cells[2], &*cells[3]));
     assert_eq!(listed.collect::<BTreeSet<_>>(), measures.collect());
+    let distinct: BTreeSet<&str> = MEASURES.iter().map(|measure| measure.name).collect();
+    assert_eq!(distinct.len(), MEASURES.len(), "two measures have the same name");
 
     let events = words.iter().flat_map(|one| one.events()).filter(|event| !event.contains(' '));
     let listed = names("Event").into_iter().filter(|event| !event.contains(' '));

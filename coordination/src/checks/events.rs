@@ -1,0 +1,66 @@
+//! The check of the tree's watches: `true-events`. An event is newer than what its client had seen, and no later list
+//! of children contradicts it.
+
+use crate::services::keeper::{Keeper, KeeperOp, KeeperReply};
+use crate::services::tree::{Event, Outcome, TreeOp, TreeReply};
+use checkers::model::{ClientAct, ClientCheck, Found};
+use sim_core::{Answer, ClientCause, ClientEffect, RequestId, Violation};
+use std::collections::BTreeMap;
+
+/// The watches of a run.
+#[derive(Clone, Debug, Default)]
+pub struct Events {
+    /// By request: the zxid after which the watch starts.
+    watches: BTreeMap<RequestId, u64>,
+    /// By name: the zxid at which a node was reported as deleted. Clients watch only sequential nodes, so no name is
+    /// used again.
+    deleted: BTreeMap<String, u64>,
+    found: Option<Found>,
+}
+
+impl Events {
+    fn contradiction(&mut self, id: RequestId, reply: &TreeReply) -> Option<String> {
+        let zxid = reply.zxid;
+        match &reply.result {
+            Outcome::Event { path, event } => {
+                if *event == Event::Deleted {
+                    self.deleted.entry(path.rsplit('/').next()?.to_owned()).or_insert(zxid);
+                }
+                let after = self.watches.get(&id).filter(|after| zxid <= **after)?;
+                Some(format!(
+                    "{} watched {path} after zxid {after}, and got an event of zxid {zxid}",
+                    id.client
+                ))
+            }
+            Outcome::Children(names) => names.iter().find_map(|name| {
+                let at = self.deleted.get(name).filter(|at| **at <= zxid)?;
+                Some(format!(
+                    "a watch reported at zxid {at} that {name} was deleted, but it exists at {zxid}"
+                ))
+            }),
+            _ => None,
+        }
+    }
+}
+
+impl ClientCheck<Keeper> for Events {
+    fn see(&mut self, act: &ClientAct<'_, Keeper>) {
+        if let (Some((_, id)), ClientCause::Answer(Answer::Done(KeeperReply::Tree(reply)))) =
+            (act.answered, act.cause)
+            && let Some(why) = self.contradiction(id, reply)
+        {
+            let violation = Violation { property: "true-events", why };
+            self.found.get_or_insert(Found { violation, at: act.at, step: act.number });
+        }
+        for effect in act.effects {
+            if let ClientEffect::Ask { request, .. } = effect
+                && let KeeperOp::Tree(TreeOp::Watch { after, .. }) = request.op
+            {
+                self.watches.insert(request.id, after);
+            }
+        }
+    }
+    fn found(&self) -> Vec<Found> {
+        self.found.iter().cloned().collect()
+    }
+}

@@ -1,0 +1,68 @@
+//! The promises of the database.
+
+use super::Database;
+use super::bugs::Bug;
+use super::config::{Config, Deadlocks};
+use super::invariants::{CompatibleLocks, Cycles};
+use protocols::promise::CRASH_RECOVERY;
+use protocols::{Promise, Protocol};
+use sim_core::fault::Target;
+use sim_core::{Settings, Span};
+use std::ops::RangeInclusive;
+
+impl Protocol for Database {
+    type Safety = (CompatibleLocks, Cycles);
+
+    fn about() -> &'static str {
+        "one database server with two-phase locking or optimistic validation"
+    }
+
+    fn promises(config: &Config) -> Vec<Promise> {
+        let mut promises = vec![
+            ("serializable", "one order of the transactions explains all that they read"),
+            (
+                "compatible-locks",
+                "no transaction has a lock on a row for which another has an exclusive lock",
+            ),
+            (
+                "needed-victims",
+                "the detector aborts only transactions that are still part of a deadlock",
+            ),
+        ];
+        let prevents = [Deadlocks::Ordering, Deadlocks::WaitDie, Deadlocks::WoundWait];
+        if config.optimistic || prevents.contains(&config.deadlocks) {
+            promises.push(("no-deadlock", "transactions never wait for each other in a cycle"));
+        }
+        if config.optimistic || config.deadlocks != Deadlocks::Ignore {
+            promises
+                .push(("all-end", "after all faults have healed, every attempt commits or aborts"));
+            promises.push(("live-again", "after all faults have healed, new transactions commit"));
+        }
+        Promise::all_under(CRASH_RECOVERY, promises)
+    }
+
+    protocols::plants!(Bug);
+
+    fn roles() -> Vec<(&'static str, Target)> {
+        Vec::new()
+    }
+    fn sizes() -> RangeInclusive<u32> {
+        1..=1
+    }
+    fn tolerating(faults: u32) -> u32 {
+        if faults == 0 { 1 } else { u32::MAX }
+    }
+    /// Time for a deadlock of each open transaction.
+    fn settle(config: &Config, _: &Settings) -> Span {
+        let each =
+            config.statement.to + config.detect_every + config.lock_timeout + config.back_off;
+        (each * super::CONNECTIONS as u64).max(Span::secs(10))
+    }
+    fn shortest_timer(config: &Config) -> Span {
+        config.shortest()
+    }
+    fn complaint(config: &Config) -> Option<String> {
+        let why = "statement, detect-every, lock-timeout and back-off must be at least 10us";
+        (config.shortest() < Span::micros(10)).then(|| why.to_owned())
+    }
+}

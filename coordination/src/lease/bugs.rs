@@ -1,0 +1,19 @@
+//! Planted bugs of lease leadership.
+
+protocols::planted_bugs! {
+    ExpiryFromAck "expiry-from-ack" ["mutual-exclusion"] [Cut]
+        "The leader counts its lease from the answer, and not from its request.",
+        "negative of Ongaro's thesis, figure 6.3";
+    NoDriftMargin "no-drift-margin" ["mutual-exclusion"] [Cut ClockDrift]
+        "The leader relies on the whole lease, although its clock may run slower than the grantor's.",
+        "negative of Ongaro's thesis, section 6.4.1";
+    AbsoluteDeadline "absolute-deadline" ["mutual-exclusion"] [Cut]
+        "The grantor sends the end of the lease as a time of day, and the leader compares it with its own clock.",
+        "etcd #13294 explains why a lease has a length and no deadline";
+    GrantorForgets "grantor-forgets" ["mutual-exclusion"] [Crash]
+        "After a restart, the grantor grants the lease at once, although the last one may still run.",
+        "negative of Gray and Cheriton, \"Leases\", 1989";
+    TokenNotStored "token-not-stored" ["fenced"] [Crash Pause]
+        "The storage keeps the newest fencing token only in memory.",
+        "negative of Kleppmann, \"How to do distributed locking\", 2016";
+}

@@ -1,0 +1,87 @@
+//! The grantor of the lease, and the storage that the leader writes to.
+
+use super::bugs::Bug;
+use super::{Config, Fencing, Message, Node};
+use crate::clients::lock::LOCK;
+use serde::Serialize;
+use sim_core::{Context, Fact, NodeId, Time};
+
+/// What the grantor keeps on disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+pub struct Stored {
+    holder: Option<NodeId>,
+    epoch: u64,
+    /// The newest epoch of an accepted write.
+    newest: u64,
+}
+
+/// The grantor.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Grantor {
+    config: Config,
+    stored: Stored,
+    ends: Time,
+    /// When the last holder has no power any more, if this was ordered.
+    off_at: Option<Time>,
+}
+
+impl Grantor {
+    /// Renewals are not on disk, so after a restart the last holder gets a whole lease.
+    pub(super) fn new(config: &Config, disk: &[Stored], ctx: &Context<Node>) -> Grantor {
+        let mut stored = disk.last().cloned().unwrap_or_default();
+        if config.has(Bug::TokenNotStored) {
+            stored.newest = 0;
+        }
+        let may_run = stored.holder.is_some() && !config.has(Bug::GrantorForgets);
+        let ends = if may_run { ctx.now() + config.lease } else { Time::ZERO };
+        Grantor { config: config.clone(), stored, ends, off_at: None }
+    }
+
+    pub(super) fn on_acquire(&mut self, from: NodeId, asked: Time, ctx: &mut Context<Node>) {
+        if ctx.now() >= self.ends && self.is_holder_stopped(ctx) {
+            self.stored.epoch += 1;
+            (self.stored.holder, self.off_at) = (Some(from), None);
+            self.store(ctx);
+        } else if ctx.now() >= self.ends || self.stored.holder != Some(from) {
+            return;
+        }
+        self.ends = ctx.now() + self.config.lease;
+        let deadline = ctx.wall() + self.config.reliable();
+        ctx.send(from, Message::Granted { epoch: self.stored.epoch, asked, deadline });
+    }
+
+    /// With STONITH, orders to power off the last holder, and waits for this.
+    fn is_holder_stopped(&mut self, ctx: &mut Context<Node>) -> bool {
+        let (Fencing::Stonith, Some(holder)) = (self.config.fencing, self.stored.holder) else {
+            return true;
+        };
+        let off_at = *self.off_at.get_or_insert_with(|| {
+            ctx.send(holder, Message::PowerOff);
+            ctx.now() + self.config.power_off
+        });
+        ctx.now() >= off_at
+    }
+
+    pub(super) fn on_write(&mut self, token: u64, ctx: &mut Context<Node>) {
+        if self.config.fencing == Fencing::Token && token < self.stored.newest {
+            return ctx.claim(Fact::Rejects { lock: LOCK, token });
+        }
+        if token > self.stored.newest {
+            self.stored.newest = token;
+            self.store(ctx);
+        }
+        ctx.claim(Fact::Writes { lock: LOCK, token });
+    }
+
+    fn store(&self, ctx: &mut Context<Node>) {
+        ctx.append(self.stored.clone());
+        ctx.sync();
+    }
+
+    pub(super) fn glance(&self) -> String {
+        let Stored { holder: Some(holder), epoch, newest } = self.stored else {
+            return "the lease is free".to_owned();
+        };
+        format!("granted epoch {epoch} to {holder}, last write from epoch {newest}")
+    }
+}

@@ -1,0 +1,120 @@
+//! Leadership by a lease: it lapses unless the leader renews it.
+//!
+//! **Sources.** Gray and Cheriton, "Leases", SOSP 1989; Burrows, "The Chubby lock service", OSDI 2006.
+//!
+//! The first node is the *grantor*, and also the storage that the leader writes to. All others are *candidates*. The
+//! leader and the grantor measure the lease with their own clocks, so the leader gives it up a little early.
+//!
+//! A leader that pauses can still write late. Two things stop this: the storage compares fencing tokens, or the grantor
+//! has the old leader powered off before it names a new one (STONITH, "shoot the other node in the head"). The power
+//! switch is outside the cluster: a scenario models it as a crash that waits for the event `sends power-off`.
+
+pub mod bugs;
+mod candidate;
+mod config;
+mod grantor;
+mod protocol;
+
+pub use config::{Config, Fencing};
+
+use candidate::Candidate;
+use grantor::{Grantor, Stored};
+use serde::Serialize;
+use sim_core::{Context, NodeId, Process, Time};
+
+const GRANTOR: NodeId = NodeId(0);
+
+/// A node.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum Node {
+    /// The first node.
+    Grantor(Grantor),
+    /// Every other node.
+    Candidate(Candidate),
+}
+
+/// A message.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum Message {
+    /// Asks for the lease or renews it, at this time of the sender's clock.
+    Acquire(Time),
+    /// The receiver has the lease.
+    Granted {
+        /// The number of the leadership, which is also its fencing token.
+        epoch: u64,
+        /// The time in the request.
+        asked: Time,
+        /// The end by the grantor's wall clock. Only a planted bug uses it.
+        deadline: Time,
+    },
+    /// A write of the leader of this epoch.
+    Write(u64),
+    /// An order to the power switch of the receiver.
+    PowerOff,
+}
+
+/// A timer of a candidate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Timer {
+    /// It asks for the lease.
+    Ask,
+    /// Its next write is ready.
+    Work,
+    /// Its lease may end.
+    Lapse,
+}
+
+impl Process for Node {
+    type Message = Message;
+    type Timer = Timer;
+    type Record = Stored;
+    type Service = checkers::model::parley::Parley;
+    type Config = Config;
+
+    const KINDS: &'static [&'static str] = &["acquire", "granted", "write", "power-off"];
+
+    fn boot(config: &Config, disk: &[Stored], ctx: &mut Context<Self>) -> Self {
+        match ctx.id() {
+            GRANTOR => Node::Grantor(Grantor::new(config, disk, ctx)),
+            _ => Node::Candidate(Candidate::new(config, ctx)),
+        }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut Context<Self>) {
+        match (self, message) {
+            (Node::Grantor(grantor), Message::Acquire(asked)) => {
+                grantor.on_acquire(from, *asked, ctx)
+            }
+            (Node::Grantor(grantor), Message::Write(epoch)) => grantor.on_write(*epoch, ctx),
+            (Node::Candidate(candidate), &Message::Granted { epoch, asked, deadline }) => {
+                candidate.on_granted(epoch, asked, deadline, ctx);
+            }
+            _ => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Self>) {
+        if let Node::Candidate(candidate) = self {
+            candidate.on_timer(timer, ctx);
+        }
+    }
+
+    fn kind(message: &Message) -> usize {
+        match message {
+            Message::Acquire(_) => 0,
+            Message::Granted { .. } => 1,
+            Message::Write(_) => 2,
+            Message::PowerOff => 3,
+        }
+    }
+
+    fn glance(&self) -> String {
+        match self {
+            Node::Grantor(grantor) => grantor.glance(),
+            Node::Candidate(Candidate { leads: Some(epoch), .. }) => {
+                format!("leads in epoch {epoch}")
+            }
+            Node::Candidate(_) => "waits for the lease".to_owned(),
+        }
+    }
+}

@@ -1,0 +1,52 @@
+//! One command of Redlock: it goes to all instances at once, and succeeds if a majority agrees.
+
+use super::bugs::{Bug, Bugs};
+use super::key::Command;
+use super::{Kind, Lock, Op, Reply};
+use serde::Serialize;
+use sim_core::{ClientContext, Ending, NodeId, NodeSet, Request, RequestId};
+
+/// An open command.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub(super) struct Round {
+    pub id: RequestId,
+    pub command: Command,
+    yes: NodeSet,
+    no: NodeSet,
+    /// The numbers of answers that decide it.
+    needs_yes: usize,
+    needs_no: usize,
+}
+
+impl Round {
+    pub fn start<K: Kind>(
+        number: u32,
+        command: Command,
+        bugs: Bugs,
+        ctx: &mut ClientContext<Lock<K>>,
+    ) -> Round {
+        let id = RequestId { client: ctx.id(), number };
+        ctx.invoke(id, Op::Lock(command));
+        for node in (0..ctx.nodes()).map(NodeId) {
+            ctx.ask(node, Request { id, oldest: number, op: Op::Lock(command) });
+        }
+        let nodes = ctx.nodes() as usize;
+        let needs_yes = match command {
+            Command::Extend(_) if bugs.on(Bug::ExtendsOnMinority) => 1,
+            _ if bugs.on(Bug::HalfIsEnough) => nodes / 2,
+            _ => nodes / 2 + 1,
+        };
+        let (yes, no) = Default::default();
+        Round { id, command, yes, no, needs_yes, needs_no: nodes + 1 - needs_yes }
+    }
+
+    /// Counts an answer. Returns the result when it is certain.
+    pub fn count(&mut self, from: NodeId, reply: &Reply) -> Option<Ending<Reply>> {
+        let (side, needed) = match reply {
+            Reply::No => (&mut self.no, self.needs_no),
+            _ => (&mut self.yes, self.needs_yes),
+        };
+        *side = side.or(NodeSet::of(from));
+        (side.len() >= needed).then(|| Ending::Ok(reply.clone()))
+    }
+}

@@ -1,0 +1,41 @@
+//! `all-together`: no member passes a barrier too early.
+
+use super::{Check, Note, Report, Seen};
+use sim_core::NodeId;
+use std::collections::BTreeMap;
+
+#[derive(Default)]
+pub struct Barrier {
+    /// By member: the last round in which it has arrived.
+    arrived: BTreeMap<NodeId, u64>,
+    /// By member: the round in which it has neither finished nor lost its session.
+    busy: BTreeMap<NodeId, u64>,
+}
+
+impl Check for Barrier {
+    fn see(&mut self, client: NodeId, seen: Seen<'_>, report: &mut Report) {
+        let Seen::Note(note) = seen else { return };
+        match *note {
+            Note::Arrives(round) => {
+                self.arrived.insert(client, round);
+                self.busy.insert(client, round);
+            }
+            Note::Starts(round, members) => {
+                let is_missing = |member: &NodeId| self.arrived.get(member) < Some(&round);
+                let missing = (0..members).map(NodeId::client).find(is_missing);
+                let why =
+                    |other| format!("{client} started round {round} before {other} had arrived");
+                report.judge("all-together", missing.map(why));
+            }
+            Note::Finishes(_) | Note::LosesSession => drop(self.busy.remove(&client)),
+            Note::Departs(round) => {
+                let busy = self.busy.iter().find(|(_, its)| **its <= round);
+                let why =
+                    |(other, _)| format!("{client} left round {round} before {other} had finished");
+                report.judge("all-together", busy.map(why));
+                report.complete(true);
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! `each-once`: no task, order or item of a queue is completed twice or lost.
+
+use super::{Call, Check, Note, Outcome, Report, Seen};
+use crate::recipes::coordinator::Edit;
+use crate::recipes::programs::{orders, queue};
+use sim_core::{NodeId, RequestId};
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Default)]
+pub struct Once {
+    /// By name: the client that completed it.
+    completed: BTreeMap<String, NodeId>,
+    /// Requests for tasks that were executed. Their copies get the same answer.
+    requests: BTreeSet<RequestId>,
+    /// By key: the name of an item.
+    items: BTreeMap<String, String>,
+    processed: BTreeSet<String>,
+    /// The last item that each consumer has removed.
+    removed: BTreeMap<NodeId, String>,
+}
+
+impl Once {
+    /// Returns whether it was completed before.
+    fn complete(&mut self, name: &str, client: NodeId, report: &mut Report) -> bool {
+        let first = self.completed.insert(name.to_owned(), client);
+        report.complete(first.is_none());
+        let why = |first| format!("{name} was completed twice: by {first}, and then by {client}");
+        report.judge("each-once", first.map(why));
+        first.is_some()
+    }
+
+    fn edited(&mut self, edit: &Edit, client: NodeId, report: &mut Report) {
+        match edit {
+            Edit::Put(key, order) if key == orders::PROCESSED => {
+                let again = self.complete(&format!("order {order}"), client, report);
+                report.count("done-twice", again);
+            }
+            Edit::Delete(key) => {
+                let Some(name) = self.items.get(key).cloned() else { return };
+                self.complete(&name, client, report);
+                self.removed.insert(client, name);
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Check for Once {
+    fn see(&mut self, client: NodeId, seen: Seen<'_>, report: &mut Report) {
+        match seen {
+            Seen::Task(number, request) if self.requests.insert(request) => {
+                let next = self.completed.len() as u64;
+                let why = || {
+                    format!("{client} executed task {number}, but task {next} was never executed")
+                };
+                report.judge("each-once", (number > next).then(why));
+                let again = self.complete(&format!("task {number}"), client, report);
+                report.count("done-twice", again);
+            }
+            Seen::Call(Call::Edit(_, edits)) => {
+                if let [Edit::Create(key, name), ..] = &edits[..]
+                    && key.starts_with(queue::ITEM)
+                {
+                    self.items.insert(key.clone(), name.clone());
+                }
+            }
+            Seen::Result(Call::Edit(_, edits), _, Outcome::Done) => {
+                edits.iter().for_each(|edit| self.edited(edit, client, report));
+            }
+            Seen::Note(Note::Processes(name)) => {
+                report.count("done-twice", !self.processed.insert(name.clone()))
+            }
+            Seen::Note(Note::LosesSession) => {
+                let Some(name) = self.removed.get(&client) else { return };
+                let why = || {
+                    format!(
+                        "{name} is lost: {client} removed it, and failed before it had processed it"
+                    )
+                };
+                report.judge("each-once", (!self.processed.contains(name)).then(why));
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,151 @@
+//! The options of the recipes in `[clients]`.
+
+use super::bugs::Bugs;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use sim_core::{Chance, Span, SpanRange};
+
+/// The options of the clients.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+pub struct Load {
+    /// What the clients do. `load` sets this.
+    pub recipe: Recipe,
+    /// The time after which a session ends if its client does not renew it.
+    pub expiry: Span,
+    /// How long a piece of work takes, for example under a lock.
+    pub work: SpanRange,
+    /// Whether the outside system refuses payments and tasks with old fencing tokens.
+    pub fenced: bool,
+    /// `shared-lock`: the share of turns in which a client only reads.
+    pub readers: Chance,
+    /// `semaphore`: the most holders at a time. `rate-limit`: the most requests in a period.
+    pub permits: u32,
+    /// `rate-limit`: the length of a window. `config`: the time between polls. `registry`: between health checks.
+    pub period: Span,
+    /// `config`: how clients learn of a new version.
+    pub updates: Updates,
+    /// `config`: whether one client tries each version before the others get it.
+    pub staged: bool,
+    /// `registry`: who registers an instance.
+    pub registration: Registration,
+    /// `registry`: who chooses the instance for a call.
+    pub discovery: Discovery,
+    /// The planted bugs, from the options of the protocol.
+    #[serde(skip)]
+    pub bugs: Bugs,
+}
+
+/// What the clients do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Recipe {
+    /// They take an exclusive lock, and pay while they hold it.
+    Lock,
+    /// The same, but readers share the lock.
+    SharedLock,
+    /// The same as `lock`, but the holder calls a function that takes the lock again.
+    ReentrantLock,
+    /// A limited number of them work at a time.
+    Semaphore,
+    /// Together, they send a limited number of requests in each period.
+    RateLimit,
+    /// They elect a leader, which executes tasks.
+    Election,
+    /// All get the same orders, and only one may process each.
+    Orders,
+    /// They start and end each round of work together.
+    Barrier,
+    /// Half of them put items into a queue, and the others process them.
+    Queue,
+    /// One publishes versions of a configuration, and the others use them.
+    Config,
+    /// Instances of a service are registered, discovered and called.
+    Registry,
+    /// They deliver the same messages and the same views of their group.
+    Group,
+}
+
+/// How clients learn of a new configuration.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Updates {
+    /// By a watch.
+    Push,
+    /// By a read in each period.
+    Pull,
+    /// By both.
+    Hybrid,
+}
+
+/// Who registers an instance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Registration {
+    /// The instance. Its entry ends with its session.
+    #[serde(rename = "self")]
+    Itself,
+    /// A process beside each instance, which checks its health.
+    Sidecar,
+    /// One process that checks the health of all instances.
+    ThirdParty,
+}
+
+/// Who chooses the instance for a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Discovery {
+    /// The caller.
+    ClientSide,
+    /// A load balancer.
+    ServerSide,
+}
+
+impl Default for Load {
+    fn default() -> Self {
+        Load {
+            recipe: Recipe::Lock,
+            expiry: Span::secs(30),
+            work: SpanRange::millis(200, 500),
+            fenced: true,
+            readers: Chance::percent(70),
+            permits: 2,
+            period: Span::secs(1),
+            updates: Updates::Push,
+            staged: false,
+            registration: Registration::Itself,
+            discovery: Discovery::ClientSide,
+            bugs: Bugs::default(),
+        }
+    }
+}
+
+impl Load {
+    pub(super) fn all() -> Vec<(&'static str, Load)> {
+        let recipes = [
+            ("lock", Recipe::Lock),
+            ("shared-lock", Recipe::SharedLock),
+            ("reentrant-lock", Recipe::ReentrantLock),
+            ("semaphore", Recipe::Semaphore),
+            ("rate-limit", Recipe::RateLimit),
+            ("election", Recipe::Election),
+            ("orders", Recipe::Orders),
+            ("barrier", Recipe::Barrier),
+            ("queue", Recipe::Queue),
+            ("config", Recipe::Config),
+            ("registry", Recipe::Registry),
+            ("group", Recipe::Group),
+        ];
+        recipes.map(|(name, recipe)| (name, Load { recipe, ..Load::default() })).into()
+    }
+
+    pub(super) fn complaint(&self) -> Option<String> {
+        if self.permits == 0 {
+            return Some("permits must be at least 1".to_owned());
+        }
+        if self.period < Span::millis(1) {
+            return Some("period must be at least 1ms".to_owned());
+        }
+        crate::clients::short_expiry(self.expiry)
+    }
+}
