@@ -2,6 +2,7 @@
 //! clients.
 
 mod away;
+mod handled;
 mod locks;
 mod rhythm;
 mod slots;
@@ -19,6 +20,7 @@ use crate::process::{NodeId, Process};
 use crate::service::{ClientEffect, Ending, RequestId, Service};
 use crate::time::{Span, Time};
 use away::Away;
+use handled::Handled;
 use locks::Locks;
 use rhythm::Beats;
 use rustc_hash::FxHashMap;
@@ -75,37 +77,11 @@ struct Counts {
     deduplicated: u64,
     messages: u64,
     election_messages: u64,
-    /// For each node: the number of messages that it sent or received.
-    handled: Vec<u64>,
+    handled: Handled,
     bytes: u64,
     syncs: u64,
     overlap: Span,
     leaderless: Span,
-}
-
-impl Counts {
-    /// Counts a message for its sender and its receivers.
-    fn carry(&mut self, from: NodeId, to: Target, nodes: usize) {
-        self.handled.resize(nodes.max(self.handled.len()), 0);
-        let mut handle = |node: NodeId| {
-            if node != from
-                && let Some(count) = self.handled.get_mut(node.index())
-            {
-                *count += 1;
-            }
-        };
-        let receivers = match to {
-            Target::One(to) => u64::from(to != from),
-            Target::Peers => nodes as u64 - 1,
-        };
-        match to {
-            Target::One(to) => handle(to),
-            Target::Peers => (0..nodes as u32).map(NodeId).for_each(handle),
-        }
-        if let Some(count) = self.handled.get_mut(from.index()) {
-            *count += receivers;
-        }
-    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -371,11 +347,11 @@ impl Measures {
         }
         self.leading.clear();
         self.overlap(end);
+        let most = self.counts.handled.most();
         let (counts, clients) = (&self.counts, &self.clients);
         let per_election =
             (counts.election_messages * 1_000).checked_div(counts.elections).unwrap_or(0);
         let per_op = |n: u64| (n * 1_000).checked_div(clients.ok).unwrap_or(0);
-        let most = counts.handled.iter().max().copied().unwrap_or(0);
         let busiest = (most * 1_000).checked_div(counts.messages).unwrap_or(0);
         let paid = self.paid.values().map(|(out, _)| out).sum();
         let paid_out = self.paid.values().map(|(out, opening)| out.saturating_sub(*opening)).sum();
@@ -480,7 +456,7 @@ impl<P: Process> Observer<P> for Measures {
                     };
                     self.counts.messages += copies;
                     self.counts.election_messages += copies * u64::from(P::elects(message));
-                    self.counts.carry(step.node, *to, nodes.len());
+                    self.counts.handled.carry(step.node, *to, nodes.len());
                     self.counts.bytes += copies * u64::from(P::size(message));
                 }
                 Effect::Sync => self.counts.syncs += 1,
