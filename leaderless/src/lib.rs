@@ -1,8 +1,30 @@
 //! A store in the style of Dynamo, logical clocks and consistent snapshots.
+//!
+//! | module | contents |
+//! |---|---|
+//! | `vector_clock` | one counter for each node, with their partial order |
+//! | `store` | the service that Dynamo and Raft both offer, and its clients |
+//! | `dynamo` | replicas on a ring, with quorums, hints, read repair and anti-entropy |
+//! | `clocks` | Lamport clocks, vector clocks and version vectors side by side |
+//! | `snapshots` | global snapshots after Chandy and Lamport |
+//! | `checks` | what the invariants of these protocols share |
 
+mod checks;
+mod clocks;
+mod dynamo;
+mod snapshots;
+mod store;
+mod vector_clock;
+
+use protocols::raft::Raft;
 use protocols::{Catalogue, catalogue};
 
 /// The protocols of this crate.
 pub fn all() -> Catalogue {
-    catalogue! {}
+    catalogue! {
+        "dynamo" => dynamo::Dynamo,
+        "raft-store" => Raft<store::Store> as "Raft with the clients of `dynamo`, to compare the two",
+        "logical-clocks" => clocks::Clocks,
+        "snapshots" => snapshots::ChandyLamport,
+    }
 }

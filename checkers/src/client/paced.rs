@@ -1,6 +1,6 @@
 //! Clients that send one operation after another, at the pace that their settings define.
 
-use super::{Agenda, Caller, Patience, Sends};
+use super::{Agenda, Caller, Ended, Patience, Sends};
 use serde::Serialize;
 use sim_core::process::Data;
 use sim_core::{
@@ -31,6 +31,17 @@ pub trait Workload: Data {
 
     /// Where the operation is sent.
     fn sends(&self, op: &<Self::Service as Service>::Op) -> Sends;
+
+    /// Adds what the client remembers to a drawn or written operation, just before its call.
+    fn prepare(
+        &mut self,
+        _op: &mut <Self::Service as Service>::Op,
+        _ctx: &ClientContext<Self::Service>,
+    ) {
+    }
+
+    /// Called when an operation has ended.
+    fn learn(&mut self, _ended: Ended<Self::Service>) {}
 }
 
 /// A client with a workload.
@@ -86,8 +97,8 @@ impl<W: Workload> Client for Paced<W> {
         answer: &Answer<<W::Service as Service>::Reply>,
         ctx: &mut ClientContext<W::Service>,
     ) {
-        if self.caller.on_answer(from, id, answer, ctx).is_some() {
-            self.on_end(ctx);
+        if let Some(ended) = self.caller.on_answer(from, id, answer, ctx) {
+            self.on_end(ended, ctx);
         }
     }
 
@@ -98,15 +109,16 @@ impl<W: Workload> Client for Paced<W> {
                 Some(agenda) => agenda.take(ctx),
                 None => Some(self.workload.next(ctx)),
             };
-            if let Some(op) = op {
+            if let Some(mut op) = op {
+                self.workload.prepare(&mut op, ctx);
                 let sends = self.workload.sends(&op);
                 self.caller.call(op, sends, ctx);
             }
             if let Some(interval) = self.settings.interval {
                 self.next_after(interval, ctx);
             }
-        } else if self.caller.on_timer(timer, ctx).is_some() {
-            self.on_end(ctx);
+        } else if let Some(ended) = self.caller.on_timer(timer, ctx) {
+            self.on_end(ended, ctx);
         }
     }
 }
@@ -130,7 +142,8 @@ impl<W: Workload> Paced<W> {
         }
     }
 
-    fn on_end(&mut self, ctx: &mut ClientContext<W::Service>) {
+    fn on_end(&mut self, ended: Ended<W::Service>, ctx: &mut ClientContext<W::Service>) {
+        self.workload.learn(ended);
         if self.settings.interval.is_none() {
             let pause = self.settings.think.draw(ctx.rng()).max(Span::micros(1));
             self.next_after(pause, ctx);

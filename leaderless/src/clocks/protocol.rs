@@ -1,0 +1,60 @@
+//! The logical clocks as a `Protocol`: their options and promises.
+
+use super::bugs::Bug;
+use super::invariants::HappenedBefore;
+use super::{Clocks, MOST_NODES};
+use protocols::promise::CRASH_RECOVERY;
+use protocols::{Promise, Protocol};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use sim_core::Nodes;
+use sim_core::fault::Target;
+use std::ops::RangeInclusive;
+
+/// The options of the logical clocks.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct Config {
+    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    pub bugs: Vec<Bug>,
+}
+
+const PROMISES: [(&str, &str); 4] = [
+    ("clock-condition", "an event that happened before another has a lower Lamport time"),
+    (
+        "vector-order",
+        "an event has a lower vector clock than another exactly if it happened before it",
+    ),
+    ("version-order", "a version vector includes exactly the updates that have reached its node"),
+    (
+        "live-again",
+        "after all faults have healed and every node is up, new requests succeed in time",
+    ),
+];
+
+impl Protocol for Clocks {
+    type Safety = (HappenedBefore,);
+
+    fn about() -> &'static str {
+        "Lamport clocks, vector clocks and version vectors, checked against true causality"
+    }
+
+    fn promises(_: &Config) -> Vec<Promise> {
+        Promise::all_under(CRASH_RECOVERY, PROMISES)
+    }
+
+    protocols::plants!(Bug);
+
+    fn sizes() -> RangeInclusive<u32> {
+        1..=MOST_NODES
+    }
+
+    fn roles() -> Vec<(&'static str, Target)> {
+        Vec::new()
+    }
+
+    /// A client waits for the node that its command names.
+    fn can_go_on(nodes: &Nodes<Self>) -> bool {
+        nodes.live().count() == nodes.len()
+    }
+}

@@ -1,0 +1,52 @@
+//! Planted bugs of the Dynamo-style store, which test the checkers.
+
+protocols::planted_bugs! {
+    BlindPutOverwrites "blind-put-overwrites" ["no-lost-write"] []
+        "A put without a context replaces all versions at its coordinator.",
+        "violates section 4.4 of DeCandia et al., Dynamo, SOSP 2007";
+    ClientContextDropped "client-context-dropped" ["no-lost-write" "true-siblings"] []
+        "A new version descends from the coordinator's copy instead of what the client has read.",
+        "violates section 4.4 of the Dynamo paper";
+    ClockWithoutDot "clock-without-dot" ["no-lost-write"] []
+        "A version counts as newer than all earlier versions of the same coordinator.",
+        "plain version vectors: Preguica et al., Dotted Version Vectors, 2010";
+    ClockPruned "clock-pruned" ["true-siblings"] []
+        "A clock keeps only two counters, so a replaced version looks concurrent.",
+        "clock truncation, section 4.4 of the Dynamo paper";
+    ActorIdReuse "actor-id-reuse" ["no-lost-write"] [Cut]
+        "A substitute forgets its counter after a handoff, and numbers another write alike.",
+        "riak_kv #679";
+    TieKeepsLocal "tie-keeps-local" ["replicas-converge"] []
+        "With last write wins, each replica keeps its own version if the times are equal.",
+        "a merge must not depend on the order of arrival";
+    ReadOneOfR "read-one-of-r" ["fresh-reads"] []
+        "A read returns the first answer instead of waiting for R.",
+        "violates section 4.5 of the Dynamo paper";
+    QuorumCountsHints "quorum-counts-hints" ["fresh-reads"] [Cut]
+        "Substitutes count towards W although quorums are strict.",
+        "confuses sections 4.5 and 4.6 of the Dynamo paper";
+    AckBeforeDurable "ack-before-durable" ["no-lost-write" "fresh-reads"] [Crash]
+        "A replica acknowledges writes at once, and syncs its disk only periodically.",
+        "violates the write-ahead rule";
+    SessionIgnored "session-ignored" ["read-your-writes"] []
+        "A read does not wait for the versions that its client already knows.",
+        "violates the session guarantees";
+    RepairNotAwaited "repair-not-awaited" ["monotonic-reads"] []
+        "A read with blocking repair replies before W nodes have its result.",
+        "the new-old inversion of Attiya, Bar-Noy and Dolev, JACM 1995";
+    RepairOverwrites "repair-overwrites" ["no-lost-write" "fresh-reads"] []
+        "A repair replaces the copy of a replica instead of being merged into it.",
+        "violates section 4.4 of the Dynamo paper";
+    HintOverwritesNewer "hint-overwrites-newer" ["no-lost-write"] [Cut]
+        "A handoff replaces the copy of a replica instead of being merged into it.",
+        "compare riak_kv #847";
+    HintDeletedBeforeAck "hint-deleted-before-ack" ["no-lost-write" "hints-delivered"] [Cut]
+        "A substitute removes a hint as soon as it has sent it.",
+        "violates section 4.6 of the Dynamo paper";
+    TombstoneGcEarly "tombstone-gc-early" ["no-lost-write" "fresh-reads"] []
+        "A replica periodically removes tombstones, although others may still have the value.",
+        "compare ScyllaDB #8970 and #3560";
+    MerkleIgnoresVersions "merkle-ignores-versions" ["replicas-converge"] []
+        "A Merkle tree covers the number of siblings of each key, but not their contents.",
+        "violates section 4.7 of the Dynamo paper";
+}

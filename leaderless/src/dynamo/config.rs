@@ -1,0 +1,122 @@
+//! The options that a scenario can set.
+
+use super::bugs::Bug;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use sim_core::Span;
+
+/// The options of the Dynamo-style store.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+pub struct Config {
+    /// The number of replicas of each key. In a smaller cluster, n, r and w are lowered to the number of nodes.
+    pub n: u32,
+    /// The number of answers that a read waits for.
+    pub r: u32,
+    /// The number of acknowledgements that a write waits for.
+    pub w: u32,
+    /// The number of positions of each node on the ring.
+    pub virtual_nodes: u32,
+    /// Whether the next nodes on the ring substitute for silent replicas, and hand the writes off later.
+    pub sloppy: bool,
+    /// What happens to concurrent writes.
+    pub conflicts: Conflicts,
+    /// Which replicas a coordinator asks.
+    pub fan_out: FanOut,
+    /// Whether reads update outdated replicas.
+    pub read_repair: ReadRepair,
+    /// Whether a read waits until it has found everything that its client has read or written before.
+    pub sessions: bool,
+    /// Whether replicas compare their Merkle trees and exchange the keys that differ.
+    pub anti_entropy: bool,
+    /// The number of levels below the root of a Merkle tree.
+    pub merkle_depth: u32,
+    /// How often a node hands off its hints, probes silent nodes and starts anti-entropy with one peer.
+    pub repair_interval: Span,
+    /// The time after which a silent node is suspected. A coordinator gives up after ten timeouts.
+    pub timeout: Span,
+    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    pub bugs: Vec<Bug>,
+}
+
+/// What happens to concurrent writes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Conflicts {
+    /// All stay, until a write that has seen them replaces them.
+    Siblings,
+    /// Only the one with the highest wall-clock time, in milliseconds, stays.
+    LastWriteWins,
+}
+
+/// Which replicas a coordinator asks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum FanOut {
+    /// All n.
+    All,
+    /// Only r or w: itself and random others. It asks the rest after a timeout.
+    Quorum,
+}
+
+/// Whether reads update outdated replicas.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum ReadRepair {
+    /// Never.
+    Off,
+    /// After the reply to the client.
+    Background,
+    /// The reply waits until w nodes have what it returns.
+    Blocking,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Config {
+            n: 3,
+            r: 2,
+            w: 2,
+            virtual_nodes: 16,
+            sloppy: false,
+            conflicts: Conflicts::Siblings,
+            fan_out: FanOut::All,
+            read_repair: ReadRepair::Background,
+            sessions: false,
+            anti_entropy: true,
+            merkle_depth: 4,
+            repair_interval: Span::millis(500),
+            timeout: Span::millis(200),
+            bugs: Vec::new(),
+        }
+    }
+}
+
+impl Config {
+    /// The first invalid option and how to correct it, if there is one.
+    pub fn complaint(&self) -> Option<String> {
+        for (name, value, most, reason) in [
+            ("n", self.n, super::MOST_NODES, ""),
+            ("r", self.r, self.n, ", or raise n"),
+            ("w", self.w, self.n, ", or raise n"),
+            ("virtual-nodes", self.virtual_nodes, 256, ""),
+            ("merkle-depth", self.merkle_depth, 10, ""),
+        ] {
+            if !(1..=most).contains(&value) {
+                return Some(format!("{name} is {value}; write a number from 1 to {most}{reason}"));
+            }
+        }
+        for (name, time) in [("repair-interval", self.repair_interval), ("timeout", self.timeout)] {
+            if !(Span::millis(1)..=Span::secs(3_600)).contains(&time) {
+                return Some(format!("{name} is {time}; write a time from 1ms to 1h"));
+            }
+        }
+        (self.sessions && self.conflicts != Conflicts::Siblings)
+            .then(|| "sessions need version vectors; write conflicts = \"siblings\"".into())
+    }
+
+    /// The options for a cluster of this size. Quorums that overlap still do so.
+    pub fn within(&self, nodes: u32) -> Config {
+        Config { n: self.n.min(nodes), r: self.r.min(nodes), w: self.w.min(nodes), ..self.clone() }
+    }
+}

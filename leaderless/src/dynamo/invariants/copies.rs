@@ -1,0 +1,49 @@
+//! What each machine stores. A crashed machine keeps its copies here until its restart shows what the disk has lost.
+
+use crate::checks::appended;
+use crate::dynamo::Dynamo;
+use crate::dynamo::replica::Stored;
+use crate::dynamo::version::Version;
+use crate::store::{Key, VersionId};
+use sim_core::{Cause, Machine, Nodes, Step};
+use std::collections::BTreeMap;
+
+#[derive(Default)]
+pub struct AllCopies(BTreeMap<Key, BTreeMap<Machine, Stored>>);
+
+pub struct Change {
+    pub key: Key,
+    pub old: Stored,
+    pub new: Stored,
+}
+
+impl AllCopies {
+    /// Follows a step, and returns what it has changed at its machine.
+    pub fn update(&mut self, nodes: &Nodes<Dynamo>, step: &Step<'_, Dynamo>) -> Vec<Change> {
+        let written: Vec<(Key, Stored)> = match (&step.cause, nodes.process(step.machine)) {
+            (Cause::Boot, Some(node)) => {
+                self.0.keys().map(|key| (*key, node.stored(*key))).collect()
+            }
+            _ => appended(step).cloned().collect(),
+        };
+        let change = |(key, new): (Key, Stored)| {
+            let old = self.0.entry(key).or_default().insert(step.machine, new.clone());
+            Change { key, old: old.unwrap_or_default(), new }
+        };
+        written.into_iter().map(change).filter(|change| change.old != change.new).collect()
+    }
+
+    pub fn of(&self, key: Key) -> impl Iterator<Item = &Stored> {
+        self.0.get(&key).into_iter().flat_map(BTreeMap::values)
+    }
+
+    /// The versions of a key on all machines.
+    pub fn ids(&self, key: Key) -> Vec<VersionId> {
+        self.of(key).flat_map(|stored| stored.siblings.ids()).collect()
+    }
+
+    pub fn cover(&self, key: Key, machine: Machine, version: &Version) -> bool {
+        let stored = self.0.get(&key).and_then(|copies| copies.get(&machine));
+        stored.is_some_and(|stored| stored.siblings.cover(version))
+    }
+}

@@ -1,0 +1,166 @@
+//! What a read must reflect: all acknowledged writes, the writes of its client, or the reads of its client.
+
+use super::lineage::Lineage;
+use crate::checks::Measured;
+use crate::dynamo::Dynamo;
+use crate::dynamo::config::Conflicts;
+use crate::store::{Key, Reply, VersionId};
+use sim_core::outcome::Outcome;
+use sim_core::{
+    ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Span, Step, Time,
+    Violation,
+};
+use std::collections::BTreeMap;
+
+/// Measures of reads by the time since the last write of their key, each with its lower bound.
+const AGES: [(&str, Span); 3] = [
+    ("stale-under-10ms", Span::ZERO),
+    ("stale-10-to-100ms", Span::millis(10)),
+    ("stale-over-100ms", Span::millis(100)),
+];
+
+/// The values of the parameter of [`Reads`].
+pub const FRESH: usize = 0;
+pub const OWN_WRITES: usize = 1;
+pub const MONOTONIC: usize = 2;
+const GUARANTEES: [(&str, &str); 3] = [
+    ("fresh-reads", "had been acknowledged"),
+    ("read-your-writes", "the same client had completed"),
+    ("monotonic-reads", "the same client had read"),
+];
+
+/// A version that later reads must reflect.
+#[derive(Clone, Copy)]
+struct Due {
+    id: VersionId,
+    /// Its place in the order of creation.
+    place: usize,
+    since: Time,
+}
+
+struct Call {
+    key: Key,
+    at: Time,
+    due: Vec<Due>,
+}
+
+/// Checks one guarantee. Each has its own checker, because one read can violate several.
+#[derive(Default)]
+pub struct Reads<const GUARANTEE: usize> {
+    lineage: Lineage,
+    last_write_wins: bool,
+    /// By key, and for a session guarantee by client.
+    due: BTreeMap<(Key, Option<NodeId>), Vec<Due>>,
+    open: BTreeMap<RequestId, Call>,
+    /// The stale reads and all reads, for each of [`AGES`].
+    by_age: [(u64, u64); AGES.len()],
+    missed_ages: Vec<u64>,
+    siblings: Vec<u64>,
+}
+
+impl<const GUARANTEE: usize> Reads<GUARANTEE> {
+    fn due(&mut self, key: Key, client: NodeId) -> &mut Vec<Due> {
+        self.due.entry((key, (GUARANTEE != FRESH).then_some(client))).or_default()
+    }
+
+    /// A version reflects itself and its ancestors. With last write wins, it reflects all that were created before it.
+    fn unreflected(&self, mut due: Vec<Due>, found: &[VersionId]) -> Vec<Due> {
+        if self.last_write_wins {
+            let newest = found.iter().filter_map(|id| self.lineage.place(*id)).max();
+            due.retain(|one| Some(one.place) > newest);
+        } else {
+            let wanted: Vec<VersionId> = due.iter().map(|one| one.id).collect();
+            let missing = self.lineage.missing(&wanted, found);
+            due.retain(|one| missing.contains(&one.id));
+        }
+        due
+    }
+
+    fn require(&mut self, key: Key, versions: &[VersionId], step: &ClientStep<'_, Dynamo>) {
+        let earlier = std::mem::take(self.due(key, step.client));
+        let mut due = self.unreflected(earlier, versions);
+        for &id in versions {
+            let place = self.lineage.place(id).unwrap_or(self.lineage.count());
+            due.push(Due { id, place, since: step.at });
+        }
+        *self.due(key, step.client) = due;
+    }
+
+    fn judge(&mut self, id: RequestId, call: Call, found: &[VersionId]) -> Result<(), Violation> {
+        self.siblings.push(found.len() as u64);
+        let Some(age) = call.due.last().map(|last| call.at - last.since) else { return Ok(()) };
+        let missed = self.unreflected(call.due, found);
+        let (stale, all) = &mut self.by_age[AGES.partition_point(|(_, from)| *from <= age) - 1];
+        *all += 1;
+        let Some(missed) = missed.first() else { return Ok(()) };
+        *stale += 1;
+        self.missed_ages.push((call.at - missed.since).0);
+        let (property, reason) = GUARANTEES[GUARANTEE];
+        let (key, write) = (call.key, self.lineage.show(missed.id));
+        let why =
+            format!("the read {id} of {key:?} missed the write {write}, which {reason} before");
+        Err(Violation { property, why })
+    }
+
+    fn ended(
+        &mut self,
+        id: RequestId,
+        ending: &Ending<Reply>,
+        step: &ClientStep<'_, Dynamo>,
+    ) -> Result<(), Violation> {
+        let Some(call) = self.open.remove(&id) else { return Ok(()) };
+        match ending {
+            Ending::Ok(Reply::Written(context)) if GUARANTEE != MONOTONIC => {
+                self.require(call.key, &context.versions, step);
+            }
+            Ending::Ok(Reply::Values(_, context)) => {
+                if GUARANTEE == MONOTONIC {
+                    self.require(call.key, &context.versions, step);
+                }
+                self.judge(id, call, &context.versions)?;
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+impl<const GUARANTEE: usize> Invariant<Dynamo> for Reads<GUARANTEE> {
+    const PROPERTIES: &'static [&'static str] = &[GUARANTEES[GUARANTEE].0];
+
+    fn check(&mut self, nodes: &Nodes<Dynamo>, step: &Step<'_, Dynamo>) -> Result<(), Violation> {
+        if let Some(node) = nodes.process(step.machine) {
+            self.last_write_wins = node.config.conflicts == Conflicts::LastWriteWins;
+        }
+        self.lineage.note(step);
+        Ok(())
+    }
+
+    fn check_client(&mut self, step: &ClientStep<'_, Dynamo>) -> Result<(), Violation> {
+        for effect in step.effects {
+            match effect {
+                ClientEffect::Invoke { id, op } => {
+                    let due = self.due(op.key, step.client).clone();
+                    self.open.insert(*id, Call { key: op.key, at: step.at, due });
+                }
+                ClientEffect::Return { id, ending } => self.ended(*id, ending, step)?,
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn add_measures(&self, _: &Nodes<Dynamo>, _: Time, outcome: &mut Outcome) {
+        if GUARANTEE != FRESH {
+            return;
+        }
+        let stale = self.missed_ages.len() as u64;
+        outcome.count("stale-gets", stale);
+        outcome.ratio("stale-share", stale, self.by_age.iter().map(|(_, all)| all).sum());
+        for ((name, _), (stale, all)) in AGES.into_iter().zip(self.by_age) {
+            outcome.ratio(name, stale, all);
+        }
+        outcome.distribution("missed-write-age", &self.missed_ages);
+        outcome.distribution("siblings", &self.siblings);
+    }
+}

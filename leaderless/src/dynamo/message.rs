@@ -1,0 +1,135 @@
+//! The messages between nodes.
+
+use super::version::Siblings;
+use crate::store::{Key, Store};
+use serde::Serialize;
+use sim_core::{NodeId, Request};
+use std::collections::BTreeMap;
+use std::fmt;
+
+/// Identifies one round of reads or writes. It is random, so that answers from before a restart match no round.
+pub type RoundId = u64;
+
+pub type Copies = BTreeMap<Key, Siblings>;
+
+#[derive(Clone, PartialEq, Eq, Hash, Serialize)]
+pub enum Message {
+    /// Asks a replica to coordinate a request.
+    Forward(Request<Store>),
+    Read {
+        round: RoundId,
+        key: Key,
+    },
+    ReadReply {
+        round: RoundId,
+        key: Key,
+        siblings: Siblings,
+    },
+    /// The hint names the replica for which the receiver substitutes.
+    Write {
+        round: RoundId,
+        key: Key,
+        siblings: Siblings,
+        hint: Option<NodeId>,
+    },
+    WriteAck {
+        round: RoundId,
+    },
+    /// What read repair or anti-entropy found missing at the receiver.
+    Repair(Copies),
+    Handoff {
+        key: Key,
+        siblings: Siblings,
+    },
+    HandoffAck {
+        key: Key,
+        digest: u64,
+    },
+    /// Branches of one level of a Merkle tree, with their hashes.
+    Hashes(Vec<(u32, u64)>),
+    /// Leaves that differ, with the sender's keys in them.
+    Leaves {
+        leaves: Vec<u32>,
+        copies: Copies,
+    },
+    Probe,
+    /// The answer to a probe or to a forwarded request.
+    Alive,
+}
+
+pub const KINDS: &[&str] = &[
+    "forward",
+    "read",
+    "read-reply",
+    "write",
+    "write-ack",
+    "repair",
+    "handoff",
+    "handoff-ack",
+    "hashes",
+    "leaves",
+    "probe",
+    "alive",
+];
+
+impl Message {
+    pub fn kind(&self) -> usize {
+        match self {
+            Message::Forward(_) => 0,
+            Message::Read { .. } => 1,
+            Message::ReadReply { .. } => 2,
+            Message::Write { .. } => 3,
+            Message::WriteAck { .. } => 4,
+            Message::Repair(_) => 5,
+            Message::Handoff { .. } => 6,
+            Message::HandoffAck { .. } => 7,
+            Message::Hashes(_) => 8,
+            Message::Leaves { .. } => 9,
+            Message::Probe => 10,
+            Message::Alive => 11,
+        }
+    }
+
+    pub fn bytes(&self) -> u32 {
+        32 + match self {
+            Message::Forward(request) => 16 + request.op.context.clock.bytes(),
+            Message::ReadReply { siblings, .. }
+            | Message::Write { siblings, .. }
+            | Message::Handoff { siblings, .. } => siblings.bytes(),
+            Message::Repair(copies) | Message::Leaves { copies, .. } => {
+                copies.values().map(|siblings| 8 + siblings.bytes()).sum()
+            }
+            Message::Hashes(hashes) => 12 * hashes.len() as u32,
+            _ => 0,
+        }
+    }
+}
+
+/// Keys with their siblings: `x = 1 [1,0,0] | 2 [0,1,0]; y = 3 [0,0,1]`.
+pub fn show<'a>(copies: impl IntoIterator<Item = (&'a Key, &'a Siblings)>) -> String {
+    let shown = copies.into_iter().map(|(key, siblings)| format!("{key:?} = {siblings:?}"));
+    shown.collect::<Vec<_>>().join("; ")
+}
+
+impl fmt::Debug for Message {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(KINDS[self.kind()])?;
+        match self {
+            Message::Forward(request) => write!(f, " {} {:?}", request.id, request.op),
+            Message::Read { key, .. } | Message::HandoffAck { key, .. } => write!(f, " {key:?}"),
+            Message::Write { key, siblings, hint: Some(replica), .. } => {
+                write!(f, " for {replica}: {key:?} = {siblings:?}")
+            }
+            Message::ReadReply { key, siblings, .. }
+            | Message::Write { key, siblings, .. }
+            | Message::Handoff { key, siblings } => write!(f, " {key:?} = {siblings:?}"),
+            Message::Repair(copies) | Message::Leaves { copies, .. } => {
+                write!(f, " {}", show(copies))
+            }
+            Message::Hashes(hashes) => {
+                hashes.iter().try_for_each(|(branch, _)| write!(f, " #{branch}"))
+            }
+            Message::WriteAck { .. } | Message::Probe | Message::Alive => Ok(()),
+        }
+    }
+}

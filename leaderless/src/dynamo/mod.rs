@@ -1,0 +1,179 @@
+//! A store without a leader, after DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007.
+//!
+//! | section | file | contents |
+//! |---|---|---|
+//! | 4.2, 4.3 | `ring` | which nodes store a key |
+//! | 4.4 | `version`, `replica` | versions, siblings and their storage |
+//! | 4.5 | `coordinator`, `quorum` | the steps of a request; one round of reads or writes |
+//! | 4.6 | `handoff` | substitutes return what they accepted for a replica |
+//! | 4.7 | `merkle`, `anti_entropy` | replicas find and repair their differences |
+//!
+//! The ring is fixed, and tombstones stay forever. Each node decides from its own timeouts which others are down.
+
+mod anti_entropy;
+mod bugs;
+mod config;
+mod coordinator;
+mod handoff;
+mod invariants;
+mod merkle;
+mod message;
+mod protocol;
+mod quorum;
+mod replica;
+mod ring;
+mod version;
+
+use crate::store::{Key, Store};
+use bugs::{Bug, Bugs};
+use config::Config;
+use merkle::MerkleTree;
+use message::{Message, RoundId};
+use quorum::Round;
+use replica::Stored;
+use ring::Ring;
+use serde::Serialize;
+use sim_core::{Context, NodeId, Process, Request, Span, Time};
+use std::collections::BTreeMap;
+use version::Siblings;
+
+const MOST_NODES: u32 = 64;
+
+type Ctx = Context<Dynamo>;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Dynamo {
+    me: NodeId,
+    config: Config,
+    bugs: Bugs,
+    ring: Ring,
+    /// The only state that is on disk.
+    data: BTreeMap<Key, Stored>,
+    /// The number of records on disk.
+    records: usize,
+    /// For each peer, a tree over the keys of which both nodes are replicas.
+    trees: BTreeMap<NodeId, MerkleTree>,
+    last_partner: NodeId,
+    rounds: BTreeMap<RoundId, Round>,
+    /// Since when each node owes an answer.
+    silent: BTreeMap<NodeId, Time>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Timer {
+    /// The earliest timeout of all rounds.
+    Timeout,
+    Repair,
+}
+
+impl Dynamo {
+    fn replicas(&self, key: Key) -> Vec<NodeId> {
+        self.ring.preference_list(key).take(self.config.n as usize).collect()
+    }
+
+    /// Sends a message that needs an answer.
+    fn ask(&mut self, node: NodeId, message: Message, ctx: &mut Ctx) {
+        self.silent.entry(node).or_insert(ctx.now());
+        ctx.send(node, message);
+    }
+
+    fn suspects(&self, node: NodeId, now: Time) -> bool {
+        self.silent.get(&node).is_some_and(|since| *since + self.config.timeout <= now)
+    }
+
+    fn on_repair_timer(&mut self, ctx: &mut Ctx) {
+        let now = ctx.now();
+        for node in ctx.peers().filter(|node| self.suspects(*node, now)) {
+            ctx.send(node, Message::Probe);
+        }
+        self.compact(ctx);
+        self.hand_off(ctx);
+        self.start_anti_entropy(ctx);
+        ctx.set_timer(Timer::Repair, self.config.repair_interval);
+    }
+}
+
+impl Process for Dynamo {
+    type Message = Message;
+    type Timer = Timer;
+    type Record = (Key, Stored);
+    type Service = Store;
+    type Config = Config;
+
+    const KINDS: &'static [&'static str] = message::KINDS;
+
+    fn boot(config: &Config, disk: &[(Key, Stored)], ctx: &mut Ctx) -> Dynamo {
+        let mut node = Dynamo {
+            me: ctx.id(),
+            config: config.within(ctx.nodes()),
+            bugs: Bugs::of(&config.bugs),
+            ring: Ring::new(ctx.nodes(), config.virtual_nodes),
+            data: BTreeMap::new(),
+            records: disk.len(),
+            trees: BTreeMap::new(),
+            last_partner: ctx.id(),
+            rounds: BTreeMap::new(),
+            silent: BTreeMap::new(),
+        };
+        disk.iter().for_each(|(key, stored)| node.remember(*key, stored.clone()));
+        let first = ctx.rng().within(Span::ZERO, config.repair_interval);
+        ctx.set_timer(Timer::Repair, first);
+        node
+    }
+
+    fn on_request(&mut self, request: &Request<Store>, ctx: &mut Ctx) {
+        self.route(request, ctx);
+    }
+
+    fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut Ctx) {
+        self.silent.remove(&from);
+        match message {
+            Message::Forward(request) => {
+                ctx.send(from, Message::Alive);
+                self.coordinate(request, ctx);
+            }
+            &Message::Read { round, key } => {
+                ctx.send(from, Message::ReadReply { round, key, siblings: self.siblings(key) });
+            }
+            Message::ReadReply { round, siblings, .. } => {
+                self.on_answer(*round, from, siblings, ctx);
+            }
+            Message::Write { round, key, siblings, hint } => {
+                self.store(*key, siblings, *hint, ctx);
+                ctx.send(from, Message::WriteAck { round: *round });
+            }
+            Message::WriteAck { round } => self.on_answer(*round, from, &Siblings::default(), ctx),
+            Message::Repair(copies) => {
+                for (key, siblings) in copies {
+                    self.repair(*key, siblings, Bug::RepairOverwrites, ctx);
+                }
+            }
+            Message::Handoff { key, siblings } => self.on_handoff(from, *key, siblings, ctx),
+            Message::HandoffAck { key, digest } => self.on_handoff_ack(from, *key, *digest, ctx),
+            Message::Hashes(hashes) => self.on_hashes(from, hashes, ctx),
+            Message::Leaves { leaves, copies } => self.on_leaves(from, leaves, copies, ctx),
+            Message::Probe => ctx.send(from, Message::Alive),
+            Message::Alive => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx) {
+        match timer {
+            Timer::Timeout => self.on_timeout(ctx),
+            Timer::Repair => self.on_repair_timer(ctx),
+        }
+    }
+
+    fn kind(message: &Message) -> usize {
+        message.kind()
+    }
+
+    fn size(message: &Message) -> u32 {
+        message.bytes()
+    }
+
+    /// The first keys. A trace with all keys in every step would be too large.
+    fn glance(&self) -> String {
+        message::show(self.data.iter().take(16).map(|(key, stored)| (key, &stored.siblings)))
+    }
+}

@@ -1,0 +1,194 @@
+//! One round of reads or writes: which nodes the coordinator asks, and when it has a quorum (sections 4.5 and 4.6).
+
+use super::bugs::Bug;
+use super::config::FanOut;
+use super::message::{Message, RoundId};
+use super::version::Siblings;
+use super::{Ctx, Dynamo, Timer};
+use crate::store::{Reply, Store};
+use serde::Serialize;
+use sim_core::{NodeId, Request, Time};
+use std::collections::BTreeMap;
+
+/// A round ends after this many timeouts. The client's own timeout then leads to a retry.
+pub const ATTEMPTS: u64 = 10;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum Phase {
+    Read,
+    /// The client gets this reply after W acknowledgements.
+    Write(Reply),
+}
+
+/// A replica, and the node that is asked for it: the replica itself or a substitute.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+struct Seat {
+    replica: NodeId,
+    node: NodeId,
+}
+
+impl Seat {
+    fn hint(self) -> Option<NodeId> {
+        (self.node != self.replica).then_some(self.replica)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Round {
+    pub request: Request<Store>,
+    pub phase: Phase,
+    /// What is written, or what has been read so far.
+    pub siblings: Siblings,
+    /// The nodes that have answered. For a read, with the digest of their copy.
+    pub answers: BTreeMap<NodeId, u64>,
+    /// Whether it has had its quorum. It stays open for read repair and for substitutes.
+    pub is_decided: bool,
+    /// The coordinator has the first.
+    seats: Vec<Seat>,
+    /// How many of the seats are asked.
+    asked: usize,
+    attempts: u64,
+    timeout: Time,
+}
+
+impl Round {
+    /// The nodes that lack something which a read has found.
+    pub fn outdated(&self) -> impl Iterator<Item = NodeId> {
+        let newest = self.siblings.digest();
+        self.answers.iter().filter(move |(_, digest)| **digest != newest).map(|(node, _)| *node)
+    }
+
+    /// The indexes of the seats that owe an answer.
+    fn unanswered(&self) -> Vec<usize> {
+        (0..self.asked).filter(|at| !self.answers.contains_key(&self.seats[*at].node)).collect()
+    }
+}
+
+impl Dynamo {
+    pub(super) fn start_round(
+        &mut self,
+        request: &Request<Store>,
+        phase: Phase,
+        siblings: Siblings,
+        ctx: &mut Ctx,
+    ) {
+        let replicas = self.replicas(request.op.key);
+        let shuffled = ctx.rng().choose(&replicas, replicas.len());
+        let mut seats: Vec<Seat> =
+            shuffled.into_iter().map(|node| Seat { replica: node, node }).collect();
+        seats.sort_by_key(|seat| (seat.node != self.me, self.suspects(seat.node, ctx.now())));
+        seats[0].node = self.me;
+        if phase != Phase::Read {
+            self.store(request.op.key, &siblings, seats[0].hint(), ctx);
+        }
+        let mut round = Round {
+            request: request.clone(),
+            asked: match self.config.fan_out {
+                FanOut::All => seats.len(),
+                FanOut::Quorum => self.quorum(&phase),
+            },
+            answers: [(self.me, siblings.digest())].into(),
+            phase,
+            siblings,
+            is_decided: false,
+            seats,
+            attempts: 0,
+            timeout: Time::NEVER,
+        };
+        if self.rounds.is_empty() {
+            ctx.set_timer(Timer::Timeout, self.config.timeout);
+        }
+        let id = ctx.rng().bits();
+        self.attempt(id, &mut round, ctx);
+        self.advance(id, round, ctx);
+    }
+
+    fn quorum(&self, phase: &Phase) -> usize {
+        match phase {
+            Phase::Read if self.bugs.on(Bug::ReadOneOfR) => 1,
+            Phase::Read => self.config.r as usize,
+            Phase::Write(_) => self.config.w as usize,
+        }
+    }
+
+    /// Asks the nodes that have not answered. After the quorum, only new substitutes for a write are asked.
+    fn attempt(&mut self, id: RoundId, round: &mut Round, ctx: &mut Ctx) -> bool {
+        round.attempts += 1;
+        round.timeout = ctx.now() + self.config.timeout;
+        let (key, mut has_asked) = (round.request.op.key, false);
+        for at in round.unanswered() {
+            match self.substitute(round, round.seats[at], ctx.now()) {
+                Some(node) => round.seats[at].node = node,
+                None if round.is_decided => continue,
+                None => {}
+            }
+            let (seat, siblings) = (round.seats[at], round.siblings.clone());
+            let message = match round.phase {
+                Phase::Read => Message::Read { round: id, key },
+                Phase::Write(_) => Message::Write { round: id, key, siblings, hint: seat.hint() },
+            };
+            self.ask(seat.node, message, ctx);
+            has_asked = true;
+        }
+        has_asked
+    }
+
+    /// The next healthy and free node on the ring, if the node in this seat must be replaced.
+    fn substitute(&self, round: &Round, seat: Seat, now: Time) -> Option<NodeId> {
+        let is_allowed = match round.phase {
+            Phase::Read => self.config.sloppy && !round.is_decided,
+            Phase::Write(_) => self.config.sloppy || self.bugs.on(Bug::QuorumCountsHints),
+        };
+        if !is_allowed || !self.suspects(seat.node, now) {
+            return None;
+        }
+        let others = self.ring.preference_list(round.request.op.key).skip(round.seats.len());
+        let mut healthy =
+            [seat.replica].into_iter().chain(others).filter(|node| !self.suspects(*node, now));
+        healthy.find(|node| round.seats.iter().all(|seat| seat.node != *node))
+    }
+
+    pub(super) fn on_answer(&mut self, id: RoundId, from: NodeId, found: &Siblings, ctx: &mut Ctx) {
+        let Some(mut round) = self.rounds.remove(&id) else { return };
+        round.siblings.merge(found);
+        round.answers.insert(from, found.digest());
+        self.advance(id, round, ctx);
+    }
+
+    /// Acts on the answers so far, and keeps the round if it waits for more.
+    fn advance(&mut self, id: RoundId, mut round: Round, ctx: &mut Ctx) {
+        if !round.is_decided
+            && round.answers.len() >= self.quorum(&round.phase)
+            && (round.phase != Phase::Read || self.satisfies_session(&round))
+        {
+            round.is_decided = true;
+            self.on_quorum(&round, ctx);
+        }
+        if round.is_decided && round.unanswered().is_empty() {
+            self.on_round_end(&round, ctx);
+        } else {
+            self.rounds.insert(id, round);
+        }
+    }
+
+    pub(super) fn on_timeout(&mut self, ctx: &mut Ctx) {
+        for (id, mut round) in std::mem::take(&mut self.rounds) {
+            if round.timeout > ctx.now() || self.retry(id, &mut round, ctx) {
+                self.rounds.insert(id, round);
+            } else {
+                self.on_round_end(&round, ctx);
+            }
+        }
+        if let Some(next) = self.rounds.values().map(|round| round.timeout).min() {
+            ctx.set_timer(Timer::Timeout, next.since(ctx.now()));
+        }
+    }
+
+    /// Returns whether the round goes on.
+    fn retry(&mut self, id: RoundId, round: &mut Round, ctx: &mut Ctx) -> bool {
+        if !round.is_decided {
+            round.asked = round.seats.len();
+        }
+        round.attempts < ATTEMPTS && self.attempt(id, round, ctx)
+    }
+}

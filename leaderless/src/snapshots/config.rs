@@ -1,0 +1,65 @@
+//! The options that a scenario can set.
+
+use super::bugs::Bug;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use sim_core::{Span, SpanRange};
+
+/// The options of the snapshot algorithm and of the application that it observes.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+pub struct Config {
+    /// What the nodes do.
+    pub application: Application,
+    /// The time between two steps of the application at one node.
+    pub think: SpanRange,
+    /// How many nodes start snapshots, counted from n1.
+    pub initiators: u32,
+    /// The time from the end of a snapshot until its initiator starts the next.
+    pub interval: Span,
+    /// Whether channels deliver in the order of sending, as the algorithm requires.
+    pub fifo: bool,
+    /// How often a channel sends unacknowledged messages again.
+    pub retry: Span,
+    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    pub bugs: Vec<Bug>,
+}
+
+/// What the nodes do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Application {
+    /// Each starts with 1000 and sends random amounts to the others.
+    Money,
+    /// Each holds its own lock while it waits for that of a random other node.
+    Locks,
+    /// The same, but only for nodes with a higher number, which prevents deadlocks.
+    OrderedLocks,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Config {
+            application: Application::Money,
+            think: SpanRange::millis(5, 50),
+            initiators: 1,
+            interval: Span::millis(200),
+            fifo: true,
+            retry: Span::millis(200),
+            bugs: Vec::new(),
+        }
+    }
+}
+
+impl Config {
+    /// The first invalid option and how to correct it, if there is one.
+    pub fn complaint(&self) -> Option<String> {
+        if self.initiators == 0 {
+            return Some("initiators is 0; write at least 1".into());
+        }
+        let times =
+            [("think", self.think.from), ("interval", self.interval), ("retry", self.retry)];
+        let (name, time) = times.into_iter().find(|(_, time)| *time < Span::millis(1))?;
+        Some(format!("{name} is {time}; write at least 1ms"))
+    }
+}

@@ -1,0 +1,79 @@
+//! The messages between nodes, and the result that an initiator writes down.
+
+use super::application::Note;
+use super::global_state::{GlobalState, Part};
+use serde::Serialize;
+use sim_core::{NodeId, NodeSet};
+use std::fmt;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct SnapshotId {
+    pub initiator: NodeId,
+    pub number: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum Payload {
+    Note(Note),
+    Marker(SnapshotId),
+    /// What the sender has recorded, for the initiator.
+    Part(SnapshotId, Box<Part>),
+}
+
+/// Both have a sequence number of the channel.
+#[derive(Clone, PartialEq, Eq, Hash, Serialize)]
+pub enum Packet {
+    Data(u32, Payload),
+    Ack(u32),
+}
+
+/// A complete snapshot with the initiator's conclusion.
+#[derive(Clone, PartialEq, Eq, Hash, Serialize)]
+pub struct Snapshot {
+    pub id: SnapshotId,
+    pub state: GlobalState,
+    pub deadlocked: NodeSet,
+}
+
+pub const KINDS: &[&str] = &["transfer", "request", "grant", "marker", "part", "ack"];
+
+impl Packet {
+    pub fn kind(&self) -> usize {
+        match self {
+            Packet::Data(_, Payload::Note(Note::Transfer(_))) => 0,
+            Packet::Data(_, Payload::Note(Note::Request)) => 1,
+            Packet::Data(_, Payload::Note(Note::Grant)) => 2,
+            Packet::Data(_, Payload::Marker(_)) => 3,
+            Packet::Data(_, Payload::Part(..)) => 4,
+            Packet::Ack(_) => 5,
+        }
+    }
+}
+
+impl fmt::Debug for SnapshotId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "snapshot {} of {}", self.number, self.initiator)
+    }
+}
+
+impl fmt::Debug for Packet {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (Packet::Data(number, _) | Packet::Ack(number)) = self;
+        write!(f, "{} #{number}", KINDS[self.kind()])?;
+        match self {
+            Packet::Data(_, Payload::Note(Note::Transfer(amount))) => write!(f, ": {amount}"),
+            Packet::Data(_, Payload::Marker(id) | Payload::Part(id, _)) => write!(f, ": {id:?}"),
+            _ => Ok(()),
+        }
+    }
+}
+
+impl fmt::Debug for Snapshot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Snapshot { id, state, deadlocked } = self;
+        if !deadlocked.is_empty() {
+            return write!(f, "{id:?}: deadlock of {deadlocked}");
+        }
+        write!(f, "{id:?}: money {}, of which {} in flight", state.money(), state.money_in_flight())
+    }
+}

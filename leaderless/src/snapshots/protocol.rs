@@ -1,0 +1,83 @@
+//! The snapshot algorithm as a `Protocol`: its promises and time limits.
+
+use super::ChandyLamport;
+use super::bugs::Bug;
+use super::config::Config;
+use super::invariants::{ConsistentCut, Money, NoPhantom, Wire};
+use protocols::promise::CRASH_RECOVERY;
+use protocols::{ClosedForm, Promise, Protocol};
+use sim_core::fault::{FaultKind, Target};
+use sim_core::{Nodes, Settings, Span, Time};
+use std::ops::RangeInclusive;
+
+const WITH_FIFO: [(&str, &str); 5] = [
+    ("consistent-cut", "a snapshot that has the receipt of a message also has its sending"),
+    ("channel-states", "a recorded channel has exactly the messages that cross the cut"),
+    ("snapshot-total", "a snapshot has all the money, at the nodes or in the channels"),
+    ("no-phantom-deadlock", "a node that a snapshot shows in a deadlock waits forever"),
+    ("deadlock-detected", "a snapshot shows every deadlock that existed at its start"),
+];
+
+impl Protocol for ChandyLamport {
+    type Safety = (ConsistentCut, Money, NoPhantom, Wire);
+
+    const ENDINGS: &'static [&'static str] = &["snapshot-ends"];
+
+    const CLOSED_FORMS: &'static [ClosedForm] = &[ClosedForm {
+        measure: "markers-per-snapshot",
+        formula: "n(n - 1)",
+        of: |n| n * n.saturating_sub(1),
+        about: "one marker on each directed channel",
+    }];
+
+    fn about() -> &'static str {
+        "consistent snapshots that count money and detect deadlocks (Chandy and Lamport, 1985)"
+    }
+
+    fn promises(config: &Config) -> Vec<Promise> {
+        let mut under = CRASH_RECOVERY.to_vec();
+        under.retain(|kind| !kind.is_crash() && *kind != FaultKind::Restart);
+        let ends = ("snapshot-ends", "after all faults have healed, every snapshot ends in time");
+        Promise::all_under(&under, WITH_FIFO.into_iter().filter(|_| config.fifo).chain([ends]))
+    }
+
+    protocols::plants!(Bug);
+
+    fn roles() -> Vec<(&'static str, Target)> {
+        Vec::new()
+    }
+
+    fn sizes() -> RangeInclusive<u32> {
+        2..=32
+    }
+
+    /// A snapshot needs every node.
+    fn tolerating(faults: u32) -> u32 {
+        if faults == 0 { 2 } else { u32::MAX }
+    }
+
+    fn can_go_on(nodes: &Nodes<Self>) -> bool {
+        nodes.live().count() == nodes.len()
+    }
+
+    fn unfinished(
+        (.., wire): &Self::Safety,
+        _: &Nodes<Self>,
+        before: Time,
+    ) -> Vec<(&'static str, String)> {
+        wire.open_since(before).map(|id| ("snapshot-ends", format!("{id:?} did not end"))).collect()
+    }
+
+    /// Two waves of markers and the parts, each with many retries.
+    fn settle(config: &Config, settings: &Settings) -> Span {
+        (config.retry + settings.network.longest_delay()) * 40 + Span::secs(2)
+    }
+
+    fn shortest_timer(config: &Config) -> Span {
+        config.think.from.min(config.retry).min(config.interval)
+    }
+
+    fn complaint(config: &Config) -> Option<String> {
+        config.complaint()
+    }
+}

@@ -1,0 +1,82 @@
+//! What a partition costs a business. Only the answers to clients count, so the measures fit any store.
+
+use super::{Action, Item, Key, Op, Reply, Store, Value};
+use checkers::model::{ClientAct, ClientCheck, Found};
+use sim_core::{ClientEffect, Ending, RequestId, Span, Time};
+use std::collections::BTreeMap;
+
+/// A younger like may still be on its way to the replica that is read.
+const GRACE: Span = Span::secs(2);
+
+#[derive(Default)]
+pub struct Damage {
+    open: BTreeMap<RequestId, (Time, Op)>,
+    unserved: u64,
+    /// For keys with a limit: the confirmed items, and the limit.
+    sold: BTreeMap<Key, (Value, u32)>,
+    likes: Vec<(Time, Item)>,
+    /// The start and the result of the last read of the likes.
+    last_count: Option<(Time, Value)>,
+}
+
+impl Damage {
+    fn ended(&mut self, id: RequestId, ending: &Ending<Reply>, now: Time) {
+        let Some((called, op)) = self.open.remove(&id) else { return };
+        let Ending::Ok(reply) = ending else {
+            self.unserved += 1;
+            return;
+        };
+        match (op.key, op.action, reply) {
+            (Key::LIKES, Action::Add { item, .. }, Reply::Written(_)) => {
+                self.likes.push((now, item));
+            }
+            (Key::LIKES, _, Reply::Values(values, _)) => {
+                self.last_count = Some((called, Value::union(values)));
+            }
+            (key, Action::Add { item, limit: Some(limit) }, Reply::Written(_)) => {
+                let (sold, highest) = self.sold.entry(key).or_default();
+                sold.add(item, None);
+                *highest = limit.max(*highest);
+            }
+            _ => {}
+        }
+    }
+
+    fn beyond_limit(&self, key: Key) -> Option<u64> {
+        self.sold.get(&key).map(|(sold, limit)| sold.total().saturating_sub((*limit).into()))
+    }
+
+    fn lost_likes(&self) -> Option<u64> {
+        let (read, counted) = self.last_count.as_ref()?;
+        let due = self.likes.iter().filter(|(at, _)| *at + GRACE <= *read);
+        Some(due.filter(|(_, like)| !counted.contains(*like)).count() as u64)
+    }
+}
+
+impl ClientCheck<Store> for Damage {
+    fn see(&mut self, act: &ClientAct<'_, Store>) {
+        for effect in act.effects {
+            match effect {
+                ClientEffect::Invoke { id, op } => {
+                    drop(self.open.insert(*id, (act.at, op.clone())))
+                }
+                ClientEffect::Return { id, ending } => self.ended(*id, ending, act.at),
+                _ => {}
+            }
+        }
+    }
+
+    fn found(&self) -> Vec<Found> {
+        Vec::new()
+    }
+
+    fn counts(&self) -> Vec<(&'static str, u64)> {
+        let counts = [
+            ("unserved", Some(self.unserved)),
+            ("overdraft", self.beyond_limit(Key::ACCOUNT)),
+            ("oversold-seats", self.beyond_limit(Key::SEATS)),
+            ("lost-likes", self.lost_likes()),
+        ];
+        counts.into_iter().filter_map(|(name, count)| Some((name, count?))).collect()
+    }
+}

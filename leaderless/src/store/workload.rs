@@ -1,0 +1,175 @@
+//! The clients of the store: what they ask, and the contexts that they remember.
+
+use super::{Action, CausalContext, Item, Key, Op, Reply, Store};
+use crate::vector_clock::VectorClock;
+use checkers::client::{Ended, Sends, Workload};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use sim_core::{Chance, ClientContext, Ending, NodeId, Rng};
+use std::collections::BTreeMap;
+use std::num::NonZeroU16;
+
+/// A client reads a key after this many puts. Each put without a read adds a sibling.
+const BLIND_PUTS: u32 = 8;
+const LARGEST_WITHDRAWAL: u64 = 100;
+
+/// What clients use the store for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Business {
+    /// Replace and delete values.
+    Objects,
+    /// Add articles to shopping carts.
+    Carts,
+    /// Withdraw from one account if its balance allows it.
+    Withdrawals,
+    /// Like one post.
+    Likes,
+    /// Buy a ticket if a seat is free.
+    Tickets,
+    /// Withdrawals, likes and tickets in equal shares.
+    Shop,
+}
+
+/// The options of the store's clients.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+pub struct StoreLoad {
+    /// What clients use the store for. Each load sets this to its own name.
+    business: Business,
+    /// The number of objects or carts.
+    keys: NonZeroU16,
+    /// The probability that an operation is a write.
+    writes: Chance,
+    /// The probability that a write of an object deletes it.
+    deletes: Chance,
+    /// The opening balance of the account. A withdrawal takes 1 to 100.
+    balance: u32,
+    /// The number of seats.
+    seats: u32,
+    /// Whether c1 always asks n1, c2 asks n2, and so on. Otherwise clients ask a random node.
+    sticky: bool,
+}
+
+impl Default for StoreLoad {
+    fn default() -> Self {
+        StoreLoad {
+            business: Business::Objects,
+            keys: NonZeroU16::new(3).expect("not zero"),
+            writes: Chance::percent(50),
+            deletes: Chance::percent(0),
+            balance: 1_000,
+            seats: 20,
+            sticky: false,
+        }
+    }
+}
+
+/// What a client remembers of one key.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+struct Session {
+    last_read: CausalContext,
+    puts_since: u32,
+    /// Everything that the client has read or written.
+    seen: VectorClock,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Customer {
+    load: StoreLoad,
+    /// Grows by the number of clients, so that all items differ.
+    next_item: u64,
+    clients: u32,
+    nearest: NodeId,
+    sessions: BTreeMap<Key, Session>,
+}
+
+impl Customer {
+    fn draw_write(&self, business: Business, rng: &mut Rng) -> Op {
+        let load = &self.load;
+        let item = Item { id: self.next_item, amount: 1 };
+        let add = |key, item, limit| Op::new(key, Action::Add { item, limit });
+        let key = Key(rng.below(load.keys.get().into()) as u32);
+        match business {
+            Business::Objects if rng.chance(load.deletes) => Op::new(key, Action::Put(None)),
+            Business::Objects => Op::new(key, Action::Put(Some(item))),
+            Business::Carts => add(key, item, None),
+            Business::Withdrawals => {
+                let amount = 1 + rng.below(LARGEST_WITHDRAWAL) as u32;
+                add(Key::ACCOUNT, Item { amount, ..item }, Some(load.balance))
+            }
+            Business::Likes => add(Key::LIKES, item, None),
+            Business::Tickets => add(Key::SEATS, item, Some(load.seats)),
+            Business::Shop => {
+                let parts = [Business::Withdrawals, Business::Likes, Business::Tickets];
+                self.draw_write(parts[rng.index(parts.len())], rng)
+            }
+        }
+    }
+}
+
+impl Workload for Customer {
+    type Service = Store;
+    type Load = StoreLoad;
+
+    fn loads() -> Vec<(&'static str, StoreLoad)> {
+        let load = |business| StoreLoad { business, ..StoreLoad::default() };
+        vec![
+            ("objects", load(Business::Objects)),
+            ("carts", load(Business::Carts)),
+            ("withdrawals", load(Business::Withdrawals)),
+            ("likes", load(Business::Likes)),
+            ("tickets", load(Business::Tickets)),
+            ("shop", load(Business::Shop)),
+        ]
+    }
+
+    fn new(load: &StoreLoad, index: u32, clients: u32) -> Customer {
+        Customer {
+            load: load.clone(),
+            next_item: u64::from(index) + 1,
+            clients,
+            nearest: NodeId(0),
+            sessions: BTreeMap::new(),
+        }
+    }
+
+    fn next(&mut self, ctx: &mut ClientContext<Store>) -> Op {
+        let write = self.draw_write(self.load.business, ctx.rng());
+        let session = self.sessions.entry(write.key).or_default();
+        if session.puts_since >= BLIND_PUTS || !ctx.rng().chance(self.load.writes) {
+            session.puts_since = 0;
+            return Op::new(write.key, Action::Get);
+        }
+        session.puts_since += u32::from(matches!(write.action, Action::Put(_)));
+        self.next_item += u64::from(self.clients);
+        write
+    }
+
+    fn prepare(&mut self, op: &mut Op, ctx: &ClientContext<Store>) {
+        self.nearest = NodeId(ctx.id().index() as u32 % ctx.nodes());
+        let session = self.sessions.entry(op.key).or_default();
+        match op.action {
+            Action::Put(_) => op.context = session.last_read.clone(),
+            Action::Get | Action::Add { .. } => op.context.clock = session.seen.clone(),
+        }
+    }
+
+    fn sends(&self, _: &Op) -> Sends {
+        if self.load.sticky { Sends::To(self.nearest) } else { Sends::Anywhere }
+    }
+
+    fn learn(&mut self, ended: Ended<Store>) {
+        let session = self.sessions.entry(ended.op.key).or_default();
+        match ended.ending {
+            Ending::Ok(Reply::Values(_, context)) => {
+                session.seen.merge(&context.clock);
+                session.last_read = context;
+            }
+            // The clock of a write can include siblings that the client has not seen. As the context of the next put,
+            // it would remove them.
+            Ending::Ok(Reply::Written(context)) => session.seen.merge(&context.clock),
+            _ => {}
+        }
+    }
+}
