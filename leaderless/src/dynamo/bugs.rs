@@ -1,5 +1,7 @@
 //! Planted bugs of the Dynamo-style store, which test the checkers.
 
+use super::config::{Config, Conflicts, ReadRepair};
+
 protocols::planted_bugs! {
     BlindPutOverwrites "blind-put-overwrites" ["no-lost-write"] []
         "A put without a context replaces all versions at its coordinator.",
@@ -49,4 +51,28 @@ protocols::planted_bugs! {
     MerkleIgnoresVersions "merkle-ignores-versions" ["replicas-converge"] []
         "A Merkle tree covers the number of siblings of each key, but not their contents.",
         "violates section 4.7 of the Dynamo paper";
+}
+
+impl Bug {
+    /// Turns on the feature that contains the bug, and turns off what would hide it.
+    pub fn config(self, config: &mut Config) {
+        match self {
+            Bug::TieKeepsLocal => {
+                (config.conflicts, config.sessions) = (Conflicts::LastWriteWins, false)
+            }
+            Bug::SessionIgnored => {
+                (config.conflicts, config.sessions) = (Conflicts::Siblings, true)
+            }
+            Bug::RepairNotAwaited => {
+                (config.read_repair, config.sessions) = (ReadRepair::Blocking, false)
+            }
+            Bug::MerkleIgnoresVersions => {
+                (config.anti_entropy, config.read_repair) = (true, ReadRepair::Off)
+            }
+            Bug::ActorIdReuse | Bug::HintOverwritesNewer | Bug::HintDeletedBeforeAck => {
+                config.sloppy = true
+            }
+            _ => {}
+        }
+    }
 }

@@ -69,7 +69,7 @@ impl Protocol for Dynamo {
         Promise::all_under(CRASH_RECOVERY, given.map(|(_, property, words)| (property, words)))
     }
 
-    protocols::plants!(Bug);
+    protocols::plants!(Bug, unmasked);
 
     fn roles() -> Vec<(&'static str, Target)> {
         Vec::new()

@@ -1,0 +1,146 @@
+//! Runs the protocols with and without their planted bugs, and with invalid options.
+
+use protocols::{Entry, Job, Options};
+use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, Sides, Strike, Target};
+use sim_core::outcome::{Outcome, Verdict};
+use sim_core::settings::Delay;
+use sim_core::{ClientSettings, NodeId, Settings, Span, SpanRange, Time};
+use toml::Spanned;
+use toml::de::{DeTable, DeValue};
+
+const NODES: u32 = 5;
+const SECONDS: u32 = 4;
+
+fn section(keys: &str) -> Spanned<DeValue<'_>> {
+    Spanned::new(0..0, DeValue::Table(DeTable::parse(keys).expect("TOML").into_inner()))
+}
+
+fn entry(name: &str) -> &'static dyn Entry {
+    leaderless::all().get(name).expect("it ships")
+}
+
+/// A node is cut off in each second. In the last one, it crashes instead if the protocol tolerates that.
+fn plan(entry: &dyn Entry, seed: u64) -> Plan {
+    let strike = |second: u32| {
+        let nodes = vec![Target::Node(NodeId(seed as u32 % NODES))];
+        let groups = vec![nodes.clone(), vec![Target::Rest]];
+        let mut fault = Fault::Crash { nodes, disk: DiskLoss::Synced };
+        if second + 1 < SECONDS || !entry.survives(&entry.default_options()).contains(&fault.kind())
+        {
+            fault = Fault::Cut { sides: Sides { groups, one_way: false } };
+        }
+        let at = Time::ZERO + Span::secs(second.into()) + Span::millis(300);
+        let (id, lasts) = (FaultId { fault: second + 1, nth: 1 }, Lasts::For(Span::millis(600)));
+        Strike { id, at, on: None, fault, lasts, name: None }
+    };
+    let heal = Time::ZERO + Span::secs(SECONDS.into());
+    Plan { strikes: (0..SECONDS).map(strike).collect(), heal, ..Plan::default() }
+}
+
+/// The options of the protocol and of its load, the number of clients, and the operations of each (0: no limit).
+type Setup = (&'static str, &'static str, u32, u32);
+
+fn run(
+    entry: &dyn Entry,
+    options: &Options,
+    (_, load, clients, operations): Setup,
+    seed: u64,
+) -> Outcome {
+    let plan = plan(entry, seed);
+    let mut settings = Settings { nodes: NODES, clients, ..Settings::default() };
+    settings.network.delay = Delay::Uniform(SpanRange::millis(1, 15));
+    let clients = entry.loads().first().map(|name| ClientSettings {
+        load: entry.read_load(name, section(load)).expect("a valid load"),
+        operations,
+        think: SpanRange::millis(1, 10),
+        timeout: Span::millis(150),
+        patience: Span::secs(1),
+        persists_from: plan.heal,
+        until: Time::NEVER,
+        interval: None,
+        written: None,
+        matching: Default::default(),
+    });
+    let [trace, show, digest, record, reach, write_out, brief] = [false; 7];
+    let (settle, budget, limit) = (None, 1_000, 1_000_000);
+    let job = Job {
+        seed,
+        settings,
+        options,
+        clients,
+        plan,
+        settle,
+        budget,
+        limit,
+        trace,
+        show,
+        digest,
+        record,
+        reach,
+        write_out,
+        brief,
+    };
+    entry.run(&job).outcome
+}
+
+/// Each bug violates a promise that it names, in a run in which the correct protocol keeps all promises.
+fn assert_all_bugs_are_caught(name: &str, setups: &[Setup]) {
+    let entry = entry(name);
+    let mut missed = entry.bugs();
+    missed.retain(|bug| {
+        !(0..100).zip(setups.iter().cycle()).any(|(seed, setup)| {
+            let options = entry.read_options(section(setup.0)).expect("valid options");
+            let run = |options: Option<Options>| run(entry, &options.unwrap(), *setup, seed);
+            let outcome = run(entry.plant(&options, bug.id));
+            let mut named = bug.breaks.iter().map(|property| outcome.finding(property).unwrap());
+            let is_caught = named.any(|one| one.promised && one.verdict == Verdict::Broken);
+            if is_caught {
+                let correct = run(entry.unmask(&options, bug.id));
+                assert_eq!(correct.verdict(), Verdict::Holds, "{:?}", correct.findings);
+            }
+            is_caught
+        })
+    });
+    assert_eq!(missed, []);
+}
+
+#[test]
+fn the_bugs_of_dynamo_are_caught() {
+    let setups = [
+        ("timeout = '40ms'", "keys = 10 \n deletes = '30%'", 4, 60),
+        ("n = 1 \n r = 1 \n w = 1 \n timeout = '40ms' \n repair-interval = '90ms'", "", 4, 0),
+        ("r = 1 \n w = 1", "keys = 8 \n writes = 1", 40, 1),
+        ("r = 1 \n w = 1 \n fan-out = 'quorum'", "", 4, 60),
+        ("n = 5 \n r = 1 \n w = 5", "keys = 1", 4, 40),
+        ("n = 2 \n r = 1 \n timeout = '40ms'", "", 4, 60),
+    ];
+    assert_all_bugs_are_caught("dynamo", &setups);
+}
+
+#[test]
+fn the_bugs_of_logical_clocks_are_caught() {
+    assert_all_bugs_are_caught("logical-clocks", &[("", "", 3, 0)]);
+}
+
+#[test]
+fn the_bugs_of_snapshots_are_caught() {
+    let setups =
+        [("initiators = 3", "", 0, 0), ("application = 'locks' \n interval = '5ms'", "", 0, 0)];
+    assert_all_bugs_are_caught("snapshots", &setups);
+}
+
+#[test]
+fn invalid_options_are_refused_with_advice() {
+    for (name, keys, advice) in [
+        ("dynamo", "r = 4", "r is 4; write a number from 1 to 3, or raise n"),
+        ("dynamo", "w = 0", "w is 0"),
+        ("dynamo", "merkle-depth = 64", "from 1 to 10"),
+        ("dynamo", "timeout = '0s'", "from 1ms to 1h"),
+        ("dynamo", "sessions = true \n conflicts = 'last-write-wins'", "need version vectors"),
+        ("snapshots", "think = '0s'", "at least 1ms"),
+        ("snapshots", "initiators = 0", "at least 1"),
+    ] {
+        let error = entry(name).read_options(section(keys)).expect_err(keys).to_string();
+        assert!(error.contains(advice), "{error}");
+    }
+}
