@@ -1,4 +1,4 @@
-//! Every version reaches its replicas. Clients go on writing, so the check follows versions instead of comparing copies.
+//! Every version reaches its replicas. Clients go on writing, so copies may never be equal: the check follows versions.
 
 use super::copies::{AllCopies, Change};
 use crate::checks::Measured;
