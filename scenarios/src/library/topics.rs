@@ -5,7 +5,7 @@
 pub struct Topic {
     /// What the scenarios are about.
     pub question: &'static str,
-    /// The folders. Each optional protocol has one with its name.
+    /// The folders. The list also has the name of each optional protocol.
     pub folders: &'static [&'static str],
     /// The feature that they need, if it is off by default, and whether this build has it.
     feature: Option<(&'static str, bool)>,
@@ -49,6 +49,6 @@ topics! {
     "How does a database lock its rows?" "coordination": "db-locks";
     "How do nodes notice that one has failed?" "membership": "swim" "consul";
     "How do updates spread without a leader?" "gossip": "gossip" "crdt";
-    "Do I choose consistency or availability?" "leaderless": "cap" "dynamo";
-    "Which event came first, and what was the global state?" "leaderless": "clocks" "snapshots";
+    "Do I choose consistency or availability?" "leaderless": "cap" "dynamo" "raft-store";
+    "Which event came first, and what was the global state?" "leaderless": "logical-clocks" "snapshots";
 }
