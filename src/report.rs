@@ -20,6 +20,26 @@ pub fn layout(app: &App) -> Layout {
     Layout::new(app.colour(), Some(terminal::width()))
 }
 
+/// The most nodes of a run whose steps are recorded. The steps of a larger run need gigabytes.
+const MOST_RECORDED: u32 = 20_000;
+
+/// Checks that the steps of a run can be recorded.
+///
+/// # Errors
+///
+/// When the cluster is too large.
+pub fn recordable(case: &Case<'_>) -> Result<(), String> {
+    if case.nodes <= MOST_RECORDED {
+        return Ok(());
+    }
+    let [nodes, most] = [case.nodes, MOST_RECORDED].map(|n| reports::words::count(n.into()));
+    Err(format!(
+        "this run has {nodes} nodes, but replays, pages, traces and exports show at most {most}; \
+         use fewer nodes, or get the results alone with `run --seed {}`",
+        case.seed
+    ))
+}
+
 /// The files to write for a run.
 pub struct Wanted<'a> {
     /// The HTML page.

@@ -1,8 +1,30 @@
 //! Epidemic protocols that spread updates, and the convergent data types that they merge.
+//!
+//! | module | contents |
+//! |---|---|
+//! | [`node`] | direct mail, anti-entropy and rumour mongering, for any data |
+//! | [`epidemic`] | the protocol `epidemic`: one piece of news, and the formulas for it |
+//! | [`database`] | the protocol `gossip`: keys with timestamps, and death certificates |
+//! | [`crdt`] | the protocol `crdt`: counter, set, register and list |
+//! | `spread`, `protocol` | the checks, measures and promises that all three share |
 
+mod bits;
+pub mod crdt;
+pub mod database;
+pub mod epidemic;
+pub mod node;
+mod protocol;
+mod spread;
+mod text;
+
+use node::Gossip;
 use protocols::{Catalogue, catalogue};
 
 /// The protocols of this crate.
 pub fn all() -> Catalogue {
-    catalogue! {}
+    catalogue! {
+        "gossip" => Gossip<database::Entries>,
+        "epidemic" => Gossip<epidemic::News>,
+        "crdt" => Gossip<crdt::Objects>,
+    }
 }

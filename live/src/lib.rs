@@ -23,7 +23,7 @@ use sim_core::{Span, Time};
 const STEPS: u64 = 1_000_000;
 /// The longest duration, and the highest numbers of nodes and clients, that the page can show.
 const LONGEST: Span = Span::secs(600);
-const NODES: u32 = 100;
+const NODES: u32 = 5_000;
 const CLIENTS: u32 = 100;
 
 /// What the page asks for: the run of a scenario, with changes.

@@ -154,6 +154,12 @@ pub trait Protocol: Process<Service: Model> {
         Span::secs(1)
     }
 
+    /// How often a run checks whether the cluster has recovered, if that should be more often than every 50 ms. A large
+    /// cluster takes millions of steps in this time.
+    fn check_every(_config: &Self::Config) -> Option<Span> {
+        None
+    }
+
     /// The shortest timer that the protocol sets regularly.
     fn shortest_timer(_config: &Self::Config) -> Span {
         Span::millis(1)

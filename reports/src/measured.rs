@@ -8,7 +8,7 @@ use results::measure::MEASURES;
 use results::summary::{MeasureSummary, Summary};
 
 /// The measures that every report shows, and what they mean in a few words.
-const SHOWN: [(&str, &str); 7] = [
+const SHOWN: [(&str, &str); 8] = [
     ("failover", "from a lost leader to the next commit"),
     ("election-time", "from a lost leader to the next leader"),
     ("latency", "from a request to its answer"),
@@ -16,6 +16,7 @@ const SHOWN: [(&str, &str); 7] = [
     ("recovery", "from the end of all faults to an answer"),
     ("in-doubt", "from a yes vote to the known outcome"),
     ("lock-wait", "waiting for locks of other transactions"),
+    ("spread-time", "from an update to its last arrival"),
 ];
 
 /// The width of a number.
@@ -132,6 +133,7 @@ fn numbers_of_runs(summary: &Summary, layout: Layout) -> Vec<String> {
 pub(crate) fn quantity(unit: &str, value: u64) -> String {
     match unit {
         "time" => brief(Span(value)),
+        "ratio" if (1..100).contains(&value) => format!("0.{value:03}"),
         "ratio" => words::thousandths(value),
         _ => count(value),
     }

@@ -9,15 +9,18 @@
 //! | `texts` | every text once, as a template and its numbers |
 //! | `columns` | steps, lost messages, roles and states of nodes, operations of clients |
 //! | `moments` | what happened, in sentences |
+//! | `replicas` | which node has which value of a key |
 //! | `live` | the same data for the page on which users change a run |
 
 mod columns;
 pub mod live;
 mod moments;
+mod replicas;
 mod texts;
 
 use self::columns::{Columns, Faults, Lanes, Lives};
 use self::moments::Moments;
+use self::replicas::Replicas;
 use crate::senders::Senders;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
@@ -158,6 +161,8 @@ struct Run<'a> {
     faults: Faults,
     lanes: Lanes,
     lives: Lives,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    replicas: Option<Replicas<'a>>,
     #[serde(flatten)]
     columns: Columns,
     blame: Option<Blame<'a>>,
@@ -232,6 +237,7 @@ impl<'a> Run<'a> {
             story: about.story,
             findings: findings(outcome, about.property),
             lives: Lives::of(trace, &lanes),
+            replicas: Replicas::of(trace, &lanes),
             faults,
             lanes,
             columns,

@@ -3,6 +3,8 @@
 use crate::measure::Unit;
 use crate::summary::{Expectation, Summary};
 use crate::time::{Span, Time};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// A comparison with the same seeds. All contenders are compared with the first.
@@ -45,6 +47,25 @@ pub struct Contender {
     pub measured: BTreeMap<u64, BTreeMap<String, u64>>,
     /// The course of its runs over time.
     pub rhythms: Rhythms,
+    /// What theory predicts for it.
+    pub theory: Vec<Theory>,
+}
+
+/// The value of a formula beside the measured one. Ratios are plain numbers here, not thousandths.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Theory {
+    /// The measure.
+    pub measure: String,
+    /// The formula as text.
+    pub formula: String,
+    /// What the formula counts, its assumptions and its source.
+    pub about: String,
+    /// The value of the formula.
+    pub predicted: f64,
+    /// The mean of all seeds.
+    pub mean: f64,
+    /// Twice the standard error of the mean. None with fewer than 6 seeds.
+    pub margin: Option<f64>,
 }
 
 /// The course of many runs over time, in bins of virtual time. Some runs may end within their last bin.

@@ -122,6 +122,22 @@ pub struct Outcome {
     pub reached: Option<Reached>,
     /// The time in which the cluster had to recover after all faults had healed.
     pub settle: Span,
+    /// What theory predicts for runs with these options. Comparisons show it beside what was measured.
+    #[serde(skip)]
+    pub predictions: Vec<Prediction>,
+}
+
+/// The mean of a measure over many seeds, according to a formula.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Prediction {
+    /// The name of a measure with one number.
+    pub measure: &'static str,
+    /// The formula as text: `log2 n + ln n`.
+    pub formula: &'static str,
+    /// What the formula counts, its assumptions and its source.
+    pub about: &'static str,
+    /// The value of the formula, in millionths.
+    pub millionths: u64,
 }
 
 impl Outcome {

@@ -146,6 +146,9 @@ fn run_one(
     if args.dry_run {
         return dry_run(app, course, seeds.start).map(|exit| (exit, None));
     }
+    if args.trace.is_some() || args.report.is_some() || !args.export.is_empty() {
+        report::recordable(&course.case(seeds.start))?;
+    }
     let count = seeds.end - seeds.start;
     let finds = Finds::new(course, &source.text, &args.failures);
     let progress = Progress::new(&source.name, count, app.manner.quiet || app.is_json());

@@ -52,8 +52,9 @@ pub(super) fn until_recovered<P: Protocol>(
     let end = at + *settle;
     // New membership changes may start all the time, but each of them must end.
     let mut open_change = P::open_change(world.nodes());
+    let every = P::check_every(config).unwrap_or(GLANCE).clamp(Span::millis(1), GLANCE);
     while at < end {
-        at = (at + GLANCE).min(end);
+        at = (at + every).min(end);
         if !advance(world, watch, at) {
             return Ended { at_limit: true, recovered: false, open_change };
         }

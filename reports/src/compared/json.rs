@@ -71,6 +71,7 @@ fn contender(one: &Contender) -> output::Contender {
             .collect(),
         measures: summary.measures.iter().map(measured).collect(),
         rhythm: rhythm(&one.rhythms),
+        theory: one.theory.clone(),
     }
 }
 

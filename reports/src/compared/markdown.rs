@@ -1,6 +1,6 @@
 //! A comparison as Markdown tables.
 
-use super::{differences, grows, is_shown, quantity, signed, verdict};
+use super::{differences, grows, is_shown, quantity, signed, theory, verdict};
 use crate::words::{cell, of};
 use results::compared::Compared;
 use std::fmt::Write;
@@ -22,6 +22,7 @@ pub fn markdown(compared: &Compared) -> String {
             let _ = writeln!(out, "{gap}- {}", cell(&grows(growth, line)));
         }
     }
+    add_theory(&mut out, &theory::tables(compared));
     let first = compared.contenders.first().map_or("", |one| one.name.as_str());
     for (place, other) in compared.contenders.iter().enumerate().skip(1) {
         let _ = writeln!(
@@ -47,4 +48,17 @@ pub fn markdown(compared: &Compared) -> String {
         }
     }
     out
+}
+
+fn add_theory(out: &mut String, tables: &[theory::Table]) {
+    for table in tables {
+        let (title, heads) = (cell(&table.title), theory::HEADS.join(" | "));
+        let _ = writeln!(out, "\n{title}\n\n| {heads} |\n|---|---|---|---|");
+        for row in &table.rows {
+            let _ = writeln!(out, "| {} |", row.each_ref().map(|text| cell(text)).join(" | "));
+        }
+    }
+    if !tables.is_empty() {
+        let _ = writeln!(out, "\n{}", theory::NOTE);
+    }
 }

@@ -7,11 +7,13 @@
 //! | `markdown` | tables for documents |
 //! | `json` | for machines, and for the page |
 //! | `page` | an HTML page |
+//! | `theory` | formulas beside what was measured, for `text` and `markdown` |
 
 mod json;
 mod markdown;
 mod page;
 mod text;
+mod theory;
 
 pub use json::json;
 pub use markdown::markdown;
@@ -26,7 +28,7 @@ use results::measure::Unit;
 use results::outcome::Verdict;
 
 /// The measures that a short report shows, in this order.
-const SHOWN: [&str; 13] = [
+const SHOWN: [&str; 16] = [
     "latency.p50",
     "latency.p99",
     "ok",
@@ -40,6 +42,9 @@ const SHOWN: [&str; 13] = [
     "unavailable.p50",
     "recovery.p50",
     "in-doubt.p50",
+    "spread-rounds",
+    "residue",
+    "traffic",
 ];
 
 /// Whether a short report shows this measure.

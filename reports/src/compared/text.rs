@@ -1,6 +1,6 @@
 //! A comparison for a terminal.
 
-use super::{differences, grows, is_shown, sentence, verdict};
+use super::{differences, grows, is_shown, sentence, theory, verdict};
 use crate::colour::{BAD, DIM, GOOD, NAME};
 use crate::layout::Layout;
 use crate::text::{in_runs, of_runs};
@@ -10,6 +10,7 @@ use results::outcome::Verdict;
 
 /// The differences from the first contender are shown at once for at most this many contenders, where a setting varies.
 const FEW: usize = 3;
+const MORE: &str = "\n--verbose shows how each one differs from the first.\n\n";
 
 /// The comparison for people. With `all`, it shows every measure.
 pub fn text(compared: &Compared, all: bool, layout: impl Into<Layout>) -> String {
@@ -32,6 +33,11 @@ pub fn text(compared: &Compared, all: bool, layout: impl Into<Layout>) -> String
         let before = format!("  {}{word}", pad(&contender.name, wide + 2));
         report.hanging(&before, wide.max(width(&contender.name)) + 15, &kept(contender));
     }
+    let tables = theory::tables(compared);
+    report.theory(&tables, wide);
+    if !tables.is_empty() && compared.contenders.len() > FEW && !all {
+        return report.out + MORE;
+    }
     let shown: Vec<&Growth> =
         compared.growth.iter().filter(|one| all || is_shown(&one.measure)).collect();
     if !shown.is_empty() {
@@ -44,8 +50,7 @@ pub fn text(compared: &Compared, all: bool, layout: impl Into<Layout>) -> String
         }
     }
     if !compared.growth.is_empty() && compared.contenders.len() > FEW && !all {
-        report.out.push_str("\n--verbose shows how each one differs from the first.\n\n");
-        return report.out;
+        return report.out + MORE;
     }
     for (place, other) in compared.contenders.iter().enumerate().skip(1) {
         let first = &names[0];
@@ -77,6 +82,23 @@ impl Report {
         for line in wrap(text, self.layout.width) {
             self.out.push_str(&self.layout.colour.paint(NAME, &line));
             self.out.push('\n');
+        }
+    }
+
+    /// The formulas beside what was measured. `wide` is the width of the contenders' names.
+    fn theory(&mut self, tables: &[theory::Table], wide: usize) {
+        let heads = theory::HEADS.map(String::from);
+        for table in tables {
+            self.out.push('\n');
+            self.heading(&table.title);
+            for [name, predicted, mean, difference] in [&heads].into_iter().chain(&table.rows) {
+                let name = pad(name, wide);
+                self.out += &format!("  {name}{predicted:>9}{mean:>18}{difference:>12}\n");
+            }
+        }
+        if !tables.is_empty() {
+            self.out.push('\n');
+            self.hanging("", 0, theory::NOTE);
         }
     }
 

@@ -5,6 +5,7 @@ use super::texts::Texts;
 use crate::lives::{Life, Lives as Alive};
 use crate::senders::Senders;
 use crate::steps::claim;
+use results::fact::Fact;
 use results::fault::{FaultKind, Role};
 use results::trace::{Trace, TraceCause, TraceEffect, TraceLost, TraceOperation, TraceStep};
 use results::{NodeId, RequestId, Time};
@@ -343,6 +344,10 @@ fn told(effect: &TraceEffect) -> (u8, Option<NodeId>, String) {
     match effect {
         TraceEffect::Send { to, text, .. } => (0, *to, text.clone()),
         TraceEffect::Reply { client, text } => (1, Some(*client), text.clone()),
+        // The live page reads from these texts who holds which lock.
+        TraceEffect::Claim { fact: fact @ (Fact::Enters { .. } | Fact::Leaves { .. }) } => {
+            (2, None, fact.to_string())
+        }
         TraceEffect::Claim { fact } => (2, None, claim(fact)),
         TraceEffect::Write { text } => (3, None, text.clone()),
         TraceEffect::Sync => (4, None, String::new()),
@@ -354,11 +359,23 @@ fn told(effect: &TraceEffect) -> (u8, Option<NodeId>, String) {
 }
 
 /// Rounds a time to microseconds. More digits carry no information, and would be a third of the page.
-fn rounded(at: Time) -> u64 {
+pub(super) fn rounded(at: Time) -> u64 {
     at.0 / 1_000 * 1_000
 }
 
 /// The name of a timer without its duration, which the page shows when it expires.
 fn without_length(timer: &str) -> String {
     timer.rsplit_once(" in ").map_or(timer, |(name, _)| name).to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn claims_of_locks_have_the_form_that_the_live_page_reads() {
+        let text = |fact| told(&TraceEffect::Claim { fact }).2;
+        assert_eq!(text(Fact::Enters { lock: 1, token: 7 }), "enters lock 1 with token 7");
+        assert_eq!(text(Fact::Leaves { lock: 1, token: 7 }), "leaves lock 1 with token 7");
+    }
 }

@@ -108,12 +108,7 @@ fn timers(trace: &Trace) -> Vec<Timer> {
         let (lane, at) = (node.index(), step.at.0);
         let mut stop = |timer: usize| found[timer].end = found[timer].end.min(at);
         if step.cause == TraceCause::Boot {
-            pending.retain(|(owner, _), timer| {
-                if *owner == lane {
-                    stop(*timer);
-                }
-                *owner != lane
-            });
+            pending.range((lane, "")..(lane + 1, "")).for_each(|(_, timer)| stop(*timer));
         }
         for effect in &step.effects {
             let TraceEffect::Timer { text } = effect else { continue };

@@ -1,6 +1,7 @@
 //! A comparison, as `compare --format json` prints it.
 
 use super::{Expected, Property};
+use crate::compared::Theory;
 use crate::fault::FaultKind;
 use crate::outcome::Verdict;
 use schemars::JsonSchema;
@@ -73,6 +74,9 @@ pub struct Contender {
     pub fired: Vec<Fired>,
     pub measures: Vec<Measured>,
     pub rhythm: Rhythm,
+    /// What theory predicts, beside what was measured. Left out if there is no formula.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub theory: Vec<Theory>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -4,7 +4,7 @@
 //! power with which the measure grows. The result is the median of all seeds with its confidence interval, so that one
 //! unusual seed has little influence. Next to it is the power of the protocol's own formula.
 
-use super::{FEWEST, between, quantities};
+use super::{FEWEST, between, quantities, theory};
 use crate::run::Course;
 use sim_core::compared::{Between, Closed, Contender, Growth, Line, Point};
 use sim_core::measure::Unit;
@@ -111,7 +111,20 @@ fn line(
         let (formula, about) = (form.formula.to_owned(), form.about.to_owned());
         Closed { formula, about, values: values.collect() }
     });
+    let closed = closed.or_else(|| predicted(measure, unit, &points, contenders));
     Some(Line { name: family.name.clone(), points, power, closed })
+}
+
+/// The predictions for the points of a line, if one formula gives all of them.
+fn predicted(measure: &str, unit: Unit, points: &[Point], all: &[Contender]) -> Option<Closed> {
+    let of = |point: &Point| all[point.contender].theory.iter().find(|one| one.measure == measure);
+    let first = of(points.first()?)?;
+    let value = |point| {
+        let same = of(point).filter(|one| one.formula == first.formula)?;
+        Some(libm::round(same.predicted * theory::scale(unit)) as u64)
+    };
+    let values = points.iter().map(value).collect::<Option<_>>()?;
+    Some(Closed { formula: first.formula.clone(), about: first.about.clone(), values })
 }
 
 /// The power with which a measure grows, in thousandths; none if too few seeds have the measure for every value of the

@@ -7,6 +7,7 @@
 
 mod growth;
 mod matrix;
+mod theory;
 
 pub use matrix::matrix;
 
@@ -15,7 +16,7 @@ use crate::run::Course;
 use sim_core::compared::{Between, Compared, Contender, Difference, Rhythms};
 use sim_core::measure::{MEASURES, Measure, Unit};
 use sim_core::measured::Measured as Number;
-use sim_core::outcome::{Outcome, Rhythm};
+use sim_core::outcome::{Outcome, Prediction, Rhythm};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Mutex;
@@ -27,6 +28,13 @@ const STATISTICS: [&str; 2] = ["p50", "p99"];
 /// The measures of one seed by name.
 type Measured = BTreeMap<String, u64>;
 
+/// What a comparison keeps of one run.
+struct Kept {
+    measured: Measured,
+    rhythm: Rhythm,
+    predictions: Vec<Prediction>,
+}
+
 /// Runs each contender on all seeds and compares the others with the first. `seen` is called after each run.
 pub fn compare(
     courses: &[(String, Course<'_>)],
@@ -36,16 +44,21 @@ pub fn compare(
 ) -> Compared {
     let mut contenders = Vec::new();
     for (name, course) in courses {
-        let each: Mutex<BTreeMap<u64, (Measured, Rhythm)>> = Mutex::default();
+        let each: Mutex<BTreeMap<u64, Kept>> = Mutex::default();
         let summary = course.run_all(seeds.clone(), stop, &|_, outcome| {
             seen(outcome);
             if let Ok(mut each) = each.lock() {
-                each.insert(outcome.seed, (of_one(outcome), outcome.rhythm.clone()));
+                let (rhythm, predictions) = (outcome.rhythm.clone(), outcome.predictions.clone());
+                each.insert(outcome.seed, Kept { measured: of_one(outcome), rhythm, predictions });
             }
         });
         let each = each.into_inner().unwrap_or_default();
-        let rhythms = together(each.values().map(|(_, rhythm)| rhythm));
-        let measured = each.into_iter().map(|(seed, (measured, _))| (seed, measured)).collect();
+        let rhythms = together(each.values().map(|run| &run.rhythm));
+        let predictions: Vec<_> = each.values().map(|run| &run.predictions[..]).collect();
+        let theory = theory::beside(&predictions, |name| {
+            each.values().filter_map(|run| run.measured.get(name).copied()).collect()
+        });
+        let measured = each.into_iter().map(|(seed, run)| (seed, run.measured)).collect();
         let variant = course.scenario.variant.clone().unwrap_or_default();
         contenders.push(Contender {
             name: name.clone(),
@@ -57,6 +70,7 @@ pub fn compare(
             summary,
             measured,
             rhythms,
+            theory,
         });
     }
     let mut differences = Vec::new();

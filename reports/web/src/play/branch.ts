@@ -7,6 +7,8 @@ import { lifeAt } from "../run/model/lives";
 import { OK } from "../run/model/operations";
 import type { Run } from "../run/model/run";
 import { brokenPromises } from "./promises";
+import { knowledge } from "./knowledge";
+import { locks } from "./locks";
 import type { Session } from "./session";
 import { stage } from "./stage";
 import { viewsOf } from "./view";
@@ -41,6 +43,7 @@ function longestGap(run: Run, time: number): number {
 
 export function branch(session: Session): { element: HTMLElement; render: (hasNewRun: boolean) => void } {
   const element = make("section", { class: "branch", "aria-label": "The other run" });
+  const [held, known] = [locks(), knowledge(null)];
   let draw = () => {};
   const rebuild = () => {
     const { other } = session;
@@ -58,13 +61,16 @@ export function branch(session: Session): { element: HTMLElement; render: (hasNe
     ];
     element.replaceChildren(
       make("h2", {}, other.title),
+      held.element,
       drawn.element,
+      known.element,
       make("table", {}, caption, make("thead", {}, make("tr", {}, ...heads)), make("tbody", {}, ...body)),
       make("p", { class: "actions" }, ...actions),
     );
     draw = () => {
       const time = Math.min(session.time, other.scene.end);
-      drawn.render(views(time));
+      const view = views(time);
+      for (const part of [held, drawn, known]) part.render(view);
       caption.textContent = `What differs at ${moment(time)}`;
       for (const { of, cells } of rows) {
         const values = [session.scene.run, other.scene.run].map((run) => of(run, time));

@@ -15,8 +15,10 @@ import { controls } from "./controls";
 import { type Choice, compute } from "./engine";
 import type { Start } from "./format";
 import { listenToKeys, playHelp } from "./keys";
+import { knowledge } from "./knowledge";
 import { lessonInAddress, lessons } from "./lessons";
-import { listenToStage, menu } from "./menu";
+import { locks } from "./locks";
+import { listenToStage, menu, openNode } from "./menu";
 import { promises } from "./promises";
 import { saved } from "./saved";
 import { Session } from "./session";
@@ -66,7 +68,8 @@ function mount(session: Session, data: Start): void {
   const cluster = stage(session.scene, "The cluster. Choose a node to inject a fault.");
   const notice = make("p", { class: "notice", role: "alert", hidden: "" });
   const course = lessons(session, data.lessons);
-  const parts = [promises(session), cluster, traffic(), states(session), events(session), axis(session), clients(), course] as const;
+  const [held, known] = [locks(), knowledge((node, x, y) => openNode(session, actions, node, x, y))];
+  const parts = [promises(session), cluster, traffic(), states(session), events(session), axis(session), clients(), course, held, known] as const;
   const [strip, , onTheWay, memory, happened, times, asked] = parts;
   const [buttons, scenario, other] = [controls(session, ask.open, help.toggle), saved(session, data.program), branch(session)];
   const about = make("span", { class: "quiet" });
@@ -82,7 +85,7 @@ function mount(session: Session, data: Start): void {
       make(
         "div",
         { class: "cluster" },
-        make("div", { class: "clusters" }, make("div", {}, first, cluster.element, onTheWay.element), other.element),
+        make("div", { class: "clusters" }, make("div", {}, first, held.element, cluster.element, onTheWay.element, known.element), other.element),
         make("div", { class: "scroll", tabindex: "0", role: "region", "aria-label": "Memory of the nodes" }, memory.element, asked.element),
       ),
       make("aside", {}, happened.element, scenario.element),

@@ -72,6 +72,10 @@ export function menu(session: Session): Menu {
   return { element, open, close };
 }
 
+export function openNode(session: Session, { open }: Pick<Menu, "open">, node: number, x: number, y: number): void {
+  open(nameOf(session, node), nodeItems(session, node), x, y);
+}
+
 function nodeItems(session: Session, node: number): Item[] {
   const { run } = session.scene;
   const isDown = lifeAt(run.lives, run.nodes[node]!, session.time)?.is === "down";
@@ -167,8 +171,7 @@ export function listenToStage(session: Session, { element, places, aim, messageA
     const found = nodeOf(event);
     if (found === null) return;
     const { left, bottom, width } = found.querySelector(".disc")!.getBoundingClientRect();
-    const node = Number(found.dataset.node);
-    open(name(node), nodeItems(session, node), left + width / 2, bottom + 4);
+    openNode(session, { open }, Number(found.dataset.node), left + width / 2, bottom + 4);
   };
   element.addEventListener("click", chooseNode);
   element.addEventListener("keydown", (event) => {

@@ -4,6 +4,7 @@ import { draw } from "../page/svg";
 import { make } from "../page/dom";
 import { laneName } from "../run/describe";
 import { lifeAt } from "../run/model/lives";
+import { isCrowd } from "../run/model/replicas";
 import { epochIn, link, votesIn } from "./moment";
 import { across, CLIENTS, HEIGHT, type Place, placesOf, RING, WIDTH } from "./places";
 import type { Scene } from "./engine";
@@ -23,9 +24,11 @@ export interface Stage {
 
 /** How near to a message a click must be. */
 const REACH = 12;
+/** With more clocks on their way than this, none is written. */
+const CLOCKS = 12;
 
 export function stage({ run, epoch }: Scene, name: string): Stage {
-  const places = placesOf(run.nodes.length);
+  const places = isCrowd(run) ? [] : placesOf(run.nodes.length);
   const pairs = places.length <= RING ? places.flatMap((_, a) => places.slice(a + 1).map((_, i) => [a, a + 1 + i] as const)) : [];
   const links = new Map(pairs.map(([a, b]) => [link(a, b), line(places[a]!, places[b]!)]));
   const marks = draw("g");
@@ -35,6 +38,7 @@ export function stage({ run, epoch }: Scene, name: string): Stage {
   const element = draw("svg", { class: "stage", viewBox: `0 0 ${WIDTH} ${HEIGHT}`, ...label }, ...links.values(), marks);
   if (run.clients.length > 0) element.append(...clients(run.clients.length));
   element.append(...nodes.map((one) => one.element), flights);
+  element.toggleAttribute("hidden", isCrowd(run));
   let shown: Flight[] = [];
   return {
     element,
@@ -56,6 +60,8 @@ export function stage({ run, epoch }: Scene, name: string): Stage {
       nodes.forEach((one, i) => one.render(view, i));
       shown = flying(view);
       flights.replaceChildren(...shown.map((flight) => message(flight, places)));
+      const stamped = shown.filter((flight) => flight.clock !== "");
+      if (stamped.length <= CLOCKS) flights.append(...stamped.map((flight) => clock(flight, places)));
     },
   };
 }
@@ -131,10 +137,16 @@ function message(flight: Flight, places: Place[]): SVGElement {
   return draw("circle", { class: `message ${is}`, cx: x, cy: y, r: 3.6 });
 }
 
+function clock(flight: Flight, places: Place[]): SVGElement {
+  const [x, y] = placeOf(flight, places);
+  return draw("text", { class: "stamp", x, y: y - 8 }, flight.clock);
+}
+
 /** Which messages are on their way, in words. */
 export function traffic(): { element: HTMLElement; render: (view: View) => void } {
   const element = make("p", { class: "traffic quiet" });
   const render = (view: View) => {
+    element.hidden = isCrowd(view.run);
     const counts = new Map<string, number>();
     for (const { name } of flying(view)) counts.set(name, (counts.get(name) ?? 0) + 1);
     const words = [...counts].sort().map(([name, n]) => `${n} ${name}`);

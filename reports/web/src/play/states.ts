@@ -5,6 +5,7 @@ import { label, shown } from "../page/words";
 import { laneName } from "../run/describe";
 import { diskAt } from "../run/model/disks";
 import { lifeAt } from "../run/model/lives";
+import { isCrowd } from "../run/model/replicas";
 import type { Run } from "../run/model/run";
 import { parts } from "../run/panes/state";
 import type { Session } from "./session";
@@ -15,12 +16,13 @@ const MOST = 900;
 
 export function states(session: Session): { element: HTMLElement; render: (view: View) => void } {
   const { run } = session.scene;
-  const rows = run.nodes.map((lane) => {
+  const rows = (isCrowd(run) ? [] : run.nodes).map((lane) => {
     const cells = make("td");
     return { cells, known: "", element: make("tr", {}, make("th", { scope: "row" }, laneName(run, lane)), cells) };
   });
   const caption = make("caption", {}, "What each node has in memory");
   const element = make("table", { class: "states" }, caption, make("tbody", {}, ...rows.map((row) => row.element)));
+  element.hidden = isCrowd(run);
   const render = (view: View) => {
     rows.forEach((row, i) => {
       const isDown = (lifeAt(view.run.lives, view.run.nodes[i]!, view.time)?.is ?? "down") === "down";

@@ -3,6 +3,7 @@
 import { kindName } from "../run/describe";
 import { upperBound } from "../run/model/search";
 import { cutWays, type Way } from "../run/model/cuts";
+import { clockIn, isCrowd } from "../run/model/replicas";
 import { placeAt } from "../run/model/steps";
 import type { Run } from "../run/model/run";
 import type { Scene } from "./engine";
@@ -14,7 +15,7 @@ export interface View {
   time: number;
   /** The place of the latest step; -1 for none. */
   place: number;
-  /** The directions in which no message passes, from one node to another. */
+  /** The directions in which no message passes, from one node to another. Empty in a large cluster. */
   cut: ReadonlySet<Way>;
   /** The timer for which a node waits; null if it waits for none. */
   timer(node: number): Timer | null;
@@ -25,14 +26,15 @@ export interface View {
 /** Returns what is true at any moment of a run. */
 export function viewsOf({ run, timers: all }: Scene): (time: number) => View {
   const changes = changesOf(run);
-  const timers = run.nodes.map((lane) => all.filter((timer) => timer.lane === lane));
+  const timers = run.nodes.map((): Timer[] => []);
+  for (const timer of all) timers[timer.lane]?.push(timer);
   return (time) => {
     const place = placeAt(run.steps, time);
     return {
       run,
       time,
       place,
-      cut: cutWays(run, time),
+      cut: isCrowd(run) ? new Set() : cutWays(run, time),
       timer: (node) => timerAt(timers[node]!, time),
       state: (node) => stateAt(run, changes[node]!, place),
     };
@@ -50,6 +52,8 @@ export interface Flight {
   part: number;
   is: "node" | "client" | "lost";
   name: string;
+  /** Its vector clock; empty if it has none. */
+  clock: string;
 }
 
 /** For how long a message is shown that is lost as it leaves, in nanoseconds. */
@@ -74,6 +78,7 @@ export function flying({ run, time }: View): Flight[] {
       part: (time - sent) / Math.max(1, ended - sent),
       is: isLost ? "lost" : from < 0 || to < 0 ? "client" : "node",
       name: kindName(run, messages.kind[i]!),
+      clock: clockIn(run.texts.get(messages.text[i]!)),
     });
   }
   return found;

@@ -20,6 +20,8 @@ export interface Page {
   steps: Steps;
   lost: Lost;
   lives: Lives;
+  /** Left out if no node shows keys in its state. */
+  replicas?: Replicas;
   operations: Operations;
   /** The operations that no order explains; null if there are none. */
   blame: Blame | null;
@@ -207,6 +209,20 @@ export interface Lives {
   role: ("follower" | "candidate" | "leader")[];
   /** Its term, view or ballot. */
   epoch: number[];
+}
+
+/** Each change of the value of a key at a node, in order of time. It covers steps that are left out, too. */
+export interface Replicas {
+  keys: string[];
+  values: string[];
+  at: number[];
+  lane: number[];
+  /** The place in `keys`. */
+  key: number[];
+  /** The place in `values`; null if the node no longer has the key. */
+  value: (number | null)[];
+  /** The time from which changes are left out; null if all are here. */
+  until: number | null;
 }
 
 /** The operations of clients, in the order of their calls. */

@@ -6,6 +6,7 @@ import { Cursor } from "./cursor";
 import type { Moments, Report } from "./format";
 import { listenToKeys, runHelp } from "./keys";
 import { momentsOf } from "./model/moments";
+import { isCrowd } from "./model/replicas";
 import { decode, type Run } from "./model/run";
 import { about } from "./panes/about";
 import { charts } from "./panes/charts";
@@ -16,6 +17,7 @@ import { header } from "./panes/header";
 import { moments } from "./panes/moments";
 import { operations } from "./panes/operations";
 import { overview } from "./panes/overview";
+import { spread } from "./panes/spread";
 import { state } from "./panes/state";
 import { story } from "./panes/story";
 import { toolbar } from "./panes/toolbar";
@@ -47,9 +49,12 @@ function mount(cursor: Cursor, told: Moments): void {
   mountTip();
   const help = runHelp();
   const chosen = momentsOf(cursor.run, told);
-  const opening = header(cursor, moments(cursor, chosen, told), ...about(cursor, told));
+  // A row or a circle for each node of a large cluster would show nothing.
+  const isMap = isCrowd(cursor.run) && run.replicas !== undefined;
+  const opening = header(cursor, isMap ? null : moments(cursor, chosen, told), ...about(cursor, told));
   const sticky = make("div", { class: "sticky" }, toolbar(cursor, help.toggle), overview(cursor));
-  const panes = [make("div", { class: "around" }, diagram(cursor, chosen), details(cursor)), operations(cursor), charts(cursor), state(cursor), events(cursor), story(run.story)];
+  const [main, below] = isMap ? [spread(cursor), null] : [diagram(cursor, chosen), spread(cursor)];
+  const panes = [make("div", { class: "around" }, main, details(cursor)), below, operations(cursor), charts(cursor), isMap ? null : state(cursor), events(cursor), story(run.story)];
   page().replaceChildren(opening, sticky, ...panes.filter((pane) => pane !== null), help.element);
   listenToKeys(cursor, chosen, help.toggle);
 }

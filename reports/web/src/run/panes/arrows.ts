@@ -2,6 +2,7 @@
 
 import type { Cursor } from "../cursor";
 import { kindName } from "../describe";
+import { clockIn } from "../model/replicas";
 import { lowerBound, upperBound } from "../model/search";
 import { colours } from "../../page/colours";
 import type { Plane } from "../canvas/plane";
@@ -9,7 +10,7 @@ import type { Rows } from "./rows";
 
 /** Maximum number of arrows per pixel of width. */
 const DENSEST = 0.8;
-/** Up to this number, arrows are labelled with their kind. */
+/** Up to this number, arrows are labelled with their kind and their vector clock. */
 const NAMED = 60;
 const HEAD = 6;
 /** How wide a bar is, in pixels. */
@@ -122,6 +123,7 @@ function drawLosses(context: CanvasRenderingContext2D, lost: Ends[]): void {
 /** Writes kinds where they do not cover each other. */
 function nameArrows(plane: Plane, cursor: Cursor, rows: Rows, found: number[]): void {
   const { context } = plane;
+  const { messages, texts } = cursor.run;
   const { soft, back, font } = colours();
   context.font = `10px ${font}`;
   context.textAlign = "center";
@@ -132,7 +134,7 @@ function nameArrows(plane: Plane, cursor: Cursor, rows: Rows, found: number[]): 
   const taken: [number, number, number][] = [];
   for (const i of found) {
     const { x, y, toX, toY } = ends(plane, cursor, rows, i);
-    const name = kindName(cursor.run, cursor.run.messages.kind[i]!);
+    const name = `${kindName(cursor.run, messages.kind[i]!)} ${clockIn(texts.get(messages.text[i]!))}`.trimEnd();
     const half = context.measureText(name).width / 2;
     const [midX, midY] = [x + (toX - x) * 0.45, y + (toY - y) * 0.45];
     if (midX < half || midX > plane.width - half) continue;

@@ -36,7 +36,7 @@ export function diagram(cursor: Cursor, moments: Moment[]): HTMLElement {
   const part = section(
     "diagram",
     "Space-time diagram",
-    "Time runs from left to right, and each node has a row. An arrow is a message, from the moment one node sent it to the moment another received it. A red cross marks a lost message.",
+    "Time runs from left to right, and each node has a row. An arrow is a message, from the moment one node sent it to the moment another received it. A red cross marks a lost message. Where there is room, an arrow shows the kind of its message and its vector clock, such as [1,2,0].",
     "The line of a node is thick while the node is leader, dashed while it is a candidate, dotted while it is paused, and missing while it is down. The colour shows the epoch of the leader: its term in Raft, its ballot in Paxos, its view in PBFT. Two thick lines in one colour at the same time are two leaders in one epoch. Orange bands are faults.",
     "The numbers above the diagram are those of the steps at the top of the page. Small shapes on a line are steps: a dot is a received message, a diamond a timer, a square a completed disk sync, a ring a start or restart, and a triangle an action of a client.",
     "If there are too many messages for arrows, bars above each line show how many messages the node sent, and red bars below show how many of them were lost. Drag to move, and click a step to pin it: its details then appear beside the diagram, or below it on a narrow screen.",

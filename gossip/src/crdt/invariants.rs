@@ -1,0 +1,93 @@
+//! Compares each object that changes with its specification, and with the other replicas.
+
+use super::clock::Vector;
+use super::objects::{Object, Objects};
+use super::service::{DataType, Value};
+use super::specification::History;
+use crate::node::Gossip;
+use crate::spread::brought;
+use sim_core::{Cause, Invariant, Machine, NodeId, Nodes, Step, Violation};
+use std::collections::BTreeMap;
+
+type Node = Gossip<Objects>;
+
+/// The objects that a step may have changed: the name, the updates that arrived, and the object afterwards.
+fn touched<'a>(
+    nodes: &'a Nodes<Node>,
+    step: &Step<'a, Node>,
+) -> impl Iterator<Item = (DataType, &'a Vector, &'a Object)> {
+    let own = nodes.process(step.machine).map(|node| &node.replica);
+    let arrived = if matches!(step.cause, Cause::Boot) { own } else { brought(step) };
+    let arrived = arrived.into_iter().flat_map(|objects| &objects.0);
+    arrived.filter_map(move |(name, new)| Some((*name, &new.seen, &**own?.0.get(name)?)))
+}
+
+/// Each object has the value that follows from all updates that have reached its node.
+#[derive(Default)]
+pub struct NoLostUpdate {
+    histories: BTreeMap<DataType, History>,
+    /// The updates that have reached each node, and the value that they give.
+    reached: BTreeMap<(Machine, DataType), (Vector, Option<Value>)>,
+}
+
+impl Invariant<Node> for NoLostUpdate {
+    const PROPERTIES: &'static [&'static str] = &["no-lost-update"];
+
+    fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
+        if let Cause::Boot = step.cause {
+            self.reached.retain(|(machine, _), _| *machine != step.machine);
+        }
+        for (name, arrived, object) in touched(nodes, step) {
+            let history = self.histories.entry(name).or_default();
+            let (seen, due) = self.reached.entry((step.machine, name)).or_default();
+            if let Cause::Request(request) = step.cause {
+                history.record(step.node.index(), seen, request.op);
+                seen.raise(step.node.index(), 1);
+                *due = None;
+            } else if !seen.covers(arrived) {
+                seen.merge(arrived);
+                *due = None;
+            }
+            let (has, due) = (object.value(), due.get_or_insert_with(|| history.value(name, seen)));
+            if has != *due {
+                let node = step.node;
+                let why =
+                    format!("the {name:?} of {node} is `{has:?}`, but its updates give `{due:?}`");
+                return Err(Violation { property: "no-lost-update", why });
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Replicas that have seen the same updates have the same value, also at different times.
+#[derive(Default)]
+pub struct StrongConvergence(BTreeMap<(DataType, Vector), (NodeId, Value)>);
+
+impl Invariant<Node> for StrongConvergence {
+    const PROPERTIES: &'static [&'static str] = &["strong-convergence"];
+
+    fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
+        if let (Cause::Boot, Some(node)) = (&step.cause, nodes.process(step.machine)) {
+            // Updates that were not on disk never left the node, which now uses their numbers again.
+            let me = step.node.index();
+            let kept = |name: &DataType| node.replica.0.get(name).map_or(0, |own| own.seen.of(me));
+            self.0.retain(|(name, seen), (first, _)| {
+                *first != step.node || seen.of(me) <= kept(name)
+            });
+        }
+        for (name, _, object) in touched(nodes, step) {
+            let (node, has) = (step.node, object.value());
+            let known = self.0.entry((name, object.seen.clone()));
+            let (first, had) = known.or_insert_with(|| (node, has.clone()));
+            if has != *had {
+                let why = format!(
+                    "{first} and {node} have seen the same updates of the {name:?}, but have \
+                     `{had:?}` and `{has:?}`"
+                );
+                return Err(Violation { property: "strong-convergence", why });
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,28 @@
+//! Planted bugs of the database and of gossip itself, which test the checkers.
+
+protocols::planted_bugs! {
+    SamePeer "same-peer" ["convergence"] []
+        "A node seeds its random numbers again for each call, so it always calls the same peer.",
+        "violates the random choice of peers in Demers et al., PODC 1987";
+    NoAntiEntropy "no-anti-entropy" ["convergence"] []
+        "Nodes rely on rumours alone, which miss some of them.",
+        "ignores the residue: Demers et al., PODC 1987";
+    AckBeforeSync "ack-before-sync" ["durability"] [Crash]
+        "A node acknowledges an update before it is on disk.",
+        "a missing sync";
+    DigestIgnoresVersions "digest-ignores-versions" ["convergence"] []
+        "Anti-entropy sends missing keys, but not newer values.",
+        "an incomplete comparison";
+    LastArrivalWins "last-arrival-wins" ["monotonicity"] []
+        "A value that arrives late replaces a newer one.",
+        "a missing comparison of timestamps";
+    StampedOnArrival "stamped-on-arrival" ["validity"] []
+        "A node stores a value with the time of its arrival, so an old value looks new.",
+        "confuses the time of an update with the time of its arrival";
+    DeleteWithoutCertificate "delete-without-certificate" ["no-resurrection"] []
+        "A delete only removes the key, so gossip brings the value back.",
+        "the reason for death certificates: Demers et al., PODC 1987";
+    CertificateDroppedEarly "certificate-dropped-early" ["no-resurrection"] [Cut]
+        "Nodes drop a death certificate after 20 rounds, although a node can be away for longer.",
+        "the reason for dormant certificates: Demers et al., PODC 1987";
+}

@@ -1,0 +1,88 @@
+//! Compares the entries of each node with the newest ones that it has received.
+
+use super::entries::{Entries, Entry};
+use super::service::Key;
+use crate::node::Gossip;
+use crate::spread::{brought, own_update};
+use sim_core::outcome::Outcome;
+use sim_core::{Cause, Invariant, Machine, NodeId, Nodes, Step, Time, Violation};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A key, a timestamp and a value.
+type Write = (Key, (u64, NodeId), Option<u64>);
+
+/// All writes, and for each node the newest ones that have reached it.
+#[derive(Default)]
+pub struct Versions {
+    written: BTreeSet<Write>,
+    newest: BTreeMap<Machine, Entries>,
+    resurrected: BTreeSet<(Machine, Write)>,
+}
+
+fn write((key, entry): (&Key, &Entry)) -> Write {
+    (*key, entry.stamp(), entry.value)
+}
+
+impl Invariant<Gossip<Entries>> for Versions {
+    const PROPERTIES: &'static [&'static str] = &["validity", "monotonicity", "no-resurrection"];
+
+    fn check(
+        &mut self,
+        nodes: &Nodes<Gossip<Entries>>,
+        step: &Step<'_, Gossip<Entries>>,
+    ) -> Result<(), Violation> {
+        let Some(node) = nodes.process(step.machine) else { return Ok(()) };
+        self.written.extend(own_update(step).iter().flat_map(|update| &update.0).map(write));
+        let arrived = match step.cause {
+            Cause::Boot => {
+                self.newest.remove(&step.machine);
+                Some(&node.replica)
+            }
+            _ => brought(step),
+        };
+        let mut result = Ok(());
+        for (key, entry) in arrived.iter().flat_map(|entries| &entries.0) {
+            result = result.and(self.check_key(step, *key, *entry, node.replica.0.get(key)));
+        }
+        result
+    }
+
+    fn add_measures(&self, _: &Nodes<Gossip<Entries>>, _: Time, outcome: &mut Outcome) {
+        outcome.counts.insert("resurrections".to_owned(), self.resurrected.len() as u64);
+    }
+}
+
+impl Versions {
+    /// Checks what a node has after an entry has arrived.
+    fn check_key(
+        &mut self,
+        step: &Step<'_, Gossip<Entries>>,
+        key: Key,
+        arrived: Entry,
+        has: Option<&Entry>,
+    ) -> Result<(), Violation> {
+        let newest = self.newest.entry(step.machine).or_default().0.entry(key).or_insert(arrived);
+        if arrived.stamp() > newest.stamp() {
+            *newest = arrived;
+        }
+        let property = match has {
+            Some(has) if !self.written.contains(&write((&key, has))) => {
+                let why = format!("{} has {key:?} = {has}, which no client wrote", step.node);
+                return Err(Violation { property: "validity", why });
+            }
+            Some(has) if has.stamp() >= newest.stamp() => return Ok(()),
+            _ if newest.value.is_some() => "monotonicity",
+            Some(has) if has.value.is_some() => {
+                self.resurrected.insert((step.machine, write((&key, has))));
+                "no-resurrection"
+            }
+            _ => return Ok(()),
+        };
+        let has = has.map_or("nil".to_owned(), Entry::to_string);
+        let why = format!(
+            "{} has {key:?} = {has}, although it had received {key:?} = {newest}",
+            step.node
+        );
+        Err(Violation { property, why })
+    }
+}

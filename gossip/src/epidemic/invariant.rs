@@ -1,0 +1,90 @@
+//! Checks at each step, in constant time, that a node knows the news exactly if it has received it.
+
+use super::{News, theory};
+use crate::bits::Bits;
+use crate::node::{Gossip, Replica};
+use crate::spread::brought;
+use sim_core::outcome::Outcome;
+use sim_core::{Cause, Invariant, Nodes, Step, Time, Violation};
+
+/// The nodes that the news has reached through a chain of messages from its origin.
+#[derive(Default)]
+pub struct Hearsay {
+    since_start: Bits,
+    /// A message can arrive after its sender has crashed.
+    ever: Bits,
+}
+
+impl Invariant<Gossip<News>> for Hearsay {
+    const PROPERTIES: &'static [&'static str] = &["validity", "monotonicity"];
+
+    #[inline]
+    fn check(
+        &mut self,
+        nodes: &Nodes<Gossip<News>>,
+        step: &Step<'_, Gossip<News>>,
+    ) -> Result<(), Violation> {
+        let receives = match step.cause {
+            Cause::Boot => {
+                self.since_start.set(step.machine, false);
+                News::initial(step.node).is_some()
+            }
+            Cause::Message { from, .. } => brought(step).is_some() && self.ever.has(from.0),
+            _ => false,
+        };
+        if receives {
+            self.since_start.set(step.machine, true);
+            self.ever.set(step.node.0, true);
+        }
+        let knows = nodes.process(step.machine).map(|node| node.replica.0);
+        let (property, what) = match (knows, self.since_start.has(step.machine)) {
+            (Some(true), false) => ("validity", "knows the news, but has not received it"),
+            (Some(false), true) => ("monotonicity", "has received the news, but does not know it"),
+            _ => return Ok(()),
+        };
+        Err(Violation { property, why: format!("{} {what}", step.node) })
+    }
+
+    fn add_measures(&self, nodes: &Nodes<Gossip<News>>, _: Time, outcome: &mut Outcome) {
+        let is_calm = outcome.fired.by(Time::NEVER).next().is_none();
+        if let Some(node) = nodes.process(0).filter(|_| is_calm) {
+            outcome.predictions = theory::predictions(&node.rules, outcome.nodes);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::node::{Message, Round};
+    use sim_core::context::Kinds;
+    use sim_core::drive::replay::Digest;
+    use sim_core::{NodeId, Settings, World};
+
+    #[test]
+    fn news_from_nowhere_and_ignored_news_are_violations() {
+        let settings = Settings { nodes: 2, ..Settings::default() };
+        let mut world = World::new(settings, Default::default(), Vec::new(), Default::default(), 1);
+        world.start(&mut Digest::default());
+        let mut hearsay = Hearsay::default();
+        let mut see = |machine, cause| {
+            let (at, node, kinds, effects) = (Time::ZERO, NodeId(machine), Kinds::NONE, &[]);
+            let step = Step {
+                at,
+                number: 1,
+                event: 0,
+                next_event: 1,
+                node,
+                machine,
+                cause,
+                effects,
+                kinds,
+            };
+            hearsay.check(world.nodes(), &step).map_err(|violation| violation.property)
+        };
+        assert_eq!(see(0, Cause::Timer(Round)), Err("validity"));
+        assert_eq!(see(0, Cause::Boot), Ok(()));
+        let mail = Cause::Message { from: NodeId(0), message: &Message::Mail(News(true)) };
+        assert_eq!(see(1, mail), Err("monotonicity"));
+    }
+}

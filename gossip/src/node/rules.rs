@@ -1,0 +1,167 @@
+//! The options that decide how updates spread.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use sim_core::{Chance, Settings, Span};
+
+/// The direction in which updates travel when a node calls a peer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Exchange {
+    /// Nodes do not call.
+    Off,
+    /// From the caller to the peer.
+    Push,
+    /// From the peer to the caller.
+    Pull,
+    /// In both directions.
+    PushPull,
+}
+
+impl Exchange {
+    pub(crate) fn pushes(self) -> bool {
+        matches!(self, Exchange::Push | Exchange::PushPull)
+    }
+
+    pub(crate) fn pulls(self) -> bool {
+        matches!(self, Exchange::Pull | Exchange::PushPull)
+    }
+}
+
+/// How a node loses interest in a rumour.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum LosesInterest {
+    /// After `k` contacts.
+    Counter,
+    /// With probability 1/`k` at each contact.
+    Coin,
+}
+
+/// What each node keeps of the options. It is small, because there can be a million nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Rules {
+    pub(crate) round: Span,
+    pub(crate) lockstep: bool,
+    pub(crate) fanout: u8,
+    pub(crate) direct_mail: bool,
+    pub(crate) anti_entropy: Exchange,
+    pub(crate) anti_entropy_every: u8,
+    pub(crate) rumours: Exchange,
+    pub(crate) feedback: bool,
+    pub(crate) stop: LosesInterest,
+    pub(crate) k: u8,
+    /// Planted bugs.
+    pub(crate) same_peer: bool,
+    pub(crate) skips_sync: bool,
+}
+
+impl Rules {
+    /// The first invalid option and how to correct it, if there is one.
+    pub(crate) fn complaint(&self) -> Option<String> {
+        let is_silent =
+            !self.direct_mail && [self.anti_entropy, self.rumours] == [Exchange::Off; 2];
+        let rounds = Span::millis(1)..=Span::secs(60);
+        let impossible = [
+            (!rounds.contains(&self.round), "round must be between 1ms and 1m"),
+            (self.fanout == 0, "fanout must be at least 1"),
+            (self.anti_entropy_every == 0, "anti-entropy-every must be at least 1"),
+            (self.k == 0, "k must be at least 1"),
+            (is_silent, "no update can spread; switch on anti-entropy, rumours or direct-mail"),
+        ];
+        impossible.into_iter().find_map(|(is_so, why)| is_so.then(|| why.to_owned()))
+    }
+
+    /// The time in which all nodes must have all updates. Push is slowest, with 1.7 log2 n exchanges on average. Each
+    /// further exchange divides the chance that a node was missed by e.
+    pub(crate) fn settle(&self, settings: &Settings) -> Span {
+        let network = &settings.network;
+        let exchange = self.round * self.anti_entropy_every.into()
+            + (network.longest_delay() + settings.costs.sync.to) * 3;
+        let survives = |chance: Chance| 1.0 - f64::from(chance.0) / f64::from(Chance::ALWAYS.0);
+        let arrives = survives(network.loss) * survives(network.corrupt);
+        // An exchange has at most three messages.
+        let succeeds = (arrives * arrives * arrives).max(0.01);
+        exchange * (f64::from(40 + 4 * settings.nodes.ilog2()) / succeeds) as u64
+    }
+
+    /// Rumours still cause traffic after all nodes have heard them.
+    pub(crate) fn afterglow(&self) -> Span {
+        let rounds = if self.rumours == Exchange::Off { 0 } else { 8 * u64::from(self.k) };
+        self.round * rounds
+    }
+}
+
+/// Declares the options of a protocol: those of [`Rules`], and its own. With `serde(flatten)` instead, errors in
+/// scenario files would lose their positions.
+macro_rules! options {
+    ($(#[$about:meta])* $name:ident { $($(#[$doc:meta])* $field:ident: $type:ty,)* }) => {
+        $(#[$about])*
+        #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+        #[derive(serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
+        #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+        pub struct $name {
+            /// Time between two calls of a node.
+            pub round: sim_core::Span,
+            /// All nodes start their rounds together, and pass on only what they had at that time, as the formulas
+            /// assume.
+            pub lockstep: bool,
+            /// Number of random peers that a node calls in a round.
+            pub fanout: u8,
+            /// A node sends each of its own updates to all others at once.
+            pub direct_mail: bool,
+            /// Nodes compare digests and send what is missing, in this direction.
+            pub anti_entropy: $crate::node::Exchange,
+            /// Number of rounds from one anti-entropy call to the next.
+            pub anti_entropy_every: u8,
+            /// Nodes pass on new updates in this direction, until they lose interest.
+            pub rumours: $crate::node::Exchange,
+            /// Only contacts with peers that already had a rumour reduce the interest in it. False: all do (blind).
+            pub feedback: bool,
+            /// How a node loses interest in a rumour.
+            pub stop: $crate::node::LosesInterest,
+            /// Mean number of contacts after which a node loses interest in a rumour.
+            pub k: u8,
+            $($(#[$doc])* pub $field: $type,)*
+        }
+
+        impl Default for $name {
+            fn default() -> Self {
+                $name {
+                    round: sim_core::Span::millis(100),
+                    lockstep: false,
+                    fanout: 1,
+                    direct_mail: false,
+                    anti_entropy: $crate::node::Exchange::PushPull,
+                    anti_entropy_every: 1,
+                    rumours: $crate::node::Exchange::Off,
+                    feedback: true,
+                    stop: $crate::node::LosesInterest::Counter,
+                    k: 2,
+                    $($field: Default::default(),)*
+                }
+            }
+        }
+
+        impl $name {
+            /// The rules without planted bugs.
+            fn rules(&self) -> $crate::node::Rules {
+                $crate::node::Rules {
+                    round: self.round,
+                    lockstep: self.lockstep,
+                    fanout: self.fanout,
+                    direct_mail: self.direct_mail,
+                    anti_entropy: self.anti_entropy,
+                    anti_entropy_every: self.anti_entropy_every,
+                    rumours: self.rumours,
+                    feedback: self.feedback,
+                    stop: self.stop,
+                    k: self.k,
+                    same_peer: false,
+                    skips_sync: false,
+                }
+            }
+        }
+    };
+}
+pub(crate) use options;

@@ -1,0 +1,78 @@
+//! Rumour mongering: a node passes on a new update until it loses interest. This is cheap, but can miss some nodes.
+
+use super::{Exchange, Gossip, LosesInterest, Message, Replica, Rules};
+use serde::Serialize;
+use sim_core::{Context, NodeId, Rng};
+
+/// An update that a node still passes on.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub(super) struct Rumour<R> {
+    update: R,
+    contacts: u8,
+    /// In lockstep, a rumour waits for the next round.
+    waits: bool,
+}
+
+impl<R> Rumour<R> {
+    /// Counts a contact. Returns whether the node is still interested.
+    fn survives(&mut self, rules: &Rules, rng: &mut Rng) -> bool {
+        match rules.stop {
+            LosesInterest::Counter => {
+                self.contacts += 1;
+                self.contacts < rules.k
+            }
+            LosesInterest::Coin => rng.below(rules.k.into()) != 0,
+        }
+    }
+}
+
+impl<R: Replica> Gossip<R> {
+    pub(super) fn needs_rumour_round(&self) -> bool {
+        !self.hot.is_empty() || self.rules.rumours.pulls()
+    }
+
+    /// Starts to pass on an update, in place of those that it replaces.
+    pub(super) fn start_rumour(&mut self, update: R) {
+        if self.rules.rumours != Exchange::Off {
+            self.hot.retain(|old| update.lacks(&old.update.digest()));
+            self.hot.push(Rumour { update, contacts: 0, waits: self.rules.lockstep });
+        }
+    }
+
+    pub(super) fn rumour_round(&mut self, ctx: &mut Context<Self>) {
+        self.hot.iter_mut().for_each(|rumour| rumour.waits = false);
+        for _ in 0..self.rules.fanout {
+            let peer = self.peer(ctx);
+            if self.rules.rumours.pushes() {
+                self.send_rumours(peer, ctx);
+            }
+            if self.rules.rumours.pulls() {
+                ctx.send(peer, Message::AnyRumours);
+            }
+        }
+    }
+
+    pub(super) fn send_rumours(&mut self, to: NodeId, ctx: &mut Context<Self>) {
+        self.hot.retain_mut(|rumour| {
+            if rumour.waits {
+                return true;
+            }
+            ctx.send(to, Message::Rumour(rumour.update.clone()));
+            self.rules.feedback || rumour.survives(&self.rules, ctx.rng())
+        });
+    }
+
+    pub(super) fn on_rumour(&mut self, from: NodeId, update: &R, ctx: &mut Context<Self>) {
+        match self.learn(update, ctx) {
+            Some(news) => self.start_rumour(news),
+            None if self.rules.feedback => ctx.send(from, Message::Known(update.digest())),
+            None => {}
+        }
+    }
+
+    pub(super) fn on_known(&mut self, digest: &R::Digest, ctx: &mut Context<Self>) {
+        self.hot.retain_mut(|rumour| {
+            rumour.update.digest() != *digest || rumour.survives(&self.rules, ctx.rng())
+        });
+    }
+}

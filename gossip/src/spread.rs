@@ -1,0 +1,197 @@
+//! Follows each update from its origin to all nodes. Checks `durability` and `convergence`, and measures residue,
+//! traffic and delay.
+
+use crate::bits::Bits;
+use crate::node::{Gossip, Record, Replica, Rules};
+use sim_core::context::Target;
+use sim_core::outcome::{Outcome, Samples};
+use sim_core::{Cause, Effect, Invariant, Machine, Nodes, RequestId, Step, Time, Violation};
+use std::collections::BTreeSet;
+
+/// All updates of a run, and the nodes that they have reached.
+#[derive(Default)]
+pub struct Spread<R: Replica> {
+    updates: Vec<Update<R>>,
+    /// For each machine: all updates before this place have reached it.
+    complete: Vec<u32>,
+    /// The updates whose clients have no answer yet: origin, request and place.
+    unanswered: Vec<(Machine, RequestId, usize)>,
+    requests: BTreeSet<RequestId>,
+    repeated: u64,
+    /// The number of messages that carried updates.
+    carried: u64,
+    rules: Option<Rules>,
+}
+
+struct Update<R: Replica> {
+    data: R,
+    digest: R::Digest,
+    origin: Machine,
+    made: Time,
+    is_acknowledged: bool,
+    /// Its origin crashed before it was on disk, so it never left this node.
+    is_void: bool,
+    reached: Bits,
+    arrivals: u64,
+    /// The sum of the delays of all arrivals and the longest one, in nanoseconds.
+    delays: u128,
+    longest: u64,
+}
+
+/// The update that a client caused in this step.
+pub(crate) fn own_update<'a, R: Replica>(step: &Step<'a, Gossip<R>>) -> Option<&'a R> {
+    step.effects.iter().find_map(|effect| match effect {
+        Effect::Append { record: Record::Own(update), .. } => Some(update),
+        _ => None,
+    })
+}
+
+/// The updates that a client or a message brought in this step.
+pub(crate) fn brought<'a, R: Replica>(step: &Step<'a, Gossip<R>>) -> Option<&'a R> {
+    match step.cause {
+        Cause::Message { message, .. } => message.updates(),
+        Cause::Request(_) => own_update(step),
+        _ => None,
+    }
+}
+
+impl<R: Replica> Invariant<Gossip<R>> for Spread<R> {
+    const PROPERTIES: &'static [&'static str] = if R::DURABLE { &["durability"] } else { &[] };
+
+    #[inline]
+    fn check(
+        &mut self,
+        nodes: &Nodes<Gossip<R>>,
+        step: &Step<'_, Gossip<R>>,
+    ) -> Result<(), Violation> {
+        let Some(node) = nodes.process(step.machine) else { return Ok(()) };
+        if let Some(update) = brought(step) {
+            if let Cause::Request(request) = step.cause {
+                self.repeated += u64::from(!self.requests.insert(request.id));
+                self.unanswered.push((step.machine, request.id, self.updates.len()));
+                self.add(update.clone(), step);
+            }
+            self.note_arrivals(&node.replica, step);
+        }
+        for effect in step.effects {
+            match effect {
+                Effect::Send { to, message } if message.updates().is_some() => {
+                    self.carried += if *to == Target::Peers { nodes.len() as u64 - 1 } else { 1 };
+                }
+                Effect::Reply { id, .. } => self.acknowledge(step.machine, *id),
+                _ => {}
+            }
+        }
+        if matches!(step.cause, Cause::Boot) { self.check_start(node, step) } else { Ok(()) }
+    }
+
+    fn add_measures(&self, _: &Nodes<Gossip<R>>, _: Time, outcome: &mut Outcome) {
+        // Later updates may still be on their way when the run ends.
+        let due: Vec<_> = self.made_by(outcome.rhythm.heal).collect();
+        let Some(rules) = self.rules.filter(|_| !due.is_empty()) else { return };
+        let (count, nodes) = (due.len() as u64, u64::from(outcome.nodes));
+        let arrivals: u64 = due.iter().map(|update| update.arrivals).sum();
+        let delays: u128 = due.iter().map(|update| update.delays).sum();
+        let missed = (count * nodes).saturating_sub(arrivals);
+        let longest: Vec<u64> = due.iter().map(|update| update.longest).collect();
+        let grain = if rules.lockstep { rules.round.0 } else { 1 };
+        let rounds = longest.iter().map(|time| ratio(time.next_multiple_of(grain), rules.round.0));
+        let counts = [
+            ("spread-delay", (delays / u128::from(arrivals.saturating_sub(count).max(1))) as u64),
+            ("spread-rounds", rounds.sum::<u64>() / count),
+            ("residue", ratio(missed, count * nodes)),
+            ("missed-updates", missed),
+            ("traffic", ratio(self.carried, self.updates.len() as u64 * nodes)),
+            ("repeated-updates", self.repeated),
+        ];
+        outcome.counts.extend(counts.map(|(name, value)| (name.to_owned(), value)));
+        outcome.samples.insert("spread-time".to_owned(), Samples(longest));
+    }
+}
+
+/// A quotient, rounded to thousandths.
+fn ratio(part: u64, whole: u64) -> u64 {
+    ((u128::from(part) * 1_000 + u128::from(whole / 2)) / u128::from(whole)) as u64
+}
+
+impl<R: Replica> Spread<R> {
+    /// Describes an update from before this time that one live node has and another lacks.
+    pub(crate) fn lagging(&self, nodes: &Nodes<Gossip<R>>, before: Time) -> Option<String> {
+        self.made_by(before).find_map(|update| {
+            let (lacks, _) = nodes.live().find(|(_, node)| !self.is_at(update, node))?;
+            let (has, _) = nodes.live().find(|(_, node)| self.is_at(update, node))?;
+            let (lacks, has) = (nodes.identity(lacks), nodes.identity(has));
+            Some(format!("{lacks} had not caught up with `{:?}`, unlike {has},", update.data))
+        })
+    }
+
+    fn made_by(&self, time: Time) -> impl Iterator<Item = &Update<R>> {
+        self.updates.iter().filter(move |update| update.made <= time && !update.is_void)
+    }
+
+    /// Whether the node has the update, or the effect of one that replaces it.
+    fn is_at(&self, update: &Update<R>, node: &Gossip<R>) -> bool {
+        let mut later = self.updates.iter().filter(|other| !other.data.lacks(&update.digest));
+        !node.replica.lacks(&update.digest)
+            || later.any(|other| node.replica.may_have_dropped(&other.data, node.policy))
+    }
+
+    fn add(&mut self, data: R, step: &Step<'_, Gossip<R>>) {
+        self.updates.push(Update {
+            digest: data.digest(),
+            data,
+            origin: step.machine,
+            made: step.at,
+            is_acknowledged: false,
+            is_void: false,
+            reached: Bits::default(),
+            arrivals: 0,
+            delays: 0,
+            longest: 0,
+        });
+    }
+
+    fn note_arrivals(&mut self, replica: &R, step: &Step<'_, Gossip<R>>) {
+        let complete = &mut self.complete[step.machine as usize];
+        let is_open = |update: &Update<R>| !update.is_void && !update.reached.has(step.machine);
+        let rest = &mut self.updates[*complete as usize..];
+        for update in rest.iter_mut().filter(|one| is_open(one) && !replica.lacks(&one.digest)) {
+            update.reached.set(step.machine, true);
+            update.arrivals += 1;
+            update.longest = (step.at - update.made).0;
+            update.delays += u128::from(update.longest);
+        }
+        *complete += rest.iter().take_while(|update| !is_open(update)).count() as u32;
+    }
+
+    fn acknowledge(&mut self, machine: Machine, id: RequestId) {
+        if let Some(first) = self.unanswered.iter().position(|one| (one.0, one.1) == (machine, id))
+        {
+            self.updates[self.unanswered.remove(first).2].is_acknowledged = true;
+        }
+    }
+
+    fn check_start(
+        &mut self,
+        node: &Gossip<R>,
+        step: &Step<'_, Gossip<R>>,
+    ) -> Result<(), Violation> {
+        self.rules = Some(node.rules);
+        self.complete.resize(self.complete.len().max(step.machine as usize + 1), 0);
+        if let Some(update) = R::initial(step.node).filter(|_| self.updates.is_empty()) {
+            self.add(update, step);
+            self.note_arrivals(&node.replica, step);
+        }
+        for (_, _, place) in self.unanswered.extract_if(.., |one| one.0 == step.machine) {
+            let update = &mut self.updates[place];
+            update.is_void = node.replica.lacks(&update.digest);
+        }
+        let mut own = self.updates.iter().filter(|update| update.origin == step.machine);
+        let Some(lost) = own.find(|one| one.is_acknowledged && !self.is_at(one, node)) else {
+            return Ok(());
+        };
+        let why =
+            format!("{} restarted without `{:?}`, which it had acknowledged", step.node, lost.data);
+        Err(Violation { property: "durability", why })
+    }
+}

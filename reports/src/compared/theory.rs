@@ -1,0 +1,43 @@
+//! Tables of what theory predicts beside what was measured: one for each formula.
+
+use results::compared::{Compared, Theory};
+
+/// The heads of the columns.
+pub(super) const HEADS: [&str; 4] = ["", "theory", "measured", "difference"];
+/// How to read the tables.
+pub(super) const NOTE: &str = "Measured values are means of all seeds. ± is twice the standard \
+    error, about a 95 % interval; it needs at least 6 seeds.";
+
+/// The contenders to which one formula applies.
+pub(super) struct Table {
+    pub title: String,
+    pub rows: Vec<[String; 4]>,
+}
+
+/// The tables, in the order of the contenders.
+pub(super) fn tables(compared: &Compared) -> Vec<Table> {
+    let mut tables: Vec<Table> = Vec::new();
+    for contender in &compared.contenders {
+        for theory in &contender.theory {
+            let Theory { measure, formula, about, .. } = theory;
+            let title = format!("{measure} = {formula}: {about}");
+            let row = row(&contender.name, theory);
+            match tables.iter_mut().find(|table| table.title == title) {
+                Some(table) => table.rows.push(row),
+                None => tables.push(Table { title, rows: vec![row] }),
+            }
+        }
+    }
+    tables
+}
+
+fn row(name: &str, &Theory { predicted, mean, margin, .. }: &Theory) -> [String; 4] {
+    let digits = if predicted < 1.0 { 4 } else { 2 };
+    let margin = margin.map(|margin| format!(" ± {margin:.digits$}")).unwrap_or_default();
+    [
+        name.to_owned(),
+        format!("{predicted:.digits$}"),
+        format!("{mean:.digits$}{margin}"),
+        format!("{:+.digits$}", mean - predicted),
+    ]
+}

@@ -1,0 +1,65 @@
+// Who holds which lock, as the holders believe. There can be several: of a shared lock, or after a lock has expired.
+
+import { make } from "../page/dom";
+import { counted, moment } from "../page/words";
+import { laneName } from "../run/describe";
+import { Effect } from "../run/format";
+import { lifeAt } from "../run/model/lives";
+import type { Run } from "../run/model/run";
+import type { View } from "./view";
+
+/** The most locks that are listed. Those with the most holders come first. */
+const MOST = 8;
+
+interface Hold {
+  lane: number;
+  token: string;
+  from: number;
+  until: number;
+}
+
+/** All holds of each lock, from claims such as `enters lock 1 with token 7`. */
+function holdsOf({ steps, texts }: Run): Map<string, Hold[]> {
+  const locks = new Map<string, Hold[]>();
+  const open = new Map<string, Hold>();
+  for (let place = 0; place < steps.length; place++) {
+    for (let effect = steps.effects[place]!; effect < steps.effects[place + 1]!; effect++) {
+      if (steps.effect[effect] !== Effect.Claim) continue;
+      const [, verb, lock, token] = /^(enters|leaves) lock (\d+) with token (\d+)$/.exec(texts.get(steps.effectSays[effect]!)) ?? [];
+      if (lock === undefined) continue;
+      const hold: Hold = { lane: steps.lane[place]!, token: token!, from: steps.at[place]!, until: Infinity };
+      const earlier = open.get(`${hold.lane} ${lock}`);
+      if (earlier !== undefined) earlier.until = Math.min(earlier.until, hold.from);
+      if (verb === "leaves") continue;
+      open.set(`${hold.lane} ${lock}`, hold);
+      if (!locks.has(lock)) locks.set(lock, []);
+      locks.get(lock)!.push(hold);
+    }
+  }
+  return locks;
+}
+
+export function locks(): { element: HTMLElement; render: (view: View) => void } {
+  const element = make("ul", { class: "locks", "aria-label": "Locks and their holders" });
+  let known: Run | null = null;
+  let all = new Map<string, Hold[]>();
+  const render = (view: View): void => {
+    const { run, time } = view;
+    if (run !== known) [known, all] = [run, holdsOf(run)];
+    element.hidden = all.size === 0;
+    const now = [...all].map(([lock, holds]) => ({ lock, holds: holds.filter(({ from, until }) => from <= time && time < until) }));
+    if (now.length > MOST) now.sort((a, b) => b.holds.length - a.holds.length);
+    element.replaceChildren(...now.slice(0, MOST).map(({ lock, holds }) => row(view, lock, holds)));
+    if (now.length > MOST) element.append(make("li", { class: "quiet" }, `and ${counted(now.length - MOST, "more lock")}`));
+  };
+  return { element, render };
+}
+
+function row({ run, time }: View, lock: string, holds: Hold[]): HTMLElement {
+  const holders = holds.map(({ lane, token, from }) => {
+    const is = lifeAt(run.lives, lane, time)?.is ?? "up";
+    return make("span", { class: "tag holder" }, make("strong", {}, laneName(run, lane)), `, token ${token}, since ${moment(from)}${is === "up" ? "" : `, ${is}`}`);
+  });
+  const number = make("span", { class: holds.length > 1 ? "several" : "quiet" }, holds.length === 0 ? "no holder" : counted(holds.length, "holder"));
+  return make("li", {}, make("strong", {}, `Lock ${lock}`), number, ...holders);
+}
