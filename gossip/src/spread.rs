@@ -6,14 +6,14 @@ use crate::node::{Gossip, Record, Replica, Rules};
 use sim_core::context::Target;
 use sim_core::outcome::{Outcome, Samples};
 use sim_core::{Cause, Effect, Invariant, Machine, Nodes, RequestId, Step, Time, Violation};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// All updates of a run, and the nodes that they have reached.
 #[derive(Default)]
 pub struct Spread<R: Replica> {
     updates: Vec<Update<R>>,
     /// For each machine: all updates before this place have reached it.
-    complete: Vec<u32>,
+    complete: BTreeMap<Machine, usize>,
     /// The updates whose clients have no answer yet: origin, request and place.
     unanswered: Vec<(Machine, RequestId, usize)>,
     requests: BTreeSet<RequestId>,
@@ -47,6 +47,7 @@ pub(crate) fn own_update<'a, R: Replica>(step: &Step<'a, Gossip<R>>) -> Option<&
 }
 
 /// The updates that a client or a message brought in this step.
+#[inline]
 pub(crate) fn brought<'a, R: Replica>(step: &Step<'a, Gossip<R>>) -> Option<&'a R> {
     match step.cause {
         Cause::Message { message, .. } => message.updates(),
@@ -152,16 +153,21 @@ impl<R: Replica> Spread<R> {
     }
 
     fn note_arrivals(&mut self, replica: &R, step: &Step<'_, Gossip<R>>) {
-        let complete = &mut self.complete[step.machine as usize];
+        // With a single update there is nothing to skip, and a large cluster needs no entry for each node.
+        let complete = if self.updates.len() > 1 {
+            self.complete.entry(step.machine).or_default()
+        } else {
+            &mut 0
+        };
         let is_open = |update: &Update<R>| !update.is_void && !update.reached.has(step.machine);
-        let rest = &mut self.updates[*complete as usize..];
+        let rest = &mut self.updates[*complete..];
         for update in rest.iter_mut().filter(|one| is_open(one) && !replica.lacks(&one.digest)) {
             update.reached.set(step.machine, true);
             update.arrivals += 1;
             update.longest = (step.at - update.made).0;
             update.delays += u128::from(update.longest);
         }
-        *complete += rest.iter().take_while(|update| !is_open(update)).count() as u32;
+        *complete += rest.iter().take_while(|update| !is_open(update)).count();
     }
 
     fn acknowledge(&mut self, machine: Machine, id: RequestId) {
@@ -177,7 +183,6 @@ impl<R: Replica> Spread<R> {
         step: &Step<'_, Gossip<R>>,
     ) -> Result<(), Violation> {
         self.rules = Some(node.rules);
-        self.complete.resize(self.complete.len().max(step.machine as usize + 1), 0);
         if let Some(update) = R::initial(step.node).filter(|_| self.updates.is_empty()) {
             self.add(update, step);
             self.note_arrivals(&node.replica, step);

@@ -1,7 +1,7 @@
 //! Faults in sentences.
 
 use crate::lives::is_crash;
-use crate::words::join;
+use crate::words::{count, join};
 use results::NodeId;
 use results::fault::FaultKind;
 
@@ -73,12 +73,20 @@ pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
 fn nodes(hit: &[NodeId]) -> String {
     let mut hit = hit.to_vec();
     hit.sort_unstable();
-    join(&hit.iter().map(NodeId::to_string).collect::<Vec<_>>())
+    briefly(&hit.iter().map(NodeId::to_string).collect::<Vec<_>>())
 }
 
 /// `n1 n2 n3` as `n1, n2 and n3`.
 fn listed(side: &str) -> String {
-    join(&side.split(' ').map(str::to_owned).collect::<Vec<_>>())
+    briefly(&side.split(' ').map(str::to_owned).collect::<Vec<_>>())
+}
+
+/// All names, or the first few of a long list.
+fn briefly(names: &[String]) -> String {
+    match names.len() {
+        ..=20 => join(names),
+        all => format!("{} and {} others", names[..3].join(", "), count(all as u64 - 3)),
+    }
 }
 
 fn is(name: &str, kind: FaultKind) -> bool {
@@ -102,6 +110,8 @@ mod tests {
             assert_eq!(occurs(kind, &[], text), want);
         }
         assert_eq!(occurs("pause", &[NodeId(3), NodeId(0)], ""), "n1 and n4 are paused");
+        let many: Vec<NodeId> = (0..50).map(NodeId).collect();
+        assert_eq!(occurs("pause", &many, ""), "n1, n2, n3 and 47 others are paused");
         let kept = "crash n1, whose disk keeps everything";
         assert_eq!(occurs("crash", &[NodeId(0)], kept), "n1 crashes and keeps all writes");
         assert_eq!(occurs("crash", &[NodeId(0), NodeId(1)], "crash n1 n2"), "n1 and n2 crash");

@@ -67,6 +67,7 @@ impl Rng {
     }
 
     /// The position of this generator. All further draws depend only on it.
+    #[inline]
     pub fn stands(&self) -> u64 {
         self.0
     }

@@ -1,4 +1,4 @@
-//! Checks at each step, in constant time, that a node knows the news exactly if it has received it.
+//! Checks, in constant time for each step, that a node knows the news exactly if it has received it.
 
 use super::{News, theory};
 use crate::bits::Bits;
@@ -28,6 +28,10 @@ impl Invariant<Gossip<News>> for Hearsay {
             Cause::Boot => {
                 self.since_start.set(step.machine, false);
                 News::initial(step.node).is_some()
+            }
+            // Most steps of a large run. The node is checked as soon as it acts.
+            Cause::Message { .. } if step.effects.is_empty() && brought(step).is_none() => {
+                return Ok(());
             }
             Cause::Message { from, .. } => brought(step).is_some() && self.ever.has(from.0),
             _ => false,

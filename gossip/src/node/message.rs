@@ -18,10 +18,13 @@ pub enum Message<R: Replica> {
     Rumour(R),
     /// Feedback: I already had this rumour.
     Known(R::Digest),
+    /// To the node itself: what it learned is on disk. Traces show the end of a sync only if something waits for it.
+    Stored,
 }
 
 /// The kinds of message, in the order of [`Message::kind`].
-pub(super) const KINDS: &[&str] = &["mail", "digest", "repair", "any-rumours", "rumour", "known"];
+pub(super) const KINDS: &[&str] =
+    &["mail", "digest", "repair", "any-rumours", "rumour", "known", "stored"];
 
 impl<R: Replica> Message<R> {
     pub(super) fn kind(&self) -> usize {
@@ -32,10 +35,12 @@ impl<R: Replica> Message<R> {
             Message::AnyRumours => 3,
             Message::Rumour(_) => 4,
             Message::Known(_) => 5,
+            Message::Stored => 6,
         }
     }
 
     /// The updates that it carries.
+    #[inline]
     pub fn updates(&self) -> Option<&R> {
         match self {
             Message::Mail(updates) | Message::Repair(updates) | Message::Rumour(updates) => {
@@ -46,6 +51,7 @@ impl<R: Replica> Message<R> {
     }
 
     /// Approximate size in bytes, with a header.
+    #[inline]
     pub(super) fn size(&self) -> usize {
         32 + match self {
             Message::Digest(digest, _) | Message::Known(digest) => R::digest_size(digest),

@@ -79,6 +79,7 @@ impl<R: Replica> Process for Gossip<R> {
             Message::AnyRumours => self.send_rumours(from, ctx),
             Message::Rumour(update) => self.on_rumour(from, update, ctx),
             Message::Known(digest) => self.on_known(digest, ctx),
+            Message::Stored => {}
         }
         self.wake(ctx);
     }
@@ -143,6 +144,9 @@ impl<R: Replica> Gossip<R> {
     fn learn(&mut self, updates: &R, ctx: &mut Context<Self>) -> Option<R> {
         let news = self.replica.merge(updates, &self.site(ctx))?;
         self.store(Record::Learned(news.clone()), ctx);
+        if R::DURABLE {
+            ctx.send(ctx.id(), Message::Stored);
+        }
         Some(news)
     }
 

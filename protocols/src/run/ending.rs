@@ -61,7 +61,8 @@ pub(super) fn until_recovered<P: Protocol>(
         let over = asked.is_some_and(|asked| watch.measures.all_over(asked));
         let served = !has_clients || watch.measures.recovered() || over;
         let nodes = world.nodes();
-        let caught_up = || watch.catch_up.is_caught_up(nodes, P::members(nodes));
+        let caught_up =
+            || !watch.catch_up.has_goal() || watch.catch_up.is_caught_up(nodes, P::members(nodes));
         open_change = open_change.and_then(|_| P::open_change(nodes));
         let lingers = || !P::unfinished(&watch.safety.checks, nodes, job.plan.heal).is_empty();
         let all_ended = || watch.all_end.as_ref().is_none_or(|end| end.open().is_none());

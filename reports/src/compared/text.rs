@@ -34,7 +34,7 @@ pub fn text(compared: &Compared, all: bool, layout: impl Into<Layout>) -> String
         report.hanging(&before, wide.max(width(&contender.name)) + 15, &kept(contender));
     }
     let tables = theory::tables(compared);
-    report.theory(&tables, wide);
+    report.theory(&tables);
     if !tables.is_empty() && compared.contenders.len() > FEW && !all {
         return report.out + MORE;
     }
@@ -85,8 +85,10 @@ impl Report {
         }
     }
 
-    /// The formulas beside what was measured. `wide` is the width of the contenders' names.
-    fn theory(&mut self, tables: &[theory::Table], wide: usize) {
+    /// The formulas beside what was measured.
+    fn theory(&mut self, tables: &[theory::Table]) {
+        let rows = tables.iter().flat_map(|table| &table.rows);
+        let wide = rows.map(|[name, ..]| width(name) + 2).max().unwrap_or(0);
         let heads = theory::HEADS.map(String::from);
         for table in tables {
             self.out.push('\n');

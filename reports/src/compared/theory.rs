@@ -32,7 +32,7 @@ pub(super) fn tables(compared: &Compared) -> Vec<Table> {
 }
 
 fn row(name: &str, &Theory { predicted, mean, margin, .. }: &Theory) -> [String; 4] {
-    let digits = if predicted < 1.0 { 4 } else { 2 };
+    let digits = if predicted < 1.0 { 4 } else { 3 };
     let margin = margin.map(|margin| format!(" ± {margin:.digits$}")).unwrap_or_default();
     [
         name.to_owned(),

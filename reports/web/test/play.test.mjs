@@ -1,7 +1,7 @@
 // The live page on the real engine: `SPLITBRAIN_COMMAND` is the command that is tested.
 
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -60,6 +60,87 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     assert.deepEqual(page.faults, []);
     assert.deepEqual(page.asked.filter((url) => url !== address && url !== `${address}run`), []);
   };
+
+  /** Skips a test if the command was built without the feature of a scenario. */
+  const needs = (scenario) => ({ skip: spawnSync(resolve(command), ["run", scenario, "--dry-run"]).status !== 0 && `${scenario} is not built in` });
+  const texts = (page, selector) => page.locator(selector).allTextContents();
+  /** Goes through the run in steps until an element appears. */
+  const seek = async (page, selector, from, step) => {
+    for (let i = 0; i < 400 && (await page.locator(selector).count()) === 0; i++) await goTo(page, from + i * step);
+  };
+  const report = (scenario) => {
+    execFileSync(resolve(command), ["run", scenario, "--seed", "0", "--quiet", "--report", "report.html"], { cwd: folder, stdio: "ignore" });
+    return browser.open(join(folder, "report.html"));
+  };
+  const isClean = async (page) => assert.deepEqual([...page.faults, ...(await complaints(page))], []);
+  /** Clicks the heat map at a part of its width. */
+  const clickHeat = async (page, part) => {
+    const heat = page.locator("#spread canvas").first();
+    await heat.click({ position: { x: (await heat.boundingBox()).width * part, y: 40 } });
+    await frames(page);
+  };
+
+  test("a lock has two holders while the first one is paused", needs("locks/expiry-pause"), async () => {
+    const page = await browser.visit(await play("locks/expiry-pause"));
+    assert.match(await page.textContent(".locks"), /no holder/);
+    await seek(page, ".locks .several", 35e9, 11e6);
+    const holders = await texts(page, ".holder");
+    assert.equal(holders.length, 2);
+    assert.match(holders[0], /^c\d, token \d+, since .*, paused$/);
+    assert.doesNotMatch(holders[1], /paused/);
+    await isClean(page);
+  });
+
+  test("messages carry their clocks, and concurrent writes become siblings", needs("crdt/siblings"), async () => {
+    const page = await browser.visit(await play("crdt/siblings"));
+    await goTo(page, 1.9e9);
+    assert.deepEqual(await texts(page, ".values strong"), ["n2 n3", "n1"]);
+    assert.deepEqual(await texts(page, ".sibling"), []);
+    await goTo(page, 3e9);
+    assert.deepEqual(await texts(page, ".sibling"), ["2", "3"]);
+    await seek(page, ".stamp", 3e9, 2e6);
+    assert.match(await page.textContent(".stamp"), /^\[\d,\d,\d\]$/);
+    await isClean(page);
+  });
+
+  test("the report of a run shows clocks and siblings, too", needs("crdt/siblings"), async () => {
+    const page = await report("crdt/siblings");
+    await clickHeat(page, 0.8);
+    assert.deepEqual(await texts(page, ".sibling"), ["2", "3"]);
+    await page.evaluate(() => {
+      window.written = [];
+      CanvasRenderingContext2D.prototype.strokeText = (text) => window.written.push(text);
+    });
+    await press(page, "+", "+", "+", "+");
+    assert.match(await page.evaluate(() => window.written.join()), /digest \[\d,\d,\d\]/);
+    await isClean(page);
+  });
+
+  test("thousands of nodes are a map, on which a click crashes one", needs("gossip/partition"), async () => {
+    const page = await browser.visit(await play("gossip/partition"));
+    await goTo(page, 0.7e9);
+    assert.deepEqual(await texts(page, ".values bdi"), ["heard", "no value"]);
+    const was = await runs(page);
+    await page.click(".map > canvas", { position: { x: 13, y: 4 } });
+    await page.click(".menu button");
+    await changed(page, was);
+    await goTo(page, 0.8e9);
+    assert.equal((await texts(page, ".values li")).at(-1), "n2down");
+    await isClean(page);
+  });
+
+  test("the heat map of thousands of nodes fills up", needs("gossip/partition"), async () => {
+    const page = await report("gossip/partition");
+    assert.equal((await texts(page, ".values strong"))[0], "n1");
+    const [early, cut, healed] = await page.$eval("#spread canvas", (canvas) =>
+      [0.03, 0.66, 0.98].map((part) => {
+        const { data } = canvas.getContext("2d").getImageData(canvas.width * part, 30, 1, 180);
+        return data.reduce((sum, value, i) => sum + (i % 4 === 3 ? value : 0), 0) / 180 / 255;
+      }),
+    );
+    assert.ok(early < 0.05 && cut > 0.3 && cut < 0.6 && healed > 0.95, `${early} ${cut} ${healed}`);
+    await isClean(page);
+  });
 
   test("two clicks crash the leader, and the others elect a new one", async () => {
     const page = await open();

@@ -501,6 +501,7 @@ export function hostile() {
   data.faults.forEach((fault) => Object.assign(fault, { id: evil, kind: evil, words: evil }));
   data.blame.sentence = evil + "b".repeat(1_000_000);
   data.texts.templates = data.texts.templates.map((template, i) => (i === 1 ? "m".repeat(1_000_000) : evil) + template);
+  data.replicas = { keys: [evil], values: [`${evil} | ${evil}, seen ${evil}`], at: [0], lane: [1], key: [0], value: [0], until: null };
   data.lost.why = data.lost.why.map(() => evil);
   return data;
 }

@@ -18,8 +18,8 @@ interface Hold {
   until: number;
 }
 
-/** All holds of each lock, from claims such as `enters lock 1 with token 7`. */
-function holdsOf({ steps, texts }: Run): Map<string, Hold[]> {
+/** All holds of each lock, from claims such as `enters lock 1 with token 7`. A crash ends a hold, too. */
+function holdsOf({ steps, texts, lives }: Run): Map<string, Hold[]> {
   const locks = new Map<string, Hold[]>();
   const open = new Map<string, Hold>();
   for (let place = 0; place < steps.length; place++) {
@@ -31,6 +31,7 @@ function holdsOf({ steps, texts }: Run): Map<string, Hold[]> {
       const earlier = open.get(`${hold.lane} ${lock}`);
       if (earlier !== undefined) earlier.until = Math.min(earlier.until, hold.from);
       if (verb === "leaves") continue;
+      hold.until = lives.ofLane[hold.lane]!.find((life) => life.is === "down" && life.from >= hold.from)?.from ?? Infinity;
       open.set(`${hold.lane} ${lock}`, hold);
       if (!locks.has(lock)) locks.set(lock, []);
       locks.get(lock)!.push(hold);

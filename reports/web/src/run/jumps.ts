@@ -24,7 +24,7 @@ export function visit(cursor: Cursor, at: number, place: number): void {
 
 /** Scrolls to the diagram, unless it is visible. */
 function bringUp(): void {
-  const drawing = document.getElementById("diagram");
+  const drawing = document.getElementById("diagram") ?? document.getElementById("spread");
   if (drawing === null) return;
   const { top, bottom } = drawing.getBoundingClientRect();
   if (bottom > innerHeight || top < 0) drawing.scrollIntoView();

@@ -119,6 +119,17 @@ const ASKED: Record<string, [ask: string, better: Better]> = {
   throughput: ["How many operations succeed per second?", "more"],
   "catch-up": ["How long does a returned node take to catch up?", "less"],
   commits: ["How many slots are decided?", null],
+  "double-holders": ["How often do two hold the lock?", "less"],
+  "late-writes": ["How many late writes are accepted?", "less"],
+  "takeover-time": ["How long until a stopped holder is replaced?", "less"],
+  "spread-rounds": ["How many rounds does an update need to spread?", "less"],
+  "spread-delay": ["How long does a node wait for an update?", "less"],
+  residue: ["What share of the nodes does an update miss?", "less"],
+  traffic: ["How many copies of an update are sent per node?", "less"],
+  unserved: ["How many requests are not served?", "less"],
+  overdraft: ["How much money is paid out beyond the balance?", "less"],
+  "oversold-seats": ["How many seats are oversold?", "less"],
+  "lost-likes": ["How many likes are lost?", "less"],
 };
 
 export function wordingOf(measure: string): Wording | null {

@@ -1,0 +1,210 @@
+//! Runs of the three protocols: rounds against a plain loop, examples of each data type, and planted bugs.
+
+use protocols::{Entry, Job, Options};
+use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, Sides, Strike, Target};
+use sim_core::outcome::{Outcome, Verdict};
+use sim_core::{ClientSettings, NodeId, Rng, Settings, Span, SpanRange, Time, Written};
+use toml::Spanned;
+use toml::de::{DeTable, DeValue};
+
+fn entry(name: &str) -> &'static dyn Entry {
+    gossip::all().get(name).expect("it ships")
+}
+
+fn section(text: &str) -> Spanned<DeValue<'_>> {
+    Spanned::new(0..0, DeValue::Table(DeTable::parse(text).expect("TOML").into_inner()))
+}
+
+fn at(millis: u64) -> Time {
+    Time::ZERO + Span::millis(millis)
+}
+
+/// A run without clients and faults.
+fn calm(options: &Options, nodes: u32, seed: u64) -> Job<'_> {
+    let (settings, plan) = (Settings { nodes, clients: 0, ..Settings::default() }, Plan::default());
+    let [trace, show, digest, record, reach, write_out, brief] = [false; 7];
+    let (clients, settle, budget, limit) = (None, None, 0, 10_000_000);
+    Job {
+        seed,
+        settings,
+        options,
+        clients,
+        plan,
+        settle,
+        budget,
+        limit,
+        trace,
+        show,
+        digest,
+        record,
+        reach,
+        write_out,
+        brief,
+    }
+}
+
+/// Five nodes and two clients. From 1 s to 5 s, n1 and c1 are cut off. At 4 s, n1 crashes for a moment.
+fn partitioned<'a>(
+    entry: &dyn Entry,
+    options: &'a Options,
+    seed: u64,
+    written: Option<Vec<Written>>,
+) -> Job<'a> {
+    let [n1, c1, c2] = [NodeId(0), NodeId::client(0), NodeId::client(1)].map(Target::Node);
+    let crash = Fault::Crash { nodes: vec![n1.clone()], disk: DiskLoss::Synced };
+    let sides = Sides { groups: vec![vec![n1, c1], vec![Target::Rest, c2]], one_way: false };
+    let faults = [(1, 1_000, 4_000, Fault::Cut { sides }), (2, 4_000, 100, crash)];
+    let strikes = faults.map(|(number, from, lasts, fault)| {
+        let (id, lasts) = (FaultId { fault: number, nth: 1 }, Lasts::For(Span::millis(lasts)));
+        Strike { id, at: at(from), on: None, fault, lasts, name: None }
+    });
+    let mut job = calm(options, 5, seed);
+    job.plan = Plan { strikes: strikes.into(), heal: at(10_000), ..Plan::default() };
+    job.settings.clients = 2;
+    job.clients = Some(ClientSettings {
+        load: entry.read_load(entry.loads()[0], section("")).expect("the default load"),
+        written,
+        think: SpanRange::millis(20, 200),
+        timeout: Span::millis(50),
+        patience: Span::secs(5),
+        interval: None,
+        persists_from: job.plan.heal,
+        operations: 0,
+        until: Time::NEVER,
+        matching: Default::default(),
+    });
+    job
+}
+
+/// The reply to the last of four operations: one before the cut, one on each of its sides, and one long after it.
+fn merged(protocol: &str, options: &str, operations: [&str; 4]) -> String {
+    let entry = entry(protocol);
+    let options = entry.read_options(section(options)).expect("valid options");
+    let written = [(100, 0), (1_200, 0), (2_000, 1), (9_000, 1)].into_iter().zip(operations);
+    let written = written.map(|((time, client), op)| Written {
+        at: at(time),
+        client,
+        op: op.into(),
+        draws: None,
+    });
+    let job = partitioned(entry, &options, 1, Some(written.collect()));
+    let ran = entry.run(&Job { trace: true, show: true, ..job });
+    assert_eq!(ran.outcome.verdict(), Verdict::Holds, "{:?}", ran.outcome.findings);
+    ran.trace.expect("it was asked for").operations[3].reply.clone()
+}
+
+#[test]
+fn each_data_type_keeps_the_updates_of_both_sides() {
+    for (operations, value) in [
+        (["count +10", "count +5", "count -2", "read counter"], "13"),
+        (["add 7", "add 7", "remove 7", "read set"], "{7}"),
+        (["add 7", "add 8", "remove 7", "read set"], "{8}"),
+        (["write 1", "write 2", "write 3", "read register"], "2 | 3"),
+        (["write 1", "write 2", "write 3", "write 4"], "4"),
+        (["insert 1 at 0", "insert 2 at 1", "insert 3 at 1", "read list"], "(1 3 2)"),
+        (["insert 1 at 0", "insert 2 at 1", "delete at 0", "read list"], "(2)"),
+    ] {
+        assert_eq!(merged("crdt", "", operations), value, "{operations:?}");
+    }
+    assert_eq!(merged("gossip", "", ["put k1 1", "put k1 2", "put k1 3", "get k1"]), "3");
+}
+
+#[test]
+fn a_delete_lasts_only_with_a_certificate() {
+    let after =
+        |options: &str| merged("gossip", options, ["put k1 7", "get k1", "delete k1", "get k1"]);
+    assert_eq!(after(""), "nil");
+    assert_eq!(after("keep-certificates = '2s'"), "7");
+    for direction in ["push", "pull", "push-pull"] {
+        let options =
+            format!("keep-certificates = '2s'\ndormant = 2\nanti-entropy = '{direction}'");
+        assert_eq!(after(&options), "nil", "{direction}");
+    }
+}
+
+#[test]
+fn each_planted_bug_is_caught_where_the_correct_protocol_passes() {
+    for entry in gossip::all().iter() {
+        let run =
+            |options: &Options, seed| entry.run(&partitioned(entry, options, seed, None)).outcome;
+        for bug in entry.bugs() {
+            // With push alone, a node that is never called stays behind.
+            let options = entry.read_options(section("anti-entropy = 'push'\ndirect-mail = true"));
+            let sound = options.expect("valid options");
+            let planted = entry.plant(&sound, bug.id).expect("a known bug");
+            let fails = |outcome: Outcome| {
+                outcome.finding(bug.breaks[0]).expect("it is checked").verdict == Verdict::Broken
+            };
+            let seed = (0..100).find(|seed| fails(run(&planted, *seed))).expect(bug.id);
+            assert_eq!(run(&sound, seed).verdict(), Verdict::Holds, "{}", bug.id);
+        }
+    }
+}
+
+/// The rounds until all nodes know, in the model of the papers: without messages and time.
+fn rounds_of_a_plain_loop(nodes: usize, direction: &str, rng: &mut Rng) -> u64 {
+    let (pushes, pulls) = (direction.contains("push"), direction.contains("pull"));
+    let mut knows: Vec<bool> = (0..nodes).map(|node| node == 0).collect();
+    let mut rounds = 0;
+    while knows.contains(&false) {
+        let knew = knows.clone();
+        for node in 0..nodes {
+            let peer = (node + 1 + rng.index(nodes - 1)) % nodes;
+            knows[peer] |= pushes && knew[node];
+            knows[node] |= pulls && knew[peer];
+        }
+        rounds += 1;
+    }
+    rounds
+}
+
+/// The mean of a measure of `epidemic` over 400 seeds, and its prediction.
+fn measured(options: &str, nodes: u32, measure: &str) -> (f64, f64) {
+    let options = entry("epidemic").read_options(section(options)).expect("valid options");
+    let run = |seed| entry("epidemic").run(&calm(&options, nodes, seed)).outcome;
+    let predicted = run(0).predictions.into_iter().find(|one| one.measure == measure);
+    let sum: u64 = (0..400).map(|seed| run(seed).counts[measure]).sum();
+    (sum as f64 / 400e3, predicted.expect("there is a formula").millionths as f64 / 1e6)
+}
+
+/// The formulas leave a constant open, but the loop does not. The bound is about three standard errors.
+#[test]
+fn rounds_are_those_of_a_plain_loop_and_close_to_the_formulas() {
+    for direction in ["push", "pull", "push-pull"] {
+        let options = format!("lockstep = true\nanti-entropy = '{direction}'");
+        let (mean, formula) = measured(&options, 100, "spread-rounds");
+        let rng = &mut Rng::named(1, 1);
+        let plain: u64 = (0..4_000).map(|_| rounds_of_a_plain_loop(100, direction, rng)).sum();
+        assert!((mean - plain as f64 / 4e3).abs() < 0.2, "{direction}: {mean}, {plain}");
+        assert!((0.0..1.3).contains(&(mean - formula)), "{direction}: {mean}, {formula}");
+    }
+}
+
+#[test]
+fn residues_are_the_fixed_points_of_the_formulas() {
+    for (options, fixed_point) in
+        [("k = 1", 0.2032), ("stop = 'coin'", 0.0595), ("feedback = false\nk = 4", 0.0198)]
+    {
+        let options = format!("anti-entropy = 'off'\nrumours = 'push'\n{options}");
+        let (mean, formula) = measured(&options, 300, "residue");
+        assert!((formula - fixed_point).abs() < 1e-4, "{options}: {formula}");
+        assert!((mean / formula - 1.0).abs() < 0.08, "{options}: {mean}");
+    }
+}
+
+#[test]
+fn pulled_rumours_spread_and_die_out() {
+    let options = entry("epidemic").read_options(section("anti-entropy = 'off'\nrumours = 'pull'"));
+    let counts =
+        entry("epidemic").run(&calm(&options.expect("valid options"), 5_000, 1)).outcome.counts;
+    assert!(counts["residue"] < 100 && counts["traffic"] < 4_000, "{counts:?}");
+}
+
+#[test]
+fn impossible_options_are_refused_by_name() {
+    let zeros = ["round = '0s'", "fanout = 0", "k = 0", "anti-entropy-every = 0"];
+    for text in zeros.into_iter().chain(["anti-entropy = 'off'", "dormant = 1"]) {
+        let error = entry("gossip").read_options(section(text)).expect_err(text);
+        assert!(error.message().contains(text.split(' ').next().expect("a key")), "{error}");
+    }
+}
