@@ -61,6 +61,8 @@ fn partitioned<'a>(
     let mut job = calm(options, 5, seed);
     job.plan = Plan { strikes: strikes.into(), heal: at(10_000), ..Plan::default() };
     job.settings.clients = 2;
+    // Random writes after the cut would replace those that failed to spread.
+    let until = if written.is_some() { Time::NEVER } else { at(4_500) };
     job.clients = Some(ClientSettings {
         load: entry.read_load(entry.loads()[0], section("")).expect("the default load"),
         written,
@@ -70,7 +72,7 @@ fn partitioned<'a>(
         interval: None,
         persists_from: job.plan.heal,
         operations: 0,
-        until: Time::NEVER,
+        until,
         matching: Default::default(),
     });
     job
@@ -129,7 +131,7 @@ fn each_planted_bug_is_caught_where_the_correct_protocol_passes() {
             |options: &Options, seed| entry.run(&partitioned(entry, options, seed, None)).outcome;
         for bug in entry.bugs() {
             // With push alone, a node that is never called stays behind.
-            let options = entry.read_options(section("anti-entropy = 'push'\ndirect-mail = true"));
+            let options = entry.read_options(section("anti-entropy = 'push'\nrumours = 'push'"));
             let sound = options.expect("valid options");
             let planted = entry.plant(&sound, bug.id).expect("a known bug");
             let fails = |outcome: Outcome| {

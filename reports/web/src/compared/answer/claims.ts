@@ -68,12 +68,19 @@ function survival(data: Compared, checks: Check[]): Claim | null {
   }
   const [failed, passed] = [which("failed"), which("passed")];
   if (failed.length === 0 || passed.length === 0) return null;
+  if (isTradeOff(data) && failed.every((place) => checks[place]!.properties.includes("linearizable")))
+    return { ...claim, who: passed, isGood: true, isOnly: true, verb: ["stays", "stay"], link: "linearizable" };
   if (passed.length <= failed.length)
     return { ...claim, who: passed, isGood: true, isOnly: true, verb: ["survives", "survive"], link: faultsOf(data) };
   const properties = new Set(failed.flatMap((place) => checks[place]!.properties));
   const [only] = properties;
   const link = properties.size === 1 ? `the check ${only!.slice(0, 40)}` : `${count(properties.size)} checks`;
   return { ...claim, who: failed, verb: ["fails", "fail"], link };
+}
+
+/** Where availability is compared too, giving up linearizability is a choice. */
+export function isTradeOff(data: Compared): boolean {
+  return data.expected.some(({ text }) => text.startsWith("unserved"));
 }
 
 /** The advantage of the best in the most important measure, then what the others cost. */

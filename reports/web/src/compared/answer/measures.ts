@@ -98,6 +98,13 @@ export const WORDINGS: Record<string, Wording> = {
     best: ["needs", "need", "the fewest messages to elect a leader", "fewer messages to elect a leader"],
     times: ["needs", "need", "{n} times as many messages to elect a leader"],
   },
+  "spread-rounds": {
+    ask: "How many rounds does an update need to spread?",
+    note: "Nodes that it never reaches do not count.",
+    better: "less",
+    best: ["needs", "need", "the fewest rounds", "fewer rounds"],
+    times: ["needs", "need", "{n} times as many rounds"],
+  },
   elections: {
     ask: "How many elections are there?",
     better: "less",
@@ -122,7 +129,6 @@ const ASKED: Record<string, [ask: string, better: Better]> = {
   "double-holders": ["How often do two hold the lock?", "less"],
   "late-writes": ["How many late writes are accepted?", "less"],
   "takeover-time": ["How long until a stopped holder is replaced?", "less"],
-  "spread-rounds": ["How many rounds does an update need to spread?", "less"],
   "spread-delay": ["How long does a node wait for an update?", "less"],
   residue: ["What share of the nodes does an update miss?", "less"],
   traffic: ["How many copies of an update are sent per node?", "less"],

@@ -6,7 +6,7 @@ import { button, foreign, make } from "../../page/dom";
 import { count, counted, label } from "../../page/words";
 import { inList } from "../parts/names";
 import { type Check, checkOf, faultsOf } from "./checks";
-import { CHECKS } from "./claims";
+import { CHECKS, isTradeOff } from "./claims";
 import type { Names } from "./names";
 import { more, ROWS } from "./rows";
 
@@ -19,7 +19,7 @@ export function survival(data: Compared, names: Names, show: () => void): HTMLEl
   const worst = ["broken", "failed", "unknown"].flatMap((state) => checks.filter((one) => one.state === state))[0];
   if (worst === undefined) return null;
   const isAny = data.contenders.some(({ fired }) => fired.length > 0);
-  const title = make("h3", {}, isAny ? `Does it survive ${faultsOf(data)}?` : "Does it pass all checks?");
+  const title = make("h3", {}, isAny && !isTradeOff(data) ? `Does it survive ${faultsOf(data)}?` : "Does it pass all checks?");
   const rows = make("div", { class: "rows", role: "list" });
   for (const place of shown(checks)) rows.append(row(checks[place]!, names.of(place), data.count));
   rows.append(...more(checks.length - ROWS));
