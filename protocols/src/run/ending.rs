@@ -52,15 +52,17 @@ pub(super) fn until_recovered<P: Protocol>(
     let end = at + *settle;
     // New membership changes may start all the time, but each of them must end.
     let mut open_change = P::open_change(world.nodes());
+    let every = P::check_every(config).unwrap_or(GLANCE).clamp(Span::millis(1), GLANCE);
     while at < end {
-        at = (at + GLANCE).min(end);
+        at = (at + every).min(end);
         if !advance(world, watch, at) {
             return Ended { at_limit: true, recovered: false, open_change };
         }
         let over = asked.is_some_and(|asked| watch.measures.all_over(asked));
         let served = !has_clients || watch.measures.recovered() || over;
         let nodes = world.nodes();
-        let caught_up = || watch.catch_up.is_caught_up(nodes, P::members(nodes));
+        let caught_up =
+            || !watch.catch_up.has_goal() || watch.catch_up.is_caught_up(nodes, P::members(nodes));
         open_change = open_change.and_then(|_| P::open_change(nodes));
         let lingers = || !P::unfinished(&watch.safety.checks, nodes, job.plan.heal).is_empty();
         let all_ended = || watch.all_end.as_ref().is_none_or(|end| end.open().is_none());
