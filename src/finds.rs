@@ -241,7 +241,9 @@ impl<'a> Finds<'a> {
         let seed = typical::choose(&candidates.values().copied().collect::<Vec<_>>())?;
         let extras = Extras { trace: true, ..Extras::default() };
         let case = self.course.case(seed);
-        report::recordable(&case).ok()?;
+        if report::is_huge(&case) {
+            return None;
+        }
         let ran = self.course.run_case(&case, extras);
         let (trace, replay) = (ran.trace.unwrap_or_default(), report::by_seed(self.course, seed));
         Some(typical::text(&ran.outcome, &trace, (summary.seeds.run, &replay), layout))
@@ -266,8 +268,10 @@ impl<'a> Finds<'a> {
     fn trace(&self, find: &Find) -> Trace {
         let extras = Extras { trace: true, show: true, ..Extras::default() };
         let case = find.failure.case(self.course);
-        let trace = |()| self.course.run_case(&case, extras).trace;
-        report::recordable(&case).ok().and_then(trace).unwrap_or_default()
+        if report::is_huge(&case) {
+            return Trace::default();
+        }
+        self.course.run_case(&case, extras).trace.unwrap_or_default()
     }
 
     fn stories(&self, app: &App, summary: &Summary, finds: &BTreeMap<Shape, Find>) -> Vec<String> {

@@ -20,24 +20,19 @@ pub fn layout(app: &App) -> Layout {
     Layout::new(app.colour(), Some(terminal::width()))
 }
 
-/// The most nodes of a run whose steps are recorded. The steps of a larger run need gigabytes.
-const MOST_RECORDED: u32 = 20_000;
+/// Whether the steps of a run may need gigabytes. They are then recorded only if the user asks for them.
+pub fn is_huge(case: &Case<'_>) -> bool {
+    case.nodes > 20_000
+}
 
-/// Checks that the steps of a run can be recorded.
-///
-/// # Errors
-///
-/// When the cluster is too large.
-pub fn recordable(case: &Case<'_>) -> Result<(), String> {
-    if case.nodes <= MOST_RECORDED {
-        return Ok(());
+/// Warns before the steps of such a run are recorded.
+pub fn warn_if_huge(app: &App, case: &Case<'_>) {
+    if is_huge(case) {
+        let (nodes, seed) = (reports::words::count(case.nodes.into()), case.seed);
+        app.warn(&format!(
+            "the steps of {nodes} nodes can need many gigabytes of memory; `run --seed {seed}` gives the results alone"
+        ));
     }
-    let [nodes, most] = [case.nodes, MOST_RECORDED].map(|n| reports::words::count(n.into()));
-    Err(format!(
-        "this run has {nodes} nodes, but replays, pages, traces and exports show at most {most}; \
-         use fewer nodes, or get the results alone with `run --seed {}`",
-        case.seed
-    ))
 }
 
 /// The files to write for a run.

@@ -8,7 +8,7 @@ use results::measure::MEASURES;
 use results::summary::{MeasureSummary, Summary};
 
 /// The measures that every report shows, and what they mean in a few words.
-const SHOWN: [(&str, &str); 8] = [
+const SHOWN: [(&str, &str); 9] = [
     ("failover", "from a lost leader to the next commit"),
     ("election-time", "from a lost leader to the next leader"),
     ("latency", "from a request to its answer"),
@@ -16,6 +16,7 @@ const SHOWN: [(&str, &str); 8] = [
     ("recovery", "from the end of all faults to an answer"),
     ("in-doubt", "from a yes vote to the known outcome"),
     ("lock-wait", "waiting for locks of other transactions"),
+    ("takeover-time", "from a stopped holder to the next one"),
     ("spread-time", "from an update to its last arrival"),
 ];
 

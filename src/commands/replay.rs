@@ -227,7 +227,7 @@ fn show(
     case: &Case<'_>,
     kept: Option<&Kept>,
 ) -> Result<Exit, String> {
-    report::recordable(case)?;
+    report::warn_if_huge(app, case);
     let wanted = Wanted { page: args.report.as_deref(), exports: &args.export };
     let Ran { outcome, trace, .. } = course.run_case(case, wanted.extras());
     let trace = trace.unwrap_or_default();

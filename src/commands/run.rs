@@ -147,7 +147,7 @@ fn run_one(
         return dry_run(app, course, seeds.start).map(|exit| (exit, None));
     }
     if args.trace.is_some() || args.report.is_some() || !args.export.is_empty() {
-        report::recordable(&course.case(seeds.start))?;
+        report::warn_if_huge(app, &course.case(seeds.start));
     }
     let count = seeds.end - seeds.start;
     let finds = Finds::new(course, &source.text, &args.failures);

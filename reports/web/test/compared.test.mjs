@@ -65,6 +65,13 @@ describe("the answer", () => {
       assert.deepEqual(await best.allTextContents(), ["Raft", "Multi-Paxos"]);
     }));
 
+  test("locks are compared by the late writes that they accept", () => {
+    const data = clean(["raft", "pbft"]);
+    for (const one of data.contenders) one.properties[1].property = "fenced";
+    Object.assign(data.contenders[1].properties[1], { promised: false, held: 8, unpromised: 12 });
+    return look(data, async (page) => assert.match(await title(page), /^PBFT lets late writes through\. Raft stops them/));
+  });
+
   test("who alone survives the faults is named, though nothing was promised", () => {
     const data = clean(["raft", "multi-paxos", "pbft"]);
     for (const one of data.contenders) {

@@ -48,7 +48,7 @@ topics! {
         "recipes" "etcd-recipes" "zookeeper-recipes";
     "How does a database lock its rows?" "coordination": "db-locks";
     "How do nodes notice that one has failed?" "membership": "swim" "consul";
-    "How do updates spread without a leader?" "gossip": "gossip" "crdt";
+    "How do updates spread without a leader?" "gossip": "gossip" "epidemic" "crdt";
     "Do I choose consistency or availability?" "leaderless": "cap" "dynamo" "raft-store";
     "Which event came first, and what was the global state?" "leaderless": "logical-clocks" "snapshots";
 }

@@ -180,6 +180,10 @@ fn every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
         for (scenario, subject) in scenario.members() {
             let course = Course::new(crate::all(), shipped.name, scenario, subject, &[])
                 .unwrap_or_else(|problem| panic!("{}: {problem}", shipped.name));
+            // `.ci/run` runs the largest clusters once.
+            if course.case(0).nodes > 10_000 {
+                continue;
+            }
             let summary = course.run_all(0..seeds, &AtomicBool::new(false), &|_, _| {});
             assert_eq!(summary.seeds.held, seeds, "{}: {:?}", shipped.name, summary.broken);
             for expectation in summary.expectations {

@@ -43,11 +43,25 @@ export function answer(data: Compared, names: Names, shown: Result[]): Claim[][]
   const latency = shown.some(({ measure }) => measure === LATENCY) ? panelOf(LATENCY) : ALIKE;
   const others = ends === null ? choice(told) : sweep(data, ends, told, latency);
   const isBroken = (place: number) => checks[place]!.state === "broken";
-  const start = first === null ? [] : [first];
+  const start = fencing(data, checks) ?? (first === null ? [] : [first]);
   if (!checks.some((_, place) => isBroken(place))) return sentences([...start, ...others]);
   // The advantages of a broken protocol do not matter.
   const useful = told.map(bestOf).filter(({ who }) => !who.some(isBroken));
   return sentences([...start, ...keepers(checks), ...useful]);
+}
+
+/** Every lock with an expiry can have two holders. Locks differ in whether the data stays safe then. */
+function fencing({ contenders }: Compared, checks: Check[]): Claim[] | null {
+  const areLocks = contenders.every(({ properties }) => properties.some(({ property }) => property === "fenced"));
+  if (!areLocks || checks.some(({ state }) => state === "broken")) return null;
+  const which = (fails: boolean): number[] =>
+    checks.flatMap(({ properties }, place) => (properties.includes("fenced") === fails ? [place] : []));
+  const [unsafe, safe] = [which(true), which(false)];
+  if (unsafe.length === 0 || safe.length === 0) return null;
+  return [
+    { who: unsafe, isGood: false, verb: ["lets", "let"], link: "late writes through", panel: CHECKS },
+    { who: safe, isGood: true, verb: ["stops", "stop"], link: "them", panel: CHECKS },
+  ];
 }
 
 function keepers(checks: Check[]): Claim[] {
@@ -78,9 +92,9 @@ function survival(data: Compared, checks: Check[]): Claim | null {
   return { ...claim, who: failed, verb: ["fails", "fail"], link };
 }
 
-/** Where availability is compared too, giving up linearizability is a choice. */
+/** Where availability or late writes are compared, failing a check that is not promised can be a choice. */
 export function isTradeOff(data: Compared): boolean {
-  return data.expected.some(({ text }) => text.startsWith("unserved"));
+  return data.expected.some(({ text }) => /^(unserved|late-writes)\b/.test(text));
 }
 
 /** The advantage of the best in the most important measure, then what the others cost. */
