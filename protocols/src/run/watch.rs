@@ -5,6 +5,7 @@ use crate::protocol::Protocol;
 use checkers::Model;
 use checkers::liveness::{AllEnd, CatchUp};
 use checkers::model::{ClientAct, ClientCheck, Found};
+use sim_core::context::Kinds;
 use sim_core::drive::replay::{Digest, Recording};
 use sim_core::history::History;
 use sim_core::measure::Measures;
@@ -13,9 +14,10 @@ use sim_core::outcome::{Outcome, Samples};
 use sim_core::reach::Reach;
 use sim_core::trace::Trace;
 use sim_core::{
-    ClientStep, Fact, FaultStep, NodeId, Nodes, Observer, Process, RequestId, Safety, Service,
-    Step, Time, Violation,
+    Claim, ClientStep, Effect, Fact, FaultStep, NodeId, Nodes, Observer, Process, RequestId,
+    Safety, Service, Step, Time, Violation,
 };
+use std::collections::BTreeMap;
 
 /// Declares the observers of a run. Each sees every step, in this order.
 macro_rules! watch {
@@ -153,24 +155,26 @@ impl<P: Process> Observer<P> for ByClients<P::Service> {
 #[derive(Default)]
 pub(super) struct Order {
     pub requests: Vec<RequestId>,
-    slot: u64,
+    /// By group of processes: the highest slot that was executed.
+    slots: BTreeMap<u16, u64>,
 }
 
 impl<P: Process> Observer<P> for Order {
     #[inline]
     fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
-        if nodes.is_liar(step.machine) {
+        if nodes.is_liar(step.machine) || !step.kinds.any_of(Kinds::CLAIMS) {
             return;
         }
-        let told = self.slot;
-        for fact in step.facts() {
-            if let Fact::Executes { slot, client, number } = fact
-                && *slot > told
+        let mut newest = None;
+        for effect in step.effects {
+            if let Effect::Claim(Claim { group, fact }) = *effect
+                && let Fact::Executes { slot, client, number } = fact
+                && slot > self.slots.get(&group).copied().unwrap_or(0)
             {
-                self.slot = *slot;
-                let client = NodeId::client(*client);
-                self.requests.push(RequestId { client, number: *number });
+                newest = Some((group, slot));
+                self.requests.push(RequestId { client: NodeId::client(client), number });
             }
         }
+        self.slots.extend(newest);
     }
 }
