@@ -362,9 +362,21 @@ impl<P: Process> Context<P> {
         inner: impl FnOnce(&mut Context<Q>) -> R,
         translate: impl Fn(Effect<Q>) -> Effect<P>,
     ) -> R {
+        self.lend_as(self.id, self.nodes, inner, |effect| [translate(effect)])
+    }
+
+    /// Like [`lend`](Context::lend), for a process that runs on only some of the nodes. It sees a cluster of `nodes`
+    /// nodes, in which it has the address `id`. Each of its effects can become any number of effects.
+    pub fn lend_as<Q: Process, R, E: IntoIterator<Item = Effect<P>>>(
+        &mut self,
+        id: NodeId,
+        nodes: u32,
+        inner: impl FnOnce(&mut Context<Q>) -> R,
+        translate: impl Fn(Effect<Q>) -> E,
+    ) -> R {
         let mut lent = Context {
-            id: self.id,
-            nodes: self.nodes,
+            id,
+            nodes,
             now: self.now,
             wall: self.wall,
             rng: self.rng.clone(),
@@ -373,7 +385,7 @@ impl<P: Process> Context<P> {
         };
         let result = inner(&mut lent);
         self.rng = lent.rng;
-        self.effects.extend(lent.effects.into_iter().map(translate));
+        self.effects.extend(lent.effects.into_iter().flat_map(translate));
         result
     }
 }
