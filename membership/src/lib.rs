@@ -1,8 +1,20 @@
 //! SWIM, the failure detector without a leader, and Consul, which builds on it.
 
+mod checking;
+pub mod consul;
+pub mod swim;
+
 use protocols::{Catalogue, catalogue};
 
 /// The protocols of this crate.
 pub fn all() -> Catalogue {
-    catalogue! {}
+    catalogue! {
+        "swim" => swim::Swim,
+        "consul" => consul::Agent,
+    }
+}
+
+/// The text of the first condition that is true.
+fn first_complaint(conditions: &[(bool, &str)]) -> Option<String> {
+    conditions.iter().find(|(is_so, _)| *is_so).map(|(_, why)| (*why).to_owned())
 }

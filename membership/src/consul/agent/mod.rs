@@ -1,0 +1,157 @@
+//! The process on each node.
+//!
+//! | module | contents |
+//! |---|---|
+//! | `health` | the checks of instances, and their reports to the catalog (anti-entropy) |
+//! | `routing` | the way of a request to the leader of its data center |
+//! | `server` | Raft inside an agent, and what its leader writes to the catalog |
+//! | `pools` | SWIM inside an agent |
+
+mod health;
+pub mod message;
+mod pools;
+mod routing;
+mod server;
+
+use super::Config;
+use super::api::{Op, Registry};
+use super::catalog::{Catalog, Lock};
+use super::layout::{Dc, Layout};
+use crate::swim::Swim;
+use message::{Message, Pool, Rpc, Timer};
+use protocols::raft::Raft;
+use protocols::raft::message::Record;
+use serde::Serialize;
+use server::Server;
+use sim_core::{Context, NodeId, Process, Request, Span, Time};
+use std::collections::BTreeSet;
+
+/// The time between two attempts to bring the catalog up to date.
+const RETRY: Span = Span::millis(200);
+
+/// An agent.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Agent {
+    pub(super) config: Config,
+    pub(super) layout: Layout,
+    pub(super) dc: Dc,
+    lan: Swim,
+    /// Only on servers, and only with several data centers.
+    wan: Option<Swim>,
+    server: Option<Server>,
+    /// The agent is the authority on this; the catalog has a copy.
+    pub(super) registry: Registry,
+    /// When the current interval of the checks started.
+    checked: Time,
+    /// The instances whose check has succeeded in this interval.
+    passed: BTreeSet<NodeId>,
+}
+
+impl Agent {
+    /// Its Raft server, if it is a server.
+    pub fn raft(&self) -> Option<&Raft<Catalog>> {
+        self.server.as_ref().map(|server| &server.raft)
+    }
+}
+
+impl Process for Agent {
+    type Message = Message;
+    type Timer = Timer;
+    type Record = Record<Catalog>;
+    type Service = Catalog;
+    type Config = Config;
+
+    const KINDS: &'static [&'static str] = message::KINDS;
+
+    fn boot(config: &Config, disk: &[Record<Catalog>], ctx: &mut Context<Self>) -> Self {
+        let layout = Layout::new(config, ctx.nodes());
+        let dc = layout.dc(ctx.id());
+        let lan = Pool::Lan.run(ctx, |ctx| Swim::join(&config.swim, &layout.agents(dc), ctx));
+        let server = Server::start(config, layout, disk, ctx);
+        let wan = (server.is_some() && config.datacenters > 1).then(|| {
+            let all: Vec<_> = layout.datacenters().flat_map(|dc| layout.servers(dc)).collect();
+            Pool::Wan.run(ctx, |ctx| Swim::join(&config.wan(), &all, ctx))
+        });
+        ctx.set_timer(Timer::Check, config.check_interval);
+        ctx.set_timer(Timer::Report, RETRY);
+        let (registry, passed) = Default::default();
+        Agent {
+            config: config.clone(),
+            layout,
+            dc,
+            lan,
+            wan,
+            server,
+            registry,
+            checked: ctx.now(),
+            passed,
+        }
+    }
+
+    fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut Context<Self>) {
+        match (message, &mut self.server) {
+            (Message::Swim(pool, message), _) => {
+                self.in_pool(*pool, ctx, |swim, ctx| swim.on_message(from, message, ctx));
+            }
+            (Message::Rpc(rpc, hops), _) => self.route(rpc.clone(), *hops, ctx),
+            (Message::Answer(id, answer), _) => routing::answer(*id, answer.clone(), ctx),
+            (Message::Listed(registry), _) => self.on_listed(registry, ctx),
+            (Message::Raft(message), Some(server)) => server.on_message(from, message, ctx),
+            (Message::FetchRules(version), Some(server)) => server.send_rules(from, *version, ctx),
+            (Message::Rules(rules), Some(server)) => server.copy_rules(rules, ctx),
+            (_, None) => {}
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Self>) {
+        match (timer, &mut self.server) {
+            (Timer::Swim(pool, timer), _) => {
+                self.in_pool(pool, ctx, |swim, ctx| swim.on_timer(timer, ctx))
+            }
+            (Timer::Check, _) => self.next_checks(ctx),
+            (Timer::Report, _) => self.report(ctx),
+            (Timer::Reconcile, _) => self.reconcile(ctx),
+            (Timer::Raft(timer), Some(server)) => {
+                server.run(ctx, |raft, ctx| raft.on_timer(timer, ctx))
+            }
+            (Timer::Raft(_), None) => {}
+        }
+    }
+
+    fn on_request(&mut self, request: &Request<Catalog>, ctx: &mut Context<Self>) {
+        match request.op {
+            Op::Call(..) => self.route(Rpc::Call(request.clone()), 0, ctx),
+            Op::Direct(direct) => self.on_instance(request.id, direct, ctx),
+            Op::Update(..) => ctx.refuse(request.id, None),
+        }
+    }
+
+    fn kind(message: &Message) -> usize {
+        message.kind()
+    }
+
+    fn size(message: &Message) -> u32 {
+        message.size()
+    }
+
+    fn elects(message: &Message) -> bool {
+        matches!(message, Message::Raft(message) if Raft::elects(message))
+    }
+
+    /// SWIM stores nothing, so a server with a hanging disk still answers probes.
+    fn goes_ahead_of_disk(&self, message: &Message) -> bool {
+        matches!(message, Message::Swim(..))
+    }
+
+    fn glance(&self) -> String {
+        let own = format!("{:?}, {}, checks {:?}", self.dc, self.lan.glance(), self.registry);
+        let Some(raft) = self.raft() else { return own };
+        let lock = match raft.service().lock {
+            Lock::Free => "free".to_owned(),
+            Lock::Held(session) => format!("held by session {session}"),
+            Lock::Delayed(..) => "delayed".to_owned(),
+        };
+        let (role, term, healthy) = (raft.role(), raft.term(), raft.service().healthy());
+        format!("{own}; {role:?} in term {term}, healthy {healthy:?}, lock {lock}")
+    }
+}

@@ -1,0 +1,66 @@
+//! The way of a request: from an agent to a server, on to another data center if it names one, and to the leader.
+
+use super::Agent;
+use super::message::{Message, Rpc};
+use crate::consul::api::{Op, Reply};
+use crate::consul::bugs::Bug;
+use crate::consul::catalog::Catalog;
+use crate::consul::config::Reads;
+use crate::consul::layout::{Dc, host};
+use crate::consul::rules::Token;
+use sim_core::{Answer, Context, NodeId, Request, RequestId, Service};
+
+/// The length of the longest way. Servers with outdated leaders must not pass a request on forever.
+const HOPS: u8 = 3;
+
+impl Agent {
+    pub(super) fn route(&mut self, mut rpc: Rpc, hops: u8, ctx: &mut Context<Self>) {
+        let Some(server) = &mut self.server else {
+            return forward(self.live_server(self.dc, ctx), rpc, hops, ctx);
+        };
+        let is_read = matches!(&rpc, Rpc::Call(request) if Catalog::is_read(&request.op));
+        if let Rpc::Call(Request { id, op: Op::Call(dc, token, _), .. }) = &mut rpc
+            && *dc != self.dc
+            && !self.config.has(Bug::AnswersForOtherDatacenter)
+        {
+            if self.config.has(Bug::ForwardsWithOwnToken) {
+                *token = Token::Management;
+            }
+            match self.live_server(*dc, ctx) {
+                None if is_read => answer(*id, Answer::Done(Reply::NoPath), ctx),
+                remote => forward(remote, rpc, hops, ctx),
+            }
+        } else if server.leads() || is_read && self.config.reads == Reads::Stale {
+            server.handle(rpc, ctx);
+        } else {
+            forward(server.leader(), rpc, hops, ctx);
+        }
+    }
+
+    /// A random server of a data center that SWIM does not list as dead.
+    pub(super) fn live_server(&self, dc: Dc, ctx: &mut Context<Self>) -> Option<NodeId> {
+        let pool = if dc == self.dc { &self.lan } else { self.wan.as_ref()? };
+        let mut servers = self.layout.servers(dc);
+        servers.retain(|server| !pool.is_dead(*server));
+        ctx.rng().choose(&servers, 1).pop()
+    }
+}
+
+fn forward(to: Option<NodeId>, rpc: Rpc, hops: u8, ctx: &mut Context<Agent>) {
+    match (to.filter(|_| hops < HOPS), rpc) {
+        (Some(to), rpc) => ctx.send(to, Message::Rpc(rpc, hops + 1)),
+        (None, Rpc::Call(request)) => answer(request.id, Answer::Refused(None), ctx),
+        (None, Rpc::Report(..)) => {}
+    }
+}
+
+/// Answers a client through its own agent.
+pub(super) fn answer(id: RequestId, answer: Answer<Reply>, ctx: &mut Context<Agent>) {
+    let agent = host(id.client, ctx.nodes());
+    match answer {
+        _ if agent != ctx.id() => ctx.send(agent, Message::Answer(id, answer)),
+        Answer::Done(reply) => ctx.reply(id, reply),
+        Answer::Refused(_) => ctx.refuse(id, None),
+        Answer::Expired => ctx.expire(id),
+    }
+}

@@ -1,0 +1,202 @@
+//! A server: Raft among the servers of one data center, and what its leader writes to the catalog.
+
+use super::message::{Message, Rpc, Timer};
+use super::{Agent, RETRY};
+use crate::consul::Config;
+use crate::consul::api::{Op, Update};
+use crate::consul::bugs::Bug;
+use crate::consul::catalog::Catalog;
+use crate::consul::layout::{Dc, Layout, host};
+use crate::consul::rules::Rules;
+use crate::swim::message::Status;
+use protocols::raft::message::{Message as RaftMessage, Record};
+use protocols::raft::{Raft, Role};
+use serde::Serialize;
+use sim_core::context::Target;
+use sim_core::{Claim, Context, Effect, Fact, NodeId, Process, Request, RequestId};
+
+type Log = Raft<Catalog>;
+
+/// The history needs a unique number for each update of a term. Raft numbers timeouts from 1, a leader numbers its
+/// other updates from here, and the next data center starts after both ranges.
+const NUMBERS: u32 = 100_000_000;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub(super) struct Server {
+    pub raft: Log,
+    group: Group,
+    updates: u32,
+}
+
+/// The servers of a data center. Raft knows each of them by its place in the list.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+struct Group {
+    dc: Dc,
+    servers: Vec<NodeId>,
+    own_place: NodeId,
+}
+
+fn place(servers: &[NodeId], node: NodeId) -> Option<NodeId> {
+    servers.iter().position(|server| *server == node).map(|place| NodeId(place as u32))
+}
+
+impl Group {
+    fn run<R>(&self, ctx: &mut Context<Agent>, code: impl FnOnce(&mut Context<Log>) -> R) -> R {
+        let (size, nodes) = (self.servers.len() as u32, ctx.nodes());
+        ctx.lend_as(self.own_place, size, code, |effect| self.translate(effect, nodes))
+    }
+
+    fn translate(&self, effect: Effect<Log>, nodes: u32) -> Vec<Effect<Agent>> {
+        let send = |to, message| Effect::Send { to: Target::One(to), message };
+        vec![match effect {
+            Effect::Send { to: Target::One(to), message } => {
+                send(self.servers[to.index()], Message::Raft(message))
+            }
+            Effect::Send { to: Target::Peers, message } => {
+                let own = self.servers[self.own_place.index()];
+                let peers = self.servers.iter().filter(|server| **server != own);
+                return peers.map(|to| send(*to, Message::Raft(message.clone()))).collect();
+            }
+            Effect::Reply { id, .. } if id.client.names_a_leader() => return Vec::new(),
+            Effect::Reply { id, answer } => {
+                send(host(id.client, nodes), Message::Answer(id, answer))
+            }
+            Effect::Claim(claim) => {
+                return Vec::from_iter(self.claim(claim.fact).map(Effect::Claim));
+            }
+            Effect::Propose { id, op } => {
+                Effect::Propose { id: RequestId { number: self.unique(id.number), ..id }, op }
+            }
+            Effect::SetTimer { timer, after } => {
+                Effect::SetTimer { timer: Timer::Raft(timer), after }
+            }
+            Effect::CancelTimer { timer } => Effect::CancelTimer { timer: Timer::Raft(timer) },
+            Effect::Append { file, record } => Effect::Append { file, record },
+            Effect::Rewrite { file, records } => Effect::Rewrite { file, records },
+            Effect::Sync => Effect::Sync,
+        }]
+    }
+
+    /// Roles and common measures describe one log, that of the primary data center. Another one only reports its order
+    /// of requests, for the check of linearizability.
+    fn claim(&self, mut fact: Fact) -> Option<Claim> {
+        match &mut fact {
+            Fact::Executes { client, number, .. } if NodeId::client(*client).names_a_leader() => {
+                *number = self.unique(*number);
+            }
+            Fact::Executes { .. } => {}
+            _ if self.dc == Dc::PRIMARY => {}
+            _ => return None,
+        }
+        Some(Claim { group: self.dc.0 as u16, fact })
+    }
+
+    fn unique(&self, number: u32) -> u32 {
+        number + self.dc.0 * 2 * NUMBERS
+    }
+}
+
+impl Server {
+    /// Starts the server of this node, if the layout has one here.
+    pub fn start(
+        config: &Config,
+        layout: Layout,
+        disk: &[Record<Catalog>],
+        ctx: &mut Context<Agent>,
+    ) -> Option<Server> {
+        let dc = layout.dc(ctx.id());
+        let servers = layout.servers(dc);
+        let group = Group { dc, own_place: place(&servers, ctx.id())?, servers };
+        let raft = group.run(ctx, |ctx| Raft::boot(&config.raft(), disk, ctx));
+        ctx.set_timer(Timer::Reconcile, RETRY);
+        Some(Server { raft, group, updates: 0 })
+    }
+
+    pub fn run(
+        &mut self,
+        ctx: &mut Context<Agent>,
+        code: impl FnOnce(&mut Log, &mut Context<Log>),
+    ) {
+        self.group.run(ctx, |ctx| code(&mut self.raft, ctx));
+    }
+
+    pub fn on_message(
+        &mut self,
+        from: NodeId,
+        message: &RaftMessage<Catalog>,
+        ctx: &mut Context<Agent>,
+    ) {
+        if let Some(from) = place(&self.group.servers, from) {
+            self.run(ctx, |raft, ctx| raft.on_message(from, message, ctx));
+        }
+    }
+
+    pub fn leads(&self) -> bool {
+        self.raft.role() == Role::Leader
+    }
+
+    pub fn leader(&self) -> Option<NodeId> {
+        self.raft.leader().map(|place| self.group.servers[place.index()])
+    }
+
+    pub fn handle(&mut self, rpc: Rpc, ctx: &mut Context<Agent>) {
+        match rpc {
+            Rpc::Call(request) => self.run(ctx, |raft, ctx| raft.on_request(&request, ctx)),
+            Rpc::Report(node, registry) if *self.raft.service().registry(node) == registry => {
+                ctx.send(node, Message::Listed(registry));
+            }
+            Rpc::Report(node, registry) => self.propose(Update::Instances(node, registry), ctx),
+        }
+    }
+
+    pub fn send_rules(&self, to: NodeId, known: u64, ctx: &mut Context<Agent>) {
+        let rules = &self.raft.service().rules;
+        if rules.version > known {
+            ctx.send(to, Message::Rules(rules.clone()));
+        }
+    }
+
+    pub fn copy_rules(&mut self, rules: &Rules, ctx: &mut Context<Agent>) {
+        if self.leads() {
+            self.propose(Update::CopyRules(rules.clone()), ctx);
+        }
+    }
+
+    fn propose(&mut self, update: Update, ctx: &mut Context<Agent>) {
+        self.updates += 1;
+        let id = RequestId {
+            client: NodeId::leader_of(self.raft.term()),
+            number: NUMBERS + self.updates,
+        };
+        let op = Op::Update(self.group.dc, update);
+        self.run(ctx, |raft, ctx| {
+            ctx.propose(id, op.clone());
+            raft.on_request(&Request { id, oldest: 0, op }, ctx);
+        });
+    }
+}
+
+impl Agent {
+    /// The leader copies SWIM's verdicts into the catalog; a suspect stays as it is. Outside the primary data center,
+    /// it also asks for new access rules.
+    pub(super) fn reconcile(&mut self, ctx: &mut Context<Self>) {
+        ctx.set_timer(Timer::Reconcile, RETRY);
+        let Some(server) = self.server.as_mut().filter(|server| server.leads()) else { return };
+        for (node, belief) in self.lan.list() {
+            match (belief.status, server.raft.service().failed.contains(node)) {
+                (Status::Dead, false) => server.propose(Update::NodeFailed(*node), ctx),
+                (Status::Alive, true) if !self.config.has(Bug::NodeStaysFailed) => {
+                    server.propose(Update::NodeAlive(*node), ctx);
+                }
+                _ => {}
+            }
+        }
+        let version = server.raft.service().rules.version;
+        if self.dc != Dc::PRIMARY
+            && !(version > 0 && self.config.has(Bug::RulesCopiedOnce))
+            && let Some(primary) = self.live_server(Dc::PRIMARY, ctx)
+        {
+            ctx.send(primary, Message::FetchRules(version));
+        }
+    }
+}

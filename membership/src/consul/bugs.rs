@@ -1,0 +1,52 @@
+//! Planted bugs of Consul and its clients, which test the checkers.
+
+protocols::planted_bugs! {
+    TimeoutKeepsStatus "timeout-keeps-status" ["truthful-checks"] [Cut]
+        "A health check that gets no answer keeps its last result.",
+        "negative of the rule that a silent check becomes critical";
+    SyntheticSkipsDatabase "synthetic-skips-database" ["truthful-checks"] []
+        "An instance answers a synthetic check without using its database.",
+        "negative of the definition of a synthetic check";
+    ReportsOnce "reports-once" ["catalog-converges"] [Cut]
+        "An agent reports each change once, and never compares its instances with the catalog.",
+        "negative of Consul's anti-entropy";
+    NodeStaysFailed "node-stays-failed" ["catalog-converges"] [Cut]
+        "The leader marks dead members in the catalog, but not their return.",
+        "negative of the leader's reconciliation in Consul";
+    LookupIgnoresNode "lookup-ignores-node" ["linearizable"] [Cut]
+        "A lookup returns instances on a failed node, because their own checks last passed.",
+        "negative of the rule that a healthy instance needs a healthy node";
+    SessionIgnoresCheck "session-ignores-check" ["sessions-follow-checks"] [Cut]
+        "A session continues although one of its health checks has failed.",
+        "negative of the contract in Consul's documentation of sessions";
+    TtlNotReset "ttl-not-reset" ["session-ttl"] []
+        "A renewal succeeds, but does not extend the session.",
+        "negative of Consul's documentation of sessions: the TTL is a lower bound";
+    LockOutlivesSession "lock-outlives-session" ["sessions-follow-checks"] [Cut]
+        "A session ends, but its lock stays taken.",
+        "negative of the behavior `release` in Consul's documentation of sessions";
+    LockDelaySkipped "lock-delay-skipped" ["lock-delay"] [Cut]
+        "A lock can be acquired at once after the session that held it has ended.",
+        "negative of the lock-delay in Consul's documentation of sessions";
+    LockIndexReset "lock-index-reset" ["growing-sequencer"] [Cut]
+        "The end of a session resets the lock index, so a later holder gets a fencing token that was used before.",
+        "negative of the sequencer in Consul's documentation of sessions";
+    HolderNeverStops "holder-never-stops" ["mutual-exclusion"] [Cut]
+        "A holder that cannot reach the servers still believes that it holds the lock.",
+        "compare Consul #1843";
+    SequencerNotChecked "sequencer-not-checked" ["fenced"] [Cut]
+        "The database accepts writes without comparing their lock indexes.",
+        "Kleppmann, \"How to do distributed locking\", 2016";
+    AnswersForOtherDatacenter "answers-for-other-datacenter" ["separate-catalogs"] []
+        "A server answers a lookup for another data center from its own catalog.",
+        "negative of the rule that each data center has its own catalog";
+    ForwardsWithOwnToken "forwards-with-own-token" ["access-rules"] []
+        "A server forwards a request to another data center with its own token instead of the client's.",
+        "the mistake that is known as the confused deputy";
+    ReadAllowsWrite "read-allows-write" ["access-rules"] []
+        "Every rule other than `deny` allows writes.",
+        "negative of the order of the access levels";
+    RulesCopiedOnce "rules-copied-once" ["rules-replicate"] []
+        "The second data center copies the first access rules, but no later changes.",
+        "negative of the replication of access rules";
+}

@@ -1,0 +1,275 @@
+//! The replicated state of one data center: health, sessions, the lock and the access rules.
+
+use super::api::{Call, Op, Registry, Reply, SessionId, Terms, Update};
+use super::bugs::{Bug, Bugs};
+use super::clients::Participant;
+use super::config::SessionChecks;
+use super::layout::Dc;
+use super::rules::{Access, Rules, Token};
+use checkers::Model;
+use serde::Serialize;
+use sim_core::{NodeId, Service, Span};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The state of one data center.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+pub struct Catalog {
+    /// The nodes that SWIM has declared dead.
+    pub(super) failed: BTreeSet<NodeId>,
+    registries: BTreeMap<NodeId, Registry>,
+    pub(super) sessions: BTreeMap<SessionId, Session>,
+    last_session: SessionId,
+    pub(super) lock: Lock,
+    /// How often the lock was acquired. This is the fencing token.
+    pub(super) lock_index: u64,
+    pub(super) rules: Rules,
+    bugs: Bugs,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub(super) struct Session {
+    dc: Dc,
+    pub terms: Terms,
+    renewals: u64,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+pub(super) enum Lock {
+    #[default]
+    Free,
+    Held(SessionId),
+    /// This session ended while it held the lock.
+    Delayed(SessionId, Session),
+}
+
+impl Catalog {
+    /// The instances of a node, as its agent last reported them.
+    pub fn registry(&self, node: NodeId) -> &Registry {
+        static EMPTY: Registry = Registry::new();
+        self.registries.get(&node).unwrap_or(&EMPTY)
+    }
+
+    /// The instances whose check passes and whose node has not failed.
+    pub fn healthy(&self) -> Vec<NodeId> {
+        let counts = |node| !self.failed.contains(node) || self.bugs.on(Bug::LookupIgnoresNode);
+        let all = self.registries.iter().filter(|(node, _)| counts(*node)).flat_map(|(_, its)| its);
+        all.filter(|(_, passes)| **passes).map(|(instance, _)| *instance).collect()
+    }
+
+    /// Whether all checks of a session pass.
+    pub(super) fn supports(&self, terms: &Terms) -> bool {
+        let is_alive = !self.failed.contains(&terms.node);
+        match terms.checks {
+            SessionChecks::None => true,
+            SessionChecks::Node => is_alive,
+            SessionChecks::Service => {
+                is_alive && self.registry(terms.node).get(&terms.owner) == Some(&true)
+            }
+        }
+    }
+
+    fn allows(&self, token: Token, call: &Call) -> bool {
+        let Token::Of(client) = token else { return true };
+        call.needs().is_some_and(|(resource, needed)| {
+            let needed = if self.bugs.on(Bug::ReadAllowsWrite) { Access::Read } else { needed };
+            self.rules.access(client, resource) >= needed
+        })
+    }
+
+    fn call(&mut self, dc: Dc, call: Call) -> Reply {
+        match call {
+            Call::Lookup => return Reply::Instances(self.healthy()),
+            Call::Create(terms) => return self.create(dc, terms),
+            Call::Acquire(id) => return self.acquire(id),
+            Call::Renew(id) => match self.sessions.get_mut(&id) {
+                Some(session) => session.renewals += u64::from(!self.bugs.on(Bug::TtlNotReset)),
+                None => return Reply::NoSession,
+            },
+            Call::Destroy(id) => self.invalidate(id),
+            Call::Release(id) if self.lock == Lock::Held(id) => self.lock = Lock::Free,
+            Call::Release(_) => {}
+            Call::SetRule(client, resource, access) => self.rules.set(client, resource, access),
+        }
+        Reply::Done
+    }
+
+    fn create(&mut self, dc: Dc, terms: Terms) -> Reply {
+        if !self.supports(&terms) {
+            return Reply::NoSession;
+        }
+        self.last_session += 1;
+        self.sessions.insert(self.last_session, Session { dc, terms, renewals: 0 });
+        Reply::Session(self.last_session)
+    }
+
+    fn acquire(&mut self, id: SessionId) -> Reply {
+        if !self.sessions.contains_key(&id) {
+            return Reply::NoSession;
+        }
+        if self.lock == Lock::Free {
+            self.lock = Lock::Held(id);
+            self.lock_index += 1;
+        }
+        if self.lock == Lock::Held(id) { Reply::Acquired(self.lock_index) } else { Reply::Busy }
+    }
+
+    /// Ends a session, and in the same step takes the lock from it.
+    fn invalidate(&mut self, id: SessionId) {
+        let Some(session) = self.sessions.remove(&id) else { return };
+        if self.lock != Lock::Held(id) || self.bugs.on(Bug::LockOutlivesSession) {
+            return;
+        }
+        let waits = session.terms.lock_delay > Span::ZERO && !self.bugs.on(Bug::LockDelaySkipped);
+        self.lock = if waits { Lock::Delayed(id, session) } else { Lock::Free };
+        if self.bugs.on(Bug::LockIndexReset) {
+            self.lock_index = 0;
+        }
+    }
+
+    fn update(&mut self, update: &Update) {
+        match update {
+            Update::NodeFailed(node) => _ = self.failed.insert(*node),
+            Update::NodeAlive(node) => _ = self.failed.remove(node),
+            Update::Instances(node, registry) => {
+                _ = self.registries.insert(*node, registry.clone())
+            }
+            Update::Expire(id, renewals)
+                if self.sessions.get(id).is_some_and(|one| one.renewals == *renewals) =>
+            {
+                self.invalidate(*id);
+            }
+            Update::EndDelay(id) if matches!(self.lock, Lock::Delayed(by, _) if by == *id) => {
+                self.lock = Lock::Free
+            }
+            Update::CopyRules(rules) if rules.version > self.rules.version => {
+                self.rules = rules.clone()
+            }
+            // These became outdated on their way through the log.
+            Update::Expire(..) | Update::EndDelay(_) | Update::CopyRules(_) => {}
+        }
+        while !self.bugs.on(Bug::SessionIgnoresCheck)
+            && let Some((id, _)) = self.sessions.iter().find(|(_, one)| !self.supports(&one.terms))
+        {
+            self.invalidate(*id);
+        }
+    }
+}
+
+impl Service for Catalog {
+    type Op = Op;
+    type Reply = Reply;
+    type Client = Participant;
+
+    fn with_bugs(ids: &[String]) -> Catalog {
+        let bugs: Vec<Bug> = ids.iter().filter_map(|id| Bug::named(id)).collect();
+        Catalog { bugs: Bugs::of(&bugs), ..Catalog::default() }
+    }
+
+    fn apply(&mut self, op: &Op) -> Reply {
+        match op {
+            Op::Call(dc, token, call) if self.allows(*token, call) => self.call(*dc, *call),
+            Op::Call(..) | Op::Direct(_) => Reply::Denied,
+            Op::Update(_, update) => {
+                self.update(update);
+                Reply::Done
+            }
+        }
+    }
+
+    /// Each data center is linearizable on its own.
+    fn key(op: &Op) -> u64 {
+        match op {
+            Op::Call(dc, ..) | Op::Update(dc, _) => dc.0.into(),
+            Op::Direct(_) => 0,
+        }
+    }
+
+    fn is_read(op: &Op) -> bool {
+        matches!(op, Op::Call(.., Call::Lookup))
+    }
+
+    fn is_failure(reply: &Reply) -> bool {
+        *reply == Reply::NoPath
+    }
+
+    /// Like Consul, the leader waits for twice the time to live.
+    fn timeouts(&self) -> Vec<(Op, Span)> {
+        let expiry = |(id, session): (&SessionId, &Session)| {
+            Some((
+                Op::Update(session.dc, Update::Expire(*id, session.renewals)),
+                session.terms.ttl? * 2,
+            ))
+        };
+        let mut all: Vec<_> = self.sessions.iter().filter_map(expiry).collect();
+        if let Lock::Delayed(id, session) = self.lock {
+            all.push((Op::Update(session.dc, Update::EndDelay(id)), session.terms.lock_delay));
+        }
+        all
+    }
+
+    fn show_reply(reply: &Reply) -> String {
+        match reply {
+            Reply::Options(_) => "Options".to_owned(),
+            reply => format!("{reply:?}"),
+        }
+    }
+}
+
+impl Model for Catalog {}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::consul::rules::Resource;
+
+    const OWNER: NodeId = NodeId::client(0);
+    const NODE: NodeId = NodeId(0);
+
+    fn call(catalog: &mut Catalog, call: Call) -> Reply {
+        catalog.apply(&Op::Call(Dc::PRIMARY, Token::Of(OWNER), call))
+    }
+
+    fn create(catalog: &mut Catalog, checks: SessionChecks) -> Reply {
+        let (ttl, lock_delay) = (Some(Span::secs(10)), Span::secs(15));
+        call(catalog, Call::Create(Terms { owner: OWNER, node: NODE, checks, ttl, lock_delay }))
+    }
+
+    #[test]
+    fn each_failure_ends_only_the_sessions_that_depend_on_it() {
+        let mut catalog = Catalog::default();
+        assert_eq!(create(&mut catalog, SessionChecks::Service), Reply::NoSession);
+        catalog.update(&Update::Instances(NODE, [(OWNER, true)].into()));
+        for checks in [SessionChecks::None, SessionChecks::Node, SessionChecks::Service] {
+            create(&mut catalog, checks);
+        }
+        assert!(catalog.sessions.keys().eq(&[1, 2, 3]));
+        catalog.update(&Update::Instances(NODE, [(OWNER, false)].into()));
+        assert!(catalog.sessions.keys().eq(&[1, 2]));
+        catalog.update(&Update::NodeFailed(NODE));
+        assert!(catalog.sessions.keys().eq(&[1]));
+    }
+
+    #[test]
+    fn outdated_timeouts_change_nothing() {
+        let mut catalog = Catalog::default();
+        create(&mut catalog, SessionChecks::None);
+        create(&mut catalog, SessionChecks::None);
+        call(&mut catalog, Call::Renew(1));
+        catalog.update(&Update::Expire(1, 0));
+        assert_eq!(call(&mut catalog, Call::Acquire(1)), Reply::Acquired(1));
+        catalog.update(&Update::Expire(1, 1));
+        catalog.update(&Update::EndDelay(2));
+        assert_eq!(call(&mut catalog, Call::Acquire(2)), Reply::Busy);
+        catalog.update(&Update::EndDelay(1));
+        assert_eq!(call(&mut catalog, Call::Acquire(2)), Reply::Acquired(2));
+    }
+
+    #[test]
+    fn neither_a_client_nor_an_old_copy_restores_revoked_access() {
+        let mut catalog = Catalog::default();
+        catalog.rules.set(OWNER, Resource::Service, Access::Deny);
+        call(&mut catalog, Call::SetRule(OWNER, Resource::Service, Access::Write));
+        catalog.update(&Update::CopyRules(Rules::default()));
+        assert_eq!(call(&mut catalog, Call::Lookup), Reply::Denied);
+    }
+}

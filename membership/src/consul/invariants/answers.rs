@@ -1,0 +1,98 @@
+//! Compares the answers that clients get with the access rules and with the layout of the cluster.
+
+use super::Newest;
+use crate::checking::{add_count, require};
+use crate::consul::Agent;
+use crate::consul::api::{Call, Op, Reply};
+use crate::consul::layout::{Dc, Layout, host};
+use crate::consul::rules::Rules;
+use sim_core::outcome::Outcome;
+use sim_core::{
+    ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Step, Time, Violation,
+};
+use std::collections::BTreeMap;
+
+/// Checks `access-rules` and `separate-catalogs`.
+#[derive(Default)]
+pub struct Answers {
+    newest: Newest,
+    /// The layout, with the number of nodes.
+    layout: Option<(Layout, u32)>,
+    rules: BTreeMap<Dc, Rules>,
+    /// The open calls, each with the version of the rules at its start.
+    open: BTreeMap<RequestId, (Dc, Call, u64)>,
+    denied: u64,
+    remote: u64,
+}
+
+impl Answers {
+    fn dc(&self, client: NodeId) -> Option<Dc> {
+        self.layout.map(|(layout, nodes)| layout.dc(host(client, nodes)))
+    }
+
+    fn check_end(&mut self, id: RequestId, ending: &Ending<Reply>) -> Result<(), Violation> {
+        let (Some((dc, call, version)), Ending::Ok(reply)) = (self.open.remove(&id), ending) else {
+            return Ok(());
+        };
+        let (client, is_denied) = (id.client, *reply == Reply::Denied);
+        self.denied += u64::from(is_denied);
+        if let Reply::Instances(instances) = reply {
+            self.remote += u64::from(self.dc(client) != Some(dc));
+            require(
+                instances.iter().all(|one| self.dc(*one) == Some(dc)),
+                "separate-catalogs",
+                || {
+                    format!(
+                        "{client} asked {dc:?}, but got instances of another data center: {instances:?}"
+                    )
+                },
+            )?;
+        }
+        // If the rules changed during the call, only the check of linearizability can judge the answer.
+        let rules = &self.rules[&dc];
+        let Some((resource, needed)) = call.needs().filter(|_| rules.version == version) else {
+            return Ok(());
+        };
+        let access = rules.access(client, resource);
+        require(is_denied == (access < needed), "access-rules", || {
+            format!(
+                "{client} has access {access:?} to {resource:?} in {dc:?}, but {call:?} returned {reply:?}"
+            )
+        })
+    }
+}
+
+impl Invariant<Agent> for Answers {
+    const PROPERTIES: &'static [&'static str] = &["access-rules", "separate-catalogs"];
+
+    fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
+        if let Some(agent) = nodes.process(step.machine) {
+            self.layout = Some((agent.layout, nodes.len() as u32));
+        }
+        if let Some((dc, _, new)) = self.newest.advance(nodes, step) {
+            self.rules.insert(dc, new.rules.clone());
+        }
+        Ok(())
+    }
+
+    fn check_client(&mut self, step: &ClientStep<'_, Agent>) -> Result<(), Violation> {
+        let mut result = Ok(());
+        for effect in step.effects {
+            match effect {
+                ClientEffect::Invoke { id, op: Op::Call(dc, _, call) } => {
+                    self.open.insert(*id, (*dc, *call, self.rules.entry(*dc).or_default().version));
+                }
+                ClientEffect::Return { id, ending } => {
+                    result = result.and(self.check_end(*id, ending))
+                }
+                _ => {}
+            }
+        }
+        result
+    }
+
+    fn add_measures(&self, _: &Nodes<Agent>, _: Time, outcome: &mut Outcome) {
+        add_count(outcome, "denied-requests", self.denied);
+        add_count(outcome, "remote-lookups", self.remote);
+    }
+}

@@ -1,0 +1,148 @@
+//! Consul as a `Protocol`: its promises, sizes and time limits.
+
+use super::bugs::Bug;
+use super::catalog::Catalog;
+use super::config::{DRIFT, Reads};
+use super::invariants::{Answers, Health, Holders, Sessions, diverged};
+use super::layout::Dc;
+use super::{Agent, Config};
+use crate::swim::invariants::{Detection, Updates};
+use crate::swim::{LIST_PROMISES, Swim};
+use protocols::promise::CRASH_RECOVERY;
+use protocols::raft::Raft;
+use protocols::{Promise, Protocol};
+use sim_core::fault::{FaultKind, Role, Target};
+use sim_core::{NodeSet, Nodes, Settings, Span, Time};
+use std::ops::RangeInclusive;
+
+const ALWAYS: [(&str, &str); 9] = [
+    (
+        "truthful-checks",
+        "an agent keeps an instance as passing only if its check succeeded in the last interval",
+    ),
+    (
+        "sessions-follow-checks",
+        "a session ends and loses its lock in the step in which one of its checks fails",
+    ),
+    (
+        "session-ttl",
+        "a session without checks lasts for at least its time to live after each renewal",
+    ),
+    (
+        "lock-delay",
+        "no session acquires a lock during the lock-delay of a session that ended while holding it",
+    ),
+    ("growing-sequencer", "each new holder of a lock gets a higher lock index"),
+    (
+        "fenced",
+        "the database accepts no write with an old fencing token after one with a newer token",
+    ),
+    ("separate-catalogs", "a lookup returns only instances of the data center that it names"),
+    (
+        "catalog-converges",
+        "after all faults have healed, the catalog has the true nodes and each agent's checks",
+    ),
+    (
+        "rules-replicate",
+        "after all faults have healed, all data centers have the same access rules",
+    ),
+];
+
+impl Protocol for Agent {
+    type Safety = (Detection, Updates, Health, Sessions, Holders, Answers);
+
+    const ENDINGS: &'static [&'static str] =
+        &["crashes-detected", "members-rejoin", "catalog-converges", "rules-replicate"];
+
+    fn about() -> &'static str {
+        "SWIM beside a catalog on Raft: health checks, sessions, locks, data centers and access rules"
+    }
+
+    fn promises(config: &Config) -> Vec<Promise> {
+        let mut own = [&LIST_PROMISES[..], &ALWAYS].concat();
+        if config.reads != Reads::Stale {
+            own.push((
+                "access-rules",
+                "a data center refuses exactly the requests that its access rules forbid",
+            ));
+        }
+        let mut promises = Raft::<Catalog>::promises(&config.raft());
+        promises.retain(|one| matches!(one.property, "linearizable" | "live-again" | "catch-up"));
+        promises.extend(Promise::all_under(CRASH_RECOVERY, own));
+        if config.holders_stop_in_time() {
+            promises.push(Promise {
+                property: "mutual-exclusion",
+                under: CRASH_RECOVERY.iter().copied().filter(|kind| *kind != FaultKind::Pause).collect(),
+                words: "two clients never believe that they hold the same lock, if `holder-timeout` is at least 3 % \
+                        shorter than `lock-delay`",
+            });
+        }
+        promises
+    }
+
+    protocols::plants!(Bug);
+
+    /// The leader of the first data center.
+    fn roles() -> Vec<(&'static str, Target)> {
+        vec![("leader", Target::The(Role::Leader))]
+    }
+
+    fn sizes() -> RangeInclusive<u32> {
+        2..=100
+    }
+
+    fn tolerating(faults: u32) -> u32 {
+        Raft::<Catalog>::tolerating(faults).max(2)
+    }
+
+    /// Each data center needs a majority of its servers. A client needs its own agent, and only n1 is sure to have one.
+    fn can_go_on(nodes: &Nodes<Self>) -> bool {
+        let up: NodeSet = nodes.live().map(|(machine, _)| nodes.identity(machine)).collect();
+        nodes.process(0).is_some_and(|Agent { layout, .. }| {
+            layout
+                .datacenters()
+                .all(|dc| NodeSet::from_iter(layout.servers(dc)).has_majority_in(up))
+        })
+    }
+
+    fn members(nodes: &Nodes<Self>) -> Option<NodeSet> {
+        let (_, agent) = nodes.live().next()?;
+        Some(agent.layout.servers(Dc::PRIMARY).into_iter().collect())
+    }
+
+    fn unfinished(
+        safety: &Self::Safety,
+        nodes: &Nodes<Self>,
+        before: Time,
+    ) -> Vec<(&'static str, String)> {
+        [safety.0.unfinished(nodes, before), diverged(nodes)].concat()
+    }
+
+    fn settle(config: &Config, settings: &Settings) -> Span {
+        let reports = (config.anti_entropy + config.check_interval + config.renew) * 2;
+        Swim::settle(&config.swim, settings)
+            + Raft::<Catalog>::settle(&config.raft(), settings)
+            + reports
+    }
+
+    fn afterglow(config: &Config, settings: &Settings) -> Span {
+        Swim::afterglow(&config.swim, settings)
+    }
+
+    fn shortest_timer(config: &Config) -> Span {
+        let own = config.check_interval.min(config.anti_entropy);
+        Swim::shortest_timer(&config.swim).min(config.raft().heartbeat).min(own)
+    }
+
+    fn drift_bound(config: &Config, property: &str) -> Option<u32> {
+        match property {
+            "mutual-exclusion" | "lock-delay" | "session-ttl" => Some(DRIFT),
+            "linearizable" | "access-rules" if config.reads == Reads::Default => Some(DRIFT),
+            _ => None,
+        }
+    }
+
+    fn complaint(config: &Config) -> Option<String> {
+        config.complaint()
+    }
+}

@@ -1,0 +1,149 @@
+//! The options of SWIM, and the limits that follow from them.
+
+use super::bugs::Bug;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use sim_core::Span;
+
+/// With Lifeguard, a suspicion that no other member confirms lasts this many times as long as the shortest one.
+const UNCONFIRMED: u64 = 6;
+/// With Lifeguard, this many confirmations reduce a suspicion to the shortest time (the paper's K).
+pub(super) const CONFIRMATIONS: usize = 3;
+/// With Lifeguard, a member that doubts its own health probes at most this many times as slowly.
+pub(super) const SLOWEST: u64 = 8;
+
+/// How a member chooses the target of its next probe.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum Targets {
+    /// All members in turn, in a new random order for each round (section 4.3).
+    RoundRobin,
+    /// Any member, independently of earlier probes (section 3.1).
+    Random,
+}
+
+/// The options of SWIM. The default times and factors are those of HashiCorp's memberlist for a local network.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+pub struct Config {
+    /// The protocol period: each member starts one probe in this time.
+    pub period: Span,
+    /// Time that a member waits for an answer to its ping before it asks relays. Shorter than `period`.
+    pub timeout: Span,
+    /// Number of members that are asked to ping a silent target (the paper's k).
+    pub relays: u32,
+    /// `round-robin`: probe all members in turn. `random`: draw each target.
+    pub targets: Targets,
+    /// A suspect has this many periods, times log10(n) above 10 members, to refute. 0: no suspicion; one failed probe
+    /// declares a member dead.
+    pub suspicion: u32,
+    /// If true, members use Lifeguard: local health, longer suspicions without confirmations, and the buddy system.
+    pub lifeguard: bool,
+    /// A member sends each update this many times, multiplied by log10(n + 1) rounded up.
+    pub retransmit: u32,
+    /// Maximum number of updates in one message.
+    pub piggyback: u32,
+    /// Number of members that receive new updates five times per period. 0: only probes carry updates, as in the paper.
+    pub fanout: u32,
+    /// Time between two exchanges of the whole list, with one live and one dead member.
+    pub push_pull: Span,
+    /// If true, all members start their periods at the same time, as the paper's analysis assumes.
+    pub in_step: bool,
+    /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
+    pub bugs: Vec<Bug>,
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Config {
+            period: Span::secs(1),
+            timeout: Span::millis(500),
+            relays: 3,
+            targets: Targets::RoundRobin,
+            suspicion: 4,
+            lifeguard: true,
+            retransmit: 4,
+            piggyback: 6,
+            fanout: 3,
+            push_pull: Span::secs(30),
+            in_step: false,
+            bugs: Vec::new(),
+        }
+    }
+}
+
+impl Config {
+    /// Why members cannot run with these options, if they cannot.
+    pub fn complaint(&self) -> Option<String> {
+        let is_odd = |span| !(Span::millis(1)..=Span::secs(3_600)).contains(&span);
+        crate::first_complaint(&[
+            (is_odd(self.period), "period must be between 1ms and 1h"),
+            (is_odd(self.push_pull), "push-pull must be between 1ms and 1h"),
+            (self.timeout == Span::ZERO, "timeout must be longer than 0s"),
+            (
+                self.timeout >= self.period,
+                "timeout must be shorter than period, because relays need the rest of it; try half of period",
+            ),
+            (self.suspicion > 1_000, "suspicion must be at most 1000"),
+            (!(1..=1_000).contains(&self.retransmit), "retransmit must be between 1 and 1000"),
+            (self.piggyback == 0, "piggyback must be at least 1"),
+        ])
+    }
+
+    /// The time between two rounds of gossip.
+    pub fn gossip_interval(&self) -> Span {
+        Span(self.period.0 / 5)
+    }
+
+    /// How often a member sends one update.
+    pub(super) fn transmissions(&self, members: usize) -> u32 {
+        self.retransmit * (members.ilog10() + 1)
+    }
+
+    /// The time that a suspect always gets.
+    pub(super) fn shortest_suspicion(&self, members: usize) -> Span {
+        let scale = libm::log10(members as f64).max(1.0);
+        Span(((self.period * u64::from(self.suspicion)).0 as f64 * scale) as u64)
+    }
+
+    /// The length of a suspicion with C confirmations. With Lifeguard, it is max - (max - min) log(C + 1) / log(K + 1).
+    pub(super) fn suspicion_time(&self, members: usize, confirmations: usize) -> Span {
+        let shortest = self.shortest_suspicion(members);
+        // Neither the suspect nor its first accuser can confirm.
+        if !self.lifeguard || members < CONFIRMATIONS + 2 || confirmations >= CONFIRMATIONS {
+            return shortest;
+        }
+        let share = libm::log((confirmations + 1) as f64) / libm::log((CONFIRMATIONS + 1) as f64);
+        shortest + Span(((shortest * (UNCONFIRMED - 1)).0 as f64 * (1.0 - share)) as u64)
+    }
+
+    /// The time after the last fault by which all lists must be right.
+    ///
+    /// Even without gossip, each member probes a crashed one within two rounds and waits for one suspicion. It also
+    /// contacts each dead member in turn. The time allows for three attempts, because messages may still be lost.
+    pub fn settling(&self, members: u32) -> Span {
+        let slowest = if self.lifeguard { SLOWEST } else { 1 };
+        let rounds = (self.period * 2 * slowest + self.push_pull) * u64::from(members);
+        (rounds + self.suspicion_time(members as usize, 0)) * 3
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn confirmations_shorten_a_suspicion_logarithmically() {
+        let millis = |n, c| Config::default().suspicion_time(n, c).0 / 1_000_000;
+        assert_eq!([0, 1, 2, 3, 9].map(|c| millis(10, c)), [24_000, 14_000, 8_150, 4_000, 4_000]);
+        assert_eq!([millis(4, 0), millis(100, 3)], [4_000, 8_000]);
+    }
+
+    #[test]
+    fn transmissions_grow_with_the_logarithm() {
+        assert_eq!(
+            [1, 9, 10, 99, 100].map(|n| Config::default().transmissions(n)),
+            [4, 4, 8, 8, 12]
+        );
+    }
+}

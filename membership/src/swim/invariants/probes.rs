@@ -1,0 +1,143 @@
+//! The rules and the costs of probes.
+
+use super::{Change, Lists};
+use crate::checking::{add_ratio, add_samples, require};
+use crate::swim::Swim;
+use crate::swim::message::{Body, Probe, Status, Timer};
+use sim_core::outcome::Outcome;
+use sim_core::{Cause, Effect, Invariant, NodeId, Nodes, Step, Time, Violation};
+use std::collections::BTreeMap;
+
+/// Checks `indirect-probes`, `justified-suspicion` and `bounded-probe-gap`, and measures the probes.
+#[derive(Default)]
+pub struct Probes {
+    lists: Lists,
+    /// By origin: the probe of its current period.
+    open: BTreeMap<NodeId, Open>,
+    /// By origin and target: the period of the last probe, unless the target was dead since then.
+    last: BTreeMap<NodeId, BTreeMap<NodeId, u64>>,
+    gaps: Vec<u64>,
+    ended: u64,
+    messages: u64,
+    of_running: u64,
+    failed: u64,
+}
+
+struct Open {
+    probe: Probe,
+    messages: u64,
+    is_answered: bool,
+}
+
+impl Probes {
+    fn find(&mut self, probe: &Probe) -> Option<&mut Open> {
+        self.open.get_mut(&probe.origin).filter(|open| open.probe == *probe)
+    }
+
+    fn end_period(&mut self, origin: NodeId, nodes: &Nodes<Swim>) {
+        let Some(open) = self.open.remove(&origin) else { return };
+        self.ended += 1;
+        self.messages += open.messages;
+        if nodes.process(open.probe.target.0).is_some() {
+            self.of_running += 1;
+            self.failed += u64::from(!open.is_answered);
+        }
+    }
+
+    fn start(&mut self, swim: &Swim, probe: Probe) -> Result<(), Violation> {
+        let Probe { origin, period, target } = probe;
+        self.open.insert(origin, Open { probe, messages: 1, is_answered: false });
+        let Some(last) = self.last.entry(origin).or_default().insert(target, period) else {
+            return Ok(());
+        };
+        let (gap, most) = (period - last, 2 * (swim.list.len() as u64 - 1) - 1);
+        self.gaps.push(gap);
+        require(gap <= most, "bounded-probe-gap", || {
+            format!(
+                "{origin} did not probe {target} for {gap} periods, but round-robin needs at most {most}"
+            )
+        })
+    }
+
+    fn check_accusation(&self, node: NodeId, change: &Change) -> Result<(), Violation> {
+        let Change { member, new, .. } = change;
+        let has_failed = |open: &Open| open.probe.target == *member && !open.is_answered;
+        require(self.open.get(&node).is_some_and(has_failed), "justified-suspicion", || {
+            format!("{node} changed {member} to {new:?}, although no probe of it had failed")
+        })
+    }
+
+    fn check_relays(&self, swim: &Swim, step: &Step<'_, Swim>) -> Result<(), Violation> {
+        let Some(open) = self.open.get(&step.node) else { return Ok(()) };
+        let Probe { origin, target, .. } = open.probe;
+        let asked = sent(step).filter(|body| **body == Body::PingReq(open.probe)).count();
+        let available = swim.peers().into_iter().filter(|member| *member != target).count();
+        let due = available.min(swim.config.relays as usize);
+        require(asked == due, "indirect-probes", || {
+            format!(
+                "{origin} got no answer from {target}, and asked {asked} relays instead of {due}"
+            )
+        })
+    }
+}
+
+fn sent<'a>(step: &Step<'a, Swim>) -> impl Iterator<Item = &'a Body> {
+    step.effects.iter().filter_map(|effect| match effect {
+        Effect::Send { message, .. } => Some(&message.body),
+        _ => None,
+    })
+}
+
+impl Invariant<Swim> for Probes {
+    const PROPERTIES: &'static [&'static str] =
+        &["indirect-probes", "justified-suspicion", "bounded-probe-gap"];
+
+    fn check(&mut self, nodes: &Nodes<Swim>, step: &Step<'_, Swim>) -> Result<(), Violation> {
+        let Some(swim) = nodes.process(step.machine) else { return Ok(()) };
+        let changes = self.lists.changes(swim, step);
+        for change in &changes {
+            if change.new.status == Status::Dead {
+                self.last.entry(step.node).or_default().remove(&change.member);
+            }
+        }
+        for body in sent(step) {
+            if let Body::Ping(probe) | Body::PingReq(probe) | Body::Ack(probe) | Body::Nack(probe) =
+                body
+                && let Some(open) = self.find(probe)
+            {
+                open.messages += 1;
+            }
+        }
+        match step.cause {
+            Cause::Boot => {
+                self.open.remove(&step.node);
+                self.last.remove(&step.node);
+            }
+            Cause::Message { message, .. } => {
+                if let Body::Ack(probe) = &message.body
+                    && let Some(open) = self.find(probe)
+                {
+                    open.is_answered |= probe.origin == step.node;
+                }
+            }
+            Cause::Timer(Timer::Ping) => self.check_relays(swim, step)?,
+            Cause::Timer(Timer::Period) => {
+                let accused =
+                    changes.iter().try_for_each(|one| self.check_accusation(step.node, one));
+                self.end_period(step.node, nodes);
+                if let Some(Body::Ping(probe)) = sent(step).next() {
+                    self.start(swim, *probe)?;
+                }
+                accused?;
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn add_measures(&self, _: &Nodes<Swim>, _: Time, outcome: &mut Outcome) {
+        add_ratio(outcome, "messages-per-probe", self.messages, self.ended);
+        add_ratio(outcome, "failed-probes", self.failed, self.of_running);
+        add_samples(outcome, "probe-gap", &self.gaps);
+    }
+}

@@ -1,0 +1,86 @@
+//! The rules by which an entry of a list may change.
+
+use super::{Change, Lists, Member};
+use crate::checking::require;
+use crate::swim::Swim;
+use crate::swim::message::{Belief, Status, Update};
+use sim_core::{Cause, Invariant, NodeId, Nodes, Span, Step, Time, Violation};
+use std::collections::BTreeMap;
+
+/// The timers of a drifting clock are rounded.
+const ROUNDING: Span = Span::micros(1);
+
+/// Checks `update-order`, `own-incarnation` and `time-to-refute`.
+#[derive(Default)]
+pub struct Updates {
+    lists: Lists,
+    /// The highest incarnation number that each member has given itself, also before restarts.
+    issued: BTreeMap<NodeId, u32>,
+    /// By observer and member: the time of the entry's last change, on the observer's clock.
+    since: BTreeMap<(NodeId, NodeId), Time>,
+}
+
+impl Updates {
+    fn check_change(
+        &mut self,
+        swim: &Swim,
+        change: &Change,
+        received: &[Update],
+        now: Time,
+    ) -> Result<(), Violation> {
+        let (node, Change { member, old, new }) = (swim.id, change);
+        let since = self.since.insert((node, *member), now).unwrap_or(now);
+        let issued = self.issued.entry(*member).or_default();
+        if *member == node {
+            *issued = new.incarnation.max(*issued);
+        }
+        require(new > old, "update-order", || {
+            format!("{node} changed {member} from {old:?} back to {new:?}")
+        })?;
+        require(new.incarnation <= *issued, "own-incarnation", || {
+            format!(
+                "{node} lists {member} as {new:?}, but {member} has only reached incarnation {issued}"
+            )
+        })?;
+        let is_received = received.iter().any(|one| one.member == *member && one.belief == *new);
+        if new.status != Status::Dead || is_received {
+            return Ok(());
+        }
+        let was_suspect = *old == Belief { status: Status::Suspect, ..*new };
+        let waited = if was_suspect { now.since(since) } else { Span::ZERO };
+        let least = swim.config.shortest_suspicion(swim.list.len());
+        require(waited + ROUNDING >= least, "time-to-refute", || {
+            let (waited, least) = (waited.short(), least.short());
+            format!(
+                "{node} declared {member} dead after a suspicion of {waited}, but the minimum is {least}"
+            )
+        })
+    }
+}
+
+impl<P: Member> Invariant<P> for Updates {
+    const PROPERTIES: &'static [&'static str] =
+        &["update-order", "own-incarnation", "time-to-refute"];
+
+    fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
+        let Some(swim) = nodes.process(step.machine).map(P::swim) else { return Ok(()) };
+        let received: &[Update] = match step.cause {
+            Cause::Message { message, .. } => {
+                P::swim_message(message).map_or(&[], |one| &one.updates)
+            }
+            _ => &[],
+        };
+        let (node, now) = (step.node, nodes.clock(step.machine, step.at));
+        let mut result = Ok(());
+        for change in self.lists.changes(swim, step) {
+            result = result.and(self.check_change(swim, &change, received, now));
+        }
+        for Update { member, belief, .. } in received.iter().filter(|one| one.member != node) {
+            let kept = swim.list[member];
+            result = result.and(require(kept >= *belief, "update-order", || {
+                format!("{node} received {belief:?} about {member}, but lists it as {kept:?}")
+            }));
+        }
+        result
+    }
+}

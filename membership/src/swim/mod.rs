@@ -1,0 +1,184 @@
+//! SWIM: every member learns which others have failed, without a leader and at a constant cost per member.
+//!
+//! **Papers.** Das, Gupta and Motivala, "SWIM", DSN 2002. Dadgar, Phillips and Currey, "Lifeguard", DSN-W 2018. Rounds
+//! of gossip and the exchange of whole lists follow HashiCorp's memberlist.
+//!
+//! **Limits.** All members know each other's addresses from the start, and none leaves on purpose. A member stores
+//! nothing: after a restart, it learns its last incarnation number from the others.
+//!
+//! | in the papers | here |
+//! |---|---|
+//! | 3.1, direct and indirect probes; 4.3, round-robin; Lifeguard's local health | `probing` |
+//! | 4.2, suspicion and incarnation numbers; Lifeguard's confirmations | `suspicion` |
+//! | 4.1, piggybacked updates; Lifeguard's buddy system | `dissemination` |
+
+pub mod bugs;
+pub mod config;
+mod dissemination;
+pub mod invariants;
+pub mod message;
+mod probing;
+mod protocol;
+mod suspicion;
+
+use bugs::Bug;
+use checkers::model::parley::Parley;
+pub use config::Config;
+use message::{Belief, Body, Message, Probe, Status, Timer, Update};
+use probing::Pending;
+pub(crate) use protocol::LIST_PROMISES;
+use serde::Serialize;
+use sim_core::{Context, NodeId, Process, Span};
+use std::collections::BTreeMap;
+use suspicion::Suspicion;
+
+/// A member of a group.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Swim {
+    id: NodeId,
+    config: Config,
+    /// All members, including this one.
+    list: BTreeMap<NodeId, Belief>,
+    /// How often the list has changed.
+    changes: u64,
+    suspicions: BTreeMap<NodeId, Suspicion>,
+
+    period: u64,
+    /// The targets that are left in this round.
+    round: Vec<NodeId>,
+    pending: Option<Pending>,
+    /// By origin: the probe for which this member waits as a relay.
+    relayed: BTreeMap<NodeId, Probe>,
+    /// Lifeguard's local health multiplier: the factor on the period and the timeout. 1 is healthy.
+    slowness: u64,
+
+    /// The updates to spread, each with the number of times that it was sent.
+    news: Vec<(u32, Update)>,
+    /// The dead member that was contacted last.
+    reconnected: NodeId,
+}
+
+impl Swim {
+    /// Starts a member of a group. The group includes this member, and may be a part of the cluster.
+    pub fn join(config: &Config, group: &[NodeId], ctx: &mut Context<Self>) -> Swim {
+        let mut swim = Swim {
+            id: ctx.id(),
+            config: config.clone(),
+            list: group.iter().map(|member| (*member, Belief::default())).collect(),
+            changes: 0,
+            suspicions: BTreeMap::new(),
+            period: 0,
+            round: Vec::new(),
+            pending: None,
+            relayed: BTreeMap::new(),
+            slowness: 1,
+            news: Vec::new(),
+            reconnected: ctx.id(),
+        };
+        let earliest = if config.in_step { config.period } else { Span::ZERO };
+        let phase = ctx.rng().within(earliest, config.period);
+        ctx.set_timer(Timer::Period, phase);
+        swim.push_pull(ctx);
+        let phase = ctx.rng().within(Span::ZERO, config.push_pull);
+        ctx.set_timer(Timer::PushPull, phase);
+        swim
+    }
+
+    /// What this member believes about each member, including itself.
+    pub fn list(&self) -> &BTreeMap<NodeId, Belief> {
+        &self.list
+    }
+
+    /// Whether this member lists another one as dead.
+    pub fn is_dead(&self, member: NodeId) -> bool {
+        self.list[&member].status == Status::Dead
+    }
+
+    /// The other members that are alive or suspect.
+    fn peers(&self) -> Vec<NodeId> {
+        let living = self.list.iter().filter(|(_, belief)| belief.status != Status::Dead);
+        living.map(|(member, _)| *member).filter(|member| *member != self.id).collect()
+    }
+
+    fn has(&self, bug: Bug) -> bool {
+        self.config.bugs.contains(&bug)
+    }
+}
+
+impl Process for Swim {
+    type Message = Message;
+    type Timer = Timer;
+    type Record = ();
+    type Service = Parley;
+    type Config = Config;
+
+    const KINDS: &'static [&'static str] =
+        &["ping", "ping-req", "ack", "nack", "gossip", "push-pull", "push-pull-reply"];
+
+    fn boot(config: &Config, _: &[()], ctx: &mut Context<Self>) -> Self {
+        Swim::join(config, &(0..ctx.nodes()).map(NodeId).collect::<Vec<_>>(), ctx)
+    }
+
+    fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut Context<Self>) {
+        for update in &message.updates {
+            self.learn(*update, ctx);
+        }
+        if self.has(Bug::OthersRaiseIncarnation) && self.list[&from].status == Status::Suspect {
+            self.revive(from, self.list[&from].incarnation + 1, ctx);
+        }
+        match &message.body {
+            Body::Ping(probe) => self.send(from, Body::Ack(*probe), ctx),
+            Body::PingReq(probe) => self.on_ping_req(*probe, ctx),
+            Body::Ack(probe) => self.on_ack(*probe, ctx),
+            Body::Nack(probe) => self.on_nack(from, *probe),
+            Body::Gossip => {}
+            Body::PushPull(list) => {
+                self.merge(from, list, ctx);
+                self.send_list(from, Body::PushPullReply, ctx);
+            }
+            Body::PushPullReply(list) => self.merge(from, list, ctx),
+        }
+    }
+
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Self>) {
+        match timer {
+            Timer::Period => self.next_period(ctx),
+            Timer::Ping => self.ask_relays(ctx),
+            Timer::Relay(origin) => self.on_relay_timeout(origin, ctx),
+            Timer::Suspicion(member) => self.on_suspicion_timeout(member, ctx),
+            Timer::Gossip => self.gossip(ctx),
+            Timer::PushPull => {
+                self.push_pull(ctx);
+                ctx.set_timer(Timer::PushPull, self.config.push_pull);
+            }
+        }
+    }
+
+    fn kind(message: &Message) -> usize {
+        match message.body {
+            Body::Ping(_) => 0,
+            Body::PingReq(_) => 1,
+            Body::Ack(_) => 2,
+            Body::Nack(_) => 3,
+            Body::Gossip => 4,
+            Body::PushPull(_) => 5,
+            Body::PushPullReply(_) => 6,
+        }
+    }
+
+    fn size(message: &Message) -> u32 {
+        let listed = match &message.body {
+            Body::PushPull(list) | Body::PushPullReply(list) => list.len(),
+            _ => 0,
+        };
+        32 + 16 * (listed + message.updates.len()) as u32
+    }
+
+    fn glance(&self) -> String {
+        let mut parts = vec![format!("incarnation {}", self.list[&self.id].incarnation)];
+        parts.extend((self.slowness > 1).then(|| format!("{} times slower", self.slowness)));
+        let accused = self.list.iter().filter(|(_, belief)| belief.status != Status::Alive);
+        parts.extend(accused.map(|(member, belief)| format!("{member} {belief:?}")));
+        parts.join(", ")
+    }
+}

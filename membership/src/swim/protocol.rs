@@ -1,0 +1,114 @@
+//! SWIM as a `Protocol`: its promises, sizes and time limits.
+
+use super::bugs::Bug;
+use super::config::Targets;
+use super::invariants::{Detection, Probes, Updates};
+use super::{Config, Swim};
+use protocols::promise::CRASH_RECOVERY;
+use protocols::{ClosedForm, Promise, Protocol};
+use sim_core::fault::{FaultKind, Target};
+use sim_core::{Nodes, Settings, Span, Time};
+use std::ops::RangeInclusive;
+
+/// The promises about member lists. They also hold for SWIM inside another protocol.
+pub(crate) const LIST_PROMISES: [(&str, &str); 5] = [
+    (
+        "update-order",
+        "a member's list keeps the newest update that it has received about each other member",
+    ),
+    ("own-incarnation", "only a member itself raises its incarnation number"),
+    (
+        "time-to-refute",
+        "a member declares another dead only after it has suspected it for the minimum time",
+    ),
+    (
+        "crashes-detected",
+        "after all faults have healed, all members list a node that stays down as dead",
+    ),
+    (
+        "members-rejoin",
+        "after all faults have healed, a running node that was listed as dead returns to all lists",
+    ),
+];
+
+impl Protocol for Swim {
+    type Safety = (Detection, Updates, Probes);
+
+    const ENDINGS: &'static [&'static str] = &["crashes-detected", "members-rejoin"];
+
+    const CLOSED_FORMS: &'static [ClosedForm] = &[ClosedForm {
+        measure: "messages-per-probe",
+        formula: "2",
+        of: |_| 2,
+        about: "one ping and one ack for each member and period, in a group of any size (section 3.1)",
+    }];
+
+    fn about() -> &'static str {
+        "failure detection by random probes and gossip (Das, Gupta and Motivala, 2002), with Lifeguard"
+    }
+
+    fn promises(config: &Config) -> Vec<Promise> {
+        let mut all = LIST_PROMISES.to_vec();
+        all.push((
+            "indirect-probes",
+            "a member asks relays when the target of its probe is silent",
+        ));
+        all.push((
+            "justified-suspicion",
+            "a member accuses another only if its probe got no answer within the period",
+        ));
+        if config.targets == Targets::RoundRobin {
+            all.push((
+                "bounded-probe-gap",
+                "a member probes each of its m peers at least every 2m - 1 periods",
+            ));
+        }
+        // Members store nothing, so no fault of a disk matters.
+        let mut faults = FaultKind::ALL.to_vec();
+        faults.retain(|kind| CRASH_RECOVERY.contains(kind) || kind.hurts_disks());
+        Promise::all_under(&faults, all)
+    }
+
+    protocols::plants!(Bug);
+
+    fn roles() -> Vec<(&'static str, Target)> {
+        Vec::new()
+    }
+
+    fn sizes() -> RangeInclusive<u32> {
+        2..=1_000
+    }
+
+    fn tolerating(faults: u32) -> u32 {
+        faults.saturating_add(1).max(2)
+    }
+
+    fn can_go_on(nodes: &Nodes<Self>) -> bool {
+        nodes.live().next().is_some()
+    }
+
+    fn unfinished(
+        safety: &Self::Safety,
+        nodes: &Nodes<Self>,
+        before: Time,
+    ) -> Vec<(&'static str, String)> {
+        safety.0.unfinished(nodes, before)
+    }
+
+    fn settle(config: &Config, settings: &Settings) -> Span {
+        config.settling(settings.nodes).in_tenths()
+    }
+
+    /// The run ends when the lists are right. A network that loses messages can disturb them again at any time.
+    fn afterglow(_: &Config, _: &Settings) -> Span {
+        Span::ZERO
+    }
+
+    fn shortest_timer(config: &Config) -> Span {
+        config.gossip_interval().min(config.push_pull)
+    }
+
+    fn complaint(config: &Config) -> Option<String> {
+        config.complaint()
+    }
+}

@@ -1,0 +1,99 @@
+//! How updates change the list: suspicion, confirmation, refutation and death.
+
+use super::Swim;
+use super::bugs::Bug;
+use super::config::CONFIRMATIONS;
+use super::message::{Belief, Status, Timer, Update};
+use serde::Serialize;
+use sim_core::{Context, NodeId, Time};
+
+/// A suspicion of one incarnation of a member.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub(super) struct Suspicion {
+    since: Time,
+    /// The first accuser, and those that have confirmed.
+    pub accusers: Vec<NodeId>,
+}
+
+impl Swim {
+    /// Applies an update, and spreads it if it is news.
+    pub(super) fn learn(&mut self, update: Update, ctx: &mut Context<Self>) {
+        let known = self.list[&update.member];
+        if update.member == self.id {
+            if update.belief > known {
+                self.refute(update.belief, ctx);
+            }
+        } else if self.overrides(update.belief, known) {
+            self.adopt(update, ctx);
+        } else if update.belief == known && known.status == Status::Suspect && self.config.lifeguard
+        {
+            self.count_accuser(update, ctx);
+        }
+    }
+
+    fn overrides(&self, new: Belief, known: Belief) -> bool {
+        match (new.status, known.status) {
+            (Status::Alive, Status::Suspect | Status::Dead)
+                if self.has(Bug::AliveOverridesEqual) =>
+            {
+                new.incarnation >= known.incarnation
+            }
+            (Status::Suspect | Status::Dead, Status::Dead)
+                if self.has(Bug::DeadKeepsIncarnation) =>
+            {
+                false
+            }
+            _ => new > known,
+        }
+    }
+
+    fn adopt(&mut self, update: Update, ctx: &mut Context<Self>) {
+        let member = update.member;
+        self.list.insert(member, update.belief);
+        self.changes += 1;
+        self.spread(update, ctx);
+        if !self.has(Bug::SuspicionSurvivesRejoin) && self.suspicions.remove(&member).is_some() {
+            ctx.cancel_timer(Timer::Suspicion(member));
+        }
+        if update.belief.status == Status::Suspect {
+            self.count_accuser(update, ctx);
+        }
+    }
+
+    /// The first accuser starts a suspicion. Each further one shortens it, which the other members must learn too.
+    fn count_accuser(&mut self, update: Update, ctx: &mut Context<Self>) {
+        let new = Suspicion { since: ctx.now(), accusers: Vec::new() };
+        let Suspicion { since, accusers } = self.suspicions.entry(update.member).or_insert(new);
+        if accusers.contains(&update.source) || accusers.len() > CONFIRMATIONS {
+            return;
+        }
+        let ends = *since + self.config.suspicion_time(self.list.len(), accusers.len());
+        accusers.push(update.source);
+        ctx.set_timer(Timer::Suspicion(update.member), ends.since(ctx.now()));
+        self.spread(update, ctx);
+    }
+
+    pub(super) fn on_suspicion_timeout(&mut self, member: NodeId, ctx: &mut Context<Self>) {
+        self.suspicions.remove(&member);
+        let known = self.list[&member];
+        if known.status == Status::Suspect {
+            let belief = Belief { status: Status::Dead, ..known };
+            self.adopt(Update { member, belief, source: self.id }, ctx);
+        }
+    }
+
+    /// Overrides an accusation of this member, or an entry from before its restart.
+    fn refute(&mut self, wrong: Belief, ctx: &mut Context<Self>) {
+        if self.has(Bug::RestartIgnoresPast) && wrong.incarnation > self.list[&self.id].incarnation
+        {
+            return;
+        }
+        self.doubt_own_health(1);
+        self.revive(self.id, wrong.incarnation + u32::from(!self.has(Bug::RefuteNotGreater)), ctx);
+    }
+
+    pub(super) fn revive(&mut self, member: NodeId, incarnation: u32, ctx: &mut Context<Self>) {
+        let belief = Belief { incarnation, status: Status::Alive };
+        self.adopt(Update { member, belief, source: self.id }, ctx);
+    }
+}
