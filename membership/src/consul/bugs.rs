@@ -16,13 +16,13 @@ protocols::planted_bugs! {
     LookupIgnoresNode "lookup-ignores-node" ["linearizable"] [Cut]
         "A lookup returns instances on a failed node, because their own checks last passed.",
         "negative of the rule that a healthy instance needs a healthy node";
-    SessionIgnoresCheck "session-ignores-check" ["sessions-follow-checks"] [Cut]
+    SessionIgnoresCheck "session-ignores-check" ["session-health"] [Cut]
         "A session continues although one of its health checks has failed.",
         "negative of the contract in Consul's documentation of sessions";
     TtlNotReset "ttl-not-reset" ["session-ttl"] []
         "A renewal succeeds, but does not extend the session.",
         "negative of Consul's documentation of sessions: the TTL is a lower bound";
-    LockOutlivesSession "lock-outlives-session" ["sessions-follow-checks"] [Cut]
+    LockOutlivesSession "lock-outlives-session" ["session-health"] [Cut]
         "A session ends, but its lock stays taken.",
         "negative of the behavior `release` in Consul's documentation of sessions";
     LockDelaySkipped "lock-delay-skipped" ["lock-delay"] [Cut]

@@ -21,7 +21,7 @@ const ALWAYS: [(&str, &str); 9] = [
         "an agent keeps an instance as passing only if its check succeeded in the last interval",
     ),
     (
-        "sessions-follow-checks",
+        "session-health",
         "a session ends and loses its lock in the step in which one of its checks fails",
     ),
     (
@@ -62,12 +62,16 @@ impl Protocol for Agent {
         let mut own = [&LIST_PROMISES[..], &ALWAYS].concat();
         if config.reads != Reads::Stale {
             own.push((
+                "linearizable",
+                "in each data center, an operation takes effect at one instant during its call",
+            ));
+            own.push((
                 "access-rules",
                 "a data center refuses exactly the requests that its access rules forbid",
             ));
         }
         let mut promises = Raft::<Catalog>::promises(&config.raft());
-        promises.retain(|one| matches!(one.property, "linearizable" | "live-again" | "catch-up"));
+        promises.retain(|one| matches!(one.property, "live-again" | "catch-up"));
         promises.extend(Promise::all_under(CRASH_RECOVERY, own));
         if config.holders_stop_in_time() {
             promises.push(Promise {

@@ -19,6 +19,8 @@ impl Agent {
             return forward(self.live_server(self.dc, ctx), rpc, hops, ctx);
         };
         let is_read = matches!(&rpc, Rpc::Call(request) if Catalog::is_read(&request.op));
+        // After a restart, the catalog is empty until a leader has said what is committed.
+        let serves_stale = self.config.reads == Reads::Stale && server.raft.last_applied() > 0;
         if let Rpc::Call(Request { id, op: Op::Call(dc, token, _), .. }) = &mut rpc
             && *dc != self.dc
             && !self.config.has(Bug::AnswersForOtherDatacenter)
@@ -30,7 +32,7 @@ impl Agent {
                 None if is_read => answer(*id, Answer::Done(Reply::NoPath), ctx),
                 remote => forward(remote, rpc, hops, ctx),
             }
-        } else if server.leads() || is_read && self.config.reads == Reads::Stale {
+        } else if server.leads() || is_read && serves_stale {
             server.handle(rpc, ctx);
         } else {
             forward(server.leader(), rpc, hops, ctx);

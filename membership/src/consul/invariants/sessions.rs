@@ -15,7 +15,7 @@ use sim_core::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Checks `sessions-follow-checks`, `session-ttl`, `lock-delay` and `growing-sequencer`.
+/// Checks `session-health`, `session-ttl`, `lock-delay` and `growing-sequencer`.
 #[derive(Default)]
 pub struct Sessions {
     newest: Newest,
@@ -91,7 +91,7 @@ impl Sessions {
 
 fn check_state(dc: Dc, catalog: &Catalog) -> Result<(), Violation> {
     for (id, session) in &catalog.sessions {
-        require(catalog.supports(&session.terms), "sessions-follow-checks", || {
+        require(catalog.supports(&session.terms), "session-health", || {
             format!(
                 "session {id} of {} continues, although one of its checks has failed",
                 session.terms.owner
@@ -99,14 +99,14 @@ fn check_state(dc: Dc, catalog: &Catalog) -> Result<(), Violation> {
         })?;
     }
     let Lock::Held(id) = catalog.lock else { return Ok(()) };
-    require(catalog.sessions.contains_key(&id), "sessions-follow-checks", || {
+    require(catalog.sessions.contains_key(&id), "session-health", || {
         format!("session {id} has ended, but still holds the lock of {dc:?}")
     })
 }
 
 impl Invariant<Agent> for Sessions {
     const PROPERTIES: &'static [&'static str] =
-        &["sessions-follow-checks", "session-ttl", "lock-delay", "growing-sequencer"];
+        &["session-health", "session-ttl", "lock-delay", "growing-sequencer"];
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         let Some((dc, old, new)) = self.newest.advance(nodes, step) else { return Ok(()) };

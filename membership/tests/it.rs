@@ -1,0 +1,158 @@
+//! Each planted bug violates its property in a run that the correct protocol passes, and bad options are refused.
+
+use protocols::{Entry, Job, Options};
+use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, Sides, Strike, Target};
+use sim_core::outcome::{Outcome, Verdict};
+use sim_core::{Chance, ClientSettings, Matching, NodeId, Settings, Span, SpanRange, Time};
+use toml::de::{DeTable, DeValue};
+
+const SWIM: &str = r#"
+period = "200ms"
+timeout = "100ms"
+push-pull = "1s"
+lifeguard = false
+"#;
+
+const CONSUL: &str = r#"
+datacenters = 2
+check = "synthetic"
+check-interval = "500ms"
+anti-entropy = "2s"
+session-ttl = "400ms"
+lock-delay = "800ms"
+holder-timeout = "700ms"
+renew = "150ms"
+rules = [
+    { at = "2s", client = 3, resource = "service", access = "deny" },
+    { at = "15s", client = 4, resource = "key", access = "read" },
+]
+"#;
+
+fn entry(name: &str) -> &'static dyn Entry {
+    membership::all().get(name).expect("it ships")
+}
+
+fn section(text: &str) -> toml::Spanned<DeValue<'_>> {
+    toml::Spanned::new(0..0, DeValue::Table(DeTable::parse(text).expect("TOML").into_inner()))
+}
+
+fn plan() -> Plan {
+    let one = |node| vec![Target::Node(node)];
+    let cut = |node| Fault::Cut {
+        sides: Sides { groups: vec![one(node), vec![Target::Rest]], one_way: false },
+    };
+    let crash = |node| Fault::Crash { nodes: one(node), disk: DiskLoss::Synced };
+    let (second, brief) = (|n| Time::ZERO + Span::secs(n), Lasts::For(Span::secs(5)));
+    let faults = [
+        (1, cut(NodeId(0)), brief),
+        (3, Fault::Pause { nodes: one(NodeId::client(1)) }, brief),
+        (10, crash(NodeId(0)), brief),
+        (17, cut(NodeId(1)), Lasts::For(Span::secs(3))),
+        (19, crash(NodeId(9)), Lasts::Forever),
+    ];
+    let strikes = faults.into_iter().zip(1..).map(|((at, what, lasts), fault)| Strike {
+        id: FaultId { fault, nth: 1 },
+        at: second(at),
+        on: None,
+        fault: what,
+        lasts,
+        name: None,
+    });
+    Plan { strikes: strikes.collect(), heal: second(20), ..Plan::default() }
+}
+
+/// Ten nodes on a network that loses messages, with five clients if the protocol serves any.
+fn run(entry: &dyn Entry, options: &Options, loss: u32, seed: u64) -> Outcome {
+    let mut plan = plan();
+    let load = entry.read_load("lookups", section("locks = true\nremote = 0.3\nwork = '1s..4s'"));
+    let clients = load.ok().map(|load| ClientSettings {
+        load,
+        think: SpanRange::millis(100, 500),
+        timeout: Span::millis(200),
+        patience: Span::secs(2),
+        persists_from: plan.heal,
+        until: Time::NEVER,
+        matching: Matching::default(),
+        operations: 0,
+        interval: None,
+        written: None,
+    });
+    plan.strikes.retain(|one| clients.is_some() || !matches!(one.fault, Fault::Pause { .. }));
+    let mut settings = Settings {
+        nodes: 10,
+        clients: if clients.is_some() { 5 } else { 0 },
+        ..Settings::default()
+    };
+    settings.network.loss = Chance::percent(loss);
+    let (settle, budget, limit) = (None, 100_000, 10_000_000);
+    let [trace, show, digest, record, reach, write_out, brief] = [false; 7];
+    let job = Job {
+        seed,
+        settings,
+        options,
+        clients,
+        plan,
+        settle,
+        budget,
+        limit,
+        trace,
+        show,
+        digest,
+        record,
+        reach,
+        write_out,
+        brief,
+    };
+    entry.run(&job).outcome
+}
+
+/// The bugs that no run finds. Seeds take the setups in turn: options, and the loss in per cent.
+fn missed(entry: &dyn Entry, setups: &[(&str, u32)]) -> Vec<&'static str> {
+    let mut left = entry.bugs();
+    for (seed, (text, loss)) in (0..40).zip(setups.iter().cycle()) {
+        let options = entry.read_options(section(text)).expect("valid options");
+        let sound = run(entry, &options, *loss, seed);
+        assert_eq!(sound.verdict(), Verdict::Holds, "seed {seed}: {:?}", sound.findings);
+        left.retain(|bug| {
+            let planted = entry.plant(&options, bug.id).expect("a known bug");
+            let verdict =
+                |outcome: &Outcome| outcome.finding(bug.breaks[0]).expect("it is checked").verdict;
+            verdict(&sound) != Verdict::Holds
+                || verdict(&run(entry, &planted, *loss, seed)) != Verdict::Broken
+        });
+    }
+    left.iter().map(|bug| bug.id).collect()
+}
+
+#[test]
+fn each_bug_of_swim_is_caught() {
+    assert_eq!(missed(entry("swim"), &[(SWIM, 0), (SWIM, 25)]), [""; 0]);
+}
+
+#[test]
+fn each_bug_of_consul_is_caught() {
+    let with = |checks| format!("session-checks = '{checks}'{CONSUL}[swim]{SWIM}");
+    let setups = [(&*with("node"), 0), (&with("none"), 0), (&with("service"), 5)];
+    assert_eq!(missed(entry("consul"), &setups), [""; 0]);
+}
+
+#[test]
+fn impossible_options_are_refused_with_their_name() {
+    for (protocol, text, start) in [
+        ("swim", "period = '0s'", "period must"),
+        ("swim", "period = '400ms'", "timeout must be shorter than period"),
+        ("swim", "piggyback = 0", "piggyback must"),
+        ("consul", "datacenters = 0", "datacenters must"),
+        ("consul", "servers = 0", "servers must"),
+        ("consul", "session-ttl = '0s'", "session-ttl must"),
+        ("consul", "swim.push-pull = '0s'", "swim.push-pull must"),
+        (
+            "consul",
+            "rules = [{ at = '1s', client = 0, resource = 'key', access = 'deny' }]",
+            "write 2 for c2",
+        ),
+    ] {
+        let error = entry(protocol).read_options(section(text)).expect_err(text).to_string();
+        assert!(error.contains(start), "{error}");
+    }
+}
