@@ -46,21 +46,24 @@ impl Agent {
 
     fn set(&mut self, instance: NodeId, passes: bool, ctx: &mut Context<Self>) {
         self.passed.extend(passes.then_some(instance));
-        if self.registry.insert(instance, passes) != Some(passes) {
+        // A second report could overtake the first, so a further change waits for the next attempt.
+        if self.registry.insert(instance, passes) != Some(passes) && !self.is_reporting {
             self.report(ctx);
         }
     }
 
     pub(super) fn report(&mut self, ctx: &mut Context<Self>) {
         if !self.config.has(Bug::ReportsOnce) {
+            self.is_reporting = true;
             ctx.set_timer(Timer::Report, RETRY);
         }
         self.route(Rpc::Report(ctx.id(), self.registry.clone()), 0, ctx);
     }
 
     /// The catalog agrees. A delayed older report can still overwrite it, so the agent compares again later.
-    pub(super) fn on_listed(&self, listed: &Registry, ctx: &mut Context<Self>) {
+    pub(super) fn on_listed(&mut self, listed: &Registry, ctx: &mut Context<Self>) {
         if *listed == self.registry && !self.config.has(Bug::ReportsOnce) {
+            self.is_reporting = false;
             ctx.set_timer(Timer::Report, self.config.anti_entropy);
         }
     }

@@ -41,6 +41,8 @@ pub struct Agent {
     server: Option<Server>,
     /// The agent is the authority on this; the catalog has a copy.
     pub(super) registry: Registry,
+    /// Whether it waits for the confirmation of a report.
+    is_reporting: bool,
     /// When the current interval of the checks started.
     checked: Time,
     /// The instances whose check has succeeded in this interval.
@@ -83,6 +85,7 @@ impl Process for Agent {
             wan,
             server,
             registry,
+            is_reporting: false,
             checked: ctx.now(),
             passed,
         }
