@@ -48,7 +48,7 @@ fn plan() -> Plan {
         (3, Fault::Pause { nodes: one(NodeId::client(1)) }, brief),
         (10, crash(NodeId(0)), brief),
         (17, cut(NodeId(1)), Lasts::For(Span::secs(3))),
-        (19, crash(NodeId(9)), Lasts::Forever),
+        (25, crash(NodeId(9)), Lasts::Forever),
     ];
     let strikes = faults.into_iter().zip(1..).map(|((at, what, lasts), fault)| Strike {
         id: FaultId { fault, nth: 1 },
@@ -58,7 +58,7 @@ fn plan() -> Plan {
         lasts,
         name: None,
     });
-    Plan { strikes: strikes.collect(), heal: second(20), ..Plan::default() }
+    Plan { strikes: strikes.collect(), heal: second(26), ..Plan::default() }
 }
 
 /// Ten nodes on a network that loses messages, with five clients if the protocol serves any.

@@ -13,7 +13,7 @@ protocols::planted_bugs! {
     NodeStaysFailed "node-stays-failed" ["catalog-converges"] [Cut]
         "The leader marks dead members in the catalog, but not their return.",
         "negative of the leader's reconciliation in Consul";
-    LookupIgnoresNode "lookup-ignores-node" ["linearizable"] [Cut]
+    LookupIgnoresNode "lookup-ignores-node" ["healthy-lookups" "linearizable"] [Cut]
         "A lookup returns instances on a failed node, because their own checks last passed.",
         "negative of the rule that a healthy instance needs a healthy node";
     SessionIgnoresCheck "session-ignores-check" ["session-health"] [Cut]

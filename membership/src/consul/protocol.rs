@@ -48,6 +48,15 @@ const ALWAYS: [(&str, &str); 9] = [
     ),
 ];
 
+const UNLESS_STALE: [(&str, &str); 3] = [
+    (
+        "linearizable",
+        "in each data center, an operation takes effect at one instant during its call",
+    ),
+    ("healthy-lookups", "a lookup returns no instance whose failure the catalog has recorded"),
+    ("access-rules", "a data center refuses exactly the requests that its access rules forbid"),
+];
+
 impl Protocol for Agent {
     type Safety = (Detection, Updates, Health, Sessions, Holders, Answers);
 
@@ -61,14 +70,7 @@ impl Protocol for Agent {
     fn promises(config: &Config) -> Vec<Promise> {
         let mut own = [&LIST_PROMISES[..], &ALWAYS].concat();
         if config.reads != Reads::Stale {
-            own.push((
-                "linearizable",
-                "in each data center, an operation takes effect at one instant during its call",
-            ));
-            own.push((
-                "access-rules",
-                "a data center refuses exactly the requests that its access rules forbid",
-            ));
+            own.extend(UNLESS_STALE);
         }
         let mut promises = Raft::<Catalog>::promises(&config.raft());
         promises.retain(|one| matches!(one.property, "live-again" | "catch-up"));
@@ -141,7 +143,11 @@ impl Protocol for Agent {
     fn drift_bound(config: &Config, property: &str) -> Option<u32> {
         match property {
             "mutual-exclusion" | "lock-delay" | "session-ttl" => Some(DRIFT),
-            "linearizable" | "access-rules" if config.reads == Reads::Default => Some(DRIFT),
+            "linearizable" | "healthy-lookups" | "access-rules"
+                if config.reads == Reads::Default =>
+            {
+                Some(DRIFT)
+            }
             _ => None,
         }
     }

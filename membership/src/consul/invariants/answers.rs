@@ -1,26 +1,24 @@
-//! Compares the answers that clients get with the access rules and with the layout of the cluster.
+//! Compares the answers that clients get with the catalog and with the layout of the cluster.
 
 use super::Newest;
 use crate::checking::{add_count, require};
 use crate::consul::Agent;
 use crate::consul::api::{Call, Op, Reply};
 use crate::consul::layout::{Dc, Layout, host};
-use crate::consul::rules::Rules;
 use sim_core::outcome::Outcome;
 use sim_core::{
     ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Step, Time, Violation,
 };
 use std::collections::BTreeMap;
 
-/// Checks `access-rules` and `separate-catalogs`.
+/// Checks `access-rules`, `healthy-lookups` and `separate-catalogs`.
 #[derive(Default)]
 pub struct Answers {
     newest: Newest,
     /// The layout, with the number of nodes.
     layout: Option<(Layout, u32)>,
-    rules: BTreeMap<Dc, Rules>,
-    /// The open calls, each with the version of the rules at its start.
-    open: BTreeMap<RequestId, (Dc, Call, u64)>,
+    /// The open calls, each with the log index and the version of the rules at its start.
+    open: BTreeMap<RequestId, (Dc, Call, u64, u64)>,
     denied: u64,
     remote: u64,
 }
@@ -30,26 +28,39 @@ impl Answers {
         self.layout.map(|(layout, nodes)| layout.dc(host(client, nodes)))
     }
 
+    /// Linearizability alone would accept a failed instance: it may place an update without a client arbitrarily late.
+    fn check_instance(
+        &self,
+        client: NodeId,
+        instance: NodeId,
+        dc: Dc,
+        start: u64,
+    ) -> Result<(), Violation> {
+        let Some((layout, nodes)) = self.layout else { return Ok(()) };
+        let (node, (index, catalog)) = (host(instance, nodes), &self.newest.0[&dc]);
+        require(layout.dc(node) == dc, "separate-catalogs", || {
+            format!("{client} asked {dc:?}, but got {instance} of another data center")
+        })?;
+        let passes = catalog.registry(node).get(&instance) == Some(&true);
+        let is_healthy = passes && !catalog.failed.contains(&node);
+        require(is_healthy || *index != start, "healthy-lookups", || {
+            format!("{client} got {instance}, although the catalog had recorded its failure")
+        })
+    }
+
     fn check_end(&mut self, id: RequestId, ending: &Ending<Reply>) -> Result<(), Violation> {
-        let (Some((dc, call, version)), Ending::Ok(reply)) = (self.open.remove(&id), ending) else {
+        let (Some((dc, call, index, version)), Ending::Ok(reply)) = (self.open.remove(&id), ending)
+        else {
             return Ok(());
         };
         let (client, is_denied) = (id.client, *reply == Reply::Denied);
         self.denied += u64::from(is_denied);
         if let Reply::Instances(instances) = reply {
             self.remote += u64::from(self.dc(client) != Some(dc));
-            require(
-                instances.iter().all(|one| self.dc(*one) == Some(dc)),
-                "separate-catalogs",
-                || {
-                    format!(
-                        "{client} asked {dc:?}, but got instances of another data center: {instances:?}"
-                    )
-                },
-            )?;
+            instances.iter().try_for_each(|one| self.check_instance(client, *one, dc, index))?;
         }
         // If the rules changed during the call, only the check of linearizability can judge the answer.
-        let rules = &self.rules[&dc];
+        let rules = &self.newest.0[&dc].1.rules;
         let Some((resource, needed)) = call.needs().filter(|_| rules.version == version) else {
             return Ok(());
         };
@@ -63,15 +74,14 @@ impl Answers {
 }
 
 impl Invariant<Agent> for Answers {
-    const PROPERTIES: &'static [&'static str] = &["access-rules", "separate-catalogs"];
+    const PROPERTIES: &'static [&'static str] =
+        &["access-rules", "healthy-lookups", "separate-catalogs"];
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         if let Some(agent) = nodes.process(step.machine) {
             self.layout = Some((agent.layout, nodes.len() as u32));
         }
-        if let Some((dc, _, new)) = self.newest.advance(nodes, step) {
-            self.rules.insert(dc, new.rules.clone());
-        }
+        self.newest.advance(nodes, step);
         Ok(())
     }
 
@@ -80,7 +90,8 @@ impl Invariant<Agent> for Answers {
         for effect in step.effects {
             match effect {
                 ClientEffect::Invoke { id, op: Op::Call(dc, _, call) } => {
-                    self.open.insert(*id, (*dc, *call, self.rules.entry(*dc).or_default().version));
+                    let (index, catalog) = self.newest.0.entry(*dc).or_default();
+                    self.open.insert(*id, (*dc, *call, *index, catalog.rules.version));
                 }
                 ClientEffect::Return { id, ending } => {
                     result = result.and(self.check_end(*id, ending))
