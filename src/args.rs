@@ -1,7 +1,9 @@
 //! Every command and option, with its help text.
 
+mod check;
 mod values;
 
+pub use check::Check;
 use clap::builder::styling::{AnsiColor, Styles};
 use clap::{Args, Parser, Subcommand, ValueEnum};
 use scenarios::campaign::Search;
@@ -93,6 +95,8 @@ pub enum Command {
     Shrink(Shrink),
     /// Plant each known bug and report which check detects it
     Mutants(Mutants),
+    /// Judge the recorded history of a real system, such as that of a Jepsen test
+    Check(Check),
     /// Write a commented scenario to start from
     New(New),
     /// List protocols, scenarios, bugs, faults and more
@@ -445,6 +449,8 @@ pub enum Schemas {
     Measures,
     Mutants,
     Trace,
+    History,
+    Check,
 }
 
 /// Arguments of `completions`.

@@ -123,6 +123,8 @@ pub struct Counter {
     bar: ProgressBar,
     begun: Instant,
     quiet: bool,
+    /// How many lines it has printed without a terminal.
+    lines: AtomicU64,
 }
 
 impl Counter {
@@ -133,7 +135,7 @@ impl Counter {
         if is_terminal {
             bar.set_draw_target(ProgressDrawTarget::stderr_with_hz(10));
         }
-        Counter { bar, begun: Instant::now(), quiet }
+        Counter { bar, begun: Instant::now(), quiet, lines: AtomicU64::new(0) }
     }
 
     /// Shows this text, if there is a terminal.
@@ -141,6 +143,20 @@ impl Counter {
         if !self.bar.is_hidden() {
             self.bar.set_message(words());
             self.bar.tick();
+        }
+    }
+
+    /// Shows this text in a terminal, and elsewhere prints it every ten seconds.
+    pub fn show(&self, words: impl FnOnce() -> String) {
+        if !self.bar.is_hidden() {
+            if self.bar.is_finished() {
+                self.bar.reset();
+            }
+            return self.tell(words);
+        }
+        let due = self.begun.elapsed().as_secs() / NOW_AND_THEN.as_secs();
+        if !self.quiet && self.lines.swap(due, Ordering::Relaxed) < due {
+            terminal::note(&words());
         }
     }
 

@@ -21,7 +21,7 @@ use std::collections::BTreeMap;
 pub const SCHEMAS: [&str; 9] =
     ["run", "between", "compared", "known", "matrix", "measures", "mutants", "outcome", "trace"];
 
-/// The JSON Schema (draft 7) of the output with this name. None for a name that is not in [`SCHEMAS`].
+/// The JSON Schema (draft 7) of the output with this name. None for a name other than `check` and [`SCHEMAS`].
 pub fn schema(name: &str) -> Option<Value> {
     let generator = || SchemaSettings::draft07().into_generator();
     let schema: Schema = match name {
@@ -30,6 +30,7 @@ pub fn schema(name: &str) -> Option<Value> {
         "between" => generator().into_root_schema_for::<Between>(),
         "compared" => generator().into_root_schema_for::<compared::Compared>(),
         "matrix" => generator().into_root_schema_for::<matrix::Matrix>(),
+        "check" => generator().into_root_schema_for::<results::json::check::Checked>(),
         "known" => generator().into_root_schema_for::<Known>(),
         "measures" => generator().into_root_schema_for::<measures::Measures>(),
         "outcome" => generator().into_root_schema_for::<outcome::Outcome>(),

@@ -7,17 +7,20 @@
 use crate::breaches::is_meant;
 use crate::known::{Fate, Known};
 use crate::text::{Runs, of_runs};
-use crate::words::join;
+use crate::words::{WIDTH, join};
+use crate::{Colour, checked};
 use results::Span;
+use results::json::check::Checked;
 use results::outcome::Verdict;
 use results::summary::{Breach, Expectation, PropertyTally, Summary};
 use std::fmt::Write as _;
 
+const START: &str =
+    "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"splitbrain\">\n";
+
 /// The report. Each summary has the stories of its failures.
 pub fn report(known: &[Known], suites: &[(&Summary, Vec<(&Breach, String)>)]) -> String {
-    let mut out = String::from(
-        "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"splitbrain\">\n",
-    );
+    let mut out = String::from(START);
     if !known.is_empty() {
         regressions(&mut out, known);
     }
@@ -26,6 +29,38 @@ pub fn report(known: &[Known], suites: &[(&Summary, Vec<(&Breach, String)>)]) ->
     }
     out.push_str("</testsuites>\n");
     out
+}
+
+/// The report of `check`, with one case for each history. `unread` has the files that were refused, with the reason.
+pub fn histories(all: &[Checked], unread: &[(String, String)]) -> String {
+    let with = |verdict| all.iter().filter(|one| one.verdict == verdict).count();
+    let mut out = format!(
+        "{START}  <testsuite name=\"check\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\">\n",
+        all.len() + unread.len(),
+        with(Verdict::Broken),
+        unread.len(),
+        with(Verdict::Unknown) + with(Verdict::NotJudged),
+    );
+    let judged = all.iter().map(|one| {
+        let why = text(&format!("{}: {}", checked::word(one.verdict), one.why));
+        let result = match one.verdict {
+            Verdict::Holds => String::new(),
+            Verdict::Unknown | Verdict::NotJudged => format!("<skipped message=\"{why}\"/>"),
+            Verdict::Broken => {
+                let story = text(&checked::text(one, Colour::Never, WIDTH));
+                format!("<failure type=\"{}\" message=\"{why}\">{story}</failure>", one.level)
+            }
+        };
+        (&one.file, result)
+    });
+    let unread =
+        unread.iter().map(|(file, why)| (file, format!("<error message=\"{}\"/>", text(why))));
+    for (file, result) in judged.chain(unread) {
+        let file = text(file);
+        let _ =
+            writeln!(out, "    <testcase classname=\"check\" name=\"{file}\">{result}</testcase>");
+    }
+    out + "  </testsuite>\n</testsuites>\n"
 }
 
 /// The suite of known failures.

@@ -14,6 +14,7 @@
 //! | [`measures`] | the measures of each run, as tables for other programs |
 //! | [`export`] | a run in the formats of other tools |
 //! | [`page`] | the report of one run as an HTML page |
+//! | [`checked`] | the verdict on a history that a real system recorded |
 //! | [`steps`] | a plain list of steps |
 //! | [`known`] | the results of known failures that ran again |
 //! | [`mutants`] | which planted bugs were found |
@@ -21,6 +22,7 @@
 //! | [`layout`] [`colour`] [`columns`] | the width, the colours and the columns of a report |
 //! | [`words`] | numbers, times and lists in the form that people write them |
 
+pub mod checked;
 pub mod colour;
 pub mod columns;
 pub mod compared;

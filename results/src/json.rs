@@ -6,6 +6,7 @@
 //! | `replay --format json` | [`outcome::Outcome`] |
 //! | `compare --format json` | [`compared::Compared`]; then a [`Between`], if the scenario compares |
 //! | `compare --matrix --format json` | [`matrix::Matrix`] |
+//! | `check --format json` | a [`check::Checked`] in each line |
 //! | `mutants --format json` | [`mutants::Mutants`] |
 //! | `run --measures FILE.json` | [`measures::Measures`] |
 //! | `run --trace FILE`, `replay --trace FILE` | a [`trace::Line`] in each line of the file |
@@ -20,6 +21,7 @@
 // Fields with `default` are missing in the output of early versions. The schema still requires them, because it
 // describes today's output.
 
+pub mod check;
 pub mod compared;
 pub mod known;
 pub mod matrix;

@@ -1,5 +1,6 @@
 //! One file for each command, and what all commands share: output, errors, exit codes and threads.
 
+mod check;
 mod compare;
 mod explain;
 mod fuzz;
@@ -219,6 +220,7 @@ fn dispatch(app: &App, command: Command) -> Exit {
         Command::Merge(args) => merge::run(app, &args),
         Command::Shrink(args) => shrink::run(app, &args),
         Command::Mutants(args) => mutants::run(app, &args),
+        Command::Check(args) => check::run(app, &args),
         Command::New(args) => new::run(app, &args),
         Command::List(args) => list::run(app, &args),
         Command::Explain(args) => explain::run(app, &args),
@@ -237,6 +239,7 @@ fn outputs(command: &Command) -> Vec<&Path> {
         Command::Merge(args) => (vec![&args.output, &args.junit], &[][..]),
         Command::Shrink(args) => (vec![&args.output], &[][..]),
         Command::Compare(args) => (vec![&args.output], &[][..]),
+        Command::Check(args) => (vec![&args.report, &args.junit], &[][..]),
         _ => (Vec::new(), &[][..]),
     };
     let files = files.into_iter().flatten().map(|path| path.as_path());
@@ -248,6 +251,7 @@ fn warn_of_report(app: &App, command: &Command) {
     let path = match command {
         Command::Run(args) => &args.report,
         Command::Replay(args) => &args.report,
+        Command::Check(args) => &args.report,
         _ => return,
     };
     let Some(path) = path.as_deref().filter(|path| !files::is_standard(path)) else { return };

@@ -17,6 +17,8 @@ pub fn run(app: &App, args: &Schema) -> Exit {
         Schemas::Measures => reports::json::schema("measures"),
         Schemas::Mutants => reports::json::schema("mutants"),
         Schemas::Trace => reports::json::schema("trace"),
+        Schemas::History => serde_json::from_str(histories::read::SCHEMA).ok(),
+        Schemas::Check => reports::json::schema("check"),
     };
     match schema.map(|schema| serde_json::to_string_pretty(&schema)) {
         Some(Ok(text)) => {

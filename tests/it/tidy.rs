@@ -5,10 +5,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 15] = [
+const MAY_USE: [(&str, &[&str]); 16] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
+    ("histories", &["results", "sim-core", "checkers"]),
     ("protocols", &["sim-core", "checkers"]),
     ("coordination", &["sim-core", "checkers", "protocols"]),
     ("membership", &["sim-core", "checkers", "protocols"]),
@@ -24,6 +25,7 @@ const MAY_USE: [(&str, &[&str]); 15] = [
             "results",
             "sim-core",
             "checkers",
+            "histories",
             "protocols",
             "coordination",
             "membership",
@@ -87,7 +89,7 @@ pub fn files() -> Vec<PathBuf> {
     {
         gather(&root().join(folder), &mut found);
     }
-    for folder in ["reports", "live", "src", "tests/it", "examples"] {
+    for folder in ["histories", "reports", "live", "src", "tests/it", "tests/check", "examples"] {
         gather(&root().join(folder), &mut found);
     }
     found.sort();
@@ -228,8 +230,9 @@ fn only_the_command_uses_files_clocks_terminals_and_the_environment() {
     let outside = ["std::fs", "std::env", "std::net", "Instant::now", "SystemTime", "println!"];
     let mut found = Vec::new();
     for source in sources() {
-        let is_inner =
-            ["scenarios/src/", "reports/src/"].iter().any(|c| source.name.starts_with(c));
+        let is_inner = ["histories/src/", "scenarios/src/", "reports/src/"]
+            .iter()
+            .any(|c| source.name.starts_with(c));
         for (at, line) in source.code().filter(|_| is_inner) {
             // The compiler macro `env!` does not read the environment of a run.
             let line = line.replace("env!(", "");

@@ -68,7 +68,7 @@ fn documents_and_output_use_plain_words() {
     let mut commands = vec!["--help".to_owned()];
     for command in [
         "run", "compare", "replay", "fuzz", "merge", "shrink", "mutants", "new", "list", "explain",
-        "schema",
+        "schema", "check",
     ] {
         commands.push(format!("{command} --help"));
     }

@@ -2,6 +2,7 @@
 //! use it. Tags are skipped, and numbers that are not whole are kept as text.
 
 use crate::foreign::Error;
+use crate::foreign::syntax::{Kind, Node, Parser};
 
 /// A value, with the line on which it starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,160 +53,31 @@ impl Edn {
 
 /// Reads all values of a text, one after another.
 pub fn read(text: &str) -> Result<Vec<Edn>, Error> {
-    let mut reader = Reader { text, line: 1, depth: 0 };
+    let mut parser = Parser::new(text);
     let mut values = Vec::new();
-    while let Some(value) = reader.value()? {
-        values.push(value);
+    while let Some(node) = parser.value()? {
+        values.push(owned(node));
     }
-    match reader.text.chars().next() {
+    let (rest, line) = parser.rest();
+    match rest.chars().next() {
         Some(other) => {
-            Err(Error::new(reader.line, format!("there is no opening bracket for this `{other}`")))
+            Err(Error::new(line, format!("there is no opening bracket for this `{other}`")))
         }
         None => Ok(values),
     }
 }
 
-struct Reader<'t> {
-    text: &'t str,
-    line: usize,
-    depth: usize,
-}
-
-/// The maximum depth of nesting. Deeper values would exhaust the stack, and no history needs them.
-const DEEPEST: usize = 100;
-
-impl<'t> Reader<'t> {
-    fn skip(&mut self, bytes: usize) -> &'t str {
-        let (gone, rest) = self.text.split_at(bytes);
-        self.line += gone.bytes().filter(|byte| *byte == b'\n').count();
-        self.text = rest;
-        gone
-    }
-
-    fn skip_space(&mut self) {
-        loop {
-            let rest = self.text.trim_start_matches(|c: char| c.is_whitespace() || c == ',');
-            self.skip(self.text.len() - rest.len());
-            if !self.text.starts_with(';') {
-                return;
-            }
-            self.skip(self.text.find('\n').unwrap_or(self.text.len()));
-        }
-    }
-
-    /// The next value. None at the end of the text or of a collection.
-    fn value(&mut self) -> Result<Option<Edn>, Error> {
-        self.depth += 1;
-        if self.depth > DEEPEST {
-            return Err(Error::new(self.line, "the values are nested too deeply"));
-        }
-        let value = self.value_here();
-        self.depth -= 1;
-        value
-    }
-
-    fn value_here(&mut self) -> Result<Option<Edn>, Error> {
-        self.skip_space();
-        let line = self.line;
-        let Some(first) = self.text.chars().next() else { return Ok(None) };
-        let value = match first {
-            ')' | ']' | '}' => return Ok(None),
-            '(' => Value::List(self.items(1, ')')?),
-            '[' => Value::List(self.items(1, ']')?),
-            '{' => self.map(line)?,
-            '"' => self.string()?,
-            '#' if self.text.starts_with("#{") => Value::Set(self.items(2, '}')?),
-            '#' if self.text.starts_with("#_") => {
-                self.skip(2);
-                self.wanted(line, "`#_`")?;
-                return self.value();
-            }
-            '#' => {
-                let tag = self.word().to_string();
-                return self.wanted(line, &format!("`{tag}`")).map(Some);
-            }
-            _ => atom(self.word()),
-        };
-        Ok(Some(Edn { line, value }))
-    }
-
-    fn wanted(&mut self, line: usize, after: &str) -> Result<Edn, Error> {
-        self.value()?.ok_or_else(|| Error::new(line, format!("a value is missing after {after}")))
-    }
-
-    fn items(&mut self, open: usize, close: char) -> Result<Vec<Edn>, Error> {
-        let line = self.line;
-        self.skip(open);
-        let mut items = Vec::new();
-        while let Some(item) = self.value()? {
-            items.push(item);
-        }
-        if !self.text.starts_with(close) {
-            return Err(Error::new(
-                line,
-                format!("the collection that starts here has no closing `{close}`"),
-            ));
-        }
-        self.skip(1);
-        Ok(items)
-    }
-
-    fn map(&mut self, line: usize) -> Result<Value, Error> {
-        let mut items = self.items(1, '}')?.into_iter();
-        let mut pairs = Vec::new();
-        while let Some(key) = items.next() {
-            let Some(value) = items.next() else {
-                return Err(Error::new(line, "this map has a key without a value"));
-            };
-            pairs.push((key, value));
-        }
-        Ok(Value::Map(pairs))
-    }
-
-    fn string(&mut self) -> Result<Value, Error> {
-        let line = self.line;
-        let mut text = String::new();
-        let mut chars = self.text.char_indices().skip(1);
-        while let Some((at, c)) = chars.next() {
-            match c {
-                '"' => {
-                    self.skip(at + 1);
-                    return Ok(Value::Text(text));
-                }
-                '\\' => match chars.next().map(|(_, escaped)| escaped) {
-                    Some('n') => text.push('\n'),
-                    Some('t') => text.push('\t'),
-                    Some('r') => text.push('\r'),
-                    Some(other) => text.push(other),
-                    None => break,
-                },
-                c => text.push(c),
-            }
-        }
-        Err(Error::new(line, "the text that starts here has no closing quote"))
-    }
-
-    /// Reads at least one character, up to the next separator.
-    fn word(&mut self) -> &'t str {
-        let ends = |c: char| c.is_whitespace() || "()[]{}\",;".contains(c);
-        let first = self.text.chars().next().map_or(0, char::len_utf8);
-        let rest = self.text[first..].find(ends).map_or(self.text.len(), |end| first + end);
-        self.skip(rest)
-    }
-}
-
-fn atom(word: &str) -> Value {
-    if word == "nil" {
-        return Value::Nil;
-    }
-    if let Some(keyword) = word.strip_prefix(':') {
-        return Value::Keyword(keyword.into());
-    }
-    let digits = word.strip_suffix('N').unwrap_or(word);
-    match digits.parse() {
-        Ok(number) => Value::Int(number),
-        Err(_) => Value::Word(word.into()),
-    }
+fn owned(node: Node<'_, '_>) -> Edn {
+    let value = match node.kind() {
+        Kind::Word if node.raw() == "nil" => Value::Nil,
+        Kind::Word => node.int().map_or_else(|| Value::Word(node.raw().into()), Value::Int),
+        Kind::Keyword => Value::Keyword(node.raw().into()),
+        Kind::Text => Value::Text(node.text().into()),
+        Kind::List => Value::List(node.items().map(owned).collect()),
+        Kind::Set => Value::Set(node.items().map(owned).collect()),
+        Kind::Map => Value::Map(node.pairs().map(|(key, to)| (owned(key), owned(to))).collect()),
+    };
+    Edn { line: node.line(), value }
 }
 
 #[cfg(test)]

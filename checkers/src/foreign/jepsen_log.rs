@@ -13,21 +13,40 @@ use sim_core::history::History;
 pub fn cas_register(text: &str) -> Result<History<CasRegister>, Error> {
     let mut recorder = Recorder::<CasRegister>::new();
     for (line, words) in (1..).zip(text.lines()) {
-        let words: Vec<_> = words.split_whitespace().collect();
-        let ["INFO", "jepsen.util", "-", process, kind, f, value @ ..] = words.as_slice() else {
-            continue;
-        };
+        let Some([process, kind, f, value]) = columns(words) else { continue };
+        let value = &value.split_whitespace().collect::<Vec<_>>();
         let Ok(process) = process.parse::<u32>() else { continue };
         if process >= 1 << 31 {
             return Err(Error::new(line, "a process must have a number from 0 to 4294967295"));
         }
         let at = recorder.time(None);
-        match *kind {
+        match kind {
             ":invoke" => recorder.invoke(line, process, op(line, f, value)?, at)?,
             _ => recorder.ret(line, process, ending(line, kind, f, value)?, at)?,
         }
     }
     Ok(recorder.history)
+}
+
+/// The process, the type, the function and the rest of a line of a console log or of `history.txt`. None if the line
+/// is no event.
+pub fn columns(line: &str) -> Option<[&str; 4]> {
+    fn word(text: &str) -> (&str, &str) {
+        let text = text.trim_ascii_start();
+        text.split_at(text.bytes().position(|byte| byte <= b' ').unwrap_or(text.len()))
+    }
+    let (mut process, mut rest) = word(line);
+    if !matches!(word(rest).0, ":invoke" | ":ok" | ":fail" | ":info") {
+        while !matches!(process.trim_end_matches(':'), "jepsen.util" | "jepsen.print" | "") {
+            (process, rest) = word(rest);
+        }
+        (process, rest) = word(rest.strip_prefix(" - ").unwrap_or(rest));
+    }
+    let (kind, rest) = word(rest);
+    let (f, rest) = word(rest);
+    let is_process = process.starts_with(|c: char| c == ':' || c.is_ascii_digit());
+    // The analysis at the end of a log prints events as maps, with lines such as `:type :ok`.
+    (is_process && process != ":type" && kind.starts_with(':')).then_some([process, kind, f, rest])
 }
 
 fn op(line: usize, f: &str, value: &[&str]) -> Result<CasOp, Error> {

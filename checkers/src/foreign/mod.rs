@@ -1,4 +1,5 @@
-//! Readers for histories that other tools recorded.
+//! Readers for histories that other tools recorded, each for one model. The crate `histories` uses the same parsers
+//! for all models, and accepts incomplete files.
 //!
 //! | module | format |
 //! |---|---|
@@ -6,6 +7,7 @@
 //! | [`jepsen_log`] | Jepsen's console logs |
 //! | [`list_append`] | Elle's histories of transactions in EDN |
 //! | [`porcupine`] | Porcupine's key-value histories |
+//! | [`syntax`], [`edn`] | the parser for EDN and JSON, and its values as a tree |
 //!
 //! In all formats, a *process* runs one operation at a time. An operation that ended with `:ok` took effect, and one
 //! that ended with `:fail` did not. An operation that ended with `:info` or has no end may take effect at any later
@@ -16,6 +18,7 @@ pub mod jepsen_edn;
 pub mod jepsen_log;
 pub mod list_append;
 pub mod porcupine;
+pub mod syntax;
 
 use sim_core::history::History;
 use sim_core::{Ending, NodeId, RequestId, Service, Time};
@@ -32,7 +35,8 @@ pub struct Error {
 }
 
 impl Error {
-    fn new(line: usize, message: impl Into<String>) -> Error {
+    /// An error on this line.
+    pub fn new(line: usize, message: impl Into<String>) -> Error {
         Error { line, message: message.into() }
     }
 }

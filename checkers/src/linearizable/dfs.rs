@@ -24,6 +24,14 @@ pub struct Dfs<'t> {
     choices: Vec<u32>,
     seen: Antichains<(u32, u32, Bits)>,
     deepest: Vec<u32>,
+    /// How many choices at the start of `deepest` are still on the current path.
+    shared: usize,
+    /// The number of required operations on the current path.
+    ordered: u64,
+    /// The most required operations that were on any path.
+    pub most_ordered: u64,
+    /// The position of the first return that no path has passed.
+    pub front: u64,
     /// Whether to keep the longest path when the search turns back from it. This takes time.
     pub remember: bool,
     /// How many configurations it has visited, including redundant ones.
@@ -64,6 +72,10 @@ impl<'t> Dfs<'t> {
             choices: Vec::new(),
             seen: Antichains::default(),
             deepest: Vec::new(),
+            shared: 0,
+            ordered: 0,
+            most_ordered: 0,
+            front: 0,
             remember: false,
             spent: 0,
         };
@@ -154,6 +166,7 @@ impl<'t> Dfs<'t> {
             self.choices.push(number);
             node = self.next[node as usize];
         }
+        self.front = self.front.max(front);
         if !self.seen.add((node, self.state, bits), &self.used) {
             self.choices.truncate(first);
             self.undo(made, before);
@@ -190,8 +203,11 @@ impl<'t> Dfs<'t> {
     /// Returns to the previous configuration.
     fn leave(&mut self) {
         if self.remember && self.frames.len() > self.deepest.len() + 1 {
-            self.deepest = self.path().collect();
+            self.deepest.truncate(self.shared);
+            self.deepest.extend(self.frames[self.shared + 1..].iter().map(|frame| frame.made));
+            self.shared = self.deepest.len();
         }
+        self.shared = self.shared.min(self.frames.len().saturating_sub(2));
         if let Some(frame) = self.frames.pop() {
             self.choices.truncate(frame.first);
             self.undo(frame.made, frame.before);
@@ -208,6 +224,8 @@ impl<'t> Dfs<'t> {
     }
 
     fn lift(&mut self, number: usize) {
+        self.ordered += 1;
+        self.most_ordered = self.most_ordered.max(self.ordered);
         let (call, ret) = self.nodes[number];
         for node in [call as usize, ret as usize] {
             let (prev, next) = (self.prev[node], self.next[node]);
@@ -217,6 +235,7 @@ impl<'t> Dfs<'t> {
     }
 
     fn unlift(&mut self, number: usize) {
+        self.ordered -= 1;
         let (call, ret) = self.nodes[number];
         for node in [ret as usize, call as usize] {
             let (prev, next) = (self.prev[node], self.next[node]);

@@ -52,16 +52,7 @@ pub(super) fn first<S: Model>(
     let last = seen.iter().find(|one| one.ret == place)?;
     let at = history[last.index].returned.as_ref()?.0;
     let name = |index: usize| history[index].id;
-    let (fewest, sentence) = match lists::conflict(history, seen, place) {
-        Some(Conflict { operations, sentence }) => {
-            (operations.into_iter().map(|position| seen[position]).collect(), sentence)
-        }
-        None => {
-            let fewest = shrink(initial, until(seen, place));
-            let sentence = Describer { initial, history, fewest: &fewest }.sentence(place);
-            (fewest, sentence)
-        }
-    };
+    let (fewest, sentence) = conflict(initial, history, seen, place);
     Some(Explanation {
         key: S::key(&history[last.index].op),
         operations: fewest.iter().map(|one| name(one.index)).collect(),
@@ -74,12 +65,27 @@ pub(super) fn first<S: Model>(
     })
 }
 
+/// The fewest operations that show the violation at the return at `place`, and a sentence about them.
+pub(super) fn conflict<'a, S: Model>(
+    initial: &S,
+    history: &[Operation<S>],
+    seen: &[Seen<'a, S>],
+    place: u64,
+) -> (Vec<Seen<'a, S>>, String) {
+    if let Some(Conflict { operations, sentence }) = lists::conflict(history, seen, place) {
+        return (operations.into_iter().map(|position| seen[position]).collect(), sentence);
+    }
+    let fewest = shrink(initial, until(seen, place));
+    let sentence = Describer { initial, history, fewest: &fewest }.sentence(place);
+    (fewest, sentence)
+}
+
 fn is_broken<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> bool {
     decide(initial, seen, ATTEMPT).0 == Verdict::Broken
 }
 
 /// The position of the earliest return that no order explains, as far as a few attempts can find it.
-fn first_unexplained<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Option<u64> {
+pub(super) fn first_unexplained<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Option<u64> {
     let mut returns: Vec<u64> = seen.iter().filter(|one| one.required()).map(|o| o.ret).collect();
     returns.sort_unstable();
     let (mut low, mut high) = (0, returns.len().checked_sub(1)?);
@@ -155,11 +161,26 @@ pub(super) fn order<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Vec<usize> {
     if seen.len() > LONG {
         return Vec::new();
     }
+    order_within(initial, seen, 1, &|| true)
+}
+
+/// The longest order that is found with `effort` configurations for each call and return, while `go_on` allows it.
+pub(super) fn order_within<S: Model>(
+    initial: &S,
+    seen: &[Seen<'_, S>],
+    effort: u64,
+    go_on: &dyn Fn() -> bool,
+) -> Vec<usize> {
     let mut space = Space::new(initial, seen);
     let timeline = Timeline::new(seen, &mut space);
     let mut dfs = Dfs::new(&timeline, &mut space);
     dfs.remember = true;
-    dfs.run(&mut space, ATTEMPT + timeline.points.len() as u64);
+    let budget = ATTEMPT + effort * timeline.points.len() as u64;
+    while dfs.run(&mut space, budget.min(dfs.spent + ATTEMPT)).is_none() {
+        if dfs.spent >= budget || !go_on() {
+            break;
+        }
+    }
     dfs.order()
 }
 
@@ -285,7 +306,7 @@ impl<S: Model> Describer<'_, '_, S> {
                 Access::Other => return None,
                 Access::Write(other) | Access::MayWrite(other) if other == *value => {
                     let Some((_, Ending::Fail)) = one.returned else { return None };
-                    failed = Some(format!("{}'s {}", one.id.client, S::show_op(&one.op)));
+                    failed = Some(S::cite(one));
                 }
                 _ => {}
             }
@@ -311,7 +332,7 @@ impl<S: Model> Describer<'_, '_, S> {
     }
 
     fn name(&self, one: &Seen<'_, S>) -> String {
-        format!("{}'s {}", self.history[one.index].id.client, S::show_op(one.act.op))
+        S::cite(&self.history[one.index])
     }
 
     fn reply(&self, one: &Seen<'_, S>) -> String {

@@ -166,7 +166,7 @@ impl<S: Model> Lists<'_, '_, S> {
                 && S::key(&one.op) == key
                 && S::list(act).is_some_and(|act| act.wrote == Some(number))
         })?;
-        Some(format!("{}'s {}", failed.id.client, S::show_op(&failed.op)))
+        Some(S::cite(failed))
     }
 
     /// The list had been replaced before the read started.
@@ -384,8 +384,7 @@ impl<S: Model> Lists<'_, '_, S> {
     }
 
     fn name(&self, one: usize) -> String {
-        let Seen { act, index, .. } = &self.seen[one];
-        format!("{}'s {}", self.history[*index].id.client, S::show_op(act.op))
+        S::cite(&self.history[self.seen[one].index])
     }
 
     /// `returned 3 4`, or `succeeded on 3` for an operation that only compares the list.

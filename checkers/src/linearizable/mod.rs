@@ -34,6 +34,7 @@ mod seen;
 mod space;
 mod sweep;
 mod timeline;
+pub mod watched;
 mod witness;
 mod zones;
 
@@ -182,15 +183,16 @@ fn judge_keys<'k, 'a: 'k, S: Model>(
 /// Decides one key with the cheapest technique that can. Returns the verdict and the number of configurations
 /// visited.
 fn decide<S: Model>(initial: &S, seen: &[Seen<'_, S>], budget: u64) -> (Verdict, u64) {
+    without_search(initial, seen).map_or_else(|| search(initial, seen, budget), |found| (found, 0))
+}
+
+/// The verdict of the techniques that need no search, if they have one.
+fn without_search<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Option<Verdict> {
     match zones::judge(initial, seen) {
-        Zones::Linearizable => return (Verdict::Holds, 0),
-        Zones::Broken(_) => return (Verdict::Broken, 0),
-        Zones::DoNotApply => {}
+        Zones::Linearizable => Some(Verdict::Holds),
+        Zones::Broken(_) => Some(Verdict::Broken),
+        Zones::DoNotApply => necessary::violation(initial, seen).map(|_| Verdict::Broken),
     }
-    if necessary::violation(initial, seen).is_some() {
-        return (Verdict::Broken, 0);
-    }
-    search(initial, seen, budget)
 }
 
 /// Runs both searches in turns. Each turn is twice as long as the one before.

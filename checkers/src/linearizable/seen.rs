@@ -62,7 +62,7 @@ pub fn by_key<S: Model>(history: &[Operation<S>]) -> BTreeMap<u64, Vec<Seen<'_, 
             keys.entry(S::key(&operation.op)).or_default().push(seen);
         }
     }
-    for list in keys.values_mut() {
+    for list in keys.values_mut().filter(|list| !list.is_sorted_by_key(|seen| seen.call)) {
         list.sort_by_cached_key(|seen| seen.call);
     }
     keys

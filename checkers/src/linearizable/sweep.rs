@@ -87,6 +87,11 @@ impl<'t> Sweep<'t> {
         Some(true)
     }
 
+    /// The position of the first point that it has not passed.
+    pub fn front(&self) -> u64 {
+        self.timeline.points.get(self.at).map_or(u64::MAX, |(place, _)| *place)
+    }
+
     fn open_levels(&mut self) {
         self.closing = true;
         self.level = 0;

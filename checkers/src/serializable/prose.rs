@@ -32,12 +32,13 @@ fn transaction(known: &Known<'_>, txn: u32) -> String {
     let one = &known.transactions[txn as usize];
     let is_known = |micro: &&Micro| one.status == Status::Ok || micro.written().is_some();
     let micros: Vec<_> = one.micros.iter().filter(is_known).map(past).collect();
-    let end = match (one.status, one.returned) {
-        (Status::Unknown, _) | (_, None) => "end unknown".to_string(),
-        (_, Some(at)) => format!("to {at}"),
+    let times = match (one.status, one.returned) {
+        // A recorded history may have no times.
+        (Status::Ok, None) => String::new(),
+        (Status::Unknown, _) | (_, None) => format!(", {} end unknown", one.invoked),
+        (_, Some(at)) => format!(", {} to {at}", one.invoked),
     };
-    let (process, invoked) = (one.process, one.invoked);
-    format!("T{} (process {process}, {invoked} {end}) {}", txn + 1, micros.join(", "))
+    format!("T{} (process {}{times}) {}", txn + 1, one.process, micros.join(", "))
 }
 
 fn reason(known: &Known<'_>, step: &Step) -> String {
@@ -76,7 +77,9 @@ fn reason(known: &Known<'_>, step: &Step) -> String {
             known.transactions[step.from as usize].process
         ),
         Kind::RealTime | Kind::Through => {
-            let ended = known.transactions[step.from as usize].returned.unwrap_or_default();
+            let Some(ended) = known.transactions[step.from as usize].returned else {
+                return format!("T{from} had ended when T{to} started");
+            };
             let began = known.transactions[step.to as usize].invoked;
             format!("T{from} had ended at {ended} when T{to} started at {began}")
         }

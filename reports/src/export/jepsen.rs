@@ -34,15 +34,18 @@ struct Event {
     value: Value,
     process: u64,
     at: Time,
+    /// Whether it ends a swap that found another value. A plain failure would not show what the swap saw.
+    is_mismatch: bool,
 }
 
 pub(super) fn edn(shown: &Shown<'_>) -> String {
     let mut out = String::new();
     for (index, event) in events(shown).into_iter().enumerate() {
-        let Event { is, f, value, process, at } = event;
+        let Event { is, f, value, process, at, is_mismatch } = event;
+        let error = if is_mismatch { ", :error :mismatch" } else { "" };
         let _ = writeln!(
             out,
-            "{{:type :{is}, :f :{f}, :value {}, :process {process}, :time {}, :index {index}}}",
+            "{{:type :{is}, :f :{f}, :value {}, :process {process}, :time {}, :index {index}{error}}}",
             value.in_edn(),
             at.0
         );
@@ -52,9 +55,12 @@ pub(super) fn edn(shown: &Shown<'_>) -> String {
 
 pub(super) fn json(shown: &Shown<'_>) -> String {
     let line = |(index, event): (usize, Event)| {
-        let Event { is, f, value, process, at } = event;
-        let event = json!({ "type": is, "f": f, "value": value.in_json(), "process": process,
+        let Event { is, f, value, process, at, is_mismatch } = event;
+        let mut event = json!({ "type": is, "f": f, "value": value.in_json(), "process": process,
                             "time": at.0, "index": index });
+        if is_mismatch {
+            event["error"] = "mismatch".into();
+        }
         event.to_string()
     };
     let lines: Vec<String> = events(shown).into_iter().enumerate().map(line).collect();
@@ -87,7 +93,8 @@ fn events(shown: &Shown<'_>) -> Vec<Event> {
                 (true, None) => "info",
             };
             let (f, value) = told(one, is == "ok");
-            events.push(Event { is, f, value, process: *process, at: step.at });
+            let is_mismatch = is == "fail" && f == "cas" && has_changed_nothing(one);
+            events.push(Event { is, f, value, process: *process, at: step.at, is_mismatch });
             if is == "info" {
                 *process += clients;
             }

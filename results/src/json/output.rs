@@ -1,5 +1,6 @@
 //! Reads an output of any command, by the name of its format.
 
+use super::check::Checked;
 use super::compared::Compared;
 use super::matrix::Matrix;
 use super::measures::Measures;
@@ -35,6 +36,7 @@ pub enum Output {
     Matrix(Matrix),
     Mutants(Mutants),
     Measures(Measures),
+    Checked(Box<Checked>),
 }
 
 impl<'de> Deserialize<'de> for Output {
@@ -53,6 +55,7 @@ impl<'de> Deserialize<'de> for Output {
             "splitbrain.matrix/1" => Output::Matrix(read(value)?),
             "splitbrain.mutants/1" => Output::Mutants(read(value)?),
             "splitbrain.measures/1" => Output::Measures(read(value)?),
+            "splitbrain.check/1" => Output::Checked(read(value)?),
             "" => return Err(D::Error::missing_field("schema")),
             _ => return Err(D::Error::custom(format!("the format `{schema}` is not known"))),
         })

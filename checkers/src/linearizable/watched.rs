@@ -1,0 +1,186 @@
+//! Checks a history of any length for as long as the caller wants, and reports the progress.
+
+use crate::linearizable::dfs::Dfs;
+use crate::linearizable::seen::{self, Seen, until};
+use crate::linearizable::space::Space;
+use crate::linearizable::sweep::Sweep;
+use crate::linearizable::timeline::Timeline;
+use crate::linearizable::{explain, lists, verdict, without_search};
+use crate::model::{Access, Model};
+use sim_core::history::Operation;
+use sim_core::outcome::Verdict;
+
+/// The result of [`check`]. Operations are indices into the history.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Watched {
+    /// Whether the history is linearizable.
+    pub verdict: Verdict,
+    /// For how many finished operations an order was found.
+    pub ordered: u64,
+    /// The operations that conflict.
+    pub conflict: Vec<usize>,
+    /// The longest order that was found on their key, before the conflict.
+    pub order: Vec<usize>,
+    /// The violation in one sentence.
+    pub sentence: String,
+}
+
+/// The operations on one key, and what is known about them.
+struct Key<'a, S: Model> {
+    seen: Vec<Seen<'a, S>>,
+    verdict: Verdict,
+    /// The position of the first return that a search could not pass. None if there was no search.
+    front: Option<u64>,
+    ordered: u64,
+}
+
+/// The maximum number of configurations that a search visits before the caller is asked again.
+const TURN: u64 = 2_048;
+/// Keys with more operations are too long for the repeated searches that shrink a conflict.
+const LONG: usize = 5_000;
+/// Conflicts with more operations are hard to read.
+const READABLE: usize = 6;
+
+/// Checks a history that started in the state `initial`. `go_on` gets the number of operations that are ordered so
+/// far. When it returns false, the current search ends without a verdict.
+pub fn check<S: Model>(
+    initial: &S,
+    history: &[Operation<S>],
+    explains: bool,
+    go_on: &dyn Fn(u64) -> bool,
+) -> Watched {
+    let new = |seen| Key { seen, verdict: Verdict::Unknown, front: None, ordered: 0 };
+    let mut keys: Vec<Key<'_, S>> = seen::by_key(history).into_values().map(new).collect();
+    let mut watched = Watched::default();
+    // Budgets grow in rounds, so that a hard key does not hide a violation on an easy one.
+    for budget in [1 << 14, 1 << 20, u64::MAX / 2] {
+        for key in keys.iter_mut().filter(|key| key.verdict == Verdict::Unknown) {
+            let others = watched.ordered - key.ordered;
+            key.decide(initial, budget, &|ordered| go_on(others + ordered));
+            watched.ordered = others + key.ordered;
+            if key.verdict == Verdict::Broken && !explains {
+                break;
+            }
+        }
+        watched.verdict = keys.iter().map(|key| key.verdict).max().unwrap_or_default();
+        if watched.verdict != Verdict::Unknown {
+            break;
+        }
+    }
+    let broken = keys.iter().filter(|key| explains && key.verdict == Verdict::Broken);
+    let cuts = broken.filter_map(|key| Some((key.cut(initial)?, key)));
+    if let Some((place, key)) = cuts.min_by_key(|(place, _)| *place) {
+        let (conflict, sentence) = key.conflict(initial, history, place);
+        watched.conflict = conflict.iter().map(|one| one.index).collect();
+        watched.sentence = sentence;
+        let before = until(&key.seen, place.saturating_sub(1));
+        watched.order = explain::order_within(initial, &before, 8, &|| go_on(watched.ordered));
+    }
+    watched
+}
+
+impl<'a, S: Model> Key<'a, S> {
+    fn decide(&mut self, initial: &S, budget: u64, go_on: &dyn Fn(u64) -> bool) {
+        match without_search(initial, &self.seen) {
+            Some(verdict) => self.verdict = verdict,
+            None if go_on(self.ordered) => self.search(initial, budget, go_on),
+            None => {}
+        }
+        if self.verdict == Verdict::Holds {
+            self.ordered = self.seen.iter().filter(|one| one.required()).count() as u64;
+        }
+    }
+
+    fn search(&mut self, initial: &S, budget: u64, go_on: &dyn Fn(u64) -> bool) {
+        let mut space = Space::new(initial, &self.seen);
+        let timeline = Timeline::new(&self.seen, &mut space);
+        let mut dfs = Dfs::new(&timeline, &mut space);
+        let mut sweep = Sweep::new(&timeline, &space);
+        let budget = budget + 64 * self.seen.len() as u64;
+        loop {
+            let (turn, before) = (dfs.spent.clamp(64, TURN), dfs.most_ordered);
+            let mut found = dfs.run(&mut space, dfs.spent + turn);
+            // While the depth-first search advances quickly, the sweep would only repeat its work.
+            if found.is_none() && (dfs.most_ordered - before) * 16 < turn {
+                found = sweep.run(&mut space, sweep.spent + turn);
+            }
+            self.front = Some(dfs.front.max(sweep.front()));
+            self.ordered = self.ordered.max(dfs.most_ordered);
+            self.verdict = found.map_or(Verdict::Unknown, verdict);
+            if found.is_some() || dfs.spent + sweep.spent >= budget || !go_on(self.ordered) {
+                return;
+            }
+        }
+    }
+
+    fn is_long(&self) -> bool {
+        self.front.is_some() && self.seen.len() > LONG
+    }
+
+    /// The position of the first return that no order explains.
+    fn cut(&self, initial: &S) -> Option<u64> {
+        if self.is_long() { self.front } else { explain::first_unexplained(initial, &self.seen) }
+    }
+
+    fn conflict(&self, initial: &S, history: &[Operation<S>], place: u64) -> Blamed<'a, S> {
+        let seen = &self.seen;
+        if self.is_long() && lists::conflict(history, seen, place).is_none() {
+            return stale_read(history, seen, place).unwrap_or_else(|| open(history, seen, place));
+        }
+        let shrunk = explain::conflict(initial, history, seen, place);
+        match shrunk.0.len() > READABLE {
+            true => stale_read(history, seen, place).unwrap_or(shrunk),
+            false => shrunk,
+        }
+    }
+}
+
+/// Operations, and a sentence about them.
+type Blamed<'a, S> = (Vec<Seen<'a, S>>, String);
+
+/// The read that returns at `place`, if another value had followed the last write of its value. Shrinking would keep
+/// all earlier writes of this value, too.
+fn stale_read<'a, S: Model>(
+    history: &[Operation<S>],
+    seen: &[Seen<'a, S>],
+    place: u64,
+) -> Option<Blamed<'a, S>> {
+    let read = seen.iter().find(|one| one.ret == place)?;
+    let value = read.act.reply.filter(|_| S::access(read.act.op) == Access::Read)?;
+    let (mut writes, mut newer) = (Vec::<&Seen<'a, S>>::new(), None);
+    for one in seen.iter().take_while(|one| one.call < place) {
+        let differs = match S::access(one.act.op) {
+            Access::Other => return None,
+            Access::Read => one.act.reply != Some(value),
+            _ if S::inert(one.act) => false,
+            Access::Write(written) | Access::MayWrite(written) => {
+                writes.extend((written == *value).then_some(one));
+                written != *value
+            }
+        };
+        if differs && one.ret < read.call {
+            newer = Some(one);
+        }
+    }
+    let last = writes.into_iter().max_by_key(|one| one.ret)?;
+    let newer = newer.filter(|newer| last.ret < newer.call)?;
+    let [reader, writer, other] = [read, last, newer].map(|one| S::cite(&history[one.index]));
+    let sentence = format!(
+        "{reader} returned the old value {}: its last writer was {writer}, and {other} shows \
+         another value between the two",
+        S::show_reply(value)
+    );
+    Some((vec![*last, *newer, *read], sentence))
+}
+
+/// The operation that returns at `place`, and the finished operations that overlap it.
+fn open<'a, S: Model>(history: &[Operation<S>], seen: &[Seen<'a, S>], place: u64) -> Blamed<'a, S> {
+    let Some(last) = seen.iter().find(|one| one.ret == place) else { return Blamed::default() };
+    let overlaps = |one: &&Seen<'a, S>| one.required() && one.call < place && one.ret > last.call;
+    let sentence = format!(
+        "no order of the earlier operations explains {}; the history is too long to shrink, so \
+         the operations that overlap it are listed",
+        S::cite(&history[last.index])
+    );
+    (seen.iter().filter(overlaps).copied().collect(), sentence)
+}

@@ -1,0 +1,210 @@
+//! A recorded history: operations with their results, their order and their lines.
+
+use crate::value::{Numbering, Value};
+use crate::{Error, Note};
+
+/// The operations of all clients in one test. [`crate::read`] creates it.
+#[derive(Clone, Debug, Default)]
+pub struct History {
+    pub(crate) format: &'static str,
+    /// Sorted by call.
+    pub(crate) operations: Vec<Operation>,
+    pub(crate) faults: Vec<Fault>,
+    pub(crate) clients: Numbering,
+    /// The key of an operation without one is nil.
+    pub(crate) keys: Numbering,
+    /// The names of operations, as the file has them.
+    pub(crate) names: Numbering,
+    /// The names of its files, if it has several.
+    pub(crate) files: Vec<String>,
+    pub(crate) has_times: bool,
+    pub(crate) notes: Notes,
+}
+
+/// One call and its result.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Operation {
+    pub verb: Verb,
+    pub status: Status,
+    pub name: u32,
+    pub client: u32,
+    pub key: u32,
+    /// The argument of an operation that has one, and otherwise the result.
+    pub value: Value,
+    /// The positions of its call and its end among all events, from 1. Without an end: [`NEVER`].
+    pub call: u32,
+    pub end: u32,
+    /// The times of its call and its end, in nanoseconds.
+    pub times: [i64; 2],
+    pub file: u32,
+    pub line: u32,
+    pub end_line: u32,
+}
+
+/// An event of the nemesis.
+#[derive(Clone, Debug)]
+pub(crate) struct Fault {
+    pub line: u32,
+    pub place: u32,
+    pub time: i64,
+    pub text: String,
+}
+
+/// The position of an event that did not occur.
+pub(crate) const NEVER: u32 = u32::MAX;
+
+/// How an operation ended.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) enum Status {
+    Ok,
+    /// It had no effect, and shows nothing.
+    Fail,
+    /// A compare-and-set found another value.
+    Mismatch,
+    /// It may take effect at any time after its call, or never.
+    #[default]
+    Unknown,
+}
+
+/// What an operation does.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) enum Verb {
+    Read,
+    Write,
+    Delete,
+    Cas,
+    Append,
+    Add,
+    Remove,
+    Enqueue,
+    Dequeue,
+    Acquire,
+    Release,
+    Transfer,
+    Txn,
+    Etcd,
+    #[default]
+    Other,
+}
+
+impl Verb {
+    pub fn named(name: &str) -> Verb {
+        match name {
+            "read" | "get" | "r" | "final-read" => Verb::Read,
+            "write" | "put" | "set" | "w" => Verb::Write,
+            "delete" => Verb::Delete,
+            "cas" | "compare-and-set" => Verb::Cas,
+            "append" => Verb::Append,
+            "add" | "inc" | "incr" | "increment" => Verb::Add,
+            "remove" => Verb::Remove,
+            "enqueue" => Verb::Enqueue,
+            "dequeue" => Verb::Dequeue,
+            "acquire" | "lock" => Verb::Acquire,
+            "release" | "unlock" => Verb::Release,
+            "transfer" => Verb::Transfer,
+            "txn" => Verb::Txn,
+            _ => Verb::Other,
+        }
+    }
+
+    /// Whether the value of the operation contains its result.
+    pub fn returns(self) -> bool {
+        matches!(self, Verb::Read | Verb::Dequeue | Verb::Txn | Verb::Etcd)
+    }
+}
+
+impl Operation {
+    pub fn is_ok(&self) -> bool {
+        self.status == Status::Ok
+    }
+
+    /// The position before which it took effect, if it did.
+    pub fn ret(&self) -> u32 {
+        if self.status == Status::Unknown { NEVER } else { self.end }
+    }
+
+    /// Whether its result can contradict other operations.
+    pub fn observes(&self) -> bool {
+        let tests = matches!(self.verb, Verb::Cas | Verb::Acquire | Verb::Release);
+        matches!(self.status, Status::Ok | Status::Mismatch) && (tests || self.verb.returns())
+    }
+
+    /// The error for a value of the wrong form.
+    pub fn expected(&self, what: &str) -> Error {
+        let line = if self.verb.returns() && self.is_ok() { self.end_line } else { self.line };
+        Error::new(line as usize, format!("the value is {}; expected {what}", self.value))
+    }
+}
+
+impl History {
+    /// The number of its operations.
+    pub fn operations(&self) -> usize {
+        self.operations.len()
+    }
+
+    /// The operation and its result in words.
+    pub(crate) fn describe(&self, one: &Operation) -> String {
+        let name = self.names.value(one.name).name();
+        let key = self.keys.value(one.key);
+        let key = if key.is_nil() { String::new() } else { format!(" on key {}", key.name()) };
+        let text = match one.verb {
+            Verb::Etcd => crate::models::etcd::describe(one),
+            Verb::Read | Verb::Dequeue if one.is_ok() => format!("{name}{key} → {}", one.value),
+            Verb::Read | Verb::Dequeue => format!("{name}{key}"),
+            _ if one.value.is_nil() => format!("{name}{key}"),
+            _ => format!("{name} {}{key}", one.value),
+        };
+        text + match one.status {
+            Status::Ok => "",
+            Status::Fail => " (failed)",
+            Status::Mismatch => " (found another value)",
+            Status::Unknown => " (result unknown)",
+        }
+    }
+
+    /// How a sentence refers to the operation with this index.
+    pub(crate) fn cite(&self, index: usize) -> String {
+        let one = &self.operations[index];
+        let file = self.files.get(one.file as usize).map(|file| format!(" of {file}"));
+        format!("`{}` on line {}{}", self.describe(one), one.line, file.unwrap_or_default())
+    }
+
+    /// The indices of the operations on each key, without the failed ones.
+    pub(crate) fn by_key(&self) -> Vec<Vec<usize>> {
+        let mut keys = vec![Vec::new(); self.keys.values.len()];
+        for (index, one) in self.operations.iter().enumerate() {
+            if one.status != Status::Fail {
+                keys[one.key as usize].push(index);
+            }
+        }
+        keys
+    }
+}
+
+/// Counts what was ignored or assumed.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Notes(pub Vec<Note>);
+
+impl Notes {
+    pub fn merge(&mut self, others: Notes) {
+        for other in others.0 {
+            match self.0.iter_mut().find(|note| note.what == other.what) {
+                Some(note) => {
+                    note.count += other.count;
+                    note.first_line = note.first_line.min(other.first_line);
+                }
+                None => self.0.push(other),
+            }
+        }
+    }
+
+    pub fn add(&mut self, what: &str, line: u32) {
+        const KINDS: usize = 30;
+        let is_full = self.0.len() >= KINDS && self.0.iter().all(|note| note.what != what);
+        let what = if is_full { "further notes are not listed" } else { what };
+        match self.0.iter_mut().find(|note| note.what == what) {
+            Some(note) => note.count += 1,
+            None => self.0.push(Note { what: what.into(), count: 1, first_line: line }),
+        }
+    }
+}

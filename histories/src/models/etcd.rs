@@ -1,0 +1,309 @@
+//! The store of etcd: ranges, transactions with conditions, and revoked leases. It starts empty at revision 1, and each
+//! request that changes a key creates the next revision.
+
+use super::{Finding, Task};
+use crate::Error;
+use crate::history::Operation;
+use crate::search::machine::{Effect, search};
+use crate::value::{Numbering, Value};
+use results::outcome::Verdict;
+use rustc_hash::FxHashMap;
+use std::ops::Range;
+use std::rc::Rc;
+
+pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
+    let all = &task.history.operations;
+    let mut keys = Vec::new();
+    all.iter().for_each(|one| collect_keys(&one.value, &mut keys));
+    keys.sort_unstable();
+    keys.dedup();
+    let mut names = Names { keys, values: Numbering::default() };
+    let mut revisions = Revisions::default();
+    for one in all.iter().filter(|one| one.is_ok()) {
+        revisions.learn(&names.request(one), &names.response(one));
+    }
+    let revisions = Rc::new(revisions);
+    let found = search(task, vec![1], &mut |one| {
+        let (request, revisions) = (names.request(one), revisions.clone());
+        let response = one.is_ok().then(|| names.response(one));
+        let writes =
+            |fails| request.steps(fails).iter().any(|step| !matches!(step, Step::Range { .. }));
+        let writes =
+            response.as_ref().map_or(writes(false) || writes(true), |one| writes(one.fails));
+        let next = move |state: &[i64]| {
+            let mut store = Store { revision: state[0], entries: state[1..].as_chunks().0.into() };
+            let actual = store.execute(&request);
+            let fits =
+                response.as_ref().map_or_else(|| revisions.allow(&store), |one| one.fits(&actual));
+            fits.then(|| [&[store.revision], store.entries.as_flattened()].concat())
+        };
+        Ok(if writes {
+            Effect::changes(next)
+        } else {
+            Effect::reads(move |state| next(state).is_some())
+        })
+    })?;
+    if found.verdict == Verdict::Broken && task.history.files.is_empty() {
+        let what =
+            "assumed that this file has the operations of all clients; if not, check their folder";
+        task.notes.borrow_mut().add(what, 1);
+    }
+    Ok(found)
+}
+
+/// A key and what is stored with it, at the positions below. In a response, 0 means that a part was not recorded.
+type Entry = [i64; 5];
+const KEY: usize = 0;
+const VALUE: usize = 1;
+const MODIFIED: usize = 2;
+const VERSION: usize = 3;
+const LEASE: usize = 4;
+
+enum Step {
+    Range {
+        keys: Range<i64>,
+        limit: usize,
+    },
+    Put {
+        key: i64,
+        value: i64,
+        lease: i64,
+    },
+    /// Deletes the entries that have this number at this position: one key, or all of a lease.
+    Delete(usize, i64),
+}
+
+#[derive(Default)]
+struct Request {
+    /// A key, a position in its entry, and the number that must be there.
+    conditions: Vec<(i64, usize, i64)>,
+    on_success: Vec<Step>,
+    on_failure: Vec<Step>,
+}
+
+impl Request {
+    fn steps(&self, fails: bool) -> &[Step] {
+        if fails { &self.on_failure } else { &self.on_success }
+    }
+}
+
+struct Response {
+    revision: i64,
+    fails: bool,
+    /// For each step: the entries that it returned, and how many it found or deleted.
+    results: Vec<(Vec<Entry>, i64)>,
+}
+
+impl Response {
+    fn fits(&self, actual: &Response) -> bool {
+        let same = |(seen, stored): (&Entry, &Entry)| {
+            seen.iter().zip(stored).all(|(seen, stored)| *seen == 0 || seen == stored)
+        };
+        (self.revision, self.fails) == (actual.revision, actual.fails)
+            && self.results.iter().zip(&actual.results).all(|((seen, count), (stored, found))| {
+                (seen.len(), count) == (stored.len(), found) && seen.iter().zip(stored).all(same)
+            })
+    }
+}
+
+struct Store {
+    revision: i64,
+    /// Sorted by key.
+    entries: Vec<Entry>,
+}
+
+impl Store {
+    fn get(&self, key: i64) -> Entry {
+        self.entries.iter().find(|entry| entry[KEY] == key).copied().unwrap_or_default()
+    }
+
+    fn execute(&mut self, request: &Request) -> Response {
+        let fails = request.conditions.iter().any(|(key, part, is)| self.get(*key)[*part] != *is);
+        let next = self.revision + 1;
+        let results = request.steps(fails).iter().map(|step| self.step(step, next)).collect();
+        Response { revision: self.revision, fails, results }
+    }
+
+    fn step(&mut self, step: &Step, next: i64) -> (Vec<Entry>, i64) {
+        match *step {
+            Step::Range { ref keys, limit } => {
+                let found = self.entries.iter().filter(|entry| keys.contains(&entry[KEY]));
+                (found.clone().take(limit).copied().collect(), found.count() as i64)
+            }
+            Step::Put { key, value, lease } => {
+                let entry = [key, value, next, self.get(key)[VERSION] + 1, lease];
+                match self.entries.binary_search_by_key(&key, |entry| entry[KEY]) {
+                    Ok(at) => self.entries[at] = entry,
+                    Err(at) => self.entries.insert(at, entry),
+                }
+                self.revision = next;
+                (Vec::new(), 0)
+            }
+            Step::Delete(part, is) => {
+                let deleted = self.entries.extract_if(.., |entry| entry[part] == is).count();
+                if deleted > 0 {
+                    self.revision = next;
+                }
+                (Vec::new(), deleted as i64)
+            }
+        }
+    }
+}
+
+/// What the responses show about the revisions. It limits where a request with an unknown result can take effect.
+/// Otherwise the search would try all subsets of these requests.
+#[derive(Default)]
+struct Revisions {
+    last: i64,
+    /// A key and the value that a revision gave it. None if a finished request created the revision.
+    written: FxHashMap<i64, Option<(i64, i64)>>,
+}
+
+impl Revisions {
+    fn learn(&mut self, request: &Request, response: &Response) {
+        self.last = self.last.max(response.revision);
+        for (step, (entries, count)) in request.steps(response.fails).iter().zip(&response.results)
+        {
+            if matches!((step, count), (Step::Put { .. }, _) | (Step::Delete(..), 1..)) {
+                self.written.insert(response.revision, None);
+            }
+            for entry in entries.iter().filter(|entry| entry[VALUE] != 0) {
+                self.written.entry(entry[MODIFIED]).or_insert(Some((entry[KEY], entry[VALUE])));
+            }
+        }
+    }
+
+    fn allow(&self, store: &Store) -> bool {
+        match self.written.get(&store.revision) {
+            None => store.revision <= self.last,
+            Some(written) => written.is_some_and(|(key, value)| store.get(key)[VALUE] == value),
+        }
+    }
+}
+
+fn collect_keys<'h>(value: &'h Value, keys: &mut Vec<&'h str>) {
+    value.items().iter().for_each(|item| collect_keys(item, keys));
+    if let Value::Map(fields) = value {
+        keys.extend(
+            ["Key", "Start"]
+                .map(|name| value.get(name).text())
+                .iter()
+                .filter(|key| !key.is_empty()),
+        );
+        fields.iter().for_each(|(_, field)| collect_keys(field, keys));
+    }
+}
+
+fn number(of: &Value, name: &str) -> i64 {
+    of.get(name).int().unwrap_or(0)
+}
+
+/// Converts requests and responses. Keys and values get numbers from 1, and the keys keep their order.
+struct Names<'h> {
+    keys: Vec<&'h str>,
+    values: Numbering,
+}
+
+impl Names<'_> {
+    fn key(&self, of: &Value, name: &str) -> i64 {
+        let wanted = of.get(name).text();
+        1 + self.keys.partition_point(|key| *key < wanted) as i64
+    }
+
+    fn value(&mut self, of: &Value) -> i64 {
+        1 + i64::from(self.values.number(of.get("Value")))
+    }
+
+    fn range(&self, range: &Value) -> Step {
+        let start = self.key(range, "Start");
+        let end = match range.get("End").text() {
+            "" => start + 1,
+            "\0" => i64::MAX,
+            _ => self.key(range, "End"),
+        };
+        let limit = usize::try_from(number(range, "Limit")).ok().filter(|limit| *limit > 0);
+        Step::Range { keys: start..end, limit: limit.unwrap_or(usize::MAX) }
+    }
+
+    fn steps(&mut self, steps: &Value) -> Vec<Step> {
+        let step = |step: &Value| match (step.get("Type").text(), step.get("Put")) {
+            ("put-operation", put) => {
+                let (key, value) = (self.key(put, "Key"), self.value(put));
+                Step::Put { key, value, lease: number(put, "LeaseID") }
+            }
+            ("delete-operation", _) => Step::Delete(KEY, self.key(step.get("Delete"), "Key")),
+            _ => self.range(step.get("Range")),
+        };
+        steps.items().iter().map(step).collect()
+    }
+
+    fn request(&mut self, one: &Operation) -> Request {
+        let input = one.value.get("Input");
+        let only = |step| Request { on_success: vec![step], ..Request::default() };
+        let condition = |of: &Value| match number(of, "ExpectedVersion") {
+            0 => (self.key(of, "Key"), MODIFIED, number(of, "ExpectedRevision")),
+            version => (self.key(of, "Key"), VERSION, version),
+        };
+        match (input.get("Type").text(), input.get("Txn")) {
+            ("range", _) => only(self.range(input.get("Range"))),
+            ("leaseRevoke", _) => {
+                only(Step::Delete(LEASE, number(input.get("LeaseRevoke"), "LeaseID")))
+            }
+            (_, txn) => Request {
+                conditions: txn.get("Conditions").items().iter().map(condition).collect(),
+                on_success: self.steps(txn.get("OperationsOnSuccess")),
+                on_failure: self.steps(txn.get("OperationsOnFailure")),
+            },
+        }
+    }
+
+    fn response(&mut self, one: &Operation) -> Response {
+        let output = one.value.get("Output");
+        let has_values = one.value.get("Input").get("Range").get("KeysOnly").text() != "true";
+        let results = match output.get("Range") {
+            Value::Nil => output.get("Txn").get("Results").items(),
+            range => std::slice::from_ref(range),
+        };
+        let mut entry = |of: &Value| {
+            let value = if has_values { self.value(of) } else { 0 };
+            [self.key(of, "Key"), value, number(of, "ModRevision"), number(of, "Version"), 0]
+        };
+        let results = results.iter().map(|of| {
+            let entries = of.get("KVs").items().iter().map(&mut entry).collect();
+            (entries, number(of, "Count").max(number(of, "Deleted")))
+        });
+        Response {
+            revision: number(output, "Revision"),
+            fails: fails(output),
+            results: results.collect(),
+        }
+    }
+}
+
+fn fails(output: &Value) -> bool {
+    output.get("Txn").get("Failure").text() == "true"
+}
+
+/// A request and its response in a few words.
+pub fn describe(one: &Operation) -> String {
+    let (input, output) = (one.value.get("Input"), one.value.get("Output"));
+    let step = |step: &Value| match step.get("Type").text() {
+        "put-operation" => format!("put {}", step.get("Put").get("Key")),
+        "delete-operation" => format!("delete {}", step.get("Delete").get("Key")),
+        "leaseRevoke" => format!("revoke lease {}", step.get("LeaseRevoke").get("LeaseID")),
+        _ => format!("range {}", step.get("Range").get("Start")),
+    };
+    let request = match input.get("Txn") {
+        Value::Nil => step(input),
+        txn => {
+            txn.get("OperationsOnSuccess").items().iter().map(step).collect::<Vec<_>>().join(", ")
+        }
+    };
+    let result = match output.get("Range").get("Count").int() {
+        _ if !one.is_ok() => return request,
+        Some(count) => format!("{count} found, "),
+        None if fails(output) => "condition not met, ".into(),
+        None => String::new(),
+    };
+    format!("{request} → {result}revision {}", output.get("Revision"))
+}

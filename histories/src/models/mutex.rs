@@ -1,0 +1,41 @@
+//! A lock with `acquire` and `release`. As in Knossos, any client may release it, but only while it is held.
+
+use super::{Finding, Task};
+use crate::Error;
+use crate::history::{History, Verb};
+use crate::search::machine::{Effect, search};
+
+pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
+    let rules = |indices: &[usize]| {
+        twice(task.history, indices, Verb::Acquire)
+            .or_else(|| twice(task.history, indices, Verb::Release))
+    };
+    if let Some(found) = task.by_rules(false, &rules) {
+        return Ok(found);
+    }
+    search(task, vec![0], &mut |one| {
+        let held = i64::from(one.verb == Verb::Acquire);
+        Ok(Effect::changes(move |state| (state[0] != held).then(|| vec![held])))
+    })
+}
+
+/// Two operations with this verb, between which none with the other verb can have taken effect.
+fn twice(history: &History, indices: &[usize], verb: Verb) -> Option<Finding> {
+    let all = &history.operations;
+    let (mut same, others): (Vec<usize>, Vec<usize>) =
+        indices.iter().partition(|at| all[**at].verb == verb);
+    same.retain(|at| all[*at].is_ok());
+    let mut others = others.iter().map(|at| &all[*at]).peekable();
+    let pair = same.windows(2).find(|pair| {
+        let (first, second) = (&all[pair[0]], &all[pair[1]]);
+        while others.next_if(|other| other.ret() < first.call).is_some() {}
+        others.peek().is_none_or(|other| other.call > first.end.max(second.end))
+    })?;
+    let (name, other) = match verb {
+        Verb::Acquire => ("acquired-twice", "release"),
+        _ => ("released-twice", "acquire"),
+    };
+    let (first, second) = (history.cite(pair[0]), history.cite(pair[1]));
+    let why = format!("{first} and {second} both succeeded, and no {other} can be between them");
+    Some(Finding::anomaly(name, pair.into(), why))
+}

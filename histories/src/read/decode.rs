@@ -1,0 +1,64 @@
+//! Turns the bytes of a file into text: gzip, Zstandard, UTF-8, UTF-16 and Latin-1.
+
+use flate2::bufread::MultiGzDecoder;
+use ruzstd::decoding::StreamingDecoder;
+use std::io::{self, Read};
+
+/// The maximum size of a history, after it is unpacked.
+pub const MOST_BYTES: usize = 1 << 30;
+
+/// The text of a file.
+///
+/// # Errors
+///
+/// If it is compressed and damaged, or too large.
+pub fn decode(bytes: Vec<u8>) -> Result<String, String> {
+    let bytes = unpack(bytes).map_err(|error| format!("cannot unpack it: {error}"))?;
+    let utf16 = |unit: fn([u8; 2]) -> u16| {
+        let units: Vec<u16> = bytes[2..].as_chunks().0.iter().copied().map(unit).collect();
+        String::from_utf16_lossy(&units)
+    };
+    let text = match bytes[..] {
+        [0xff, 0xfe, ..] => utf16(u16::from_le_bytes),
+        [0xfe, 0xff, ..] => utf16(u16::from_be_bytes),
+        // With a replacement character, different values would become equal.
+        _ => String::from_utf8(bytes).unwrap_or_else(|error| with_latin1(error.as_bytes())),
+    };
+    Ok(if text.contains('\n') { text } else { text.replace('\r', "\n") })
+}
+
+fn with_latin1(bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(bytes.len());
+    for chunk in bytes.utf8_chunks() {
+        text.push_str(chunk.valid());
+        text.extend(chunk.invalid().iter().copied().map(char::from));
+    }
+    text
+}
+
+fn unpack(bytes: Vec<u8>) -> io::Result<Vec<u8>> {
+    let (mut rest, mut plain) = (bytes.as_slice(), Vec::new());
+    match rest {
+        [0x1f, 0x8b, ..] => append(&mut MultiGzDecoder::new(rest), &mut plain)?,
+        [0x28, 0xb5, 0x2f, 0xfd, ..] => {
+            while !rest.is_empty() {
+                let mut frame = StreamingDecoder::new(&mut rest).map_err(io::Error::other)?;
+                append(&mut frame, &mut plain)?;
+                let stored = frame.decoder.get_checksum_from_data();
+                if stored.is_some() && stored != frame.decoder.get_calculated_checksum() {
+                    return Err(io::Error::other("the checksum is wrong"));
+                }
+            }
+        }
+        _ => return Ok(bytes),
+    }
+    Ok(plain)
+}
+
+fn append(from: &mut dyn Read, plain: &mut Vec<u8>) -> io::Result<()> {
+    from.take((MOST_BYTES + 1 - plain.len()) as u64).read_to_end(plain)?;
+    match plain.len() > MOST_BYTES {
+        true => Err(io::Error::other(format!("it has more than {MOST_BYTES} bytes"))),
+        false => Ok(()),
+    }
+}

@@ -1,0 +1,161 @@
+//! The events of Jepsen, as maps in EDN or JSON, or as the columns of `history.txt` and of console logs. Maelstrom,
+//! Elle, Knossos and the tests of Porcupine use them, too.
+
+use super::pairing::{Event, Pairing};
+use super::records::{self, CUT_OFF, NO_EVENT};
+use super::{Format, Reader};
+use crate::Error;
+use crate::history::Status;
+use crate::value::{Value, is_nil};
+use checkers::foreign::jepsen_log::columns;
+use checkers::foreign::syntax::{Node, Parser};
+use results::outcome::Verdict;
+
+/// Reads all events. With `sorts`, they are first collected and sorted by their indices.
+pub(super) fn read<'t>(
+    text: &'t str,
+    format: Format,
+    sorts: bool,
+    reader: &mut Reader<'t>,
+) -> Result<(), Error> {
+    let mut pairing = Pairing::default();
+    if format == Format::JepsenText {
+        lines(text, &mut pairing, reader)?;
+        return pairing.finish(reader);
+    }
+    let mut events = Vec::new();
+    let notes = records::each(text, &mut |map| {
+        match event(map, reader)? {
+            Some(event) if sorts => events.push(event),
+            Some(event) => pairing.take(event, reader)?,
+            None => reader.history.notes.add(NO_EVENT, map.line() as u32),
+        }
+        Ok(())
+    })?;
+    reader.history.notes.merge(notes);
+    for at in by_index(&events, reader) {
+        pairing.take(std::mem::take(&mut events[at]), reader)?;
+    }
+    pairing.finish(reader)
+}
+
+/// The positions of the events in the order of their indices. An event without one stays behind its predecessor.
+fn by_index(events: &[Event<'_>], reader: &mut Reader<'_>) -> impl Iterator<Item = usize> + use<> {
+    let mut order: Vec<(i64, usize)> = Vec::new();
+    for (at, event) in events.iter().enumerate() {
+        let before = order.last().map_or(i64::MIN, |(index, _)| *index);
+        let index = event.index.unwrap_or(before);
+        if index < before {
+            reader.history.notes.add("sorted an event by its index", event.line);
+        }
+        order.push((index, at));
+    }
+    order.sort_unstable();
+    order.into_iter().map(|(_, at)| at)
+}
+
+/// None if the map is no event, but for example a line of a log in JSON.
+fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<'t>>, Error> {
+    let mut event = Event { line: map.line() as u32, ..Event::default() };
+    let (mut kind, mut time, mut is_mismatch) = ("", None, false);
+    for (name, value) in map.pairs() {
+        match name.raw() {
+            _ if is_nil(value) => {}
+            "type" => kind = value.raw(),
+            "process" => event.process = Value::of(value),
+            "f" => event.f = value.raw(),
+            "key" => event.key = Value::of(value),
+            "value" => event.value = Value::of(value),
+            "time" => time = Some(value),
+            "index" => event.index = value.raw().parse().ok(),
+            "error" => is_mismatch = value.raw() == "mismatch",
+            _ => {}
+        }
+    }
+    event.status = match status(kind, map.line()) {
+        Ok(Some(Status::Fail)) if is_mismatch => Some(Status::Mismatch),
+        Err(_) if event.f.is_empty() && event.value.is_nil() => return Ok(None),
+        status => status?,
+    };
+    event.time = time.map(|time| reader.clock.read(time)).transpose()?;
+    reader.has_indices |= event.index.is_some();
+    Ok(Some(event))
+}
+
+/// How an event ends its operation. None for a call.
+fn status(kind: &str, line: usize) -> Result<Option<Status>, Error> {
+    match kind.strip_prefix(':').unwrap_or(kind) {
+        "invoke" => Ok(None),
+        "ok" => Ok(Some(Status::Ok)),
+        "fail" => Ok(Some(Status::Fail)),
+        "info" => Ok(Some(Status::Unknown)),
+        other => {
+            let what =
+                if other.is_empty() { "missing".into() } else { Value::from(other).to_string() };
+            Err(Error::new(line, format!("the type is {what}; expected invoke, ok, fail or info")))
+        }
+    }
+}
+
+fn lines<'t>(text: &'t str, pairing: &mut Pairing, reader: &mut Reader<'t>) -> Result<(), Error> {
+    let mut parser = Parser::new("");
+    for (line, words) in (1..).zip(text.split_inclusive('\n')) {
+        let is_whole = words.ends_with('\n');
+        match columns(words).map(|columns| row(columns, line, &mut parser)) {
+            Some(Ok(event)) => {
+                if !is_whole {
+                    reader.history.notes.add("the last line has no end, and may be cut off", line);
+                }
+                pairing.take(event, reader)?;
+            }
+            Some(Err(error)) if is_whole => return Err(error),
+            Some(Err(_)) => reader.history.notes.add(CUT_OFF, line),
+            None if words.trim().is_empty() => {}
+            None => reader.history.notes.add(NO_EVENT, line),
+        }
+    }
+    Ok(())
+}
+
+fn row<'t>(
+    [process, kind, f, rest]: [&'t str; 4],
+    line: u32,
+    parser: &mut Parser<'t>,
+) -> Result<Event<'t>, Error> {
+    let status = status(kind, line as usize)?;
+    parser.restart(rest, line as usize);
+    let value = match status {
+        None | Some(Status::Ok) => {
+            let value = parser.value()?.filter(|_| !"ni".starts_with(rest.trim_ascii_start()));
+            let message =
+                "the value is missing; expected a process, a type, an operation and a value";
+            Value::of(value.ok_or_else(|| Error::new(line as usize, message))?)
+        }
+        // Errors and the reports of the nemesis are free text.
+        _ if process.starts_with(':') => Value::from(rest.trim()),
+        _ => Value::Nil,
+    };
+    let process =
+        process.parse().map_or_else(|_| process.trim_start_matches(':').into(), Value::Int);
+    Ok(Event { line, process, status, f, value, ..Event::default() })
+}
+
+/// The verdict in the text of a `results.edn`. That of the workload counts if there is one, because the overall
+/// verdict also covers statistics and plots.
+///
+/// # Errors
+///
+/// If the text is no map with `:valid?`.
+pub fn recorded_verdict(results: &str) -> Result<Verdict, Error> {
+    let mut parser = Parser::new(results.trim_start_matches('\u{feff}'));
+    let valid = parser.value()?.and_then(|all| {
+        let parts = ["workload", "linear", "linearizable", "indep"];
+        parts.iter().find_map(|part| all.get(part)?.get("valid?")).or(all.get("valid?"))
+    });
+    match valid.map(Node::raw) {
+        Some("true") => Ok(Verdict::Holds),
+        Some("false") => Ok(Verdict::Broken),
+        Some("unknown") => Ok(Verdict::Unknown),
+        _ => Err(Error::new(1, "expected a map with `:valid?`")),
+    }
+}

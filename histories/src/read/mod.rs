@@ -1,0 +1,197 @@
+//! Recognises the format of a history by its content, and reads it.
+//!
+//! | module | its job |
+//! |---|---|
+//! | `decode` | compression and text encodings |
+//! | `records` | finds the maps of EDN and JSON among other lines |
+//! | `jepsen`, `pairing` | the events of Jepsen, Maelstrom, Elle and Porcupine, and which of them form an operation |
+//! | `own` | the JSON lines of splitbrain |
+//! | `etcd` | the reports of etcd's robustness tests |
+//! | `times` | the forms of times, and the order that they give |
+
+mod decode;
+mod etcd;
+mod jepsen;
+mod own;
+mod pairing;
+mod records;
+mod times;
+
+pub use decode::{MOST_BYTES, decode};
+pub use jepsen::recorded_verdict;
+pub use own::SCHEMA;
+pub use times::UNITS;
+
+use crate::Error;
+use crate::history::{History, Verb};
+use crate::value::Value;
+use checkers::foreign::jepsen_log::columns;
+use checkers::foreign::syntax::{Node, Parser};
+use rustc_hash::FxHashMap;
+use times::Clock;
+
+/// How a history is read.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Reading {
+    /// The unit of times that are plain numbers, in nanoseconds: one of [`UNITS`].
+    pub time_unit: Option<i64>,
+    /// The names of operations to leave out.
+    pub ignore: Vec<String>,
+}
+
+/// Operations in exported runs that change the cluster, but not the data.
+const ADMINISTRATIVE: [&str; 2] = ["members", "lead"];
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Format {
+    JepsenEdn,
+    JepsenJson,
+    JepsenText,
+    Own,
+    Etcd,
+}
+
+/// Reads a history in any known format.
+///
+/// # Errors
+///
+/// If the text is no history, or has a damaged event before its last one.
+pub fn history(text: &str, reading: &Reading) -> Result<History, Error> {
+    let text = text.trim_start_matches('\u{feff}');
+    let format = recognise(text)?;
+    let mut clock = Clock::new(reading.time_unit);
+    let mut sorts = false;
+    // Most files need one pass. Others turn out to have another unit of time, or events out of order.
+    loop {
+        let mut reader = Reader::new(reading, clock);
+        let read = match format {
+            Format::Own => own::read(text, &mut reader),
+            Format::Etcd => etcd::read(text, 0, &mut reader),
+            _ => jepsen::read(text, format, sorts, &mut reader),
+        };
+        match (read, reader.clock.with_next_unit()) {
+            (Ok(()), _) => return Ok(reader.finish(format)),
+            (Err(_), Some(next)) => clock = next,
+            (Err(_), None) if reader.has_indices && !sorts => sorts = true,
+            (Err(error), None) => return Err(error),
+        }
+    }
+}
+
+/// Reads the `operations.json` of all clients of an etcd robustness test, given their names and texts.
+///
+/// # Errors
+///
+/// If a file is damaged. The error comes with its name.
+pub fn etcd_report<'f>(
+    files: &'f [(String, String)],
+    reading: &Reading,
+) -> Result<History, (&'f str, Error)> {
+    let mut reader = Reader::new(reading, Clock::new(None));
+    for (file, (name, text)) in (0..).zip(files) {
+        etcd::read(text, file, &mut reader).map_err(|error| (name.as_str(), error))?;
+        reader.history.files.push(name.clone());
+    }
+    Ok(reader.finish(Format::Etcd))
+}
+
+/// The format of the first line that is an event or an operation.
+fn recognise(text: &str) -> Result<Format, Error> {
+    /// A damaged map can reach to the end of the file, so only a few are tried.
+    const DAMAGED: usize = 20;
+    let (mut parser, mut errors) = (Parser::new(text), Vec::new());
+    let mut rest = text;
+    for (number, line) in (1..).zip(text.split_inclusive('\n')) {
+        let start = line.trim_start_matches([' ', '\t', '[', '(']);
+        let here = &rest[line.len() - start.len()..];
+        rest = &rest[line.len()..];
+        if records::starts_map(start) && errors.len() < DAMAGED {
+            parser.restart(here, number);
+            parser.expect_json(records::is_json(here));
+            match parser.value().map(|map| format_of(map?, records::is_json(here))) {
+                Ok(Some(format)) => return Ok(format),
+                Ok(None) => {}
+                Err(error) => errors.push(error),
+            }
+        } else if columns(line).is_some_and(|[_, kind, ..]| kind == ":invoke") {
+            return Ok(Format::JepsenText);
+        }
+    }
+    let what = if text.trim().is_empty() { "the file is empty" } else { "no operation was found" };
+    let expected = "expected events such as {:process 0, :type :invoke, :f :read}, or lines such as \
+                    {\"client\":0,\"op\":\"write\",\"value\":1,\"start\":10,\"end\":20}";
+    Err(errors.into_iter().next().unwrap_or_else(|| Error::new(1, format!("{what}; {expected}"))))
+}
+
+fn format_of(map: Node<'_, '_>, is_json: bool) -> Option<Format> {
+    let has = |name| map.get(name).is_some();
+    if has("Input") && has("Call") {
+        Some(Format::Etcd)
+    } else if has("op") && (has("client") || has("start")) {
+        Some(Format::Own)
+    } else if has("type") && (has("process") || has("f") || has("value")) {
+        Some(if is_json { Format::JepsenJson } else { Format::JepsenEdn })
+    } else {
+        None
+    }
+}
+
+/// What the readers of all formats fill.
+struct Reader<'t> {
+    history: History,
+    reading: &'t Reading,
+    clock: Clock,
+    names: FxHashMap<&'t str, Name>,
+    has_indices: bool,
+    /// Whether the times give the order of the events, instead of the file.
+    orders_by_time: bool,
+}
+
+/// The name of an operation, and its meaning.
+#[derive(Clone, Copy)]
+struct Name {
+    number: u32,
+    verb: Verb,
+    is_ignored: bool,
+}
+
+impl<'t> Reader<'t> {
+    fn new(reading: &'t Reading, clock: Clock) -> Self {
+        let history = History { has_times: true, ..History::default() };
+        let names = FxHashMap::default();
+        Reader { history, reading, clock, names, has_indices: false, orders_by_time: true }
+    }
+
+    fn name(&mut self, name: &'t str) -> Name {
+        *self.names.entry(name).or_insert_with(|| {
+            let plain = |name: &str| name.trim().trim_start_matches(':').to_lowercase();
+            let name = plain(name);
+            Name {
+                number: self.history.names.number(&Value::from(name.as_str())),
+                verb: Verb::named(&name),
+                is_ignored: ADMINISTRATIVE.contains(&name.as_str())
+                    || self.reading.ignore.iter().any(|ignored| plain(ignored) == name),
+            }
+        })
+    }
+
+    fn note_ignored(&mut self, name: Name, line: u32) {
+        let name = self.history.names.value(name.number).name();
+        self.history.notes.add(&format!("ignored the operation `{name}`"), line);
+    }
+
+    fn finish(mut self, format: Format) -> History {
+        if self.orders_by_time {
+            times::order(&mut self.history);
+        }
+        self.history.format = match format {
+            Format::JepsenEdn => "jepsen-edn",
+            Format::JepsenJson => "jepsen-json",
+            Format::JepsenText => "jepsen-text",
+            Format::Own => "splitbrain",
+            Format::Etcd => "etcd-robustness",
+        };
+        self.history
+    }
+}

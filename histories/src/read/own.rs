@@ -1,0 +1,105 @@
+//! The JSON lines of splitbrain: one operation in each line, with its start and its end.
+
+use super::Reader;
+use super::records::{self, NO_EVENT};
+use crate::Error;
+use crate::history::{NEVER, Operation, Status, Verb};
+use crate::value::{Value, is_nil};
+use checkers::foreign::syntax::Node;
+
+/// The JSON Schema of one line in splitbrain's own format.
+pub const SCHEMA: &str = include_str!("../../history.schema.json");
+
+const VERSION: &str = "splitbrain.history/1";
+
+#[derive(Default)]
+struct Fields<'p, 't> {
+    client: Option<Node<'p, 't>>,
+    op: Option<Node<'p, 't>>,
+    key: Option<Node<'p, 't>>,
+    value: Option<Node<'p, 't>>,
+    start: Option<Node<'p, 't>>,
+    end: Option<Node<'p, 't>>,
+    status: Option<Node<'p, 't>>,
+}
+
+pub(super) fn read<'t>(text: &'t str, reader: &mut Reader<'t>) -> Result<(), Error> {
+    let notes = records::each(text, &mut |map| record(map, reader))?;
+    reader.history.notes.merge(notes);
+    Ok(())
+}
+
+fn record<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<(), Error> {
+    let (mut fields, mut others) = (Fields::default(), Vec::new());
+    for (name, value) in map.pairs() {
+        match name.raw() {
+            "value" => fields.value = Some(value),
+            _ if is_nil(value) => {}
+            "client" => fields.client = Some(value),
+            "op" => fields.op = Some(value),
+            "key" => fields.key = Some(value),
+            "start" => fields.start = Some(value),
+            "end" => fields.end = Some(value),
+            "status" => fields.status = Some(value),
+            "schema" if value.text() == VERSION => {}
+            "schema" => {
+                let message = format!("the schema is {}; expected \"{VERSION}\"", Value::of(value));
+                return Err(Error::new(map.line(), message));
+            }
+            other => others.push(other),
+        }
+    }
+    let line = map.line() as u32;
+    if fields.op.is_none() && fields.start.is_none() {
+        reader.history.notes.add(NO_EVENT, line);
+        return Ok(());
+    }
+    for other in others {
+        reader.history.notes.add(&format!("ignored the field `{other:.40}`"), line);
+    }
+    operation(&fields, line, reader)
+}
+
+fn operation<'t>(fields: &Fields<'_, 't>, line: u32, reader: &mut Reader<'t>) -> Result<(), Error> {
+    let error = |message: &str| Error::new(line as usize, message);
+    let missing = |name: &str, what: &str| error(&format!("`{name}` is missing; expected {what}"));
+    let op = fields.op.ok_or_else(|| missing("op", "a name such as \"read\""))?;
+    let name = reader.name(op.raw());
+    if name.is_ignored {
+        reader.note_ignored(name, line);
+        return Ok(());
+    }
+    let client = fields.client.ok_or_else(|| missing("client", "a number or a name"))?;
+    let start = reader.clock.read(fields.start.ok_or_else(|| missing("start", "a time"))?)?;
+    let end = fields.end.map(|end| reader.clock.read(end)).transpose()?;
+    let status = match (fields.status.map(Node::raw), end) {
+        (_, Some(end)) if end < start => {
+            return Err(error("`end` is before `start`; expected both from one monotonic clock"));
+        }
+        (Some("ok" | "mismatch"), None) => return Err(missing("end", "the time of the result")),
+        (None, Some(_)) | (Some("ok"), _) => Status::Ok,
+        (None, None) | (Some("unknown" | "info"), _) => Status::Unknown,
+        (Some("fail"), _) => Status::Fail,
+        (Some("mismatch"), _) if name.verb == Verb::Cas => Status::Mismatch,
+        _ => return Err(error("`status` must be ok, fail or unknown, or mismatch for a cas")),
+    };
+    let needs_value = name.verb == Verb::Write || (status == Status::Ok && name.verb.returns());
+    if needs_value && fields.value.is_none() {
+        return Err(missing("value", "what was written or returned, or null for nothing"));
+    }
+    let history = &mut reader.history;
+    history.operations.push(Operation {
+        verb: name.verb,
+        status,
+        name: name.number,
+        client: history.clients.number(&Value::of(client)),
+        key: history.keys.number(&fields.key.map(Value::of).unwrap_or_default()),
+        value: fields.value.map(Value::of).unwrap_or_default(),
+        end: if end.is_some() { 0 } else { NEVER },
+        times: [start, end.unwrap_or(start)],
+        line,
+        end_line: line,
+        ..Operation::default()
+    });
+    Ok(())
+}

@@ -1,0 +1,209 @@
+//! Joins the call and the end of each operation. A process runs one operation at a time.
+
+use super::{Name, Reader};
+use crate::Error;
+use crate::history::{Fault, History, NEVER, Operation, Status, Verb};
+use crate::value::{Numbering, Value};
+use std::mem::take;
+
+/// A call, the end of an operation, or a fault.
+#[derive(Default)]
+pub struct Event<'t> {
+    pub line: u32,
+    pub process: Value,
+    /// None for a call.
+    pub status: Option<Status>,
+    /// The name of the operation. It may be empty.
+    pub f: &'t str,
+    pub key: Value,
+    pub value: Value,
+    pub time: Option<i64>,
+    pub index: Option<i64>,
+}
+
+#[derive(Default)]
+pub struct Pairing {
+    /// For each client: its unfinished operation.
+    open: Vec<Option<usize>>,
+    place: u32,
+    last_index: Option<i64>,
+    last_time: Option<i64>,
+    /// The first line with a time before that of its predecessor.
+    backwards: Option<u32>,
+    /// Whether any call shows that values are `[key value]`, and whether any shows that they are not.
+    has_tuples: bool,
+    has_plain: bool,
+}
+
+impl Pairing {
+    pub(super) fn take<'t>(
+        &mut self,
+        event: Event<'t>,
+        reader: &mut Reader<'t>,
+    ) -> Result<(), Error> {
+        self.place += 1;
+        if event.process.text().trim_start_matches(':') == "nemesis" {
+            self.fault(&event, &mut reader.history);
+            return Ok(());
+        }
+        if let Some(index) = event.index
+            && self.last_index.replace(index) >= Some(index)
+        {
+            let message = format!("the index {index} occurs twice; expected one test in a file");
+            return Err(Error::new(event.line as usize, message));
+        }
+        if std::mem::replace(&mut self.last_time, event.time) > event.time {
+            self.backwards.get_or_insert(event.line);
+        }
+        reader.history.has_times &= event.time.is_some();
+        let name = reader.name(if event.f.is_empty() { guess(&event.value) } else { event.f });
+        if name.is_ignored {
+            if event.status.is_none() {
+                reader.note_ignored(name, event.line);
+            }
+            return Ok(());
+        }
+        let client = reader.history.clients.number(&event.process) as usize;
+        self.open.resize(self.open.len().max(client + 1), None);
+        match event.status {
+            None => self.call(event, name, client, &mut reader.history),
+            Some(_) => self.end(event, name, client, &mut reader.history),
+        }
+    }
+
+    fn fault(&self, event: &Event<'_>, history: &mut History) {
+        let text = format!("{:.60} {}", event.f.trim_start_matches(':'), event.value);
+        let time = event.time.or(self.last_time).unwrap_or(0);
+        history.faults.push(Fault { line: event.line, place: self.place, time, text });
+        history.notes.add("ignored an event of the nemesis", event.line);
+    }
+
+    fn call(
+        &mut self,
+        event: Event<'_>,
+        name: Name,
+        client: usize,
+        history: &mut History,
+    ) -> Result<(), Error> {
+        if let Some(before) = self.open[client].replace(history.operations.len()) {
+            let before = history.operations[before].line;
+            if event.process.is_nil() {
+                let message = format!(
+                    "this call overlaps that of line {before}; expected a `process` in both"
+                );
+                return Err(Error::new(event.line as usize, message));
+            }
+            history.notes.add("a process went on without the end of this operation", before);
+        }
+        let verb = if is_transaction(&event.value) { Verb::Txn } else { name.verb };
+        match (verb, event.value.items()) {
+            _ if !event.key.is_nil() => self.has_plain = true,
+            (Verb::Cas | Verb::Txn, [Value::List(_), _]) => self.has_plain = true,
+            (Verb::Cas, [_, Value::List(_)]) => self.has_tuples = true,
+            (Verb::Cas, _) => self.has_plain = true,
+            (Verb::Read | Verb::Dequeue, [_, Value::Nil]) => self.has_tuples = true,
+            (Verb::Txn | Verb::Acquire | Verb::Release, [_, _]) => self.has_tuples = true,
+            (Verb::Other, _) | (_, [_, _]) => {}
+            _ => self.has_plain |= !event.value.is_nil(),
+        }
+        history.operations.push(Operation {
+            verb,
+            name: name.number,
+            client: client as u32,
+            key: history.keys.number(&event.key),
+            value: event.value,
+            call: self.place,
+            end: NEVER,
+            times: [event.time.unwrap_or(0); 2],
+            line: event.line,
+            end_line: event.line,
+            ..Operation::default()
+        });
+        Ok(())
+    }
+
+    fn end(
+        &mut self,
+        event: Event<'_>,
+        name: Name,
+        client: usize,
+        history: &mut History,
+    ) -> Result<(), Error> {
+        let fits =
+            |at: &mut usize| event.f.is_empty() || history.operations[*at].name == name.number;
+        let Some(index) = self.open[client].take_if(fits) else {
+            if event.status == Some(Status::Unknown) {
+                history.notes.add("ignored an `info` event without a call", event.line);
+                return Ok(());
+            }
+            let (process, name) = (event.process, history.names.value(name.number));
+            let message = format!(
+                "process {process} ends {name} without a call; expected its `invoke` before"
+            );
+            return Err(Error::new(event.line as usize, message));
+        };
+        let one = &mut history.operations[index];
+        one.status = match event.status.unwrap_or_default() {
+            Status::Mismatch if one.verb != Verb::Cas => Status::Fail,
+            status => status,
+        };
+        (one.end, one.end_line) = (self.place, event.line);
+        one.times[1] = event.time.unwrap_or(0);
+        if one.is_ok() && (one.verb.returns() || (one.value.is_nil() && one.verb != Verb::Add)) {
+            one.value = event.value;
+        }
+        Ok(())
+    }
+
+    pub(super) fn finish(self, reader: &mut Reader<'_>) -> Result<(), Error> {
+        let history = &mut reader.history;
+        // Without indices, the file may consist of the logs of several clients, one after another.
+        let backwards = self.backwards.filter(|_| history.has_times && !reader.has_indices);
+        reader.orders_by_time = backwards.is_some();
+        if let Some(line) = backwards {
+            if let Some(one) = history.operations.iter().find(|one| one.times[1] < one.times[0]) {
+                let message = "this end has a time before its call; expected a monotonic clock, or an `index`";
+                return Err(Error::new(one.end_line as usize, message));
+            }
+            history
+                .notes
+                .add("the events are not in the order of their times, and were sorted", line);
+        }
+        if self.has_tuples && !self.has_plain {
+            split_keys(history)?;
+        }
+        Ok(())
+    }
+}
+
+/// Takes the keys out of values of the form `[key value]`, which `jepsen.independent` writes.
+fn split_keys(history: &mut History) -> Result<(), Error> {
+    history.keys = Numbering::default();
+    for one in &mut history.operations {
+        let is_needed = one.is_ok() && one.verb != Verb::Other;
+        let (key, value) = match &mut one.value {
+            Value::List(pair) if pair.len() == 2 => (take(&mut pair[0]), take(&mut pair[1])),
+            _ if is_needed => return Err(one.expected("[key value], as in the other operations")),
+            _ => (Value::Nil, Value::Nil),
+        };
+        (one.key, one.value) = (history.keys.number(&key), value);
+    }
+    Ok(())
+}
+
+fn is_transaction(value: &Value) -> bool {
+    let first = value.items().first().map(Value::items);
+    matches!(first, Some([name, _, _]) if Verb::named(name.text()) != Verb::Other)
+}
+
+/// The name of an operation that has none, from the value of its call.
+fn guess(value: &Value) -> &'static str {
+    match value {
+        Value::List(steps) if steps.is_empty() || is_transaction(value) => "txn",
+        Value::Nil => "read",
+        Value::Map(_) if !value.get("amount").is_nil() => "transfer",
+        Value::List(pair) if matches!(**pair, [Value::Int(_), Value::Int(_)]) => "cas",
+        Value::List(_) | Value::Map(_) => "unnamed",
+        _ => "write",
+    }
+}

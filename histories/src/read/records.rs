@@ -1,0 +1,83 @@
+//! Finds the maps of a file in EDN or JSON: one after another or in a list, with lines of a log between them.
+
+use crate::Error;
+use crate::history::Notes;
+use checkers::foreign::syntax::{Node, Parser};
+
+pub const NO_EVENT: &str = "ignored a line that is no operation";
+pub const CUT_OFF: &str = "ignored the last event, which is cut off";
+
+/// Whether a text starts with a map, or with a tagged one such as `#jepsen.history.Op{`.
+pub fn starts_map(text: &str) -> bool {
+    let is_tag = |c: char| c.is_ascii_alphanumeric() || "./-_".contains(c);
+    match text.strip_prefix('#') {
+        Some(tag) if tag.starts_with(is_tag) => {
+            tag.trim_start_matches(is_tag).trim_start_matches(' ').starts_with('{')
+        }
+        _ => text.starts_with('{'),
+    }
+}
+
+/// Whether the map at the start of a text is JSON.
+pub fn is_json(map: &str) -> bool {
+    map[1..].trim_ascii_start().starts_with('"')
+}
+
+/// Calls `take` with each map. Returns what was ignored.
+pub fn each<'t>(
+    text: &'t str,
+    take: &mut dyn FnMut(Node<'_, 't>) -> Result<(), Error>,
+) -> Result<Notes, Error> {
+    let (mut parser, mut notes) = (Parser::new(text), Notes::default());
+    loop {
+        let (rest, line) = parser.rest();
+        if starts_map(rest) {
+            parser.expect_json(is_json(rest));
+            match parser.value() {
+                Ok(map) => map.map_or(Ok(()), &mut *take)?,
+                Err(error) => {
+                    if !parser.rest().0.is_empty() || !is_last(text, rest) {
+                        return Err(damaged(rest, line, error));
+                    }
+                    notes.add(CUT_OFF, line as u32);
+                }
+            }
+        } else if let Some(after) = rest.strip_prefix(['[', '(', ']', ')', '\u{feff}']) {
+            parser.restart(after, line);
+        } else if rest.is_empty() {
+            return Ok(notes);
+        } else {
+            let (other, after) = rest.split_once('\n').unwrap_or((rest, ""));
+            if !other.starts_with(['#', '/']) && has_event(other) {
+                let message = "this line has a part of an event; expected `{` at its start";
+                return Err(Error::new(line, message));
+            }
+            notes.add(NO_EVENT, line as u32);
+            parser.restart(after, line + 1);
+        }
+    }
+}
+
+/// A missing quote shows only many lines later. The error belongs to the line where the map starts.
+fn damaged(map: &str, line: usize, error: Error) -> Error {
+    let kind = if is_json(map) { "JSON object" } else { "EDN map" };
+    match error.line == line {
+        true => Error::new(line, format!("{}; expected a complete {kind}", error.message)),
+        false => Error::new(line, format!("expected a complete {kind} from here on ({error})")),
+    }
+}
+
+/// Whether a line contains an event. A verdict without this event could be wrong.
+fn has_event(line: &str) -> bool {
+    let names = [[":type ", ":process "], ["\"type\"", "\"process\""], ["\"op\"", "\"start\""]];
+    names.iter().any(|names| names.iter().all(|name| line.contains(name)))
+}
+
+/// Whether no other map follows the unfinished one at the start of `rest`. Maps inside it are indented further.
+fn is_last(text: &str, rest: &str) -> bool {
+    let column = text[..text.len() - rest.len()].rsplit('\n').next().map_or(0, str::len);
+    !rest.lines().skip(1).any(|line| {
+        let start = line.trim_start();
+        starts_map(start) && (line.len() - start.len() <= column || has_event(start))
+    })
+}

@@ -1,0 +1,48 @@
+//! The searches for an order of the operations, which the models share.
+
+pub mod machine;
+mod sequential;
+
+use crate::history::{NEVER, Operation, Status};
+use crate::models::{Finding, Task};
+use checkers::linearizable::watched;
+use checkers::model::Model;
+use results::outcome::Verdict;
+use sim_core::history::Operation as Typed;
+use sim_core::{Ending, NodeId, RequestId, Time};
+
+/// An operation for the checkers. Without a reply, its end is unknown. The number of its id is its line.
+pub fn typed<S: Model>(one: &Operation, op: S::Op, reply: Option<S::Reply>) -> Typed<S> {
+    let ending = match (one.status, reply) {
+        (Status::Fail, _) => Ending::Fail,
+        (Status::Unknown, _) | (_, None) => Ending::Unknown,
+        (_, Some(reply)) => Ending::Ok(reply),
+    };
+    Typed {
+        id: RequestId { client: NodeId::client(one.client), number: one.line },
+        op,
+        invoked: Time::ZERO,
+        returned: Some((Time::ZERO, ending)),
+        call: one.call.into(),
+        ret: if one.ret() == NEVER { u64::MAX } else { one.ret().into() },
+    }
+}
+
+/// Searches an order at the level of the task. `operations` are those of its history, in the same order.
+pub fn order<S: Model>(task: &Task<'_>, initial: &S, operations: &[Typed<S>]) -> Finding {
+    if task.level.is_real_time() {
+        let found = watched::check(initial, operations, !task.options.no_explain, task.go_on);
+        let (verdict, conflict, order) = (found.verdict, found.conflict, found.order);
+        return Finding { verdict, conflict, order, why: found.sentence, ..Finding::default() };
+    }
+    // Linearizability implies the weaker levels, and is usually much easier to decide.
+    let turns = std::cell::Cell::new(0);
+    let briefly =
+        |ordered| turns.replace(turns.get() + 1) < 100 + operations.len() && (task.go_on)(ordered);
+    if task.real_time_suffices()
+        && watched::check(initial, operations, false, &briefly).verdict == Verdict::Holds
+    {
+        return Finding::default();
+    }
+    sequential::judge(task, initial, operations)
+}

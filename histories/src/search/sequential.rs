@@ -1,0 +1,234 @@
+//! Sequential consistency: one order explains all results, and keeps the order of each client's operations. Without
+//! the second demand, the same search decides serializability.
+//!
+//! Unlike linearizability, it can hold for each key and still fail for all keys together. So the keys are searched one
+//! by one, which finds most violations, and then together. The search is depth-first, and remembers configurations.
+
+use crate::Level;
+use crate::models::{Finding, Task};
+use checkers::model::{Act, Model};
+use results::outcome::Verdict;
+use rustc_hash::{FxHashMap, FxHashSet};
+use sim_core::Ending;
+use sim_core::history::Operation;
+
+/// How many configurations the search of one key, and all attempts to shrink a conflict, may visit.
+const BUDGET: u64 = 300_000;
+
+/// An operation, as far as the search needs it.
+#[derive(Clone, Copy)]
+struct Item {
+    index: usize,
+    client: usize,
+    key: usize,
+    /// Whether it leaves every state unchanged.
+    is_inert: bool,
+    /// Whether its result is unknown. It may then also take effect after later operations of its client.
+    is_open: bool,
+    is_required: bool,
+}
+
+/// The state after the operation with this index, if its result is possible. States are numbers, and 0 is the first.
+type Step<'a> = &'a mut dyn FnMut(u32, usize) -> Option<u32>;
+
+pub fn judge<S: Model>(task: &Task<'_>, initial: &S, operations: &[Operation<S>]) -> Finding {
+    let act = |index: usize| match &operations[index] {
+        Operation { returned: Some((_, Ending::Fail)), .. } => None,
+        Operation { op, returned: Some((_, Ending::Ok(reply))), .. } => {
+            Some(Act::<S> { op, reply: Some(reply) })
+        }
+        Operation { op, .. } => Some(Act { op, reply: None }),
+    };
+    let items = task.history.operations.iter().enumerate().filter_map(|(index, one)| {
+        let (is_inert, is_open) = (S::inert(act(index)?), act(index)?.reply.is_none());
+        let client = if task.level == Level::Sequential { one.client as usize } else { index };
+        let item =
+            Item { index, client, key: one.key as usize, is_inert, is_open, is_required: !is_open };
+        (!is_inert || !is_open).then_some(item)
+    });
+    let mut states = vec![initial.clone()];
+    let mut numbers = FxHashMap::from_iter([(initial.clone(), 0u32)]);
+    decide(task, items.collect(), &mut |state, index| {
+        let (act, mut next) = (act(index)?, states[state as usize].clone());
+        let answer = next.apply(act.op);
+        act.reply.is_none_or(|reply| *reply == answer).then(|| {
+            *numbers.entry(next).or_insert_with_key(|next| {
+                states.push(next.clone());
+                states.len() as u32 - 1
+            })
+        })
+    })
+}
+
+fn decide(task: &Task<'_>, all: Vec<Item>, step: Step<'_>) -> Finding {
+    let mut parts = Vec::new();
+    if let keys @ 2.. = task.history.keys.values.len() {
+        parts.resize(keys, (Vec::new(), BUDGET));
+        all.iter().for_each(|item| parts[item.key].0.push(Item { key: 0, ..*item }));
+    }
+    parts.push((all, u64::MAX));
+    let mut verdict = Verdict::Holds;
+    for (items, mut budget) in parts {
+        let mut search = Search::new(&items);
+        verdict = search.run(task, step, &mut budget);
+        if verdict == Verdict::Broken {
+            let order = search.longest_order();
+            let conflict =
+                if task.options.no_explain { Vec::new() } else { shrink(task, items, step) };
+            let why = match task.level {
+                Level::Sequential => {
+                    "no order that keeps the order of each client explains these results"
+                }
+                _ => "no serial order of the transactions explains these results",
+            };
+            return Finding { order, ..Finding::broken(conflict, why.into()) };
+        }
+    }
+    Finding { verdict, ..Finding::default() }
+}
+
+/// The operations that still conflict if the order may leave out any of the others.
+fn shrink(task: &Task<'_>, mut items: Vec<Item>, step: Step<'_>) -> Vec<usize> {
+    let (mut size, mut left) = (items.len(), 10 * BUDGET);
+    while size > 1 {
+        size = size.div_ceil(2);
+        for from in (0..items.len()).step_by(size).rev() {
+            let chunk = from..items.len().min(from + size);
+            if left == 0 || !items[chunk.clone()].iter().any(|item| item.is_required) {
+                continue;
+            }
+            let mut attempt = items.clone();
+            attempt[chunk].iter_mut().for_each(|item| item.is_required = false);
+            let mut budget = BUDGET;
+            if Search::new(&attempt).run(task, step, &mut budget) == Verdict::Broken {
+                items = attempt;
+            }
+            left = left.saturating_sub(BUDGET - budget + items.len() as u64);
+        }
+    }
+    items.iter().filter(|item| item.is_required).map(|item| item.index).collect()
+}
+
+/// Operations that take effect in this order: those of a client, or one with an unknown result.
+#[derive(Default)]
+struct Thread {
+    items: Vec<Item>,
+    /// It can start when this thread has reached this position.
+    after: (usize, u32),
+}
+
+/// A configuration: the position in each thread, and then the state of each key.
+type Configuration = Box<[u32]>;
+
+/// How a configuration was reached.
+#[derive(Clone, Copy, Default)]
+struct Visit {
+    parent: usize,
+    executed: Option<usize>,
+    /// The number of required operations so far.
+    ordered: usize,
+}
+
+struct Search {
+    threads: Vec<Thread>,
+    keys: usize,
+    required: usize,
+    visits: Vec<Visit>,
+    best: usize,
+}
+
+impl Search {
+    fn new(items: &[Item]) -> Search {
+        let (mut threads, mut of_client) = (Vec::<Thread>::new(), FxHashMap::default());
+        for item in items.iter().filter(|item| item.is_required || !item.is_inert) {
+            let own = *of_client.entry(item.client).or_insert_with(|| {
+                threads.push(Thread::default());
+                threads.len() - 1
+            });
+            let after = (own, threads[own].items.len() as u32);
+            match item.is_open {
+                true => threads.push(Thread { items: vec![*item], after }),
+                false => threads[own].items.push(*item),
+            }
+        }
+        let keys = items.iter().map(|item| item.key + 1).max().unwrap_or(0);
+        let required = items.iter().filter(|item| item.is_required).count();
+        Search { threads, keys, required, visits: vec![Visit::default()], best: 0 }
+    }
+
+    fn run(&mut self, task: &Task<'_>, step: Step<'_>, budget: &mut u64) -> Verdict {
+        let start: Configuration = vec![0; self.threads.len() + self.keys].into();
+        // Large configurations fill the memory sooner, so the caller is asked more often.
+        let turn = (4_096 / (start.len() + 1)).max(1);
+        let mut path = vec![(self.moves(&start, step), start, 0)];
+        let mut seen = FxHashSet::default();
+        while self.visits[self.best].ordered < self.required {
+            let Some((moves, from, parent)) = path.last_mut() else { return Verdict::Broken };
+            let Some((thread, state)) = moves.pop() else {
+                path.pop();
+                continue;
+            };
+            let (item, mut next) =
+                (self.threads[thread].items[from[thread] as usize], from.clone());
+            next[thread] += 1;
+            if let Some(state) = state {
+                next[self.threads.len() + item.key] = state;
+            }
+            if !seen.insert(next.clone()) {
+                continue;
+            }
+            let most = self.visits[self.best].ordered;
+            if *budget == 0 || ((seen.len() - 1) % turn == 0 && !(task.go_on)(most as u64)) {
+                return Verdict::Unknown;
+            }
+            *budget -= 1;
+            let ordered = self.visits[*parent].ordered + usize::from(item.is_required);
+            self.visits.push(Visit {
+                parent: *parent,
+                executed: state.and(Some(item.index)),
+                ordered,
+            });
+            if ordered > most {
+                self.best = seen.len();
+            }
+            path.push((self.moves(&next, step), next, seen.len()));
+        }
+        Verdict::Holds
+    }
+
+    /// The threads that can advance, each with the next state of its key, or none if it skips its operation. The last
+    /// move is tried first: it is the finished operation that was called first.
+    fn moves(&self, at: &[u32], step: Step<'_>) -> Vec<(usize, Option<u32>)> {
+        let mut moves = Vec::new();
+        for (number, thread) in self.threads.iter().enumerate() {
+            let Some(item) = thread.items.get(at[number] as usize) else { continue };
+            if at[thread.after.0] < thread.after.1 {
+                continue;
+            }
+            let (state, rank) = (at[self.threads.len() + item.key], (item.is_open, item.index));
+            match step(state, item.index) {
+                // An operation that changes nothing is never needed later.
+                Some(next) if item.is_inert => return vec![(number, Some(next))],
+                Some(next) if item.is_required || next != state => {
+                    moves.push((rank, number, Some(next)))
+                }
+                _ => {}
+            }
+            if !item.is_required && !item.is_open {
+                moves.push((rank, number, None));
+            }
+        }
+        moves.sort_unstable_by_key(|(rank, _, state)| (*rank, state.is_none()));
+        moves.into_iter().rev().map(|(_, thread, state)| (thread, state)).collect()
+    }
+
+    fn longest_order(&self) -> Vec<usize> {
+        let (mut order, mut at) = (Vec::new(), self.best);
+        while at != 0 {
+            order.extend(self.visits[at].executed);
+            at = self.visits[at].parent;
+        }
+        order.reverse();
+        order
+    }
+}

@@ -1,0 +1,166 @@
+//! Values in histories. They are the same whether the file was EDN or JSON.
+
+use checkers::foreign::syntax::{Kind, Node, Parser};
+use rustc_hash::FxHashMap;
+use serde::Serialize;
+use std::fmt;
+use std::str::FromStr;
+
+/// An argument or a result of an operation.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Value {
+    /// `nil` or `null`.
+    #[default]
+    Nil,
+    /// A whole number.
+    Int(i64),
+    /// A text or a keyword.
+    Text(Box<str>),
+    /// Any other word, such as `true` or `1.5`.
+    Word(Box<str>),
+    /// A list, or a sorted set.
+    List(Box<[Value]>),
+    /// A map, sorted by key.
+    Map(Box<[(Value, Value)]>),
+}
+
+impl Value {
+    pub(crate) fn of(node: Node<'_, '_>) -> Value {
+        match node.kind() {
+            Kind::Word if is_nil(node) => Value::Nil,
+            Kind::Word => {
+                // Some languages write every number with a fraction.
+                let int = node.int().or_else(|| node.raw().strip_suffix(".0")?.parse().ok());
+                int.map_or_else(|| Value::Word(node.raw().into()), Value::Int)
+            }
+            Kind::Keyword | Kind::Text => Value::Text(node.text().into()),
+            Kind::List | Kind::Set => {
+                let mut items = Vec::with_capacity(node.items().count());
+                items.extend(node.items().map(Value::of));
+                if node.kind() == Kind::Set {
+                    items.sort_unstable();
+                }
+                Value::List(items.into())
+            }
+            Kind::Map => {
+                let pairs = node.pairs().map(|(key, value)| (Value::of(key), Value::of(value)));
+                let mut pairs: Box<[_]> = pairs.collect();
+                pairs.sort_unstable();
+                Value::Map(pairs)
+            }
+        }
+    }
+
+    pub(crate) fn is_nil(&self) -> bool {
+        matches!(self, Value::Nil)
+    }
+
+    pub(crate) fn int(&self) -> Option<i64> {
+        if let Value::Int(number) = self { Some(*number) } else { None }
+    }
+
+    /// The text or the word. Empty for other values.
+    pub(crate) fn text(&self) -> &str {
+        if let Value::Text(text) | Value::Word(text) = self { text } else { "" }
+    }
+
+    /// The items of a list. Empty for other values.
+    pub(crate) fn items(&self) -> &[Value] {
+        if let Value::List(items) = self { items } else { &[] }
+    }
+
+    /// A field of a map. Nil if there is none.
+    pub(crate) fn get(&self, name: &str) -> &Value {
+        let Value::Map(pairs) = self else { return &Value::Nil };
+        pairs.iter().find(|(key, _)| key.text() == name).map_or(&Value::Nil, |(_, value)| value)
+    }
+
+    /// The value as the name of something: a text has no quotes.
+    pub(crate) fn name(&self) -> String {
+        match self {
+            Value::Text(text) if !text.is_empty() => text.escape_debug().collect(),
+            other => other.to_string(),
+        }
+    }
+}
+
+pub(crate) fn is_nil(node: Node<'_, '_>) -> bool {
+    node.kind() == Kind::Word && matches!(node.raw(), "nil" | "null")
+}
+
+/// Shows only the end of long lists and texts.
+impl fmt::Display for Value {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        const ITEMS: usize = 12;
+        const CHARACTERS: usize = 60;
+        let end = |length: usize, item: &dyn Fn(usize) -> String, between: &str| {
+            let items: Vec<_> = (length.saturating_sub(ITEMS)..length).map(item).collect();
+            format!("{}{}", if length > ITEMS { "… " } else { "" }, items.join(between))
+        };
+        match self {
+            Value::Nil => f.write_str("nil"),
+            Value::Int(number) => write!(f, "{number}"),
+            Value::Word(word) => write!(f, "{:.CHARACTERS$}", word.escape_debug().to_string()),
+            Value::Text(text) => match text.char_indices().nth_back(CHARACTERS) {
+                Some((from @ 1.., _)) => write!(f, "…{:?}", &text[from..]),
+                _ => write!(f, "{text:?}"),
+            },
+            Value::List(items) => write!(f, "[{}]", end(items.len(), &|at| items[at].name(), " ")),
+            Value::Map(pairs) => {
+                let pair = |at: usize| format!("{} {}", pairs[at].0.name(), pairs[at].1);
+                write!(f, "{{{}}}", end(pairs.len(), &pair, ", "))
+            }
+        }
+    }
+}
+
+/// Reads one value in EDN or JSON. A text needs no quotes if it is one word.
+impl FromStr for Value {
+    type Err = String;
+    fn from_str(text: &str) -> Result<Value, String> {
+        let mut parser = Parser::new(text);
+        parser.expect_json(text.contains("\":"));
+        let value = parser.value().map_err(|error| error.message)?.map(Value::of);
+        let is_text = text.parse::<f64>().is_err() && text.parse::<bool>().is_err();
+        match value {
+            _ if !parser.rest().0.is_empty() => Err("write one value, such as 0 or \"a b\"".into()),
+            Some(Value::Word(word)) if is_text => Ok(Value::Text(word)),
+            value => Ok(value.unwrap_or(Value::Text("".into()))),
+        }
+    }
+}
+
+impl From<i64> for Value {
+    fn from(number: i64) -> Value {
+        Value::Int(number)
+    }
+}
+
+impl From<&str> for Value {
+    fn from(text: &str) -> Value {
+        Value::Text(text.into())
+    }
+}
+
+/// Gives different values the numbers from 0.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Numbering {
+    pub values: Vec<Value>,
+    numbers: FxHashMap<Value, u32>,
+}
+
+impl Numbering {
+    pub fn number(&mut self, value: &Value) -> u32 {
+        if let Some(number) = self.numbers.get(value) {
+            return *number;
+        }
+        let number = self.values.len() as u32;
+        self.numbers.insert(value.clone(), number);
+        self.values.push(value.clone());
+        number
+    }
+
+    pub fn value(&self, number: u32) -> &Value {
+        &self.values[number as usize]
+    }
+}

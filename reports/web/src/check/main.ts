@@ -1,0 +1,71 @@
+// The page of a recorded history: the verdict, the operations on a timeline, and the conflict.
+
+import "../page/style.css";
+import "./style.css";
+import { button, foreign, make, scrolling, section } from "../page/dom";
+import { load } from "../page/load";
+import { page, start } from "../page/start";
+import { mountTip } from "../page/tip";
+import { controls } from "./controls";
+import { type Cited, type Data, place } from "./format";
+import { Timeline } from "./timeline";
+
+/** The maximum number of rows of a table. */
+const LISTED = 200;
+
+function header({ checked, word, size, remarks }: Data): HTMLElement {
+  return make(
+    "header",
+    {},
+    make("div", { class: "headline" }, make("span", { class: `verdict ${checked.verdict}` }, word), make("h1", {}, foreign(checked.file, 200))),
+    make("p", { class: "quiet" }, `${checked.model}, ${checked.level} · ${size}`),
+    make("p", { class: "reason" }, checked.why),
+    ...remarks.map((remark) => make("p", { class: "quiet" }, remark)),
+  );
+}
+
+function operations({ checked, bars }: Data, timeline: Timeline): HTMLElement {
+  const part = section(
+    "operations",
+    "Operations",
+    "Each row is a client. Each bar is an operation, from its call to its end. A number such as #3 is its position in the longest order that works.",
+    "Drag or use the arrow keys to move. Zoom with + and −, a double click, or Ctrl and the wheel.",
+  );
+  const kinds = { conflict: "in the conflict", ordered: "in the longest order", ok: "finished", unknown: "result unknown", fail: "failed" };
+  const legend = Object.entries(kinds).map(([kind, words]) => make("span", {}, make("i", { class: `op ${kind}` }), words));
+  part.append(controls(timeline), timeline.frame, make("p", { class: "tools quiet" }, ...legend));
+  const drawn = bars.filter((bar) => bar.status !== "fault").length;
+  if (drawn < checked.operations) part.append(make("p", { class: "quiet" }, `This page has ${drawn} of the ${checked.operations} operations.`));
+  return part;
+}
+
+/** Adds a table with the end of a list that has `all` operations. */
+function addTable(part: HTMLElement, listed: Cited[], all: number, timeline: Timeline): void {
+  const shown = listed.slice(-LISTED);
+  const row = (one: Cited): HTMLElement => {
+    const show = button(place(one), "Show it in the timeline", () => {
+      timeline.focus([one.index]);
+      timeline.frame.focus();
+    });
+    return make("tr", {}, ...[show, foreign(one.client), foreign(one.text, 400)].map((cell) => make("td", {}, cell)));
+  };
+  const head = make("tr", {}, ...["Place", "Client", "Operation"].map((name) => make("th", { scope: "col" }, name)));
+  if (shown.length < all) part.append(make("p", { class: "quiet" }, `The last ${shown.length} of ${all} operations.`));
+  part.append(scrolling(`Table of the ${part.id}`, make("table", {}, make("thead", {}, head), make("tbody", {}, ...shown.map(row)))));
+  if (all > 0) page().append(part);
+}
+
+start("history", async () => {
+  const data = await load<Data>("check", "history", ["splitbrain.check-page/1"]);
+  const { conflict, order, file } = data.checked;
+  document.title = `${data.word}: ${file}`;
+  mountTip();
+  const timeline = new Timeline(data);
+  page().append(header(data), operations(data, timeline));
+  const cited = new Map(data.bars.map(({ operation }) => [operation.index, operation]));
+  const ordered = order.slice(-LISTED).flatMap((index) => cited.get(index) ?? []);
+  addTable(section("conflict", "Conflict", "These operations show the violation."), conflict, conflict.length, timeline);
+  addTable(section("order", "Longest order that works", "In this order, the operations before the conflict give their results."), ordered, order.length, timeline);
+  timeline.focus();
+  return { timeline };
+});

@@ -1,0 +1,109 @@
+//! `check`: judges the histories that real systems recorded.
+
+mod input;
+
+use super::{App, Exit};
+use crate::args::Check;
+use crate::progress::Counter;
+use crate::recorded::limits::Limits;
+use crate::{files, terminal};
+use histories::read::Reading;
+use histories::{Checked, History, Options};
+use input::Input;
+use reports::checked;
+use reports::words::count;
+use sim_core::outcome::Verdict;
+use std::time::Duration;
+
+/// The results of all histories.
+#[derive(Default)]
+struct Results {
+    checked: Vec<Checked>,
+    /// The files that were refused, with the reason.
+    unread: Vec<(String, String)>,
+    page: Option<(Verdict, String)>,
+}
+
+/// Judges each history, and prints its verdict.
+pub fn run(app: &App, args: &Check) -> Exit {
+    let (mut results, mut exit) = (Results::default(), Exit::Held);
+    let (colour, width) = (app.colour(), terminal::width());
+    let counter = Counter::new(app.manner.quiet);
+    for input in input::find(&args.files).iter().take_while(|_| !app.is_stopped()) {
+        let judged = judge(app, args, input, &counter);
+        counter.clear();
+        let (history, checked) = match judged {
+            Ok(judged) => judged,
+            Err(why) => {
+                exit = exit.and(app.complain(&why));
+                results.unread.push((input.name(), why));
+                continue;
+            }
+        };
+        if app.is_json() {
+            app.say(&serde_json::to_string(&checked).expect("plain data"));
+        } else if !app.manner.quiet || checked.verdict != Verdict::Holds {
+            app.say(&checked::text(&checked, colour, width));
+        }
+        exit = exit.and(match checked.verdict {
+            Verdict::NotJudged if args.strict => Exit::Broken,
+            Verdict::Unknown if app.is_stopped() => Exit::Interrupted,
+            verdict => verdict.into(),
+        });
+        let is_worst = results.page.as_ref().is_none_or(|(worst, _)| checked.verdict > *worst);
+        if args.report.is_some() && is_worst {
+            let page = checked::page(&checked, &histories::bars(&history, &checked));
+            results.page = Some((checked.verdict, page));
+        }
+        results.checked.push(checked);
+    }
+    exit.and(finish(app, args, results))
+}
+
+fn judge(
+    app: &App,
+    args: &Check,
+    input: &Input,
+    counter: &Counter,
+) -> Result<(History, Checked), String> {
+    let name = input.name();
+    counter.show(|| format!("{name}: reading"));
+    let mut reading = Reading::default();
+    (reading.time_unit, reading.ignore) = (args.time_unit, args.ignore.clone());
+    let history = input.read(&reading)?;
+
+    let mut options = Options::default();
+    (options.model, options.level) = (args.model, args.level);
+    (options.allow_negative, options.no_explain) = (args.allow_negative, args.no_explain);
+    options.initial = args.initial.clone().unwrap_or_default();
+    let usual = Limits::default();
+    let time = args.max_time.map_or(usual.time, |time| Duration::from_nanos(time.0));
+    let reached = Limits { time, memory: args.max_memory.unwrap_or(usual.memory) }.start();
+    let watch = |ordered: u64| {
+        let all = history.operations() as u64;
+        counter.show(|| format!("{name}: {} of {} operations ordered", count(ordered), count(all)));
+        if app.is_stopped() { Some("interrupted".into()) } else { reached() }
+    };
+    let judged = histories::judge(&history, &options, &watch);
+    let checked = judged.map_err(|error| input::located(&name, &error))?;
+    let recorded = input.recorded_verdict();
+    let recorded_verdict = recorded.and_then(|read| read.inspect_err(|why| app.warn(why)).ok());
+    Ok((history, Checked { file: name, recorded_verdict, ..checked }))
+}
+
+/// Prints the sum, and writes the files.
+fn finish(app: &App, args: &Check, Results { checked, unread, page }: Results) -> Exit {
+    if checked.len() + unread.len() > 1 && !app.is_json() && !app.manner.quiet {
+        app.say(&checked::sum(&checked, unread.len()));
+    }
+    let junit =
+        args.junit.as_ref().map(|path| (path, reports::junit::histories(&checked, &unread)));
+    let page = args.report.as_ref().zip(page.map(|(_, page)| page));
+    let mut exit = if app.is_stopped() { Exit::Interrupted } else { Exit::Held };
+    for (path, text) in junit.into_iter().chain(page) {
+        if let Err(why) = files::write_whole(path, text.as_bytes()) {
+            exit = app.complain(&why);
+        }
+    }
+    exit
+}

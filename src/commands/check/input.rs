@@ -1,0 +1,135 @@
+//! Finds the histories in files and folders, and reads them.
+
+use crate::files;
+use histories::read::{self, MOST_BYTES, Reading};
+use histories::{Error, History};
+use sim_core::outcome::Verdict;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+/// The histories in the folder of a Jepsen test, the most exact first.
+const STORED: [&str; 4] = ["history.edn", "history.jsonl", "history.json", "history.txt"];
+/// The file of each client in an etcd robustness test.
+const OPERATIONS: &str = "operations.json";
+/// How many levels of folders are searched.
+const DEEPEST: usize = 4;
+
+/// One history.
+#[derive(PartialEq)]
+pub enum Input {
+    File(PathBuf),
+    /// The history in the folder of a Jepsen or Maelstrom test.
+    Store(PathBuf),
+    /// The folder of an etcd robustness test, and the files of its clients.
+    Etcd(PathBuf, Vec<PathBuf>),
+    /// A folder without any history.
+    Empty(PathBuf),
+}
+
+/// The histories that the arguments name.
+pub fn find(paths: &[PathBuf]) -> Vec<Input> {
+    let mut inputs = Vec::new();
+    for path in paths {
+        // The operations of one etcd client cannot be judged without those of the others.
+        let is_part = starts(path, OPERATIONS) && path.parent().is_some_and(is_client);
+        let folder = path.ancestors().nth(2).filter(|_| is_part).unwrap_or(path);
+        let folder = if is_part && folder.as_os_str().is_empty() { Path::new(".") } else { folder };
+        if !folder.is_dir() {
+            inputs.push(Input::File(path.clone()));
+            continue;
+        }
+        match in_folder(folder, DEEPEST) {
+            found if found.is_empty() => inputs.push(Input::Empty(path.clone())),
+            found if is_part && inputs.ends_with(&found) => {}
+            found => inputs.extend(found),
+        }
+    }
+    inputs
+}
+
+fn starts(path: &Path, start: &str) -> bool {
+    path.file_name().is_some_and(|name| name.as_encoded_bytes().starts_with(start.as_bytes()))
+}
+
+fn is_client(folder: &Path) -> bool {
+    starts(folder, "client-")
+}
+
+/// The file with this name, plain or compressed.
+fn stored(folder: &Path, name: &str) -> Option<PathBuf> {
+    ["", ".gz", ".zst"]
+        .iter()
+        .map(|end| folder.join(format!("{name}{end}")))
+        .find(|path| path.is_file())
+}
+
+fn in_folder(folder: &Path, depth: usize) -> Vec<Input> {
+    if let Some(history) = STORED.iter().find_map(|name| stored(folder, name)) {
+        return vec![Input::Store(history)];
+    }
+    // Links such as `latest` would repeat a test.
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    let folders =
+        entries.filter(|entry| depth > 0 && entry.file_type().is_ok_and(|kind| kind.is_dir()));
+    let mut folders: Vec<PathBuf> = folders.map(|entry| entry.path()).collect();
+    folders.sort();
+    let clients = folders.iter().filter(|folder| is_client(folder));
+    match clients.filter_map(|client| stored(client, OPERATIONS)).collect::<Vec<_>>() {
+        none if none.is_empty() => {
+            folders.iter().flat_map(|one| in_folder(one, depth - 1)).collect()
+        }
+        files => vec![Input::Etcd(folder.into(), files)],
+    }
+}
+
+impl Input {
+    pub fn name(&self) -> String {
+        let (Input::File(path) | Input::Store(path) | Input::Etcd(path, _) | Input::Empty(path)) =
+            self;
+        if files::is_standard(path) { "standard input".into() } else { path.display().to_string() }
+    }
+
+    pub fn read(&self, reading: &Reading) -> Result<History, String> {
+        match self {
+            Input::File(path) | Input::Store(path) => {
+                read::history(&text(path)?, reading).map_err(|error| located(&self.name(), &error))
+            }
+            Input::Etcd(folder, paths) => {
+                let name =
+                    |path: &Path| path.strip_prefix(folder).unwrap_or(path).display().to_string();
+                let files = paths.iter().map(|path| Ok((name(path), text(path)?)));
+                let files = files.collect::<Result<Vec<_>, String>>()?;
+                read::etcd_report(&files, reading)
+                    .map_err(|(name, error)| located(&folder.join(name).to_string_lossy(), &error))
+            }
+            Input::Empty(_) => Err(format!(
+                "{}: this folder has no test; expected {} or client-*/{OPERATIONS} in it. Name other \
+                 files directly",
+                self.name(),
+                STORED.join(", "),
+            )),
+        }
+    }
+
+    /// The verdict that the test stored, if it stored one.
+    pub fn recorded_verdict(&self) -> Option<Result<Verdict, String>> {
+        let Input::Store(history) = self else { return None };
+        let path = stored(history.parent()?, "results.edn")?;
+        let located = |error| located(&path.to_string_lossy(), &error);
+        Some(text(&path).and_then(|text| read::recorded_verdict(&text).map_err(located)))
+    }
+}
+
+fn text(path: &Path) -> Result<String, String> {
+    let text = files::read_whole(path, MOST_BYTES).and_then(read::decode);
+    text.map_err(|why| format!("cannot read {}: {why}", path.display()))
+}
+
+/// An error with its file and line.
+pub fn located(file: &str, error: &Error) -> String {
+    let message = reports::words::cut(&error.message, 600);
+    match error.line {
+        0 => format!("{file}: {message}"),
+        line => format!("{file}:{line}: {message}"),
+    }
+}

@@ -1,0 +1,114 @@
+//! Record what the clients of a real system see, and judge it.
+//!
+//! ```
+//! use splitbrain::Recorder;
+//! use std::sync::atomic::{AtomicI64, Ordering::SeqCst};
+//!
+//! let (database, recorder) = (AtomicI64::new(0), Recorder::new());
+//! std::thread::scope(|threads| {
+//!     for value in 1..=4 {
+//!         let (database, mut client) = (&database, recorder.client());
+//!         threads.spawn(move || {
+//!             let call = client.write("x", value);
+//!             database.store(value, SeqCst);
+//!             call.ok();
+//!             let call = client.read("x");
+//!             call.returned(database.load(SeqCst));
+//!         });
+//!     }
+//! });
+//! splitbrain::check(&recorder.history()?).assert_holds();
+//! # Ok::<(), splitbrain::recorded::Error>(())
+//! ```
+
+pub(crate) mod limits;
+mod recorder;
+
+#[doc(inline)]
+pub use histories::{Checked, Cited, Error, History, Level, Model, Note, Value, read};
+pub use recorder::{Call, Client, Recorder};
+
+use histories::Options;
+use limits::Limits;
+use reports::Colour;
+use sim_core::outcome::Verdict;
+use std::time::Duration;
+
+/// Judges a history, as the command `check` does. It comes from a [`Recorder`], or from [`read::history`].
+pub fn check(history: &History) -> Check<'_> {
+    Check { history, options: Options::default(), limits: Limits::default() }
+}
+
+/// A check that has not run yet.
+#[derive(Clone, Debug)]
+#[must_use = "call `assert_holds` or `run`"]
+pub struct Check<'h> {
+    history: &'h History,
+    options: Options,
+    limits: Limits,
+}
+
+impl Check<'_> {
+    /// Sets the data type. By default, it is guessed from the operations.
+    pub fn model(mut self, model: Model) -> Self {
+        self.options.model = Some(model);
+        self
+    }
+
+    /// Sets the consistency that is demanded. By default, it is the strictest of the model.
+    pub fn level(mut self, level: Level) -> Self {
+        self.options.level = Some(level);
+        self
+    }
+
+    /// Sets the first value of each register or counter, or the total of a bank.
+    pub fn initial(mut self, value: impl Into<Value>) -> Self {
+        self.options.initial = value.into();
+        self
+    }
+
+    /// Accepts negative balances in a bank.
+    pub fn allow_negative(mut self) -> Self {
+        self.options.allow_negative = true;
+        self
+    }
+
+    /// Ends the search after this time. The default is one minute.
+    pub fn max_time(mut self, time: Duration) -> Self {
+        self.limits.time = time;
+        self
+    }
+
+    /// Ends the search when the process uses this many bytes. The default is 4 GB.
+    pub fn max_memory(mut self, bytes: u64) -> Self {
+        self.limits.memory = bytes;
+        self
+    }
+
+    /// Returns the verdict.
+    ///
+    /// # Errors
+    ///
+    /// If an operation or an option does not fit the model.
+    pub fn run(self) -> Result<Checked, Error> {
+        let reached = self.limits.start();
+        histories::judge(self.history, &self.options, &|_| reached())
+    }
+
+    /// Asserts that the history holds.
+    ///
+    /// # Panics
+    ///
+    /// With the report, for each other verdict: also if it is undecided, or if there is nothing to judge.
+    #[track_caller]
+    pub fn assert_holds(self) {
+        match self.run() {
+            Ok(checked) if checked.verdict == Verdict::Holds => {}
+            Ok(checked) => panic!(
+                "{}",
+                reports::checked::text(&checked, Colour::Never, crate::terminal::WIDTH)
+            ),
+            Err(error) => panic!("cannot judge the history: {error}"),
+        }
+    }
+}
