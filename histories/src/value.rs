@@ -147,10 +147,26 @@ impl From<&str> for Value {
 pub(crate) struct Numbering {
     pub values: Vec<Value>,
     numbers: FxHashMap<Value, u32>,
+    /// The numbers of nil and of small integers, which most clients and keys are. They need no hash.
+    small: Vec<Option<u32>>,
 }
 
 impl Numbering {
+    #[inline]
     pub fn number(&mut self, value: &Value) -> u32 {
+        let slot = match *value {
+            Value::Nil => 0,
+            Value::Int(small @ 0..4_096) => small as usize + 1,
+            _ => return self.look_up(value),
+        };
+        self.small.get(slot).copied().flatten().unwrap_or_else(|| {
+            let number = self.look_up(value);
+            self.small.resize(self.small.len().max(slot + 1), None);
+            *self.small[slot].insert(number)
+        })
+    }
+
+    fn look_up(&mut self, value: &Value) -> u32 {
         if let Some(number) = self.numbers.get(value) {
             return *number;
         }

@@ -3,7 +3,7 @@
 use crate::Colour;
 use crate::colour::{BAD, DIM, GOOD, NAME, WARN};
 use crate::page::filled;
-use crate::words::{count, counted, cut, pad, width, wrap};
+use crate::words::{count, counted, cut, width, wrap};
 use results::json::check::{Bar, Checked, Cited};
 use results::outcome::Verdict;
 use serde::Serialize;
@@ -98,10 +98,10 @@ fn listed(operations: &[Cited], all: usize) -> Vec<String> {
         (None, None) => format!("line {}", one.line),
     };
     let places = shown.iter().map(|one| width(&place(one))).max().unwrap_or(0);
-    let clients = shown.iter().map(|one| width(&one.client)).max().unwrap_or(0);
+    let clients = shown.iter().map(|one| width(&one.client).min(40)).max().unwrap_or(0);
     let rows = shown.iter().map(|one| {
-        let (place, client) = (pad(&place(one), places), pad(&one.client, clients));
-        cut(&format!("  {place}  client {client}  {}", one.text), 240)
+        let (place, client) = (place(one), &one.client);
+        cut(&format!("  {place:places$}  client {client:clients$}  {}", one.text), 240)
     });
     let earlier = all.saturating_sub(shown.len()) as u64;
     let earlier = (earlier > 0).then(|| format!("  … {} earlier", count(earlier)));

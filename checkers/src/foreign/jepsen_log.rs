@@ -31,13 +31,17 @@ pub fn cas_register(text: &str) -> Result<History<CasRegister>, Error> {
 /// The process, the type, the function and the rest of a line of a console log or of `history.txt`. None if the line
 /// is no event.
 pub fn columns(line: &str) -> Option<[&str; 4]> {
+    #[inline(always)]
     fn word(text: &str) -> (&str, &str) {
         let text = text.trim_ascii_start();
-        text.split_at(text.bytes().position(|byte| byte <= b' ').unwrap_or(text.len()))
+        text.split_at(text.as_bytes().iter().position(|byte| *byte <= b' ').unwrap_or(text.len()))
     }
     let (mut process, mut rest) = word(line);
     if !matches!(word(rest).0, ":invoke" | ":ok" | ":fail" | ":info") {
-        while !matches!(process.trim_end_matches(':'), "jepsen.util" | "jepsen.print" | "") {
+        while !matches!(
+            process,
+            "jepsen.util" | "jepsen.util:" | "jepsen.print" | "jepsen.print:" | ""
+        ) {
             (process, rest) = word(rest);
         }
         (process, rest) = word(rest.strip_prefix(" - ").unwrap_or(rest));

@@ -80,7 +80,19 @@ pub(super) fn conflict<'a, S: Model>(
     (fewest, sentence)
 }
 
-fn is_broken<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> bool {
+/// Like [`conflict`], with a sentence that is also true if a value has several writers.
+pub(super) fn plain_conflict<'a, S: Model>(
+    initial: &S,
+    history: &[Operation<S>],
+    seen: &[Seen<'a, S>],
+    place: u64,
+) -> (Vec<Seen<'a, S>>, String) {
+    let fewest = shrink(initial, until(seen, place));
+    let sentence = Describer { initial, history, fewest: &fewest }.of_all(place);
+    (fewest, sentence)
+}
+
+pub(super) fn is_broken<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> bool {
     decide(initial, seen, ATTEMPT).0 == Verdict::Broken
 }
 

@@ -7,6 +7,7 @@ use crate::linearizable::sweep::Sweep;
 use crate::linearizable::timeline::Timeline;
 use crate::linearizable::{explain, lists, verdict, without_search};
 use crate::model::{Access, Model};
+use rustc_hash::FxHashSet;
 use sim_core::history::Operation;
 use sim_core::outcome::Verdict;
 
@@ -38,8 +39,6 @@ struct Key<'a, S: Model> {
 const TURN: u64 = 2_048;
 /// Keys with more operations are too long for the repeated searches that shrink a conflict.
 const LONG: usize = 5_000;
-/// Conflicts with more operations are hard to read.
-const READABLE: usize = 6;
 
 /// Checks a history that started in the state `initial`. `go_on` gets the number of operations that are ordered so
 /// far. When it returns false, the current search ends without a verdict.
@@ -119,19 +118,35 @@ impl<'a, S: Model> Key<'a, S> {
 
     /// The position of the first return that no order explains.
     fn cut(&self, initial: &S) -> Option<u64> {
-        if self.is_long() { self.front } else { explain::first_unexplained(initial, &self.seen) }
+        let shows =
+            |front: &u64| self.is_long() || explain::is_broken(initial, &until(&self.seen, *front));
+        self.front.filter(shows).or_else(|| explain::first_unexplained(initial, &self.seen))
     }
 
     fn conflict(&self, initial: &S, history: &[Operation<S>], place: u64) -> Blamed<'a, S> {
         let seen = &self.seen;
-        if self.is_long() && lists::conflict(history, seen, place).is_none() {
-            return stale_read(history, seen, place).unwrap_or_else(|| open(history, seen, place));
+        let is_unique = self.writes_unique_values(initial, place);
+        if is_unique && (!self.is_long() || lists::conflict(history, seen, place).is_some()) {
+            return explain::conflict(initial, history, seen, place);
         }
-        let shrunk = explain::conflict(initial, history, seen, place);
-        match shrunk.0.len() > READABLE {
-            true => stale_read(history, seen, place).unwrap_or(shrunk),
-            false => shrunk,
-        }
+        stale_read(history, seen, place).unwrap_or_else(|| match self.is_long() {
+            true => open(history, seen, place),
+            false => explain::plain_conflict(initial, history, seen, place),
+        })
+    }
+
+    /// Whether each value has one writer until `place`. Only then can a sentence say which write a read saw.
+    fn writes_unique_values(&self, initial: &S, place: u64) -> bool {
+        let read = self.seen.iter().find(|one| S::access(one.act.op) == Access::Read);
+        let mut values = FxHashSet::from_iter(read.map(|read| initial.clone().apply(read.act.op)));
+        let mut numbers = FxHashSet::default();
+        self.seen.iter().take_while(|one| one.call < place).all(|one| {
+            match (S::list(one.act).and_then(|list| list.wrote), S::access(one.act.op)) {
+                (Some(number), _) if !numbers.insert(number) => false,
+                (_, Access::Write(value) | Access::MayWrite(value)) => values.insert(value),
+                _ => true,
+            }
+        })
     }
 }
 

@@ -25,7 +25,13 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let revisions = Rc::new(revisions);
     let found = search(task, vec![1], &mut |one| {
         let (request, revisions) = (names.request(one), revisions.clone());
-        let response = one.is_ok().then(|| names.response(one));
+        let mut response = one.is_ok().then(|| names.response(one));
+        // The state has no earlier revisions. A read of one still shows the current revision.
+        if let Some(response) = &mut response
+            && number(one.value.get("Input").get("Range"), "Revision") != 0
+        {
+            response.results.clear();
+        }
         let writes =
             |fails| request.steps(fails).iter().any(|step| !matches!(step, Step::Range { .. }));
         let writes =

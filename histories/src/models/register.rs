@@ -40,6 +40,7 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let mut found = search::order(task, &form.content(initial), &operations);
     if let ([only], [], Value::Nil) = (&*found.conflict, &*found.order, initial)
         && all[*only].verb == Verb::Read
+        && !all.iter().any(|one| one.status == Status::Fail && one.value == all[*only].value)
     {
         found.why += ". If the register had a value at the start, name it with --initial";
     }

@@ -28,8 +28,10 @@ fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Resul
     }
     let revision = input.get("Range").and_then(|range| range.get("Revision")?.int());
     if revision.is_some_and(|revision| revision != 0) {
-        reader.history.notes.add("ignored a read of an earlier revision", line);
-        return Ok(());
+        reader
+            .history
+            .notes
+            .add("did not check the content of a read of an earlier revision", line);
     }
     let times = [reader.clock.read(field("Call")?)?, reader.clock.read(field("Return")?)?];
     let has = |name| output.get(name).is_some_and(|text| !text.raw().is_empty());

@@ -126,6 +126,7 @@ fn row<'t>(
     parser.restart(rest, line as usize);
     let value = match status {
         None | Some(Status::Ok) => {
+            // `n` and `ni` are the start of a `nil` that was cut off.
             let value = parser.value()?.filter(|_| !"ni".starts_with(rest.trim_ascii_start()));
             let message =
                 "the value is missing; expected a process, a type, an operation and a value";

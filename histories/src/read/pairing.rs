@@ -42,7 +42,7 @@ impl Pairing {
         reader: &mut Reader<'t>,
     ) -> Result<(), Error> {
         self.place += 1;
-        if event.process.text().trim_start_matches(':') == "nemesis" {
+        if matches!(event.process.text(), "nemesis" | ":nemesis") {
             self.fault(&event, &mut reader.history);
             return Ok(());
         }
@@ -64,7 +64,9 @@ impl Pairing {
             return Ok(());
         }
         let client = reader.history.clients.number(&event.process) as usize;
-        self.open.resize(self.open.len().max(client + 1), None);
+        if client == self.open.len() {
+            self.open.push(None);
+        }
         match event.status {
             None => self.call(event, name, client, &mut reader.history),
             Some(_) => self.end(event, name, client, &mut reader.history),

@@ -57,7 +57,9 @@ impl Clock {
 
     fn of_text(&mut self, text: &str) -> Option<i64> {
         if let Ok(number) = text.parse::<f64>() {
-            let fits = !self.is_guessed || self.unit > 1 || number.fract() == 0.0;
+            // Nanoseconds have no fraction, but larger numbers overflow in every other unit.
+            let may_be_nanoseconds = !text.contains(['.', 'e', 'E']) || number.abs() > 9e15;
+            let fits = !self.is_guessed || self.unit > 1 || may_be_nanoseconds;
             return self.plain(scaled(text, self.unit).filter(|_| fits));
         }
         self.has_others = true;
@@ -98,7 +100,8 @@ fn date(text: &str) -> Option<i64> {
 /// overlapped.
 pub fn order(history: &mut History) {
     let all = &mut history.operations;
-    all.sort_by_key(|one| one.times[0]);
+    // Operations are large, so only their times are moved while they are sorted.
+    all.sort_by_cached_key(|one| one.times[0]);
     let ended = all.iter().zip(0..).filter(|(one, _)| one.end != NEVER);
     let mut ends: Vec<(i64, usize)> = ended.map(|(one, index)| (one.times[1], index)).collect();
     ends.sort_unstable();

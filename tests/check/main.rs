@@ -1,0 +1,10 @@
+//! Tests of the command `check` and of the `Recorder`.
+
+#![allow(clippy::disallowed_methods)] // tests may look at their environment
+
+mod command;
+mod recorder;
+#[allow(dead_code)] // the other tests use the rest
+#[path = "../it/room.rs"]
+mod room;
+mod verdicts;
