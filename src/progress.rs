@@ -146,6 +146,11 @@ impl Counter {
         }
     }
 
+    /// The time since the start.
+    pub fn elapsed(&self) -> Duration {
+        self.begun.elapsed()
+    }
+
     /// Shows this text in a terminal, and elsewhere prints it every ten seconds.
     pub fn show(&self, words: impl FnOnce() -> String) {
         if !self.bar.is_hidden() {

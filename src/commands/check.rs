@@ -22,6 +22,8 @@ struct Results {
     /// The files that were refused, with the reason.
     unread: Vec<(String, String)>,
     page: Option<(Verdict, String)>,
+    reading: Duration,
+    judging: Duration,
 }
 
 /// Judges each history, and prints its verdict.
@@ -29,10 +31,19 @@ pub fn run(app: &App, args: &Check) -> Exit {
     let (mut results, mut exit) = (Results::default(), Exit::Held);
     let (colour, width) = (app.colour(), terminal::width());
     let counter = Counter::new(app.manner.quiet);
+    let mut reading = Reading::default();
+    (reading.time_unit, reading.ignore) = (args.time_unit, args.ignore.clone());
     for input in input::find(&args.files).iter().take_while(|_| !app.is_stopped()) {
-        let judged = judge(app, args, input, &counter);
+        counter.show(|| format!("{}: reading", input.name()));
+        let begun = counter.elapsed();
+        let history = input.read(&reading);
+        let read = counter.elapsed();
+        let judged =
+            history.and_then(|history| Ok((judge(app, args, input, &history, &counter)?, history)));
+        results.reading += read - begun;
+        results.judging += counter.elapsed() - read;
         counter.clear();
-        let (history, checked) = match judged {
+        let (checked, history) = match judged {
             Ok(judged) => judged,
             Err(why) => {
                 exit = exit.and(app.complain(&why));
@@ -64,14 +75,10 @@ fn judge(
     app: &App,
     args: &Check,
     input: &Input,
+    history: &History,
     counter: &Counter,
-) -> Result<(History, Checked), String> {
+) -> Result<Checked, String> {
     let name = input.name();
-    counter.show(|| format!("{name}: reading"));
-    let mut reading = Reading::default();
-    (reading.time_unit, reading.ignore) = (args.time_unit, args.ignore.clone());
-    let history = input.read(&reading)?;
-
     let mut options = Options::default();
     (options.model, options.level) = (args.model, args.level);
     (options.allow_negative, options.no_explain) = (args.allow_negative, args.no_explain);
@@ -84,15 +91,19 @@ fn judge(
         counter.show(|| format!("{name}: {} of {} operations ordered", count(ordered), count(all)));
         if app.is_stopped() { Some("interrupted".into()) } else { reached() }
     };
-    let judged = histories::judge(&history, &options, &watch);
+    let judged = histories::judge(history, &options, &watch);
     let checked = judged.map_err(|error| input::located(&name, &error))?;
     let recorded = input.recorded_verdict();
     let recorded_verdict = recorded.and_then(|read| read.inspect_err(|why| app.warn(why)).ok());
-    Ok((history, Checked { file: name, recorded_verdict, ..checked }))
+    Ok(Checked { file: name, recorded_verdict, ..checked })
 }
 
 /// Prints the sum, and writes the files.
-fn finish(app: &App, args: &Check, Results { checked, unread, page }: Results) -> Exit {
+fn finish(app: &App, args: &Check, results: Results) -> Exit {
+    let Results { checked, unread, page, reading, judging } = results;
+    if app.manner.verbose {
+        terminal::note(&format!("reading took {reading:.1?}, judging took {judging:.1?}"));
+    }
     if checked.len() + unread.len() > 1 && !app.is_json() && !app.manner.quiet {
         app.say(&checked::sum(&checked, unread.len()));
     }

@@ -54,16 +54,18 @@ fn an_exported_run_comes_back_with_the_same_operations() {
     let room = Room::new();
     room.write("stale.toml", STALE_READS);
     let mut broken = 0;
-    for seed in 0..20 {
+    // The clients of these seeds of the swarm also change and read the members of the cluster.
+    let swarm = (1..=3).map(|seed| ("raft/swarm --bug follower-read-own-commit", seed));
+    for (scenario, seed) in (0..20).map(|seed| ("stale.toml", seed)).chain(swarm) {
         let files = "--report run.html --export jepsen-edn=edn --export jepsen-json=json";
-        room.run(&format!("run stale.toml --seed {seed} {files}"));
+        room.run(&format!("run {scenario} --seed {seed} {files}"));
         let blamed = blamed(&room.read("run.html"));
         let code = i32::from(!blamed.is_empty());
         for checked in room.run("check edn json --format json").ended(code).json_lines() {
             let conflict = checked["conflict"].as_array().unwrap().iter();
             let conflict: BTreeSet<u64> =
                 conflict.filter_map(|one| one["index"].as_u64()).collect();
-            assert_eq!(conflict, blamed, "seed {seed}");
+            assert_eq!(conflict, blamed, "{scenario}, seed {seed}");
         }
         broken += code;
     }

@@ -56,9 +56,17 @@ impl<'t> Node<'_, 't> {
     }
 
     /// The value, if it is a whole number.
-    #[inline]
+    #[inline(always)]
     pub fn int(self) -> Option<i64> {
         let digits = (self.kind() == Kind::Word).then_some(self.raw())?;
+        let add =
+            |sum: i64, byte: u8| byte.is_ascii_digit().then(|| sum * 10 + i64::from(byte - b'0'));
+        // Up to 18 digits cannot overflow.
+        if digits.len() <= 18
+            && let Some(number) = digits.bytes().try_fold(0, add)
+        {
+            return Some(number);
+        }
         digits.strip_suffix('N').unwrap_or(digits).parse().ok()
     }
 
@@ -118,7 +126,7 @@ const fn classes(is_json: bool) -> [u8; 256] {
     let mut byte = 0;
     while byte < 128 {
         classes[byte] = match byte as u8 {
-            b'\n' | b';' | b'"' | b'(' | b')' | b'[' | b']' | b'{' | b'}' => MARK,
+            b'\n' | b'\\' | b';' | b'"' | b'(' | b')' | b'[' | b']' | b'{' | b'}' => MARK,
             b' ' | b',' | b'\t'..=b'\r' => SPACE,
             b':' if is_json => SPACE,
             _ => LETTER,
@@ -182,6 +190,10 @@ impl<'t> Parser<'t> {
     fn word(&mut self, start: usize) -> &'t str {
         self.at = start;
         self.skip(LETTER);
+        while self.text.as_bytes().get(self.at) == Some(&b'\\') {
+            self.at += 1;
+            self.skip(LETTER);
+        }
         &self.text[start..self.at]
     }
 
@@ -201,6 +213,37 @@ impl<'t> Parser<'t> {
         Ok(true)
     }
 
+    /// Adds the next words, keywords and texts without escapes on this line, and returns their number. Nearly all of a
+    /// history passes through this loop.
+    fn push_simple_values(&mut self) -> usize {
+        let (text, classes, line, before) = (self.text, self.classes, self.line, self.tokens.len());
+        let (bytes, mut at) = (text.as_bytes(), self.at);
+        while let Some(&first) = bytes.get(at) {
+            let (kind, start) = match (classes[usize::from(first)], first) {
+                (SPACE, _) => {
+                    at += 1;
+                    continue;
+                }
+                (_, b':') => (Kind::Keyword, at + 1),
+                (_, b'"') => (Kind::Text, at + 1),
+                (MARK, _) | (_, b'#') => break,
+                _ => (Kind::Word, at),
+            };
+            // A window of a fixed size needs no check of bounds for each byte.
+            let Some(window) = bytes[start..].first_chunk::<24>() else { break };
+            let ends = |byte: &u8| classes[usize::from(*byte)] != LETTER;
+            let Some(length) = window.iter().position(ends) else { break };
+            let last = window[length];
+            if last == b'\\' || (kind == Kind::Text) != (last == b'"') {
+                break;
+            }
+            self.tokens.push(Token { kind, line, size: 1, text: &text[start..start + length] });
+            at = start + length + usize::from(last == b' ' || last == b',' || last == b'"');
+        }
+        self.at = at;
+        self.tokens.len() - before
+    }
+
     fn push_nested(&mut self, depth: usize) -> Result<bool, Error> {
         let (line, first) = (self.line, self.tokens.len());
         let error = |message: &str| Err(Error::new(line as usize, message));
@@ -214,14 +257,14 @@ impl<'t> Parser<'t> {
         };
         self.at += open;
         self.tokens.push(Token { kind, line, size: 0, text: "" });
-        let mut is_odd = false;
+        let mut items = self.push_simple_values();
         while self.push_value(depth)? {
-            is_odd = !is_odd;
+            items += 1 + self.push_simple_values();
         }
         if self.peek() != Some(close as u8) {
             return error(&format!("the collection that starts here has no closing `{close}`"));
         }
-        if kind == Kind::Map && is_odd {
+        if kind == Kind::Map && items % 2 == 1 {
             return error("this map has a key without a value");
         }
         self.at += 1;

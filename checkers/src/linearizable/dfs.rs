@@ -101,6 +101,11 @@ impl<'t> Dfs<'t> {
         Some(true)
     }
 
+    /// Forgets the visited configurations. If the search turns back far, it visits them again.
+    pub fn forget(&mut self) {
+        self.seen.clear();
+    }
+
     /// The operations on the longest path, in their order, as indices into the history.
     pub fn order(&self) -> Vec<usize> {
         let path: Vec<u32> = self.path().collect();

@@ -29,7 +29,6 @@ pub struct Sweep<'t> {
     pub spent: u64,
 }
 
-#[derive(Clone)]
 struct Configuration {
     state: u32,
     /// The slots of the open operations that are already executed.
@@ -38,6 +37,17 @@ struct Configuration {
 }
 
 impl Configuration {
+    #[inline]
+    fn in_state(&self, state: u32) -> Configuration {
+        // `clone` would copy the numbers one by one.
+        Configuration {
+            state,
+            done: Bits::from_slice(&self.done),
+            used: Used::from_slice(&self.used),
+        }
+    }
+
+    #[inline]
     fn level(&self) -> usize {
         self.used.iter().map(|used| *used as usize).sum()
     }
@@ -131,10 +141,10 @@ impl<'t> Sweep<'t> {
             self.absorb(&mut one, space);
             if has(&one.done, returning.slot) {
                 clear(&mut one.done, returning.slot);
-                if self.done.add((one.state, one.done.clone()), &one.used) {
+                if self.done.add((one.state, Bits::from_slice(&one.done)), &one.used) {
                     self.configurations.push(one);
                 }
-            } else if self.met.add((one.state, one.done.clone()), &one.used) {
+            } else if self.met.add((one.state, Bits::from_slice(&one.done)), &one.used) {
                 self.advance(place, &one, space);
             }
         }
@@ -161,7 +171,7 @@ impl<'t> Sweep<'t> {
                 continue;
             }
             if let Some(state) = space.step(one.state, required.act) {
-                let mut next = Configuration { state, ..one.clone() };
+                let mut next = one.in_state(state);
                 set(&mut next.done, required.slot);
                 self.push(next);
             }
@@ -173,7 +183,7 @@ impl<'t> Sweep<'t> {
             }
             let step = space.step(one.state, optional.act);
             if let Some(state) = step.filter(|state| *state != one.state) {
-                let mut next = Configuration { state, ..one.clone() };
+                let mut next = one.in_state(state);
                 next.used[class] += 1;
                 self.push(next);
             }

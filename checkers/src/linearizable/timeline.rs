@@ -99,6 +99,7 @@ impl Timeline {
     }
 
     /// The empty set of slots.
+    #[inline]
     pub fn no_bits(&self) -> Bits {
         smallvec::smallvec![0; self.words]
     }
@@ -138,7 +139,7 @@ impl<K> Default for Antichains<K> {
 
 impl<K: Eq + std::hash::Hash> Antichains<K> {
     /// Adds a configuration. False if another one makes it redundant.
-    pub fn add(&mut self, key: K, used: &Used) -> bool {
+    pub fn add(&mut self, key: K, used: &[u32]) -> bool {
         let place = *self.places.entry(key).or_insert_with(|| {
             self.chains.push(SmallVec::new());
             self.chains.len() as u32 - 1
@@ -148,7 +149,7 @@ impl<K: Eq + std::hash::Hash> Antichains<K> {
             return false;
         }
         chain.retain(|other| !no_more(used, other));
-        chain.push(used.clone());
+        chain.push(Used::from_slice(used));
         true
     }
 
@@ -160,6 +161,7 @@ impl<K: Eq + std::hash::Hash> Antichains<K> {
 }
 
 /// Whether `a` uses no more operations than `b` of any class.
-fn no_more(a: &Used, b: &Used) -> bool {
+#[inline]
+fn no_more(a: &[u32], b: &[u32]) -> bool {
     a.iter().zip(b).all(|(a, b)| a <= b)
 }

@@ -37,6 +37,8 @@ struct Key<'a, S: Model> {
 
 /// The maximum number of configurations that a search visits before the caller is asked again.
 const TURN: u64 = 2_048;
+/// The depth-first search rarely turns back further than this number of operations. A small cache is faster.
+const WINDOW: u64 = 4_096;
 /// Keys with more operations are too long for the repeated searches that shrink a conflict.
 const LONG: usize = 5_000;
 
@@ -102,6 +104,8 @@ impl<'a, S: Model> Key<'a, S> {
             // While the depth-first search advances quickly, the sweep would only repeat its work.
             if found.is_none() && (dfs.most_ordered - before) * 16 < turn {
                 found = sweep.run(&mut space, sweep.spent + turn);
+            } else if before / WINDOW < dfs.most_ordered / WINDOW {
+                dfs.forget();
             }
             self.front = Some(dfs.front.max(sweep.front()));
             self.ordered = self.ordered.max(dfs.most_ordered);

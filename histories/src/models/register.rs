@@ -169,7 +169,9 @@ impl Content {
             (Content::Numbers(start), Some(Content::Numbers(numbers))) => {
                 numbers.starts_with(start)
             }
-            (Content::Number(_), _) => true,
+            (Content::Number(number), next) => {
+                next == Some(self) || Content::Numbers(Rc::new(vec![*number])).leads_to(seen)
+            }
             _ => false,
         }
     }

@@ -57,7 +57,7 @@ fn by_index(events: &[Event<'_>], reader: &mut Reader<'_>) -> impl Iterator<Item
 /// None if the map is no event, but for example a line of a log in JSON.
 fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<'t>>, Error> {
     let mut event = Event { line: map.line() as u32, ..Event::default() };
-    let (mut kind, mut time, mut is_mismatch) = ("", None, false);
+    let (mut kind, mut time, mut index, mut is_mismatch) = ("", None, None, false);
     for (name, value) in map.pairs() {
         match name.raw() {
             _ if is_nil(value) => {}
@@ -67,7 +67,7 @@ fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<
             "key" => event.key = Value::of(value),
             "value" => event.value = Value::of(value),
             "time" => time = Some(value),
-            "index" => event.index = value.raw().parse().ok(),
+            "index" => index = Some(value),
             "error" => is_mismatch = value.raw() == "mismatch",
             _ => {}
         }
@@ -78,8 +78,28 @@ fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<
         status => status?,
     };
     event.time = time.map(|time| reader.clock.read(time)).transpose()?;
-    reader.has_indices |= event.index.is_some();
+    if let Some(index) = index {
+        let number = Value::of(index).int().or_else(|| index.raw().parse().ok());
+        event.index =
+            Some(number.ok_or_else(|| Error::new(map.line(), "the index must be a whole number"))?);
+        reader.has_indices = true;
+    }
+    if matches!(event.f, "members" | "lead") {
+        as_write(&mut event);
+    }
     Ok(Some(event))
+}
+
+/// In an exported run, `members n1 n3` writes `[1 3]` to the key `members`, which clients can read. `lead` is alike.
+fn as_write(event: &mut Event<'_>) {
+    let number = |node: &Value| node.text().strip_prefix('n')?.parse().ok().map(Value::Int);
+    let nodes: Vec<Value> = event.value.items().iter().filter_map(number).collect();
+    let nodes = match nodes.as_slice() {
+        [] => return,
+        [node] => node.clone(),
+        _ => Value::List(nodes.into()),
+    };
+    (event.f, event.value) = ("write", Value::List([event.f.into(), nodes].into()));
 }
 
 /// How an event ends its operation. None for a call.

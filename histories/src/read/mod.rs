@@ -40,9 +40,6 @@ pub struct Reading {
     pub ignore: Vec<String>,
 }
 
-/// Operations in exported runs that change the cluster, but not the data.
-const ADMINISTRATIVE: [&str; 2] = ["members", "lead"];
-
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Format {
     JepsenEdn,
@@ -163,6 +160,7 @@ impl<'t> Reader<'t> {
         Reader { history, reading, clock, names, has_indices: false, orders_by_time: true }
     }
 
+    #[inline]
     fn name(&mut self, name: &'t str) -> Name {
         *self.names.entry(name).or_insert_with(|| {
             let plain = |name: &str| name.trim().trim_start_matches(':').to_lowercase();
@@ -170,8 +168,7 @@ impl<'t> Reader<'t> {
             Name {
                 number: self.history.names.number(&Value::from(name.as_str())),
                 verb: Verb::named(&name),
-                is_ignored: ADMINISTRATIVE.contains(&name.as_str())
-                    || self.reading.ignore.iter().any(|ignored| plain(ignored) == name),
+                is_ignored: self.reading.ignore.iter().any(|ignored| plain(ignored) == name),
             }
         })
     }

@@ -201,7 +201,7 @@ fn is_transaction(value: &Value) -> bool {
 /// The name of an operation that has none, from the value of its call.
 fn guess(value: &Value) -> &'static str {
     match value {
-        Value::List(steps) if steps.is_empty() || is_transaction(value) => "txn",
+        Value::List(steps) if steps.iter().all(|step| step.items().len() == 3) => "txn",
         Value::Nil => "read",
         Value::Map(_) if !value.get("amount").is_nil() => "transfer",
         Value::List(pair) if matches!(**pair, [Value::Int(_), Value::Int(_)]) => "cas",

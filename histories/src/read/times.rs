@@ -84,7 +84,14 @@ fn scaled(number: &str, unit: i64) -> Option<i64> {
 
 /// A time of RFC 3339, in nanoseconds since 1970. Without an offset, it is UTC.
 fn date(text: &str) -> Option<i64> {
-    let Datetime { date, time, offset } = text.replace(',', ".").parse().ok()?;
+    // ISO 8601 also allows a comma, and offsets such as +0100 and +01.
+    let mut text = text.replace(',', ".");
+    match text.as_bytes() {
+        [.., b'+' | b'-', _, _, b'0'..=b'9', _] => text.insert(text.len() - 2, ':'),
+        [.., b'+' | b'-', _, _] => text.push_str(":00"),
+        _ => {}
+    }
+    let Datetime { date, time, offset } = text.parse().ok()?;
     let (date, time) = (date?, time?);
     // In a year that starts in March, the leap day is the last one.
     let year = i64::from(date.year) - i64::from(date.month < 3);
@@ -96,15 +103,28 @@ fn date(text: &str) -> Option<i64> {
     seconds.checked_mul(SECOND)?.checked_add(time.nanosecond.unwrap_or(0).into())
 }
 
+/// A stable sort that takes linear time if each item is near its place, as in most logs.
+fn sort_by_time<T>(items: &mut [T], time: impl Fn(&T) -> i64) {
+    let mut moves = 0;
+    for at in 1..items.len() {
+        let now = time(&items[at]);
+        let later = items[..at].iter().rev().take_while(|other| time(other) > now).count();
+        moves += later;
+        if moves > 16 * items.len() {
+            return items.sort_by_cached_key(time);
+        }
+        items[at - later..=at].rotate_right(1);
+    }
+}
+
 /// Gives calls and returns their positions by time. At the same time, calls come first: the operations may have
 /// overlapped.
 pub fn order(history: &mut History) {
     let all = &mut history.operations;
-    // Operations are large, so only their times are moved while they are sorted.
-    all.sort_by_cached_key(|one| one.times[0]);
+    sort_by_time(all, |one| one.times[0]);
     let ended = all.iter().zip(0..).filter(|(one, _)| one.end != NEVER);
     let mut ends: Vec<(i64, usize)> = ended.map(|(one, index)| (one.times[1], index)).collect();
-    ends.sort_unstable();
+    sort_by_time(&mut ends, |(time, _)| *time);
     let (mut called, mut place) = (0, 0);
     for end in ends.into_iter().map(Some).chain([None]) {
         let time = end.map_or(i64::MAX, |(time, _)| time);

@@ -60,9 +60,20 @@ fn indices_or_times_give_the_order() {
 }
 
 #[test]
+fn json_lines_may_have_any_order_and_escapes() {
+    let line = |at: usize| {
+        let (op, text) = [("write", r#"\"é😀"#), ("read", r"\u0022\u00e9\ud83d\ude00")][at % 2];
+        format!(r#"{{"client":0,"op":"{op}","value":"{}{text}","start":{at},"end":{at}}}"#, at / 2)
+    };
+    let checked = judged(&(0..200).map(|at| line(at * 77 % 200) + "\n").collect::<String>());
+    assert_eq!(checked.verdict, Verdict::Holds, "{checked:?}");
+}
+
+#[test]
 fn times_have_many_forms() {
     for (early, late) in [
         ("1", "1.5"),
+        ("\"2025-01-31T12:00:00+0100\"", "\"2025-01-31T10:00:01-01\""),
         ("5e-6", "1e-5"),
         ("1738324800.000000001", "1738324800.000000002"),
         ("1738324800000.25", "1738324800000.5"),

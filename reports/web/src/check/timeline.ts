@@ -95,10 +95,14 @@ export class Timeline {
     const svg = draw("svg", { width: "100%", height }, ...this.axis(height), crowd);
     for (const [client, y] of rows) svg.append(draw("text", { x: 8, y: y + 15 }, fitted(/^\d+$/.test(client) ? `client ${client}` : client, LEFT - 8)));
     let shape = "";
-    for (const bar of visible) {
+    // For each row: where the bar to the right starts.
+    const taken = new Map<number, number>();
+    for (const bar of visible.reverse()) {
       const [call, end] = this.interval(bar);
       const [x, y, width] = [this.x(call), rows.get(bar.operation.client)!, this.x(end) - this.x(call)];
-      if (visible.length <= DETAILED || this.conflict.has(bar.operation.index)) svg.append(this.bar(bar, x, y, Math.max(width, 3)));
+      const gap = (taken.get(y) ?? LEFT + this.width) - x - width;
+      taken.set(y, x);
+      if (visible.length <= DETAILED || this.conflict.has(bar.operation.index)) svg.append(this.bar(bar, x, y, Math.max(width, 3), gap));
       else shape += `M${x.toFixed(1)} ${y}v${BAR}h${(width + 0.3).toFixed(1)}v-${BAR}z`;
     }
     crowd.setAttribute("d", shape);
@@ -119,11 +123,12 @@ export class Timeline {
     return parts;
   }
 
-  private bar({ operation, status }: Bar, x: number, y: number, width: number): SVGElement {
+  private bar({ operation, status }: Bar, x: number, y: number, width: number, gap: number): SVGElement {
     const position = this.order.get(operation.index);
     const mark = this.conflict.has(operation.index) ? "conflict" : position === undefined ? "" : "ordered";
     const text = position === undefined ? operation.text : `${operation.text}  #${position}`;
-    const label = draw("text", { x: x + 4, y: y + 15 }, fitted(text, width - 6));
+    const isBeside = gap > width && fitted(text, width - 10) !== text;
+    const label = draw("text", { x: x + 4 + (isBeside ? width : 0), y: y + 15 }, fitted(text, (isBeside ? gap : width) - 10));
     const group = draw("g", { class: `op ${status} ${mark}` }, draw("rect", { x, y, width, height: BAR, rx: 3 }), label);
     group.addEventListener("pointermove", (event) => showTip(event, [text, `client ${operation.client}, ${place(operation)}`]));
     group.addEventListener("pointerleave", hideTip);
