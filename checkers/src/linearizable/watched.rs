@@ -98,6 +98,8 @@ impl<'a, S: Model> Key<'a, S> {
         let mut dfs = Dfs::new(&timeline, &mut space);
         let mut sweep = Sweep::new(&timeline, &space);
         let budget = budget + 64 * self.seen.len() as u64;
+        // Looking at a window takes linear time, so it waits until the search has stalled for about as long.
+        let (mut stalled, patience) = (0, 4 + self.seen.len() as u64 / (16 * TURN));
         loop {
             let (turn, before) = (dfs.spent.clamp(64, TURN), dfs.most_ordered);
             let mut found = dfs.run(&mut space, dfs.spent + turn);
@@ -108,12 +110,34 @@ impl<'a, S: Model> Key<'a, S> {
                 dfs.forget();
             }
             self.front = Some(dfs.front.max(sweep.front()));
+            stalled = if dfs.most_ordered == before { stalled + 1 } else { 0 };
+            if stalled == patience && self.is_long() && self.broken_window(initial).is_some() {
+                found = Some(false);
+            }
             self.ordered = self.ordered.max(dfs.most_ordered);
             self.verdict = found.map_or(Verdict::Unknown, verdict);
             if found.is_some() || dfs.spent + sweep.spent >= budget || !go_on(self.ordered) {
                 return;
             }
         }
+    }
+
+    /// A write shortly before the front, the state after it, and the operations from there to the front, if these alone
+    /// have no order. The write replaces the whole value, so what ended before it does not matter.
+    fn broken_window(&self, initial: &S) -> Option<(Seen<'a, S>, S, Vec<Seen<'a, S>>)> {
+        let seen = until(&self.seen, self.front?);
+        let writes = |one: &&Seen<'a, S>| {
+            one.required() && matches!(S::access(one.act.op), Access::Write(_))
+        };
+        [1, 16, 256].into_iter().find_map(|distance| {
+            let write = *seen.iter().rev().skip(distance).find(writes)?;
+            let later = seen.iter().filter(|one| one.ret > write.call && one.index != write.index);
+            let later = later
+                .filter_map(|one| if one.call > write.ret { Some(*one) } else { one.relaxed() });
+            let (later, mut state) = (later.collect::<Vec<_>>(), initial.clone());
+            state.apply(write.act.op);
+            explain::is_broken(&state, &later).then_some((write, state, later))
+        })
     }
 
     fn is_long(&self) -> bool {
@@ -133,10 +157,18 @@ impl<'a, S: Model> Key<'a, S> {
         if is_unique && (!self.is_long() || lists::conflict(history, seen, place).is_some()) {
             return explain::conflict(initial, history, seen, place);
         }
-        stale_read(history, seen, place).unwrap_or_else(|| match self.is_long() {
-            true => open(history, seen, place),
-            false => explain::plain_conflict(initial, history, seen, place),
-        })
+        if let Some(stale) = stale_read(history, seen, place) {
+            return stale;
+        }
+        if !self.is_long() {
+            return explain::plain_conflict(initial, history, seen, place);
+        }
+        let Some((write, state, later)) = self.broken_window(initial) else {
+            return open(history, seen, place);
+        };
+        let (mut fewest, sentence) = explain::plain_conflict(&state, history, &later, place);
+        fewest.insert(0, write);
+        (fewest, format!("after {}, {sentence}", S::cite(&history[write.index])))
     }
 
     /// Whether each value has one writer until `place`. Only then can a sentence say which write a read saw.
@@ -202,4 +234,55 @@ fn open<'a, S: Model>(history: &[Operation<S>], seen: &[Seen<'a, S>], place: u64
         S::cite(&history[last.index])
     );
     (seen.iter().filter(overlaps).copied().collect(), sentence)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::cas_register::{CasOp, CasRegister};
+    use sim_core::history::History;
+    use sim_core::{Ending, NodeId, RequestId, Rng, Service, Time};
+
+    /// Four clients use a correct register, and some results get lost.
+    fn linearizable(rng: &mut Rng) -> History<CasRegister> {
+        let (mut history, mut register) = (History::new(), CasRegister(None));
+        let mut clients = [None; 4];
+        for number in 0..120 {
+            let (client, value) = (rng.index(4), rng.below(3) as i64);
+            clients[client] = match clients[client] {
+                None => {
+                    let id = RequestId { client: NodeId::client(client as u32), number };
+                    let op = [CasOp::Read, CasOp::Write(value), CasOp::Cas(1, value)][rng.index(3)];
+                    history.invoke(id, op, Time::ZERO);
+                    Some((id, op, None))
+                }
+                Some((id, op, None)) => Some((id, op, Some(register.apply(&op)))),
+                Some((id, _, Some(reply))) => {
+                    let ending =
+                        if rng.below(12) == 0 { Ending::Unknown } else { Ending::Ok(reply) };
+                    history.ret(id, ending, Time::ZERO);
+                    None
+                }
+            };
+        }
+        history
+    }
+
+    #[test]
+    fn no_window_and_no_read_of_a_linearizable_history_is_blamed() {
+        for seed in 0..200 {
+            let history = linearizable(&mut Rng::named(0, seed)).operations;
+            let seen = seen::by_key(&history).remove(&0).unwrap();
+            for place in seen.iter().filter(|one| one.required()).map(|one| one.ret) {
+                let key = Key {
+                    seen: seen.clone(),
+                    verdict: Verdict::Unknown,
+                    front: Some(place),
+                    ordered: 0,
+                };
+                assert!(key.broken_window(&CasRegister(None)).is_none(), "seed {seed}");
+                assert!(stale_read(&history, &seen, place).is_none(), "seed {seed}");
+            }
+        }
+    }
 }

@@ -51,6 +51,8 @@ fn after(place: u64) -> u64 {
 /// Decides one key by its zones.
 pub fn judge<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Zones {
     let mut values = FxHashMap::<S::Reply, u32>::default();
+    // Growing the table takes much of the time for a long history.
+    values.reserve(seen.len() / 2);
     let mut zones = Vec::new();
     let write = |position, call: u64, ret: u64| Zone {
         write: position,

@@ -98,7 +98,7 @@ fn recognise(text: &str) -> Result<Format, Error> {
     /// A damaged map can reach to the end of the file, so only a few are tried.
     const DAMAGED: usize = 20;
     let (mut parser, mut errors) = (Parser::new(text), Vec::new());
-    let mut rest = text;
+    let (mut rest, mut may_be_edn) = (text, false);
     for (number, line) in (1..).zip(text.split_inclusive('\n')) {
         let start = line.trim_start_matches([' ', '\t', '[', '(']);
         let here = &rest[line.len() - start.len()..];
@@ -106,14 +106,21 @@ fn recognise(text: &str) -> Result<Format, Error> {
         if records::starts_map(start) && errors.len() < DAMAGED {
             parser.restart(here, number);
             parser.expect_json(records::is_json(here));
-            match parser.value().map(|map| format_of(map?, records::is_json(here))) {
-                Ok(Some(format)) => return Ok(format),
-                Ok(None) => {}
-                Err(error) => errors.push(error),
+            match parser.value() {
+                Ok(Some(map)) => match format_of(map, records::is_json(here)) {
+                    // A console log starts with the settings of its test, which can have events without a process.
+                    Some(Format::JepsenEdn) if map.get("process").is_none() => may_be_edn = true,
+                    Some(format) => return Ok(format),
+                    None => {}
+                },
+                other => errors.extend(other.err()),
             }
         } else if columns(line).is_some_and(|[_, kind, ..]| kind == ":invoke") {
             return Ok(Format::JepsenText);
         }
+    }
+    if may_be_edn {
+        return Ok(Format::JepsenEdn);
     }
     let what = if text.trim().is_empty() { "the file is empty" } else { "no operation was found" };
     let expected = "expected events such as {:process 0, :type :invoke, :f :read}, or lines such as \

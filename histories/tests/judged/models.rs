@@ -81,6 +81,8 @@ fn a_long_history_with_repeated_values_has_a_short_conflict() {
         judged(&serial(&("write 1; read 1; write 2; ".repeat(10_000) + "read 1; write 3")));
     assert_eq!(lines(&checked), [29_998, 30_000, 30_001]);
     assert_eq!(checked.order, Vec::from_iter(0..30_000));
+    let swapped = judged(&serial(&("write 1; write 2; ".repeat(5_000) + "cas [1 3]")));
+    assert_eq!(lines(&swapped), [10_000, 10_001]);
 }
 
 #[test]

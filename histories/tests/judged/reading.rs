@@ -50,6 +50,13 @@ fn all_formats_give_the_same_conflict() {
 }
 
 #[test]
+fn the_settings_at_the_start_of_a_log_are_no_events() {
+    let log = "{:generator\n ({:type :info, :f :start})}\n".to_owned()
+        + &stale("INFO jepsen.util: $P :$T :$F $V");
+    assert_eq!(lines(&judged(&log)), [3, 5, 7]);
+}
+
+#[test]
 fn indices_or_times_give_the_order() {
     let reversed = stale(EDN).lines().rev().collect::<Vec<_>>().join("\n");
     assert_eq!(lines(&judged(&reversed)), [6, 4, 2]);
