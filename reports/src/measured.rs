@@ -8,7 +8,7 @@ use results::measure::MEASURES;
 use results::summary::{MeasureSummary, Summary};
 
 /// The measures that every report shows, and what they mean in a few words.
-const SHOWN: [(&str, &str); 9] = [
+const SHOWN: [(&str, &str); 10] = [
     ("failover", "from a lost leader to the next commit"),
     ("election-time", "from a lost leader to the next leader"),
     ("latency", "from a request to its answer"),
@@ -17,6 +17,7 @@ const SHOWN: [(&str, &str); 9] = [
     ("in-doubt", "from a yes vote to the known outcome"),
     ("lock-wait", "waiting for locks of other transactions"),
     ("takeover-time", "from a stopped holder to the next one"),
+    ("full-detection", "from a crash until all nodes know"),
     ("spread-time", "from an update to its last arrival"),
 ];
 

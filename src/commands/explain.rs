@@ -21,7 +21,8 @@ pub fn run(app: &App, args: &Explain) -> Exit {
         let same = names.iter().find(|name| near::is_same(name, what))?;
         find(app, same)
     });
-    if let Some(text) = found.or_else(|| listed(app, what)) {
+    // A scenario without its folder comes last: `crash` is the fault, and not `swim/crash`.
+    if let Some(text) = found.or_else(|| listed(app, what)).or_else(|| scenario(what)) {
         app.say(&text);
         return Exit::Held;
     }
@@ -88,7 +89,8 @@ fn find(app: &App, what: &str) -> Option<String> {
         let shipped = scenario(what).map(|shipped| format!("\n\n{shipped}")).unwrap_or_default();
         return Some(text + &shipped);
     }
-    if let Some(text) = scenario(what).or_else(|| variant(app, what)) {
+    if let Some(text) = scenario(what).filter(|_| what.contains('/')).or_else(|| variant(app, what))
+    {
         return Some(text);
     }
     if let Some(kind) = FaultKind::named(what) {

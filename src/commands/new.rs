@@ -86,7 +86,8 @@ fn scenario(entry: &dyn Entry) -> String {
     let (least, most) = (*entry.sizes().start(), *entry.sizes().end());
     let load = entry.loads().first().copied().unwrap_or_default();
     // The values are padded, so that the comments behind them stay in one column.
-    text.replace("NAME", &format!("{:<24}", format!("{:?}", entry.name())))
+    text.replace("SIDES", if most == 1 { "\"all | clients\"  " } else { "\"minority | rest\"" })
+        .replace("NAME", &format!("{:<24}", format!("{:?}", entry.name())))
         .replace("LOAD", &format!("{:<27}", format!("{load:?}")))
         .replace("SIZE", &format!("{:<24}", 5.clamp(least, most)))
         .replace("SECTION", &format!("{:<35}", format!("[{}]", entry.name())))
@@ -131,7 +132,7 @@ for   = "3s"                        # then the node restarts from its disk
 
 [[faults]]
 at  = "10s"
-cut = "minority | rest"             # no message passes between the two sides
+cut = SIDES             # no message passes between the two sides
 for = "2s"
 
 # [nemesis]                         # adds random faults

@@ -35,8 +35,8 @@ fn what_is_wrong_is_shown_where_it_stands() {
     assert_snapshot!("swarm_wrong_value", swarm("raft.reads = [\"log\", \"lgo\"]"));
     assert_snapshot!("swarm_no_list", swarm("network.loss = \"5%\""));
     // The list of keys ends with the protocols that only some builds have.
-    let unknown =
-        swarm("titel = [\"a\", \"b\"]").replace(", zab", "").replace(", etcd, keeper", "");
+    let unknown = swarm("titel = [\"a\", \"b\"]");
+    let unknown = unknown.split_inclusive("read-one-write-all").next().unwrap_or_default();
     assert_snapshot!("swarm_no_key", unknown);
     let nemesis = "[nemesis]\nswarm = true\nmoments = [\"sends vot\"]\n[[faults]]";
     assert_snapshot!("swarm_no_moment", refusal("[[faults]]", nemesis));

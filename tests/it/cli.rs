@@ -123,8 +123,8 @@ fn what_new_writes_runs_and_is_never_written_over() {
     }
     room.run("new raft.toml").refused();
     assert_snapshot!("new", room.run("new --protocol raft").out);
-    let said = room.run("new --protocol zookeeper").refused();
-    assert!(said.err.starts_with("error: there is no protocol `zookeeper`; there are raft"));
+    let said = room.run("new --protocol spanner").refused();
+    assert!(said.err.starts_with("error: there is no protocol `spanner`; there are raft"));
 }
 
 pub fn validator(room: &Room, what: &str) -> jsonschema::Validator {

@@ -20,6 +20,6 @@ protocols::planted_bugs! {
         "The detector aborts all transactions of a deadlock, although one is enough.",
         "negative of the choice of a single victim";
     VictimKeepsLocks "victim-keeps-locks" ["live-again"] []
-        "An aborted transaction keeps its locks, so that the same deadlock occurs again.",
+        "An aborted transaction keeps its locks, so that other transactions cannot continue.",
         "negative of the roll-back of a victim";
 }

@@ -28,7 +28,21 @@ use results::measure::Unit;
 use results::outcome::Verdict;
 
 /// The measures that a short report shows, in this order.
-const SHOWN: [&str; 16] = [
+const SHOWN: [&str; 30] = [
+    "late-writes",
+    "refused-writes",
+    "double-holders",
+    "takeover-time.p50",
+    "completed",
+    "deadlock-time.p50",
+    "locks-per-commit",
+    "false-deaths",
+    "first-detection.p50",
+    "unserved-calls",
+    "unserved",
+    "overdraft",
+    "oversold-seats",
+    "lost-likes",
     "latency.p50",
     "latency.p99",
     "ok",
