@@ -44,7 +44,10 @@ pub fn columns(line: &str) -> Option<[&str; 4]> {
         ) {
             (process, rest) = word(rest);
         }
-        (process, rest) = word(rest.strip_prefix(" - ").unwrap_or(rest));
+        (process, rest) = word(rest);
+        if process == "-" {
+            (process, rest) = word(rest);
+        }
     }
     let (kind, rest) = word(rest);
     let (f, rest) = word(rest);

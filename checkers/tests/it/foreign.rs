@@ -52,3 +52,12 @@ fn errors_name_the_line_and_what_is_expected() {
     let error = porcupine::text_kv("{:process 0, :type :invoke, :f :get}").unwrap_err().to_string();
     assert!(error.contains("no `:key`"));
 }
+
+#[test]
+fn any_white_space_separates_the_columns_of_a_log() {
+    for space in [" ", "  ", "\t"] {
+        let line = "INFO jepsen.util - 0 :invoke :write 1".replace(' ', space);
+        let history = checkers::foreign::jepsen_log::cas_register(&line).expect("one event");
+        assert_eq!(history.operations.len(), 1, "{line}");
+    }
+}
