@@ -378,6 +378,10 @@ pub struct List {
     /// List only entries of this protocol
     #[arg(long, value_name = "P")]
     pub protocol: Option<String>,
+
+    /// Group scenarios by the question that they answer [default: only in a terminal]
+    #[arg(long)]
+    pub by_topic: bool,
 }
 
 /// What `list` can show. The comments are the texts that `list` without an argument prints.

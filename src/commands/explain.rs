@@ -61,7 +61,7 @@ fn names(app: &App) -> Vec<String> {
 fn listed(app: &App, what: &str) -> Option<String> {
     let kinds = [Kind::Targets, Kind::Events, Kind::Workloads, Kind::Exports];
     let kinds = kinds.into_iter().zip(["target", "event", "workload", "export"]);
-    let args = List { what: None, protocol: None };
+    let args = List { what: None, protocol: None, by_topic: false };
     let mut lines = Vec::new();
     for (kind, called) in kinds {
         for row in super::list::rows(app, &args, kind) {

@@ -25,7 +25,7 @@ pub fn run(app: &App, args: &List) -> Exit {
         return Exit::Held;
     }
     match args.what {
-        Some(Kind::Scenarios) if std::io::stdout().is_terminal() || app.manner.verbose => {
+        Some(Kind::Scenarios) if std::io::stdout().is_terminal() || args.by_topic => {
             app.say(&by_topic(&rows, args.protocol.is_none() && program::name() == "splitbrain"));
         }
         _ => app.say(&table(&rows)),

@@ -71,7 +71,7 @@ fn impossible_options_of_clients_are_refused() {
 
 #[test]
 fn scenarios_are_listed_under_their_questions() {
-    let out = lines(&Room::new(), "list scenarios --verbose");
+    let out = lines(&Room::new(), "list scenarios --by-topic");
     let section =
         out.split("\n\n").find(|part| part.starts_with("Which distributed lock is safe?"));
     assert!(

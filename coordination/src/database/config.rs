@@ -9,7 +9,7 @@ use sim_core::{Span, SpanRange};
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// If true, transactions take no locks, and check at their end that nothing has changed that they read.
+    /// If true, transactions take no locks, and check at their end that the rows they read are unchanged.
     pub optimistic: bool,
     /// What the database does about deadlocks.
     pub deadlocks: Deadlocks,

@@ -16,4 +16,7 @@ protocols::planted_bugs! {
     TokenNotStored "token-not-stored" ["fenced"] [Crash Pause]
         "The storage keeps the newest fencing token only in memory.",
         "negative of Kleppmann, \"How to do distributed locking\", 2016";
+    AsksOnce "asks-once" ["writes-again"] [Cut]
+        "A candidate does not ask for the lease again if its request was not answered.",
+        "negative of the rule that a lease can be taken after it has expired";
 }

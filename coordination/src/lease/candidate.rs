@@ -54,7 +54,9 @@ impl Candidate {
         match (timer, self.leads) {
             (Timer::Ask, _) => {
                 ctx.send(GRANTOR, Message::Acquire(ctx.now()));
-                ctx.set_timer(Timer::Ask, self.config.retry);
+                if !self.config.has(Bug::AsksOnce) {
+                    ctx.set_timer(Timer::Ask, self.config.retry);
+                }
             }
             // A check of the lease here would not help: the process could pause right after it.
             (Timer::Work, Some(epoch)) => {

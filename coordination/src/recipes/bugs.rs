@@ -9,6 +9,9 @@ protocols::planted_bugs! {
     WatchesHolder "watches-holder" ["no-herd"] []
         "All waiting clients watch the first key of the queue, so that its end wakes the herd.",
         "Hunt and others, \"ZooKeeper\", 2010, section 2.4: simple locks";
+    SortsByName "sorts-by-name" ["first-come"] []
+        "Clients sort the queue by the names of the keys, and not by the revisions that created them.",
+        "negative of ZooKeeper recipes, \"Locks\": the lowest sequence number has the lock";
     EntersWithoutCheck "enters-without-check" ["mutual-exclusion"] [Cut]
         "A client takes the lock when the key before its own is gone, without listing the queue again.",
         "ZooKeeper recipes, \"Locks\": after the notification, go to step 2";

@@ -107,7 +107,7 @@ pub enum Direct {
     Write(Dc, u64),
 }
 
-/// For whom an instance queries its database.
+/// Why an instance queries its database.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Asker {
     /// For the synthetic check that started at this time.

@@ -62,7 +62,7 @@ impl Collector {
             let why_not = self
                 .reasons
                 .get(property)
-                .map_or("no client did what it is about", |(_, why)| why.as_str());
+                .map_or("the clients did nothing that this check covers", |(_, why)| why.as_str());
             let measured = match (kept.seeds, kept.not_judged) {
                 (_, 0) => String::new(),
                 (0, _) if kept.missed_by.is_none() => format!("never judged: {why_not}"),

@@ -127,6 +127,12 @@ impl Mutex {
         let blocks = |entry: &&Entry| !self.is_reader || entry.value != READER;
         let blocker = if api.has(Bug::WatchesHolder) {
             before.iter().find(blocks)
+        } else if api.has(Bug::SortsByName) {
+            queue
+                .iter()
+                .filter(blocks)
+                .filter(|entry| entry.key < key)
+                .max_by_key(|entry| &entry.key)
         } else if api.has(Bug::ReaderChecksNeighbour) {
             before.last().filter(blocks)
         } else {
