@@ -4,10 +4,6 @@ use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-#[path = "src/library/topics.rs"]
-#[allow(dead_code, reason = "the questions are for the library")]
-mod topics;
-
 fn main() -> io::Result<()> {
     let root = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("library");
     println!("cargo::rerun-if-changed={}", root.display());
@@ -20,9 +16,6 @@ fn main() -> io::Result<()> {
     for file in files {
         let name = file.strip_prefix(&root).unwrap_or(&file).with_extension("");
         let name = name.to_string_lossy().replace('\\', "/");
-        if topics::topic(&name).is_some_and(|topic| topic.missing_feature().is_some()) {
-            continue;
-        }
         let path = file.to_string_lossy().into_owned();
         let _ = writeln!(code, "    Shipped {{ name: {name:?}, text: include_str!({path:?}) }},");
     }

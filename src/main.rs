@@ -1,4 +1,4 @@
-//! The program `splitbrain`. `args.rs` defines its commands and options, and `commands/` has one file for each command.
+//! The program `splitbrain`. Its code is in `cli/`.
 
 use std::process::ExitCode;
 

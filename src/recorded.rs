@@ -106,7 +106,7 @@ impl Check<'_> {
             Ok(checked) if checked.verdict == Verdict::Holds => {}
             Ok(checked) => panic!(
                 "{}",
-                reports::checked::text(&checked, Colour::Never, crate::terminal::WIDTH)
+                reports::checked::text(&checked, Colour::Never, crate::cli::terminal::WIDTH)
             ),
             Err(error) => panic!("cannot judge the history: {error}"),
         }

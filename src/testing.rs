@@ -1,10 +1,11 @@
 //! Search for failures, and run scenarios from your own code.
 //!
-//! [`fuzz`] is the short way, for use in `cargo test`. To run a scenario file, [`read`] it, and make a [`Course`]
+//! [`fuzz()`] is the short way, for use in `cargo test`. To run a scenario file, [`read`] it, and make a [`Course`]
 //! for its protocol: it runs one seed or many. [`hunt`] checks that a planted bug is found.
 
-#[doc(inline)]
-pub use crate::{Fuzz, fuzz};
+mod fuzz;
+
+pub use fuzz::{Fuzz, fuzz};
 #[doc(inline)]
 pub use protocols::{Catalogue, Entry, Ran};
 #[doc(inline)]

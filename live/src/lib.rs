@@ -10,7 +10,7 @@ pub mod lessons;
 
 use captions::Caption;
 use changes::Act;
-use protocols::{Catalogue, Entry, Job};
+use common::{Catalogue, Entry, Job};
 use reports::page::About;
 use reports::page::live;
 use scenarios::explicit::explicit;

@@ -8,7 +8,7 @@ use crate::campaign::corpus::Input;
 use crate::campaign::{self, Portion, Search, Target, Watch};
 use crate::format::Scenario;
 use crate::run::{Course, Extras};
-use protocols::{BugAbout, Catalogue, Entry};
+use common::{BugAbout, Catalogue, Entry};
 use rayon::prelude::*;
 use sim_core::outcome::{Outcome, Verdict};
 use std::ops::Range;

@@ -5,7 +5,7 @@
 
 use crate::format::{Count, FaultLine, LineLasts, Scenario, Wait};
 use crate::nemesis;
-use protocols::{Entry, Options};
+use common::{Entry, Options};
 use sim_core::fault::{FaultId, Lasts, Moment, Plan, Strike};
 use sim_core::random::{Rng, Stream, key};
 use sim_core::{Span, Time};

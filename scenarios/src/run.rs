@@ -8,7 +8,7 @@ use crate::format::{self, Bound, Choices, Clients, Expect, Scenario, Subject, Wa
 use crate::nemesis::{self, Field};
 use crate::plan;
 use crate::tally::Collector;
-use protocols::{Catalogue, Entry, Job, Options, Ran};
+use common::{Catalogue, Entry, Job, Options, Ran};
 use rayon::prelude::*;
 use sim_core::fault::{FaultKind, Plan};
 use sim_core::outcome::Outcome;

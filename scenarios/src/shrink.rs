@@ -38,7 +38,7 @@ use crate::explicit::explicit;
 use crate::format::{Count, LineLasts, Scenario};
 use crate::run::{Case, Course, Extras};
 use bench::Bench;
-use protocols::{Catalogue, Job};
+use common::{Catalogue, Job};
 use rayon::prelude::*;
 use sim_core::fault::FaultId;
 use sim_core::outcome::{Outcome, Verdict};

@@ -2,8 +2,8 @@
 
 /// The names that scenarios may use.
 #[deprecated(note = "renamed to `protocols::Catalogue`")]
-pub type Words = protocols::Catalogue;
+pub type Words = common::Catalogue;
 
 /// One protocol of the catalogue.
 #[deprecated(note = "use `protocols::Entry`")]
-pub type Spoken = &'static dyn protocols::Entry;
+pub type Spoken = &'static dyn common::Entry;

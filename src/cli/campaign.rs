@@ -1,11 +1,11 @@
 //! What `fuzz` and `merge` share: the scenarios to search, and the report of the results.
 
-use crate::commands::{App, Exit};
-use crate::files::write_whole;
-use crate::finds::{Finds, shape_of};
-use crate::names;
-use crate::sources::{self, Source};
-use crate::strict;
+use crate::cli::commands::{App, Exit};
+use crate::cli::failure_store::{Finds, shape_of};
+use crate::cli::files::write_whole;
+use crate::cli::names;
+use crate::cli::sources::{self, Source};
+use crate::cli::strict;
 use protocols::Catalogue;
 use reports::known::Known;
 use scenarios::campaign::share::{Hunted, Share};

@@ -1,7 +1,7 @@
 //! The corpus on disk: inputs that reached new states in earlier searches, one file for each target. It is a cache: if
 //! a file is missing or invalid, the search finds such inputs again.
 
-use crate::files::write_whole;
+use crate::cli::files::write_whole;
 use scenarios::campaign::corpus::Found;
 use scenarios::failure::hex;
 use scenarios::format::limits;

@@ -5,10 +5,10 @@
 //! kept, whichever is found first. The file of an earlier campaign stays if it still replays and needs no more faults.
 //! No file that existed before is ever deleted without a replacement.
 
-use crate::commands::{App, about_property};
-use crate::files::write_whole;
-use crate::program;
-use crate::report::{self, layout};
+use crate::cli::commands::{App, about_property};
+use crate::cli::files::write_whole;
+use crate::cli::program;
+use crate::cli::report::{self, layout};
 use reports::typical::{self, Candidate};
 use reports::words::join;
 use reports::{Layout, json, story, text};

@@ -1,6 +1,6 @@
 //! The measurements of each run, collected during the runs and written to a file at the end.
 
-use crate::files::{is_standard, write_whole};
+use crate::cli::files::{is_standard, write_whole};
 use reports::measures;
 use scenarios::measured::of_run;
 use sim_core::measured::{Measured, MeasuredRuns};

@@ -3,8 +3,8 @@
 //! `RAFT` means `raft`, and `raft/vote-not-persisted` means the bug `vote-not-persisted`, because `list bugs` prints it
 //! so. An unknown name is an error that suggests the nearest names.
 
-use crate::args::Command;
-use crate::{campaign, near, optional, program};
+use crate::cli::args::Command;
+use crate::cli::{campaign, near, program};
 use protocols::{Catalogue, Entry};
 
 /// Corrects the names in the arguments of a command.
@@ -67,9 +67,6 @@ pub fn protocol(catalogue: Catalogue, name: &str) -> Result<&'static dyn Entry, 
     let found = catalogue.get(name);
     let found = found.or_else(|| catalogue.iter().find(|one| near::is_same(one.name(), name)));
     found.ok_or_else(|| {
-        if let Some(help) = optional::help(name) {
-            return help;
-        }
         let known: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
         let help = near::did_you_mean(name, known.iter().copied());
         let help = help.unwrap_or_else(|| format!("there are {}", known.join(", ")));

@@ -2,8 +2,8 @@
 
 #![allow(clippy::disallowed_methods)] // the command may look at its arguments
 
-use crate::args::{Cli, EXIT_CODES};
-use crate::{program, sources, terminal};
+use crate::cli::args::{Cli, EXIT_CODES};
+use crate::cli::{program, sources, terminal};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{ColorChoice, CommandFactory as _, FromArgMatches as _};
 use protocols::Catalogue;

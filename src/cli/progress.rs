@@ -4,7 +4,7 @@
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)] // the command may look at the real clock
 
-use crate::terminal;
+use crate::cli::terminal;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use reports::words::count;
 use sim_core::Span;

@@ -1,11 +1,11 @@
 //! Known failures, which run before anything else: the failure files of a directory, and the regression scenarios that
 //! `shrink` has written.
 
-use crate::commands::replay::Kept;
-use crate::commands::{App, Exit, on_cores};
-use crate::report::layout;
-use crate::sources::{self, Source};
-use crate::{names, program};
+use crate::cli::commands::replay::Kept;
+use crate::cli::commands::{App, Exit, on_cores};
+use crate::cli::report::layout;
+use crate::cli::sources::{self, Source};
+use crate::cli::{names, program};
 use protocols::Entry;
 use reports::known::{Fate, Kind, Known};
 use scenarios::failure::Replayed;

@@ -1,9 +1,9 @@
 //! Reports of a single run: an HTML page, and the formats of other tools. Also the layout of all reports.
 
-use crate::args::Export;
-use crate::commands::{App, about_property};
-use crate::files::write_whole;
-use crate::{program, terminal};
+use crate::cli::args::Export;
+use crate::cli::commands::{App, about_property};
+use crate::cli::files::write_whole;
+use crate::cli::{program, terminal};
 use reports::export::{self, Shown};
 use reports::page::{About, page};
 use reports::{Colour, Layout, story};

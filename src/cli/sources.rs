@@ -1,6 +1,6 @@
 //! Finds scenarios: files, shipped ones, and standard input.
 
-use crate::{files, near, optional, program};
+use crate::cli::{files, near, program};
 use protocols::Catalogue;
 use scenarios::format::{self, Scenario, limits};
 use scenarios::library::{self, LIBRARY, Shipped};
@@ -104,7 +104,7 @@ pub fn read(
 ) -> Result<Source, String> {
     let shown = if name == files::STANDARD { "standard input" } else { name };
     let scenario = format::read(bytes, shown, &catalogue)
-        .map_err(|problems| optional::with_help(program::in_hints(&problems.render(colour))))?;
+        .map_err(|problems| program::in_hints(&problems.render(colour)))?;
     let text = format::text_of(bytes).into_owned();
     let (name, scenario) = scenario.called(name);
     Ok(Source { name: name.to_owned(), text, scenario })
@@ -143,9 +143,6 @@ fn unknown(catalogue: Catalogue, what: &str) -> String {
                 "`{what}` is a protocol, not a scenario; to write one: {program} new {name}"
             ),
         };
-    }
-    if let Some(help) = optional::help(what) {
-        return help;
     }
     let files = neighbours(what);
     let names = LIBRARY.iter().map(|shipped| shipped.name);

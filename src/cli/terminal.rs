@@ -5,7 +5,7 @@
 
 #![allow(clippy::disallowed_methods)] // the command may look at its environment
 
-use crate::args::Color;
+use crate::cli::args::Color;
 use anstream::stream::RawStream;
 use std::io::{IsTerminal as _, Write as _};
 

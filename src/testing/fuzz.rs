@@ -15,10 +15,10 @@
 
 #![allow(clippy::disallowed_methods)] // the environment says what a test replays
 
-use crate::args::Seeds;
-use crate::files::write_whole;
-use crate::finds::{Find, Finds};
-use crate::regress::plants_others;
+use crate::cli::args::Seeds;
+use crate::cli::failure_store::{Find, Finds};
+use crate::cli::files::write_whole;
+use crate::cli::regress::plants_others;
 use protocols::catalogue::Named;
 use protocols::{Catalogue, Entry, Protocol};
 use scenarios::campaign::{self, Portion, Run, Search, Target, Watch};

@@ -461,15 +461,3 @@ fn exit_codes_tell_what_happened() {
     room.run("run missed.toml nothing.toml").ended(2);
     // Exit code 4 is tested with edited failure files.
 }
-
-#[cfg(not(feature = "coordination"))]
-#[test]
-fn a_build_without_a_protocol_names_the_command_that_builds_it_in() {
-    let room = Room::new();
-    let command = |words: &str| format!("cargo run --release --features coordination -- {words}");
-    room.write("own.toml", "title = \"\"\nprotocol = \"etcd\"\nnodes = 3\nduration = \"1s\"\n");
-    for words in ["run locks/expiry-pause", "explain etcd", "run own.toml"] {
-        let said = room.run(words).refused();
-        assert!(said.err.contains(&command(words)), "{}", said.err);
-    }
-}

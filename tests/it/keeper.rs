@@ -1,4 +1,4 @@
-//! The tree of ZooKeeper: with the feature `coordination`, what the scenarios show.
+//! The tree of ZooKeeper: what the scenarios show.
 
 use crate::room::Room;
 

@@ -1,4 +1,4 @@
-//! Locks: with the feature `coordination`, what the scenarios show.
+//! Locks: what the scenarios show.
 
 use crate::room::Room;
 

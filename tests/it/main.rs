@@ -11,8 +11,8 @@
 //! | [`shrinking`] | failures reduced to scenarios |
 //! | [`measures`] | files with measurements |
 //! | [`outputs`] | links, pipes, full disks and closed streams |
-//! | `keeper` | the lock of ZooKeeper, with the feature `coordination` |
-//! | `locks` | the scenarios of locks, with the feature `coordination` |
+//! | `keeper` | the lock of ZooKeeper |
+//! | `locks` | the scenarios of locks |
 //! | [`play`] | the server of the live page |
 //! | [`bad_input`] | invalid files and wrong command lines |
 //! | [`slips`] | obvious slips, which are accepted or corrected |
@@ -32,10 +32,8 @@ mod failures;
 mod findings;
 mod fuzz;
 mod in_tests;
-#[cfg(feature = "coordination")]
 mod keeper;
 mod library_example;
-#[cfg(feature = "coordination")]
 mod locks;
 mod measures;
 mod outputs;

@@ -67,26 +67,6 @@ fn misspelt_names_get_suggestions() {
     }
 }
 
-/// With all features, nothing is missing.
-#[cfg(not(feature = "zab"))]
-#[test]
-fn protocols_that_are_not_in_this_build_name_their_feature() {
-    let room = Room::new();
-    room.write("own.toml", &SMALL.replace("\"raft\"", "\"zab\""));
-    for words in [
-        "run zab/soak",
-        "run zab",
-        "run own.toml",
-        "explain zab",
-        "fuzz --protocol ZAB",
-        "run raft/soak --bug zab/quorum-half",
-    ] {
-        let said = room.run(words).refused();
-        let command = format!("cargo run --release --features zab -- {words}");
-        assert!(said.err.contains(&command), "{words}: {}", said.err);
-    }
-}
-
 #[test]
 fn a_failure_has_its_own_seed() {
     let room = Room::new();

@@ -55,7 +55,7 @@ pub struct Begun<B> {
 impl<B: Copy + Ord + fmt::Display> Begun<B> {
     /// Records that a proposer starts a ballot. `life` is the number of times that the proposer has started.
     /// Returns an error if it reuses a ballot from before a restart.
-    pub(crate) fn begins(&mut self, node: NodeId, ballot: B, life: u32) -> Result<(), String> {
+    pub fn begins(&mut self, node: NodeId, ballot: B, life: u32) -> Result<(), String> {
         let Begun { highest, life: then } = *self;
         *self = Begun { highest: highest.max(ballot), life };
         if ballot > highest || life == then {

@@ -26,6 +26,10 @@ pub type Section = serde_json::Map<String, Value>;
 pub trait Entry: Send + Sync {
     /// The name in scenario files.
     fn name(&self) -> &'static str;
+    /// Whether the protocol ships with splitbrain.
+    fn is_shipped(&self) -> bool {
+        false
+    }
     /// What the protocol is, in one sentence.
     fn about(&self) -> &'static str;
     /// The kinds of message that its nodes send to each other.
@@ -138,12 +142,18 @@ pub trait Entry: Send + Sync {
 }
 
 /// Implements [`Entry`] for the protocol `P`.
-pub struct Named<P: Process> {
+///
+/// With `SHIPPED`, the entry calls a simulation that the crate of its family has compiled; see `family!`.
+pub struct Named<P: Process, const SHIPPED: bool = false> {
+    simulation: Option<Simulation>,
     name: &'static str,
     /// The description and the default options, if this is another form of a protocol that already has a name.
     form: Option<Form<P>>,
     of: PhantomData<fn() -> P>,
 }
+
+/// [`run::run_while`] for one protocol.
+type Simulation = fn(&Job<'_>, &dyn Fn(Time) -> bool) -> Ran;
 
 /// The differences between a form and its protocol.
 struct Form<P: Process> {
@@ -154,15 +164,22 @@ struct Form<P: Process> {
 impl<P: Process> Named<P> {
     /// The protocol `P` with this name.
     pub const fn new(name: &'static str) -> Self {
-        Named { name, form: None, of: PhantomData }
+        Named { simulation: None, name, form: None, of: PhantomData }
     }
 
     /// Another form of a protocol with its own name, so that one scenario can run both. It has another service or
     /// other default options. Bugs can be planted only under the protocol's first name.
     pub const fn form(name: &'static str, about: &'static str, preset: fn(&mut P::Config)) -> Self {
-        Named { name, form: Some(Form { about, preset }), of: PhantomData }
+        Named { simulation: None, name, form: Some(Form { about, preset }), of: PhantomData }
     }
 
+    #[doc(hidden)]
+    pub const fn shipped(self, simulation: Simulation) -> Named<P, true> {
+        Named { simulation: Some(simulation), name: self.name, form: self.form, of: PhantomData }
+    }
+}
+
+impl<P: Process, const SHIPPED: bool> Named<P, SHIPPED> {
     fn first_values(&self) -> P::Config {
         let mut config = P::Config::default();
         if let Some(form) = &self.form {
@@ -175,7 +192,7 @@ impl<P: Process> Named<P> {
 type ClientOf<P> = <<P as sim_core::Process>::Service as Service>::Client;
 type Load<P> = <ClientOf<P> as Client>::Load;
 
-impl<P: Protocol> Named<P>
+impl<P: Protocol, const SHIPPED: bool> Named<P, SHIPPED>
 where
     P::Config: Send + Sync,
 {
@@ -184,13 +201,16 @@ where
     }
 }
 
-impl<P: Protocol> Entry for Named<P>
+impl<P: Protocol, const SHIPPED: bool> Entry for Named<P, SHIPPED>
 where
     P::Config: Send + Sync,
     Load<P>: Send + Sync,
 {
     fn name(&self) -> &'static str {
         self.name
+    }
+    fn is_shipped(&self) -> bool {
+        SHIPPED
     }
     fn about(&self) -> &'static str {
         self.form.as_ref().map_or_else(P::about, |form| form.about)
@@ -377,10 +397,15 @@ where
         Load::<P>::json_schema(generator)
     }
     fn run(&self, job: &Job<'_>) -> Ran {
-        run::run::<P>(job)
+        self.run_while(job, &|_| true)
     }
     fn run_while(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> Ran {
-        run::run_while::<P>(job, go_on)
+        // The compiler generates no code for the branch that a constant excludes.
+        if SHIPPED {
+            self.simulation.expect("set by `shipped`")(job, go_on)
+        } else {
+            run::run_while::<P>(job, go_on)
+        }
     }
     fn script(&self, script: &str) -> Result<String, String> {
         sim_core::drive::scripted::run::<P>(script, |options| {
@@ -503,9 +528,18 @@ impl Catalogue {
     pub fn get(&self, name: &str) -> Option<&'static dyn Entry> {
         self.iter().find(|entry| entry.name() == name)
     }
-    /// This catalogue, followed by another one.
+    /// This catalogue, followed by another one. Each name occurs once: your own protocol replaces a shipped one, and
+    /// otherwise the first stays.
     pub fn and(self, other: Catalogue) -> Catalogue {
-        Catalogue(Vec::leak([self.0, other.0].concat()))
+        let mut all = self.0.to_vec();
+        for entry in other.iter() {
+            match all.iter_mut().find(|known| known.name() == entry.name()) {
+                None => all.push(entry),
+                Some(known) if known.is_shipped() => *known = entry,
+                Some(_) => {}
+            }
+        }
+        Catalogue(Vec::leak(all))
     }
     /// The kinds of fault under which all promises of a protocol hold.
     #[deprecated(note = "use `Entry::survives`")]
@@ -541,4 +575,26 @@ macro_rules! catalogue {
     (@ $name:literal, $protocol:ty, $about:literal, $preset:path) => {
         $crate::catalogue::Named::<$protocol>::form($name, $about, $preset)
     };
+}
+
+/// [`catalogue!`] for the `#[inline]` function `all` of a shipped family.
+///
+/// The optimised crate of the family then compiles only the simulations. Options, schemas and scripts are compiled by
+/// the caller of `all`, the crate `protocols`, which is not optimised.
+#[macro_export]
+#[doc(hidden)]
+macro_rules! family {
+    ($($(#[$if:meta])* $name:literal => $protocol:ty $(as $about:literal $(with $preset:path)?)?),* $(,)?) => {{
+        const ENTRIES: &[&dyn $crate::Entry] = &[$(
+            $(#[$if])*
+            &$crate::catalogue!(@ $name, $protocol $(, $about $(, $preset)?)?).shipped({
+                #[inline(never)]
+                fn simulate(job: &$crate::Job<'_>, go_on: &dyn Fn(sim_core::Time) -> bool) -> $crate::Ran {
+                    $crate::run::run_while::<$protocol>(job, go_on)
+                }
+                simulate
+            })
+        ),*];
+        $crate::Catalogue(ENTRIES)
+    }};
 }

@@ -9,7 +9,7 @@ use sim_core::{Fact, Invariant, NodeId, Nodes, Process, ReadPath, Span, Step, Ti
 /// The voters wait for at least `least`, measured by their clocks. The lease is shorter, so that it ends
 /// first even if the leader's clock is slow and the voters' clocks are fast. Clocks drift by at most `drift`
 /// parts per million.
-pub(crate) fn length(least: Span, drift: u32) -> Span {
+pub fn length(least: Span, drift: u32) -> Span {
     let drift = u128::from(drift.min(1_000_000));
     Span((u128::from(least.0) * (1_000_000 - drift) / (1_000_000 + drift)) as u64)
 }
@@ -27,7 +27,7 @@ pub trait Lessee {
 }
 
 /// Explains that a node supports a new leader in this step, although it has granted a lease that is still valid.
-pub(crate) fn let_down<P: Process + Lessee>(
+pub fn let_down<P: Process + Lessee>(
     nodes: &Nodes<P>,
     step: &Step<'_, P>,
     supported: NodeId,

@@ -4,7 +4,7 @@ use sim_core::{Machine, Nodes, Process};
 
 /// One value for each machine. It grows with the cluster.
 #[derive(Clone, Debug)]
-pub(crate) struct PerMachine<T>(Vec<T>);
+pub struct PerMachine<T>(Vec<T>);
 
 impl<T> Default for PerMachine<T> {
     fn default() -> Self {

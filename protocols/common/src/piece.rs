@@ -30,14 +30,14 @@ impl<S: Service> Debug for Piece<S> {
 
 impl<S: Service> Piece<S> {
     /// Piece number `nth` of `count`, counted from 0.
-    pub(crate) fn cut(state: &S, sessions: &Sessions<S::Reply>, nth: u32, count: u32) -> Self {
+    pub fn cut(state: &S, sessions: &Sessions<S::Reply>, nth: u32, count: u32) -> Self {
         let sessions = sessions.slices(count as usize)(nth as usize);
         let state = (nth + 1 == count).then(|| state.clone());
         Piece { sessions, state }
     }
 
     /// Combines all pieces, in order, into the state.
-    pub(crate) fn assemble(pieces: &[Arc<Piece<S>>]) -> (S, Sessions<S::Reply>) {
+    pub fn assemble(pieces: &[Arc<Piece<S>>]) -> (S, Sessions<S::Reply>) {
         let mut sessions = Sessions::default();
         pieces.iter().for_each(|piece| sessions.merge(&piece.sessions));
         let state = pieces.iter().find_map(|piece| piece.state.clone()).unwrap_or_default();
@@ -45,7 +45,7 @@ impl<S: Service> Piece<S> {
     }
 
     /// Approximate size in bytes.
-    pub(crate) fn size(&self) -> usize {
+    pub fn size(&self) -> usize {
         self.sessions.len() * SESSION_SIZE + if self.state.is_some() { STATE_SIZE } else { 0 }
     }
 }

@@ -84,7 +84,7 @@ macro_rules! planted_bugs {
         }
     };
 }
-pub(crate) use planted_bugs;
+pub use planted_bugs;
 
 /// Implements the methods of [`Protocol`](crate::protocol::Protocol) that concern planted bugs, for a
 /// configuration with a field `bugs`. With `unmasked`, `Bug::config` also changes options that would hide a
@@ -117,10 +117,10 @@ macro_rules! plants {
         }
     };
 }
-pub(crate) use plants;
+pub use plants;
 
 /// An error if the service does not have one of these bugs.
-pub(crate) fn unknown_bug<S: checkers::Model>(ids: &[String]) -> Option<String> {
+pub fn unknown_bug<S: checkers::Model>(ids: &[String]) -> Option<String> {
     let unknown = ids.iter().find(|id| S::bugs().iter().all(|bug| bug.id != *id))?;
     Some(format!("the service has no bug `{unknown}`"))
 }

@@ -90,9 +90,9 @@ pub(crate) fn drift_bound<P: Protocol>(config: &P::Config, property: &str) -> Op
     own.map_or_else(|| P::drift_bound(config, property), |promise| promise.drift)
 }
 
-/// Compares a protocol's `PROMISES.md` with the promises in its code.
-#[cfg(test)]
-pub(crate) mod table {
+/// Compares a protocol's `PROMISES.md` with the promises in its code, in the tests of the families.
+#[doc(hidden)]
+pub mod table {
     use super::*;
 
     /// The rows of the table: each property with the kinds of fault under which it is promised.

@@ -179,12 +179,12 @@ impl<R: Data> Sessions<R> {
     }
 
     /// Deletes what is known about expired sessions.
-    pub(crate) fn forget_closed(&mut self) {
+    pub fn forget_closed(&mut self) {
         self.closed.clear();
     }
 
     /// Splits the table into `count` slices. All slices together are the complete table.
-    pub(crate) fn slices(&self, count: usize) -> impl Fn(usize) -> Sessions<R> + '_ {
+    pub fn slices(&self, count: usize) -> impl Fn(usize) -> Sessions<R> + '_ {
         let part = move |len: usize, nth: usize| len * nth / count..len * (nth + 1) / count;
         move |nth| {
             let open = part(self.open.len(), nth);
@@ -199,7 +199,7 @@ impl<R: Data> Sessions<R> {
     }
 
     /// Adds a slice to the table.
-    pub(crate) fn merge(&mut self, slice: &Sessions<R>) {
+    pub fn merge(&mut self, slice: &Sessions<R>) {
         self.open.extend(slice.open.iter().map(|(client, session)| (*client, session.clone())));
         self.closed.extend(&slice.closed);
     }

@@ -1,6 +1,6 @@
 //! Planted bugs of the services, the recipes and the protected resources. They test the checkers.
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     ExpireIgnoresRenewal "expire-ignores-renewal" ["linearizable" "mutual-exclusion"] []
         "The store ends a lease although it was renewed after the leader had proposed its end.",
         "etcd #12528 and #15247, fixed in pull request 16822";

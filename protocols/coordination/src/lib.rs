@@ -13,7 +13,7 @@
 //! | [`resources`] | systems outside the cluster that a lock protects |
 //!
 //! [`all`] lists the protocols that ship. A log of your own gets the services and the recipes, too: it calls
-//! [`Front`](protocols::front::Front) in four places.
+//! [`Front`](common::front::Front) in four places.
 
 pub mod bugs;
 pub mod checks;
@@ -26,9 +26,9 @@ pub mod resources;
 pub mod services;
 pub mod tree_bugs;
 
-use protocols::raft::Raft;
-use protocols::zab::Zab;
-use protocols::{Catalogue, catalogue};
+use common::{Catalogue, family};
+use consensus::raft::Raft;
+use consensus::zab::Zab;
 use recipes::Recipes;
 use services::keeper::Keeper;
 use services::site::Site;
@@ -36,8 +36,9 @@ use services::store::Store;
 use services::tree::Tree;
 
 /// The protocols of this crate. Each pair of a log and a service is compiled on its own, so the list is short.
+#[inline]
 pub fn all() -> Catalogue {
-    catalogue! {
+    family! {
         "etcd" => Raft<Site> as "the store of etcd on Raft: revisions, transactions, leases and watches",
         "zookeeper" => Zab<Keeper> as "the tree and the lock of ZooKeeper on Zab",
         "keeper" => Raft<Keeper> as "the tree and the lock of ZooKeeper on Raft, as in ClickHouse Keeper",

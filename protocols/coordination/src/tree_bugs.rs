@@ -1,6 +1,6 @@
 //! Planted bugs of the tree and of the lock on it. They test the checkers.
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     ExpiresActiveSession "expires-active-session" ["linearizable"] []
         "The tree ends a session although it had a request after the leader had proposed its end.",
         "negative of the rule that the session's last request counts";

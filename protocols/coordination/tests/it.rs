@@ -1,6 +1,6 @@
 //! Runs of the store of etcd on Raft: a lock whose holder pauses, and copies of keys.
 
-use protocols::{Entry, Job, Options};
+use common::{Entry, Job, Options};
 use sim_core::fault::{Fault, FaultId, Lasts, Moment, Plan, Sides, Strike, Target};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::settings::{Delay, NetworkSettings};

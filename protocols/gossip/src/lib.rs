@@ -17,12 +17,13 @@ mod protocol;
 mod spread;
 mod text;
 
+use common::{Catalogue, family};
 use node::Gossip;
-use protocols::{Catalogue, catalogue};
 
 /// The protocols of this crate.
+#[inline]
 pub fn all() -> Catalogue {
-    catalogue! {
+    family! {
         "gossip" => Gossip<database::Entries>,
         "epidemic" => Gossip<epidemic::News>,
         "crdt" => Gossip<crdt::Objects>,

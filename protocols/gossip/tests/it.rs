@@ -1,6 +1,6 @@
 //! Runs of the three protocols: rounds against a plain loop, examples of each data type, and planted bugs.
 
-use protocols::{Entry, Job, Options};
+use common::{Entry, Job, Options};
 use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, Sides, Strike, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{ClientSettings, NodeId, Rng, Settings, Span, SpanRange, Time, Written};

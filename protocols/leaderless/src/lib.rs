@@ -16,12 +16,13 @@ mod snapshots;
 mod store;
 mod vector_clock;
 
-use protocols::raft::Raft;
-use protocols::{Catalogue, catalogue};
+use common::{Catalogue, family};
+use consensus::raft::Raft;
 
 /// The protocols of this crate.
+#[inline]
 pub fn all() -> Catalogue {
-    catalogue! {
+    family! {
         "dynamo" => dynamo::Dynamo,
         "raft-store" => Raft<store::Store> as "Raft with the clients of `dynamo`, to compare the two",
         "logical-clocks" => clocks::Clocks,

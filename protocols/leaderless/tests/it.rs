@@ -1,6 +1,6 @@
 //! Runs the protocols with and without their planted bugs, and with invalid options.
 
-use protocols::{Entry, Job, Options};
+use common::{Entry, Job, Options};
 use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, Sides, Strike, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::settings::Delay;

@@ -4,11 +4,12 @@ mod checking;
 pub mod consul;
 pub mod swim;
 
-use protocols::{Catalogue, catalogue};
+use common::{Catalogue, family};
 
 /// The protocols of this crate.
+#[inline]
 pub fn all() -> Catalogue {
-    catalogue! {
+    family! {
         "swim" => swim::Swim,
         "consul" => consul::Agent,
     }

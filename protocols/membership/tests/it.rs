@@ -1,6 +1,6 @@
 //! Each planted bug violates its property in a run that the correct protocol passes, and bad options are refused.
 
-use protocols::{Entry, Job, Options};
+use common::{Entry, Job, Options};
 use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, Sides, Strike, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{Chance, ClientSettings, Matching, NodeId, Settings, Span, SpanRange, Time};

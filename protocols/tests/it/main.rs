@@ -13,5 +13,4 @@ mod rules;
 mod saga;
 mod scripts;
 mod two_phase_commit;
-#[cfg(feature = "zab")]
 mod zab;

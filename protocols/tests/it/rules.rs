@@ -67,7 +67,7 @@ fn every_rule_names_existing_code_and_checks() {
         assert!(!rule.is_empty() && !papers.is_empty() && !code.is_empty(), "{rule}");
         for place in code {
             let (file, item) = place.split_once(':').expect("file:item");
-            let source = fs::read_to_string(here().join("src/raft").join(file));
+            let source = fs::read_to_string(here().join("consensus/src/raft").join(file));
             let source = source.unwrap_or_else(|e| panic!("{rule}: {file}: {e}"));
             assert!(defines(&source, item), "{rule}: {place} does not exist");
         }

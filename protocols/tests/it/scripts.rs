@@ -1,4 +1,4 @@
-//! Golden scripts: runs every `src/PROTOCOL/scripts/*.txt`, and checks that the scripts detect planted bugs.
+//! Golden scripts: runs every `FAMILY/src/PROTOCOL/scripts/*.txt`, and checks that the scripts detect planted bugs.
 //!
 //! A script file contains an explanation, commands, a line `----`, and the expected output.
 //! `SPLITBRAIN_UPDATE=1 cargo test -p protocols` replaces the expected output. Review the difference before
@@ -9,15 +9,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 const SEPARATOR: &str = "----\n";
-
-/// Protocols with a feature of the same name that is off by default, and whether this build has them.
-const OPTIONAL: &[(&str, bool)] = &[("zab", cfg!(feature = "zab"))];
-
-/// Whether this build has the protocol of a script.
-fn is_built(name: &str) -> bool {
-    let protocol = name.split('/').next().unwrap_or_default();
-    OPTIONAL.iter().all(|(optional, is_built)| *is_built || *optional != protocol)
-}
 
 /// A script: its file, its commands, and its expected output.
 pub struct Script {
@@ -52,13 +43,13 @@ impl Script {
 
 /// All scripts of all protocols. A folder has the name of its protocol, with `_` instead of `-`.
 pub fn all() -> Vec<Script> {
-    let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+    let families = sorted(Path::new(env!("CARGO_MANIFEST_DIR")));
+    let sources = families.iter().map(|family| family.join("src")).filter(|path| path.is_dir());
     let mut scripts = Vec::new();
-    for folder in sorted(&sources).into_iter().filter(|path| path.join("scripts").is_dir()) {
+    for folder in
+        sources.flat_map(|path| sorted(&path)).filter(|path| path.join("scripts").is_dir())
+    {
         let name = folder.file_name().unwrap_or_default().to_string_lossy().replace('_', "-");
-        if !is_built(&name) {
-            continue;
-        }
         let protocol = protocols::all().get(&name);
         let protocol = protocol.unwrap_or_else(|| panic!("there is no protocol {name}"));
         let files = sorted(&folder.join("scripts"));
@@ -362,7 +353,7 @@ fn planted_bugs_change_the_output_of_their_scripts() {
         text.lines().filter(|line| !line.starts_with("> cluster")).map(str::to_owned).collect()
     };
     let mut undetected = Vec::new();
-    for (name, bug) in NOTICED.iter().filter(|(name, _)| is_built(name)) {
+    for (name, bug) in NOTICED {
         let script = scripts.iter().find(|script| script.name() == *name);
         let script = script.unwrap_or_else(|| panic!("there is no script {name}"));
         match script.with_bug(bug) {

@@ -3,7 +3,7 @@
 use super::corpus::Input;
 use crate::nemesis;
 use crate::run::{Case, Course};
-use protocols::Entry;
+use common::Entry;
 use sim_core::fault::{Fault, FaultId, Moment, Plan, Strike, Target};
 use sim_core::random::Rng;
 use sim_core::{NodeId, Span, Time};

@@ -5,7 +5,7 @@ use super::limits::{self, grouped, steps};
 use super::problem::{Draft, Found, clip};
 use super::scenario::{Clients, Count, FaultKinds, Nemesis};
 use super::value::event_suggestion;
-use protocols::Entry;
+use common::Entry;
 use sim_core::Span;
 use sim_core::fault::{FaultKind, Target};
 use sim_core::settings::{Costs, Delay, NetworkSettings};

@@ -4,7 +4,7 @@ use super::limits::{self, grouped};
 use super::problem::{Draft, Found, clip};
 use super::scenario::Clients;
 use super::value::{TOP, Value, nothing, parse, section, suggestion, unknown};
-use protocols::{Entry, Options};
+use common::{Entry, Options};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use sim_core::{Span, SpanRange};

@@ -12,7 +12,7 @@ use super::swarm::{Choices, Laid, Swarm};
 use super::value::read as value;
 use super::variants::Variants;
 use super::written::Around;
-use protocols::{Catalogue, Options};
+use common::{Catalogue, Options};
 use sim_core::measure::MEASURES;
 use toml::de::DeTable;
 

@@ -10,7 +10,7 @@ use super::target::Meaning;
 use super::value::{
     TOP, Value, nothing, parse, plain, read as value, section, suggestion, unknown,
 };
-use protocols::{Catalogue, Entry, Options};
+use common::{Catalogue, Entry, Options};
 use sim_core::Span;
 use sim_core::settings::NetworkSettings;
 use sim_core::topology::TOPOLOGIES;

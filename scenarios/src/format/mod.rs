@@ -16,7 +16,7 @@
 //!
 //! [`write()`] turns a scenario into a file again.
 //!
-//! The [`Catalogue`](protocols::Catalogue) has the names that a scenario may use, so the reader does not depend on any
+//! The [`Catalogue`](common::Catalogue) has the names that a scenario may use, so the reader does not depend on any
 //! protocol. The result is plain data with ranges; [`plan`](crate::plan) draws the values for a seed.
 
 pub mod limits;

@@ -2,18 +2,18 @@
 
 #![allow(deprecated, missing_docs)]
 
-use protocols::{Catalogue, Entry};
+use common::{Catalogue, Entry};
 use sim_core::measure::MEASURES;
 use sim_core::topology::TOPOLOGIES;
 
 /// Now [`Entry`]. The compiler cannot warn about another name of a trait.
-pub use protocols::Entry as ProtocolWords;
+pub use common::Entry as ProtocolWords;
 
 #[deprecated(note = "renamed to `protocols::Options`")]
-pub type Options = protocols::Options;
+pub type Options = common::Options;
 
 #[deprecated(note = "renamed to `protocols::catalogue::Section`")]
-pub type Section = protocols::catalogue::Section;
+pub type Section = common::catalogue::Section;
 
 #[deprecated(note = "renamed to `sim_core::measure::Measure`")]
 pub type Measure = sim_core::measure::Measure;

@@ -1,7 +1,7 @@
 //! The content of a scenario file as plain data. Nothing is drawn from a seed yet.
 
 use super::{Expect, FaultLine, Swarm, Variant};
-use protocols::Options;
+use common::Options;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
 use sim_core::fault::{Disturbance, FaultKind};

@@ -11,7 +11,7 @@ use super::problem::{Draft, Found, clip};
 use super::scenario::Clients;
 use super::target::{numbered, range_help};
 use super::value::{Value, parse, section};
-use protocols::Entry;
+use common::Entry;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use sim_core::fault::{Disturbance, Trouble};

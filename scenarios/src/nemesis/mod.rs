@@ -18,7 +18,7 @@ use self::patterns::Patterns;
 use self::temper::Temper;
 pub(crate) use self::temper::aim_at_doer;
 use crate::format::{FaultKinds, Nemesis, Scenario, limits};
-use protocols::{Entry, Options};
+use common::{Entry, Options};
 use sim_core::fault::{
     Disturbs, Fault, FaultId, FaultKind, Lasts, Random, Role, Strike, Target, Targets,
 };

@@ -17,7 +17,7 @@
 
 use super::Field;
 use crate::format::Nemesis;
-use protocols::Entry;
+use common::Entry;
 use sim_core::fault::{
     ArgumentValue, Fault, FaultId, FaultKind, Lasts, Links, Moment, Random, Role, Sides, Strike,
     Target,

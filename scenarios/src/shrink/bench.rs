@@ -4,7 +4,7 @@ use super::Size;
 use crate::fingerprint::fingerprint;
 use crate::format::{Scenario, Subject, read, write};
 use crate::run::{self, Course, Extras, LIMIT};
-use protocols::{Catalogue, Job, Ran};
+use common::{Catalogue, Job, Ran};
 use rayon::prelude::*;
 use sim_core::drive::replay::hash_of;
 use sim_core::outcome::{Outcome, Verdict};

@@ -11,21 +11,42 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
 /// The claims that the library must cover.
-const CLAIMS: [&str; 50] = [
+const CLAIMS: [&str; 82] = [
     "bank-overdraft",
+    "barrier-rendezvous",
     "bully-highest-wins",
     "bully-split-brain",
     "byzantine-generals",
+    "cap-ap",
+    "cap-choices",
     "cap-cp",
     "cluster-size-cost",
+    "config-management",
     "consensus-latency",
     "consensus-properties",
+    "consul-catalog",
     "crash-vs-byzantine-price",
+    "deadlock",
+    "dynamo-siblings",
     "election-compared",
+    "etcd-lock-once",
+    "etcd-watch-lease-mvcc",
     "even-adds-nothing",
     "even-no-split-brain",
+    "fenced-lock-service",
+    "fencing-and-stonith",
     "flp",
+    "gossip-failure-detection",
+    "gossip-log-n",
+    "group-communication",
+    "leader-duties",
+    "lease-duration",
+    "lease-leadership",
+    "lock-expiry-pause",
+    "lock-granularity",
+    "lock-kinds",
     "no-quorum-reads",
+    "optimistic-vs-pessimistic",
     "paxos-any-proposer",
     "paxos-fast",
     "paxos-reconfiguration",
@@ -35,6 +56,8 @@ const CLAIMS: [&str; 50] = [
     "pbft-state-transfer",
     "pbft-view-change",
     "quorum-arithmetic",
+    "quorum-not-linearizable",
+    "quorum-rw",
     "quorums-intersect",
     "raft-clock-and-leases",
     "raft-election-timeline",
@@ -52,66 +75,26 @@ const CLAIMS: [&str; 50] = [
     "raft-two-leaders-two-terms",
     "raft-two-of-five-down",
     "raft-uncommitted-lost",
+    "redis-single-failover",
+    "redlock",
     "ring-linear",
     "saga-choreography-vs-orchestration",
     "saga-no-locks-no-isolation",
     "saga-order",
     "saga-vs-2pc",
+    "service-registry",
     "split-brain-without-quorum",
     "two-phase-commit-atomic",
     "two-phase-commit-blocks",
     "two-phase-commit-wal",
+    "vector-clock-example",
     "wait-for-all-blocks",
+    "zab-broadcast",
+    "zookeeper-election",
+    "zookeeper-guarantees",
+    "zookeeper-lock",
+    "zookeeper-znodes",
 ];
-
-/// Claims that need a feature, each list with a folder of this feature.
-const OPTIONAL: [(&str, &[&str]); 5] = [
-    ("zab", &["zab-broadcast"]),
-    (
-        "locks",
-        &[
-            "barrier-rendezvous",
-            "config-management",
-            "deadlock",
-            "etcd-lock-once",
-            "etcd-watch-lease-mvcc",
-            "fenced-lock-service",
-            "fencing-and-stonith",
-            "group-communication",
-            "leader-duties",
-            "lease-duration",
-            "lease-leadership",
-            "lock-expiry-pause",
-            "lock-granularity",
-            "lock-kinds",
-            "optimistic-vs-pessimistic",
-            "redis-single-failover",
-            "redlock",
-            "service-registry",
-            "zookeeper-election",
-            "zookeeper-guarantees",
-            "zookeeper-lock",
-            "zookeeper-znodes",
-        ],
-    ),
-    ("swim", &["consul-catalog", "gossip-failure-detection"]),
-    ("gossip", &["gossip-log-n"]),
-    (
-        "dynamo",
-        &[
-            "cap-ap",
-            "cap-choices",
-            "dynamo-siblings",
-            "quorum-not-linearizable",
-            "quorum-rw",
-            "vector-clock-example",
-        ],
-    ),
-];
-
-fn is_built(name: &str) -> bool {
-    topic(name).unwrap_or_else(|| panic!("{name} has no topic")).missing_feature().is_none()
-}
 
 fn scenario(shipped: &Shipped) -> Scenario {
     let words = crate::all();
@@ -140,8 +123,9 @@ fn every_file_of_the_library_is_carried_under_its_name() {
     for path in paths {
         let name = path.strip_prefix(&root).expect("it is below").with_extension("");
         let name = name.to_string_lossy().replace('\\', "/");
-        let text = is_built(&name).then(|| std::fs::read_to_string(&path).expect("it is text"));
-        assert_eq!(named(&name).map(|shipped| shipped.text), text.as_deref(), "{name}");
+        assert!(topic(&name).is_some(), "{name} has no topic");
+        let text = std::fs::read_to_string(&path).expect("it is text");
+        assert_eq!(named(&name).map(|shipped| shipped.text), Some(text.as_str()), "{name}");
     }
 }
 
@@ -149,9 +133,7 @@ fn every_file_of_the_library_is_carried_under_its_name() {
 fn every_claim_is_shown() {
     let shown: BTreeSet<String> =
         LIBRARY.iter().filter_map(|shipped| scenario(shipped).claim).collect();
-    let optional = OPTIONAL.iter().filter(|(folder, _)| is_built(folder));
-    let claims = CLAIMS.into_iter().chain(optional.flat_map(|(.., claims)| claims.iter().copied()));
-    let missing: Vec<&str> = claims.filter(|claim| !shown.contains(*claim)).collect();
+    let missing: Vec<&str> = CLAIMS.into_iter().filter(|claim| !shown.contains(*claim)).collect();
     assert!(missing.is_empty(), "nothing shows {missing:?}");
 }
 

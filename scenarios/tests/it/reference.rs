@@ -59,21 +59,8 @@ fn words() -> Catalogue {
     protocols::all()
 }
 
-/// Protocols with a feature that is off by default, and whether this build has them.
-const OPTIONAL: [(&str, bool); 1] = [("zab", cfg!(feature = "zab"))];
-
-/// Every row that names something. One whose first cell is empty goes on with the row above it. Rows about protocols
-/// that are not in this build are left out.
+/// Every row that names something. One whose first cell is empty goes on with the row above it.
 fn rows() -> Vec<Row> {
-    let mut rows = all_rows();
-    for (protocol, _) in OPTIONAL.iter().filter(|(_, is_built)| !is_built) {
-        let is_its = |row: &Row| row.table == "Protocol" && row.name() == *protocol;
-        rows.retain(|row| row.sections != [*protocol] && !is_its(row));
-    }
-    rows
-}
-
-fn all_rows() -> Vec<Row> {
     let (mut rows, mut table) = (Vec::<Row>::new(), None::<String>);
     let (mut above, mut sections, mut heading) = (String::new(), vec![String::new()], None);
     let mut fenced = false;

@@ -1,6 +1,6 @@
 //! Values of options that have a form of their own: seeds, shards and exports.
 
-use crate::near;
+use crate::cli::near;
 use reports::export::FORMS;
 use std::ops::Range;
 use std::path::PathBuf;

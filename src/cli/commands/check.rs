@@ -3,10 +3,10 @@
 mod input;
 
 use super::{App, Exit};
-use crate::args::Check;
-use crate::progress::Counter;
+use crate::cli::args::Check;
+use crate::cli::progress::Counter;
+use crate::cli::{files, terminal};
 use crate::recorded::limits::Limits;
-use crate::{files, terminal};
 use histories::read::Reading;
 use histories::{Checked, History, Options};
 use input::Input;

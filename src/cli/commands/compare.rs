@@ -2,13 +2,13 @@
 
 use super::run::{between, judged};
 use super::{App, Exit, matrix, on_cores};
-use crate::args::Compare;
-use crate::files::{is_standard, write_whole};
-use crate::names::bugs_of;
-use crate::program;
-use crate::progress::Progress;
-use crate::report;
-use crate::sources::{self, Source};
+use crate::cli::args::Compare;
+use crate::cli::files::{is_standard, write_whole};
+use crate::cli::names::bugs_of;
+use crate::cli::program;
+use crate::cli::progress::Progress;
+use crate::cli::report;
+use crate::cli::sources::{self, Source};
 use reports::{compared, measures};
 use scenarios::compare::compare;
 use scenarios::library::{self, LIBRARY};
@@ -54,7 +54,7 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, String> {
     if app.is_json() {
         app.say(&compared::json(&compared));
     } else if !app.manner.quiet || exit > Some(Exit::Held) {
-        app.say(&compared::text(&compared, app.manner.verbose, crate::report::layout(app)));
+        app.say(&compared::text(&compared, app.manner.verbose, crate::cli::report::layout(app)));
     }
     if let (Some(path), Some(form)) = (&args.output, form) {
         write_whole(path, form(&compared).as_bytes())?;

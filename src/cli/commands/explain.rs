@@ -1,8 +1,8 @@
 //! `explain`: describes one protocol, scenario, bug, property, fault, measure or other entry of `list`.
 
 use super::{App, Exit};
-use crate::args::{Explain, Kind, List};
-use crate::{near, optional, program, sources, terminal};
+use crate::cli::args::{Explain, Kind, List};
+use crate::cli::{near, program, sources, terminal};
 use protocols::Entry;
 use scenarios::format::{read, write};
 use scenarios::library::LIBRARY;
@@ -25,9 +25,6 @@ pub fn run(app: &App, args: &Explain) -> Exit {
     if let Some(text) = found.or_else(|| listed(app, what)).or_else(|| scenario(what)) {
         app.say(&text);
         return Exit::Held;
-    }
-    if let Some(help) = optional::help(what) {
-        return app.complain(&help);
     }
     let names = names(app);
     let help = near::did_you_mean(what, names.iter().map(String::as_str));

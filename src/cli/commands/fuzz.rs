@@ -1,13 +1,13 @@
 //! `fuzz`: searches many seeds for failures and stores each failure as soon as it is found.
 
 use super::{App, Exit, on_cores};
-use crate::args::{Fuzz, Searches, Shard};
-use crate::campaign::{self, might};
-use crate::corpus::Corpus;
-use crate::finds::Finds;
-use crate::progress::Progress;
-use crate::regress::{self, Regressions};
-use crate::sources::Source;
+use crate::cli::args::{Fuzz, Searches, Shard};
+use crate::cli::campaign::{self, might};
+use crate::cli::corpus::Corpus;
+use crate::cli::failure_store::Finds;
+use crate::cli::progress::Progress;
+use crate::cli::regress::{self, Regressions};
+use crate::cli::sources::Source;
 use reports::known::Known;
 use scenarios::campaign::share::{Hunted, Share};
 use scenarios::campaign::{Harvest, Portion, Run, Target, Watch};

@@ -1,8 +1,8 @@
 //! `list`: prints all protocols, scenarios, bugs, faults and so on.
 
 use super::{App, Exit};
-use crate::args::{Kind, List};
-use crate::{program, sources, terminal};
+use crate::cli::args::{Kind, List};
+use crate::cli::{program, sources, terminal};
 use clap::ValueEnum as _;
 use protocols::Entry;
 use reports::export::FORMS;
@@ -26,7 +26,7 @@ pub fn run(app: &App, args: &List) -> Exit {
     }
     match args.what {
         Some(Kind::Scenarios) if std::io::stdout().is_terminal() || args.by_topic => {
-            app.say(&by_topic(&rows, args.protocol.is_none() && program::name() == "splitbrain"));
+            app.say(&by_topic(&rows));
         }
         _ => app.say(&table(&rows)),
     }
@@ -202,7 +202,7 @@ fn scenarios(app: &App, args: &List) -> Vec<Value> {
 }
 
 /// The scenarios under the questions that they answer. Scripts get the plain table, in which each line is a scenario.
-fn by_topic(rows: &[Value], with_missing: bool) -> String {
+fn by_topic(rows: &[Value]) -> String {
     let sections = TOPICS.iter().filter_map(|topic| {
         let mut own: Vec<Value> =
             rows.iter().filter(|row| row["topic"] == topic.question).cloned().collect();
@@ -210,10 +210,7 @@ fn by_topic(rows: &[Value], with_missing: bool) -> String {
             let folder = row["name"].as_str().and_then(|name| name.split('/').next());
             topic.folders.iter().position(|known| Some(*known) == folder)
         });
-        let body = match topic.missing_feature().filter(|_| with_missing) {
-            Some(feature) => format!("Build with `--features {feature}` to get these scenarios."),
-            None => table(&own),
-        };
+        let body = table(&own);
         let line = "-".repeat(topic.question.len());
         (!body.is_empty()).then(|| format!("{}\n{line}\n{body}", topic.question))
     });

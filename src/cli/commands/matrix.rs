@@ -2,12 +2,12 @@
 
 use super::compare::reproduce;
 use super::{App, Exit, on_cores};
-use crate::args::Compare;
-use crate::files::{is_standard, write_whole};
-use crate::names::bugs_of;
-use crate::progress::Progress;
-use crate::report;
-use crate::sources;
+use crate::cli::args::Compare;
+use crate::cli::files::{is_standard, write_whole};
+use crate::cli::names::bugs_of;
+use crate::cli::progress::Progress;
+use crate::cli::report;
+use crate::cli::sources;
 use reports::matrix;
 use scenarios::compare::matrix as survey;
 use scenarios::run::Course;
@@ -64,7 +64,7 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, String> {
     if app.is_json() {
         app.say(&matrix::json(&found));
     } else if !app.manner.quiet || broke > 0 {
-        app.say(&matrix::text(&found, app.manner.verbose, crate::report::layout(app)));
+        app.say(&matrix::text(&found, app.manner.verbose, crate::cli::report::layout(app)));
     }
     if let (Some(path), Some(form)) = (&args.output, form) {
         write_whole(path, form(&found).as_bytes())?;

@@ -1,10 +1,10 @@
 //! `merge`: combines the parts of a search into the report that one machine would have printed.
 
 use super::{App, Exit};
-use crate::args::Merge;
-use crate::campaign::{self, Told};
-use crate::finds::{Find, Finds};
-use crate::{files, sources};
+use crate::cli::args::Merge;
+use crate::cli::campaign::{self, Told};
+use crate::cli::failure_store::{Find, Finds};
+use crate::cli::{files, sources};
 use scenarios::campaign::Search;
 use scenarios::campaign::share::{Hunted, LARGEST, Share};
 use scenarios::run::Course;

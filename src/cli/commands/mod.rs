@@ -16,8 +16,8 @@ mod schema;
 mod shell;
 mod shrink;
 
-use crate::args::{Cli, Command, Format, Manner};
-use crate::{files, names, program, terminal};
+use crate::cli::args::{Cli, Command, Format, Manner};
+use crate::cli::{files, names, program, terminal};
 use anstyle::AnsiColor;
 use protocols::Catalogue;
 use reports::Colour;

@@ -1,10 +1,10 @@
 //! `mutants`: plants each known bug and reports which check detects it.
 
 use super::{App, Exit, on_cores};
-use crate::args::Mutants;
-use crate::campaign;
-use crate::progress::Progress;
-use crate::sources::{self, Source};
+use crate::cli::args::Mutants;
+use crate::cli::campaign;
+use crate::cli::progress::Progress;
+use crate::cli::sources::{self, Source};
 use protocols::{BugAbout, Entry};
 use rayon::prelude::*;
 use reports::mutants::{self, MutantRow, Race};
@@ -21,7 +21,7 @@ pub fn run(app: &App, args: &Mutants) -> Exit {
             let all_caught = rows.iter().all(|row| row.caught);
             let table = match app.is_json() {
                 true => reports::json::mutants(&rows),
-                false => mutants::table(&rows, app.manner.verbose, crate::report::layout(app)),
+                false => mutants::table(&rows, app.manner.verbose, crate::cli::report::layout(app)),
             };
             app.say(&table);
             match (all_caught, app.is_stopped()) {

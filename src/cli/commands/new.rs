@@ -1,9 +1,9 @@
 //! `new`: writes a commented scenario to start from.
 
 use super::{App, Exit};
-use crate::args::New;
-use crate::files::{is_standard, write_whole};
-use crate::{names, near, program};
+use crate::cli::args::New;
+use crate::cli::files::{is_standard, write_whole};
+use crate::cli::{names, near, program};
 use protocols::Entry;
 use std::path::{Path, PathBuf};
 

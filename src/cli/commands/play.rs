@@ -5,10 +5,10 @@
 
 use super::replay::{Kept, failure_file};
 use super::{App, Exit};
-use crate::args::Play;
-use crate::serve::{Server, Site};
-use crate::sources::{self, Source};
-use crate::{program, terminal};
+use crate::cli::args::Play;
+use crate::cli::serve::{Server, Site};
+use crate::cli::sources::{self, Source};
+use crate::cli::{program, terminal};
 use live::lessons;
 use reports::page::live::Start;
 use scenarios::run::{Case, Course};

@@ -1,11 +1,11 @@
 //! `replay`: runs one failure or one seed again and shows how it happened.
 
 use super::{App, Exit, about_property};
-use crate::args::Replay;
-use crate::files::{self, write_whole};
-use crate::report::{self, One, Wanted};
-use crate::sources::{self, Source};
-use crate::{near, program};
+use crate::cli::args::Replay;
+use crate::cli::files::{self, write_whole};
+use crate::cli::report::{self, One, Wanted};
+use crate::cli::sources::{self, Source};
+use crate::cli::{near, program};
 use protocols::Ran;
 use reports::{json, steps, story};
 use scenarios::failure::{Failure, LARGEST, Replayed};
@@ -241,7 +241,7 @@ fn show(
     let one = One { course, case, outcome: &outcome, trace: &trace, reproduce };
     wanted.write(app, &one, &Path::to_path_buf)?;
     if let Some((from, until)) = window(args, &trace)? {
-        app.say(&steps::steps(&trace, from, until, crate::report::layout(app)));
+        app.say(&steps::steps(&trace, from, until, crate::cli::report::layout(app)));
     }
     if app.is_json() {
         app.say(&json::outcome(&outcome));
@@ -318,7 +318,7 @@ fn findings(
         let breach = Breach { replay, ..tally::breach(outcome, finding) };
         let about = about_property(course, &finding.property);
         text.push('\n');
-        text.push_str(&story::story(&breach, about, trace, crate::report::layout(app)));
+        text.push_str(&story::story(&breach, about, trace, crate::cli::report::layout(app)));
     }
     text
 }

@@ -1,17 +1,17 @@
 //! `run`: runs scenarios with many seeds and checks every run.
 
 use super::{App, Exit, on_cores};
-use crate::args::Run;
-use crate::dry_run::dry_run;
-use crate::files::write_whole;
-use crate::finds::Finds;
-use crate::measures::Measures;
-use crate::names;
-use crate::progress::Progress;
-use crate::regress::{self, Regressions};
-use crate::report::{self, One, Wanted, layout};
-use crate::sources::{self, Source};
-use crate::{strict, terminal};
+use crate::cli::args::Run;
+use crate::cli::dry_run::dry_run;
+use crate::cli::failure_store::Finds;
+use crate::cli::files::write_whole;
+use crate::cli::measures::Measures;
+use crate::cli::names;
+use crate::cli::progress::Progress;
+use crate::cli::regress::{self, Regressions};
+use crate::cli::report::{self, One, Wanted, layout};
+use crate::cli::sources::{self, Source};
+use crate::cli::{strict, terminal};
 use reports::{json, text};
 use scenarios::between::Side;
 use scenarios::format::Variant;

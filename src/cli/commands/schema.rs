@@ -1,7 +1,7 @@
 //! `schema`: prints the JSON Schema of a file format or of JSON output.
 
 use super::{App, Exit};
-use crate::args::{Schema, Schemas};
+use crate::cli::args::{Schema, Schemas};
 
 /// Prints a JSON Schema.
 pub fn run(app: &App, args: &Schema) -> Exit {

@@ -1,8 +1,8 @@
 //! `completions` and `man`: scripts for shells, and the manual page.
 
 use super::{App, Exit};
-use crate::args::Completions;
-use crate::{parse, program};
+use crate::cli::args::Completions;
+use crate::cli::{parse, program};
 
 /// Prints a completion script.
 pub fn completions(app: &App, args: &Completions) -> Exit {

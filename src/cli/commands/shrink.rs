@@ -2,10 +2,10 @@
 
 use super::replay::{Kept, departs, kept};
 use super::{App, Exit, about_property};
-use crate::args::Shrink;
-use crate::files::write_whole;
-use crate::progress::Counter;
-use crate::{program, terminal};
+use crate::cli::args::Shrink;
+use crate::cli::files::write_whole;
+use crate::cli::progress::Counter;
+use crate::cli::{program, terminal};
 use protocols::Ran;
 use reports::story;
 use scenarios::failure::Failure;
@@ -254,5 +254,10 @@ fn story_of(
     let replay = format!("{} replay {}", program::typed(), program::quoted(&name));
     let breach = Breach { replay, ..tally::breach(&ran.outcome, finding) };
     let about = about_property(&course, &breaks.property);
-    Ok(story::story(&breach, about, &ran.trace.unwrap_or_default(), crate::report::layout(app)))
+    Ok(story::story(
+        &breach,
+        about,
+        &ran.trace.unwrap_or_default(),
+        crate::cli::report::layout(app),
+    ))
 }

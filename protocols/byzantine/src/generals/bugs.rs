@@ -1,6 +1,6 @@
 //! Planted bugs of the Byzantine generals, which test the checkers.
 
-use crate::planted::planted_bugs;
+use common::planted_bugs;
 
 planted_bugs! {
     OmOneRoundShort "om-one-round-short" ["ic1" "ic2"] [Equivocate]

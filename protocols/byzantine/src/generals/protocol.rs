@@ -4,9 +4,9 @@ use super::General;
 use super::bugs::Bug;
 use super::config::{Algorithm, Config};
 use super::invariants::Invariants;
-use crate::planted::plants;
-use crate::promise::Promise;
-use crate::protocol::Protocol;
+use common::plants;
+use common::promise::Promise;
+use common::protocol::Protocol;
 use sim_core::fault::{FaultKind, Target};
 use sim_core::{NodeId, Nodes, Settings, Span};
 use std::ops::RangeInclusive;
@@ -120,7 +120,7 @@ impl Protocol for General {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::promise::table;
+    use common::promise::table;
 
     #[test]
     fn the_table_lists_the_promises_of_the_code() {

@@ -6,7 +6,7 @@
 use super::config::Config;
 use super::message::{Batch, Digest, Seq, View, Vote};
 use super::{Pbft, execution};
-use crate::planted::planted_bugs;
+use common::planted_bugs;
 use sim_core::{Authentication, Context, Service};
 
 planted_bugs! {

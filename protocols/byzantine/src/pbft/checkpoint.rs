@@ -4,7 +4,7 @@
 use super::Pbft;
 use super::bugs::Bug;
 use super::message::{Message, Record, Seq, StateDigest, Vote};
-use crate::session::{Known, Sessions};
+use common::session::{Known, Sessions};
 use serde::Serialize;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{Context, Fact, NodeId, Service};

@@ -3,7 +3,7 @@
 use super::Pbft;
 use super::bugs::Bug;
 use super::message::{Batch, Digest, Record, Seq, Timer};
-use crate::session::{Known, Sessions};
+use common::session::{Known, Sessions};
 use serde::Serialize;
 use sim_core::fact::ReadPath;
 use sim_core::{Context, Fact, Request, RequestId, Service};

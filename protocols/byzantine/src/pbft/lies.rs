@@ -12,7 +12,7 @@ use super::message::{
     Ack, Digest, Entry, Message, NewView, PrePrepare, SealedViewChange, Seq, ViewChange, Vote,
 };
 use super::quorums::Quorums;
-use crate::session::Sessions;
+use common::session::Sessions;
 use sim_core::drive::replay::stable_hash;
 use sim_core::seal::Liar;
 use sim_core::{NodeId, Service};

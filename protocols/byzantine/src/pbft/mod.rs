@@ -61,9 +61,9 @@ mod retransmission;
 mod show;
 mod view_change;
 
-use crate::session::Sessions;
 use bugs::Bugs;
 use checkpoint::{Checkpoints, Snapshot};
+use common::session::Sessions;
 pub use config::Config;
 use execution::Undo;
 use message::{

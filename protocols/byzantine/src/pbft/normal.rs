@@ -3,7 +3,7 @@
 use super::bugs::Bug;
 use super::message::{Batch, Digest, Message, PrePrepare, Record, SealedRequest, Seq, View, Vote};
 use super::{Pbft, Timer};
-use crate::session::Known;
+use common::session::Known;
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, Request, RequestId, Service};
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,7 +3,7 @@
 
 use super::config::Config;
 use super::quorums::Quorums;
-use crate::promise::{CRASH_RECOVERY, Promise};
+use common::promise::{CRASH_RECOVERY, Promise};
 use sim_core::Span;
 use sim_core::fault::FaultKind;
 
@@ -119,7 +119,7 @@ pub fn implied_by(property: &str) -> &'static [&'static str] {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::promise::table;
+    use common::promise::table;
 
     #[test]
     fn the_table_lists_the_promises_of_the_code() {

@@ -5,8 +5,8 @@ use super::FastPaxos;
 use super::bugs::Bug;
 use super::message::{Message, Record, Vote};
 use super::round::Round;
-use crate::ballot::Ballot;
 use crate::single_decree::{Key, Value};
+use common::ballot::Ballot;
 use serde::Serialize;
 use sim_core::{Context, NodeId};
 

@@ -1,9 +1,9 @@
 //! Known mistakes in implementations of Fast Paxos. Each can be planted on its own to test the checkers.
 
 use super::round::Round;
-use crate::planted::planted_bugs;
-use crate::quorum::majority;
 use crate::single_decree::rules::Number;
+use common::planted_bugs;
+use common::quorum::majority;
 
 planted_bugs! {
     FastQuorumMajority "fast-quorum-majority" ["learner-consistency" "agreement"] []

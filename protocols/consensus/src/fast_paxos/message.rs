@@ -1,8 +1,8 @@
 //! Messages, records on disk, and timers.
 
 use super::round::Round;
-use crate::ballot::Ballot;
 use crate::single_decree::{self, Key, Value};
+use common::ballot::Ballot;
 use serde::Serialize;
 use std::sync::Arc;
 

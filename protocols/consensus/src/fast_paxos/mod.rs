@@ -41,12 +41,12 @@ mod protocol;
 pub mod round;
 mod show;
 
-use crate::ballot::Ballot;
 use crate::single_decree::Key;
 use crate::single_decree::learner::{self, Learner};
 use acceptor::Acceptor;
 use bugs::Bugs;
 use checkers::model::decisions::{DecisionReply, Decisions};
+use common::ballot::Ballot;
 pub use config::Config;
 use config::First;
 use coordinator::Proposal;

@@ -3,9 +3,9 @@
 //! No other round lies between the two. A vote in the fast round therefore also answers a prepare request for the
 //! classic round. This is why coordinated recovery takes only two message delays ("Fast Paxos", section 3.2).
 
-use crate::ballot::Ballot;
-use crate::quorum::majority;
 use crate::single_decree::rules::Number;
+use common::ballot::Ballot;
+use common::quorum::majority;
 use serde::Serialize;
 use std::fmt;
 

@@ -10,7 +10,7 @@ use super::config::Reads;
 use super::log::{Slot, Value, Vote};
 use super::message::{Message, Record};
 use super::{MultiPaxos, Role};
-use crate::ballot::Ballot;
+use common::ballot::Ballot;
 use sim_core::{Context, NodeId, Service};
 
 impl<S: Service> MultiPaxos<S> {

@@ -5,9 +5,9 @@
 use super::config::{Config, Reads};
 use super::log::{Slot, Value, Vote};
 use super::{MultiPaxos, Role};
-use crate::ballot::Ballot;
-use crate::planted::planted_bugs;
-use crate::quorum::majority;
+use common::ballot::Ballot;
+use common::planted_bugs;
+use common::quorum::majority;
 use serde::Serialize;
 use sim_core::{NodeId, NodeSet, Service, Span};
 use std::collections::BTreeMap;

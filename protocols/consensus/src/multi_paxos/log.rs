@@ -1,6 +1,6 @@
 //! The slots: this acceptor's vote for each, and the values that are known to be chosen.
 
-use crate::ballot::Ballot;
+use common::ballot::Ballot;
 use serde::Serialize;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{NodeSet, Request, Service};

@@ -2,8 +2,8 @@
 
 use super::log::{Slot, Value, Vote};
 use super::snapshot::Snapshot;
-use crate::ballot::Ballot;
-use crate::piece::Piece;
+use common::ballot::Ballot;
+use common::piece::Piece;
 use serde::Serialize;
 use sim_core::Service;
 use std::sync::Arc;

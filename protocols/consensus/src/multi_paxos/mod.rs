@@ -20,7 +20,7 @@
 //!
 //! | in the papers | here |
 //! |---|---|
-//! | ballot numbers ("Simple", 2.4) | [`ballot`](crate::ballot) |
+//! | ballot numbers ("Simple", 2.4) | [`ballot`](common::ballot) |
 //! | the acceptor ("Simple", 2.2, 2.5) | `acceptor`, [`message::Record`] |
 //! | the proposer, and the leader of a sequence ("Simple", 2.2, 3; "Complex", 2.2) | `proposer` |
 //! | duelling proposers ("Simple", 2.4; "Complex", 3) | `proposer`, back-off |
@@ -47,9 +47,9 @@ mod replica;
 mod show;
 pub mod snapshot;
 
-use crate::ballot::Ballot;
-use crate::session::{self, Sessions};
 use bugs::Bugs;
+use common::ballot::Ballot;
+use common::session::{self, Sessions};
 pub use config::Config;
 use log::{Command, Log, Slot};
 use members::Memberships;

@@ -7,7 +7,7 @@ use super::bugs::{Bug, Noted};
 use super::log::{Command, Slot, Value, Vote};
 use super::message::{Message, Timer};
 use super::{MultiPaxos, Role};
-use crate::ballot::Ballot;
+use common::ballot::Ballot;
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, NodeSet, Service, Span, SpanRange};
 use std::collections::BTreeMap;

@@ -3,11 +3,11 @@
 use super::bugs::Bug;
 use super::config::Config;
 use super::{MultiPaxos, promises};
-use crate::ClosedForm;
-use crate::planted::plants;
-use crate::promise::Promise;
-use crate::protocol::Protocol;
 use checkers::Model;
+use common::ClosedForm;
+use common::plants;
+use common::promise::Promise;
+use common::protocol::Protocol;
 use sim_core::{NodeSet, Nodes, Settings, Span};
 use std::ops::RangeInclusive;
 

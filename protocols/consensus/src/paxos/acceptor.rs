@@ -8,7 +8,7 @@ use super::bugs::Bug;
 use super::config::Learning;
 use super::message::{Message, Record, Vote};
 use super::{Key, Paxos, Value};
-use crate::ballot::Ballot;
+use common::ballot::Ballot;
 use serde::Serialize;
 use sim_core::{Context, NodeId};
 

@@ -6,9 +6,9 @@ use super::Value;
 use super::acceptor::Acceptor;
 use super::learner::Tally;
 use super::message::Vote;
-use crate::ballot::Ballot;
-use crate::planted::planted_bugs;
-use crate::quorum::majority;
+use common::ballot::Ballot;
+use common::planted_bugs;
+use common::quorum::majority;
 use sim_core::NodeId;
 
 planted_bugs! {

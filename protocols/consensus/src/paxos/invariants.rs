@@ -2,8 +2,8 @@
 
 use super::Paxos;
 use super::message::{Message, Vote};
-use crate::ballot::Ballot;
 use crate::single_decree::Key;
+use common::ballot::Ballot;
 
 pub use crate::single_decree::rules::{Decides, Number, Rules, Saying};
 

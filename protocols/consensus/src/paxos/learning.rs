@@ -4,9 +4,9 @@ use super::bugs::Bug;
 use super::config::Learning;
 use super::message::{Message, Record};
 use super::{Key, Paxos, Value};
-use crate::ballot::Ballot;
 use crate::single_decree::duel::give_up;
 use crate::single_decree::learner::{another_node, look_again};
+use common::ballot::Ballot;
 use sim_core::{Context, NodeId};
 
 impl Paxos {

@@ -1,7 +1,7 @@
 //! Messages, records on disk, and timers.
 
 use super::{Key, Value};
-use crate::ballot::Ballot;
+use common::ballot::Ballot;
 use serde::Serialize;
 use std::sync::Arc;
 

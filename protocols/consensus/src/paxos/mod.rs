@@ -22,7 +22,7 @@
 //!
 //! | in the paper | here |
 //! |---|---|
-//! | proposal numbers (2.4) | [`ballot`](crate::ballot) |
+//! | proposal numbers (2.4) | [`ballot`](common::ballot) |
 //! | the acceptor: P1a (2.2), and what it must remember (2.5) | `acceptor`, [`message::Record`] |
 //! | the proposer: P2c (2.2), progress (2.4) | `proposer` |
 //! | learning a chosen value (2.3) | `learning`, [`learner`] |
@@ -40,10 +40,10 @@ mod proposer;
 mod protocol;
 mod show;
 
-use crate::ballot::Ballot;
 use acceptor::Acceptor;
 use bugs::Bugs;
 use checkers::model::decisions::{DecisionReply, Decisions};
+use common::ballot::Ballot;
 pub use config::Config;
 use learner::Learner;
 use message::{Message, Record, Timer};

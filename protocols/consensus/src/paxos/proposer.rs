@@ -4,8 +4,8 @@ use super::bugs::Bug;
 use super::config::BackOff;
 use super::message::{Message, Timer, Vote};
 use super::{Key, Paxos, Value};
-use crate::ballot::Ballot;
 use crate::single_decree::duel::{Duel, give_up};
+use common::ballot::Ballot;
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, NodeSet};
 

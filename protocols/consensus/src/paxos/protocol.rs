@@ -3,9 +3,9 @@
 use super::bugs::Bug;
 use super::config::{BackOff, Config};
 use super::{Paxos, promises};
-use crate::planted::plants;
-use crate::promise::Promise;
-use crate::protocol::Protocol;
+use common::plants;
+use common::promise::Promise;
+use common::protocol::Protocol;
 use sim_core::fault::{Role, Target};
 use sim_core::{Settings, Span};
 use std::ops::RangeInclusive;

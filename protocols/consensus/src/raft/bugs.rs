@@ -8,7 +8,7 @@ use super::log::{Entry, Index, Log, Term};
 use super::members::Membership;
 use super::session::Sessions;
 use super::{Raft, Role};
-use crate::planted::planted_bugs;
+use common::planted_bugs;
 use sim_core::{Context, Data, NodeSet, Service, Span, Time};
 
 planted_bugs! {

@@ -1,7 +1,7 @@
 //! Raft's options in a scenario.
 
 use super::bugs::Bug;
-use crate::lease;
+use common::lease;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{NodeSet, Span, SpanRange};

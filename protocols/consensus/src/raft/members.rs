@@ -7,7 +7,7 @@ use super::Raft;
 use super::bugs::Bug;
 use super::log::Index;
 use super::replication::Progress;
-use crate::quorum::{agreed_beyond, majority};
+use common::quorum::{agreed_beyond, majority};
 use serde::Serialize;
 use sim_core::{NodeSet, Service};
 use smallvec::{SmallVec, smallvec};

@@ -2,7 +2,7 @@
 
 use super::log::{Entry, Index, Term};
 use super::snapshot::{Snapshot, SnapshotId};
-use crate::piece::Piece;
+use common::piece::Piece;
 use serde::Serialize;
 use sim_core::{NodeId, Service};
 use std::sync::Arc;

@@ -47,11 +47,11 @@ mod show;
 pub mod snapshot;
 mod transfer;
 
-use crate::front::Front;
-use crate::lease::Lessee;
-use crate::session::{self, Sessions};
 use bugs::{Bug, Bugs};
 use change::Change;
+use common::front::Front;
+use common::lease::Lessee;
+use common::session::{self, Sessions};
 pub use config::Config;
 use log::{Index, Log, Payload, Term};
 use members::{Members, Membership};

@@ -3,7 +3,7 @@
 #![doc = include_str!("PROMISES.md")]
 
 use super::config::{Config, Reads};
-use crate::promise::{CRASH_RECOVERY, Promise};
+use common::promise::{CRASH_RECOVERY, Promise};
 use sim_core::Span;
 
 /// Promises that hold at any clock speed.
@@ -156,7 +156,7 @@ pub fn implied_by(property: &str) -> &'static [&'static str] {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::promise::table;
+    use common::promise::table;
 
     #[test]
     fn the_table_says_what_the_code_promises() {

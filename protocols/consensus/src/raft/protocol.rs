@@ -3,11 +3,11 @@
 use super::bugs::Bug;
 use super::config::Config;
 use super::{Raft, promises};
-use crate::ClosedForm;
-use crate::planted::{plants, unknown_bug};
-use crate::promise::Promise;
-use crate::protocol::Protocol;
 use checkers::Model;
+use common::ClosedForm;
+use common::planted::{plants, unknown_bug};
+use common::promise::Promise;
+use common::protocol::Protocol;
 use sim_core::{NodeId, NodeSet, Nodes, Settings, Span};
 use std::ops::RangeInclusive;
 

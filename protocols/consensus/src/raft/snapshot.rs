@@ -1,7 +1,7 @@
 //! Log compaction: section 7 and Fig. 13.
 //!
 //! All servers take snapshots at the same indices, so that observers can compare the states there. A snapshot is sent
-//! in [pieces](crate::piece). A follower combines only pieces of the same snapshot from the same leader.
+//! in [pieces](common::piece). A follower combines only pieces of the same snapshot from the same leader.
 
 use super::bugs::Bug;
 use super::log::{Index, Term};
@@ -9,7 +9,7 @@ use super::members::{Members, Membership};
 use super::message::{Message, Outcome, Record};
 use super::session::Sessions;
 use super::{Raft, Role};
-use crate::piece::Piece;
+use common::piece::Piece;
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, Service};
 use std::sync::Arc;

@@ -1,6 +1,6 @@
 //! Planted bugs of read-one-write-all, which test the checkers.
 
-use crate::planted::planted_bugs;
+use common::planted_bugs;
 
 planted_bugs! {
     CommitBeforeAll "commit-before-all" ["linearizable"] [Cut]

@@ -33,9 +33,9 @@ mod config;
 mod message;
 mod protocol;
 
-use crate::quorum::{agreed, majority};
-use crate::session::{Known, Sessions};
 pub use bugs::{Bug, Bugs};
+use common::quorum::{agreed, majority};
+use common::session::{Known, Sessions};
 pub use config::Config;
 pub use message::{Message, Record, Slot};
 use serde::Serialize;

@@ -3,11 +3,11 @@
 use super::ReadOneWriteAll;
 use super::bugs::Bug;
 use super::config::Config;
-use crate::planted::plants;
-use crate::promise::{CRASH_RECOVERY, Promise};
-use crate::protocol::Protocol;
 use checkers::Model;
 use checkers::safety::{Agreement, ExactlyOnce};
+use common::plants;
+use common::promise::{CRASH_RECOVERY, Promise};
+use common::protocol::Protocol;
 use sim_core::fault::{Role, Target};
 use sim_core::{NodeId, Nodes, Settings, Span};
 use std::ops::RangeInclusive;

@@ -3,7 +3,7 @@
 
 use super::pace::LONGEST;
 use super::{Key, Timer};
-use crate::ballot::Ballot;
+use common::ballot::Ballot;
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, Process, Rng, Span, SpanRange};
 use std::collections::BTreeMap;

@@ -16,7 +16,7 @@ pub(crate) mod pace;
 pub mod promises;
 pub mod rules;
 
-use crate::ballot::Ballot;
+use common::ballot::Ballot;
 use serde::Serialize;
 use std::fmt::{Debug, Formatter, Result};
 

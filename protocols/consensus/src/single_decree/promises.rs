@@ -2,7 +2,7 @@
 //!
 #![doc = include_str!("PROMISES.md")]
 
-use crate::promise::{CRASH_RECOVERY, Promise};
+use common::promise::{CRASH_RECOVERY, Promise};
 
 /// Promises that do not depend on message delays.
 const SAFETY: &[(&str, &str)] = &[
@@ -58,7 +58,7 @@ pub fn implied_by(property: &str) -> &'static [&'static str] {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::promise::table;
+    use common::promise::table;
 
     #[test]
     fn the_table_says_what_the_code_promises() {

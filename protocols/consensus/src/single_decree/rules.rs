@@ -5,9 +5,9 @@
 //! forget them.
 
 use super::{Key, Value, Vote};
-use crate::ballot::{Ballot, Begun};
-use crate::quorum::majority;
 use checkers::model::decisions::Decisions;
+use common::ballot::{Ballot, Begun};
+use common::quorum::majority;
 use sim_core::{Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Process, Step, Violation};
 use smallvec::SmallVec;
 use std::collections::BTreeMap;

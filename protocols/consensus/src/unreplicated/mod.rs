@@ -11,10 +11,10 @@
 //! clients that ask different nodes read and write different copies. Linearizability is therefore not
 //! promised, and scenarios with one node list it as an expectation.
 
-use crate::promise::{CRASH_RECOVERY, Promise};
-use crate::protocol::Protocol;
-use crate::session::{Known, Sessions};
 use checkers::Model;
+use common::promise::{CRASH_RECOVERY, Promise};
+use common::protocol::Protocol;
+use common::session::{Known, Sessions};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::drive::replay::stable_hash;

@@ -5,7 +5,7 @@
 
 use super::config::{Config, Reads};
 use super::log::{Epoch, Zxid};
-use crate::planted::planted_bugs;
+use common::planted_bugs;
 use sim_core::NodeSet;
 
 planted_bugs! {

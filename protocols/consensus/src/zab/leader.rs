@@ -6,7 +6,7 @@ use super::channel::{Channel, Connection};
 use super::log::{Epoch, Index, Txn, Zxid};
 use super::message::{Message, Packet, Record, Timer};
 use super::{Phase, Role, Zab};
-use crate::session;
+use common::session;
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, NodeSet, Request, Service, Time};
 

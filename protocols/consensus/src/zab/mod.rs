@@ -44,10 +44,10 @@ pub mod reads;
 mod show;
 pub mod snapshot;
 
-use crate::front::Front;
-use crate::session::{self, Sessions};
 use bugs::Bugs;
 use channel::{Channel, Connection};
+use common::front::Front;
+use common::session::{self, Sessions};
 pub use config::Config;
 use election::Election;
 use leader::Learner;

@@ -7,7 +7,7 @@ use super::Zab;
 use super::bugs::Bug;
 use super::log::{Index, Zxid};
 use super::message::Record;
-use crate::session::Sessions;
+use common::session::Sessions;
 use serde::Serialize;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{Context, Fact, Service};

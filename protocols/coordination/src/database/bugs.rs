@@ -1,6 +1,6 @@
 //! Planted bugs of the database.
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     ValidatesWritesOnly "validates-writes-only" ["serializable"] []
         "An optimistic transaction compares only the versions of the rows that it writes.",
         "write skew: negative of the validation of all reads";

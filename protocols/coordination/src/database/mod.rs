@@ -24,8 +24,8 @@ mod transaction;
 pub mod workload;
 
 use bugs::Bug;
+use common::session::{self, Sessions};
 use config::{Config, Deadlocks};
-use protocols::session::{self, Sessions};
 use rows::{Rows, Seen, Values};
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, Process, Request, RequestId, Span, Time};

@@ -4,8 +4,8 @@ use super::Database;
 use super::bugs::Bug;
 use super::config::{Config, Deadlocks};
 use super::invariants::{CompatibleLocks, Cycles};
-use protocols::promise::CRASH_RECOVERY;
-use protocols::{Promise, Protocol};
+use common::promise::CRASH_RECOVERY;
+use common::{Promise, Protocol};
 use sim_core::fault::Target;
 use sim_core::{Settings, Span};
 use std::ops::RangeInclusive;
@@ -41,7 +41,7 @@ impl Protocol for Database {
         Promise::all_under(CRASH_RECOVERY, promises)
     }
 
-    protocols::plants!(Bug);
+    common::plants!(Bug);
 
     fn roles() -> Vec<(&'static str, Target)> {
         Vec::new()

@@ -1,6 +1,6 @@
 //! Planted bugs of lease leadership.
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     ExpiryFromAck "expiry-from-ack" ["mutual-exclusion"] [Cut]
         "The leader counts its lease from the answer, and not from its request.",
         "negative of Ongaro's thesis, figure 6.3";

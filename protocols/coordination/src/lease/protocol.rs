@@ -7,8 +7,8 @@ use crate::clients::lock::LOCK;
 use checkers::model::ClientCheck;
 use checkers::model::parley::Parley;
 use checkers::safety::Locks;
-use protocols::promise::CRASH_RECOVERY;
-use protocols::{Promise, Protocol};
+use common::promise::CRASH_RECOVERY;
+use common::{Promise, Protocol};
 use sim_core::context::Kinds;
 use sim_core::fault::{FaultKind, Role, Target};
 use sim_core::observe::FaultPhase;
@@ -70,7 +70,7 @@ impl Protocol for Node {
             .concat()
     }
 
-    protocols::plants!(Bug);
+    common::plants!(Bug);
 
     fn roles() -> Vec<(&'static str, Target)> {
         vec![("leader", Target::The(Role::Leader)), ("grantor", Target::Node(GRANTOR))]

@@ -1,6 +1,6 @@
 //! Planted bugs of Redlock and its clients.
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     HalfIsEnough "half-is-enough" ["mutual-exclusion"] []
         "A client takes the lock with N/2 instances instead of N/2 + 1.",
         "negative of Redis documentation, \"Distributed Locks\", step 3";

@@ -8,8 +8,8 @@
 use super::bugs::{Bug, Bugs};
 use super::key::TimedKey;
 use super::{EXCLUSIVE, Kind, LIVE_AGAIN, Lock, Op, Reply};
-use protocols::promise::CRASH_RECOVERY;
-use protocols::{Promise, Protocol};
+use common::promise::CRASH_RECOVERY;
+use common::{Promise, Protocol};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::fault::{FaultKind, Target};

@@ -2,7 +2,7 @@
 
 use checkers::model::BugAbout;
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     CreateRetriedBlindly "create-retried-blindly" ["no-orphans"] []
         "A client whose `create` was not answered joins the queue again under a new name.",
         "CURATOR-45 and CURATOR-79";

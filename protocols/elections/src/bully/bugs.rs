@@ -1,6 +1,6 @@
 //! Planted bugs of Bully, which test the checkers.
 
-use crate::planted::planted_bugs;
+use common::planted_bugs;
 
 planted_bugs! {
     BullyNoWaitTimer "bully-no-wait-timer" ["bounded-wait" "leaders-agree"] [Crash]

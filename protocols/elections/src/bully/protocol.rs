@@ -4,10 +4,10 @@ use super::Bully;
 use super::bugs::Bug;
 use super::config::{Config, Variant};
 use super::invariants::Invariants;
-use crate::ClosedForm;
-use crate::planted::plants;
-use crate::promise::{Promise, SYNCHRONOUS};
-use crate::protocol::Protocol;
+use common::ClosedForm;
+use common::plants;
+use common::promise::{Promise, SYNCHRONOUS};
+use common::protocol::Protocol;
 use sim_core::{Nodes, Settings, Span};
 use std::ops::RangeInclusive;
 
@@ -126,7 +126,7 @@ impl Protocol for Bully {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::promise::table;
+    use common::promise::table;
 
     #[test]
     fn the_table_lists_the_promises_of_both_variants() {

@@ -1,6 +1,6 @@
 //! Planted bugs of ring elections, which test the checkers.
 
-use crate::planted::planted_bugs;
+use common::planted_bugs;
 
 planted_bugs! {
     RingInitiatorDeadLoop "ring-initiator-dead-loop" ["bounded-hops"] [Crash]

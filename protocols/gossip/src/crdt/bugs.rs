@@ -1,6 +1,6 @@
 //! Planted bugs of the data types, which test the checkers.
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     CounterSharesSum "counter-shares-sum" ["no-lost-update"] []
         "All nodes add to the same sum, so the maximum of two replicas loses increments.",
         "a merge that converges, but to a wrong value";

@@ -23,9 +23,9 @@ pub use objects::Objects;
 use crate::node::{Gossip, options};
 use crate::protocol::{DURABILITY, LIVE_AGAIN, convergence, gossips};
 use crate::spread::Spread;
+use common::promise::CRASH_RECOVERY;
+use common::{Promise, Protocol};
 use invariants::{NoLostUpdate, StrongConvergence};
-use protocols::promise::CRASH_RECOVERY;
-use protocols::{Promise, Protocol};
 use std::ops::RangeInclusive;
 
 options! {
@@ -40,7 +40,7 @@ impl Protocol for Gossip<Objects> {
     type Safety = (Spread<Objects>, StrongConvergence, NoLostUpdate);
 
     gossips!();
-    protocols::plants!(Bug);
+    common::plants!(Bug);
 
     fn about() -> &'static str {
         "a counter, a set, a register and a list that merge without conflicts, spread by gossip"

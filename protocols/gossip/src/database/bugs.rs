@@ -1,6 +1,6 @@
 //! Planted bugs of the database and of gossip itself, which test the checkers.
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     SamePeer "same-peer" ["convergence"] []
         "A node seeds its random numbers again for each call, so it always calls the same peer.",
         "violates the random choice of peers in Demers et al., PODC 1987";

@@ -14,8 +14,8 @@ pub use entries::Entries;
 use crate::node::{Gossip, options};
 use crate::protocol::{DURABILITY, LIVE_AGAIN, convergence, gossips};
 use crate::spread::Spread;
-use protocols::promise::CRASH_RECOVERY;
-use protocols::{Promise, Protocol};
+use common::promise::CRASH_RECOVERY;
+use common::{Promise, Protocol};
 use sim_core::Span;
 use std::ops::RangeInclusive;
 
@@ -35,7 +35,7 @@ impl Protocol for Gossip<Entries> {
     type Safety = (Spread<Entries>, invariant::Versions);
 
     gossips!();
-    protocols::plants!(Bug);
+    common::plants!(Bug);
 
     fn about() -> &'static str {
         "a database whose writes and deletes spread by gossip (Demers et al., 1987)"

@@ -1,6 +1,6 @@
 //! Planted bugs of the logical clocks, which test the checkers.
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     LamportTickBeforeMax "lamport-tick-before-max" ["clock-condition"] []
         "A receiver increments its Lamport clock before it takes the maximum.",
         "violates the clock condition of Lamport, 1978";

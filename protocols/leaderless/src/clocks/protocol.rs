@@ -3,8 +3,8 @@
 use super::bugs::Bug;
 use super::invariants::HappenedBefore;
 use super::{Clocks, MOST_NODES};
-use protocols::promise::CRASH_RECOVERY;
-use protocols::{Promise, Protocol};
+use common::promise::CRASH_RECOVERY;
+use common::{Promise, Protocol};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::Nodes;
@@ -43,7 +43,7 @@ impl Protocol for Clocks {
         Promise::all_under(CRASH_RECOVERY, PROMISES)
     }
 
-    protocols::plants!(Bug);
+    common::plants!(Bug);
 
     fn sizes() -> RangeInclusive<u32> {
         1..=MOST_NODES

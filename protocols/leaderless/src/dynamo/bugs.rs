@@ -2,7 +2,7 @@
 
 use super::config::{Config, Conflicts, ReadRepair};
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     BlindPutOverwrites "blind-put-overwrites" ["no-lost-write"] []
         "A put without a context replaces all versions at its coordinator.",
         "violates section 4.4 of DeCandia et al., Dynamo, SOSP 2007";

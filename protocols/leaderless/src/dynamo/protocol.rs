@@ -5,8 +5,8 @@ use super::config::{Config, Conflicts, ReadRepair};
 use super::invariants::{Durability, FRESH, MONOTONIC, OWN_WRITES, Reads, Repairs};
 use super::quorum::ATTEMPTS;
 use super::{Dynamo, MOST_NODES};
-use protocols::promise::CRASH_RECOVERY;
-use protocols::{ClosedForm, Promise, Protocol};
+use common::promise::CRASH_RECOVERY;
+use common::{ClosedForm, Promise, Protocol};
 use sim_core::fault::Target;
 use sim_core::{Nodes, Settings, Span, Time};
 use std::ops::RangeInclusive;
@@ -69,7 +69,7 @@ impl Protocol for Dynamo {
         Promise::all_under(CRASH_RECOVERY, given.map(|(_, property, words)| (property, words)))
     }
 
-    protocols::plants!(Bug, unmasked);
+    common::plants!(Bug, unmasked);
 
     fn roles() -> Vec<(&'static str, Target)> {
         Vec::new()

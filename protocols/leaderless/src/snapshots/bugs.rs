@@ -1,6 +1,6 @@
 //! Planted bugs of the snapshot algorithm, which test the checkers.
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     RecordAfterMarker "record-after-marker" ["channel-states"] []
         "The application takes a step between the markers and the recording of its state.",
         "violates the marker-sending rule of Chandy and Lamport, TOCS 1985";

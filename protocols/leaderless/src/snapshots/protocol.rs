@@ -4,8 +4,8 @@ use super::ChandyLamport;
 use super::bugs::Bug;
 use super::config::Config;
 use super::invariants::{ConsistentCut, Money, NoPhantom, Wire};
-use protocols::promise::CRASH_RECOVERY;
-use protocols::{ClosedForm, Promise, Protocol};
+use common::promise::CRASH_RECOVERY;
+use common::{ClosedForm, Promise, Protocol};
 use sim_core::fault::{FaultKind, Target};
 use sim_core::{Nodes, Settings, Span, Time};
 use std::ops::RangeInclusive;
@@ -41,7 +41,7 @@ impl Protocol for ChandyLamport {
         Promise::all_under(&under, WITH_FIFO.into_iter().filter(|_| config.fifo).chain([ends]))
     }
 
-    protocols::plants!(Bug);
+    common::plants!(Bug);
 
     fn roles() -> Vec<(&'static str, Target)> {
         Vec::new()

@@ -1,6 +1,6 @@
 //! Planted bugs of Consul and its clients, which test the checkers.
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     TimeoutKeepsStatus "timeout-keeps-status" ["truthful-checks"] [Cut]
         "A health check that gets no answer keeps its last result.",
         "negative of the rule that a silent check becomes critical";

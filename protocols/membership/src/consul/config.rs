@@ -3,7 +3,7 @@
 use super::bugs::Bug;
 use super::rules::{Access, Resource};
 use crate::swim;
-use protocols::raft;
+use consensus::raft;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::Span;

@@ -8,9 +8,9 @@ use super::layout::Dc;
 use super::{Agent, Config};
 use crate::swim::invariants::{Detection, Updates};
 use crate::swim::{LIST_PROMISES, Swim};
-use protocols::promise::CRASH_RECOVERY;
-use protocols::raft::Raft;
-use protocols::{Promise, Protocol};
+use common::promise::CRASH_RECOVERY;
+use common::{Promise, Protocol};
+use consensus::raft::Raft;
 use sim_core::fault::{FaultKind, Role, Target};
 use sim_core::{NodeSet, Nodes, Settings, Span, Time};
 use std::ops::RangeInclusive;
@@ -86,7 +86,7 @@ impl Protocol for Agent {
         promises
     }
 
-    protocols::plants!(Bug);
+    common::plants!(Bug);
 
     /// The leader of the first data center.
     fn roles() -> Vec<(&'static str, Target)> {

@@ -1,6 +1,6 @@
 //! Planted bugs of SWIM, which test the checkers.
 
-protocols::planted_bugs! {
+common::planted_bugs! {
     NoIndirectProbe "no-indirect-probe" ["indirect-probes"] [Loss]
         "A member suspects a silent target without asking relays.",
         "DAOS-11274";

@@ -4,8 +4,8 @@ use super::bugs::Bug;
 use super::config::Targets;
 use super::invariants::{Detection, Probes, Updates};
 use super::{Config, Swim};
-use protocols::promise::CRASH_RECOVERY;
-use protocols::{ClosedForm, Promise, Protocol};
+use common::promise::CRASH_RECOVERY;
+use common::{ClosedForm, Promise, Protocol};
 use sim_core::fault::{FaultKind, Target};
 use sim_core::{Nodes, Settings, Span, Time};
 use std::ops::RangeInclusive;
@@ -69,7 +69,7 @@ impl Protocol for Swim {
         Promise::all_under(&faults, all)
     }
 
-    protocols::plants!(Bug);
+    common::plants!(Bug);
 
     fn roles() -> Vec<(&'static str, Target)> {
         Vec::new()

@@ -1,7 +1,7 @@
 //! Planted bugs of sagas, which test the checkers.
 
 use super::config::{Config, Locks, Style};
-use crate::planted::planted_bugs;
+use common::planted_bugs;
 use sim_core::{Chance, Span};
 
 planted_bugs! {

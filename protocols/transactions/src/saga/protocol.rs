@@ -4,8 +4,8 @@ use super::bugs::Bug;
 use super::config::{Config, Locks, Style};
 use super::invariants::{self, ENDINGS, Invariants};
 use super::{Saga, Sagas};
-use crate::promise::{CRASH_RECOVERY, Promise};
-use crate::protocol::{BugAbout, Protocol};
+use common::promise::{CRASH_RECOVERY, Promise};
+use common::protocol::{BugAbout, Protocol};
 use sim_core::fault::{Role, Target};
 use sim_core::{Nodes, Settings, Span, Time};
 use std::ops::RangeInclusive;
@@ -135,8 +135,8 @@ impl<S: Sagas> Protocol for Saga<S> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::promise::table;
     use checkers::model::orders::Orders;
+    use common::promise::table;
 
     #[test]
     fn the_table_lists_the_promises_of_the_code() {

@@ -1,7 +1,7 @@
 //! Planted bugs of two-phase commit, which test the checkers.
 
 use super::config::{Config, Variant};
-use crate::planted::planted_bugs;
+use common::planted_bugs;
 
 planted_bugs! {
     VoteBeforeForce "vote-before-force" ["write-ahead" "outcomes-agree"] [Crash]

@@ -1,7 +1,7 @@
 //! Messages and disk records.
 
-use crate::session::Sessions;
 use checkers::model::bank::{Bank, BankReply, Found, Step};
+use common::session::Sessions;
 use serde::Serialize;
 use sim_core::{NodeId, RequestId};
 

@@ -1,6 +1,6 @@
 //! The promises of two-phase commit.
 
-use crate::promise::{CRASH_RECOVERY, Promise};
+use common::promise::{CRASH_RECOVERY, Promise};
 
 const PROMISES: &[(&str, &str)] = &[
     ("outcomes-agree", "all nodes that finish a transaction finish it with the same outcome (AC1)"),
@@ -66,7 +66,7 @@ pub(super) fn implied_by(property: &str) -> &'static [&'static str] {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::promise::table;
+    use common::promise::table;
 
     #[test]
     fn the_table_lists_the_promises_of_the_code() {

@@ -1,6 +1,6 @@
 //! Blocks of keys and values with aligned `=`, and values as TOML.
 
-use protocols::catalogue::Section;
+use common::catalogue::Section;
 use serde_json::Value;
 use std::fmt::Write as _;
 

@@ -3,7 +3,7 @@
 use super::super::fault::{Leap, Wait, What};
 use super::super::target::SHAPES;
 use super::parts::quoted;
-use protocols::Entry;
+use common::Entry;
 use sim_core::fault::{ArgumentValue, DiskLoss, Fault, Links, Sides, Target, Targets};
 use sim_core::{Chance, Span};
 

@@ -1,6 +1,6 @@
 //! Finds the histories in files and folders, and reads them.
 
-use crate::files;
+use crate::cli::files;
 use histories::read::{self, MOST_BYTES, Reading};
 use histories::{Error, History};
 use sim_core::outcome::Verdict;

@@ -15,8 +15,8 @@ pub use certificates::Certificates;
 pub use checkpoints::{ExecutionOrder, StableCheckpoints, WaterMarks};
 pub use votes::{OneVote, Validity};
 
-use crate::per_machine::PerMachine;
 use checkers::safety::ExactlyOnce;
+use common::per_machine::PerMachine;
 use std::collections::BTreeMap;
 
 /// All safety properties of PBFT except linearizability, which is checked with the clients' history.

@@ -3,8 +3,8 @@
 use super::super::MultiPaxos;
 use super::super::log::Slot;
 use super::super::message::Message;
-use crate::ballot::Ballot;
 use checkers::safety::Ring;
+use common::ballot::Ballot;
 use sim_core::{Cause, Effect, Invariant, Nodes, Service, Step, Violation};
 
 /// An acceptor is bound by what it has sent, even after a restart. It promises no lower ballot and votes in none.

@@ -3,9 +3,9 @@
 use super::super::log::{Command, Slot, Value};
 use super::super::message::Message;
 use super::super::{MultiPaxos, Role};
-use crate::ballot::{Ballot, Begun};
-use crate::quorum::majority;
 use checkers::safety::{Ring, named};
+use common::ballot::{Ballot, Begun};
+use common::quorum::majority;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{
     Cause, Effect, Fact, Invariant, Machine, NodeId, NodeSet, Nodes, RequestId, Service, Step,

@@ -3,7 +3,7 @@
 use super::super::MultiPaxos;
 use super::super::message::{Message, Record};
 use super::LeaseDisjointness;
-use crate::lease::let_down;
+use common::lease::let_down;
 use sim_core::context::Kinds;
 use sim_core::{Cause, Effect, Invariant, Nodes, Service, Step, Violation};
 

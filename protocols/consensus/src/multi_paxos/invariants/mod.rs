@@ -13,8 +13,8 @@ pub use acceptors::PromiseIntegrity;
 pub use choices::Choices;
 pub use execution::{PrefixExecution, StateEquality};
 
-pub use crate::lease::LeaseDisjointness;
 use checkers::safety::ExactlyOnce;
+pub use common::lease::LeaseDisjointness;
 pub use leases::Leases;
 
 /// Every safety property of Multi-Paxos except linearizability, which is checked against the history of the clients.

@@ -5,7 +5,7 @@ use super::super::log::Term;
 use super::super::message::Message;
 use super::super::{Raft, Role};
 use super::PerMachine;
-use crate::lease::{LeaseDisjointness, let_down};
+use common::lease::{LeaseDisjointness, let_down};
 use sim_core::{Cause, Invariant, NodeId, Nodes, Service, Step, Time, Violation};
 
 /// Two servers never hold a lease at the same time. Voters guarantee this: "servers would not vote" within the shortest

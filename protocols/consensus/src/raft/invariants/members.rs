@@ -5,7 +5,7 @@ use super::super::log::{Index, Payload};
 use super::super::members::Membership;
 use super::super::{Raft, Role};
 use super::PerMachine;
-use crate::quorum::majority;
+use common::quorum::majority;
 use sim_core::context::Kinds;
 use sim_core::{Fact, Invariant, NodeSet, Nodes, Service, Step, Violation};
 

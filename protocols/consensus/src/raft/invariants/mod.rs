@@ -25,8 +25,8 @@ pub use succession::Succession;
 pub use terms::{Monotonicity, PreVoteFree};
 
 use super::Raft;
-use crate::per_machine::PerMachine;
 use checkers::safety::{Agreement, ExactlyOnce, named};
+use common::per_machine::PerMachine;
 use sim_core::context::Kinds;
 use sim_core::{Invariant, Nodes, Service, Step, Violation};
 

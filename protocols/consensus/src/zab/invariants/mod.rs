@@ -15,8 +15,8 @@ pub use epochs::{EpochMonotonicity, Synchronisation};
 pub use histories::Histories;
 pub use reads::ReadConfirmation;
 
-use crate::per_machine::PerMachine;
 use checkers::safety::{ExactlyOnce, SingleLeader};
+use common::per_machine::PerMachine;
 
 /// Every safety property of Zab except linearizability, which is checked against the history of the clients.
 pub type Invariants = (

@@ -4,7 +4,7 @@ use crate::consul::api::Registry;
 use crate::consul::catalog::Catalog;
 use crate::consul::rules::Rules;
 use crate::swim::{self, Swim};
-use protocols::raft::{self, Raft};
+use consensus::raft::{self, Raft};
 use serde::Serialize;
 use sim_core::{Answer, NodeId, Process, Request, RequestId};
 

@@ -345,7 +345,7 @@ mod tests {
         let mut checker = ToldTheTruth::default();
         *checker.works.of(Tx(1)) = Some((id(1), false));
         checker.requests.entry(id(1)).or_default().reads = Some(Tx(1));
-        let mut sessions = crate::session::Sessions::default();
+        let mut sessions = common::session::Sessions::default();
         sessions.record(id(1), 1, BankReply::Done, 1, 10);
         let checkpoint = CoordinatorCheckpoint { life: 1, open: Vec::new(), sessions };
         let record = Record::Coordinator(Box::new(checkpoint));

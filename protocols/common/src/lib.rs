@@ -1,0 +1,26 @@
+//! What all protocols share.
+//!
+//! | modules | contents |
+//! |---|---|
+//! | [`protocol`] [`promise`] [`planted`] | what a protocol declares: its checks, promises and planted bugs |
+//! | [`mod@catalogue`] | protocols by name, without their own types |
+//! | [`run`] | runs one seed and judges it |
+//! | [`ballot`] [`quorum`] [`lease`] [`session`] [`piece`] [`front`] [`per_machine`] | building blocks |
+
+pub mod ballot;
+pub mod catalogue;
+pub mod front;
+pub mod lease;
+pub mod per_machine;
+pub mod piece;
+pub mod planted;
+pub mod promise;
+pub mod protocol;
+pub mod quorum;
+pub mod run;
+pub mod session;
+
+pub use catalogue::{Catalogue, Entry};
+pub use promise::Promise;
+pub use protocol::{BugAbout, ClosedForm, Protocol};
+pub use run::{Job, Options, Ran, WrittenOut};

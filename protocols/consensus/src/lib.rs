@@ -1,0 +1,44 @@
+//! Consensus and replicated logs that tolerate crashes: Raft, three forms of Paxos, Zab, and two baselines.
+
+#[cfg(feature = "paxos")]
+pub mod fast_paxos;
+#[cfg(feature = "paxos")]
+pub mod multi_paxos;
+#[cfg(feature = "paxos")]
+pub mod paxos;
+#[cfg(feature = "raft")]
+pub mod raft;
+#[cfg(feature = "baselines")]
+pub mod read_one_write_all;
+#[cfg(feature = "paxos")]
+pub mod single_decree;
+#[cfg(feature = "baselines")]
+pub mod unreplicated;
+#[cfg(feature = "zab")]
+pub mod zab;
+
+use common::{Catalogue, family};
+
+/// The protocols of this crate.
+#[inline]
+pub fn all() -> Catalogue {
+    family! {
+        #[cfg(feature = "raft")]
+        "raft" => raft::Raft<checkers::model::kv::Kv>,
+        #[cfg(feature = "paxos")]
+        "multi-paxos" => multi_paxos::MultiPaxos<checkers::model::kv::Kv>,
+        #[cfg(feature = "paxos")]
+        "paxos" => paxos::Paxos,
+        #[cfg(feature = "paxos")]
+        "fast-paxos" => fast_paxos::FastPaxos,
+        #[cfg(feature = "raft")]
+        "raft-election" => raft::Raft<checkers::model::election::Election>
+            as "Raft with clients that only ask who leads, for comparison with Bully and ring elections",
+        #[cfg(feature = "baselines")]
+        "unreplicated" => unreplicated::Unreplicated<checkers::model::kv::Kv>,
+        #[cfg(feature = "baselines")]
+        "read-one-write-all" => read_one_write_all::ReadOneWriteAll<checkers::model::kv::Kv>,
+        #[cfg(feature = "zab")]
+        "zab" => zab::Zab<checkers::model::kv::Kv>,
+    }
+}

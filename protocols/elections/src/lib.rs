@@ -1,0 +1,15 @@
+//! Leader elections without a quorum: the Bully algorithm, and elections on a ring.
+
+pub mod bully;
+pub mod ring;
+
+use common::{Catalogue, family};
+
+/// The protocols of this crate.
+#[inline]
+pub fn all() -> Catalogue {
+    family! {
+        "bully" => bully::Bully,
+        "ring" => ring::Ring,
+    }
+}

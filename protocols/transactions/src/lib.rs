@@ -1,0 +1,20 @@
+//! Transactions across several nodes: two-phase commit and sagas.
+
+pub mod saga;
+pub mod two_phase_commit;
+
+use checkers::model::bank::Bank;
+use checkers::model::orders::Orders;
+use common::{Catalogue, family};
+
+/// The protocols of this crate.
+#[inline]
+pub fn all() -> Catalogue {
+    family! {
+        "two-phase-commit" => two_phase_commit::TwoPhaseCommit,
+        "saga" => saga::Saga<Orders>,
+        "saga-choreographed" => saga::Saga<Orders> as "sagas without an orchestrator: services react to events"
+            with saga::Config::choreographed,
+        "saga-transfer" => saga::Saga<Bank> as "bank transfers as sagas",
+    }
+}

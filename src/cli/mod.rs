@@ -1,0 +1,22 @@
+//! The command line. `args` defines the commands and options, `commands` has one file for each command, and the other
+//! modules are what several commands share.
+
+pub mod args;
+pub mod campaign;
+pub mod commands;
+pub mod corpus;
+pub mod dry_run;
+pub mod failure_store;
+pub mod files;
+pub mod measures;
+pub mod names;
+pub mod near;
+pub mod parse;
+pub mod program;
+pub mod progress;
+pub mod regress;
+pub mod report;
+pub mod serve;
+pub mod sources;
+pub mod strict;
+pub mod terminal;
