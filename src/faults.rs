@@ -10,6 +10,9 @@ pub use protocols::promise::{CRASH_RECOVERY, SYNCHRONOUS};
 pub use scenarios::format::{FaultKinds, Nemesis};
 #[doc(inline)]
 pub use sim_core::fault::{
-    About, DiskLoss, Fault, FaultId, FaultKind, Lasts, Lie, Links, Messages, Moment, Plan, Role,
-    Sides, Strike, Target, Targets,
+    About, DiskLoss, Fault, FaultId, FaultKind, Lasts, Lie, Links, Messages, Moment, Plan,
+    PlannedFault, Role, Sides, Target, Targets,
 };
+
+#[doc(hidden)]
+pub use sim_core::fault::Strike;

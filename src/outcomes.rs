@@ -8,6 +8,11 @@ pub use sim_core::measure::{MEASURES, Measure, Unit};
 #[doc(inline)]
 pub use sim_core::outcome::{Finding, Outcome, Rhythm, Samples, Verdict};
 #[doc(inline)]
-pub use sim_core::summary::{Breach, Expectation, MeasureSummary, PropertyTally, Summary, Tally};
+pub use sim_core::summary::{
+    Expectation, MeasureSummary, PropertyTally, SeedViolation, Summary, Tally,
+};
 #[doc(inline)]
 pub use sim_core::trace::{Trace, TraceCause, TraceEffect, TraceOperation, TraceStep};
+
+#[doc(hidden)]
+pub use sim_core::summary::Breach;

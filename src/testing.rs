@@ -1,13 +1,13 @@
 //! Search for failures, and run scenarios from your own code.
 //!
-//! [`fuzz()`] is the short way, for use in `cargo test`. To run a scenario file, [`read`] it, and make a [`Course`]
+//! [`fuzz()`] is the short way, for use in `cargo test`. To run a scenario file, [`read`] it, and make a [`Runner`]
 //! for its protocol: it runs one seed or many. [`hunt`] checks that a planted bug is found.
 
 mod fuzz;
 
 pub use fuzz::{Fuzz, fuzz};
 #[doc(inline)]
-pub use protocols::{Catalogue, Entry, Ran};
+pub use protocols::{Catalogue, Entry, RunOutput};
 #[doc(inline)]
 pub use scenarios::campaign::Search;
 #[doc(inline)]
@@ -17,6 +17,9 @@ pub use scenarios::format::{Nemesis, Problems, Scenario, read, write};
 #[doc(inline)]
 pub use scenarios::mutants::{Catch, Stage, hunt};
 #[doc(inline)]
-pub use scenarios::run::{Case, Course, Extras};
+pub use scenarios::run::{Case, Extras, Runner};
 #[doc(inline)]
 pub use scenarios::shrink::{Shrunk, Task, shrink};
+
+#[doc(hidden)]
+pub use {protocols::Ran, scenarios::run::Course};

@@ -15,7 +15,7 @@ use reports::page::About;
 use reports::page::live;
 use scenarios::explicit::explicit;
 use scenarios::format::{self, Scenario};
-use scenarios::run::{Case, Course, Extras};
+use scenarios::run::{Case, Extras, Runner};
 use serde::{Deserialize, Serialize};
 use sim_core::{Span, Time};
 
@@ -90,19 +90,19 @@ pub fn answer(
     let text = written(catalogue, &scenario, &asked.bugs)?;
     // The text is read again, so that the saved file gives this run whatever it contains.
     let scenario = read(catalogue, &text)?;
-    let course = course(catalogue, &scenario, &[])?;
-    let case = course.case(scenario.own_seeds().start);
+    let runner = runner(catalogue, &scenario, &[])?;
+    let case = runner.case(scenario.own_seeds().start);
     check_size(&case)?;
     let job =
         Job { limit: STEPS, ..case.job(Extras { trace: true, show: true, ..Extras::default() }) };
     let until = asked.until.map_or(Time::NEVER, Time);
-    let ran = course.entry().run_while(&job, &|now| now < until && go_on());
+    let ran = runner.entry().run_while(&job, &|now| now < until && go_on());
     let trace = ran.trace.unwrap_or_default();
     let about = About {
         scenario: "scenario.toml",
         title: &scenario.title,
-        protocol: course.entry().name(),
-        planted: &course.bugs(),
+        protocol: runner.entry().name(),
+        planted: &runner.bugs(),
         clients: scenario.clients.count,
         heal: case.plan.heal,
         reproduce: &format!("{program} run scenario.toml"),
@@ -113,8 +113,8 @@ pub fn answer(
     let beside = Beside {
         scenario: &text,
         last_id,
-        bugs: course.entry().bugs().iter().map(|bug| (bug.id, bug.about)).collect(),
-        requests: requests(course.entry(), &course),
+        bugs: runner.entry().bugs().iter().map(|bug| (bug.id, bug.about)).collect(),
+        requests: requests(runner.entry(), &runner),
         captions: lesson.as_ref().map_or_else(Vec::new, |lesson| {
             captions::of(lesson.captions(), &scenario, &trace, &ran.outcome)
         }),
@@ -130,10 +130,10 @@ pub fn answer(
 /// What a scenario file cannot contain.
 pub fn first_scenario(
     catalogue: Catalogue,
-    course: &Course<'_>,
+    runner: &Runner<'_>,
     case: &Case<'_>,
 ) -> Result<String, String> {
-    format::write(&explicit(course, case), &catalogue, &[])
+    format::write(&explicit(runner, case), &catalogue, &[])
 }
 
 /// A scenario without faults, for users who name none.
@@ -163,20 +163,20 @@ fn read(catalogue: Catalogue, text: &str) -> Result<Scenario, String> {
     read.map_err(|problems| problems.render(false))
 }
 
-fn course<'a>(
+fn runner<'a>(
     catalogue: Catalogue,
     scenario: &'a Scenario,
     bugs: &[String],
-) -> Result<Course<'a>, String> {
+) -> Result<Runner<'a>, String> {
     let (one, subject) = scenario.members().next().ok_or("the scenario runs no protocol")?;
-    Course::new(catalogue, "scenario.toml", one, subject, bugs)
+    Runner::new(catalogue, "scenario.toml", one, subject, bugs)
 }
 
 /// The scenario with these bugs as a file.
 fn written(catalogue: Catalogue, scenario: &Scenario, bugs: &[String]) -> Result<String, String> {
-    let course = course(catalogue, scenario, bugs)?;
-    let case = course.case(course.scenario.own_seeds().start);
-    first_scenario(catalogue, &course, &case)
+    let runner = runner(catalogue, scenario, bugs)?;
+    let case = runner.case(runner.scenario.own_seeds().start);
+    first_scenario(catalogue, &runner, &case)
 }
 
 fn check_size(case: &Case<'_>) -> Result<(), String> {
@@ -192,7 +192,7 @@ fn check_size(case: &Case<'_>) -> Result<(), String> {
 }
 
 /// Examples of what a client can ask.
-fn requests(entry: &dyn Entry, course: &Course<'_>) -> Vec<String> {
-    let load = course.load().or_else(|| entry.loads().first().copied());
+fn requests(entry: &dyn Entry, runner: &Runner<'_>) -> Vec<String> {
+    let load = runner.load().or_else(|| entry.loads().first().copied());
     load.map_or_else(Vec::new, |load| entry.example_ops(load))
 }

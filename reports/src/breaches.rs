@@ -2,7 +2,7 @@
 
 use crate::text::{Runs, in_runs, of_runs};
 use crate::words::{self, count, join};
-use results::summary::{Breach, Summary};
+use results::summary::{SeedViolation, Summary};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Whether a scenario is meant to show a violation of this property.
@@ -12,10 +12,10 @@ pub(crate) fn is_meant(summary: &Summary, property: &str) -> bool {
 
 /// The violations of promises by property and fingerprint, in the order of their first seeds. Violations that the
 /// scenario is meant to show are left out.
-pub(crate) fn fingerprints(summary: &Summary) -> Vec<Vec<&Breach>> {
+pub(crate) fn fingerprints(summary: &Summary) -> Vec<Vec<&SeedViolation>> {
     let mut places = BTreeMap::new();
-    let mut groups: Vec<Vec<&Breach>> = Vec::new();
-    let counts = |breach: &&Breach| breach.promised && !is_meant(summary, &breach.property);
+    let mut groups: Vec<Vec<&SeedViolation>> = Vec::new();
+    let counts = |breach: &&SeedViolation| breach.promised && !is_meant(summary, &breach.property);
     for breach in summary.broken.iter().filter(counts) {
         let key = (&breach.property, &breach.fingerprint);
         let place = *places.entry(key).or_insert_with(|| {
@@ -65,7 +65,7 @@ pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
 }
 
 /// What failed in the run of the first violation after it, and when. It is most likely a consequence.
-fn followed(groups: &[Vec<&Breach>]) -> Option<String> {
+fn followed(groups: &[Vec<&SeedViolation>]) -> Option<String> {
     let (first, others) = groups.split_first()?;
     let later = others.iter().map(|group| group[0]).filter(|one| one.seed == first[0].seed);
     let later = later.map(|breach| {

@@ -12,7 +12,7 @@ mod svg;
 mod tale;
 
 use results::outcome::Outcome;
-use results::summary::Breach;
+use results::summary::SeedViolation;
 use results::trace::Trace;
 
 /// A format for a run.
@@ -34,7 +34,7 @@ pub struct Shown<'a> {
     /// The run.
     pub trace: &'a Trace,
     /// The violation. Its fields are empty when nothing failed.
-    pub breach: &'a Breach,
+    pub breach: &'a SeedViolation,
 }
 
 /// All formats.

@@ -12,14 +12,14 @@ use crate::{Colour, checked};
 use results::Span;
 use results::json::check::Checked;
 use results::outcome::Verdict;
-use results::summary::{Breach, Expectation, PropertyTally, Summary};
+use results::summary::{Expectation, PropertyTally, SeedViolation, Summary};
 use std::fmt::Write as _;
 
 const START: &str =
     "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"splitbrain\">\n";
 
 /// The report. Each summary has the stories of its failures.
-pub fn report(known: &[Known], suites: &[(&Summary, Vec<(&Breach, String)>)]) -> String {
+pub fn report(known: &[Known], suites: &[(&Summary, Vec<(&SeedViolation, String)>)]) -> String {
     let mut out = String::from(START);
     if !known.is_empty() {
         regressions(&mut out, known);
@@ -94,7 +94,7 @@ fn regressions(out: &mut String, known: &[Known]) {
     out.push_str("  </testsuite>\n");
 }
 
-fn suite(out: &mut String, summary: &Summary, stories: &[(&Breach, String)]) {
+fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String)]) {
     // Violations that the scenario is meant to show are cases of their own, among the expectations.
     let counts = |tally: &&PropertyTally| tally.promised && !is_meant(summary, &tally.property);
     let cases: Vec<&PropertyTally> = summary.properties.iter().filter(counts).collect();
@@ -161,7 +161,7 @@ fn case(
     out: &mut String,
     summary: &Summary,
     tally: &PropertyTally,
-    stories: &[(&Breach, String)],
+    stories: &[(&SeedViolation, String)],
     time: &str,
 ) {
     let class = text(&format!("{} {}", summary.protocol, summary.scenario));

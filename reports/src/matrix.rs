@@ -8,7 +8,7 @@ use crate::page::filled;
 use crate::words::{self, count, pad, width};
 use results::json::matrix as output;
 use results::matrix::{Cell, FaultClass, Matrix, Row, State};
-use results::summary::Breach;
+use results::summary::SeedViolation;
 use std::fmt::Write;
 
 /// The sign for a state, and its meaning.
@@ -80,7 +80,8 @@ pub fn text(matrix: &Matrix, all: bool, layout: impl Into<Layout>) -> String {
     }
     let shown = |row: &Row, class: &FaultClass, cell: &Cell| {
         let is_wanted = all || (!cell.kept && cell.state != State::None);
-        let Breach { property, why, replay, .. } = cell.shown.as_ref().filter(|_| is_wanted)?;
+        let SeedViolation { property, why, replay, .. } =
+            cell.shown.as_ref().filter(|_| is_wanted)?;
         let (sign, _) = sign(cell.state);
         let where_ = format!("{sign} {} under {}", row.protocol, class.name);
         let lines = words::wrap(&format!("{where_}: {property}: {why}"), layout.width - 6);
@@ -201,7 +202,7 @@ fn whole(matrix: &Matrix) -> output::Matrix {
 fn field(cell: &Cell) -> output::Cell {
     let (safe, live) = cell.promises;
     let [served, blocked, broken, unknown] = cell.seeds;
-    let shown = |breach: &Breach| output::Example {
+    let shown = |breach: &SeedViolation| output::Example {
         seed: breach.seed.to_string(),
         property: breach.property.clone(),
         why: breach.why.clone(),

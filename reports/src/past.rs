@@ -11,7 +11,7 @@ pub(crate) use relate::{facts, involved, sends};
 use crate::senders::Senders;
 use crate::words;
 use relate::{contradict, is_of};
-use results::summary::Breach;
+use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{Fact, NodeId, Time};
 use std::cmp::Reverse;
@@ -64,7 +64,7 @@ enum Weight {
 }
 
 /// Picks the steps that explain a violation.
-pub(crate) fn matters(trace: &Trace, breach: &Breach) -> Matters {
+pub(crate) fn matters(trace: &Trace, breach: &SeedViolation) -> Matters {
     let Some(end) = end_of(trace, breach) else {
         return Matters { rows: Vec::new(), columns: Vec::new(), end: None };
     };
@@ -82,7 +82,7 @@ pub(crate) fn matters(trace: &Trace, breach: &Breach) -> Matters {
 
 /// The step of the violation. If it is not known: the last step before the violation, if possible of a node or client
 /// that the violation names.
-fn end_of(trace: &Trace, breach: &Breach) -> Option<usize> {
+fn end_of(trace: &Trace, breach: &SeedViolation) -> Option<usize> {
     let steps = &trace.steps;
     if let Some(number) = breach.step {
         let after = steps.partition_point(|step| step.number <= number);

@@ -7,7 +7,7 @@ use crate::layout::Layout;
 use crate::past::{involved, matters};
 use crate::words::{self, count, counted, cut, width, wrap};
 use results::Time;
-use results::summary::Breach;
+use results::summary::SeedViolation;
 use results::trace::{Trace, TraceEffect};
 use std::fmt::Write;
 
@@ -17,7 +17,7 @@ const MAX_OPERATIONS: usize = 12;
 /// The story of a violation, and the command that replays it. `about_property` says in one line what the property
 /// means.
 pub fn story(
-    breach: &Breach,
+    breach: &SeedViolation,
     about_property: &str,
     trace: &Trace,
     layout: impl Into<Layout>,
@@ -32,7 +32,7 @@ pub fn story(
 
 /// The story of a violation alone, as [`text::run`](crate::text::run) takes it.
 pub fn tale(
-    breach: &Breach,
+    breach: &SeedViolation,
     about_property: &str,
     trace: &Trace,
     layout: impl Into<Layout>,
@@ -71,7 +71,7 @@ pub fn tale(
 }
 
 /// The property that failed, where, why, and what the property means.
-fn head(breach: &Breach, about: &str, layout: Layout) -> String {
+fn head(breach: &SeedViolation, about: &str, layout: Layout) -> String {
     let mut place = format!(" failed in seed {}", breach.seed);
     if let Some(at) = breach.at {
         let _ = write!(place, " at {}", at.short());
@@ -102,7 +102,7 @@ fn head(breach: &Breach, about: &str, layout: Layout) -> String {
 }
 
 /// The operations that a violation names: when each started and ended, and its result.
-fn operations(breach: &Breach, trace: &Trace, layout: Layout) -> String {
+fn operations(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
     let named = involved(trace, breach);
     let mut out = String::new();
     for request in named.iter().take(MAX_OPERATIONS) {

@@ -423,7 +423,7 @@ pub enum Lasts {
 
 /// One fault of a plan, with its time and duration.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Strike {
+pub struct PlannedFault {
     /// Identifies the fault in the plan.
     pub id: FaultId,
     /// When the fault occurs. With `on`: when it starts to wait for its event.
@@ -438,6 +438,9 @@ pub struct Strike {
     /// first side.
     pub name: Option<String>,
 }
+
+#[doc(hidden)]
+pub use PlannedFault as Strike;
 
 /// An event in a run that a fault waits for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -458,7 +461,7 @@ pub struct Moment {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Plan {
     /// The faults, in any order.
-    pub strikes: Vec<Strike>,
+    pub strikes: Vec<PlannedFault>,
     /// What happens to single messages, in addition to the effects of `strikes` and of the network's probabilities.
     /// In any order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -1,6 +1,6 @@
 //! The results of `splitbrain matrix`: which protocols stay safe and available under which faults, as plain data.
 
-use crate::summary::Breach;
+use crate::summary::SeedViolation;
 use crate::time::Span;
 
 /// The results of all protocols under all classes of faults.
@@ -54,7 +54,7 @@ pub struct Cell {
     /// How often faults occurred, in all seeds together.
     pub struck: u64,
     /// The first seed with the overall result, unless that is `Live`.
-    pub shown: Option<Breach>,
+    pub shown: Option<SeedViolation>,
     /// A property that was not judged, and why, in the first seed in which this happened.
     pub not_judged: Option<(String, String)>,
 }

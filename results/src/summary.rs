@@ -40,7 +40,7 @@ pub struct Summary {
     /// The results for each property. Promised properties are first.
     pub properties: Vec<PropertyTally>,
     /// The violations, by seed; at most [`MAX_BREACHES`](Summary::MAX_BREACHES).
-    pub broken: Vec<Breach>,
+    pub broken: Vec<SeedViolation>,
     /// The expectations of the scenario, in the order of the file.
     pub expectations: Vec<Expectation>,
     /// The measures over all seeds.
@@ -153,7 +153,7 @@ pub struct PropertyTally {
 
 /// A violation: a property that failed in one seed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Breach {
+pub struct SeedViolation {
     /// The seed.
     pub seed: u64,
     /// The property.
@@ -175,6 +175,9 @@ pub struct Breach {
     /// The command that replays the run.
     pub replay: String,
 }
+
+#[doc(hidden)]
+pub use SeedViolation as Breach;
 
 /// An expectation of the scenario.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -8,7 +8,7 @@
 mod bare;
 
 use cpu_time::ProcessTime;
-use scenarios::run::{Course, Extras};
+use scenarios::run::{Extras, Runner};
 use scenarios::{format, library};
 
 const SEEDS: u64 = 200;
@@ -18,12 +18,12 @@ fn main() {
     let catalogue = protocols::all();
     let shipped = library::named("raft/soak").expect("it ships");
     let scenario = format::read(shipped.text.as_bytes(), shipped.name, &catalogue).expect("valid");
-    let course = Course::new(catalogue, shipped.name, &scenario, &scenario.subjects[0], &[]);
-    let course = course.expect("it plants no bugs");
+    let runner = Runner::new(catalogue, shipped.name, &scenario, &scenario.subjects[0], &[]);
+    let runner = runner.expect("it plants no bugs");
     let run = || {
         let begun = ProcessTime::now();
         let broken = (0..SEEDS).filter(|seed| {
-            let outcome = course.run(*seed, Extras::default()).outcome;
+            let outcome = runner.run(*seed, Extras::default()).outcome;
             outcome.findings.iter().any(|finding| finding.promised && !finding.why.is_empty())
         });
         assert_eq!(broken.count(), 0);

@@ -8,7 +8,7 @@ use protocols::{Catalogue, Entry};
 use scenarios::format::{Scenario, read, write};
 use scenarios::library::LIBRARY;
 use scenarios::mutants::{Catch, Stage, hunt, serves};
-use scenarios::run::Course;
+use scenarios::run::Runner;
 use scenarios::shrink::{BUDGET, End, Shrunk, Task, shrink};
 use std::sync::atomic::AtomicBool;
 
@@ -128,10 +128,10 @@ fn shrink_one(
 ) -> Result<Row, String> {
     let (protocol, bugs) = (entry.name(), [bug.to_owned()]);
     let subject = scenario.subjects.iter().find(|one| one.protocol == protocol).expect("it serves");
-    let course = Course::new(catalogue, &caught.scenario, scenario, subject, &bugs)?;
-    let case = course.case(caught.seed);
+    let runner = Runner::new(catalogue, &caught.scenario, scenario, subject, &bugs)?;
+    let case = runner.case(caught.seed);
     let property = caught.by.as_str();
-    let task = Task { catalogue, course: &course, case: &case, property, budget: BUDGET };
+    let task = Task { catalogue, course: &runner, case: &case, property, budget: BUDGET };
     let begun = ProcessTime::now();
     let shrunk = shrink(&task, &AtomicBool::new(false), &|_, _| ())?;
     let seconds = begun.elapsed().as_secs_f64();

@@ -4,8 +4,8 @@
 use crate::format::{
     Count, Expect, FaultLine, Leap, LineLasts, Scenario, Subject, Swarm, Wait, What,
 };
-use crate::run::{Case, Course};
-use sim_core::fault::{Fault, Lasts, Strike};
+use crate::run::{Case, Runner};
+use sim_core::fault::{Fault, Lasts, PlannedFault};
 use sim_core::{Span, SpanRange};
 
 /// A scenario that runs this one seed and draws nothing before the run. Its run is the same as that of the case, step
@@ -13,12 +13,12 @@ use sim_core::{Span, SpanRange};
 ///
 /// Bugs that were planted in addition to those of the scenario become options. Results that were expected of many seeds
 /// are left out.
-pub fn explicit(course: &Course<'_>, case: &Case<'_>) -> Scenario {
+pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     let mut scenario = case.scenario.clone().into_owned();
-    let protocol = course.entry().name().to_owned();
+    let protocol = runner.entry().name().to_owned();
     let (options, load) = (case.options.clone(), case.load.clone());
     scenario.subjects = vec![Subject { protocol, options, load }];
-    scenario.clients.load = course.load().map(str::to_owned);
+    scenario.clients.load = runner.load().map(str::to_owned);
     (scenario.variant, scenario.variants) = (None, Vec::new());
     scenario.nodes = Count::N(case.nodes);
     scenario.duration = Span(case.plan.heal.0);
@@ -33,7 +33,7 @@ pub fn explicit(course: &Course<'_>, case: &Case<'_>) -> Scenario {
 }
 
 /// The fault line that gives this repetition for every seed.
-fn line(strike: &Strike) -> FaultLine {
+fn line(strike: &PlannedFault) -> FaultLine {
     let on = strike.on.as_ref().map(|on| Wait {
         event: on.event.clone(),
         by: on.by.clone(),

@@ -3,7 +3,7 @@
 use crate::campaign::corpus::Input;
 use crate::format::{Choices, limits};
 use crate::library;
-use crate::run::{Case, Course};
+use crate::run::{Case, Runner};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::drive::replay::{Departure, departure, text_hash};
@@ -111,25 +111,25 @@ pub enum Replayed {
 impl Failure {
     /// The failure of a run, without the command that replays it. `text` is the text of the scenario file.
     pub fn of(
-        course: &Course<'_>,
+        runner: &Runner<'_>,
         case: &Case<'_>,
         text: &str,
         outcome: &Outcome,
         finding: &Finding,
     ) -> Failure {
         // A search may have changed what the seed draws.
-        let drawn = course.case(case.seed);
+        let drawn = runner.case(case.seed);
         let choices = (drawn.choices != case.choices).then(|| case.choices.clone());
         let nodes = (drawn.nodes != case.nodes || choices.is_some()).then_some(case.nodes);
         let mut failure = Failure {
             schema: SCHEMA.into(),
             engine: env!("CARGO_PKG_VERSION").into(),
             written_by: "splitbrain".into(),
-            protocol: course.entry().name().into(),
+            protocol: runner.entry().name().into(),
             seed: case.seed,
-            name: course.name.clone(),
+            name: runner.name.clone(),
             scenario: text.into(),
-            overrides: Overrides { bugs: course.planted.clone(), choices, nodes },
+            overrides: Overrides { bugs: runner.planted.clone(), choices, nodes },
             plan: case.plan.clone(),
             verdict: Broke {
                 property: finding.property.clone(),
@@ -160,10 +160,10 @@ impl Failure {
     }
 
     /// The input of the run.
-    pub fn case<'a>(&self, course: &Course<'a>) -> Case<'a> {
-        let drawn = course.case(self.seed);
+    pub fn case<'a>(&self, runner: &Runner<'a>) -> Case<'a> {
+        let drawn = runner.case(self.seed);
         let Overrides { choices, nodes, .. } = self.overrides.clone();
-        course.case_of(&Input {
+        runner.case_of(&Input {
             seed: self.seed,
             nodes: nodes.unwrap_or(drawn.nodes),
             choices: choices.unwrap_or(drawn.choices),

@@ -7,7 +7,7 @@
 use crate::campaign::corpus::Input;
 use crate::campaign::{self, Portion, Search, Target, Watch};
 use crate::format::Scenario;
-use crate::run::{Course, Extras};
+use crate::run::{Extras, Runner};
 use common::{BugAbout, Catalogue, Entry};
 use rayon::prelude::*;
 use sim_core::outcome::{Outcome, Verdict};
@@ -61,24 +61,24 @@ pub fn hunt(
     stop: &AtomicBool,
 ) -> Result<Option<Catch>, String> {
     let id = [bug.id.to_owned()];
-    let mut courses = Vec::new();
+    let mut runners = Vec::new();
     for stage in stages {
         let subject = stage.scenario.subjects.iter().find(|s| s.protocol == entry.name());
         let Some(subject) = subject else { continue };
-        let broken = Course::new(catalogue, stage.name, stage.scenario, subject, &id)?;
-        let sound = Course::unmasked(catalogue, stage.name, stage.scenario, subject, bug.id)?;
-        courses.push((broken, sound));
+        let broken = Runner::new(catalogue, stage.name, stage.scenario, subject, &id)?;
+        let sound = Runner::unmasked(catalogue, stage.name, stage.scenario, subject, bug.id)?;
+        runners.push((broken, sound));
     }
-    if courses.is_empty() {
+    if runners.is_empty() {
         return Ok(None);
     }
-    let runs = seeds.saturating_mul(courses.len() as u64);
+    let runs = seeds.saturating_mul(runners.len() as u64);
     let found = (0..runs).into_par_iter().find_map_first(|run| {
         if stop.load(Ordering::Relaxed) {
             return None;
         }
-        let (broken, sound) = &courses[(run % courses.len() as u64) as usize];
-        let seed = run / courses.len() as u64;
+        let (broken, sound) = &runners[(run % runners.len() as u64) as usize];
+        let seed = run / runners.len() as u64;
         let outcome = broken.run(seed, Extras::default()).outcome;
         let (by, why) = convicts(entry, bug, &outcome)?;
         let baseline = sound.run(seed, Extras::default()).outcome;
@@ -121,11 +121,11 @@ pub fn chase(
     let subject = stage.scenario.subjects.iter().find(|s| s.protocol == entry.name());
     let subject = subject.ok_or_else(|| format!("{} does not run {}", stage.name, entry.name()))?;
     let id = [bug.id.to_owned()];
-    let course = Course::new(catalogue, stage.name, stage.scenario, subject, &id)?;
-    let sound = Course::unmasked(catalogue, stage.name, stage.scenario, subject, bug.id)?;
+    let runner = Runner::new(catalogue, stage.name, stage.scenario, subject, &id)?;
+    let sound = Runner::unmasked(catalogue, stage.name, stage.scenario, subject, bug.id)?;
     let first = seeds.start;
     let chase = Chase { entry, bug, sound, first, stop, caught: Mutex::new(None) };
-    let targets = [Target { course, portion: Portion::whole(seeds), known: Vec::new() }];
+    let targets = [Target { course: runner, portion: Portion::whole(seeds), known: Vec::new() }];
     campaign::run(&targets, search, &chase, &mut |_, _| ());
     Ok(chase.caught.into_inner().unwrap_or_default())
 }
@@ -134,7 +134,7 @@ pub fn chase(
 struct Chase<'a> {
     entry: &'a dyn Entry,
     bug: &'a BugAbout,
-    sound: Course<'a>,
+    sound: Runner<'a>,
     first: u64,
     stop: &'a AtomicBool,
     caught: Mutex<Option<Catch>>,

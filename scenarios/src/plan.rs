@@ -6,7 +6,7 @@
 use crate::format::{Count, FaultLine, LineLasts, Scenario, Wait};
 use crate::nemesis;
 use common::{Entry, Options};
-use sim_core::fault::{FaultId, Lasts, Moment, Plan, Strike};
+use sim_core::fault::{FaultId, Lasts, Moment, Plan, PlannedFault};
 use sim_core::random::{Rng, Stream, key};
 use sim_core::{Span, Time};
 
@@ -33,7 +33,7 @@ pub fn draw(
 ) -> Plan {
     let stream = key(seed, Stream::Plan);
     let heal = Time(scenario.duration.0);
-    let mut strikes: Vec<Strike> =
+    let mut strikes: Vec<PlannedFault> =
         scenario.faults.iter().flat_map(|line| repeated(line, stream, heal)).collect();
     if let Some(settings) = &scenario.nemesis {
         let field = nemesis::Field::of(scenario, entry, options, nodes);
@@ -44,7 +44,7 @@ pub fn draw(
 }
 
 /// The repetitions of one fault that start before `heal`.
-fn repeated(line: &FaultLine, stream: u64, heal: Time) -> Vec<Strike> {
+fn repeated(line: &FaultLine, stream: u64, heal: Time) -> Vec<PlannedFault> {
     let fault = u64::from(line.id) << 32;
     // The times between repetitions come from another generator than the repetitions themselves.
     let mut steps = Rng::named(stream, fault);
@@ -62,7 +62,7 @@ fn repeated(line: &FaultLine, stream: u64, heal: Time) -> Vec<Strike> {
     strikes
 }
 
-fn strike(line: &FaultLine, nth: u32, at: Time, rng: &mut Rng) -> Strike {
+fn strike(line: &FaultLine, nth: u32, at: Time, rng: &mut Rng) -> PlannedFault {
     let lasts = match line.lasts {
         LineLasts::For(range) => Lasts::For(range.draw(rng)),
         LineLasts::UntilHealed => Lasts::UntilHealed,
@@ -75,7 +75,7 @@ fn strike(line: &FaultLine, nth: u32, at: Time, rng: &mut Rng) -> Strike {
         after: wait.after.draw(rng),
         before: wait.before,
     };
-    Strike {
+    PlannedFault {
         id: FaultId { fault: line.id, nth },
         at,
         on: line.on.as_ref().map(|wait| moment(wait, rng)),

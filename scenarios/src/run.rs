@@ -8,7 +8,7 @@ use crate::format::{self, Bound, Choices, Clients, Expect, Scenario, Subject, Wa
 use crate::nemesis::{self, Field};
 use crate::plan;
 use crate::tally::Collector;
-use common::{Catalogue, Entry, Job, Options, Ran};
+use common::{Catalogue, Entry, Job, Options, RunOutput};
 use rayon::prelude::*;
 use sim_core::fault::{FaultKind, Plan};
 use sim_core::outcome::Outcome;
@@ -24,7 +24,7 @@ pub const BUDGET: u64 = 500_000;
 pub const LIMIT: u64 = 200_000_000;
 
 /// One protocol in one scenario.
-pub struct Course<'a> {
+pub struct Runner<'a> {
     /// The name of the scenario: `raft/minority-leader`, or its path. With a variant: `raft/reads@lease`.
     pub name: String,
     /// The scenario.
@@ -38,6 +38,9 @@ pub struct Course<'a> {
     options: Options,
     catalogue: Catalogue,
 }
+
+#[doc(hidden)]
+pub use Runner as Course;
 
 /// Changes to the options of a protocol before it runs.
 enum Change {
@@ -175,7 +178,7 @@ fn written(clients: &Clients, listed: Option<&[Written]>) -> Option<Vec<Written>
     Some(listed.chain(random).chain(guests.map(Written::guest)).collect())
 }
 
-impl<'a> Course<'a> {
+impl<'a> Runner<'a> {
     /// Prepares the protocol of a scenario, with bugs planted in addition to those of the scenario.
     ///
     /// # Errors
@@ -189,10 +192,10 @@ impl<'a> Course<'a> {
         bugs: &[String],
     ) -> Result<Self, String> {
         let change = Change::Plant(bugs.to_vec());
-        Course::changed(catalogue, name, scenario, subject, change)
+        Runner::changed(catalogue, name, scenario, subject, change)
     }
 
-    /// The same course with the settings that let a bug show, but without the bug.
+    /// The same runner with the settings that let a bug show, but without the bug.
     ///
     /// # Errors
     ///
@@ -204,7 +207,7 @@ impl<'a> Course<'a> {
         subject: &'a Subject,
         bug: &str,
     ) -> Result<Self, String> {
-        Course::changed(catalogue, name, scenario, subject, Change::Unmask(bug.to_owned()))
+        Runner::changed(catalogue, name, scenario, subject, Change::Unmask(bug.to_owned()))
     }
 
     fn changed(
@@ -226,7 +229,7 @@ impl<'a> Course<'a> {
             Some(variant) => format!("{name}@{}", variant.name),
             None => name.to_owned(),
         };
-        Ok(Course { name, scenario, subject, planted, entry, change, options, catalogue })
+        Ok(Runner { name, scenario, subject, planted, entry, change, options, catalogue })
     }
 
     /// The protocol.
@@ -314,7 +317,7 @@ impl<'a> Course<'a> {
         let protocol = self.entry.name();
         let subject = scenario.subjects.iter().find(|subject| subject.protocol == protocol);
         let subject = subject.unwrap_or(self.subject);
-        // The course was made only after a check that the protocol has these bugs.
+        // The runner was made only after a check that the protocol has these bugs.
         let options = self.change.apply(self.entry, &subject.options);
         let options = options.unwrap_or_else(|_| subject.options.clone());
         (self.change.without_bugs(self.entry, &subject.options), options, subject.load.clone())
@@ -339,7 +342,7 @@ impl<'a> Course<'a> {
     }
 
     /// The protocol.
-    #[deprecated(note = "use `Course::entry`")]
+    #[deprecated(note = "use `Runner::entry`")]
     pub fn words(&self) -> Option<&dyn Entry> {
         Some(self.entry)
     }
@@ -367,12 +370,12 @@ impl<'a> Course<'a> {
     }
 
     /// Runs one seed.
-    pub fn run(&self, seed: u64, extras: Extras) -> Ran {
+    pub fn run(&self, seed: u64, extras: Extras) -> RunOutput {
         self.run_case(&self.case(seed), extras)
     }
 
     /// Runs a case: the inputs that a seed drew, or replacements for them.
-    pub fn run_case(&self, case: &Case<'_>, extras: Extras) -> Ran {
+    pub fn run_case(&self, case: &Case<'_>, extras: Extras) -> RunOutput {
         self.entry.run(&case.job(extras))
     }
 

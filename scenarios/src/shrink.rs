@@ -36,7 +36,7 @@ pub use bench::Breaks;
 
 use crate::explicit::explicit;
 use crate::format::{Count, LineLasts, Scenario};
-use crate::run::{Case, Course, Extras};
+use crate::run::{Case, Extras, Runner};
 use bench::Bench;
 use common::{Catalogue, Job};
 use rayon::prelude::*;
@@ -59,7 +59,7 @@ const SEEDS: u64 = 24;
 const MORE_SEEDS: u64 = 96;
 /// The number of seeds to search for a smaller failure with the same fingerprint.
 const HUNT: u64 = 240;
-/// If much is left: the number of seeds of the course to search for failures with the same fingerprint, and how many of
+/// If much is left: the number of seeds of the runner to search for failures with the same fingerprint, and how many of
 /// these to reduce as well.
 const ALIKE: u64 = 200;
 const TWINS: usize = 3;
@@ -160,8 +160,8 @@ pub struct Shrunk {
 pub struct Task<'a> {
     /// Every protocol.
     pub catalogue: Catalogue,
-    /// The course that failed.
-    pub course: &'a Course<'a>,
+    /// The runner that failed.
+    pub course: &'a Runner<'a>,
     /// The input of the run.
     pub case: &'a Case<'a>,
     /// The violated property.
@@ -177,17 +177,17 @@ pub struct Task<'a> {
 ///
 /// If the run does not violate the property, or a scenario file cannot contain the run.
 pub fn shrink(task: &Task<'_>, stop: &AtomicBool, seen: Seen<'_>) -> Result<Shrunk, String> {
-    let Task { course, case, property, .. } = *task;
+    let Task { course: runner, case, property, .. } = *task;
     let found = bench::EFFORTS.into_iter().find_map(|effort| {
         let job = case.job(Extras { write_out: true, ..Extras::default() });
-        let ran = course.entry().run(&Job { budget: effort, ..job });
+        let ran = runner.entry().run(&Job { budget: effort, ..job });
         Some((effort, Breaks::of(&ran.outcome, property)?, ran.written))
     });
     let (effort, wanted, written) = found.ok_or_else(|| {
-        format!("seed {} of {} does not violate {property}", case.seed, course.name)
+        format!("seed {} of {} does not violate {property}", case.seed, runner.name)
     })?;
     let written = written.unwrap_or_default();
-    let first = first_of(course, case);
+    let first = first_of(runner, case);
     let before = Size {
         operations: written.operations.len(),
         messages: case.plan.messages.len().max(written.messages.len()),
@@ -203,7 +203,7 @@ pub fn shrink(task: &Task<'_>, stop: &AtomicBool, seen: Seen<'_>) -> Result<Shru
         for seed in alike {
             let runs = shrunk.runs;
             let left = Task { budget: task.budget.saturating_sub(runs), ..*task };
-            let first = first_of(course, &course.case(seed));
+            let first = first_of(runner, &runner.case(seed));
             let seen = |scenario: &Scenario, more: u64| seen(scenario, runs + more);
             let other = shrink_one(&left, first, (&wanted, effort), (stop, &seen));
             shrunk.runs = runs + other.as_ref().map_or(0, |other| other.runs);
@@ -220,21 +220,21 @@ pub fn shrink(task: &Task<'_>, stop: &AtomicBool, seen: Seen<'_>) -> Result<Shru
 }
 
 /// The scenario to start from.
-fn first_of(course: &Course<'_>, case: &Case<'_>) -> Scenario {
-    let mut first = explicit(course, case);
+fn first_of(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
+    let mut first = explicit(runner, case);
     // A repetition may be drawn after the end, when no fault can occur any more.
     first.end_at(first.duration);
     first
 }
 
-/// Finds a few other seeds of the course with the same violation. Some failures are easier to reduce than others.
+/// Finds a few other seeds of the runner with the same violation. Some failures are easier to reduce than others.
 fn others(task: &Task<'_>, (wanted, effort): (&Breaks, u64), stop: &AtomicBool) -> Vec<u64> {
-    let Task { course, case, property, .. } = *task;
+    let Task { course: runner, case, property, .. } = *task;
     let breaks = |seed: &u64| {
-        let case = course.case(*seed);
+        let case = runner.case(*seed);
         let job = Job { budget: effort, digest: false, ..case.job(Extras::default()) };
         !stop.load(Ordering::Relaxed)
-            && Breaks::of(&course.entry().run(&job).outcome, property).as_ref() == Some(wanted)
+            && Breaks::of(&runner.entry().run(&job).outcome, property).as_ref() == Some(wanted)
     };
     let seeds = (0..ALIKE).into_par_iter().filter(|seed| *seed != case.seed);
     let mut alike: Vec<u64> = seeds.filter(breaks).collect();

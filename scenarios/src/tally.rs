@@ -8,7 +8,7 @@ pub(crate) use expected::show;
 
 use crate::fingerprint::fingerprint;
 use crate::format::Expect;
-use crate::run::Course;
+use crate::run::Runner;
 use no_effect::Reasons;
 use serde::{Deserialize, Serialize};
 use sim_core::drive::replay::stable_hash;
@@ -16,7 +16,7 @@ use sim_core::fault::FaultKind;
 use sim_core::measure::MEASURES;
 use sim_core::outcome::{Finding, Outcome, Samples, Verdict};
 use sim_core::reach::event_name;
-use sim_core::summary::{Breach, FiredSummary, Hunt, PropertyTally, Summary, Tally};
+use sim_core::summary::{FiredSummary, Hunt, PropertyTally, SeedViolation, Summary, Tally};
 use sim_core::words::count;
 use sim_core::{Span, Time};
 use std::borrow::Cow;
@@ -33,7 +33,7 @@ pub struct Collector {
     clients: BTreeSet<u32>,
     settle: Span,
     properties: BTreeMap<String, PropertyTally>,
-    broken: Vec<Breach>,
+    broken: Vec<SeedViolation>,
     each: Vec<Kept>,
     held: BTreeMap<String, Kept>,
     measures: BTreeMap<String, Values>,
@@ -165,7 +165,7 @@ impl Collector {
     }
 
     /// Keeps the violations of the lowest seeds, in whatever order they are found.
-    fn keep_breach(&mut self, breach: Breach) {
+    fn keep_breach(&mut self, breach: SeedViolation) {
         self.broken.push(breach);
         if self.broken.len() >= 2 * Summary::MAX_BREACHES {
             trim(&mut self.broken);
@@ -230,16 +230,16 @@ impl Collector {
     }
 
     /// The summary of all runs.
-    pub fn sum_up(&self, course: &Course<'_>, first_seed: u64) -> Summary {
+    pub fn sum_up(&self, runner: &Runner<'_>, first_seed: u64) -> Summary {
         // If seeds draw different numbers of nodes, a formula has no single value.
         let expect = match self.nodes.iter().copied().collect::<Vec<u32>>()[..] {
-            [nodes] => course.expect(nodes),
-            _ => Cow::Borrowed(&course.scenario.expect),
+            [nodes] => runner.expect(nodes),
+            _ => Cow::Borrowed(&runner.scenario.expect),
         };
         let expect = expect.as_ref();
         let run = self.tally.run;
-        let written = course.scenario.faults.iter().map(|line| line.id).collect();
-        let expectations = self.expectations(expect, course.scenario.seeds);
+        let written = runner.scenario.faults.iter().map(|line| line.id).collect();
+        let expectations = self.expectations(expect, runner.scenario.seeds);
         let mut properties: Vec<PropertyTally> = self.properties.values().cloned().collect();
         let mut broken = self.broken.clone();
         trim(&mut broken);
@@ -257,17 +257,17 @@ impl Collector {
             self.measures.get(measure.name).map(|values| summary_of(measure, values))
         });
         Summary {
-            scenario: course.name.to_owned(),
-            title: course.scenario.title.clone(),
-            protocol: course.subject.protocol.clone(),
-            planted: course.planted.clone(),
+            scenario: runner.name.to_owned(),
+            title: runner.scenario.title.clone(),
+            protocol: runner.subject.protocol.clone(),
+            planted: runner.planted.clone(),
             own_bugs: Vec::new(),
             nodes: self.nodes.iter().copied().collect(),
-            duration: course.scenario.duration,
+            duration: runner.scenario.duration,
             settle: self.settle,
             clients: self.clients.iter().copied().collect(),
-            load: course.load().unwrap_or_default().to_owned(),
-            listed: course.listed(),
+            load: runner.load().unwrap_or_default().to_owned(),
+            listed: runner.listed(),
             first_seed,
             seeds: self.tally,
             properties,
@@ -315,21 +315,22 @@ const SHAPES: usize = 200;
 
 /// The order in which violations are reported: by seed, and within a run by time, because the first violation is the
 /// most likely cause of the others.
-fn in_order(a: &Breach, b: &Breach) -> Ordering {
-    let key =
-        |one: &Breach| (one.seed, one.at.unwrap_or(Time::NEVER), one.step.unwrap_or(u64::MAX));
+fn in_order(a: &SeedViolation, b: &SeedViolation) -> Ordering {
+    let key = |one: &SeedViolation| {
+        (one.seed, one.at.unwrap_or(Time::NEVER), one.step.unwrap_or(u64::MAX))
+    };
     key(a).cmp(&key(b)).then_with(|| a.property.cmp(&b.property))
 }
 
 /// Keeps the violation with the lowest seed for each fingerprint. Of the rest it keeps those with the lowest seeds,
 /// violated promises first. The result does not depend on the order of merging.
-fn trim(breaches: &mut Vec<Breach>) {
+fn trim(breaches: &mut Vec<SeedViolation>) {
     breaches.sort_by(in_order);
     if breaches.len() <= Summary::MAX_BREACHES {
         return;
     }
     let mut shapes = BTreeSet::new();
-    let (mut first, mut rest): (Vec<Breach>, Vec<Breach>) =
+    let (mut first, mut rest): (Vec<SeedViolation>, Vec<SeedViolation>) =
         std::mem::take(breaches).into_iter().partition(|breach| {
             let shape = (breach.promised, breach.property.clone(), breach.fingerprint.clone());
             shapes.insert(shape)
@@ -346,8 +347,8 @@ fn trim(breaches: &mut Vec<Breach>) {
 }
 
 /// A violation for the summary, without the command that replays it.
-pub fn breach(outcome: &Outcome, finding: &Finding) -> Breach {
-    Breach {
+pub fn breach(outcome: &Outcome, finding: &Finding) -> SeedViolation {
+    SeedViolation {
         seed: outcome.seed,
         property: finding.property.clone(),
         why: finding.why.clone(),

@@ -1,7 +1,7 @@
 //! What `fuzz` and `merge` share: the scenarios to search, and the report of the results.
 
 use crate::cli::commands::{App, Exit};
-use crate::cli::failure_store::{Finds, shape_of};
+use crate::cli::failure_store::{FailureStore, shape_of};
 use crate::cli::files::write_whole;
 use crate::cli::names;
 use crate::cli::sources::{self, Source};
@@ -10,7 +10,7 @@ use protocols::Catalogue;
 use reports::known::Known;
 use scenarios::campaign::share::{Hunted, Share};
 use scenarios::library;
-use scenarios::run::Course;
+use scenarios::run::Runner;
 use sim_core::fault::FaultKind;
 use sim_core::summary::{Hunt, Summary};
 use std::path::Path;
@@ -66,8 +66,8 @@ fn swarm_of(entry: &dyn protocols::Entry) -> String {
 }
 
 /// The kinds of fault that can occur in a search. Drawn settings can exclude a kind, so this asks several seeds.
-pub fn might(course: &Course<'_>) -> Vec<FaultKind> {
-    let drawn = (0..32).flat_map(|seed| course.allowed(&course.case(seed)));
+pub fn might(runner: &Runner<'_>) -> Vec<FaultKind> {
+    let drawn = (0..32).flat_map(|seed| runner.allowed(&runner.case(seed)));
     let mut kinds: Vec<FaultKind> = drawn.collect();
     kinds.sort_unstable();
     kinds.dedup();
@@ -85,12 +85,12 @@ pub struct Told {
 /// Prints the result of a target.
 pub fn tell(
     app: &App,
-    finds: &Finds<'_>,
-    course: &Course<'_>,
+    store: &FailureStore<'_>,
+    runner: &Runner<'_>,
     hunted: &Hunted,
     is_strict: bool,
 ) -> Told {
-    let mut summary = hunted.collected.sum_up(course, hunted.seeds.0);
+    let mut summary = hunted.collected.sum_up(runner, hunted.seeds.0);
     let whole = hunted.shards.len() as u64 == hunted.of;
     let hunt = Hunt {
         search: hunted.search.name().into(),
@@ -106,20 +106,20 @@ pub fn tell(
         strict::require(&mut summary, &never);
     }
     summary.hunt = Some(hunt);
-    let summary = finds.tell(app, summary);
+    let summary = store.tell(app, summary);
     let mut exit = Exit::from(summary.verdict());
     if is_empty {
-        exit = exit.and(nothing_to_do(app, course, is_strict));
+        exit = exit.and(nothing_to_do(app, runner, is_strict));
     }
     Told { exit, summary }
 }
 
 /// Reports a part without seeds: it passes whatever the other parts find, so its result means nothing.
-fn nothing_to_do(app: &App, course: &Course<'_>, is_strict: bool) -> Exit {
+fn nothing_to_do(app: &App, runner: &Runner<'_>, is_strict: bool) -> Exit {
     let words = format!(
         "{}: this part has no seeds, because seeds are divided in ranges of {}; use fewer parts or \
          more seeds",
-        course.name,
+        runner.name,
         scenarios::campaign::RANGE
     );
     if is_strict {
@@ -138,13 +138,13 @@ pub fn write_junit<'a>(
     path: &Path,
     known: &[Known],
     summaries: impl Iterator<Item = &'a Summary>,
-    finds: &[Finds<'_>],
+    store: &[FailureStore<'_>],
 ) -> Result<(), String> {
-    let suites = summaries.zip(finds).map(|(summary, finds)| {
-        let all = finds.all();
+    let suites = summaries.zip(store).map(|(summary, store)| {
+        let all = store.all();
         let told = summary.broken.iter().filter_map(|breach| {
             let find = all.get(&shape_of(breach)).filter(|find| find.seed == breach.seed)?;
-            Some((breach, finds.story_of(breach, find)))
+            Some((breach, store.story_of(breach, find)))
         });
         (summary, told.collect::<Vec<_>>())
     });
@@ -167,8 +167,8 @@ pub fn complain(
     app: &App,
     exit: Exit,
     reports: [Option<Result<(), String>>; 2],
-    finds: impl IntoIterator<Item = String>,
+    store: impl IntoIterator<Item = String>,
 ) -> Exit {
-    let unwritten = reports.into_iter().flatten().filter_map(Result::err).chain(finds);
+    let unwritten = reports.into_iter().flatten().filter_map(Result::err).chain(store);
     unwritten.fold(exit, |exit, problem| exit.and(app.complain(&problem)))
 }

@@ -5,7 +5,7 @@ use crate::cli::files::write_whole;
 use scenarios::campaign::corpus::Found;
 use scenarios::failure::hex;
 use scenarios::format::limits;
-use scenarios::run::Course;
+use scenarios::run::Runner;
 use serde::{Deserialize, Serialize};
 use sim_core::drive::replay::hash_of;
 use std::collections::BTreeSet;
@@ -36,16 +36,16 @@ pub struct Corpus {
 
 impl Corpus {
     /// Reads the inputs of a target from a directory; none if they belong to another version of the scenario.
-    pub fn read(folder: &Path, course: &Course<'_>, text: &str) -> Corpus {
+    pub fn read(folder: &Path, runner: &Runner<'_>, text: &str) -> Corpus {
         let plain = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
-        let name: String = course.name.chars().map(plain).collect();
-        let path = folder.join(format!("{}-{name}.inputs", course.entry().name()));
+        let name: String = runner.name.chars().map(plain).collect();
+        let path = folder.join(format!("{}-{name}.inputs", runner.entry().name()));
         let scenario = hex(hash_of(&text));
         let kept = std::fs::read(&path).ok();
         let kept = kept.and_then(|text| serde_json::from_slice::<Kept>(&text).ok());
         let kept = kept.filter(|kept| kept.schema == SCHEMA && kept.scenario == scenario);
         let mut known = kept.map(|kept| kept.inputs).unwrap_or_default();
-        let sizes = course.entry().sizes();
+        let sizes = runner.entry().sizes();
         known.retain(|Found { input, .. }| {
             sizes.contains(&input.nodes) && input.plan.strikes.len() as u64 <= limits::STRIKES
         });

@@ -2,15 +2,15 @@
 
 use crate::cli::commands::{App, Exit};
 use scenarios::explicit::explicit;
-use scenarios::run::{Case, Course};
+use scenarios::run::{Case, Runner};
 
 /// Prints what a seed has drawn: the number of nodes, the settings of `[swarm]`, and each fault with its time.
 ///
 /// # Errors
 ///
 /// If a scenario file has no words for one of the faults.
-pub fn dry_run(app: &App, course: &Course<'_>, seed: u64) -> Result<Exit, String> {
-    let case = course.case(seed);
+pub fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit, String> {
+    let case = runner.case(seed);
     if app.is_json() {
         app.say(&serde_json::to_string(&case.plan).map_err(|e| e.to_string())?);
         return Ok(Exit::Held);
@@ -19,11 +19,11 @@ pub fn dry_run(app: &App, course: &Course<'_>, seed: u64) -> Result<Exit, String
         1 => "1 node: n1".to_owned(),
         nodes => format!("{nodes} nodes: n1 to n{nodes}"),
     };
-    let mut lines = format!("{} · seed {seed} · {nodes}\n", course.name);
-    for drawn in course.scenario.swarm.told(&case.choices) {
+    let mut lines = format!("{} · seed {seed} · {nodes}\n", runner.name);
+    for drawn in runner.scenario.swarm.told(&case.choices) {
         lines.push_str(&format!("  drawn  {drawn}\n"));
     }
-    let mut faults: Vec<_> = case.plan.strikes.iter().zip(in_words(app, course, &case)?).collect();
+    let mut faults: Vec<_> = case.plan.strikes.iter().zip(in_words(app, runner, &case)?).collect();
     faults.sort_by_key(|(strike, _)| (strike.at, strike.id));
     for (strike, words) in faults {
         lines.push_str(&format!("  {:>9}  fault {}  {words}\n", strike.at.short(), strike.id));
@@ -34,8 +34,8 @@ pub fn dry_run(app: &App, course: &Course<'_>, seed: u64) -> Result<Exit, String
 }
 
 /// Each fault of the plan on one line: `cut leader | rest, for 2s`.
-fn in_words(app: &App, course: &Course<'_>, case: &Case<'_>) -> Result<Vec<String>, String> {
-    let mut scenario = explicit(course, case);
+fn in_words(app: &App, runner: &Runner<'_>, case: &Case<'_>) -> Result<Vec<String>, String> {
+    let mut scenario = explicit(runner, case);
     // Only the faults are wanted. A file cannot name every seed.
     (scenario.seed, scenario.operations) = (None, None);
     let text = scenarios::format::write(&scenario, &app.catalogue, &[])?;

@@ -13,9 +13,9 @@ use reports::typical::{self, Candidate};
 use reports::words::join;
 use reports::{Layout, json, story, text};
 use scenarios::failure::{Failure, LARGEST, Replayed, file_stem};
-use scenarios::run::{Case, Course, Extras};
+use scenarios::run::{Case, Extras, Runner};
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::summary::{Breach, Summary};
+use sim_core::summary::{SeedViolation, Summary};
 use sim_core::trace::Trace;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -40,8 +40,8 @@ pub struct Find {
 }
 
 /// The failures of one protocol under one scenario.
-pub struct Finds<'a> {
-    course: &'a Course<'a>,
+pub struct FailureStore<'a> {
+    runner: &'a Runner<'a>,
     /// The text of the scenario file.
     pub text: &'a str,
     folder: &'a Path,
@@ -57,7 +57,7 @@ pub struct Finds<'a> {
 #[derive(Default)]
 struct Kept {
     /// The failure with the lowest seed, for each kind.
-    finds: BTreeMap<Shape, Find>,
+    store: BTreeMap<Shape, Find>,
     /// The earlier content of each file that was written.
     earlier: BTreeMap<PathBuf, Option<Earlier>>,
     /// The kinds for which the file of an earlier campaign stays.
@@ -78,21 +78,21 @@ impl Kept {
     /// When there are too many kinds of failure, drops the one with the highest seed. The result therefore does not
     /// depend on the order in which they were found.
     fn drop_highest(&mut self) -> Option<Shape> {
-        if self.finds.len() <= MOST_SHAPES {
+        if self.store.len() <= MOST_SHAPES {
             return None;
         }
-        let (shape, _) = self.finds.iter().max_by_key(|(shape, find)| (find.seed, *shape))?;
+        let (shape, _) = self.store.iter().max_by_key(|(shape, find)| (find.seed, *shape))?;
         let shape = shape.clone();
-        self.finds.remove(&shape);
+        self.store.remove(&shape);
         Some(shape)
     }
 }
 
-impl<'a> Finds<'a> {
+impl<'a> FailureStore<'a> {
     /// An empty collection. Failures will be written to this folder.
-    pub fn new(course: &'a Course<'a>, text: &'a str, folder: &'a Path) -> Finds<'a> {
-        Finds {
-            course,
+    pub fn new(runner: &'a Runner<'a>, text: &'a str, folder: &'a Path) -> FailureStore<'a> {
+        FailureStore {
+            runner,
             text,
             folder,
             corpus: None,
@@ -104,7 +104,7 @@ impl<'a> Finds<'a> {
 
     /// Keeps the failures of a run, unless there is one of the same kind with a lower seed.
     pub fn see(&self, case: &Case<'_>, outcome: &Outcome) {
-        let expect = &self.course.scenario.expect;
+        let expect = &self.runner.scenario.expect;
         if let Ok(mut candidates) = self.candidates.lock() {
             candidates.insert(outcome.seed, Candidate::of(outcome, &expect.breaks));
             if candidates.len() > MOST_CANDIDATES {
@@ -115,7 +115,7 @@ impl<'a> Finds<'a> {
             let counts = finding.promised || expect.holds.contains(&finding.property);
             let expected = expect.breaks.contains(&finding.property);
             if finding.verdict == Verdict::Broken && counts && !expected {
-                let failure = Failure::of(self.course, case, self.text, outcome, finding);
+                let failure = Failure::of(self.runner, case, self.text, outcome, finding);
                 self.keep(Find { seed: outcome.seed, failure });
             }
         }
@@ -127,10 +127,10 @@ impl<'a> Finds<'a> {
         let shape = (verdict.property.clone(), verdict.fingerprint.clone());
         find.failure.replay = replay_file(program::name(), &self.path(&shape));
         let Ok(mut kept) = self.kept.lock() else { return };
-        if kept.finds.get(&shape).is_some_and(|known| known.seed <= find.seed) {
+        if kept.store.get(&shape).is_some_and(|known| known.seed <= find.seed) {
             return;
         }
-        kept.finds.insert(shape.clone(), find);
+        kept.store.insert(shape.clone(), find);
         let dropped = kept.drop_highest();
         if let Some(dropped) = dropped.as_ref().filter(|dropped| **dropped != shape) {
             self.take_back(&kept, dropped);
@@ -142,7 +142,7 @@ impl<'a> Finds<'a> {
 
     /// Writes the failure of a kind, unless the file of an earlier campaign is better.
     fn write(&self, kept: &mut Kept, shape: &Shape) {
-        let Some(Find { failure, .. }) = kept.finds.get(shape) else { return };
+        let Some(Find { failure, .. }) = kept.store.get(shape) else { return };
         let strikes = failure.plan.strikes.len();
         let text = serde_json::to_string_pretty(failure).unwrap_or_default() + "\n";
         for path in self.paths(shape) {
@@ -169,12 +169,12 @@ impl<'a> Finds<'a> {
         let text = std::fs::read(path).ok().filter(|_| length <= LARGEST as u64)?;
         let failure = Failure::read(&text).ok().filter(|failure| {
             failure.scenario == self.text
-                && failure.overrides.bugs == self.course.planted
-                && failure.duration() == self.course.scenario.duration
+                && failure.overrides.bugs == self.runner.planted
+                && failure.duration() == self.runner.scenario.duration
         });
         let strikes = failure.filter(|failure| {
-            let case = failure.case(self.course);
-            let again = self.course.run_case(&case, Extras::default()).outcome;
+            let case = failure.case(self.runner);
+            let again = self.runner.run_case(&case, Extras::default()).outcome;
             failure.compare(&again) == Replayed::Same
         });
         let strikes = strikes.map(|failure| failure.plan.strikes.len());
@@ -194,7 +194,7 @@ impl<'a> Finds<'a> {
 
     /// The failures, by kind.
     pub fn all(&self) -> BTreeMap<Shape, Find> {
-        self.kept.lock().map(|kept| kept.finds.clone()).unwrap_or_default()
+        self.kept.lock().map(|kept| kept.store.clone()).unwrap_or_default()
     }
 
     /// The first error when a file could not be written.
@@ -205,16 +205,16 @@ impl<'a> Finds<'a> {
     /// Prints a summary with the story of a failure, or with what happened in a typical run. Writes the stories to
     /// files.
     pub fn tell(&self, app: &App, mut summary: Summary) -> Summary {
-        let finds = self.all();
-        summary.own_bugs = self.course.own_bugs();
+        let store = self.all();
+        summary.own_bugs = self.runner.own_bugs();
         for breach in &mut summary.broken {
-            breach.replay = self.replay_line(breach, &finds);
+            breach.replay = self.replay_line(breach, &store);
         }
         if app.is_json() {
             app.say(&json::run(&summary));
             return summary;
         }
-        let stories = self.stories(app, &summary, &finds);
+        let stories = self.stories(app, &summary, &store);
         if !app.manner.quiet || summary.verdict() != Verdict::Holds {
             let typical = match stories.is_empty() && !app.manner.quiet {
                 true => self.typical(&summary, layout(app)).unwrap_or_default(),
@@ -224,7 +224,7 @@ impl<'a> Finds<'a> {
                 stories: &stories,
                 typical: &typical,
                 planted: &summary.own_bugs,
-                about: &|property| about_property(self.course, property),
+                about: &|property| about_property(self.runner, property),
                 verbose: app.manner.verbose,
             };
             app.say(&text::report(&summary, &details, layout(app)));
@@ -240,25 +240,25 @@ impl<'a> Finds<'a> {
         let candidates = self.candidates.lock().ok()?;
         let seed = typical::choose(&candidates.values().copied().collect::<Vec<_>>())?;
         let extras = Extras { trace: true, ..Extras::default() };
-        let case = self.course.case(seed);
+        let case = self.runner.case(seed);
         if report::is_huge(&case) {
             return None;
         }
-        let ran = self.course.run_case(&case, extras);
-        let (trace, replay) = (ran.trace.unwrap_or_default(), report::by_seed(self.course, seed));
+        let ran = self.runner.run_case(&case, extras);
+        let (trace, replay) = (ran.trace.unwrap_or_default(), report::by_seed(self.runner, seed));
         Some(typical::text(&ran.outcome, &trace, (summary.seeds.run, &replay), layout))
     }
 
     /// The story of a failure, for files and for other formats.
-    pub fn story_of(&self, breach: &Breach, find: &Find) -> String {
+    pub fn story_of(&self, breach: &SeedViolation, find: &Find) -> String {
         self.story(breach, &self.trace(find))
     }
 
     /// A story for a file. It names the planted bugs, because nothing else in the file does.
-    fn story(&self, breach: &Breach, trace: &Trace) -> String {
-        let about = about_property(self.course, &breach.property);
+    fn story(&self, breach: &SeedViolation, trace: &Trace) -> String {
+        let about = about_property(self.runner, &breach.property);
         let story = story::story(breach, about, trace, reports::Colour::Never);
-        match self.course.planted.as_slice() {
+        match self.runner.planted.as_slice() {
             [] => story,
             [bug] => format!("The bug {bug} was planted in this run.\n\n{story}"),
             bugs => format!("The bugs {} were planted in this run.\n\n{story}", join(bugs)),
@@ -267,22 +267,22 @@ impl<'a> Finds<'a> {
 
     fn trace(&self, find: &Find) -> Trace {
         let extras = Extras { trace: true, show: true, ..Extras::default() };
-        let case = find.failure.case(self.course);
+        let case = find.failure.case(self.runner);
         if report::is_huge(&case) {
             return Trace::default();
         }
-        self.course.run_case(&case, extras).trace.unwrap_or_default()
+        self.runner.run_case(&case, extras).trace.unwrap_or_default()
     }
 
-    fn stories(&self, app: &App, summary: &Summary, finds: &BTreeMap<Shape, Find>) -> Vec<String> {
+    fn stories(&self, app: &App, summary: &Summary, store: &BTreeMap<Shape, Find>) -> Vec<String> {
         let mut stories = Vec::new();
         for breach in &summary.broken {
             let shape = shape_of(breach);
-            let Some(find) = finds.get(&shape).filter(|find| find.seed == breach.seed) else {
+            let Some(find) = store.get(&shape).filter(|find| find.seed == breach.seed) else {
                 continue;
             };
             let trace = self.trace(find);
-            let about = about_property(self.course, &breach.property);
+            let about = about_property(self.runner, &breach.property);
             let path = self.path(&shape).with_extension("txt");
             if !self.is_left(&shape) {
                 let _ = write_whole(&path, self.story(breach, &trace).as_bytes());
@@ -296,8 +296,8 @@ impl<'a> Finds<'a> {
 
     /// The file for a kind of failure.
     fn path(&self, (property, fingerprint): &Shape) -> PathBuf {
-        let protocol = self.course.entry().name();
-        self.folder.join(file_stem(protocol, &self.course.name, property, fingerprint) + ".json")
+        let protocol = self.runner.entry().name();
+        self.folder.join(file_stem(protocol, &self.runner.name, property, fingerprint) + ".json")
     }
 
     /// All files for a kind of failure.
@@ -315,21 +315,21 @@ impl<'a> Finds<'a> {
     }
 
     /// The command that replays a failure: from its file, or else from its seed.
-    fn replay_line(&self, breach: &Breach, finds: &BTreeMap<Shape, Find>) -> String {
+    fn replay_line(&self, breach: &SeedViolation, store: &BTreeMap<Shape, Find>) -> String {
         let shape = shape_of(breach);
         let is_written = self.kept.lock().is_ok_and(|kept| !kept.unwritten.contains(&shape));
-        if is_written && finds.get(&shape).is_some_and(|find| find.seed == breach.seed) {
+        if is_written && store.get(&shape).is_some_and(|find| find.seed == breach.seed) {
             return replay_file(program::typed(), &self.path(&shape));
         }
         if !self.by_seed {
             return String::new();
         }
-        report::by_seed(self.course, breach.seed)
+        report::by_seed(self.runner, breach.seed)
     }
 }
 
 /// The kind of a failure.
-pub fn shape_of(breach: &Breach) -> Shape {
+pub fn shape_of(breach: &SeedViolation) -> Shape {
     (breach.property.clone(), breach.fingerprint.clone())
 }
 

@@ -16,7 +16,6 @@ static STARTED: OnceLock<Started> = OnceLock::new();
 struct Started {
     name: String,
     typed: String,
-    arguments: String,
 }
 
 /// The program's name: `splitbrain`, or that of the user's crate.
@@ -27,11 +26,6 @@ pub fn name() -> &'static str {
 /// The start of a command line that runs this program again.
 pub fn typed() -> &'static str {
     STARTED.get().map_or("splitbrain", |started| &started.typed)
-}
-
-/// The arguments of this program, ready to be copied into a shell.
-pub fn arguments() -> &'static str {
-    STARTED.get().map_or("", |started| &started.arguments)
 }
 
 /// A text in which hints start with `splitbrain`, with what the user types instead.
@@ -54,9 +48,7 @@ pub fn start(is_json: bool) {
     let name = name_of(&path);
     let is_seen = std::io::stderr().is_terminal() && !is_json;
     let typed = if is_seen { typed_for(&path, Cargo::found().as_ref()) } else { name.clone() };
-    let arguments = std::env::args_os().skip(1);
-    let arguments: Vec<String> = arguments.map(|word| quoted(&word.to_string_lossy())).collect();
-    let _ = STARTED.set(Started { name, typed, arguments: arguments.join(" ") });
+    let _ = STARTED.set(Started { name, typed });
 }
 
 fn name_of(path: &Path) -> String {

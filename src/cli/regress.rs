@@ -11,10 +11,10 @@ use reports::known::{Fate, Kind, Known};
 use scenarios::failure::Replayed;
 use scenarios::fingerprint::fingerprint;
 use scenarios::format::{Scenario, Subject};
-use scenarios::run::{Course, Extras};
+use scenarios::run::{Extras, Runner};
 use serde_json::Value;
 use sim_core::outcome::Verdict;
-use sim_core::summary::{Breach, Summary};
+use sim_core::summary::{SeedViolation, Summary};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -61,12 +61,12 @@ impl Regressions<'_> {
                 continue;
             }
             let bugs = names::bugs_of(app.catalogue, &subject.protocol, self.bugs);
-            let course = Course::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
+            let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
             let seeds = scenario.own_seeds();
-            let run = || course.run_all(seeds.clone(), &app.stop, &|_, _| ());
+            let run = || runner.run_all(seeds.clone(), &app.stop, &|_, _| ());
             let summary = on_cores(self.jobs, |_| run())?;
             let mut known = of_scenario(scenario, &summary);
-            if plants_others(course.entry(), subject, self.bugs) {
+            if plants_others(runner.entry(), subject, self.bugs) {
                 excuse(&mut known);
             }
             all.push(known);
@@ -103,7 +103,7 @@ fn excuse(known: &mut Known) {
 /// The result of a regression scenario.
 fn of_scenario(scenario: &Scenario, summary: &Summary) -> Known {
     let expect = &scenario.expect;
-    let counts = |breach: &&Breach| {
+    let counts = |breach: &&SeedViolation| {
         (breach.promised || expect.holds.contains(&breach.property))
             && !expect.breaks.contains(&breach.property)
     };
@@ -154,8 +154,8 @@ pub fn replay_all(app: &App, folder: &Path) -> Result<Vec<Known>, String> {
 fn replay_one(app: &App, path: PathBuf) -> Result<Known, String> {
     let file = path.display().to_string();
     let kept = Kept::read(app, path)?;
-    let course = kept.course(app)?;
-    let outcome = course.run_case(&kept.case(&course)?, Extras::default()).outcome;
+    let runner = kept.runner(app)?;
+    let outcome = runner.run_case(&kept.case(&runner)?, Extras::default()).outcome;
     let (failure, verdict) = (&kept.failure, &kept.failure.verdict);
     let broken = outcome.finding(&verdict.property);
     let broken = broken.filter(|finding| finding.verdict == Verdict::Broken);

@@ -8,10 +8,10 @@ use reports::export::{self, Shown};
 use reports::page::{About, page};
 use reports::{Colour, Layout, story};
 use scenarios::format;
-use scenarios::run::{Case, Course, Extras};
+use scenarios::run::{Case, Extras, Runner};
 use scenarios::tally;
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::summary::Breach;
+use sim_core::summary::SeedViolation;
 use sim_core::trace::Trace;
 use std::path::{Path, PathBuf};
 
@@ -65,7 +65,7 @@ impl Wanted<'_> {
         one: &One<'_>,
         name: &dyn Fn(&Path) -> PathBuf,
     ) -> Result<(), String> {
-        let One { course, case, outcome, trace, reproduce } = *one;
+        let One { runner, case, outcome, trace, reproduce } = *one;
         let breach = what_broke(outcome, reproduce);
         if let Some(path) = self.page {
             write_whole(&name(path), one.page(app, breach.as_ref()).as_bytes())?;
@@ -75,7 +75,7 @@ impl Wanted<'_> {
                 name(path).display()
             ));
         }
-        let title = format!("{} · seed {}", course.name, case.seed);
+        let title = format!("{} · seed {}", runner.name, case.seed);
         let breach = breach.unwrap_or_default();
         let shown = Shown { title: &title, outcome, trace, breach: &breach };
         for Export { form, path } in self.exports {
@@ -91,7 +91,7 @@ impl Wanted<'_> {
 #[derive(Clone, Copy)]
 pub struct One<'a> {
     /// The scenario and the protocol.
-    pub course: &'a Course<'a>,
+    pub runner: &'a Runner<'a>,
     /// The input of the run.
     pub case: &'a Case<'a>,
     /// The result.
@@ -103,53 +103,53 @@ pub struct One<'a> {
 }
 
 impl One<'_> {
-    fn page(&self, app: &App, breach: Option<&Breach>) -> String {
+    fn page(&self, app: &App, breach: Option<&SeedViolation>) -> String {
         let settings = format::write(&self.case.scenario, &app.catalogue, &[]);
         let settings: Vec<String> =
             settings.unwrap_or_else(|why| why).lines().map(str::to_owned).collect();
-        let One { course, case, outcome, trace, reproduce } = *self;
+        let One { runner, case, outcome, trace, reproduce } = *self;
         let story = breach.map_or_else(String::new, |breach| {
-            let about = about_property(course, &breach.property);
+            let about = about_property(runner, &breach.property);
             story::story(breach, about, trace, Colour::Never)
         });
         let about = About {
-            scenario: &course.name,
-            title: &course.scenario.title,
-            protocol: course.entry().name(),
-            planted: &course.bugs(),
+            scenario: &runner.name,
+            title: &runner.scenario.title,
+            protocol: runner.entry().name(),
+            planted: &runner.bugs(),
             clients: case.scenario.clients.count,
             heal: case.plan.heal,
             reproduce,
             settings: &settings,
             story: &story,
-            property: &|property| about_property(course, property).to_owned(),
+            property: &|property| about_property(runner, property).to_owned(),
         };
         page(&about, outcome, trace)
     }
 }
 
 /// The first violation; of a promise, if there is one. None when nothing failed.
-pub fn what_broke(outcome: &Outcome, reproduce: &str) -> Option<Breach> {
+pub fn what_broke(outcome: &Outcome, reproduce: &str) -> Option<SeedViolation> {
     let broken = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
     let first = broken.min_by_key(|finding| (!finding.promised, finding.at, finding.step))?;
-    Some(Breach { replay: reproduce.to_owned(), ..tally::breach(outcome, first) })
+    Some(SeedViolation { replay: reproduce.to_owned(), ..tally::breach(outcome, first) })
 }
 
 /// The command that repeats the run of a seed.
-pub fn by_seed(course: &Course<'_>, seed: u64) -> String {
-    let bugs = match course.planted.as_slice() {
+pub fn by_seed(runner: &Runner<'_>, seed: u64) -> String {
+    let bugs = match runner.planted.as_slice() {
         [] => String::new(),
         bugs => format!(" --bug {}", bugs.join(",")),
     };
-    format!("{}{seed}{bugs}", before_seed(course))
+    format!("{}{seed}{bugs}", before_seed(runner))
 }
 
 /// The same command without the seed at its end, and without planted bugs.
-pub fn before_seed(course: &Course<'_>) -> String {
-    let protocol = match course.scenario.subjects.as_slice() {
+pub fn before_seed(runner: &Runner<'_>) -> String {
+    let protocol = match runner.scenario.subjects.as_slice() {
         [_] => String::new(),
-        _ => format!(" --protocol {}", course.entry().name()),
+        _ => format!(" --protocol {}", runner.entry().name()),
     };
-    let (program, name) = (program::typed(), program::quoted(&course.name));
+    let (program, name) = (program::typed(), program::quoted(&runner.name));
     format!("{program} replay {name}{protocol} --seed ")
 }

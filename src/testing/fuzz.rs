@@ -16,7 +16,7 @@
 #![allow(clippy::disallowed_methods)] // the environment says what a test replays
 
 use crate::cli::args::Seeds;
-use crate::cli::failure_store::{Find, Finds};
+use crate::cli::failure_store::{FailureStore, Find};
 use crate::cli::files::write_whole;
 use crate::cli::regress::plants_others;
 use protocols::catalogue::Named;
@@ -24,11 +24,11 @@ use protocols::{Catalogue, Entry, Protocol};
 use scenarios::campaign::{self, Portion, Run, Search, Target, Watch};
 use scenarios::failure::Failure;
 use scenarios::format::{self, Count, Nemesis, Scenario};
-use scenarios::run::{Course, Extras};
+use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{Task, shrink};
 use sim_core::outcome::Verdict;
 use sim_core::settings::NetworkSettings;
-use sim_core::summary::Breach;
+use sim_core::summary::SeedViolation;
 use sim_core::{Client, Process, Service, Span, SpanRange};
 use std::ops::{Range, RangeInclusive};
 use std::path::{Path, PathBuf};
@@ -187,34 +187,35 @@ where
         }
         let seeds = std::env::var("SPLITBRAIN_SEEDS").ok().map(|text| text.parse::<Seeds>());
         let seeds = seeds.transpose()?.map_or(self.seeds.clone(), |seeds| seeds.0);
-        let course =
-            Course::new(self.catalogue, &name, &scenario, &scenario.subjects[0], &self.bugs)?;
-        let targets = [Target { course, portion: Portion::whole(seeds), known: Vec::new() }];
-        let course = &targets[0].course;
-        let finds = Finds::new(course, &text, &places.failures);
-        let watch = Watching { finds: &finds, found: AtomicBool::new(false) };
+        let runner =
+            Runner::new(self.catalogue, &name, &scenario, &scenario.subjects[0], &self.bugs)?;
+        let targets =
+            [Target { course: runner, portion: Portion::whole(seeds), known: Vec::new() }];
+        let runner = &targets[0].course;
+        let store = FailureStore::new(runner, &text, &places.failures);
+        let watch = Watching { store: &store, found: AtomicBool::new(false) };
         campaign::run(&targets, self.search, &watch, &mut |_, _| ());
-        let first = finds.all().into_values().min_by_key(|find| find.seed);
-        first.map_or(Ok(()), |find| Err(self.story(&places, course, &finds, &find)))
+        let first = store.all().into_values().min_by_key(|find| find.seed);
+        first.map_or(Ok(()), |find| Err(self.story(&places, runner, &store, &find)))
     }
 
     /// The story of a failure, the small scenario that it is reduced to, and how to replay it.
     fn story(
         &self,
         places: &Places,
-        course: &Course<'_>,
-        finds: &Finds<'_>,
+        runner: &Runner<'_>,
+        store: &FailureStore<'_>,
         find: &Find,
     ) -> String {
         let failure = &find.failure;
-        let mut story = finds.story_of(&breach(failure, find.seed), find);
+        let mut story = store.story_of(&breach(failure, find.seed), find);
         if self.is_meant {
             return story;
         }
-        let case = failure.case(course);
+        let case = failure.case(runner);
         let task = Task {
             catalogue: self.catalogue,
-            course,
+            course: runner,
             case: &case,
             property: &failure.verdict.property,
             budget: 2_000,
@@ -254,25 +255,25 @@ where
             let scenario = format::read(text.as_bytes(), &name, &self.catalogue)
                 .map_err(|problems| problems.to_string())?;
             for (scenario, subject) in scenario.members() {
-                let course = Course::new(self.catalogue, &name, scenario, subject, &self.bugs)?;
-                if plants_others(course.entry(), subject, &self.bugs) {
+                let runner = Runner::new(self.catalogue, &name, scenario, subject, &self.bugs)?;
+                if plants_others(runner.entry(), subject, &self.bugs) {
                     continue;
                 }
-                self.play_one(&course, &text, places)?;
+                self.play_one(&runner, &text, places)?;
             }
         }
         Ok(())
     }
 
-    fn play_one(&self, course: &Course<'_>, text: &str, places: &Places) -> Result<(), String> {
-        let finds = Finds::new(course, text, &places.failures);
-        for seed in course.scenario.own_seeds() {
-            let case = course.case(seed);
-            finds.see(&case, &course.run_case(&case, Extras::default()).outcome);
+    fn play_one(&self, runner: &Runner<'_>, text: &str, places: &Places) -> Result<(), String> {
+        let store = FailureStore::new(runner, text, &places.failures);
+        for seed in runner.scenario.own_seeds() {
+            let case = runner.case(seed);
+            store.see(&case, &runner.run_case(&case, Extras::default()).outcome);
         }
-        let Some(find) = finds.all().into_values().next() else { return Ok(()) };
-        let story = finds.story_of(&breach(&find.failure, find.seed), &find);
-        let name = &course.name;
+        let Some(find) = store.all().into_values().next() else { return Ok(()) };
+        let story = store.story_of(&breach(&find.failure, find.seed), &find);
+        let name = &runner.name;
         Err(format!("the regression {name} fails again\n\n{story}"))
     }
 
@@ -285,17 +286,17 @@ where
             .map_err(|problems| failed(problems.to_string()))?;
         let (name, scenario) = scenario.called(&failure.name);
         let bugs = &failure.overrides.bugs;
-        let course = Course::new(self.catalogue, name, &scenario, &scenario.subjects[0], bugs)?;
-        let case = failure.case(&course);
-        let outcome = course.run_case(&case, Extras::default()).outcome;
-        let finds = Finds::new(&course, &failure.scenario, &places.failures);
-        finds.see(&case, &outcome);
-        let all = finds.all();
+        let runner = Runner::new(self.catalogue, name, &scenario, &scenario.subjects[0], bugs)?;
+        let case = failure.case(&runner);
+        let outcome = runner.run_case(&case, Extras::default()).outcome;
+        let store = FailureStore::new(&runner, &failure.scenario, &places.failures);
+        store.see(&case, &outcome);
+        let all = store.all();
         let again =
             all.values().find(|find| find.failure.verdict.property == failure.verdict.property);
         match again.or(all.values().next()) {
             None => Ok(()),
-            Some(find) => Err(finds.story_of(&breach(&find.failure, find.seed), find)),
+            Some(find) => Err(store.story_of(&breach(&find.failure, find.seed), find)),
         }
     }
 }
@@ -308,9 +309,9 @@ fn read(catalogue: Catalogue, text: &str, name: &str) -> Scenario {
     }
 }
 
-fn breach(failure: &Failure, seed: u64) -> Breach {
+fn breach(failure: &Failure, seed: u64) -> SeedViolation {
     let verdict = failure.verdict.clone();
-    Breach {
+    SeedViolation {
         seed,
         property: verdict.property,
         why: verdict.why,
@@ -318,7 +319,7 @@ fn breach(failure: &Failure, seed: u64) -> Breach {
         step: verdict.step,
         promised: true,
         fingerprint: verdict.fingerprint,
-        ..Breach::default()
+        ..SeedViolation::default()
     }
 }
 
@@ -328,7 +329,7 @@ const SOON: u64 = 20;
 
 /// Ends the search after the first batch of seeds that has a failure.
 struct Watching<'a> {
-    finds: &'a Finds<'a>,
+    store: &'a FailureStore<'a>,
     found: AtomicBool,
 }
 
@@ -337,7 +338,7 @@ impl Watch for Watching<'_> {
         if run.outcome.verdict() == Verdict::Broken {
             self.found.store(true, Ordering::Relaxed);
         }
-        self.finds.see(run.case, run.outcome);
+        self.store.see(run.case, run.outcome);
     }
     fn goes_on(&self) -> bool {
         !self.found.load(Ordering::Relaxed)

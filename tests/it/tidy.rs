@@ -296,7 +296,7 @@ fn protocols_know_faults_only_from_their_promises() {
         let is_protocol = is_protocol && !source.name.starts_with("protocols/src/run/");
         for (at, line) in source.code().filter(|_| is_protocol) {
             // Promises name kinds of faults and roles, but not faults that occur in a run.
-            let words = ["Fault", "Strike", "Plan", "Fired", "Moment", "FaultStep"];
+            let words = ["Fault", "PlannedFault", "Plan", "Fired", "Moment", "FaultStep"];
             let words = words.iter().filter(|word| has_word(line, word));
             found.extend(words.map(|word| format!("{}:{at}: {word}", source.name)));
         }

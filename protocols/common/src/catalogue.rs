@@ -3,7 +3,7 @@
 
 use crate::promise::{self, Promise};
 use crate::protocol::{BugAbout, ClosedForm, Protocol};
-use crate::run::{self, ALL_END, CHANGE_OVER, GENERAL, Job, Options, Ran};
+use crate::run::{self, ALL_END, CHANGE_OVER, GENERAL, Job, Options, RunOutput};
 use checkers::Model;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Deserialize;
@@ -127,9 +127,9 @@ pub trait Entry: Send + Sync {
     /// The JSON Schema of the options of its loads.
     fn load_schema(&self, generator: &mut SchemaGenerator) -> Schema;
     /// Runs the protocol with one seed and checks the run.
-    fn run(&self, job: &Job<'_>) -> Ran;
+    fn run(&self, job: &Job<'_>) -> RunOutput;
     /// The same, but the run stops as soon as `go_on` returns false; see [`run::run_while`].
-    fn run_while(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> Ran {
+    fn run_while(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
         let _ = go_on;
         self.run(job)
     }
@@ -153,7 +153,7 @@ pub struct Named<P: Process, const SHIPPED: bool = false> {
 }
 
 /// [`run::run_while`] for one protocol.
-type Simulation = fn(&Job<'_>, &dyn Fn(Time) -> bool) -> Ran;
+type Simulation = fn(&Job<'_>, &dyn Fn(Time) -> bool) -> RunOutput;
 
 /// The differences between a form and its protocol.
 struct Form<P: Process> {
@@ -396,10 +396,10 @@ where
     fn load_schema(&self, generator: &mut SchemaGenerator) -> Schema {
         Load::<P>::json_schema(generator)
     }
-    fn run(&self, job: &Job<'_>) -> Ran {
+    fn run(&self, job: &Job<'_>) -> RunOutput {
         self.run_while(job, &|_| true)
     }
-    fn run_while(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> Ran {
+    fn run_while(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
         // The compiler generates no code for the branch that a constant excludes.
         if SHIPPED {
             self.simulation.expect("set by `shipped`")(job, go_on)
@@ -589,7 +589,7 @@ macro_rules! family {
             $(#[$if])*
             &$crate::catalogue!(@ $name, $protocol $(, $about $(, $preset)?)?).shipped({
                 #[inline(never)]
-                fn simulate(job: &$crate::Job<'_>, go_on: &dyn Fn(sim_core::Time) -> bool) -> $crate::Ran {
+                fn simulate(job: &$crate::Job<'_>, go_on: &dyn Fn(sim_core::Time) -> bool) -> $crate::RunOutput {
                     $crate::run::run_while::<$protocol>(job, go_on)
                 }
                 simulate

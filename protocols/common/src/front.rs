@@ -1,14 +1,14 @@
 //! What a replicated log does for a service beyond the log itself: it answers watches, and ends what has a timeout,
 //! such as leases.
 //!
-//! Every replica has a [`Front`] in memory. The log calls it in four places:
+//! Every replica has a [`WatchesAndTimeouts`] in memory. The log calls it in four places:
 //!
 //! | when | call |
 //! |---|---|
-//! | a request arrives | [`Front::takes`] |
-//! | entries were applied | [`Front::applied`] |
-//! | the replica becomes the leader | [`Front::leads`] |
-//! | regularly, while it leads | [`Front::due`], and append the requests that it returns to the log |
+//! | a request arrives | [`WatchesAndTimeouts::try_open`] |
+//! | entries were applied | [`WatchesAndTimeouts::applied`] |
+//! | the replica becomes the leader | [`WatchesAndTimeouts::leads`] |
+//! | regularly, while it leads | [`WatchesAndTimeouts::due`], and append the requests that it returns to the log |
 
 use serde::Serialize;
 use sim_core::{Context, NodeId, Process, Request, RequestId, Service, Span, Time};
@@ -19,7 +19,7 @@ const FORGOTTEN: Span = Span::secs(5);
 /// The open watches, and on a leader the running timeouts. A crash loses both: clients open their watches again, and
 /// the next leader starts all timeouts again.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Front<S: Service> {
+pub struct WatchesAndTimeouts<S: Service> {
     /// Each with the time when it was opened.
     watches: Vec<(RequestId, Time, S::Op)>,
     /// What the leader will propose, each with the time since which it waits.
@@ -27,15 +27,29 @@ pub struct Front<S: Service> {
     proposed: u32,
 }
 
-impl<S: Service> Default for Front<S> {
+#[doc(hidden)]
+pub use WatchesAndTimeouts as Front;
+
+impl<S: Service> Default for WatchesAndTimeouts<S> {
     fn default() -> Self {
-        Front { watches: Vec::new(), timeouts: Vec::new(), proposed: 0 }
+        WatchesAndTimeouts { watches: Vec::new(), timeouts: Vec::new(), proposed: 0 }
     }
 }
 
-impl<S: Service> Front<S> {
-    /// Takes a request if it opens a watch, and answers it if there is news. All other requests are for the log.
+impl<S: Service> WatchesAndTimeouts<S> {
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `try_open`")]
     pub fn takes<P: Process<Service = S>>(
+        &mut self,
+        request: &Request<S>,
+        service: &S,
+        ctx: &mut Context<P>,
+    ) -> bool {
+        self.try_open(request, service, ctx)
+    }
+
+    /// Opens a watch, and answers it if there is news. Returns false for any other request, which is for the log.
+    pub fn try_open<P: Process<Service = S>>(
         &mut self,
         request: &Request<S>,
         service: &S,

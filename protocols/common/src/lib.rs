@@ -23,4 +23,7 @@ pub mod session;
 pub use catalogue::{Catalogue, Entry};
 pub use promise::Promise;
 pub use protocol::{BugAbout, ClosedForm, Protocol};
-pub use run::{Job, Options, Ran, WrittenOut};
+pub use run::{Job, Options, RunOutput, WrittenOut};
+
+#[doc(hidden)]
+pub use run::Ran;

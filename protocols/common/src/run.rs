@@ -77,7 +77,7 @@ pub struct Job<'a> {
 
 /// The result of a run and its records.
 #[derive(Clone, Debug)]
-pub struct Ran {
+pub struct RunOutput {
     /// The result.
     pub outcome: Outcome,
     /// The trace, if it was requested.
@@ -87,6 +87,9 @@ pub struct Ran {
     /// What happened to single messages and which operations clients called, if this was requested.
     pub written: Option<WrittenOut>,
 }
+
+#[doc(hidden)]
+pub use RunOutput as Ran;
 
 /// The random events of a run, written out. A run with these lists needs no probabilities.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -125,7 +128,7 @@ pub(crate) fn does_transactions<P: Protocol>() -> bool {
 /// # Panics
 ///
 /// If the options of the job do not have the protocol's own type. The catalogue ensures that they do.
-pub fn run<P: Protocol>(job: &Job<'_>) -> Ran {
+pub fn run<P: Protocol>(job: &Job<'_>) -> RunOutput {
     run_while::<P>(job, &|_| true)
 }
 
@@ -135,7 +138,7 @@ pub fn run<P: Protocol>(job: &Job<'_>) -> Ran {
 /// # Panics
 ///
 /// See [`run`].
-pub fn run_while<P: Protocol>(job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> Ran {
+pub fn run_while<P: Protocol>(job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
     let config = job.options.downcast_ref::<P::Config>().expect("the protocol's own options");
     let mut settle =
         job.settle.unwrap_or_else(|| P::settle(config, &job.settings) + clients::search::<P>(job));
@@ -205,5 +208,5 @@ pub fn run_while<P: Protocol>(job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> Ra
         messages: world.disturbances().to_vec(),
         operations: world.invoked().to_vec(),
     });
-    Ran { outcome, trace, recording, written }
+    RunOutput { outcome, trace, recording, written }
 }

@@ -13,7 +13,7 @@
 //! | [`resources`] | systems outside the cluster that a lock protects |
 //!
 //! [`all`] lists the protocols that ship. A log of your own gets the services and the recipes, too: it calls
-//! [`Front`](common::front::Front) in four places.
+//! [`WatchesAndTimeouts`](common::front::WatchesAndTimeouts) in four places.
 
 pub mod bugs;
 pub mod checks;

@@ -1,7 +1,7 @@
 //! Runs of the store of etcd on Raft: a lock whose holder pauses, and copies of keys.
 
 use common::{Entry, Job, Options};
-use sim_core::fault::{Fault, FaultId, Lasts, Moment, Plan, Sides, Strike, Target};
+use sim_core::fault::{Fault, FaultId, Lasts, Moment, Plan, PlannedFault, Sides, Target};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::settings::{Delay, NetworkSettings};
 use sim_core::{ClientSettings, NodeId, Settings, Span, SpanRange, Time};
@@ -16,7 +16,7 @@ fn with_bug(bug: &str) -> Options {
 }
 
 /// One run with three nodes and three clients.
-fn run(options: &Options, load: &str, seconds: u64, strike: Strike) -> Outcome {
+fn run(options: &Options, load: &str, seconds: u64, strike: PlannedFault) -> Outcome {
     let table = toml::de::DeTable::parse("").expect("an empty section");
     let section = toml::Spanned::new(0..0, toml::de::DeValue::Table(table.into_inner()));
     let load = etcd().read_load(load, section).expect("the default options");
@@ -65,20 +65,20 @@ fn finding<'a>(outcome: &'a Outcome, property: &str) -> &'a Finding {
 }
 
 /// A worker pauses for 35 s as soon as it has the lock, which expires after 30 s.
-fn pause() -> Strike {
+fn pause() -> PlannedFault {
     let on =
         Moment { event: "enters".into(), by: Vec::new(), nth: 1, after: Span::ZERO, before: false };
     let fault = Fault::Pause { nodes: vec![Target::Doer] };
     let (id, lasts) = (FaultId { fault: 1, nth: 1 }, Lasts::For(Span::secs(35)));
-    Strike { id, at: Time(5_000_000_000), on: Some(on), fault, lasts, name: None }
+    PlannedFault { id, at: Time(5_000_000_000), on: Some(on), fault, lasts, name: None }
 }
 
 /// A client loses its connection to all nodes for a while.
-fn cut() -> Strike {
+fn cut() -> PlannedFault {
     let groups = vec![vec![Target::Node(NodeId::client(0))], vec![Target::Rest]];
     let fault = Fault::Cut { sides: Sides { groups, one_way: false } };
     let (id, lasts) = (FaultId { fault: 1, nth: 1 }, Lasts::For(Span::secs(2)));
-    Strike { id, at: Time(2_000_000_000), on: None, fault, lasts, name: None }
+    PlannedFault { id, at: Time(2_000_000_000), on: None, fault, lasts, name: None }
 }
 
 #[test]

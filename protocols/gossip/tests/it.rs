@@ -1,7 +1,7 @@
 //! Runs of the three protocols: rounds against a plain loop, examples of each data type, and planted bugs.
 
 use common::{Entry, Job, Options};
-use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, Sides, Strike, Target};
+use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, PlannedFault, Sides, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{ClientSettings, NodeId, Rng, Settings, Span, SpanRange, Time, Written};
 use toml::Spanned;
@@ -56,7 +56,7 @@ fn partitioned<'a>(
     let faults = [(1, 1_000, 4_000, Fault::Cut { sides }), (2, 4_000, 100, crash)];
     let strikes = faults.map(|(number, from, lasts, fault)| {
         let (id, lasts) = (FaultId { fault: number, nth: 1 }, Lasts::For(Span::millis(lasts)));
-        Strike { id, at: at(from), on: None, fault, lasts, name: None }
+        PlannedFault { id, at: at(from), on: None, fault, lasts, name: None }
     });
     let mut job = calm(options, 5, seed);
     job.plan = Plan { strikes: strikes.into(), heal: at(10_000), ..Plan::default() };

@@ -1,7 +1,7 @@
 //! Runs the protocols with and without their planted bugs, and with invalid options.
 
 use common::{Entry, Job, Options};
-use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, Sides, Strike, Target};
+use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, PlannedFault, Sides, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::settings::Delay;
 use sim_core::{ClientSettings, NodeId, Settings, Span, SpanRange, Time};
@@ -31,7 +31,7 @@ fn plan(entry: &dyn Entry, seed: u64) -> Plan {
         }
         let at = Time::ZERO + Span::secs(second.into()) + Span::millis(300);
         let (id, lasts) = (FaultId { fault: second + 1, nth: 1 }, Lasts::For(Span::millis(600)));
-        Strike { id, at, on: None, fault, lasts, name: None }
+        PlannedFault { id, at, on: None, fault, lasts, name: None }
     };
     let heal = Time::ZERO + Span::secs(SECONDS.into());
     Plan { strikes: (0..SECONDS).map(strike).collect(), heal, ..Plan::default() }

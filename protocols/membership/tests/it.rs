@@ -1,7 +1,7 @@
 //! Each planted bug violates its property in a run that the correct protocol passes, and bad options are refused.
 
 use common::{Entry, Job, Options};
-use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, Sides, Strike, Target};
+use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, PlannedFault, Sides, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{Chance, ClientSettings, Matching, NodeId, Settings, Span, SpanRange, Time};
 use toml::de::{DeTable, DeValue};
@@ -50,7 +50,7 @@ fn plan() -> Plan {
         (17, cut(NodeId(1)), Lasts::For(Span::secs(3))),
         (25, crash(NodeId(9)), Lasts::Forever),
     ];
-    let strikes = faults.into_iter().zip(1..).map(|((at, what, lasts), fault)| Strike {
+    let strikes = faults.into_iter().zip(1..).map(|((at, what, lasts), fault)| PlannedFault {
         id: FaultId { fault, nth: 1 },
         at: second(at),
         on: None,

@@ -3,7 +3,7 @@
 use protocols::bully::Config;
 use protocols::run::{Job, Options};
 use protocols::{Entry, all};
-use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, Strike, Target};
+use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, PlannedFault, Target};
 use sim_core::outcome::Verdict;
 use sim_core::process::NoOptions;
 use sim_core::{ClientSettings, NodeId, Settings, Span, SpanRange, Time};
@@ -164,7 +164,7 @@ fn names_take_n_times_the_harmonic_number_of_hops_on_average() {
 fn serves_without_the_highest(config: Config) -> Verdict {
     let (options, load): (Options, Options) = (Arc::new(config), Arc::new(NoOptions {}));
     let crash = Fault::Crash { nodes: vec![Target::Node(NodeId(2))], disk: DiskLoss::Synced };
-    let strike = Strike {
+    let strike = PlannedFault {
         id: FaultId { fault: 1, nth: 1 },
         at: Time(1_000_000_000),
         on: None,

@@ -4,7 +4,9 @@ use checkers::model::kv::{Kv, KvClient};
 use protocols::pbft::{Config, Pbft};
 use protocols::{Job, Options, Protocol};
 use sim_core::drive::timed;
-use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Links, Plan, Role, Sides, Strike, Target};
+use sim_core::fault::{
+    DiskLoss, Fault, FaultId, Lasts, Links, Plan, PlannedFault, Role, Sides, Target,
+};
 use sim_core::outcome::Verdict;
 use sim_core::settings::Delay;
 use sim_core::{
@@ -111,7 +113,7 @@ fn random_faults(seed: u64) -> Plan {
         let fault = random_fault(&mut rng);
         let lasts = Lasts::For(Span::millis(20 + rng.below(1_200)));
         let id = FaultId { fault: strikes.len() as u32 + 1, nth: 1 };
-        strikes.push(Strike { id, at: Time(at.0), on: None, fault, lasts, name: None });
+        strikes.push(PlannedFault { id, at: Time(at.0), on: None, fault, lasts, name: None });
         at += Span::millis(20 + rng.below(500));
     }
     Plan { strikes, messages: Vec::new(), heal: HEAL }

@@ -9,7 +9,7 @@ use protocols::raft::{Raft, promises};
 use sim_core::context;
 use sim_core::drive::timed;
 use sim_core::fault::{
-    DiskLoss, Fault, FaultId, Lasts, Links, Moment, Plan, Role, Sides, Strike, Target,
+    DiskLoss, Fault, FaultId, Lasts, Links, Moment, Plan, PlannedFault, Role, Sides, Target,
 };
 use sim_core::{
     Chance, Client, ClientEffect, ClientSettings, ClientStep, Effect, Ending, Fact, FaultStep,
@@ -101,14 +101,14 @@ fn trouble(seed: u64, nodes: u32) -> Plan {
         let fault = draw(&mut rng, nodes);
         let lasts = Lasts::For(Span::millis(20 + rng.below(900)));
         let id = FaultId { fault: strikes.len() as u32 + 1, nth: 1 };
-        strikes.push(Strike { id, at: Time(at.0), on: None, fault, lasts, name: None });
+        strikes.push(PlannedFault { id, at: Time(at.0), on: None, fault, lasts, name: None });
         at += Span::millis(20 + rng.below(350));
     }
     if nodes >= 3 && rng.below(3) == 0 {
         let fault = Fault::Crash { nodes: vec![Target::The(Role::Leader)], disk: DiskLoss::Synced };
         let id = FaultId { fault: strikes.len() as u32 + 1, nth: 1 };
         let at = Time(HEAL.0 - 1 - rng.below(1_000_000_000));
-        strikes.push(Strike { id, at, on: None, fault, lasts: Lasts::Forever, name: None });
+        strikes.push(PlannedFault { id, at, on: None, fault, lasts: Lasts::Forever, name: None });
     }
     Plan { strikes, messages: Vec::new(), heal: HEAL }
 }
@@ -161,7 +161,8 @@ fn run_with(
     plan: Plan,
 ) -> (Vec<(&'static str, String)>, Watch) {
     let settings = Settings { nodes, ..Settings::default() };
-    let is_deaf = |s: &Strike| s.lasts == Lasts::Forever && matches!(s.fault, Fault::Cut { .. });
+    let is_deaf =
+        |s: &PlannedFault| s.lasts == Lasts::Forever && matches!(s.fault, Fault::Cut { .. });
     let all_can_catch_up = !plan.strikes.iter().any(is_deaf);
     let mut world = World::<Process>::new(settings, config.clone(), clients(4), plan, seed);
     let mut watch = Watch::default();
@@ -323,13 +324,13 @@ fn detect(bug: Bug, config: &Config, nodes: u32, seed: u64, plan: &Plan) -> Opti
 
 /// A fixed sequence of faults.
 #[derive(Default)]
-struct Story(Vec<Strike>);
+struct Story(Vec<PlannedFault>);
 
 impl Story {
     fn then(mut self, at: u64, fault: Fault, lasts: Lasts) -> Self {
         let id = FaultId { fault: self.0.len() as u32 + 1, nth: 1 };
         let at = Time(at * 1_000_000);
-        self.0.push(Strike { id, at, on: None, fault, lasts, name: None });
+        self.0.push(PlannedFault { id, at, on: None, fault, lasts, name: None });
         self
     }
     /// Lets the last fault wait for the first such event after its start time.

@@ -6,7 +6,7 @@ use results::Span;
 use results::compared::{Compared, Contender, Difference, Growth, Line, Rhythms};
 use results::json::compared as output;
 use results::measure::{MEASURES, Measure};
-use results::summary::{Breach, FiredSummary, MeasureSummary};
+use results::summary::{FiredSummary, MeasureSummary, SeedViolation};
 
 /// The maximum number of seeds whose measures are listed.
 const SEEDS: usize = 1_000;
@@ -75,7 +75,7 @@ fn contender(one: &Contender) -> output::Contender {
     }
 }
 
-fn violation(breach: &Breach) -> output::Violation {
+fn violation(breach: &SeedViolation) -> output::Violation {
     output::Violation {
         seed: breach.seed.to_string(),
         property: breach.property.clone(),

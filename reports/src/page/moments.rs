@@ -6,7 +6,7 @@ use crate::lives::Lives;
 use crate::past::{Row, matters};
 use crate::typical::{self, Sentence};
 use results::outcome::{Finding, Outcome, Verdict};
-use results::summary::Breach;
+use results::summary::SeedViolation;
 use results::trace::Trace;
 use serde::Serialize;
 
@@ -69,12 +69,12 @@ fn causes(
     lanes: &Lanes,
     explainer: &Explainer<'_>,
 ) -> Vec<Cause> {
-    let breach = Breach {
+    let breach = SeedViolation {
         property: finding.property.clone(),
         why: finding.why.clone(),
         at: finding.at,
         step: finding.step,
-        ..Breach::default()
+        ..SeedViolation::default()
     };
     let (mut lives, mut next) = (Lives::default(), 0);
     let cause = |row: &Row| {

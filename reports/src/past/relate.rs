@@ -1,7 +1,7 @@
 //! Relations between steps and between facts.
 
 use crate::words;
-use results::summary::Breach;
+use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{Fact, Time};
 
@@ -55,7 +55,7 @@ pub(super) fn contradict(one: &Fact, other: &Fact, by_two: bool) -> bool {
 
 /// The requests that a violation names, as `c1#5` or as `c1's put x 2`. The latter means the last such request before
 /// the violation.
-pub(crate) fn involved(trace: &Trace, breach: &Breach) -> Vec<String> {
+pub(crate) fn involved(trace: &Trace, breach: &SeedViolation) -> Vec<String> {
     let mut found = words::requests(&breach.why);
     let until = breach.at.unwrap_or(Time::NEVER);
     let mut named: Vec<(String, &str)> = Vec::new();

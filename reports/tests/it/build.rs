@@ -2,7 +2,7 @@
 
 use results::fault::FaultKind;
 use results::summary::{
-    Breach, Expectation, FiredSummary, MeasureSummary, PropertyTally, Summary, Tally,
+    Expectation, FiredSummary, MeasureSummary, PropertyTally, SeedViolation, Summary, Tally,
 };
 use results::trace::{Trace, TraceCause, TraceEffect, TraceLost, TraceStep};
 use results::{Fact, NodeId, Span, Time};
@@ -130,7 +130,7 @@ impl Story {
 }
 
 /// Two leaders in one term: a vote was not on disk when its voter crashed.
-pub fn forgotten_vote() -> (Trace, Breach) {
+pub fn forgotten_vote() -> (Trace, SeedViolation) {
     let mut story = Story::default();
     for node in [N1, N2, N3] {
         story.boot(Time::ZERO, node);
@@ -177,7 +177,7 @@ pub fn forgotten_vote() -> (Trace, Breach) {
         why: "crash",
     });
     story.heartbeats(ms(5_400), 5, N1, N3);
-    let breach = Breach {
+    let breach = SeedViolation {
         seed: 17,
         property: "election-safety".into(),
         why:
@@ -189,13 +189,13 @@ pub fn forgotten_vote() -> (Trace, Breach) {
         digest: 0x4be1_c077_09c2_11aa,
         fingerprint: "9c41e7".into(),
         replay: "splitbrain replay failures/raft-election-safety-9c41e7.json".into(),
-        ..Breach::default()
+        ..SeedViolation::default()
     };
     (story.trace, breach)
 }
 
 /// A read that missed a write. The checker names the operations, but no step.
-pub fn stale_read() -> (Trace, Breach) {
+pub fn stale_read() -> (Trace, SeedViolation) {
     let mut story = Story::default();
     for node in [N1, N2, N3] {
         story.boot(Time::ZERO, node);
@@ -228,7 +228,7 @@ pub fn stale_read() -> (Trace, Breach) {
     operation(&mut story, ms(700), C1, N2, "c1#5", ("put x 2", "ok"));
     story.fault(ms(705), ("1", FaultKind::Pause, "heals"), &[N1], "pause n1 is over");
     operation(&mut story, ms(710), C2, N1, "c2#3", ("get x", "1"));
-    let breach = Breach {
+    let breach = SeedViolation {
         seed: 4,
         property: "linearizable".into(),
         why:
@@ -238,7 +238,7 @@ pub fn stale_read() -> (Trace, Breach) {
         promised: true,
         fingerprint: "77aa01".into(),
         replay: "splitbrain replay raft/lease --seed 4".into(),
-        ..Breach::default()
+        ..SeedViolation::default()
     };
     (story.trace, breach)
 }
@@ -366,10 +366,10 @@ pub fn flaky_voter() -> Summary {
     summary.properties[0] = tally("election-safety", 97, 3);
     summary.properties[10] = tally("linearizable", 97, 3);
     for seed in [17, 41, 88] {
-        summary.broken.push(Breach { seed, ..breach.clone() });
+        summary.broken.push(SeedViolation { seed, ..breach.clone() });
         let (property, fingerprint) = ("linearizable".into(), "07bb3c".into());
         let why = "x: c2#3 read 1, which c1#5 had overwritten".into();
-        summary.broken.push(Breach { seed, property, fingerprint, why, ..breach.clone() });
+        summary.broken.push(SeedViolation { seed, property, fingerprint, why, ..breach.clone() });
     }
     summary
 }

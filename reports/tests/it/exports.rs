@@ -4,7 +4,7 @@ use crate::build::{C1, N1, N2, Story, claim, forgotten_vote, ms, send, stale_rea
 use reports::export::{FORMS, Shown, form};
 use results::fault::FaultKind;
 use results::outcome::Outcome;
-use results::summary::Breach;
+use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceOperation};
 use results::{Fact, NodeId, RequestId, Time};
 use serde_json::Value;
@@ -12,13 +12,13 @@ use std::collections::BTreeMap;
 
 const EVIL: &str = "</script>\"'\\ \u{202e}]]>--> %% ; # <b>&amp; \u{0}\u{7}\n\t}{)(";
 
-fn written(name: &str, title: &str, trace: &Trace, breach: &Breach) -> String {
+fn written(name: &str, title: &str, trace: &Trace, breach: &SeedViolation) -> String {
     let shown = Shown { title, outcome: &Outcome::default(), trace, breach };
     (form(name).expect("a form").write)(&shown)
 }
 
 /// A run in which everything is hostile that a scenario or a protocol may say.
-fn evil() -> (Trace, Breach) {
+fn evil() -> (Trace, SeedViolation) {
     let mut story = Story::default();
     story.boot(Time::ZERO, N1);
     story.boot(Time::ZERO, N2);
@@ -42,13 +42,17 @@ fn evil() -> (Trace, Breach) {
     }];
     let step = story.trace.steps.len() as u64 - 1;
     let why = format!("n1 and n2 both lead term 1 {EVIL}");
-    let breach =
-        Breach { property: "election-safety".into(), why, step: Some(step), ..Breach::default() };
+    let breach = SeedViolation {
+        property: "election-safety".into(),
+        why,
+        step: Some(step),
+        ..SeedViolation::default()
+    };
     (story.trace, breach)
 }
 
-fn runs() -> Vec<(Trace, Breach)> {
-    let empty = (Trace::default(), Breach::default());
+fn runs() -> Vec<(Trace, SeedViolation)> {
+    let empty = (Trace::default(), SeedViolation::default());
     vec![forgotten_vote(), stale_read(), evil(), empty]
 }
 
@@ -91,7 +95,7 @@ fn history() -> Trace {
 
 #[test]
 fn a_history_in_edn_is_read_by_another_reader() {
-    let text = written("jepsen-edn", "t", &history(), &Breach::default());
+    let text = written("jepsen-edn", "t", &history(), &SeedViolation::default());
     insta::assert_snapshot!(text);
     for (trace, breach) in runs() {
         let text = written("jepsen-edn", "t", &trace, &breach);
@@ -108,7 +112,7 @@ fn a_history_in_edn_is_read_by_another_reader() {
 #[test]
 fn a_history_in_json_says_the_same() {
     let read: Value =
-        serde_json::from_str(&written("jepsen-json", "t", &history(), &Breach::default()))
+        serde_json::from_str(&written("jepsen-json", "t", &history(), &SeedViolation::default()))
             .expect("JSON");
     let events = read.as_array().expect("an array");
     let types: Vec<&str> = events.iter().filter_map(|event| event["type"].as_str()).collect();
@@ -252,7 +256,7 @@ fn only_what_was_heard_is_a_message_whatever_number_its_event_has() {
     // A timer that was set for later meanwhile: it has a number of the time at which it queued itself again.
     let cause = TraceCause::Timer { text: "Election".into() };
     story.step(ms(4), N1, made, cause, vec![]);
-    let breach = Breach::default();
+    let breach = SeedViolation::default();
 
     let read: Value =
         serde_json::from_str(&written("perfetto", "t", &story.trace, &breach)).expect("JSON");

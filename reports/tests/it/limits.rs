@@ -7,7 +7,7 @@ use reports::mutants::{MutantRow, table};
 use reports::{Colour, Layout, columns, json, steps, story, text, trace, typical};
 use results::fault::FaultKind;
 use results::outcome::Outcome;
-use results::summary::{Breach, PropertyTally, Summary};
+use results::summary::{PropertyTally, SeedViolation, Summary};
 use results::trace::{Trace, TraceCause, TraceEffect};
 use results::{Fact, NodeId, Time};
 
@@ -22,7 +22,7 @@ fn narrow(text: &str, most: usize) {
 
 #[test]
 fn nothing_makes_empty_data_panic() {
-    let (summary, trace, breach) = (Summary::default(), Trace::default(), Breach::default());
+    let (summary, trace, breach) = (Summary::default(), Trace::default(), SeedViolation::default());
     for verbose in [false, true] {
         narrow(&text::run(&summary, &[], verbose, Colour::Never), 100);
         narrow(&table(&[], verbose, Colour::Never), 100);
@@ -157,8 +157,14 @@ fn stories_of_any_run_fit_and_are_the_same_each_time() {
             let step = [Some(250), Some(seed), None, Some(u64::MAX)][seed as usize % 4];
             let why = "n1 n2 n99 and c9#1 disagree, ".repeat(seed as usize);
             let at = (seed % 3 == 0).then_some(ms(1_000));
-            let breach =
-                Breach { seed, property: "p".repeat(70), why, at, step, ..Breach::default() };
+            let breach = SeedViolation {
+                seed,
+                property: "p".repeat(70),
+                why,
+                at,
+                step,
+                ..SeedViolation::default()
+            };
             let told = story::story(&breach, &"about ".repeat(30), &trace, Colour::Never);
             narrow(&told, 100);
             let small = Layout::new(Colour::Never, Some(60));

@@ -2,7 +2,7 @@
 
 use crate::build::{forgotten_vote, ms, stale_read};
 use reports::{Colour, steps, story};
-use results::summary::Breach;
+use results::summary::SeedViolation;
 use results::trace::TraceCause;
 
 #[test]
@@ -23,7 +23,7 @@ fn the_story_of_a_stale_read_lists_its_operations() {
 fn operations_are_found_by_their_words() {
     let (trace, breach) = stale_read();
     let why = "c2's get x returned 1, which no order allows after c1's put x 2 = ok".into();
-    let told = story::story(&Breach { why, ..breach }, "", &trace, Colour::Never);
+    let told = story::story(&SeedViolation { why, ..breach }, "", &trace, Colour::Never);
     assert!(told.contains("  c1#5     put x 2"), "{told}");
     assert!(told.contains("  c2#3     get x"), "{told}");
 }
@@ -34,7 +34,7 @@ fn the_story_of_a_restart_shows_the_forgotten_vote() {
     let boot = trace.steps.iter().rfind(|step| step.cause == TraceCause::Boot);
     let boot = boot.expect("n3 restarts last");
     let why = "n3 restarted and lost its vote for n2 in term 4".into();
-    let breach = Breach { step: Some(boot.number), at: Some(boot.at), why, ..breach };
+    let breach = SeedViolation { step: Some(boot.number), at: Some(boot.at), why, ..breach };
     let told = story::story(&breach, "", &trace, Colour::Never);
     assert!(told.contains("n3 sends vote to n2: term 4, granted"), "{told}");
     assert!(told.contains("this violates election-safety"), "{told}");
@@ -86,6 +86,6 @@ fn a_window_without_steps_says_so() {
 
 #[test]
 fn a_run_that_was_not_written_down() {
-    let told = story::story(&Breach::default(), "", &Default::default(), Colour::Never);
+    let told = story::story(&SeedViolation::default(), "", &Default::default(), Colour::Never);
     assert!(told.contains("No steps were recorded"), "{told}");
 }

@@ -8,7 +8,7 @@ use reports::text::Details;
 use reports::{Colour, Layout, story, text, typical};
 use results::fault::FaultKind;
 use results::outcome::Outcome;
-use results::summary::{Breach, PropertyTally, Summary, Tally};
+use results::summary::{PropertyTally, SeedViolation, Summary, Tally};
 
 fn plain(summary: &Summary) -> String {
     text::run(summary, &[], false, Colour::Never)
@@ -39,11 +39,11 @@ fn a_failed_run_without_a_story() {
 #[test]
 fn a_scenario_that_is_meant_to_fail_ends_as_expected() {
     let property = "single-leader".to_owned();
-    let breach = Breach {
+    let breach = SeedViolation {
         property: property.clone(),
         beyond: vec![FaultKind::Cut],
         why: "n1 and n3 both lead".into(),
-        ..Breach::default()
+        ..SeedViolation::default()
     };
     let mut lesson = expected("breaks", "single-leader", "100 of 100", Some(true));
     lesson.seeds = 100;
@@ -104,7 +104,12 @@ fn two_checks_of_one_property_count_once_in_each_run() {
     summary.seeds = Tally { run: 100, held: 98, broken: 2, unknown: 0 };
     for seed in [4, 4, 7] {
         let property = "election-safety".into();
-        summary.broken.push(Breach { seed, property, promised: true, ..Breach::default() });
+        summary.broken.push(SeedViolation {
+            seed,
+            property,
+            promised: true,
+            ..SeedViolation::default()
+        });
     }
     let text = plain(&summary);
     assert!(text.contains("failed in 2 of 100 runs") && !text.contains("200"), "{text}");

@@ -2,7 +2,7 @@
 
 use super::mutate;
 use crate::format::Choices;
-use crate::run::{Case, Course};
+use crate::run::{Case, Runner};
 use serde::{Deserialize, Serialize};
 use sim_core::fault::Plan;
 use sim_core::outcome::Outcome;
@@ -74,15 +74,15 @@ impl Corpus {
     }
 
     /// The next input: usually a changed copy of a kept one, sometimes a new one from a seed.
-    pub(super) fn next<'a>(&self, course: &Course<'a>, number: u64) -> Case<'a> {
+    pub(super) fn next<'a>(&self, runner: &Runner<'a>, number: u64) -> Case<'a> {
         let mut rng = Rng::named(key(number, Stream::Search), 0);
         if self.kept.is_empty() || rng.below(FRESH) == 0 {
-            return course.case(number);
+            return runner.case(number);
         }
         let parent = self.choose(&mut rng);
         let other = self.choose(&mut rng);
         let rare = self.rarest_event(parent);
-        mutate::mutate(&parent.input, &other.input, rare, course, number, &mut rng)
+        mutate::mutate(&parent.input, &other.input, rare, runner, number, &mut rng)
     }
 
     /// Draws some kept inputs and returns the one whose run reached most.

@@ -13,7 +13,7 @@ mod mutate;
 pub mod share;
 
 use crate::format::Scenario;
-use crate::run::{Case, Course, Extras};
+use crate::run::{Case, Extras, Runner};
 use crate::tally::Collector;
 use corpus::{Corpus, Found, Input};
 use rayon::prelude::*;
@@ -128,7 +128,7 @@ pub struct Harvest {
 /// One protocol in one scenario, with its seeds.
 pub struct Target<'a> {
     /// The protocol in its scenario.
-    pub course: Course<'a>,
+    pub course: Runner<'a>,
     /// The seeds.
     pub portion: Portion,
     /// Inputs that reached new states in earlier campaigns.
@@ -159,7 +159,7 @@ pub fn run(
                 true => search,
                 false => Search::Uniform,
             };
-            let mut hunt = Hunt { place, course: &target.course, search, corpus, watch };
+            let mut hunt = Hunt { place, runner: &target.course, search, corpus, watch };
             harvest.cut = hunt.range(range, harvest);
             told(place, harvest);
         }
@@ -172,7 +172,7 @@ pub fn run(
 /// One target in one range.
 struct Hunt<'a> {
     place: usize,
-    course: &'a Course<'a>,
+    runner: &'a Runner<'a>,
     search: Search,
     corpus: Corpus,
     watch: &'a dyn Watch,
@@ -203,7 +203,7 @@ impl Hunt<'_> {
                 harvest.after_cut += u64::from(cut.is_some_and(|cut| number > cut));
                 let found = self.corpus.take(input, &outcome);
                 harvest.kept.extend(found.filter(|found| harvest.collected.is_new(&found.states)));
-                let expect = self.course.expect(outcome.nodes);
+                let expect = self.runner.expect(outcome.nodes);
                 harvest.collected.add(outcome, &expect);
             }
             let kept = harvest.kept.len();
@@ -234,11 +234,11 @@ impl Hunt<'_> {
             return None;
         }
         let case = match self.search {
-            Search::Uniform => self.course.case(number),
-            Search::Guided => self.corpus.next(self.course, number),
+            Search::Uniform => self.runner.case(number),
+            Search::Guided => self.corpus.next(self.runner, number),
         };
         let extras = Extras { reach: true, ..Extras::default() };
-        let mut outcome = self.course.run_case(&case, extras).outcome;
+        let mut outcome = self.runner.run_case(&case, extras).outcome;
         outcome.seed = number;
         self.watch.seen(&Run { target: self.place, number, case: &case, outcome: &outcome });
         Some((Input::of(case), outcome))

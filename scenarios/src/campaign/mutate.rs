@@ -2,9 +2,9 @@
 
 use super::corpus::Input;
 use crate::nemesis;
-use crate::run::{Case, Course};
+use crate::run::{Case, Runner};
 use common::Entry;
-use sim_core::fault::{Fault, FaultId, Moment, Plan, Strike, Target};
+use sim_core::fault::{Fault, FaultId, Moment, Plan, PlannedFault, Target};
 use sim_core::random::Rng;
 use sim_core::{NodeId, Span, Time};
 use std::collections::BTreeSet;
@@ -14,11 +14,11 @@ pub(super) fn mutate<'a>(
     parent: &Input,
     other: &Input,
     rare: Option<&str>,
-    course: &Course<'a>,
+    runner: &Runner<'a>,
     number: u64,
     rng: &mut Rng,
 ) -> Case<'a> {
-    let fresh = course.case(number);
+    let fresh = runner.case(number);
     let mut input = parent.clone();
     // Plans and settings are kept. The random choices during the run are usually new, but sometimes they are kept up to
     // the time from which the inputs differ.
@@ -37,15 +37,15 @@ pub(super) fn mutate<'a>(
         input.plan.strikes.extend(other.plan.strikes.iter().cloned());
     }
     for _ in 0..1 + rng.below(3) {
-        change(&mut input.plan, other, rare, &fresh, course, rng);
+        change(&mut input.plan, other, rare, &fresh, runner, rng);
     }
     let heavy = 3 * fresh.plan.strikes.len().max(16);
     while input.plan.strikes.len() > heavy {
         let place = rng.index(input.plan.strikes.len());
         input.plan.strikes.swap_remove(place);
     }
-    let mut case = course.case_of(&input);
-    case.plan = fitting(input.plan, &case, course);
+    let mut case = runner.case_of(&input);
+    case.plan = fitting(input.plan, &case, runner);
     case
 }
 
@@ -54,7 +54,7 @@ fn change(
     other: &Input,
     rare: Option<&str>,
     fresh: &Case<'_>,
-    course: &Course<'_>,
+    runner: &Runner<'_>,
     rng: &mut Rng,
 ) {
     let Plan { strikes, heal, .. } = plan;
@@ -84,14 +84,14 @@ fn change(
         }
         // Faults at an event that few runs have, or at any event.
         4 | 5 => {
-            let moments = course.moments();
+            let moments = runner.moments();
             let known = rare.filter(|rare| moments.iter().any(|moment| moment == rare));
             let event = match known {
                 Some(rare) if rng.below(2) == 0 => rare.to_owned(),
                 _ if moments.is_empty() => return,
                 _ => moments[rng.index(moments.len())].clone(),
             };
-            aim(strikes, &fresh.plan.strikes, &event, course.entry(), heal, rng);
+            aim(strikes, &fresh.plan.strikes, &event, runner.entry(), heal, rng);
         }
         // Repeated faults.
         _ => {
@@ -108,8 +108,8 @@ fn change(
 /// Adds faults that wait for an event, from this plan and from a newly drawn one. Most of them affect the node of the
 /// event.
 fn aim(
-    strikes: &mut Vec<Strike>,
-    fresh: &[Strike],
+    strikes: &mut Vec<PlannedFault>,
+    fresh: &[PlannedFault],
     event: &str,
     entry: &dyn Entry,
     heal: Time,
@@ -130,12 +130,12 @@ fn aim(
     }
 }
 
-fn any(strikes: &[Strike], rng: &mut Rng) -> Option<usize> {
+fn any(strikes: &[PlannedFault], rng: &mut Rng) -> Option<usize> {
     (!strikes.is_empty()).then(|| rng.index(strikes.len()))
 }
 
 /// Gives new ids to repetitions that share one, because an id selects random numbers.
-fn number_anew(strikes: &mut [Strike]) {
+fn number_anew(strikes: &mut [PlannedFault]) {
     let mut next = strikes.iter().map(|strike| strike.id.fault).max().unwrap_or(0);
     let mut seen = BTreeSet::new();
     for strike in strikes {
@@ -149,18 +149,18 @@ fn number_anew(strikes: &mut [Strike]) {
 
 /// Fits a plan to a case. Removes faults that the protocol does not promise to survive and nodes that do not exist.
 /// Limits Byzantine nodes, faulty clients and clock drift to what the protocol tolerates.
-fn fitting(mut plan: Plan, case: &Case<'_>, course: &Course<'_>) -> Plan {
+fn fitting(mut plan: Plan, case: &Case<'_>, runner: &Runner<'_>) -> Plan {
     let heal = Time(case.scenario.duration.0);
-    let allowed = course.allowed(case);
+    let allowed = runner.allowed(case);
     plan.heal = heal;
     plan.strikes.retain(|strike| strike.at < heal && allowed.contains(&strike.fault.kind()));
     for strike in &mut plan.strikes {
         hit_who_is_there(strike, case.nodes);
     }
-    if let Some(most) = most_liars(course.entry(), case) {
-        bound_liars(&mut plan.strikes, course.entry(), most as usize);
+    if let Some(most) = most_liars(runner.entry(), case) {
+        bound_liars(&mut plan.strikes, runner.entry(), most as usize);
     }
-    let field = course.field(case);
+    let field = runner.field(case);
     bound_spoilers(&mut plan.strikes, field.lying_clients() as usize);
     let beyond = case.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.beyond);
     if !beyond {
@@ -170,7 +170,7 @@ fn fitting(mut plan: Plan, case: &Case<'_>, course: &Course<'_>) -> Plan {
 }
 
 /// Replaces nodes that do not exist. Removes `doer` from faults that do not wait for an event.
-fn hit_who_is_there(strike: &mut Strike, nodes: u32) {
+fn hit_who_is_there(strike: &mut PlannedFault, nodes: u32) {
     let waits = strike.on.is_some();
     strike.fault.each_targets(&mut |targets| {
         for target in targets {
@@ -184,7 +184,7 @@ fn hit_who_is_there(strike: &mut Strike, nodes: u32) {
 }
 
 /// Adds no Byzantine node beyond the maximum.
-fn bound_liars(strikes: &mut [Strike], entry: &dyn Entry, most: usize) {
+fn bound_liars(strikes: &mut [PlannedFault], entry: &dyn Entry, most: usize) {
     let mut liars: Vec<Target> = Vec::new();
     for strike in strikes.iter_mut().filter(|strike| entry.makes_liars(strike.fault.kind())) {
         for target in strike.fault.nodes().into_iter().flatten() {
@@ -200,7 +200,7 @@ fn bound_liars(strikes: &mut [Strike], entry: &dyn Entry, most: usize) {
 }
 
 /// Adds no faulty client beyond the maximum.
-fn bound_spoilers(strikes: &mut Vec<Strike>, most: usize) {
+fn bound_spoilers(strikes: &mut Vec<PlannedFault>, most: usize) {
     let mut spoilers = BTreeSet::new();
     strikes.retain_mut(|strike| {
         let Fault::BigMac { clients, .. } = &mut strike.fault else { return true };

@@ -5,13 +5,13 @@
 //! unusual seed has little influence. Next to it is the power of the protocol's own formula.
 
 use super::{FEWEST, between, quantities, theory};
-use crate::run::Course;
+use crate::run::Runner;
 use sim_core::compared::{Between, Closed, Contender, Growth, Line, Point};
 use sim_core::measure::Unit;
 use std::collections::BTreeSet;
 
 /// The growth of every measure with every key that was swept.
-pub(super) fn growth(courses: &[(String, Course<'_>)], contenders: &[Contender]) -> Vec<Growth> {
+pub(super) fn growth(runners: &[(String, Runner<'_>)], contenders: &[Contender]) -> Vec<Growth> {
     let mut keys: Vec<String> = Vec::new();
     for (key, _) in contenders.iter().flat_map(|one| &one.swept) {
         if !keys.contains(key) {
@@ -22,7 +22,7 @@ pub(super) fn growth(courses: &[(String, Course<'_>)], contenders: &[Contender])
     for key in keys {
         let families = families(&key, contenders);
         for (measure, unit) in quantities() {
-            let line = |family: &Family| line(&key, &measure, unit, family, courses, contenders);
+            let line = |family: &Family| line(&key, &measure, unit, family, runners, contenders);
             let lines: Vec<Line> = families.iter().filter_map(line).collect();
             if !lines.is_empty() {
                 found.push(Growth { key: key.clone(), measure, unit, lines });
@@ -84,7 +84,7 @@ fn line(
     measure: &str,
     unit: Unit,
     family: &Family,
-    courses: &[(String, Course<'_>)],
+    runners: &[(String, Runner<'_>)],
     contenders: &[Contender],
 ) -> Option<Line> {
     let mut points = Vec::new();
@@ -101,8 +101,8 @@ fn line(
         return None;
     }
     let power = power(measure, family, contenders);
-    let form = courses.get(family.members[0].1).and_then(|(_, course)| {
-        let forms = course.entry().closed_forms();
+    let form = runners.get(family.members[0].1).and_then(|(_, runner)| {
+        let forms = runner.entry().closed_forms();
         forms.iter().find(|form| key == "nodes" && form.measure == measure)
     });
     let closed = form.map(|form| {

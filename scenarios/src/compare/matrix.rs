@@ -9,12 +9,12 @@
 //! A cell is unsafe if any of its seeds is. It is blocked if a seed did not recover, or if most seeds were blocked.
 
 use crate::format::Scenario;
-use crate::run::Course;
+use crate::run::Runner;
 use crate::tally;
 use sim_core::Span;
 use sim_core::matrix::{Cell, FaultClass, Matrix, Row, State};
 use sim_core::outcome::{Finding, Outcome, Rhythm, Samples, Verdict};
-use sim_core::summary::Breach;
+use sim_core::summary::SeedViolation;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Mutex;
@@ -31,7 +31,7 @@ struct Seed {
     promises: (bool, bool),
     struck: u64,
     /// The reason for the state.
-    shown: Option<Breach>,
+    shown: Option<SeedViolation>,
     /// A property that was not judged, and why.
     not_judged: Option<(String, String)>,
 }
@@ -39,7 +39,7 @@ struct Seed {
 /// Runs each protocol of a scenario in each of its variants on all seeds. `seen` is called after each run.
 pub fn matrix(
     scenario: &Scenario,
-    courses: &[Course<'_>],
+    runners: &[Runner<'_>],
     seeds: Range<u64>,
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
@@ -50,18 +50,18 @@ pub fn matrix(
     };
     let faults: Vec<FaultClass> = scenario.each().iter().map(class).collect();
     let mut rows: Vec<Row> = Vec::new();
-    for course in courses {
-        let protocol = course.entry().name();
-        let variant = course.scenario.variant.as_ref().map_or("", |variant| variant.name.as_str());
+    for runner in runners {
+        let protocol = runner.entry().name();
+        let variant = runner.scenario.variant.as_ref().map_or("", |variant| variant.name.as_str());
         let Some(place) = faults.iter().position(|class| class.name == variant) else { continue };
-        let (cell, nodes) = cell(course, seeds.clone(), stop, seen);
+        let (cell, nodes) = cell(runner, seeds.clone(), stop, seen);
         let row = match rows.iter().position(|row| row.protocol == protocol) {
             Some(row) => row,
             None => {
-                let clients = course.scenario.clients.count;
+                let clients = runner.scenario.clients.count;
                 rows.push(Row {
                     protocol: protocol.to_owned(),
-                    about: course.entry().about().to_owned(),
+                    about: runner.entry().about().to_owned(),
                     setting: format!("{nodes} nodes, {clients} clients"),
                     cells: vec![Cell::default(); faults.len()],
                 });
@@ -75,13 +75,13 @@ pub fn matrix(
 
 /// Runs one cell. Also returns the number of nodes.
 fn cell(
-    course: &Course<'_>,
+    runner: &Runner<'_>,
     seeds: Range<u64>,
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
 ) -> (Cell, u32) {
-    let endings = course.entry().endings();
-    let promises = course.entry().promises(course.options());
+    let endings = runner.entry().endings();
+    let promises = runner.entry().promises(runner.options());
     let is_promised = |property: &str| promises.iter().any(|one| one.property == property);
     let counts = |finding: &Finding| {
         let property = finding.property.as_str();
@@ -89,7 +89,7 @@ fn cell(
     };
     let is_ending = |finding: &Finding| endings.contains(&finding.property.as_str());
     let each: Mutex<BTreeMap<u64, Seed>> = Mutex::default();
-    let summary = course.run_all(seeds.clone(), stop, &|_, outcome| {
+    let summary = runner.run_all(seeds.clone(), stop, &|_, outcome| {
         seen(outcome);
         let seed = seed(outcome, &counts, &is_ending);
         if let Ok(mut each) = each.lock() {
@@ -152,11 +152,11 @@ fn seed(
         () if stuck.is_some() || stood_still => State::Blocked,
         () => State::Live,
     };
-    let why = unserved.filter(|_| stood_still).map(|span| Breach {
+    let why = unserved.filter(|_| stood_still).map(|span| SeedViolation {
         seed: outcome.seed,
         property: "unavailable".into(),
         why: format!("clients waited for {} without an answer", span.short()),
-        ..Breach::default()
+        ..SeedViolation::default()
     });
     let shown = broken.or(stuck).map(|finding| tally::breach(outcome, finding)).or(why);
     let promised = |ending| {

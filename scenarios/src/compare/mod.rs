@@ -12,7 +12,7 @@ mod theory;
 pub use matrix::matrix;
 
 use crate::measured;
-use crate::run::Course;
+use crate::run::Runner;
 use sim_core::compared::{Between, Compared, Contender, Difference, Rhythms};
 use sim_core::measure::{MEASURES, Measure, Unit};
 use sim_core::measured::Measured as Number;
@@ -37,15 +37,15 @@ struct Kept {
 
 /// Runs each contender on all seeds and compares the others with the first. `seen` is called after each run.
 pub fn compare(
-    courses: &[(String, Course<'_>)],
+    runners: &[(String, Runner<'_>)],
     seeds: Range<u64>,
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
 ) -> Compared {
     let mut contenders = Vec::new();
-    for (name, course) in courses {
+    for (name, runner) in runners {
         let each: Mutex<BTreeMap<u64, Kept>> = Mutex::default();
-        let summary = course.run_all(seeds.clone(), stop, &|_, outcome| {
+        let summary = runner.run_all(seeds.clone(), stop, &|_, outcome| {
             seen(outcome);
             if let Ok(mut each) = each.lock() {
                 let (rhythm, predictions) = (outcome.rhythm.clone(), outcome.predictions.clone());
@@ -59,7 +59,7 @@ pub fn compare(
             each.values().filter_map(|run| run.measured.get(name).copied()).collect()
         });
         let measured = each.into_iter().map(|(seed, run)| (seed, run.measured)).collect();
-        let variant = course.scenario.variant.clone().unwrap_or_default();
+        let variant = runner.scenario.variant.clone().unwrap_or_default();
         contenders.push(Contender {
             name: name.clone(),
             variant: Some(variant.name).filter(|name| !name.is_empty()),
@@ -82,7 +82,7 @@ pub fn compare(
             }
         }
     }
-    let growth = growth::growth(courses, &contenders);
+    let growth = growth::growth(runners, &contenders);
     let seeds = (seeds.start, seeds.end);
     Compared { seeds, contenders, differences, growth, ..Compared::default() }
 }

@@ -11,16 +11,16 @@ mod arguments;
 mod liars;
 mod patterns;
 mod sides;
-mod temper;
+mod style;
 
 use self::liars::Liars;
 use self::patterns::Patterns;
-use self::temper::Temper;
-pub(crate) use self::temper::aim_at_doer;
+use self::style::NemesisStyle;
+pub(crate) use self::style::aim_at_doer;
 use crate::format::{FaultKinds, Nemesis, Scenario, limits};
 use common::{Entry, Options};
 use sim_core::fault::{
-    Disturbs, Fault, FaultId, FaultKind, Lasts, Random, Role, Strike, Target, Targets,
+    Disturbs, Fault, FaultId, FaultKind, Lasts, PlannedFault, Random, Role, Target, Targets,
 };
 use sim_core::random::{Rng, Stream, key};
 use sim_core::{Chance, NodeId, Span, SpanRange, Time};
@@ -74,7 +74,7 @@ impl<'a> Field<'a> {
 
     /// Removes clock drift beyond the amount that the protocol tolerates. All faults at one time count together if they
     /// may affect the same node. Only `beyond` allows more.
-    pub fn bound_drift(&self, strikes: &mut Vec<Strike>) {
+    pub fn bound_drift(&self, strikes: &mut Vec<PlannedFault>) {
         let bound = self.words.drift_bound(self.options);
         if bound >= UNBOUNDED {
             return;
@@ -95,7 +95,7 @@ impl<'a> Field<'a> {
     }
 
     /// The latest end of a fault.
-    fn ends(&self, strike: &Strike) -> Time {
+    fn ends(&self, strike: &PlannedFault) -> Time {
         match strike.lasts {
             Lasts::For(lasts) if strike.on.is_none() => strike.at + lasts,
             _ => Time::NEVER,
@@ -118,7 +118,7 @@ const UNBOUNDED: u32 = 1_000_000;
 const SEVERAL: [u32; 4] = [1, 2, 4, 8];
 
 /// The random faults of a seed, numbered from `first`.
-pub fn draw(nemesis: &Nemesis, field: &Field<'_>, seed: u64, first: u32) -> Vec<Strike> {
+pub fn draw(nemesis: &Nemesis, field: &Field<'_>, seed: u64, first: u32) -> Vec<PlannedFault> {
     let stream = key(seed, Stream::Nemesis);
     let allowed = allowed(nemesis, field);
     let liars = Liars::draw(field, nemesis.beyond, &mut Rng::named(stream, u64::MAX));
@@ -137,17 +137,17 @@ pub fn draw(nemesis: &Nemesis, field: &Field<'_>, seed: u64, first: u32) -> Vec<
             0 => stream,
             _ => Rng::named(stream, u64::MAX - 8 - u64::from(which)).below(u64::MAX),
         };
-        let temper = match nemesis.swarm {
-            true => Temper::draw(nemesis, field, &mut Rng::named(stream, u64::MAX - 1)),
-            false => Temper::steady(nemesis),
+        let style = match nemesis.swarm {
+            true => NemesisStyle::draw(nemesis, field, &mut Rng::named(stream, u64::MAX - 1)),
+            false => NemesisStyle::steady(nemesis),
         };
         let mut clock = Rng::named(stream, 0);
         let kinds = subset(&allowed, &mut clock);
-        let hunt = Hunt { field, temper: &temper, nemesis, kinds: &kinds, liars: &liars, stream };
+        let hunt = Hunt { field, style: &style, nemesis, kinds: &kinds, liars: &liars, stream };
         let room = MOST.saturating_sub(strikes.len());
         let mut more = hunt.strikes(clock, &mut next, room);
         if nemesis.swarm && which == 0 {
-            temper.lose_one_for_good(&mut more, field, &mut Rng::named(stream, u64::MAX - 2));
+            style.lose_one_for_good(&mut more, field, &mut Rng::named(stream, u64::MAX - 2));
         }
         strikes.append(&mut more);
     }
@@ -232,16 +232,16 @@ impl Down {
 type Drawn = (Time, Fault, Lasts);
 
 /// A fault with the next number.
-fn numbered((at, fault, lasts): Drawn, next: &mut u32) -> Strike {
+fn numbered((at, fault, lasts): Drawn, next: &mut u32) -> PlannedFault {
     let id = FaultId { fault: *next, nth: 1 };
     *next = next.saturating_add(1);
-    Strike { id, at, on: None, fault, lasts, name: None }
+    PlannedFault { id, at, on: None, fault, lasts, name: None }
 }
 
 /// One nemesis of a run.
 struct Hunt<'a> {
     field: &'a Field<'a>,
-    temper: &'a Temper,
+    style: &'a NemesisStyle,
     nemesis: &'a Nemesis,
     /// The kinds of fault that it uses.
     kinds: &'a [FaultKind],
@@ -259,19 +259,19 @@ impl<'a> std::ops::Deref for Hunt<'a> {
 
 impl Hunt<'_> {
     /// All its faults, up to a maximum, with ids from `next`. `clock` draws the times.
-    fn strikes(&self, mut clock: Rng, next: &mut u32, most: usize) -> Vec<Strike> {
-        let Hunt { temper, nemesis, kinds, liars, stream, .. } = *self;
+    fn strikes(&self, mut clock: Rng, next: &mut u32, most: usize) -> Vec<PlannedFault> {
+        let Hunt { style, nemesis, kinds, liars, stream, .. } = *self;
         let mut strikes = Vec::new();
         if kinds.is_empty() {
             return strikes;
         }
         let mut down = Down::default();
         let mut place: u64 = 0;
-        let mut at = temper.out_of_calm(Time::ZERO + temper.every.draw(&mut clock));
+        let mut at = style.out_of_calm(Time::ZERO + style.every.draw(&mut clock));
         while at.0 < self.duration.0 && strikes.len() < most {
             let mut rng = Rng::named(stream, place + 1);
-            let lasts = temper.lasts.draw(&mut rng);
-            let room = down.room(temper.at_once, at);
+            let lasts = style.lasts.draw(&mut rng);
+            let room = down.room(style.at_once, at);
             if let Some(mut fault) = self.conjure(kinds, room, nemesis.beyond, liars, &mut rng) {
                 down.takes(self.weight(&mut fault), at + lasts);
                 place += 1;
@@ -284,11 +284,11 @@ impl Hunt<'_> {
                 };
                 let one = numbered((at, fault, lasts), next);
                 match nemesis.swarm {
-                    true => strikes.extend(temper.strikes(one, self.field, &mut rng)),
+                    true => strikes.extend(style.strikes(one, self.field, &mut rng)),
                     false => strikes.push(one),
                 }
             }
-            at = temper.out_of_calm(at + temper.every.draw(&mut clock).max(Span(1)));
+            at = style.out_of_calm(at + style.every.draw(&mut clock).max(Span(1)));
         }
         if nemesis.swarm {
             let mut more = self.always_lying(kinds, liars, &mut Rng::named(stream, u64::MAX - 3));
@@ -369,8 +369,9 @@ impl Hunt<'_> {
     fn one(&self, rng: &mut Rng) -> Target {
         let roles = self.words.roles();
         let told = |role: &Target| roles.iter().any(|(_, target)| target == role);
-        if let Some(prey) = self.temper.prey(told(&Target::The(Role::Leader)), rng) {
-            return prey;
+        if let Some(target_choice) = self.style.target_choice(told(&Target::The(Role::Leader)), rng)
+        {
+            return target_choice;
         }
         let all = [Target::Random, Target::The(Role::Leader), Target::A(Role::Follower)];
         let mut known: Vec<Target> =

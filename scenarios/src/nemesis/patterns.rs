@@ -11,7 +11,7 @@
 use super::{Field, NAMED, UNBOUNDED, between, moments};
 use crate::format::Nemesis;
 use sim_core::fault::{
-    DiskLoss, Fault, FaultId, FaultKind, Lasts, Moment, Role, Sides, Strike, Target,
+    DiskLoss, Fault, FaultId, FaultKind, Lasts, Moment, PlannedFault, Role, Sides, Target,
 };
 use sim_core::random::Rng;
 use sim_core::{NodeId, Span, Time};
@@ -21,14 +21,14 @@ pub(super) struct Patterns<'a> {
     pub(super) field: &'a Field<'a>,
     pub(super) allowed: &'a [FaultKind],
     pub(super) next: u32,
-    pub(super) strikes: &'a mut Vec<Strike>,
+    pub(super) strikes: &'a mut Vec<PlannedFault>,
 }
 
 impl Patterns<'_> {
     fn add(&mut self, at: Time, on: Option<Moment>, fault: Fault, lasts: Lasts) {
         let id = FaultId { fault: self.next, nth: 1 };
         self.next = self.next.saturating_add(1);
-        self.strikes.push(Strike { id, at, on, fault, lasts, name: None });
+        self.strikes.push(PlannedFault { id, at, on, fault, lasts, name: None });
     }
 
     fn minority(&self) -> u32 {

@@ -34,7 +34,7 @@ impl Hunt<'_> {
     /// that it leads.
     fn few(&self, rng: &mut Rng) -> Targets {
         let mut few = vec![self.one(rng)];
-        let company = self.temper.company;
+        let company = self.style.company;
         if company != Chance::NEVER && self.minority() > 1 && rng.chance(company) {
             let others = between(1, (self.minority() - 1).min(NAMED), rng) as usize;
             few.extend(vec![Target::Random; others]);
@@ -44,7 +44,7 @@ impl Hunt<'_> {
 
     /// The other side: all other nodes, or only one of them.
     fn others(&self, rng: &mut Rng) -> Targets {
-        let partial = self.temper.partial;
+        let partial = self.style.partial;
         match partial != Chance::NEVER && self.nodes > 2 && rng.chance(partial) {
             true => vec![Target::Random],
             false => vec![Target::Rest],

@@ -19,20 +19,20 @@ use super::Field;
 use crate::format::Nemesis;
 use common::Entry;
 use sim_core::fault::{
-    ArgumentValue, Fault, FaultId, FaultKind, Lasts, Links, Moment, Random, Role, Sides, Strike,
-    Target,
+    ArgumentValue, Fault, FaultId, FaultKind, Lasts, Links, Moment, PlannedFault, Random, Role,
+    Sides, Target,
 };
 use sim_core::random::Rng;
 use sim_core::{Chance, NodeId, Span, SpanRange, Time};
 
 /// The style of a nemesis.
-pub(super) struct Temper {
+pub(super) struct NemesisStyle {
     pub(super) every: SpanRange,
     pub(super) lasts: SpanRange,
     pub(super) at_once: u32,
     /// The length of the periods with faults, and of the calm period after each.
     calm: Option<(Span, Span)>,
-    prey: Prey,
+    target_choice: TargetChoice,
     /// How many cuts of one node leave it a few others on its side.
     pub(super) company: Chance,
     /// How many cuts are partial: all other nodes still reach both sides.
@@ -51,7 +51,7 @@ pub(super) struct Temper {
 
 /// The targets of faults that affect one node.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Prey {
+enum TargetChoice {
     /// Any node.
     Anybody,
     /// Most of the time the leader.
@@ -60,15 +60,15 @@ enum Prey {
     One(NodeId),
 }
 
-impl Temper {
+impl NemesisStyle {
     /// Exactly as the file says.
-    pub(super) fn steady(nemesis: &Nemesis) -> Temper {
-        Temper {
+    pub(super) fn steady(nemesis: &Nemesis) -> NemesisStyle {
+        NemesisStyle {
             every: nemesis.every,
             lasts: nemesis.lasts,
             at_once: nemesis.at_once,
             calm: None,
-            prey: Prey::Anybody,
+            target_choice: TargetChoice::Anybody,
             company: Chance::NEVER,
             partial: Chance::NEVER,
             moments: Vec::new(),
@@ -82,7 +82,7 @@ impl Temper {
     }
 
     /// A drawn style, based on the settings of the file.
-    pub(super) fn draw(nemesis: &Nemesis, field: &Field<'_>, rng: &mut Rng) -> Temper {
+    pub(super) fn draw(nemesis: &Nemesis, field: &Field<'_>, rng: &mut Rng) -> NemesisStyle {
         let calm = (rng.below(2) == 0).then(|| {
             let part = |rng: &mut Rng, most: u64| {
                 let length = field.duration.0 / (2 + rng.below(most));
@@ -90,19 +90,19 @@ impl Temper {
             };
             (part(rng, 7), part(rng, 5))
         });
-        let prey = match rng.below(3) {
-            0 => Prey::Anybody,
-            1 => Prey::Leader,
-            _ => Prey::One(NodeId(rng.below(u64::from(field.nodes)) as u32)),
+        let target_choice = match rng.below(3) {
+            0 => TargetChoice::Anybody,
+            1 => TargetChoice::Leader,
+            _ => TargetChoice::One(NodeId(rng.below(u64::from(field.nodes)) as u32)),
         };
         let count = 1 + rng.index(3);
         let moments = super::moments(nemesis, field.words);
-        Temper {
+        NemesisStyle {
             every: scaled(nemesis.every, [25, 50, 100, 100, 200][rng.index(5)]),
             lasts: scaled(nemesis.lasts, [10, 30, 100, 100, 200][rng.index(5)]),
             at_once: 1 + rng.below(u64::from(nemesis.at_once)) as u32,
             calm,
-            prey,
+            target_choice,
             company: Chance::percent([0, 50, 100][rng.index(3)]),
             partial: Chance::percent([0, 50, 100][rng.index(3)]),
             moments: rng
@@ -132,17 +132,24 @@ impl Temper {
     }
 
     /// The preferred target, if this fault uses it.
-    pub(super) fn prey(&self, is_led: bool, rng: &mut Rng) -> Option<Target> {
-        match self.prey {
-            Prey::Anybody => None,
-            Prey::Leader => (is_led && rng.below(3) > 0).then_some(Target::The(Role::Leader)),
-            Prey::One(node) => (rng.below(3) > 0).then_some(Target::Node(node)),
+    pub(super) fn target_choice(&self, is_led: bool, rng: &mut Rng) -> Option<Target> {
+        match self.target_choice {
+            TargetChoice::Anybody => None,
+            TargetChoice::Leader => {
+                (is_led && rng.below(3) > 0).then_some(Target::The(Role::Leader))
+            }
+            TargetChoice::One(node) => (rng.below(3) > 0).then_some(Target::Node(node)),
         }
     }
 
     /// The repetitions of a fault, and the event that they wait for. Only a fault that comes and goes has more than
     /// one.
-    pub(super) fn strikes(&self, mut one: Strike, field: &Field<'_>, rng: &mut Rng) -> Vec<Strike> {
+    pub(super) fn strikes(
+        &self,
+        mut one: PlannedFault,
+        field: &Field<'_>,
+        rng: &mut Rng,
+    ) -> Vec<PlannedFault> {
         if self.swizzled != Chance::NEVER
             && one.fault.kind() == FaultKind::Cut
             && field.nodes > 2
@@ -166,14 +173,14 @@ impl Temper {
     /// of an important event.
     pub(super) fn lose_one_for_good(
         &self,
-        strikes: &mut [Strike],
+        strikes: &mut [PlannedFault],
         field: &Field<'_>,
         rng: &mut Rng,
     ) {
         if rng.below(8) > 0 || field.nodes < 3 {
             return;
         }
-        let single = |strike: &&mut Strike| {
+        let single = |strike: &&mut PlannedFault| {
             let Fault::Crash { nodes, .. } = &strike.fault else { return false };
             let kind = strike.fault.kind();
             kind == FaultKind::Crash && nodes.len() == 1 && nodes[0] != Target::Minority
@@ -187,7 +194,7 @@ impl Temper {
     }
 
     /// Sometimes makes a few messages take much longer, so that old messages arrive.
-    fn hold_back(&self, one: &mut Strike, rng: &mut Rng) {
+    fn hold_back(&self, one: &mut PlannedFault, rng: &mut Rng) {
         if let Fault::Delay { by, .. } = &mut one.fault
             && rng.chance(self.stale)
         {
@@ -199,7 +206,7 @@ impl Temper {
 
     /// Sometimes restricts a fault to messages of one kind, and affects many of them. They are late only if the
     /// protocol tolerates that.
-    fn be_particular(&self, one: &mut Strike, field: &Field<'_>, rng: &mut Rng) {
+    fn be_particular(&self, one: &mut PlannedFault, field: &Field<'_>, rng: &mut Rng) {
         let kind = one.fault.kind();
         let Some(messages) = one.fault.messages().filter(|_| !self.kinds.is_empty()) else {
             return;
@@ -222,7 +229,7 @@ impl Temper {
     }
 
     /// Sometimes makes a fault wait for an event, and sometimes affect the node of this event.
-    fn aim(&self, one: &mut Strike, words: &dyn Entry, rng: &mut Rng) {
+    fn aim(&self, one: &mut PlannedFault, words: &dyn Entry, rng: &mut Rng) {
         let event = self.moments[rng.index(self.moments.len())].clone();
         let before = rng.below(3) == 0;
         let after = match (before, rng.below(2)) {
@@ -262,12 +269,12 @@ pub fn aim_at_doer(fault: &mut Fault, words: &dyn Entry) {
 }
 
 /// A fault that comes and goes for as long as it would have lasted.
-fn flap(one: &Strike, rng: &mut Rng) -> Vec<Strike> {
+fn flap(one: &PlannedFault, rng: &mut Rng) -> Vec<PlannedFault> {
     let Lasts::For(all) = one.lasts else { return vec![one.clone()] };
     let times = 2 + rng.below(7) as u32;
     let round = Span((all.0 / u64::from(times)).max(2));
     let on = Span((round.0 * (1 + rng.below(3)) / 4).max(1));
-    let strike = |nth: u32| Strike {
+    let strike = |nth: u32| PlannedFault {
         id: FaultId { nth, ..one.id },
         at: one.at + round * u64::from(nth - 1),
         lasts: Lasts::For(on),
@@ -277,7 +284,7 @@ fn flap(one: &Strike, rng: &mut Rng) -> Vec<Strike> {
 }
 
 /// Nodes that are cut off one by one, and come back in another order.
-fn swizzle(one: &Strike, field: &Field<'_>, rng: &mut Rng) -> Vec<Strike> {
+fn swizzle(one: &PlannedFault, field: &Field<'_>, rng: &mut Rng) -> Vec<PlannedFault> {
     let Lasts::For(all) = one.lasts else { return vec![one.clone()] };
     let most = field.nodes.min(16);
     let count = 2 + rng.below(u64::from(most - 1)) as usize;
@@ -288,7 +295,7 @@ fn swizzle(one: &Strike, field: &Field<'_>, rng: &mut Rng) -> Vec<Strike> {
         let begins = rng.within(Span::ZERO, half);
         let ends = all + rng.within(Span::ZERO, half);
         let groups = vec![vec![Target::Node(NodeId(node))], vec![Target::Rest]];
-        Strike {
+        PlannedFault {
             id: FaultId { nth, ..one.id },
             at: one.at + begins,
             lasts: Lasts::For(Span((ends.0 - begins.0).max(1))),

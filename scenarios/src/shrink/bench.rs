@@ -3,8 +3,8 @@
 use super::Size;
 use crate::fingerprint::fingerprint;
 use crate::format::{Scenario, Subject, read, write};
-use crate::run::{self, Course, Extras, LIMIT};
-use common::{Catalogue, Job, Ran};
+use crate::run::{self, Extras, LIMIT, Runner};
+use common::{Catalogue, Job, RunOutput};
 use rayon::prelude::*;
 use sim_core::drive::replay::hash_of;
 use sim_core::outcome::{Outcome, Verdict};
@@ -92,7 +92,7 @@ impl Kept {
 
 impl Rig {
     /// Runs a candidate only until it is clear whether the violation remains.
-    pub fn try_out(&self, scenario: &Scenario, extras: Extras) -> Option<Ran> {
+    pub fn try_out(&self, scenario: &Scenario, extras: Extras) -> Option<RunOutput> {
         let Some(afterwards) = self.afterwards else {
             return self.run_with(self.effort, scenario, Extras { brief: true, ..extras });
         };
@@ -102,17 +102,17 @@ impl Rig {
     }
 
     /// Runs a scenario in full with its own seed.
-    pub fn run(&self, scenario: &Scenario, extras: Extras) -> Option<Ran> {
+    pub fn run(&self, scenario: &Scenario, extras: Extras) -> Option<RunOutput> {
         self.run_with(run::BUDGET, scenario, extras)
     }
 
-    fn run_with(&self, budget: u64, scenario: &Scenario, extras: Extras) -> Option<Ran> {
+    fn run_with(&self, budget: u64, scenario: &Scenario, extras: Extras) -> Option<RunOutput> {
         let subject = scenario.subjects.first()?;
-        let course = Course::new(self.catalogue, "", scenario, subject, &[]).ok()?;
+        let runner = Runner::new(self.catalogue, "", scenario, subject, &[]).ok()?;
         let seed = scenario.own_seeds().start;
-        let case = course.case(seed);
+        let case = runner.case(seed);
         let job = case.job(extras);
-        Some(course.entry().run(&Job { digest: false, limit: self.limit, budget, ..job }))
+        Some(runner.entry().run(&Job { digest: false, limit: self.limit, budget, ..job }))
     }
 
     /// Whether a run has the violation.

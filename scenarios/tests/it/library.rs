@@ -3,7 +3,7 @@
 
 use scenarios::format::{Scenario, read};
 use scenarios::library::{LIBRARY, Shipped, named, topic};
-use scenarios::run::{Course, Extras};
+use scenarios::run::{Extras, Runner};
 use sim_core::Span;
 use sim_core::outcome::Verdict;
 use std::collections::BTreeSet;
@@ -160,18 +160,18 @@ fn every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
         // The table has 200 cells, so one seed of each is enough.
         let seeds = if scenario.members().count() > 50 { 1 } else { 2 };
         for (scenario, subject) in scenario.members() {
-            let course = Course::new(crate::all(), shipped.name, scenario, subject, &[])
+            let runner = Runner::new(crate::all(), shipped.name, scenario, subject, &[])
                 .unwrap_or_else(|problem| panic!("{}: {problem}", shipped.name));
             // `.ci/run` runs the largest clusters once.
-            if course.case(0).nodes > 10_000 {
+            if runner.case(0).nodes > 10_000 {
                 continue;
             }
-            let summary = course.run_all(0..seeds, &AtomicBool::new(false), &|_, _| {});
+            let summary = runner.run_all(0..seeds, &AtomicBool::new(false), &|_, _| {});
             assert_eq!(summary.seeds.held, seeds, "{}: {:?}", shipped.name, summary.broken);
             for expectation in summary.expectations {
                 assert_ne!(expectation.met, Some(false), "{}: {expectation:?}", shipped.name);
             }
-            let digest = || course.run(0, Extras::default()).outcome.digest;
+            let digest = || runner.run(0, Extras::default()).outcome.digest;
             assert_eq!(digest(), digest(), "{}", shipped.name);
         }
     }
@@ -184,8 +184,8 @@ fn no_promise_holds_with_too_many_byzantine_nodes() {
     let scenario = scenario(named("survival/matrix").expect("it ships"));
     let (_, many_liars) = scenario.called("survival/matrix@many-liars");
     let subject = many_liars.subjects.iter().find(|one| one.protocol == "multi-paxos");
-    let course = Course::new(crate::all(), "", &many_liars, subject.expect("it runs"), &[]);
-    let outcome = course.expect("no bugs").run(2, Extras::default()).outcome;
+    let runner = Runner::new(crate::all(), "", &many_liars, subject.expect("it runs"), &[]);
+    let outcome = runner.expect("no bugs").run(2, Extras::default()).outcome;
     let broken = outcome.finding("learner-consistency").expect("it is checked");
     assert_eq!(broken.verdict, Verdict::Broken, "the seed is no good any more");
     assert!(!broken.promised, "{broken:?}");
@@ -196,8 +196,8 @@ fn no_promise_holds_with_too_many_byzantine_nodes() {
 #[test]
 fn requests_after_the_last_fault_get_an_answer() {
     let scenario = scenario(named("pbft/swarm").expect("it ships"));
-    let course = Course::new(crate::all(), "", &scenario, &scenario.subjects[0], &[]);
-    let outcome = course.expect("no bugs").run(1_000_692, Extras::default()).outcome;
+    let runner = Runner::new(crate::all(), "", &scenario, &scenario.subjects[0], &[]);
+    let outcome = runner.expect("no bugs").run(1_000_692, Extras::default()).outcome;
     assert_eq!(outcome.finding("live-again").expect("it is checked").verdict, Verdict::Holds);
     let recovery = outcome.samples["recovery"].0[0];
     assert!(recovery > Span::secs(10).0, "the seed is no good any more: {recovery} ns");
@@ -207,8 +207,8 @@ fn requests_after_the_last_fault_get_an_answer() {
 #[test]
 fn a_client_that_waits_in_vain_after_the_healing_is_not_served() {
     let scenario = scenario(named("raft/equal-timeouts").expect("it ships"));
-    let course = Course::new(crate::all(), "", &scenario, &scenario.subjects[0], &[]);
-    let outcome = course.expect("no bugs").run(0, Extras::default()).outcome;
+    let runner = Runner::new(crate::all(), "", &scenario, &scenario.subjects[0], &[]);
+    let outcome = runner.expect("no bugs").run(0, Extras::default()).outcome;
     let served = outcome.finding("live-again").expect("it is checked");
     assert_eq!(served.verdict, Verdict::Broken);
 }

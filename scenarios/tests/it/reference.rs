@@ -6,7 +6,7 @@
 
 use protocols::Catalogue;
 use scenarios::format::{Scenario, Statistic, read, schema, write};
-use scenarios::run::Course;
+use scenarios::run::Runner;
 use serde_json::Value;
 use sim_core::measure::{MEASURES, Unit};
 use sim_core::topology::TOPOLOGIES;
@@ -445,10 +445,10 @@ fn the_examples_of_the_page_run() {
     for text in examples {
         let scenario = reads(text);
         for (scenario, subject) in scenario.members() {
-            let course =
-                Course::new(protocols::all(), "", scenario, subject, &[]).expect("no bugs");
+            let runner =
+                Runner::new(protocols::all(), "", scenario, subject, &[]).expect("no bugs");
             let seed = scenario.own_seeds().start;
-            let summary = course.run_all(seed..seed + 1, &AtomicBool::new(false), &|_, _| {});
+            let summary = runner.run_all(seed..seed + 1, &AtomicBool::new(false), &|_, _| {});
             assert_eq!(summary.seeds.held, 1, "{:?}\n{text}", summary.broken);
             for expectation in summary.expectations {
                 assert_ne!(expectation.met, Some(false), "{expectation:?}\n{text}");

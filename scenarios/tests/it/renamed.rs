@@ -8,7 +8,7 @@ use scenarios::format::{
 };
 use scenarios::library::named;
 use scenarios::plan;
-use scenarios::run::Course;
+use scenarios::run::Runner;
 use scenarios::words::Words;
 use sim_core::measure::MEASURES;
 
@@ -36,9 +36,9 @@ fn a_catalogue_can_be_used_under_its_earlier_names() {
     let section: Section = raft.write_options(options);
     assert_eq!(section, entry.write_options(options));
 
-    let course = Course::new(catalogue, soak.name, &scenario, subject, &[]).expect("it runs");
-    let nodes = plan::nodes(&scenario.nodes, course.words().expect("it has"), options, 3);
-    assert_eq!(nodes, course.case(3).nodes);
+    let runner = Runner::new(catalogue, soak.name, &scenario, subject, &[]).expect("it runs");
+    let nodes = plan::nodes(&scenario.nodes, runner.words().expect("it has"), options, 3);
+    assert_eq!(nodes, runner.case(3).nodes);
 }
 
 #[test]

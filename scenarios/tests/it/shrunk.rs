@@ -2,7 +2,7 @@
 
 use scenarios::format::{Scenario, read, write};
 use scenarios::library;
-use scenarios::run::{Course, Extras};
+use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{BUDGET, Breaks, End, Shrunk, Task, shrink};
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Verdict;
@@ -21,21 +21,21 @@ fn shrinks(name: &str, bug: &str, property: &str, budget: u64) -> Shrunk {
 /// Shrinks the first seed of a scenario that violates a property.
 fn shrinks_first(scenario: &Scenario, bugs: &[String], property: &str, budget: u64) -> Shrunk {
     let subject = &scenario.subjects[0];
-    let course = Course::new(protocols::all(), "here", scenario, subject, bugs).unwrap();
+    let runner = Runner::new(protocols::all(), "here", scenario, subject, bugs).unwrap();
     let breaks =
-        |seed: &u64| Breaks::of(&course.run(*seed, Extras::default()).outcome, property).is_some();
+        |seed: &u64| Breaks::of(&runner.run(*seed, Extras::default()).outcome, property).is_some();
     let seed = (0..200).find(breaks).expect("a seed on which it breaks");
-    let case = course.case(seed);
-    let (catalogue, course) = (protocols::all(), &course);
-    let task = Task { catalogue, course, case: &case, property, budget };
+    let case = runner.case(seed);
+    let (catalogue, runner) = (protocols::all(), &runner);
+    let task = Task { catalogue, course: runner, case: &case, property, budget };
     shrink(&task, &AtomicBool::new(false), &|_, _| ()).expect("it breaks again")
 }
 
 fn breaks(scenario: &Scenario, property: &str) -> Option<Breaks> {
     let subject = &scenario.subjects[0];
-    let course = Course::new(protocols::all(), "", scenario, subject, &[]).unwrap();
+    let runner = Runner::new(protocols::all(), "", scenario, subject, &[]).unwrap();
     let seed = scenario.own_seeds().start;
-    Breaks::of(&course.run(seed, Extras::default()).outcome, property)
+    Breaks::of(&runner.run(seed, Extras::default()).outcome, property)
 }
 
 fn text(scenario: &Scenario) -> String {
@@ -173,9 +173,9 @@ fn requests_in_the_last_moment_do_not_count() {
         );
         let read = read(text.as_bytes(), "here", &protocols::all());
         let scenario = read.unwrap_or_else(|problems| panic!("{}", problems.render(false)));
-        let course =
-            Course::new(protocols::all(), "", &scenario, &scenario.subjects[0], &[]).unwrap();
-        let outcome = course.run(0, Extras::default()).outcome;
+        let runner =
+            Runner::new(protocols::all(), "", &scenario, &scenario.subjects[0], &[]).unwrap();
+        let outcome = runner.run(0, Extras::default()).outcome;
         outcome.finding("live-again").expect("it is checked").verdict
     };
     // In the last millisecond no client can get an answer, but with enough time every client does.
@@ -202,12 +202,12 @@ fn the_same_failure_shrinks_to_the_same_scenario() {
 #[test]
 fn a_run_without_the_violation_is_refused() {
     let scenario = shipped("raft/minority-leader");
-    let course =
-        Course::new(protocols::all(), "here", &scenario, &scenario.subjects[0], &[]).unwrap();
-    let case = course.case(0);
+    let runner =
+        Runner::new(protocols::all(), "here", &scenario, &scenario.subjects[0], &[]).unwrap();
+    let case = runner.case(0);
     let task = Task {
         catalogue: protocols::all(),
-        course: &course,
+        course: &runner,
         case: &case,
         property: "linearizable",
         budget: 5,

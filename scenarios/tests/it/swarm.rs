@@ -4,7 +4,7 @@ use crate::reads::{SOAK, good};
 use crate::words::CATALOGUE;
 use scenarios::format::{self, Nemesis, Scenario};
 use scenarios::nemesis::{self, Field};
-use sim_core::fault::{About, Fault, FaultKind, Lasts, Lie, Strike, Target, Targets};
+use sim_core::fault::{About, Fault, FaultKind, Lasts, Lie, PlannedFault, Target, Targets};
 use sim_core::topology::TOPOLOGIES;
 use sim_core::{Chance, Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
@@ -69,11 +69,11 @@ fn a_value_that_does_not_fit_the_others_is_left_out() {
     assert!(one.network.topology.is_none(), "the first of the two stays");
 }
 
-fn strikes(nemesis: &Nemesis, seed: u64) -> Vec<Strike> {
+fn strikes(nemesis: &Nemesis, seed: u64) -> Vec<PlannedFault> {
     strikes_at(&good(SOAK), 5, nemesis, seed)
 }
 
-fn strikes_at(scenario: &Scenario, nodes: u32, nemesis: &Nemesis, seed: u64) -> Vec<Strike> {
+fn strikes_at(scenario: &Scenario, nodes: u32, nemesis: &Nemesis, seed: u64) -> Vec<PlannedFault> {
     let subject = &scenario.subjects[0];
     let catalogue = CATALOGUE;
     let words = catalogue.get(&subject.protocol).expect("a protocol");
@@ -154,7 +154,7 @@ fn only_disks_of_byzantine_nodes_are_damaged() {
     let (mut kinds, mut both) = (BTreeSet::new(), 0);
     for seed in 0..300 {
         let (mut liars, mut hurt) = (BTreeSet::new(), BTreeSet::new());
-        for Strike { mut fault, .. } in strikes_at(&scenario, 7, &nemesis, seed) {
+        for PlannedFault { mut fault, .. } in strikes_at(&scenario, 7, &nemesis, seed) {
             let kind = fault.kind();
             kinds.insert(kind);
             let who = if kind.hurts_disks() { &mut hurt } else { &mut liars };
@@ -246,7 +246,7 @@ fn swarms_let_clocks_drift_apart_up_to_the_bound() {
 fn swarms_strike_the_leader_when_a_node_is_back() {
     let chained = |seed: &u64| {
         let strikes = strikes(&Nemesis { swarm: true, ..Nemesis::default() }, *seed);
-        let follows = |pair: &[Strike]| {
+        let follows = |pair: &[PlannedFault]| {
             let [first, then] = pair else { return false };
             let crashes = |fault: &Fault| matches!(fault, Fault::Crash { nodes, .. } if *nodes == [Target::Doer]);
             let is_boot = then.on.as_ref().is_some_and(|on| on.event == "boots");

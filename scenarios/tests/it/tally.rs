@@ -4,7 +4,7 @@ use crate::reads::{SOAK, good};
 use protocols::all;
 use scenarios::fingerprint::fingerprint;
 use scenarios::format::Expect;
-use scenarios::run::Course;
+use scenarios::run::Runner;
 use scenarios::tally::Collector;
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::summary::Summary;
@@ -45,8 +45,8 @@ fn collected(outcomes: impl Iterator<Item = Outcome>) -> Collector {
 
 fn sum_up(collector: &Collector) -> Summary {
     let scenario = good(SOAK);
-    let course = Course::new(all(), "soak", &scenario, &scenario.subjects[0], &[]).expect("Raft");
-    collector.sum_up(&course, 0)
+    let runner = Runner::new(all(), "soak", &scenario, &scenario.subjects[0], &[]).expect("Raft");
+    collector.sum_up(&runner, 0)
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! A small catalogue with the names of five protocols, which is enough to read scenarios about them.
 
 use protocols::catalogue::Section;
-use protocols::{BugAbout, Catalogue, ClosedForm, Entry, Job, Options, Promise, Ran};
+use protocols::{BugAbout, Catalogue, ClosedForm, Entry, Job, Options, Promise, RunOutput};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -261,8 +261,8 @@ impl Entry for Words {
     fn default_options(&self) -> Options {
         Arc::new(())
     }
-    fn run(&self, _: &Job<'_>) -> Ran {
-        Ran { outcome: Outcome::default(), trace: None, recording: None, written: None }
+    fn run(&self, _: &Job<'_>) -> RunOutput {
+        RunOutput { outcome: Outcome::default(), trace: None, recording: None, written: None }
     }
     fn script(&self, _: &str) -> Result<String, String> {
         Err("it has only names".into())

@@ -1,11 +1,11 @@
 //! Scenarios that are written as files, and runs that are written as scenarios. Reading them gives the same again.
 
 use protocols::Catalogue;
-use protocols::Ran;
+use protocols::RunOutput;
 use scenarios::explicit::explicit;
 use scenarios::format::{Scenario, read, schema, write};
 use scenarios::library::{LIBRARY, Shipped};
-use scenarios::run::{Case, Course, Extras};
+use scenarios::run::{Case, Extras, Runner};
 use sim_core::Chance;
 use sim_core::outcome::Outcome;
 use sim_core::settings::NetworkSettings;
@@ -56,9 +56,9 @@ fn every_shipped_scenario_is_read_again_as_the_same() {
         assert_eq!(writes(&again, &[]), writes(&first, &[]));
         assert!(text.starts_with("# Written by a test\n#\ntitle "), "{text}");
         for (mine, other) in first.subjects.iter().zip(&again.subjects) {
-            let course =
-                |scenario, subject| Course::new(crate::all(), shipped.name, scenario, subject, &[]);
-            let (mine, other) = (course(&first, mine).unwrap(), course(&again, other).unwrap());
+            let runner =
+                |scenario, subject| Runner::new(crate::all(), shipped.name, scenario, subject, &[]);
+            let (mine, other) = (runner(&first, mine).unwrap(), runner(&again, other).unwrap());
             for seed in 0..3 {
                 let (mine, other) = (mine.case(seed), other.case(seed));
                 assert_eq!(mine.plan, other.plan, "{}", shipped.name);
@@ -72,8 +72,8 @@ fn every_shipped_scenario_is_read_again_as_the_same() {
 /// The digest of a scenario's own seed, and of the scenario that its run was written as.
 fn digest(scenario: &Scenario) -> u64 {
     let subject = &scenario.subjects[0];
-    let course = Course::new(crate::all(), "", scenario, subject, &[]).unwrap();
-    course.run(scenario.own_seeds().start, Extras::default()).outcome.digest
+    let runner = Runner::new(crate::all(), "", scenario, subject, &[]).unwrap();
+    runner.run(scenario.own_seeds().start, Extras::default()).outcome.digest
 }
 
 #[test]
@@ -81,16 +81,16 @@ fn a_run_that_is_written_out_is_the_same_run() {
     for (place, shipped) in LIBRARY.iter().enumerate() {
         let scenario = reads(shipped.text, shipped.name);
         let subject = &scenario.subjects[place % scenario.subjects.len()];
-        let course = Course::new(crate::all(), shipped.name, &scenario, subject, &[]).unwrap();
+        let runner = Runner::new(crate::all(), shipped.name, &scenario, subject, &[]).unwrap();
         let seed = 3 + place as u64 % 4;
-        let case = course.case(seed);
-        let alone = explicit(&course, &case);
+        let case = runner.case(seed);
+        let alone = explicit(&runner, &case);
         let text = writes(&alone, &[]);
         let again = reads(&text, shipped.name);
         assert_eq!(again.own_seeds(), seed..seed + 1);
-        let course_again = Course::new(crate::all(), "", &again, &again.subjects[0], &[]).unwrap();
+        let course_again = Runner::new(crate::all(), "", &again, &again.subjects[0], &[]).unwrap();
         assert_eq!(course_again.case(seed).plan, case.plan, "{}\n{text}", shipped.name);
-        let ran = course.run(seed, Extras { write_out: true, ..Extras::default() });
+        let ran = runner.run(seed, Extras { write_out: true, ..Extras::default() });
         assert_eq!(digest(&again), ran.outcome.digest, "{}\n{text}", shipped.name);
         plays_back(again, &ran, shipped.name);
     }
@@ -103,7 +103,7 @@ fn came_to(outcome: &Outcome) -> impl PartialEq + std::fmt::Debug {
 }
 
 /// With lists of its requests and its disturbed messages, a run is the same without drawing either.
-fn plays_back(mut told: Scenario, ran: &Ran, name: &str) {
+fn plays_back(mut told: Scenario, ran: &RunOutput, name: &str) {
     let written = ran.written.clone().expect("it was asked for");
     if told.clients.count > 0 {
         told.operations = Some(written.operations);
@@ -114,8 +114,8 @@ fn plays_back(mut told: Scenario, ran: &Ran, name: &str) {
         [loss, duplicate, reorder, corrupt].into_iter().for_each(|chance| *chance = Chance::NEVER);
         told.messages = written.messages;
     }
-    let course = Course::new(crate::all(), "", &told, &told.subjects[0], &[]).unwrap();
-    let again = course.run(told.own_seeds().start, Extras::default());
+    let runner = Runner::new(crate::all(), "", &told, &told.subjects[0], &[]).unwrap();
+    let again = runner.run(told.own_seeds().start, Extras::default());
     assert_eq!(came_to(&again.outcome), came_to(&ran.outcome), "{name}");
 }
 
@@ -152,11 +152,11 @@ fn what_is_written_fits_the_schema() {
         fits(shipped.text, shipped.name);
         let scenario = reads(shipped.text, shipped.name);
         let subject = &scenario.subjects[place % scenario.subjects.len()];
-        let course = Course::new(crate::all(), shipped.name, &scenario, subject, &[]).unwrap();
-        let case = course.case(3);
-        let ran = course.run(3, Extras { write_out: true, ..Extras::default() });
+        let runner = Runner::new(crate::all(), shipped.name, &scenario, subject, &[]).unwrap();
+        let case = runner.case(3);
+        let ran = runner.run(3, Extras { write_out: true, ..Extras::default() });
         let written = ran.written.expect("it was asked for");
-        let mut told = explicit(&course, &case);
+        let mut told = explicit(&runner, &case);
         if told.clients.count > 0 {
             told.operations = Some(written.operations.into_iter().take(50).collect());
         }
@@ -175,12 +175,12 @@ fn chances_are_played_back_on_streams_and_without_a_pause() {
             if transport == "stream" { "" } else { "duplicate = \"2%\"\nreorder = \"5%\"\n" },
         );
         let scenario = reads(&text, transport);
-        let course = Course::new(crate::all(), "", &scenario, &scenario.subjects[0], &[]);
-        let course = course.unwrap();
-        let ran = course.run(7, Extras { write_out: true, ..Extras::default() });
+        let runner = Runner::new(crate::all(), "", &scenario, &scenario.subjects[0], &[]);
+        let runner = runner.unwrap();
+        let ran = runner.run(7, Extras { write_out: true, ..Extras::default() });
         let written = ran.written.as_ref().expect("it was asked for");
         let (messages, operations) = (written.messages.len(), written.operations.len());
         assert!(messages > 20 && operations > 20, "{transport}: {messages}, {operations}");
-        plays_back(explicit(&course, &course.case(7)), &ran, transport);
+        plays_back(explicit(&runner, &runner.case(7)), &ran, transport);
     }
 }

@@ -3,7 +3,7 @@
 use crate::puppet::{NoLoad, ms};
 use serde::Serialize;
 use sim_core::drive::timed;
-use sim_core::fault::{Fault, FaultId, Lasts, Moment, Plan, Sides, Strike, Target};
+use sim_core::fault::{Fault, FaultId, Lasts, Moment, Plan, PlannedFault, Sides, Target};
 use sim_core::history::History;
 use sim_core::settings::{Costs, Delay, NetworkSettings};
 use sim_core::*;
@@ -97,7 +97,7 @@ impl Observer<Announcer> for Claims {
     }
 }
 
-fn play(strikes: Vec<Strike>) -> (Vec<String>, History<Doubling>) {
+fn play(strikes: Vec<PlannedFault>) -> (Vec<String>, History<Doubling>) {
     let delay = Delay::Uniform(SpanRange::exactly(Span::millis(1)));
     let settings = Settings {
         nodes: 1,
@@ -115,9 +115,9 @@ fn play(strikes: Vec<Strike>) -> (Vec<String>, History<Doubling>) {
     (watch.0.0, watch.1)
 }
 
-fn strike(on: Option<Moment>, fault: Fault, lasts: u64) -> Strike {
+fn strike(on: Option<Moment>, fault: Fault, lasts: u64) -> PlannedFault {
     let id = FaultId { fault: 1, nth: 1 };
-    Strike { id, at: ms(0), on, fault, lasts: Lasts::For(Span::millis(lasts)), name: None }
+    PlannedFault { id, at: ms(0), on, fault, lasts: Lasts::For(Span::millis(lasts)), name: None }
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::drive::timed;
-use sim_core::fault::{Fault, FaultId, Lasts, Plan, Strike};
+use sim_core::fault::{Fault, FaultId, Lasts, Plan, PlannedFault};
 use sim_core::observe::{FaultPhase, Lost};
 use sim_core::settings::{Costs, Delay, NetworkSettings};
 use sim_core::*;
@@ -193,12 +193,12 @@ impl Stage {
     pub fn fault(mut self, at: u64, lasts: u64, fault: Fault) -> Stage {
         let lasts = if lasts == 0 { Lasts::UntilHealed } else { Lasts::For(Span::millis(lasts)) };
         let id = FaultId { fault: self.plan.strikes.len() as u32 + 1, nth: 1 };
-        self.plan.strikes.push(Strike { id, at: ms(at), on: None, fault, lasts, name: None });
+        self.plan.strikes.push(PlannedFault { id, at: ms(at), on: None, fault, lasts, name: None });
         self
     }
 
     /// Changes the fault that was added last.
-    pub fn with(mut self, change: impl FnOnce(&mut Strike)) -> Stage {
+    pub fn with(mut self, change: impl FnOnce(&mut PlannedFault)) -> Stage {
         change(self.plan.strikes.last_mut().expect("a fault"));
         self
     }

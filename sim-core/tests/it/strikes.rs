@@ -3,14 +3,16 @@
 use crate::puppet::Act::{Append, Leads, Send, Set, Sync};
 use crate::puppet::Cue::{Boot, Hear, Timer};
 use crate::puppet::{Line, Stage, about, ms, n};
-use sim_core::fault::{DiskLoss, Fault, FaultId, FaultKind, Lasts, Moment, Role, Strike, Target};
+use sim_core::fault::{
+    DiskLoss, Fault, FaultId, FaultKind, Lasts, Moment, PlannedFault, Role, Target,
+};
 use sim_core::{NodeId, Span};
 
 fn crash(target: Target) -> Fault {
     Fault::Crash { nodes: vec![target], disk: DiskLoss::Synced }
 }
 
-fn upon(event: &str, nth: u32, after: u64, before: bool) -> impl FnOnce(&mut Strike) {
+fn upon(event: &str, nth: u32, after: u64, before: bool) -> impl FnOnce(&mut PlannedFault) {
     let (event, after) = (event.to_owned(), Span::millis(after));
     move |strike| strike.on = Some(Moment { event, by: Vec::new(), nth, after, before })
 }

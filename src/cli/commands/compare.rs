@@ -12,7 +12,7 @@ use crate::cli::sources::{self, Source};
 use reports::{compared, measures};
 use scenarios::compare::compare;
 use scenarios::library::{self, LIBRARY};
-use scenarios::run::Course;
+use scenarios::run::Runner;
 use sim_core::compared::{Compared, Contender};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::Expectation;
@@ -33,22 +33,22 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, String> {
     let form = args.output.as_deref().map(form).transpose()?;
     let read = |what: &String| sources::find(app.catalogue, family(what), app.colours_errors());
     let sources: Vec<Source> = args.scenarios.iter().map(read).collect::<Result<_, String>>()?;
-    let courses = courses(app, args, &sources)?;
+    let runners = runners(app, args, &sources)?;
     let seeds = seeds(args, &sources);
-    let runs = (seeds.end - seeds.start) * courses.len() as u64;
+    let runs = (seeds.end - seeds.start) * runners.len() as u64;
     let progress = Progress::new("compare", runs, app.manner.quiet || app.is_json());
     let seen = |outcome: &Outcome| {
         progress.step(outcome.verdict() != Verdict::Holds);
     };
     let reproduce = reproduce(args, &seeds);
-    let mut compared = on_cores(args.jobs, |_| compare(&courses, seeds, &app.stop, &seen))?;
+    let mut compared = on_cores(args.jobs, |_| compare(&runners, seeds, &app.stop, &seen))?;
     progress.clear();
     let title = |source: &Source| (source.name.clone(), source.scenario.title.clone());
     compared.scenarios = sources.iter().map(title).collect();
     compared.reproduce = reproduce;
-    add_replays(&mut compared, &courses);
+    add_replays(&mut compared, &runners);
     let expected: Vec<Vec<Expectation>> =
-        sources.iter().map(|source| expected(source, &courses, &compared.contenders)).collect();
+        sources.iter().map(|source| expected(source, &runners, &compared.contenders)).collect();
     compared.expected = expected.concat();
     let mut exit = compared.contenders.iter().map(|one| one.summary.verdict().into()).max();
     if app.is_json() {
@@ -67,11 +67,11 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, String> {
 }
 
 /// Adds the command that replays each contender and each violation.
-fn add_replays(compared: &mut Compared, courses: &[(String, Course<'_>)]) {
-    for ((_, course), contender) in courses.iter().zip(&mut compared.contenders) {
-        contender.replay = report::before_seed(course);
+fn add_replays(compared: &mut Compared, runners: &[(String, Runner<'_>)]) {
+    for ((_, runner), contender) in runners.iter().zip(&mut compared.contenders) {
+        contender.replay = report::before_seed(runner);
         for breach in &mut contender.summary.broken {
-            breach.replay = report::by_seed(course, breach.seed);
+            breach.replay = report::by_seed(runner, breach.seed);
         }
     }
 }
@@ -102,19 +102,19 @@ pub(super) fn reproduce(args: &Compare, seeds: &Range<u64>) -> String {
 /// The results of what a scenario expects between its protocols or variants.
 fn expected(
     source: &Source,
-    courses: &[(String, Course<'_>)],
+    runners: &[(String, Runner<'_>)],
     contenders: &[Contender],
 ) -> Vec<Expectation> {
-    let own = courses.iter().zip(contenders).filter(|((_, course), _)| is_of(course, source));
-    let side = |((_, course), one): (&(String, Course<'_>), &Contender)| {
-        (course.scenario.variant.clone(), one.summary.clone())
+    let own = runners.iter().zip(contenders).filter(|((_, runner), _)| is_of(runner, source));
+    let side = |((_, runner), one): (&(String, Runner<'_>), &Contender)| {
+        (runner.scenario.variant.clone(), one.summary.clone())
     };
     judged(source, &own.map(side).collect::<Vec<_>>())
 }
 
-/// Whether a course runs this scenario, or a variant of it.
-fn is_of(course: &Course<'_>, source: &Source) -> bool {
-    source.scenario.each().iter().any(|one| std::ptr::eq(one, course.scenario))
+/// Whether a runner runs this scenario, or a variant of it.
+fn is_of(runner: &Runner<'_>, source: &Source) -> bool {
+    source.scenario.each().iter().any(|one| std::ptr::eq(one, runner.scenario))
 }
 
 /// The format of a file, by its ending.
@@ -133,12 +133,12 @@ fn form(path: &Path) -> Result<fn(&Compared) -> String, String> {
 }
 
 /// Everything to run: each protocol of each scenario, or only the named protocols.
-fn courses<'a>(
+fn runners<'a>(
     app: &App,
     args: &Compare,
     sources: &'a [Source],
-) -> Result<Vec<(String, Course<'a>)>, String> {
-    let mut found: Vec<(String, Course<'a>)> = Vec::new();
+) -> Result<Vec<(String, Runner<'a>)>, String> {
+    let mut found: Vec<(String, Runner<'a>)> = Vec::new();
     for source in sources {
         let mut names = source.scenario.names().into_iter();
         let is_alone = source.scenario.members().count() == 1;
@@ -148,16 +148,16 @@ fn courses<'a>(
                 continue;
             }
             let bugs = bugs_of(app.catalogue, &subject.protocol, &args.bug);
-            let course = Course::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
+            let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
             let name = match sources.len() {
                 1 => own,
-                _ if is_alone => course.name.clone(),
+                _ if is_alone => runner.name.clone(),
                 _ => format!("{} {own}", source.name),
             };
             let again =
                 found.iter().filter(|(known, _)| known.split('#').next() == Some(&name)).count();
             let name = if again == 0 { name } else { format!("{name}#{}", again + 1) };
-            found.push((name, course));
+            found.push((name, runner));
         }
     }
     match found.len() {

@@ -4,14 +4,14 @@ use super::{App, Exit, on_cores};
 use crate::cli::args::{Fuzz, Searches, Shard};
 use crate::cli::campaign::{self, might};
 use crate::cli::corpus::Corpus;
-use crate::cli::failure_store::Finds;
+use crate::cli::failure_store::FailureStore;
 use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
 use crate::cli::sources::Source;
 use reports::known::Known;
 use scenarios::campaign::share::{Hunted, Share};
 use scenarios::campaign::{Harvest, Portion, Run, Target, Watch};
-use scenarios::run::Course;
+use scenarios::run::Runner;
 use sim_core::Span;
 use sim_core::outcome::Verdict;
 use std::ops::Range;
@@ -26,20 +26,20 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, String> {
     let sources = campaign::sources(app, &args.scenarios, &args.protocol)?;
     let Stage { targets, texts, corpora } = stage(app, args, &sources)?;
     let known = known(app, args, &targets)?;
-    let finds: Vec<Finds<'_>> = targets
+    let store: Vec<FailureStore<'_>> = targets
         .iter()
         .zip(&texts)
         .map(|(target, text)| {
-            let mut finds = Finds::new(&target.course, text, &args.failures);
-            finds.corpus = args.corpus.as_deref();
-            finds.by_seed = args.search == Searches::Uniform;
-            finds
+            let mut store = FailureStore::new(&target.course, text, &args.failures);
+            store.corpus = args.corpus.as_deref();
+            store.by_seed = args.search == Searches::Uniform;
+            store
         })
         .collect();
     let exit = regress::tell(app, &known);
     let watching = Watching {
         app,
-        finds: &finds,
+        store: &store,
         progress: progress(app, args, &targets),
         most: args.max_time,
     };
@@ -56,10 +56,10 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, String> {
     let mut told = Vec::new();
     let mut all = Vec::new();
     for (place, harvest) in harvests.into_iter().enumerate() {
-        let (target, finds) = (&targets[place], &finds[place]);
+        let (target, store) = (&targets[place], &store[place]);
         let hunted =
-            Hunted { corpus: corpora[place].digest(), ..hunted(args, target, finds, harvest) };
-        told.push(campaign::tell(app, finds, &target.course, &hunted, args.strict));
+            Hunted { corpus: corpora[place].digest(), ..hunted(args, target, store, harvest) };
+        told.push(campaign::tell(app, store, &target.course, &hunted, args.strict));
         all.push(hunted);
     }
     let ran = told.iter().map(|told| told.summary.seeds.run).sum();
@@ -67,11 +67,15 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, String> {
     watching.progress.tell_speed(ran, jobs, virtual_time);
     let summaries = told.iter().map(|told| &told.summary);
     let junit = args.junit.as_ref();
-    let junit = junit.map(|path| campaign::write_junit(path, &known, summaries, &finds));
+    let junit = junit.map(|path| campaign::write_junit(path, &known, summaries, &store));
     let json = args.json.as_ref().map(|path| campaign::write_share(path, Share::new(all)));
     let exit = told.iter().map(|told| told.exit).fold(exit, Exit::and);
-    let exit =
-        campaign::complain(app, exit, [junit, json], finds.iter().filter_map(Finds::problem));
+    let exit = campaign::complain(
+        app,
+        exit,
+        [junit, json],
+        store.iter().filter_map(FailureStore::problem),
+    );
     Ok(if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit })
 }
 
@@ -106,11 +110,11 @@ fn stage<'a>(app: &App, args: &Fuzz, sources: &'a [Source]) -> Result<Stage<'a>,
             if !wanted(&subject.protocol) {
                 continue;
             }
-            let course = Course::new(app.catalogue, &source.name, scenario, subject, &args.bug)?;
-            let read = |folder: &PathBuf| Corpus::read(folder, &course, &source.text);
+            let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &args.bug)?;
+            let read = |folder: &PathBuf| Corpus::read(folder, &runner, &source.text);
             let corpus = args.corpus.as_ref().map(read).unwrap_or_default();
             let known = corpus.known().to_vec();
-            targets.push(Target { course, portion: portion(args, source), known });
+            targets.push(Target { course: runner, portion: portion(args, source), known });
             texts.push(source.text.as_str());
             corpora.push(corpus);
         }
@@ -119,13 +123,13 @@ fn stage<'a>(app: &App, args: &Fuzz, sources: &'a [Source]) -> Result<Stage<'a>,
 }
 
 /// The result of one target in the form that `merge` reads.
-fn hunted(args: &Fuzz, target: &Target<'_>, finds: &Finds<'_>, harvest: Harvest) -> Hunted {
-    let Target { course, portion, .. } = target;
-    let failures = finds.all().into_values().map(|find| (find.seed, find.failure));
+fn hunted(args: &Fuzz, target: &Target<'_>, store: &FailureStore<'_>, harvest: Harvest) -> Hunted {
+    let Target { course: runner, portion, .. } = target;
+    let failures = store.all().into_values().map(|find| (find.seed, find.failure));
     Hunted {
-        name: course.name.to_owned(),
-        scenario: finds.text.to_owned(),
-        protocol: course.entry().name().to_owned(),
+        name: runner.name.to_owned(),
+        scenario: store.text.to_owned(),
+        protocol: runner.entry().name().to_owned(),
         bugs: args.bug.clone(),
         search: args.search.into(),
         seeds: (portion.seeds.start, portion.seeds.end),
@@ -134,7 +138,7 @@ fn hunted(args: &Fuzz, target: &Target<'_>, finds: &Finds<'_>, harvest: Harvest)
         cut: harvest.cut,
         after_cut: harvest.after_cut,
         corpus: String::new(),
-        might: might(course),
+        might: might(runner),
         collected: harvest.collected,
         failures: failures.collect(),
     }
@@ -164,7 +168,7 @@ fn progress(app: &App, args: &Fuzz, targets: &[Target<'_>]) -> Progress {
 /// Sees every run, and ends the search.
 struct Watching<'a> {
     app: &'a App,
-    finds: &'a [Finds<'a>],
+    store: &'a [FailureStore<'a>],
     progress: Progress,
     most: Option<Span>,
 }
@@ -172,7 +176,7 @@ struct Watching<'a> {
 impl Watch for Watching<'_> {
     fn seen(&self, run: &Run<'_>) {
         self.progress.step(run.outcome.verdict() != Verdict::Holds);
-        self.finds[run.target].see(run.case, run.outcome);
+        self.store[run.target].see(run.case, run.outcome);
     }
     fn is_stopped(&self) -> bool {
         self.app.is_stopped() || self.most.is_some_and(|most| self.progress.elapsed() >= most)

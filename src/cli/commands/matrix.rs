@@ -10,7 +10,7 @@ use crate::cli::report;
 use crate::cli::sources;
 use reports::matrix;
 use scenarios::compare::matrix as survey;
-use scenarios::run::Course;
+use scenarios::run::Runner;
 use sim_core::matrix::{Matrix, State};
 use sim_core::outcome::{Outcome, Verdict};
 use std::path::Path;
@@ -36,29 +36,29 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, String> {
             "{what} has no [variants]; --matrix needs one for each kind of fault, as in {SHIPPED}"
         ));
     }
-    let mut courses: Vec<Course<'_>> = Vec::new();
+    let mut runners: Vec<Runner<'_>> = Vec::new();
     for (scenario, subject) in source.scenario.members() {
         if args.protocol.is_empty() || args.protocol.contains(&subject.protocol) {
             let bugs = bugs_of(app.catalogue, &subject.protocol, &args.bug);
-            courses.push(Course::new(app.catalogue, &source.name, scenario, subject, &bugs)?);
+            runners.push(Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?);
         }
     }
-    if courses.is_empty() {
+    if runners.is_empty() {
         return Err(format!("{what} does not run {}", args.protocol.join(", ")));
     }
     // The shipped scenario has few seeds, because `run` prints a report for each of its many cells.
     let own = if what == SHIPPED { 0..SEEDS } else { source.scenario.own_seeds() };
     let seeds = args.seeds.as_ref().map_or(own, |seeds| seeds.0.clone());
-    let runs = (seeds.end - seeds.start) * courses.len() as u64;
+    let runs = (seeds.end - seeds.start) * runners.len() as u64;
     let progress = Progress::new("matrix", runs, app.manner.quiet || app.is_json());
     let seen = |outcome: &Outcome| {
         progress.step(outcome.verdict() != Verdict::Holds);
     };
-    let run = |_| survey(&source.scenario, &courses, seeds.clone(), &app.stop, &seen);
+    let run = |_| survey(&source.scenario, &runners, seeds.clone(), &app.stop, &seen);
     let mut found = on_cores(args.jobs, run)?;
     progress.clear();
     found.reproduce = reproduce(args, &seeds);
-    add_replays(&mut found, &courses);
+    add_replays(&mut found, &runners);
     let broke = found.rows.iter().flat_map(|row| &row.cells);
     let broke = broke.filter(|cell| !cell.kept && cell.state != State::None).count();
     if app.is_json() {
@@ -74,18 +74,18 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, String> {
 }
 
 /// Adds the command that replays the violation in each cell.
-fn add_replays(matrix: &mut Matrix, courses: &[Course<'_>]) {
+fn add_replays(matrix: &mut Matrix, runners: &[Runner<'_>]) {
     let Matrix { faults, rows, .. } = matrix;
     for row in rows {
         for (class, cell) in faults.iter().zip(&mut row.cells) {
-            let is_it = |course: &&Course<'_>| {
-                let variant = course.scenario.variant.as_ref();
-                course.entry().name() == row.protocol
+            let is_it = |runner: &&Runner<'_>| {
+                let variant = runner.scenario.variant.as_ref();
+                runner.entry().name() == row.protocol
                     && variant.is_some_and(|variant| variant.name == class.name)
             };
-            let course = courses.iter().find(is_it);
-            if let (Some(course), Some(breach)) = (course, &mut cell.shown) {
-                breach.replay = report::by_seed(course, breach.seed);
+            let runner = runners.iter().find(is_it);
+            if let (Some(runner), Some(breach)) = (runner, &mut cell.shown) {
+                breach.replay = report::by_seed(runner, breach.seed);
             }
         }
     }

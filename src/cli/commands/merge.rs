@@ -3,11 +3,11 @@
 use super::{App, Exit};
 use crate::cli::args::Merge;
 use crate::cli::campaign::{self, Told};
-use crate::cli::failure_store::{Find, Finds};
+use crate::cli::failure_store::{FailureStore, Find};
 use crate::cli::{files, sources};
 use scenarios::campaign::Search;
 use scenarios::campaign::share::{Hunted, LARGEST, Share};
-use scenarios::run::Course;
+use scenarios::run::Runner;
 use std::path::Path;
 
 /// Combines the parts and prints the result.
@@ -62,30 +62,30 @@ fn merge(app: &App, args: &Merge) -> Result<Exit, String> {
         let text = one.scenario.as_bytes();
         sources.push(sources::read(app.catalogue, &one.name, text, app.colours_errors())?);
     }
-    let mut courses = Vec::new();
+    let mut runners = Vec::new();
     for (one, source) in all.iter().zip(&sources) {
         let member = source.scenario.members().find(|(_, s)| s.protocol == one.protocol);
         let (scenario, subject) =
             member.ok_or_else(|| format!("{} does not run `{}`", one.name, one.protocol))?;
-        let course = Course::new(app.catalogue, &source.name, scenario, subject, &one.bugs)?;
-        courses.push(course);
+        let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &one.bugs)?;
+        runners.push(runner);
     }
     let mut summaries = Vec::new();
-    let mut finds = Vec::new();
-    for (one, course) in all.iter().zip(&courses) {
-        let mut found = Finds::new(course, &one.scenario, &args.failures);
+    let mut store = Vec::new();
+    for (one, runner) in all.iter().zip(&runners) {
+        let mut found = FailureStore::new(runner, &one.scenario, &args.failures);
         found.by_seed = one.search == Search::Uniform;
         for (seed, failure) in &one.failures {
             found.keep(Find { seed: *seed, failure: failure.clone() });
         }
-        let Told { exit: told, summary } = campaign::tell(app, &found, course, one, args.strict);
+        let Told { exit: told, summary } = campaign::tell(app, &found, runner, one, args.strict);
         exit = exit.max(told);
         summaries.push(summary);
-        finds.push(found);
+        store.push(found);
     }
     let junit = args.junit.as_ref();
-    let junit = junit.map(|path| campaign::write_junit(path, &[], summaries.iter(), &finds));
-    let problems: Vec<String> = finds.iter().filter_map(Finds::problem).collect();
+    let junit = junit.map(|path| campaign::write_junit(path, &[], summaries.iter(), &store));
+    let problems: Vec<String> = store.iter().filter_map(FailureStore::problem).collect();
     let output = args.output.as_ref().map(|path| {
         for one in &mut all {
             (one.shards, one.of) = (vec![0], 1);

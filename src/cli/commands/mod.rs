@@ -21,7 +21,7 @@ use crate::cli::{files, names, program, terminal};
 use anstyle::AnsiColor;
 use protocols::Catalogue;
 use reports::Colour;
-use scenarios::run::Course;
+use scenarios::run::Runner;
 use sim_core::outcome::Verdict;
 use std::any::Any;
 use std::io::Write as _;
@@ -280,8 +280,8 @@ pub fn on_cores<T: Send>(
 }
 
 /// One sentence that describes a property.
-pub fn about_property(course: &Course<'_>, property: &str) -> &'static str {
-    let promises = course.entry().promises(course.options());
+pub fn about_property(runner: &Runner<'_>, property: &str) -> &'static str {
+    let promises = runner.entry().promises(runner.options());
     let own = promises.iter().find(|promise| promise.property == property);
     own.map_or_else(|| explain::about_general(property), |promise| promise.words)
 }

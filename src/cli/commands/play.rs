@@ -11,7 +11,7 @@ use crate::cli::sources::{self, Source};
 use crate::cli::{program, terminal};
 use live::lessons;
 use reports::page::live::Start;
-use scenarios::run::{Case, Course};
+use scenarios::run::{Case, Runner};
 use std::io::IsTerminal as _;
 use std::sync::Mutex;
 use std::sync::atomic::Ordering;
@@ -66,7 +66,7 @@ fn play(app: &App, args: &Play) -> Result<Exit, String> {
 /// The scenario with which the page starts.
 fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, String> {
     let written =
-        |course: &Course<'_>, case: &Case<'_>| live::first_scenario(app.catalogue, course, case);
+        |runner: &Runner<'_>, case: &Case<'_>| live::first_scenario(app.catalogue, runner, case);
     let Source { name, scenario, .. } = match what {
         None => {
             let wanted = args.protocol.as_deref().unwrap_or("raft");
@@ -77,8 +77,8 @@ fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, 
         Some(what) => match failure_file(what, &args.failures) {
             Ok(Some(path)) => {
                 let kept = Kept::read_for(app, path, args.seed, &args.bug)?;
-                let course = kept.course(app)?;
-                return written(&course, &kept.case(&course)?);
+                let runner = kept.runner(app)?;
+                return written(&runner, &kept.case(&runner)?);
             }
             Err(why) if what.eq_ignore_ascii_case("last") => return Err(why),
             _ => sources::find(app.catalogue, what, app.colours_errors())?,
@@ -90,6 +90,6 @@ fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, 
     let (one, subject) = member.ok_or_else(|| {
         format!("{name} does not run {}", args.protocol.as_deref().unwrap_or_default())
     })?;
-    let course = Course::new(app.catalogue, &name, one, subject, &args.bug)?;
-    written(&course, &course.case(args.seed.unwrap_or(one.own_seeds().start)))
+    let runner = Runner::new(app.catalogue, &name, one, subject, &args.bug)?;
+    written(&runner, &runner.case(args.seed.unwrap_or(one.own_seeds().start)))
 }

@@ -6,14 +6,14 @@ use crate::cli::files::{self, write_whole};
 use crate::cli::report::{self, One, Wanted};
 use crate::cli::sources::{self, Source};
 use crate::cli::{near, program};
-use protocols::Ran;
+use protocols::RunOutput;
 use reports::{json, steps, story};
 use scenarios::failure::{Failure, LARGEST, Replayed};
 use scenarios::format::Scenario;
-use scenarios::run::{Case, Course};
+use scenarios::run::{Case, Runner};
 use scenarios::tally;
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::summary::Breach;
+use sim_core::summary::SeedViolation;
 use sim_core::trace::Trace;
 use sim_core::{Span, Time};
 use std::fmt::Write as _;
@@ -51,16 +51,16 @@ fn replay_seed(app: &App, args: &Replay) -> Result<Exit, String> {
         if !is_wanted(&subject.protocol) {
             continue;
         }
-        let course = Course::new(app.catalogue, &source.name, scenario, subject, &args.bug)?;
-        exit = exit.max(show(app, args, &course, &course.case(seed), None)?);
+        let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &args.bug)?;
+        exit = exit.max(show(app, args, &runner, &runner.case(seed), None)?);
     }
     Ok(exit)
 }
 
 fn replay_failure(app: &App, args: &Replay, path: PathBuf) -> Result<Exit, String> {
     let kept = Kept::read_for(app, path, args.seed, &args.bug)?;
-    let course = kept.course(app)?;
-    show(app, args, &course, &kept.case(&course)?, Some(&kept))
+    let runner = kept.runner(app)?;
+    show(app, args, &runner, &kept.case(&runner)?, Some(&kept))
 }
 
 /// What to type instead of a failure file together with another seed.
@@ -171,20 +171,20 @@ impl Kept {
         Ok(kept)
     }
 
-    /// The course on which it failed.
-    pub fn course(&self, app: &App) -> Result<Course<'_>, String> {
+    /// The runner on which it failed.
+    pub fn runner(&self, app: &App) -> Result<Runner<'_>, String> {
         let Kept { path, failure, name, scenario } = self;
         let subject = scenario.subjects.iter().find(|s| s.protocol == failure.protocol);
         let subject = subject.ok_or_else(|| {
             format!("{}: its scenario does not run `{}`", path.display(), failure.protocol)
         })?;
-        Course::new(app.catalogue, name, scenario, subject, &failure.overrides.bugs)
+        Runner::new(app.catalogue, name, scenario, subject, &failure.overrides.bugs)
     }
 
     /// The run that failed.
-    pub fn case<'a>(&self, course: &Course<'a>) -> Result<Case<'a>, String> {
+    pub fn case<'a>(&self, runner: &Runner<'a>) -> Result<Case<'a>, String> {
         let Kept { path, failure, .. } = self;
-        let case = failure.case(course);
+        let case = failure.case(runner);
         let duration = case.scenario.duration;
         if failure.plan.heal != Time(duration.0) {
             return Err(format!(
@@ -223,22 +223,22 @@ fn newest(folder: &Path) -> Result<PathBuf, String> {
 fn show(
     app: &App,
     args: &Replay,
-    course: &Course<'_>,
+    runner: &Runner<'_>,
     case: &Case<'_>,
     kept: Option<&Kept>,
 ) -> Result<Exit, String> {
     report::warn_if_huge(app, case);
     let wanted = Wanted { page: args.report.as_deref(), exports: &args.export };
-    let Ran { outcome, trace, .. } = course.run_case(case, wanted.extras());
+    let RunOutput { outcome, trace, .. } = runner.run_case(case, wanted.extras());
     let trace = trace.unwrap_or_default();
     if let Some(path) = &args.trace {
         write_whole(path, reports::trace::lines(&trace).as_bytes())?;
     }
-    if kept.is_some_and(|kept| departs(app, course, &kept.failure, &outcome)) {
+    if kept.is_some_and(|kept| departs(app, runner, &kept.failure, &outcome)) {
         return Ok(Exit::Unsteady);
     }
-    let reproduce = &kept.map_or_else(|| report::by_seed(course, case.seed), Kept::replay_line);
-    let one = One { course, case, outcome: &outcome, trace: &trace, reproduce };
+    let reproduce = &kept.map_or_else(|| report::by_seed(runner, case.seed), Kept::replay_line);
+    let one = One { runner, case, outcome: &outcome, trace: &trace, reproduce };
     wanted.write(app, &one, &Path::to_path_buf)?;
     if let Some((from, until)) = window(args, &trace)? {
         app.say(&steps::steps(&trace, from, until, crate::cli::report::layout(app)));
@@ -246,7 +246,7 @@ fn show(
     if app.is_json() {
         app.say(&json::outcome(&outcome));
     } else {
-        app.say(&findings(app, course, &outcome, &trace, kept));
+        app.say(&findings(app, runner, &outcome, &trace, kept));
     }
     Ok(outcome.verdict().into())
 }
@@ -255,7 +255,7 @@ fn show(
 /// does can change with the version, so a difference from an older run is only mentioned.
 pub(super) fn departs(
     app: &App,
-    course: &Course<'_>,
+    runner: &Runner<'_>,
     failure: &Failure,
     outcome: &Outcome,
 ) -> bool {
@@ -272,7 +272,7 @@ pub(super) fn departs(
     app.say(&format!(
         "CHANGED {} · seed {} differs from the recorded run; the first difference is between \
          steps {} and {}\n        {}",
-        course.name,
+        runner.name,
         failure.seed,
         place.after,
         place.by,
@@ -284,7 +284,7 @@ pub(super) fn departs(
 /// Everything that failed or was not decided. The property of the failure file comes first.
 fn findings(
     app: &App,
-    course: &Course<'_>,
+    runner: &Runner<'_>,
     outcome: &Outcome,
     trace: &Trace,
     kept: Option<&Kept>,
@@ -300,8 +300,8 @@ fn findings(
     let _ = writeln!(
         text,
         "{} · {} · seed {} · {} steps · digest {}",
-        course.name,
-        course.entry().name(),
+        runner.name,
+        runner.entry().name(),
         outcome.seed,
         outcome.steps,
         scenarios::failure::hex(outcome.digest)
@@ -315,8 +315,8 @@ fn findings(
     }
     for finding in broken {
         let replay = kept.map(Kept::replay_line).unwrap_or_default();
-        let breach = Breach { replay, ..tally::breach(outcome, finding) };
-        let about = about_property(course, &finding.property);
+        let breach = SeedViolation { replay, ..tally::breach(outcome, finding) };
+        let about = about_property(runner, &finding.property);
         text.push('\n');
         text.push_str(&story::story(&breach, about, trace, crate::cli::report::layout(app)));
     }

@@ -3,7 +3,7 @@
 use super::{App, Exit, on_cores};
 use crate::cli::args::Run;
 use crate::cli::dry_run::dry_run;
-use crate::cli::failure_store::Finds;
+use crate::cli::failure_store::FailureStore;
 use crate::cli::files::write_whole;
 use crate::cli::measures::Measures;
 use crate::cli::names;
@@ -15,7 +15,7 @@ use crate::cli::{strict, terminal};
 use reports::{json, text};
 use scenarios::between::Side;
 use scenarios::format::Variant;
-use scenarios::run::{Case, Course, Extras};
+use scenarios::run::{Case, Extras, Runner};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::{Expectation, Summary};
 use std::ops::Range;
@@ -65,8 +65,8 @@ fn run_all(
                 return exit.max(Exit::Interrupted);
             }
             let bugs = names::bugs_of(app.catalogue, &subject.protocol, &args.bug);
-            let done = Course::new(app.catalogue, &source.name, scenario, subject, &bugs)
-                .and_then(|course| run_one(app, args, source, &course, measures.as_deref_mut()));
+            let done = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)
+                .and_then(|runner| run_one(app, args, source, &runner, measures.as_deref_mut()));
             match done {
                 Ok((one, summary)) => {
                     exit = exit.max(one);
@@ -139,64 +139,64 @@ fn run_one(
     app: &App,
     args: &Run,
     source: &Source,
-    course: &Course<'_>,
+    runner: &Runner<'_>,
     measures: Option<&mut Measures<'_>>,
 ) -> Result<(Exit, Option<Summary>), String> {
     let seeds = seeds(args, source);
     if args.dry_run {
-        return dry_run(app, course, seeds.start).map(|exit| (exit, None));
+        return dry_run(app, runner, seeds.start).map(|exit| (exit, None));
     }
     if args.trace.is_some() || args.report.is_some() || !args.export.is_empty() {
-        report::warn_if_huge(app, &course.case(seeds.start));
+        report::warn_if_huge(app, &runner.case(seeds.start));
     }
     let count = seeds.end - seeds.start;
-    let finds = Finds::new(course, &source.text, &args.failures);
+    let store = FailureStore::new(runner, &source.text, &args.failures);
     let progress = Progress::new(&source.name, count, app.manner.quiet || app.is_json());
     let seen = |case: &Case<'_>, outcome: &Outcome| {
         let failed = outcome.verdict() != Verdict::Holds;
         progress.step(failed);
-        finds.see(case, outcome);
+        store.see(case, outcome);
         if let Some(measures) = &measures {
             measures.see(outcome);
         }
     };
     let (mut summary, jobs) =
-        on_cores(args.jobs, |jobs| (course.run_all(seeds.clone(), &app.stop, &seen), jobs))?;
+        on_cores(args.jobs, |jobs| (runner.run_all(seeds.clone(), &app.stop, &seen), jobs))?;
     progress.clear();
     if args.strict {
         strict::require(&mut summary, &[]);
     }
-    let summary = finds.tell(app, summary);
+    let summary = store.tell(app, summary);
     if let Some(measures) = measures {
         measures.sum_up(&summary);
     }
     progress.tell_speed(summary.seeds.run, jobs, summary.virtual_time);
     if let Some(path) = &args.trace {
-        write_trace(course, seeds.start, path)?;
+        write_trace(runner, seeds.start, path)?;
     }
     let wanted = Wanted { page: args.report.as_deref(), exports: &args.export };
     if !wanted.is_empty() {
         let seed = summary.broken.first().map_or(seeds.start, |breach| breach.seed);
-        let case = &course.case(seed);
-        let ran = course.run_case(case, wanted.extras());
+        let case = &runner.case(seed);
+        let ran = runner.run_case(case, wanted.extras());
         let (outcome, trace) = (&ran.outcome, &ran.trace.unwrap_or_default());
-        let reproduce = &report::by_seed(course, seed);
-        let name = |path: &Path| path_of_one(args, source, course, path);
-        wanted.write(app, &One { course, case, outcome, trace, reproduce }, &name)?;
+        let reproduce = &report::by_seed(runner, seed);
+        let name = |path: &Path| path_of_one(args, source, runner, path);
+        wanted.write(app, &One { runner, case, outcome, trace, reproduce }, &name)?;
     }
     let mut exit = Exit::from(summary.verdict());
     if args.twice {
-        exit = exit.max(twice(app, args, course, seeds)?);
+        exit = exit.max(twice(app, args, runner, seeds)?);
     }
-    if let Some(problem) = finds.problem() {
+    if let Some(problem) = store.problem() {
         app.complain(&problem);
     }
     let exit = if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit };
     Ok((exit, Some(summary)))
 }
 
-fn twice(app: &App, args: &Run, course: &Course<'_>, seeds: Range<u64>) -> Result<Exit, String> {
-    let unsteady = on_cores(args.jobs, |_| course.run_twice(seeds.clone(), &app.stop))?;
+fn twice(app: &App, args: &Run, runner: &Runner<'_>, seeds: Range<u64>) -> Result<Exit, String> {
+    let unsteady = on_cores(args.jobs, |_| runner.run_twice(seeds.clone(), &app.stop))?;
     let Some(unsteady) = unsteady else {
         terminal::note("Both runs of every seed were identical");
         return Ok(Exit::Held);
@@ -204,14 +204,14 @@ fn twice(app: &App, args: &Run, course: &Course<'_>, seeds: Range<u64>) -> Resul
     let place = unsteady.step.map_or("at the end".into(), |step| format!("at step {step}"));
     app.say(&format!(
         "NOT DETERMINISTIC {}: two runs of seed {} differ {place}",
-        course.name, unsteady.seed
+        runner.name, unsteady.seed
     ));
     Ok(Exit::Unsteady)
 }
 
 /// The path of a file for one run: the path of the command line, with the name of the scenario, the variant or the
 /// protocol when there are several.
-fn path_of_one(args: &Run, source: &Source, course: &Course<'_>, path: &Path) -> PathBuf {
+fn path_of_one(args: &Run, source: &Source, runner: &Runner<'_>, path: &Path) -> PathBuf {
     if path == Path::new("-") {
         return path.to_owned();
     }
@@ -219,11 +219,11 @@ fn path_of_one(args: &Run, source: &Source, course: &Course<'_>, path: &Path) ->
     if args.scenarios.len() > 1 {
         stem += &format!("-{}", source.name.replace(['/', '\\'], "-"));
     }
-    if let Some(variant) = &course.scenario.variant {
+    if let Some(variant) = &runner.scenario.variant {
         stem += &format!("-{}", variant.name);
     }
     if source.scenario.subjects.len() > 1 {
-        stem += &format!("-{}", course.entry().name());
+        stem += &format!("-{}", runner.entry().name());
     }
     match path.extension() {
         Some(ending) => path.with_file_name(format!("{stem}.{}", ending.to_string_lossy())),
@@ -231,8 +231,8 @@ fn path_of_one(args: &Run, source: &Source, course: &Course<'_>, path: &Path) ->
     }
 }
 
-fn write_trace(course: &Course<'_>, seed: u64, path: &Path) -> Result<(), String> {
+fn write_trace(runner: &Runner<'_>, seed: u64, path: &Path) -> Result<(), String> {
     let trace =
-        course.run(seed, Extras { trace: true, ..Extras::default() }).trace.unwrap_or_default();
+        runner.run(seed, Extras { trace: true, ..Extras::default() }).trace.unwrap_or_default();
     write_whole(path, reports::trace::lines(&trace).as_bytes())
 }

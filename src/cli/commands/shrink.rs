@@ -6,15 +6,15 @@ use crate::cli::args::Shrink;
 use crate::cli::files::write_whole;
 use crate::cli::progress::Counter;
 use crate::cli::{program, terminal};
-use protocols::Ran;
+use protocols::RunOutput;
 use reports::story;
 use scenarios::failure::Failure;
 use scenarios::format::{self, Scenario};
-use scenarios::run::{Course, Extras};
+use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{Breaks, End, ROUNDS, Shrunk, Size, Task, Without, shrink};
 use scenarios::tally;
 use sim_core::fault::FaultId;
-use sim_core::summary::Breach;
+use sim_core::summary::SeedViolation;
 use std::path::{Path, PathBuf};
 
 /// The width of the comments in the scenario, which does not depend on the terminal.
@@ -27,18 +27,18 @@ pub fn run(app: &App, args: &Shrink) -> Exit {
 
 fn reduce(app: &App, args: &Shrink) -> Result<Exit, String> {
     let kept = kept(app, &args.what, &args.failures)?;
-    let (failure, course) = (&kept.failure, kept.course(app)?);
+    let (failure, runner) = (&kept.failure, kept.runner(app)?);
     if let Some(bug) = args.bug.iter().find(|bug| !failure.overrides.bugs.contains(bug)) {
         return Err(other_bug(&kept, bug));
     }
-    let case = kept.case(&course)?;
-    let again = course.run_case(&case, Extras::default());
-    if departs(app, &course, failure, &again.outcome) {
+    let case = kept.case(&runner)?;
+    let again = runner.run_case(&case, Extras::default());
+    if departs(app, &runner, failure, &again.outcome) {
         return Ok(Exit::Unsteady);
     }
     let task = Task {
         catalogue: app.catalogue,
-        course: &course,
+        course: &runner,
         case: &case,
         property: &failure.verdict.property,
         budget: args.runs,
@@ -223,12 +223,12 @@ fn beside(shrunk: &Shrunk) -> String {
 }
 
 /// Reads the scenario that is to be written and runs it, to be sure that it fails for its users, too.
-fn read_and_run(app: &App, text: &str, breaks: &Breaks) -> Result<(Scenario, Ran), String> {
+fn read_and_run(app: &App, text: &str, breaks: &Breaks) -> Result<(Scenario, RunOutput), String> {
     let read = format::read(text.as_bytes(), "", &app.catalogue);
     let scenario = read.map_err(|problems| problems.render(false))?;
     let subject = scenario.subjects.first().ok_or("the scenario runs no protocol")?;
-    let course = Course::new(app.catalogue, "", &scenario, subject, &[])?;
-    let ran = course.run(scenario.own_seeds().start, Extras { trace: true, ..Extras::default() });
+    let runner = Runner::new(app.catalogue, "", &scenario, subject, &[])?;
+    let ran = runner.run(scenario.own_seeds().start, Extras { trace: true, ..Extras::default() });
     if Breaks::of(&ran.outcome, &breaks.property).as_ref() != Some(breaks) {
         return Err(format!(
             "the reduced scenario no longer violates {}; please report this",
@@ -243,17 +243,17 @@ fn story_of(
     app: &App,
     path: &Path,
     scenario: &Scenario,
-    ran: Ran,
+    ran: RunOutput,
     breaks: &Breaks,
 ) -> Result<String, String> {
     let name = path.display().to_string();
     let subject = scenario.subjects.first().ok_or("the scenario runs no protocol")?;
-    let course = Course::new(app.catalogue, &name, scenario, subject, &[])?;
+    let runner = Runner::new(app.catalogue, &name, scenario, subject, &[])?;
     let finding =
         ran.outcome.finding(&breaks.property).ok_or("the scenario does not check the property")?;
     let replay = format!("{} replay {}", program::typed(), program::quoted(&name));
-    let breach = Breach { replay, ..tally::breach(&ran.outcome, finding) };
-    let about = about_property(&course, &breaks.property);
+    let breach = SeedViolation { replay, ..tally::breach(&ran.outcome, finding) };
+    let about = about_property(&runner, &breaks.property);
     Ok(story::story(
         &breach,
         about,

@@ -49,7 +49,7 @@ mod transfer;
 
 use bugs::{Bug, Bugs};
 use change::Change;
-use common::front::Front;
+use common::front::WatchesAndTimeouts;
 use common::lease::Lessee;
 use common::session::{self, Sessions};
 pub use config::Config;
@@ -114,7 +114,7 @@ pub struct Raft<S: Service> {
     transfer: Option<Transfer>,
     incoming: Option<Incoming<S>>,
     /// The watches and timeouts of the service.
-    front: Front<S>,
+    front: WatchesAndTimeouts<S>,
 }
 
 impl<S: Service> Process for Raft<S> {
@@ -160,7 +160,7 @@ impl<S: Service> Process for Raft<S> {
         if let Some(belief) = S::belief(&request.op, leader) {
             return ctx.reply(request.id, belief);
         }
-        if self.front.takes(request, &self.service, ctx) {
+        if self.front.try_open(request, &self.service, ctx) {
             return;
         }
         if S::is_read(&request.op) && self.config.reads != config::Reads::Log {
@@ -254,7 +254,7 @@ impl<S: Service> Raft<S> {
             reads: reads::Pending::new(ctx.rng().bits()),
             transfer: None,
             incoming: None,
-            front: Front::default(),
+            front: WatchesAndTimeouts::default(),
         }
     }
 

@@ -46,7 +46,7 @@ pub mod snapshot;
 
 use bugs::Bugs;
 use channel::{Channel, Connection};
-use common::front::Front;
+use common::front::WatchesAndTimeouts;
 use common::session::{self, Sessions};
 pub use config::Config;
 use election::Election;
@@ -110,7 +110,7 @@ pub struct Zab<S: Service> {
     last_checksum: u64,
     service: S,
     sessions: Sessions<S::Reply>,
-    front: Front<S>,
+    front: WatchesAndTimeouts<S>,
     /// Writes that clients have sent to this server. It answers them when it executes them.
     unanswered: BTreeSet<RequestId>,
 
@@ -189,7 +189,7 @@ impl<S: Service> Process for Zab<S> {
             return ctx.reply(request.id, belief);
         }
         // As in ZooKeeper, a server without a leader serves no watches.
-        if leader.is_some() && self.front.takes(request, &self.service, ctx) {
+        if leader.is_some() && self.front.try_open(request, &self.service, ctx) {
             return;
         }
         match self.config.reads {
@@ -265,7 +265,7 @@ impl<S: Service> Zab<S> {
             applied: 0,
             last_checksum: 0,
             service: S::with_bugs(&config.service_bugs),
-            front: Front::default(),
+            front: WatchesAndTimeouts::default(),
             sessions: Sessions::default(),
             unanswered: BTreeSet::new(),
             role: Role::Looking,
