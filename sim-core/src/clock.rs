@@ -49,6 +49,7 @@ impl Clock {
         Span((u128::from(span.0) * self.speed()).div_ceil(1_000_000) as u64)
     }
 
+    #[inline]
     fn speed(&self) -> u128 {
         (1_000_000 + self.ppm).max(SLOWEST) as u128
     }

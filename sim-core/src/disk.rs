@@ -6,8 +6,9 @@
 //! wrong checksum. On a full disk, no sync ends until there is space again. A disk with lying syncs reports success
 //! but stores nothing. The writes stay in the buffer until a correct sync.
 
+use crate::fault::DiskLoss;
 use crate::random::Rng;
-use std::collections::{BTreeMap, VecDeque};
+use crate::sorted::VecMap;
 
 #[derive(Clone, Debug)]
 enum Write<R> {
@@ -28,25 +29,9 @@ impl<R> Default for File<R> {
     }
 }
 
-/// What a crash does to writes that are not synced.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Unsynced {
-    Kept,
-    Lost,
-    Torn,
-}
-
-#[derive(Clone, Debug)]
-pub(crate) struct Disk<R> {
-    files: BTreeMap<u16, File<R>>,
-    buffer: VecDeque<Write<R>>,
-    /// The number of writes, and how many of them a sync has reported as stored.
-    written: u64,
-    acknowledged: u64,
-    /// The number of writes that the current sync covers.
-    syncing: Option<u64>,
-    /// The number of syncs started since the beginning of the run. It identifies the current sync.
-    begun: u64,
+/// The faults that currently affect a disk.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct DiskFaults {
     /// How many times longer a sync takes.
     pub slow: u32,
     /// The number of faults that make the disk full, and that make its syncs lie.
@@ -54,18 +39,30 @@ pub(crate) struct Disk<R> {
     pub lying: u16,
 }
 
+#[derive(Clone, Debug)]
+pub(crate) struct Disk<R> {
+    files: VecMap<u16, File<R>>,
+    buffer: Vec<Write<R>>,
+    /// The number of writes, and how many of them a sync has reported as stored.
+    written: u64,
+    acknowledged: u64,
+    /// The number of writes that the current sync covers.
+    syncing: Option<u64>,
+    /// The number of syncs started since the beginning of the run. It identifies the current sync.
+    begun: u64,
+    pub faults: DiskFaults,
+}
+
 impl<R> Default for Disk<R> {
     fn default() -> Self {
         Disk {
-            files: BTreeMap::new(),
-            buffer: VecDeque::new(),
+            files: VecMap::new(),
+            buffer: Vec::new(),
             written: 0,
             acknowledged: 0,
             syncing: None,
             begun: 0,
-            slow: 1,
-            full: 0,
-            lying: 0,
+            faults: DiskFaults { slow: 1, full: 0, lying: 0 },
         }
     }
 }
@@ -73,12 +70,12 @@ impl<R> Default for Disk<R> {
 impl<R: Clone> Disk<R> {
     pub fn append(&mut self, file: u16, record: R) {
         self.written += 1;
-        self.buffer.push_back(Write::Append(file, record));
+        self.buffer.push(Write::Append(file, record));
     }
 
     pub fn rewrite(&mut self, file: u16, records: Vec<R>) {
         self.written += 1;
-        self.buffer.push_back(Write::Rewrite(file, records));
+        self.buffer.push(Write::Rewrite(file, records));
     }
 
     /// The number of writes.
@@ -94,7 +91,7 @@ impl<R: Clone> Disk<R> {
     /// Starts a sync of all writes so far and returns its number. None if nothing needs a sync, the disk is full,
     /// or another sync is running. One sync serves all requests that were made while another one was running.
     pub fn begin_sync(&mut self) -> Option<u64> {
-        if self.syncing.is_some() || self.acknowledged == self.written || self.full > 0 {
+        if self.syncing.is_some() || self.acknowledged == self.written || self.faults.full > 0 {
             return None;
         }
         self.syncing = Some(self.written);
@@ -115,41 +112,36 @@ impl<R: Clone> Disk<R> {
     /// Ends the current sync. If the disk has become full, the sync is cancelled instead.
     pub fn end_sync(&mut self) {
         let Some(upto) = self.syncing.take() else { return };
-        if self.full > 0 {
+        if self.faults.full > 0 {
             return;
         }
-        if self.lying == 0 {
+        if self.faults.lying == 0 {
             let stays = (self.written - upto) as usize;
-            while self.buffer.len() > stays {
-                let write = self.buffer.pop_front();
-                self.store(write);
-            }
+            self.store(self.buffer.len().saturating_sub(stays));
         }
         self.acknowledged = upto;
     }
 
-    fn store(&mut self, write: Option<Write<R>>) {
-        match write {
-            Some(Write::Append(file, record)) => {
-                self.files.entry(file).or_default().records.push(record);
+    /// Moves the first `count` writes from the buffer to the files.
+    #[inline(never)]
+    fn store(&mut self, count: usize) {
+        for write in self.buffer.drain(..count) {
+            let (Write::Append(name, _) | Write::Rewrite(name, _)) = write;
+            let file = self.files.entry(name).or_default();
+            match write {
+                Write::Append(_, record) => file.records.push(record),
+                Write::Rewrite(_, records) => *file = File { records, rotten_from: usize::MAX },
             }
-            Some(Write::Rewrite(file, records)) => {
-                self.files.insert(file, File { records, rotten_from: usize::MAX });
-            }
-            None => {}
         }
     }
 
     /// The process ends. The disk keeps the records that the process will restart from.
-    pub fn crash(&mut self, unsynced: Unsynced, rng: &mut Rng) {
-        let kept = match unsynced {
-            Unsynced::Kept => self.buffer.len(),
-            Unsynced::Lost => 0,
-            Unsynced::Torn => rng.below(self.buffer.len() as u64 + 1) as usize,
-        };
-        for _ in 0..kept {
-            let write = self.buffer.pop_front();
-            self.store(write);
+    pub fn crash(&mut self, loss: DiskLoss, rng: &mut Rng) {
+        match loss {
+            DiskLoss::Kept => self.store(self.buffer.len()),
+            DiskLoss::Synced => {}
+            DiskLoss::Torn => self.store(rng.index(self.buffer.len() + 1)),
+            DiskLoss::Wiped => self.files.clear(),
         }
         self.buffer.clear();
         for file in self.files.values_mut() {
@@ -160,17 +152,14 @@ impl<R: Clone> Disk<R> {
         (self.written, self.acknowledged, self.syncing) = (0, 0, None);
     }
 
-    /// Erases the disk.
-    pub fn wipe(&mut self) {
-        self.files.clear();
-        self.buffer.clear();
-        (self.written, self.acknowledged, self.syncing) = (0, 0, None);
-    }
-
     /// Makes a random synced record unreadable. Returns false if there is none.
     pub fn rot(&mut self, rng: &mut Rng) -> bool {
-        let files: Vec<u16> =
-            self.files.iter().filter(|f| !f.1.records.is_empty()).map(|f| *f.0).collect();
+        let mut files = Vec::new();
+        for (name, file) in &self.files {
+            if !file.records.is_empty() {
+                files.push(*name);
+            }
+        }
         if files.is_empty() {
             return false;
         }
@@ -178,6 +167,16 @@ impl<R: Clone> Disk<R> {
         let record = rng.index(file.records.len());
         file.rotten_from = file.rotten_from.min(record);
         true
+    }
+
+    /// A copy of the readable records.
+    #[inline(never)]
+    pub fn read(&self) -> Vec<R> {
+        let mut all = Vec::new();
+        for file in self.files.values() {
+            all.append(&mut file.records[..file.rotten_from.min(file.records.len())].to_vec());
+        }
+        all
     }
 
     /// The records that the process would get at a restart, file by file.
@@ -207,22 +206,23 @@ mod tests {
         assert!(disk.begin_sync().is_none(), "one at a time");
         disk.end_sync();
         assert_eq!(disk.acknowledged(), 1);
-        disk.crash(Unsynced::Lost, &mut rng());
+        disk.crash(DiskLoss::Synced, &mut rng());
         assert_eq!(read(&disk), ['a']);
     }
 
     #[test]
     fn a_lying_sync_stores_nothing_until_a_correct_sync() {
-        let mut disk = Disk { lying: 1, ..Disk::default() };
+        let mut disk = Disk::default();
+        disk.faults.lying = 1;
         disk.append(0, 'a');
         disk.begin_sync();
         disk.end_sync();
         assert_eq!((disk.acknowledged(), disk.readable().count()), (1, 0));
-        disk.lying = 0;
+        disk.faults.lying = 0;
         disk.append(0, 'b');
         disk.begin_sync();
         disk.end_sync();
-        disk.crash(Unsynced::Lost, &mut rng());
+        disk.crash(DiskLoss::Synced, &mut rng());
         assert_eq!(read(&disk), ['a', 'b']);
     }
 
@@ -234,7 +234,7 @@ mod tests {
             disk.append(0, 0);
             disk.append(0, 1);
             disk.rewrite(0, vec![7, 8, 9]);
-            disk.crash(Unsynced::Torn, &mut Rng::named(1, i));
+            disk.crash(DiskLoss::Torn, &mut Rng::named(1, i));
             let left = read(&disk);
             assert!([&[][..], &[0], &[0, 1], &[7, 8, 9]].contains(&&left[..]));
             kept[left.len()] = true;
@@ -260,12 +260,13 @@ mod tests {
 
     #[test]
     fn no_sync_ends_on_a_full_disk() {
-        let mut disk = Disk { full: 1, ..Disk::default() };
+        let mut disk = Disk::default();
+        disk.faults.full = 1;
         disk.append(0, 'a');
         assert!(disk.begin_sync().is_none());
-        disk.full = 0;
+        disk.faults.full = 0;
         assert!(disk.begin_sync().is_some());
-        disk.full = 1;
+        disk.faults.full = 1;
         disk.end_sync();
         assert_eq!(disk.acknowledged(), 0);
     }

@@ -6,18 +6,20 @@
 //! | modules | contents |
 //! |---|---|
 //! | [`process`] [`context`] [`service`] [`seal`] [`fact`] | the interface between a protocol and the simulator |
-//! | [`world`] [`nodes`] [`settings`] | the simulated system |
+//! | [`world`] [`environment`] [`nodes`] [`settings`] | the simulated system |
 //! | [`fault`] | the faults that can occur |
 //! | [`observe`] [`invariant`] [`history`] [`measure`] [`trace`] | observers and what they record |
 //! | [`outcome`] [`measured`] [`summary`] [`compared`] [`matrix`] | results as plain data, from the crate [`results`] |
 //! | [`drive`] | the drivers: a simulation, a script and a replay |
 //! | [`time`] [`random`] | time in whole nanoseconds, and named streams of random numbers |
+//! | [`sorted`] | small tables that compile quickly |
 //!
 //! The crate names no protocol and no service. It reads no files, no clock and no environment variables, and starts
 //! no threads.
 
 pub mod context;
 pub mod drive;
+pub mod environment;
 pub mod history;
 pub mod invariant;
 pub mod measure;
@@ -30,12 +32,14 @@ pub mod reach;
 pub mod seal;
 pub mod service;
 pub mod settings;
+pub mod sorted;
 pub mod topology;
 pub mod trace;
 pub mod world;
 
 mod clock;
 mod disk;
+mod injection;
 mod network;
 mod queue;
 
@@ -56,5 +60,6 @@ pub use service::{
     RequestId, Service, Written,
 };
 pub use settings::Settings;
+pub use sorted::{VecMap, VecSet};
 pub use time::{Chance, Span, SpanRange, Time};
 pub use world::World;

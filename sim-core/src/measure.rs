@@ -2,8 +2,10 @@
 //! clients.
 
 mod away;
+mod clients;
 mod handled;
 mod locks;
+mod payments;
 mod rhythm;
 mod slots;
 mod transactions;
@@ -13,17 +15,18 @@ pub use results::measure::{MEASURES, Measure, Unit};
 use crate::context::{Effect, Target};
 use crate::fact::{Claim, Fact, ReadPath};
 use crate::fault::{FaultKind, Role};
-use crate::nodes::Nodes;
+use crate::nodes::{Nodes, Roster};
 use crate::observe::{Cause, ClientStep, FaultPhase, FaultStep, Observer, Step};
 use crate::outcome::{Outcome, Samples};
 use crate::process::{NodeId, Process};
-use crate::service::{ClientEffect, Ending, RequestId, Service};
+use crate::service::{ClientEffect, Ending, Service};
 use crate::time::{Span, Time};
 use away::Away;
+use clients::ClientSide;
 use handled::Handled;
 use locks::Locks;
+use payments::Payments;
 use rhythm::Beats;
-use rustc_hash::FxHashMap;
 use slots::Slots;
 use std::collections::{BTreeMap, BTreeSet};
 use transactions::Transactions;
@@ -52,7 +55,7 @@ pub struct Measures {
     /// A leader that is paused, or was until recently.
     stilled: Option<Away>,
     clients: ClientSide,
-    paid: BTreeMap<u64, (u64, u64)>,
+    payments: Payments,
     slots: Slots,
     transactions: Transactions,
     locks: Locks,
@@ -86,38 +89,11 @@ struct Counts {
 
 #[derive(Clone, Debug, Default)]
 struct Times {
-    latency: Vec<u64>,
     failover: Vec<u64>,
     election: Vec<u64>,
     rounds: Vec<u64>,
     step_down: Vec<u64>,
-    recovery: Vec<u64>,
     catch_up: Vec<u64>,
-}
-
-#[derive(Clone, Debug, Default)]
-struct ClientSide {
-    /// For each open operation: when it was called, how often it was sent, and whether it only reads.
-    open: FxHashMap<RequestId, (Time, u32, bool)>,
-    invoked: u64,
-    /// The time since which clients have asked after all faults had healed, and the last time at which one of these
-    /// operations ended.
-    asked_since: Option<Time>,
-    answered_last: Time,
-    ok: u64,
-    reads: u64,
-    failed: u64,
-    unknown: u64,
-    retries: u64,
-    refused: u64,
-    /// Since when clients have waited without a pause: the last success, or the first call after that.
-    waiting_since: Option<Time>,
-    /// How long clients had waited since the last success, before that. A client that gives up and asks again still
-    /// waits; the time between both does not count.
-    waited: Span,
-    longest_wait: Span,
-    last_ok: Time,
-    longest_idle: Span,
 }
 
 impl Measures {
@@ -138,8 +114,8 @@ impl Measures {
             overlap_since: None,
             cut_off: None,
             stilled: None,
-            clients: ClientSide::default(),
-            paid: BTreeMap::new(),
+            clients: ClientSide { healed, ..ClientSide::default() },
+            payments: Payments::default(),
             slots: Slots::default(),
             transactions: Transactions::default(),
             locks: Locks::default(),
@@ -149,7 +125,7 @@ impl Measures {
 
     /// Whether an operation has succeeded that started after all faults had healed.
     pub fn recovered(&self) -> bool {
-        !self.samples.recovery.is_empty()
+        !self.clients.recovery.is_empty()
     }
 
     /// How long clients have waited for answers since all faults healed. The time starts with the first operation
@@ -203,6 +179,49 @@ impl Measures {
                 self.transactions.note(me, at, fact);
                 self.locks.note(me, at, fact);
             }
+        }
+    }
+
+    fn boots(&mut self, node: NodeId, at: Time) {
+        self.forget(node, at);
+        *self.slots.reached_by(node) = 0;
+        self.slots.returns(node, at, self.decided);
+    }
+
+    fn note_fault(&mut self, nodes: &dyn Roster, step: &FaultStep<'_>) {
+        self.locks.fault(step);
+        match step.phase {
+            FaultPhase::Strikes => {
+                self.counts.struck += 1;
+                self.beats.strikes(step.id, step.kind, step.at);
+            }
+            FaultPhase::Idle => return,
+            FaultPhase::Heals => {
+                self.beats.heals(step.id, step.at);
+                return self.heals(step);
+            }
+        }
+        let crashes = step.kind.is_crash();
+        if crashes {
+            self.leading.retain(|node, _| !step.hit.contains(node));
+            self.overlap(step.at);
+            self.transactions.crash(step.hit, step.at);
+        }
+        let Some((epoch, leader)) = self.leader else { return };
+        let leads = crashes || nodes.role(leader.0).is_some_and(|(role, _)| role == Role::Leader);
+        if !leads || !step.hit.contains(&leader) {
+            return;
+        }
+        let away = Away::new(leader, epoch, step.at);
+        match step.kind {
+            FaultKind::Pause => self.stilled = Some(away),
+            FaultKind::Cut | FaultKind::OneWayCut => self.cut_off = Some(away),
+            _ if crashes => {
+                // A leader that was paused until it crashed has been lost since the pause.
+                let stood_still = self.stilled.filter(|away| away.lasts() && away.node == leader);
+                self.lose(stood_still.map_or(step.at, |away| away.since), epoch);
+            }
+            _ => {}
         }
     }
 
@@ -353,8 +372,6 @@ impl Measures {
             (counts.election_messages * 1_000).checked_div(counts.elections).unwrap_or(0);
         let per_op = |n: u64| (n * 1_000).checked_div(clients.ok).unwrap_or(0);
         let busiest = (most * 1_000).checked_div(counts.messages).unwrap_or(0);
-        let paid = self.paid.values().map(|(out, _)| out).sum();
-        let paid_out = self.paid.values().map(|(out, opening)| out.saturating_sub(*opening)).sum();
         let numbers = [
             ("leaders-overlap", counts.overlap.0),
             ("leaderless", counts.leaderless.0),
@@ -395,23 +412,22 @@ impl Measures {
             ("throughput", rate(clients.ok, end)),
             ("faults-struck", counts.struck),
             ("busiest-share", busiest),
-            ("paid", paid),
-            ("paid-out", paid_out),
         ];
         outcome.counts.extend(numbers.map(|(name, n)| (name.to_owned(), n)));
         let times = self.samples;
         let samples = [
-            ("latency", times.latency),
+            ("latency", self.clients.latency),
             ("failover", times.failover),
             ("election-time", times.election),
             ("rounds", times.rounds),
             ("unavailable", vec![self.clients.longest_wait.0]),
             ("step-down", times.step_down),
-            ("recovery", times.recovery),
+            ("recovery", self.clients.recovery),
             ("catch-up", times.catch_up),
         ];
         outcome.samples.extend(samples.map(|(name, list)| (name.to_owned(), Samples(list))));
         self.transactions.finish(end, outcome);
+        self.payments.finish(outcome);
         self.locks.finish(outcome);
         outcome.rhythm = self.beats.finish(end);
     }
@@ -422,30 +438,11 @@ fn rate(things: u64, time: Time) -> u64 {
     (u128::from(things) * 1_000_000_000_000 / u128::from(time.0.max(1))) as u64
 }
 
-impl ClientSide {
-    /// No client waits any more, or the run ends.
-    fn pauses(&mut self, at: Time) {
-        if let Some(since) = self.waiting_since.take() {
-            self.waited += at - since;
-            self.longest_wait = self.longest_wait.max(self.waited);
-        }
-    }
-
-    /// An operation has succeeded. Others may still be open.
-    fn served(&mut self, at: Time) {
-        self.pauses(at);
-        self.waited = Span::ZERO;
-        self.waiting_since = (!self.open.is_empty()).then_some(at);
-    }
-}
-
 impl<P: Process> Observer<P> for Measures {
     #[inline]
     fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
         if let Cause::Boot = step.cause {
-            self.forget(step.node, step.at);
-            *self.slots.reached_by(step.node) = 0;
-            self.slots.returns(step.node, step.at, self.decided);
+            self.boots(step.node, step.at);
         }
         for effect in step.effects {
             match effect {
@@ -473,101 +470,30 @@ impl<P: Process> Observer<P> for Measures {
     }
 
     fn client(&mut self, step: &ClientStep<'_, P>) {
-        let healed = self.healed;
-        let clients = &mut self.clients;
         for effect in step.effects {
             match effect {
                 ClientEffect::Invoke { id, op } => {
-                    clients.invoked += 1;
-                    if step.at > healed {
-                        clients.asked_since.get_or_insert(step.at);
-                    }
-                    let reads = <P::Service as Service>::is_read(op);
-                    clients.open.insert(*id, (step.at, 0, reads));
-                    clients.waiting_since.get_or_insert(step.at);
+                    self.clients.invokes(*id, step.at, P::Service::is_read(op))
                 }
-                ClientEffect::Ask { request, .. } => {
-                    if let Some((_, asked, _)) = clients.open.get_mut(&request.id) {
-                        clients.retries += u64::from(*asked > 0);
-                        *asked += 1;
-                    }
-                }
+                ClientEffect::Ask { request, .. } => self.clients.asks(request.id),
                 ClientEffect::Return { id, ending } => {
-                    let Some((since, _, reads)) = clients.open.remove(id) else { continue };
-                    // The client waited from the healing on, and in vain.
-                    let in_vain =
-                        since <= healed && step.at > healed && !matches!(ending, Ending::Ok(_));
-                    if in_vain {
-                        clients.asked_since = Some(healed);
-                    }
-                    if since > healed || in_vain {
-                        clients.answered_last = step.at;
-                    }
-                    match ending {
-                        Ending::Ok(_) => {
-                            clients.ok += 1;
-                            self.beats.success(step.at);
-                            clients.reads += u64::from(reads);
-                            clients.longest_idle =
-                                clients.longest_idle.max(step.at - clients.last_ok);
-                            clients.last_ok = step.at;
-                            clients.served(step.at);
-                            self.samples.latency.push((step.at - since).0);
-                            if since > healed && self.samples.recovery.is_empty() {
-                                self.samples.recovery.push((step.at - healed).0);
-                            }
-                        }
-                        Ending::Fail => clients.failed += 1,
-                        Ending::Unknown => clients.unknown += 1,
-                    }
-                    if clients.open.is_empty() {
-                        clients.pauses(step.at);
-                    }
+                    let ending = match ending {
+                        Ending::Ok(_) => Ending::Ok(()),
+                        Ending::Fail => Ending::Fail,
+                        Ending::Unknown => Ending::Unknown,
+                    };
+                    self.clients.returns(*id, step.at, ending, &mut self.beats);
                 }
-                ClientEffect::Claim(Fact::Pays { account, amount, opening }) => {
-                    let paid = self.paid.entry(*account).or_insert((0, *opening));
-                    paid.0 += amount;
+                ClientEffect::Claim(fact) => {
+                    self.payments.note(fact);
+                    self.locks.note(step.client, step.at, fact);
                 }
-                ClientEffect::Claim(fact) => self.locks.note(step.client, step.at, fact),
                 _ => {}
             }
         }
     }
 
     fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
-        self.locks.fault(step);
-        match step.phase {
-            FaultPhase::Strikes => {
-                self.counts.struck += 1;
-                self.beats.strikes(step.id, step.kind, step.at);
-            }
-            FaultPhase::Idle => return,
-            FaultPhase::Heals => {
-                self.beats.heals(step.id, step.at);
-                return self.heals(step);
-            }
-        }
-        let crashes = step.kind.is_crash();
-        if crashes {
-            self.leading.retain(|node, _| !step.hit.contains(node));
-            self.overlap(step.at);
-            self.transactions.crash(step.hit, step.at);
-        }
-        let Some((epoch, leader)) = self.leader else { return };
-        let leads = crashes || nodes.role(leader.0).is_some_and(|(role, _)| role == Role::Leader);
-        if !leads || !step.hit.contains(&leader) {
-            return;
-        }
-        let away = Away::new(leader, epoch, step.at);
-        match step.kind {
-            FaultKind::Pause => self.stilled = Some(away),
-            FaultKind::Cut | FaultKind::OneWayCut => self.cut_off = Some(away),
-            _ if crashes => {
-                // A leader that was paused until it crashed has been lost since the pause.
-                let stood_still = self.stilled.filter(|away| away.lasts() && away.node == leader);
-                self.lose(stood_still.map_or(step.at, |away| away.since), epoch);
-            }
-            _ => {}
-        }
+        self.note_fault(nodes, step);
     }
 }

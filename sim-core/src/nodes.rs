@@ -27,23 +27,24 @@ pub(crate) struct Alarm<T> {
     /// When its entry in the queue is due; `NEVER` if it has none.
     pub queued: Time,
     /// It has expired and waits in the inbox of a busy node. Replacing or cancelling the timer resets this.
-    pub ringing: bool,
+    pub expired: bool,
 }
 
-/// An entry in the list of effects that wait for a sync.
-#[derive(Clone, Debug)]
-pub(crate) enum Held<P: Process> {
-    Effect(Effect<P>),
-    /// The effects that follow wait until this many writes are on disk.
-    Until(u64),
+/// The held effects from the index `first` on wait until this many writes are on disk.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Barrier {
+    pub first: usize,
+    pub written: u64,
 }
 
 /// The state that a node needs only if it writes to disk, queues events, or has a fault.
 #[derive(Clone, Debug)]
-pub(crate) struct Rare<P: Process> {
+pub(crate) struct NodeExtras<P: Process> {
     pub disk: Disk<P::Record>,
     pub clock: Clock,
-    pub held: VecDeque<Held<P>>,
+    /// Effects that wait for a sync.
+    pub held: Vec<Effect<P>>,
+    pub barriers: Vec<Barrier>,
     pub inbox: VecDeque<(u64, Event<P>)>,
     /// Whether the queue contains an event that wakes the node for its inbox.
     pub waking: bool,
@@ -51,16 +52,19 @@ pub(crate) struct Rare<P: Process> {
     pub slow: u32,
 }
 
-impl<P: Process> Default for Rare<P> {
-    fn default() -> Self {
-        Rare {
+impl<P: Process> NodeExtras<P> {
+    #[cold]
+    #[inline(never)]
+    pub fn new() -> Box<Self> {
+        Box::new(NodeExtras {
             disk: Disk::default(),
             clock: Clock::default(),
-            held: VecDeque::new(),
+            held: Vec::new(),
+            barriers: Vec::new(),
             inbox: VecDeque::new(),
             waking: false,
             slow: 1,
-        }
+        })
     }
 }
 
@@ -80,7 +84,7 @@ pub(crate) struct Node<P: Process> {
     pub paused: u16,
     /// The number of its starts and crashes. Events that belong to an earlier life are void.
     pub life: u32,
-    pub rare: Option<Box<Rare<P>>>,
+    pub extras: Option<Box<NodeExtras<P>>>,
 }
 
 impl<P: Process> Node<P> {
@@ -94,16 +98,33 @@ impl<P: Process> Node<P> {
             lies: false,
             paused: 0,
             life: 0,
-            rare: None,
+            extras: None,
         }
     }
+    /// A copy without timers and inbox.
+    #[inline(never)]
+    pub fn copy(&self, with_process: bool) -> Self {
+        let process = if with_process { self.process.clone() } else { None };
+        let extras = self.extras.as_deref().map(|extras| {
+            Box::new(NodeExtras {
+                disk: extras.disk.clone(),
+                clock: extras.clock.clone(),
+                held: extras.held.clone(),
+                barriers: extras.barriers.clone(),
+                inbox: VecDeque::new(),
+                waking: false,
+                slow: extras.slow,
+            })
+        });
+        Node { process, timers: SmallVec::new(), extras, ..*self }
+    }
     #[inline]
-    pub fn rare(&mut self) -> &mut Rare<P> {
-        self.rare.get_or_insert_default()
+    pub fn extras(&mut self) -> &mut NodeExtras<P> {
+        self.extras.get_or_insert_with(NodeExtras::new)
     }
     #[inline]
     pub fn is_holding(&self) -> bool {
-        self.rare.as_ref().is_some_and(|rare| !rare.held.is_empty())
+        self.extras.as_ref().is_some_and(|extras| !extras.barriers.is_empty())
     }
 }
 
@@ -118,7 +139,11 @@ pub struct Nodes<P: Process> {
 
 impl<P: Process> Nodes<P> {
     pub(crate) fn new(count: u32) -> Self {
-        Nodes { list: (0..count).map(|_| Node::new()).collect(), copies: Vec::new() }
+        let mut list = Vec::with_capacity(count as usize);
+        for _ in 0..count {
+            list.push(Node::new());
+        }
+        Nodes { list, copies: Vec::new() }
     }
 
     /// The number of nodes, without copies.
@@ -155,14 +180,14 @@ impl<P: Process> Nodes<P> {
     }
     /// The records that a machine's disk would still have after a crash, file by file.
     pub fn durable(&self, machine: Machine) -> impl DoubleEndedIterator<Item = &P::Record> + Clone {
-        let rare = self.list[machine as usize].rare.as_ref();
-        rare.into_iter().flat_map(|rare| rare.disk.readable())
+        let extras = self.list[machine as usize].extras.as_ref();
+        extras.into_iter().flat_map(|extras| extras.disk.readable())
     }
     /// The time of a machine's monotonic clock at a true time.
     #[inline]
     pub fn clock(&self, machine: Machine, at: Time) -> Time {
-        let rare = self.list[machine as usize].rare.as_ref();
-        rare.map_or(at, |rare| rare.clock.now(at))
+        let extras = self.list[machine as usize].extras.as_ref();
+        extras.map_or(at, |extras| extras.clock.now(at))
     }
     /// The role that a live machine claimed last, with its epoch.
     pub fn role(&self, machine: Machine) -> Option<(Role, u64)> {
@@ -171,10 +196,7 @@ impl<P: Process> Nodes<P> {
     }
     /// The live node that claims this role. If there are several, the one with the highest epoch.
     pub fn the(&self, role: Role) -> Option<NodeId> {
-        let nodes = self.list[..self.len()].iter().enumerate();
-        let live = nodes.filter(|(_, node)| node.process.is_some());
-        let claimants = live.filter(|(_, node)| node.role == role);
-        claimants.max_by_key(|(_, node)| node.epoch).map(|(i, _)| NodeId(i as u32))
+        (self as &dyn Roster).the(role)
     }
     /// The live node that leads, according to the claims.
     pub fn leader(&self) -> Option<NodeId> {
@@ -187,5 +209,42 @@ impl<P: Process> Nodes<P> {
             None => NodeId(machine),
             Some(copy) => self.copies[copy],
         }
+    }
+}
+
+/// The nodes without their protocol's type. Code that takes `&dyn Roster` is compiled once.
+pub(crate) trait Roster {
+    fn len(&self) -> usize;
+    fn identity(&self, machine: Machine) -> NodeId;
+    fn role(&self, machine: Machine) -> Option<(Role, u64)>;
+    fn has_records(&self, machine: Machine) -> bool;
+    fn life(&self, node: NodeId) -> u32;
+}
+
+impl dyn Roster + '_ {
+    /// See [`Nodes::the`].
+    pub fn the(&self, role: Role) -> Option<NodeId> {
+        let roles = (0..self.len() as Machine).filter_map(|node| Some((self.role(node)?, node)));
+        let claimants = roles.filter(|((claimed, _), _)| *claimed == role);
+        claimants.max_by_key(|((_, epoch), _)| *epoch).map(|(_, node)| NodeId(node))
+    }
+}
+
+impl<P: Process> Roster for Nodes<P> {
+    fn len(&self) -> usize {
+        self.len()
+    }
+    fn identity(&self, machine: Machine) -> NodeId {
+        self.identity(machine)
+    }
+    fn role(&self, machine: Machine) -> Option<(Role, u64)> {
+        self.role(machine)
+    }
+    fn has_records(&self, machine: Machine) -> bool {
+        let extras = self.list[machine as usize].extras.as_ref();
+        extras.is_some_and(|extras| !extras.disk.read().is_empty())
+    }
+    fn life(&self, node: NodeId) -> u32 {
+        if node.is_client() { 0 } else { self.list[node.index()].life }
     }
 }

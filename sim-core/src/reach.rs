@@ -14,13 +14,14 @@ pub use results::reached::{Reached, event_name};
 use crate::drive::replay::stable_hash;
 use crate::fact::Fact;
 use crate::fault::Role;
-use crate::nodes::Nodes;
+use crate::nodes::{Nodes, Roster};
 use crate::observe::{Cause, FaultPhase, FaultStep, Observer, Step};
 use crate::process::Process;
 use results::reached::OWN_EVENTS;
 
 /// The number of different events.
 const EVENTS: usize = Fact::EVENTS.len() + OWN_EVENTS.len();
+const _: () = assert!(EVENTS < 256, "stored results number the events with one byte");
 const BOOTS: u8 = Fact::EVENTS.len() as u8;
 const STRUCK: u8 = BOOTS + 1;
 /// Number of transactions that are followed at the same time. The last digits of their numbers distinguish them.
@@ -30,7 +31,7 @@ const CHAINS: usize = 64;
 #[derive(Clone, Debug)]
 pub struct Reach {
     met: Box<[u64; 1_024]>,
-    transitions: [u32; EVENTS],
+    transitions: Box<[[bool; EVENTS]; EVENTS]>,
     /// The last event of each machine.
     last: Vec<u8>,
     /// The last event of each transaction that is followed.
@@ -45,7 +46,7 @@ impl Default for Reach {
     fn default() -> Self {
         Reach {
             met: Box::new([0; 1_024]),
-            transitions: [0; EVENTS],
+            transitions: Box::new([[false; EVENTS]; EVENTS]),
             last: Vec::new(),
             chains: [0; CHAINS],
             faults: [0; 2],
@@ -60,8 +61,7 @@ impl Reach {
         let bits = |word: usize| (0..64).filter(move |bit| self.met[word] >> bit & 1 == 1);
         let states =
             (0..1_024).flat_map(|word| bits(word).map(move |bit| (word * 64 + bit) as u16));
-        let after =
-            |from: usize| (0..EVENTS).filter(move |to| self.transitions[from] >> to & 1 == 1);
+        let after = |from: usize| (0..EVENTS).filter(move |to| self.transitions[from][*to]);
         let transitions =
             (0..EVENTS).flat_map(|from| after(from).map(move |to| (from as u8, to as u8)));
         Reached { states: states.collect(), transitions: transitions.collect() }
@@ -81,9 +81,9 @@ impl Reach {
         &mut self.last[machine]
     }
 
-    fn event<P: Process>(&mut self, nodes: &Nodes<P>, machine: u32, event: u8) {
+    fn event(&mut self, nodes: &dyn Roster, machine: u32, event: u8) {
         let before = std::mem::replace(self.last_of(machine), event);
-        self.transitions[usize::from(before)] |= 1 << event;
+        self.transitions[usize::from(before)][usize::from(event)] = true;
         let role = nodes.role(machine).map_or(3, |(role, _)| role as u64);
         let pair = u64::from(before) << 8 | u64::from(event);
         self.meet((1, pair << 8 | role, self.together));
@@ -91,9 +91,53 @@ impl Reach {
         self.meet((2, faults, u64::from(event) << 2 | role));
     }
 
+    fn message(&mut self, nodes: &dyn Roster, from: u32, to: u32, kind: usize) {
+        let role = |node: u32| nodes.role(node).map_or(3, |(role, _)| role as u64);
+        let (to, from) = (role(to), role(from));
+        let about = (kind as u64) << 8 | to << 4 | from;
+        self.meet((4, about, self.together));
+    }
+
+    fn fact(&mut self, nodes: &dyn Roster, machine: u32, fact: &Fact) {
+        let event = fact.event() as u8;
+        if matches!(fact, Fact::Leads { .. } | Fact::Campaigns { .. } | Fact::Follows { .. }) {
+            self.look_at_all(nodes);
+        }
+        if let Some(transaction) = transaction(fact) {
+            let place = transaction as usize % CHAINS;
+            let before = std::mem::replace(&mut self.chains[place], event + 1);
+            let says = match fact {
+                Fact::Votes { yes, .. } => u64::from(*yes),
+                Fact::Concludes { commits, .. } => u64::from(*commits),
+                Fact::Does { step, .. } | Fact::Undoes { step, .. } => u64::from(*step),
+                Fact::Declines { step, .. } => u64::from(*step),
+                _ => 0,
+            };
+            self.meet((5, u64::from(before) << 8 | u64::from(event), says));
+        }
+        self.event(nodes, machine, event);
+    }
+
+    fn note_fault(&mut self, nodes: &dyn Roster, step: &FaultStep<'_>) {
+        let phase = match step.phase {
+            FaultPhase::Strikes => 1,
+            FaultPhase::Heals => 2,
+            FaultPhase::Idle => return,
+        };
+        self.look_at_all(nodes);
+        let fault = step.kind as u8 * 2 + phase;
+        self.faults = [self.faults[1], fault];
+        self.meet((6, u64::from(fault), self.together));
+        for node in step.hit.iter().filter(|node| !node.is_client()) {
+            let last = std::mem::replace(self.last_of(node.0), STRUCK);
+            self.transitions[usize::from(last)][usize::from(STRUCK)] = true;
+            self.meet((7, u64::from(fault), u64::from(last)));
+        }
+    }
+
     /// Summarizes all nodes: how many lead, whether any is a candidate, how many are down, and whether any has an
     /// old epoch. The summary does not depend on which nodes these are, nor on the size of the cluster.
-    fn look_at_all<P: Process>(&mut self, nodes: &Nodes<P>) {
+    fn look_at_all(&mut self, nodes: &dyn Roster) {
         let (mut leaders, mut candidates, mut down, mut newest) = (0_u64, 0_u64, 0_u64, 0);
         for node in 0..nodes.len() as u32 {
             match nodes.role(node) {
@@ -139,49 +183,17 @@ impl<P: Process> Observer<P> for Reach {
                 self.event(nodes, step.machine, BOOTS);
             }
             Cause::Message { from, message } => {
-                let role = |node: u32| nodes.role(node).map_or(3, |(role, _)| role as u64);
-                let (to, from) = (role(step.machine), role(from.0));
-                let about = (P::kind(message) as u64) << 8 | to << 4 | from;
-                self.meet((4, about, self.together));
+                self.message(nodes, from.0, step.machine, P::kind(message));
             }
             _ => {}
         }
         for fact in step.facts() {
-            let event = fact.event() as u8;
-            if matches!(fact, Fact::Leads { .. } | Fact::Campaigns { .. } | Fact::Follows { .. }) {
-                self.look_at_all(nodes);
-            }
-            if let Some(transaction) = transaction(fact) {
-                let place = transaction as usize % CHAINS;
-                let before = std::mem::replace(&mut self.chains[place], event + 1);
-                let says = match fact {
-                    Fact::Votes { yes, .. } => u64::from(*yes),
-                    Fact::Concludes { commits, .. } => u64::from(*commits),
-                    Fact::Does { step, .. } | Fact::Undoes { step, .. } => u64::from(*step),
-                    Fact::Declines { step, .. } => u64::from(*step),
-                    _ => 0,
-                };
-                self.meet((5, u64::from(before) << 8 | u64::from(event), says));
-            }
-            self.event(nodes, step.machine, event);
+            self.fact(nodes, step.machine, fact);
         }
     }
 
     fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
-        let phase = match step.phase {
-            FaultPhase::Strikes => 1,
-            FaultPhase::Heals => 2,
-            FaultPhase::Idle => return,
-        };
-        self.look_at_all(nodes);
-        let fault = step.kind as u8 * 2 + phase;
-        self.faults = [self.faults[1], fault];
-        self.meet((6, u64::from(fault), self.together));
-        for node in step.hit.iter().filter(|node| !node.is_client()) {
-            let last = std::mem::replace(self.last_of(node.0), STRUCK);
-            self.transitions[usize::from(last)] |= 1 << STRUCK;
-            self.meet((7, u64::from(fault), u64::from(last)));
-        }
+        self.note_fault(nodes, step);
     }
 }
 

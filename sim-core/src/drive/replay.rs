@@ -121,6 +121,12 @@ impl Digest {
         }
     }
 
+    fn add_fault(&mut self, step: &FaultStep<'_>) {
+        let fold = &mut self.fold;
+        add(&(step.at, step.id, step.kind, step.phase as u8, step.hit), fold);
+        self.pass(step.number);
+    }
+
     #[cold]
     fn mark(&mut self, number: u64) {
         self.waypoints.push((number, self.fold.finish()));
@@ -137,7 +143,7 @@ impl Digest {
 }
 
 impl<P: Process> Observer<P> for Digest {
-    #[inline]
+    #[inline(never)]
     fn observe(&mut self, _: &Nodes<P>, step: &Step<'_, P>) {
         let fold = &mut self.fold;
         // The number of the event identifies the cause of the step. A start has none.
@@ -158,9 +164,7 @@ impl<P: Process> Observer<P> for Digest {
         self.pass(step.number);
     }
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
-        let fold = &mut self.fold;
-        add(&(step.at, step.id, step.kind, step.phase as u8, step.hit), fold);
-        self.pass(step.number);
+        self.add_fault(step);
     }
     fn lost(&mut self, lost: &Lost) {
         self.fold.write_u64(lost.event << 3 | lost.why as u64);

@@ -15,7 +15,6 @@ pub(super) struct Handled {
 
 impl Handled {
     /// Counts a message for its sender and its receivers.
-    #[inline]
     pub fn carry(&mut self, from: NodeId, to: Target, nodes: usize) {
         if self.counts.len() < nodes {
             self.counts.resize(nodes, 0);

@@ -1,5 +1,6 @@
 //! Changes that a script makes to a world at once, without a fault plan.
 
+use super::faults::Observed;
 use super::{Event, World};
 use crate::fault::{About, DiskLoss, Fault, FaultId, FaultKind, Lie, Sides, Target};
 use crate::network::LinkFault;
@@ -19,23 +20,23 @@ impl<P: Process> World<P> {
         &mut self,
         node: NodeId,
         request: Request<P::Service>,
-        watch: &mut impl Observer<P>,
+        observer: &mut impl Observer<P>,
     ) {
-        self.made += 1;
-        let made = self.made;
+        self.env.event_id += 1;
+        let event_id = self.env.event_id;
         let event = Event::Request { to: node.0, request, spoiled: Spoiled::default() };
-        self.arrive(node.0, made, event, watch);
+        self.arrive(node.0, event_id, event, observer);
     }
 
     /// Crashes a node, if it is up.
-    pub fn crash_now(&mut self, node: NodeId, disk: DiskLoss, watch: &mut impl Observer<P>) {
+    pub fn crash_now(&mut self, node: NodeId, disk: DiskLoss, observer: &mut impl Observer<P>) {
         let fault = Fault::Crash { nodes: vec![Target::Node(node)], disk };
-        self.by_hand(&fault, vec![vec![node]], watch);
+        self.by_hand(&fault, vec![vec![node]], observer);
     }
 
     /// Starts a node from its disk.
-    pub fn boot_now(&mut self, node: NodeId, watch: &mut impl Observer<P>) {
-        self.boot(node.0, watch);
+    pub fn boot_now(&mut self, node: NodeId, observer: &mut impl Observer<P>) {
+        self.boot(node.0, observer);
     }
 
     /// Makes the wall clock of a node jump.
@@ -44,15 +45,15 @@ impl<P: Process> World<P> {
         node: NodeId,
         by: Span,
         back: bool,
-        watch: &mut impl Observer<P>,
+        observer: &mut impl Observer<P>,
     ) {
         let fault = Fault::ClockJump { nodes: vec![Target::Node(node)], by, back };
-        self.by_hand(&fault, vec![vec![node]], watch);
+        self.by_hand(&fault, vec![vec![node]], observer);
     }
 
     /// Duplicates a message that is on its way. Returns false if there is no such event.
     pub fn double(&mut self, number: u64) -> bool {
-        let found = self.queue.iter().find(|(_, made, _)| *made == number);
+        let found = self.queue.iter().find(|(_, event_id, _)| *event_id == number);
         let Some((at, event)) = found.map(|(at, _, event)| (at, event.clone())) else {
             return false;
         };
@@ -61,16 +62,22 @@ impl<P: Process> World<P> {
     }
 
     /// Makes a node Byzantine from now on, in its messages to these nodes, or to all if the list is empty.
-    pub fn lie_now(&mut self, node: NodeId, lie: Lie, to: &[NodeId], watch: &mut impl Observer<P>) {
+    pub fn lie_now(
+        &mut self,
+        node: NodeId,
+        lie: Lie,
+        to: &[NodeId],
+        observer: &mut impl Observer<P>,
+    ) {
         let to = to.iter().copied().map(Target::Node).collect();
         let about = About { to, kinds: Vec::new(), rate: Chance::ALWAYS };
         let fault = Fault::Lie { nodes: vec![Target::Node(node)], lie, about };
-        self.by_hand(&fault, vec![vec![node]], watch);
+        self.by_hand(&fault, vec![vec![node]], observer);
     }
 
     /// Ends all Byzantine behaviour.
     pub fn honest_now(&mut self) {
-        self.end_every_lie();
+        self.env.liars.behaviours.clear();
     }
 
     /// Cuts the links between groups of nodes. If `one_way`, only those from the first group to the others.
@@ -78,24 +85,25 @@ impl<P: Process> World<P> {
         &mut self,
         groups: Vec<Vec<NodeId>>,
         one_way: bool,
-        watch: &mut impl Observer<P>,
+        observer: &mut impl Observer<P>,
     ) {
         let fault = Fault::Cut { sides: Sides { groups: Vec::new(), one_way } };
-        self.by_hand(&fault, groups, watch);
+        self.by_hand(&fault, groups, observer);
     }
 
     /// Heals all cuts.
-    pub fn heal_every_cut(&mut self, watch: &mut impl Observer<P>) {
-        self.network.remove_faults(|fault| matches!(fault, LinkFault::Cut));
-        self.send_stalled(watch);
+    pub fn heal_every_cut(&mut self, observer: &mut impl Observer<P>) {
+        self.env.network.remove_faults(|fault| matches!(fault, LinkFault::Cut));
+        let mut world = Observed(self, observer);
+        world.cluster().send_stalled();
         let id = FaultId::default();
-        self.report_fault(id, FaultKind::Cut, FaultPhase::Heals, &[], "healed: all cuts", watch);
+        world.cluster().report(id, FaultKind::Cut, FaultPhase::Heals, &[], "healed: all cuts");
     }
 
     /// Whether an event belongs to a timer that is still set. Timers can leave old entries in the queue.
     pub fn is_live_timer(&self, number: u64) -> bool {
-        self.queue.iter().any(|(at, made, event)| match event {
-            Event::Timer { node, timer } if made == number => {
+        self.queue.iter().any(|(at, event_id, event)| match event {
+            Event::Timer { node, timer } if event_id == number => {
                 let alarms = &self.nodes.list[*node as usize].timers;
                 alarms.iter().any(|alarm| {
                     alarm.timer == *timer
@@ -108,9 +116,9 @@ impl<P: Process> World<P> {
     }
 
     /// Makes a timer expire now, whatever time it is set for.
-    pub fn ring_now(&mut self, number: u64, watch: &mut impl Observer<P>) -> bool {
-        let found = self.queue.iter().find_map(|(_, made, event)| match event {
-            Event::Timer { node, timer } if made == number => Some((*node, *timer)),
+    pub fn ring_now(&mut self, number: u64, observer: &mut impl Observer<P>) -> bool {
+        let found = self.queue.iter().find_map(|(_, event_id, event)| match event {
+            Event::Timer { node, timer } if event_id == number => Some((*node, *timer)),
             _ => None,
         });
         let Some((node, timer)) = found else { return false };
@@ -120,27 +128,16 @@ impl<P: Process> World<P> {
         };
         alarm.deadline = crate::time::Time::NEVER;
         alarm.queued = crate::time::Time::NEVER;
-        alarm.ringing = true;
-        self.queue.retain(|made, _| made != number);
-        self.arrive(node, number, Event::Timer { node, timer }, watch);
+        alarm.expired = true;
+        self.queue.retain(&mut |event_id, _| event_id != number);
+        self.arrive(node, number, Event::Timer { node, timer }, observer);
         true
     }
 
-    fn by_hand(&mut self, fault: &Fault, hit: Vec<Vec<NodeId>>, watch: &mut dyn Observer<P>) {
-        let number = BY_HAND + self.steps;
+    fn by_hand(&mut self, fault: &Fault, hit: Vec<Vec<NodeId>>, observer: &mut dyn Observer<P>) {
+        let number = BY_HAND + self.env.steps;
         let mut rng = Rng::named(number, 0);
-        let all: Vec<NodeId> = hit.iter().flatten().copied().collect();
-        self.lose_inboxes(fault, &all, watch);
-        self.inflict(fault, number, &hit, &all, &mut rng);
-        let words = crate::fault::words(fault, &hit);
-        self.report_fault(
-            FaultId::default(),
-            fault.kind(),
-            FaultPhase::Strikes,
-            &all,
-            &words,
-            watch,
-        );
-        self.break_streams(fault, &all, watch);
+        let id = (FaultId::default(), number);
+        Observed(self, observer).cluster().inject(id, fault, &hit, &hit.concat(), &mut rng);
     }
 }

@@ -1,11 +1,12 @@
 //! Carries out the effects that nodes request: the sync barrier, timers and messages.
 
-use super::{Event, Stalled, World};
+use super::{Event, Stalled, World, copy};
 use crate::context::{Context, Effect, Kinds, Target};
 use crate::fact::Fact;
 use crate::fault::Role;
+use crate::injection::Pattern;
 use crate::network::{Fate, Sent};
-use crate::nodes::{Alarm, Held};
+use crate::nodes::{Alarm, Barrier, NodeExtras};
 use crate::observe::{Cause, Lost, Machine, Observer, Step};
 use crate::process::{NodeId, Process};
 use crate::settings::Transport;
@@ -21,22 +22,15 @@ impl<P: Process> World<P> {
         event: u64,
         cause: Cause<'_, P>,
         leaves: Time,
-        watch: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
-        std::mem::swap(&mut ctx.rng, &mut self.node_streams[machine as usize]);
-        let effects = &mut ctx.effects;
-        let mut kinds = Kinds::of(effects);
-        if kinds.any_of(Kinds::SYNCS) || self.nodes.list[machine as usize].is_holding() {
-            self.hold(machine, effects);
-            kinds = Kinds::of(effects);
-        }
-        self.release(machine, event, cause, leaves, effects, kinds, watch);
+        std::mem::swap(&mut ctx.rng, &mut self.env.node_streams[machine as usize]);
+        self.release(machine, event, cause, leaves, &mut ctx.effects, observer);
         self.context = Some(ctx);
     }
 
-    /// Shows a step to the observers and carries out its effects.
-    #[inline(always)]
-    #[allow(clippy::too_many_arguments)]
+    /// Shows a step to the observers and carries out those of its effects that need not wait for a sync.
+    #[inline(never)]
     fn release(
         &mut self,
         machine: Machine,
@@ -44,60 +38,73 @@ impl<P: Process> World<P> {
         cause: Cause<'_, P>,
         leaves: Time,
         effects: &mut Vec<Effect<P>>,
-        kinds: Kinds,
-        watch: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
-        if self.strikes.is_waiting() && self.strikes_before_effects(machine, &cause, effects, watch)
+        let mut kinds = Kinds::of(effects);
+        let waits = kinds.any_of(Kinds::SYNCS) || self.nodes.list[machine as usize].is_holding();
+        if waits && !matches!(cause, Cause::Synced) {
+            self.hold(machine, effects);
+            kinds = Kinds::of(effects);
+        }
+        let count = |pattern| match pattern {
+            Pattern::Receives(_) => 0,
+            _ => pattern.count(&cause, effects),
+        };
+        if self.env.faults.is_waiting()
+            && self.start_faults_before(machine, &count, observer)
+            && self.nodes.process(machine).is_none()
         {
+            // The node crashed before its effects left it.
             return effects.clear();
         }
-        self.steps += 1;
+        self.env.steps += 1;
         if kinds.any_of(Kinds::CLAIMS) {
             self.update_roles(machine, effects);
         }
         let step = Step {
-            at: self.now,
-            number: self.steps,
+            at: self.env.now,
+            number: self.env.steps,
             event,
-            next_event: self.made + 1,
+            next_event: self.env.event_id + 1,
             node: self.nodes.identity(machine),
             machine,
             cause,
             effects,
             kinds,
         };
-        watch.observe(&self.nodes, &step);
-        if self.strikes.is_waiting() {
-            self.note_moments(&step.cause, machine, effects);
+        observer.observe(&self.nodes, &step);
+        if self.env.faults.is_waiting() {
+            let count = |pattern: Pattern| pattern.count(&step.cause, effects);
+            let due = self.env.faults.triggered_by_node(&self.nodes, machine, false, &count);
+            self.schedule_faults(due);
         }
-        for effect in effects.drain(..) {
-            match effect {
-                Effect::Send { to: Target::One(to), message } => {
-                    self.send(machine, to, message, leaves, watch);
-                }
-                effect => self.apply(machine, effect, leaves, watch),
+        if !effects.is_empty() {
+            for effect in effects.drain(..) {
+                self.apply(machine, effect, leaves, observer);
             }
         }
     }
 
     /// Sends a message to one node. The usual case is short: all nodes are honest, and only the delay is random.
-    #[inline(always)]
+    #[inline(never)]
     fn send(
         &mut self,
         machine: Machine,
         to: NodeId,
         message: P::Message,
         leaves: Time,
-        watch: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
+        if !self.env.liars.is_empty() {
+            return self.send_among_liars(machine, to, message, leaves, observer);
+        }
         let from = self.nodes.identity(machine);
-        let (source, target) = (self.network.address(from), self.network.address(to));
-        if self.liars.is_empty()
-            && let Some(at) = self.network.arrival(source, target, leaves)
-        {
+        let (source, target) = (self.env.network.address(from), self.env.network.address(to));
+        if let Some(at) = self.env.network.arrival(source, target, leaves) {
             return self.push(at, Event::Message { from, to: to.0, message });
         }
-        self.carry(machine, to, message, leaves, watch);
+        let size = P::size(&message);
+        self.transmit(from, to, Event::Message { from, to: to.0, message }, size, leaves, observer);
     }
 
     /// Updates the roles from the claims of a step, before observers and faults read them.
@@ -113,7 +120,7 @@ impl<P: Process> World<P> {
             };
             let node = &mut self.nodes.list[machine as usize];
             (node.role, node.epoch) = (role, epoch);
-            self.strikes.roles_changed();
+            self.env.faults.roles_changed = true;
         }
     }
 
@@ -122,44 +129,48 @@ impl<P: Process> World<P> {
     fn hold(&mut self, machine: Machine, effects: &mut Vec<Effect<P>>) {
         let mut now = std::mem::take(&mut self.spare);
         let node = &mut self.nodes.list[machine as usize];
-        let (process, rare) = (&node.process, node.rare.get_or_insert_default());
-        let mut written = rare.disk.written();
+        let (process, extras) = (&node.process, node.extras.get_or_insert_with(NodeExtras::new));
+        let mut written = extras.disk.written();
         let goes_ahead = |message: &P::Message| {
             process.as_ref().is_some_and(|process| process.goes_ahead_of_disk(message))
         };
         for effect in effects.drain(..) {
-            match effect {
+            let may_wait = match &effect {
                 Effect::Sync => {
-                    if written > rare.disk.acknowledged() {
-                        rare.held.push_back(Held::Until(written));
+                    if written > extras.disk.acknowledged() {
+                        extras.barriers.push(Barrier { first: extras.held.len(), written });
                     }
-                    now.push(effect);
+                    false
                 }
                 Effect::Append { .. } | Effect::Rewrite { .. } => {
                     written += 1;
-                    now.push(effect);
+                    false
                 }
-                Effect::SetTimer { .. } | Effect::CancelTimer { .. } => now.push(effect),
+                Effect::SetTimer { .. } | Effect::CancelTimer { .. } => false,
                 // The write of the operation may survive a crash before the sync ends.
-                Effect::Propose { .. } => now.push(effect),
-                effect if rare.held.is_empty() => now.push(effect),
-                Effect::Send { ref message, .. } if goes_ahead(message) => now.push(effect),
-                effect => rare.held.push_back(Held::Effect(effect)),
-            }
+                Effect::Propose { .. } => false,
+                Effect::Send { message, .. } => !goes_ahead(message),
+                Effect::Reply { .. } | Effect::Claim(_) => true,
+            };
+            let waits = may_wait && !extras.barriers.is_empty();
+            let list = if waits { &mut extras.held } else { &mut now };
+            list.push(effect);
         }
         self.spare = std::mem::replace(effects, now);
     }
 
+    #[inline(never)]
     pub(super) fn start_sync(&mut self, machine: Machine) {
-        let rare = self.nodes.list[machine as usize].rare();
-        let Some(sync) = rare.disk.begin_sync() else { return };
-        let takes = if rare.disk.lying > 0 {
+        let extras = self.nodes.list[machine as usize].extras();
+        let Some(sync) = extras.disk.begin_sync() else { return };
+        let takes = if extras.disk.faults.lying > 0 {
             Span::micros(1)
         } else {
-            let cost = self.settings.costs.sync.draw(&mut self.disk_streams[machine as usize]);
-            cost * u64::from(rare.disk.slow)
+            let cost =
+                self.env.settings.costs.sync.draw(&mut self.env.disk_streams[machine as usize]);
+            cost * u64::from(extras.disk.faults.slow)
         };
-        let at = self.now + takes;
+        let at = self.env.now + takes;
         self.push(at, Event::Synced { node: machine, sync });
     }
 
@@ -169,21 +180,21 @@ impl<P: Process> World<P> {
         machine: Machine,
         sync: u64,
         event: u64,
-        watch: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
         let node = &mut self.nodes.list[machine as usize];
         let (life, is_paused) = (node.life, node.paused > 0);
-        let rare = node.rare();
-        if !rare.disk.is_under_way(sync) {
+        let extras = node.extras();
+        if !extras.disk.is_under_way(sync) {
             return;
         }
-        rare.disk.end_sync();
+        extras.disk.end_sync();
         if is_paused {
             // The disk has finished, but the process notices this only when it continues.
-            rare.inbox.push_back((event, Event::Released { node: machine }));
+            extras.inbox.push_back((event, Event::Released { node: machine }));
             return;
         }
-        self.release_held(machine, life, event, watch);
+        self.release_held(machine, life, event, observer);
     }
 
     /// Carries out the effects that waited for writes which are now on disk.
@@ -192,75 +203,69 @@ impl<P: Process> World<P> {
         machine: Machine,
         life: u32,
         event: u64,
-        watch: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
-        let rare = self.nodes.list[machine as usize].rare();
+        let extras = self.nodes.list[machine as usize].extras();
         let mut now = std::mem::take(&mut self.spare);
-        while let Some(held) = rare.held.pop_front() {
-            match held {
-                Held::Until(written) if written > rare.disk.acknowledged() => {
-                    rare.held.push_front(held);
-                    break;
-                }
-                Held::Until(_) => {}
-                Held::Effect(effect) => now.push(effect),
-            }
+        match lift_barriers(&mut extras.barriers, extras.disk.acknowledged()) {
+            None => std::mem::swap(&mut now, &mut extras.held),
+            Some(free) => extras.held.drain(..free).for_each(|effect| now.push(effect)),
         }
-        let waits = !rare.held.is_empty();
-        if now.is_empty() {
-            self.spare = now;
-        } else {
-            let kinds = Kinds::of(&now);
-            self.release(machine, event, Cause::Synced, self.now, &mut now, kinds, watch);
-            self.spare = now;
+        let waits = !extras.barriers.is_empty();
+        if !now.is_empty() {
+            self.release(machine, event, Cause::Synced, self.env.now, &mut now, observer);
         }
+        self.spare = now;
         if waits && self.nodes.list[machine as usize].life == life {
             self.start_sync(machine);
         }
     }
 
-    #[inline]
+    #[inline(always)]
     fn apply(
         &mut self,
         machine: Machine,
         effect: Effect<P>,
         leaves: Time,
-        watch: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
         match effect {
             Effect::Send { to: Target::One(to), message } => {
-                self.send(machine, to, message, leaves, watch);
+                self.send(machine, to, message, leaves, observer);
             }
             Effect::Send { to: Target::Peers, message } => {
-                self.broadcast(machine, message, leaves, watch);
+                self.broadcast(machine, message, leaves, observer);
             }
             // Requests of a script have no client in the world.
             Effect::Reply { id, .. } if id.client.index() >= self.clients.len() => {}
-            Effect::Reply { id, answer } if !self.liars.is_empty() => {
-                self.answer_among_liars(machine, id, answer, leaves, watch);
-            }
-            Effect::Reply { id, answer } => {
+            Effect::Reply { id, mut answer } => {
+                let mut leaves = leaves;
+                if !self.env.liars.is_empty()
+                    && !self.alter_answer(machine, id, &mut answer, &mut leaves)
+                {
+                    return;
+                }
                 let from = self.nodes.identity(machine);
                 let event = Event::Answer { client: id.client.index() as u32, from, id, answer };
-                self.transmit(from, id.client, event, 64, leaves, watch);
+                self.transmit(from, id.client, event, 64, leaves, observer);
             }
             Effect::SetTimer { timer, after } => {
-                let rare = self.nodes.list[machine as usize].rare.as_ref();
-                let after = rare.map_or(after, |rare| rare.clock.true_span(after));
+                let extras = self.nodes.list[machine as usize].extras.as_ref();
+                let after = extras.map_or(after, |extras| extras.clock.true_span(after));
                 self.set_timer(machine, timer, leaves + after);
             }
             Effect::CancelTimer { timer } => {
                 let timers = &mut self.nodes.list[machine as usize].timers;
                 if let Some(alarm) = timers.iter_mut().find(|alarm| alarm.timer == timer) {
                     alarm.deadline = Time::NEVER;
-                    alarm.ringing = false;
+                    alarm.expired = false;
                 }
             }
             Effect::Append { file, record } => {
-                self.nodes.list[machine as usize].rare().disk.append(file, record);
+                self.nodes.list[machine as usize].extras().disk.append(file, record);
             }
             Effect::Rewrite { file, records } => {
-                self.nodes.list[machine as usize].rare().disk.rewrite(file, records);
+                self.nodes.list[machine as usize].extras().disk.rewrite(file, records);
             }
             Effect::Sync => self.start_sync(machine),
             Effect::Claim(_) | Effect::Propose { .. } => {}
@@ -276,22 +281,22 @@ impl<P: Process> World<P> {
                     return;
                 }
             }
-            None => timers.push(Alarm { timer, deadline: at, queued: at, ringing: false }),
+            None => timers.push(Alarm { timer, deadline: at, queued: at, expired: false }),
         }
         self.push(at, Event::Timer { node, timer });
     }
 
     /// Whether a timer expires, now that its entry in the queue is due.
     #[inline]
-    pub(super) fn rings(&mut self, node: Machine, timer: P::Timer, at: Time) -> bool {
+    pub(super) fn expire_timer(&mut self, node: Machine, timer: P::Timer, at: Time) -> bool {
         let timers = &mut self.nodes.list[node as usize].timers;
         let Some(alarm) = timers.iter_mut().find(|alarm| alarm.timer == timer) else {
             return false;
         };
-        match alarm.come_up(at) {
-            Comes::Rings => true,
-            Comes::Void => false,
-            Comes::Later(later) => {
+        match alarm.expire(at) {
+            Expiry::Due => true,
+            Expiry::Cancelled => false,
+            Expiry::Later(later) => {
                 self.push(later, Event::Timer { node, timer });
                 false
             }
@@ -301,10 +306,10 @@ impl<P: Process> World<P> {
     /// Whether a timer that expired while its node was busy is still valid. Replacing or cancelling it makes it
     /// void.
     #[inline]
-    pub(super) fn still_rings(&mut self, node: Machine, timer: P::Timer) -> bool {
+    pub(super) fn take_expired(&mut self, node: Machine, timer: P::Timer) -> bool {
         let timers = &mut self.nodes.list[node as usize].timers;
         let alarm = timers.iter_mut().find(|alarm| alarm.timer == timer);
-        alarm.is_some_and(|alarm| std::mem::take(&mut alarm.ringing))
+        alarm.is_some_and(|alarm| std::mem::take(&mut alarm.expired))
     }
 
     /// Sends the same message to all other nodes, without building a list of them.
@@ -313,33 +318,19 @@ impl<P: Process> World<P> {
         machine: Machine,
         message: P::Message,
         leaves: Time,
-        watch: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
         let me = self.nodes.identity(machine);
-        let count = self.settings.nodes;
+        let count = self.env.settings.nodes;
         let last = if me.0 + 1 == count { count.wrapping_sub(2) } else { count - 1 };
-        let mut message = Some(message);
-        for to in (0..count).map(NodeId).filter(|to| *to != me) {
-            let copy = if to.0 == last { message.take() } else { message.clone() };
-            let Some(copy) = copy else { return };
-            self.send(machine, to, copy, leaves, watch);
+        for to in 0..count {
+            if to == last {
+                return self.send(machine, NodeId(to), message, leaves, observer);
+            }
+            if to != me.0 {
+                self.send(machine, NodeId(to), copy(&message), leaves, observer);
+            }
         }
-    }
-
-    fn carry(
-        &mut self,
-        machine: Machine,
-        to: NodeId,
-        message: P::Message,
-        leaves: Time,
-        watch: &mut dyn Observer<P>,
-    ) {
-        if !self.liars.is_empty() {
-            return self.carry_among_liars(machine, to, message, leaves, watch);
-        }
-        let from = self.nodes.identity(machine);
-        let size = P::size(&message);
-        self.transmit(from, to, Event::Message { from, to: to.0, message }, size, leaves, watch);
     }
 
     /// Puts a message on the network. It arrives, perhaps twice, or is lost.
@@ -350,38 +341,49 @@ impl<P: Process> World<P> {
         event: Event<P>,
         size: u32,
         leaves: Time,
-        watch: &mut dyn Observer<P>,
+        observer: &mut dyn Observer<P>,
     ) {
-        let (source, target) = (self.network.address(from), self.network.address(to));
-        if self.network.transport == Transport::Stream && self.network.is_cut(source, target) {
+        let (source, target) = (self.env.network.address(from), self.env.network.address(to));
+        if self.env.network.transport == Transport::Stream
+            && self.env.network.is_cut(source, target)
+        {
             return self.stalled.push(Stalled { from, to, event, size });
         }
         let kind = match &event {
             Event::Message { message, .. } => Some(P::kind(message)),
             _ => None,
         };
-        let sent = Sent { from: source, to: target, now: self.now, leaves, size, kind };
-        match self.network.fate(sent, &mut self.fired) {
-            Fate::Arrives { at, again: None } => self.push(at, event),
-            Fate::Arrives { at, again: Some(again) } => {
-                self.push(again, event.clone());
+        let sent = Sent { from: source, to: target, now: self.env.now, leaves, size, kind };
+        match self.env.network.fate(sent, &mut self.env.fired) {
+            Fate::Arrives { at, again } => {
+                if let Some(again) = again {
+                    self.push(again, copy(&event));
+                }
                 self.push(at, event);
             }
             Fate::Lost(why) => {
-                self.made += 1;
-                watch.lost(&Lost { at: self.now, event: self.made, from, to, why });
+                self.env.event_id += 1;
+                observer.lost(&Lost { at: self.env.now, event: self.env.event_id, from, to, why });
             }
         }
     }
 }
 
+/// Removes the barriers whose writes are on disk. Returns how many held effects are free now, or none if all are.
+fn lift_barriers(barriers: &mut Vec<Barrier>, acknowledged: u64) -> Option<usize> {
+    barriers.retain(|barrier| barrier.written > acknowledged);
+    let free = barriers.first()?.first;
+    barriers.iter_mut().for_each(|barrier| barrier.first -= free);
+    Some(free)
+}
+
 /// What to do when a timer's entry in the queue is due.
-pub(super) enum Comes {
-    Rings,
+pub(super) enum Expiry {
+    Due,
     /// The timer was replaced by a later one.
     Later(Time),
     /// The timer was cancelled, or another entry is valid.
-    Void,
+    Cancelled,
 }
 
 impl<T> Alarm<T> {
@@ -389,7 +391,7 @@ impl<T> Alarm<T> {
     #[inline]
     pub(super) fn set(&mut self, at: Time) -> bool {
         self.deadline = at;
-        self.ringing = false;
+        self.expired = false;
         if self.queued <= at {
             return false;
         }
@@ -398,20 +400,20 @@ impl<T> Alarm<T> {
     }
 
     #[inline]
-    pub(super) fn come_up(&mut self, at: Time) -> Comes {
+    pub(super) fn expire(&mut self, at: Time) -> Expiry {
         if self.queued != at {
-            return Comes::Void;
+            return Expiry::Cancelled;
         }
         self.queued = Time::NEVER;
         if self.deadline == Time::NEVER {
-            return Comes::Void;
+            return Expiry::Cancelled;
         }
         if self.deadline > at {
             self.queued = self.deadline;
-            return Comes::Later(self.deadline);
+            return Expiry::Later(self.deadline);
         }
         self.deadline = Time::NEVER;
-        self.ringing = true;
-        Comes::Rings
+        self.expired = true;
+        Expiry::Due
     }
 }

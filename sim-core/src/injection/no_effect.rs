@@ -1,27 +1,27 @@
 //! Faults that have no effect, and why. A run that was disturbed less than its author thinks must say so.
 
-use super::World;
-use super::strikes::Hit;
+use super::Hit;
+use crate::environment::Environment;
 use crate::fault::{ArgumentValue, Fault, Links, Sides, Target};
 use crate::outcome::NoEffect;
-use crate::process::{NodeId, Process};
+use crate::process::NodeId;
 use crate::time::{Chance, Span};
 
 pub(super) const NO_EVENT: &str = "its event did not happen";
 pub(super) const TOO_LATE: &str = "all faults had healed before it could start";
 pub(super) const UNFELT: &str = "it affected no message";
 
-impl<P: Process> World<P> {
+impl Environment {
     /// The faults that had no effect, with their kinds and the reasons. This includes faults that are still active
     /// but have not affected any message so far.
     pub fn without_effect(&self) -> Vec<NoEffect> {
-        let strikes = &self.strikes;
-        let over = strikes.idle.iter().zip(&strikes.reasons);
+        let faults = &self.faults;
+        let over = faults.idle.iter().zip(&faults.reasons);
         let over = over.map(|(id, (kind, why))| (*id, *kind, *why));
-        let unfelt = strikes.active.iter().filter(|active| self.is_unfelt(active.number));
+        let unfelt = faults.active.iter().filter(|active| self.is_unfelt(active.number));
         let unfelt = unfelt.map(|active| {
-            let strike = &strikes.plan.strikes[active.index as usize];
-            (strike.id, strike.fault.kind(), UNFELT)
+            let planned = faults.get(active.index);
+            (planned.id, planned.fault.kind(), UNFELT)
         });
         let all = over.chain(unfelt);
         all.map(|(id, kind, why)| NoEffect { id, kind, why: why.to_owned() }).collect()

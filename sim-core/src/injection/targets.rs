@@ -1,10 +1,10 @@
 //! Finds the targets of a fault at the moment when it occurs.
 
-use super::World;
-use super::strikes::Hit;
+use super::{Hit, View};
 use crate::fault::{Fault, Links, Role, Sides, Target, Targets};
-use crate::process::{NodeId, Process};
+use crate::process::NodeId;
 use crate::random::Rng;
+use crate::seal::Spoiled;
 
 /// Why a fault has no target.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,7 +15,7 @@ pub(super) enum Miss {
     Immune(&'static str),
 }
 
-impl<P: Process> World<P> {
+impl View<'_> {
     /// Finds the nodes that a fault hits.
     pub(super) fn find(&self, fault: &Fault, rng: &mut Rng) -> Result<Hit, Miss> {
         const DOWN: &str = "the node was already down";
@@ -33,17 +33,16 @@ impl<P: Process> World<P> {
                 Links::Between(sides) => self.find_sides(sides, rng).ok_or(Miss::Absent),
             },
             Fault::Restart { nodes } => {
-                let is_down = |world: &Self, n: NodeId| !world.is_up(n);
+                let is_down = |view: &Self, n: NodeId| !view.is_up(n);
                 self.find_nodes(nodes, is_down, "the node was not down", rng)
             }
             Fault::Pause { nodes } => {
-                self.find_nodes(nodes, |world, n| n.is_client() || world.is_up(n), DOWN, rng)
+                self.find_nodes(nodes, |view, n| n.is_client() || view.is_up(n), DOWN, rng)
             }
             Fault::Crash { nodes, .. } => self.find_nodes(nodes, Self::is_up, DOWN, rng),
             Fault::BitRot { nodes } => {
-                let has_records = |world: &Self, n: NodeId| {
-                    !n.is_client() && world.nodes.durable(n.0).next().is_some()
-                };
+                let has_records =
+                    |view: &Self, n: NodeId| !n.is_client() && view.nodes.has_records(n.0);
                 self.find_nodes(nodes, has_records, "the disk had no records", rng)
             }
             Fault::SlowNode { nodes, .. }
@@ -64,13 +63,13 @@ impl<P: Process> World<P> {
     }
 
     fn is_up(&self, node: NodeId) -> bool {
-        !node.is_client() && self.nodes.list.get(node.index()).is_some_and(|n| n.process.is_some())
+        !node.is_client() && self.nodes.role(node.0).is_some()
     }
 
     fn find_nodes(
         &self,
         targets: &Targets,
-        fits: impl Fn(&Self, NodeId) -> bool,
+        fits: fn(&Self, NodeId) -> bool,
         unfit: &'static str,
         rng: &mut Rng,
     ) -> Result<Hit, Miss> {
@@ -90,7 +89,7 @@ impl<P: Process> World<P> {
             taken.extend(&found);
             hit.push(found);
         }
-        let is_taken = self.addresses(&taken);
+        let is_taken = self.env.network.addresses(&taken);
         for place in 0..hit.len() {
             let group = &sides.groups[place];
             if !group.contains(&Target::Rest) {
@@ -126,9 +125,25 @@ impl<P: Process> World<P> {
         })
     }
 
+    /// The nodes in `at`; random ones if the list is empty.
+    pub(super) fn readers(&self, at: &Targets, rng: &mut Rng) -> Spoiled {
+        let named = (!at.is_empty()).then(|| self.find_group(at, &[], rng)).flatten();
+        let Some(named) = named else { return self.some_nodes(rng) };
+        let nodes = named.iter().filter(|node| node.index() < 64);
+        Spoiled(nodes.fold(0, |bits, node| bits | 1 << node.index()))
+    }
+
+    /// Random nodes: at least one, and not all if there are several.
+    fn some_nodes(&self, rng: &mut Rng) -> Spoiled {
+        let nodes: Vec<u32> = (0..self.env.settings.nodes.min(64)).collect();
+        let count = 1 + rng.index(nodes.len().saturating_sub(1).max(1));
+        Spoiled(rng.choose(&nodes, count).into_iter().fold(0, |bits, node| bits | 1 << node))
+    }
+
     /// Whether this node or client exists.
     fn is_known(&self, node: NodeId) -> bool {
-        let count = if node.is_client() { self.clients.len() } else { self.nodes.len() };
+        let count =
+            if node.is_client() { self.env.settings.clients as usize } else { self.nodes.len() };
         node.index() < count
     }
 
@@ -141,10 +156,10 @@ impl<P: Process> World<P> {
     ) -> Option<Vec<NodeId>> {
         let count = self.nodes.len();
         let mut found: Vec<NodeId> = Vec::new();
-        let is_taken = self.addresses(taken);
-        let is_taken = |node: &NodeId| is_taken.has(self.network.address(*node));
+        let is_taken = self.env.network.addresses(taken);
+        let is_taken = |node: &NodeId| is_taken.has(self.env.network.address(*node));
         for target in targets {
-            let is_found = self.addresses(&found);
+            let is_found = self.env.network.addresses(&found);
             let all = (0..count as u32).map(NodeId);
             let free = |node: &NodeId| !is_taken(node) && !is_found.has(node.index());
             let in_role = |node: &NodeId, role: Role| {
@@ -164,11 +179,11 @@ impl<P: Process> World<P> {
                 }
                 Target::All => all.collect(),
                 Target::Rest => all.filter(free).collect(),
-                Target::Clients => (0..self.clients.len() as u32).map(NodeId::client).collect(),
+                Target::Clients => (0..self.env.settings.clients).map(NodeId::client).collect(),
                 Target::Majority => rng.choose(&all.collect::<Vec<_>>(), count / 2 + 1),
                 Target::Minority => rng.choose(&all.collect::<Vec<_>>(), (count - 1) / 2),
-                Target::Doer => vec![self.strikes.doer?],
-                Target::Named(name) => self.strikes.names.get(name)?.clone(),
+                Target::Doer => vec![self.env.faults.trigger_node?],
+                Target::Named(name) => self.env.faults.names.get(name)?.clone(),
             };
             if new.is_empty() {
                 return None;
@@ -180,8 +195,8 @@ impl<P: Process> World<P> {
 }
 
 /// The numbers of these kinds of message; none if the list is empty.
-pub(super) fn kinds_named<P: Process>(names: &[String]) -> Option<Vec<usize>> {
-    let known = |name: &String| P::KINDS.iter().position(|kind| kind == name);
+pub(super) fn kinds_named(kinds: &[&str], names: &[String]) -> Option<Vec<usize>> {
+    let known = |name: &String| kinds.iter().position(|kind| kind == name);
     (!names.is_empty()).then(|| names.iter().filter_map(known).collect())
 }
 

@@ -1,0 +1,104 @@
+//! The part of a world that does not depend on the protocol. It has no type parameter, so it is compiled only once.
+
+use crate::clock::Clock;
+use crate::fault::{Disturbance, FaultKind, Fired, Plan};
+use crate::injection::{Liars, Schedule};
+use crate::network::Network;
+use crate::random::{Rng, Stream, key};
+use crate::settings::Settings;
+use crate::time::Time;
+
+/// The time, the network, the faults and the random numbers of a world.
+#[derive(Clone, Debug)]
+pub struct Environment {
+    pub(crate) settings: Settings,
+    /// The protocol's kinds of message.
+    pub(crate) kinds: &'static [&'static str],
+    pub(crate) network: Network,
+    pub(crate) faults: Schedule,
+    pub(crate) fired: Fired,
+    pub(crate) liars: Liars,
+    pub(crate) drift: u64,
+    pub(crate) now: Time,
+    pub(crate) steps: u64,
+    /// The number of the event that was created last.
+    pub(crate) event_id: u64,
+    pub(crate) node_streams: Vec<Rng>,
+    pub(crate) client_streams: Vec<Rng>,
+    pub(crate) disk_streams: Vec<Rng>,
+}
+
+impl Environment {
+    pub(crate) fn new(
+        settings: Settings,
+        mut plan: Plan,
+        seed: u64,
+        kinds: &'static [&'static str],
+    ) -> Self {
+        let messages = std::mem::take(&mut plan.messages);
+        let streams = |stream, count: u32| {
+            let key = key(seed, stream);
+            (0..u64::from(count)).map(|i| Rng::named(key, i)).collect()
+        };
+        let faults = Schedule::new(plan, seed, kinds);
+        Environment {
+            network: Network::new(&settings, seed)
+                .disturbed_by(&messages)
+                .healing_at(faults.heal()),
+            node_streams: streams(Stream::Node, settings.nodes),
+            client_streams: streams(Stream::Client, settings.clients),
+            disk_streams: streams(Stream::Disk, settings.nodes),
+            fired: Fired::default(),
+            liars: Liars::default(),
+            drift: 0,
+            now: Time::ZERO,
+            steps: 0,
+            event_id: 0,
+            faults,
+            kinds,
+            settings,
+        }
+    }
+
+    /// Draws the first clock of each node, unless all clocks are exact.
+    pub(crate) fn draw_clocks(&mut self, seed: u64, set: &mut dyn FnMut(usize, Clock)) {
+        let clocks = self.settings.clocks;
+        if clocks == Default::default() {
+            return;
+        }
+        let (key, drift) = (key(seed, Stream::Clock), i64::from(clocks.drift_ppm));
+        for node in 0..self.settings.nodes as usize {
+            let (mut rng, mut clock) = (Rng::named(key, node as u64), Clock::default());
+            clock.set_rate(Time::ZERO, rng.below(2 * drift as u64 + 1) as i64 - drift);
+            self.drift = self.drift.max(clock.rate().unsigned_abs());
+            clock.jump(rng.below(2 * clocks.skew.0 + 1) as i64 - clocks.skew.0 as i64);
+            set(node, clock);
+        }
+    }
+
+    /// The current time, in true time.
+    pub fn now(&self) -> Time {
+        self.now
+    }
+    /// The number of steps taken.
+    pub fn steps(&self) -> u64 {
+        self.steps
+    }
+    /// How often each kind of fault has occurred.
+    pub fn fired(&self) -> &Fired {
+        &self.fired
+    }
+    /// The largest drift that any node's clock has had, in parts per million.
+    pub fn worst_drift(&self) -> u64 {
+        self.drift
+    }
+    /// What happened to single messages, in the order of sending, if this was recorded.
+    pub fn disturbances(&self) -> &[Disturbance] {
+        self.network.written()
+    }
+    /// For each node that was Byzantine by this time, the kind of fault that caused it.
+    pub fn became_liars(&self, by: Time) -> impl Iterator<Item = FaultKind> {
+        let known = self.liars.since.iter();
+        known.filter(move |(_, since, _)| *since <= by).map(|(.., kind)| *kind)
+    }
+}

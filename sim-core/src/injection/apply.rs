@@ -1,0 +1,312 @@
+//! How a fault starts and heals.
+
+use super::no_effect::{TOO_LATE, UNFELT, changes_nothing};
+use super::schedule::{Active, Trigger};
+use super::targets::{Miss, kinds_named};
+use super::{Cluster, Hardware, Hit};
+use crate::environment::Environment;
+use crate::fault::{
+    Disturbs, Fault, FaultId, FaultKind, Lasts, Links, Messages, PlannedFault, words,
+};
+use crate::network::{LinkFault, LinkSet, Traffic};
+use crate::observe::{FaultPhase, FaultStep, Lost, LostTo};
+use crate::process::NodeId;
+use crate::random::Rng;
+use crate::seal::Spoiled;
+use crate::settings::Transport;
+
+impl dyn Cluster + '_ {
+    /// The time of a planned fault has come.
+    pub fn start_or_wait(&mut self, index: u32) {
+        let faults = &mut self.env().faults;
+        if faults.get(index).on.is_some() && !faults.over {
+            return faults.waiting.push(Trigger { fault: index, events_seen: 0 });
+        }
+        self.start_fault(index);
+    }
+
+    /// Starts a planned fault. If it has no target, it waits for one.
+    pub fn start_fault(&mut self, index: u32) {
+        let faults = &mut self.env().faults;
+        if faults.over {
+            return self.cancel(index, TOO_LATE);
+        }
+        let PlannedFault { id, fault, name, lasts, .. } = faults.get(index).clone();
+        let mut rng = Rng::named(faults.key, u64::from(id.fault) << 32 | u64::from(id.nth));
+        faults.trigger_node = faults.trigger_nodes.get(&index).copied();
+        let hit = match self.view().find(&fault, &mut rng) {
+            Ok(hit) => hit,
+            Err(Miss::Absent) => return self.env().faults.untargeted.push(index),
+            Err(Miss::Immune(why)) => return self.cancel(index, why),
+        };
+        let mut all = hit.concat();
+        all.sort_unstable();
+        all.dedup();
+        if let (Some(name), Some(first)) = (name, hit.first()) {
+            // For a cut, the name means the first side.
+            self.env().faults.names.insert(name, first.clone());
+        }
+        if let Some(why) = changes_nothing(&fault, &hit) {
+            return self.cancel(index, why);
+        }
+        self.env().faults.started += 1;
+        let number = self.env().faults.started;
+        let words = self.inject((id, number), &fault, &hit, &all, &mut rng);
+        if fault.kind().lasts() {
+            let hit = all.iter().map(|node| (*node, self.view().nodes.life(*node))).collect();
+            let is_permanent = lasts == Lasts::Forever;
+            self.env().faults.active.push(Active { number, index, hit, words, is_permanent });
+            if let Lasts::For(span) = lasts {
+                self.schedule_heal(self.view().env.now + span, number);
+            }
+        }
+        if let Fault::Restart { .. } = fault {
+            all.iter().for_each(|node| self.boot(*node));
+        }
+    }
+
+    /// Applies a fault to its targets and reports it. Returns its description.
+    pub fn inject(
+        &mut self,
+        (id, number): (FaultId, u64),
+        fault: &Fault,
+        hit: &Hit,
+        all: &[NodeId],
+        rng: &mut Rng,
+    ) -> String {
+        let (kind, crashes) = (fault.kind(), matches!(fault, Fault::Crash { .. }));
+        if crashes {
+            all.iter().for_each(|node| self.lose_inbox(*node));
+        }
+        self.apply_fault(fault, number, hit, all, rng);
+        if kind.hurts_disks() && self.makes_liars(kind) {
+            all.iter().for_each(|node| self.becomes_liar(*node, kind));
+        }
+        // Faults on single messages are counted for each message.
+        if !matches!(kind.disturbs(), Disturbs::Messages | Disturbs::Honesty) {
+            let env = self.env();
+            env.fired.count(kind, env.now);
+        }
+        let words = words(fault, hit);
+        self.report(id, kind, FaultPhase::Strikes, all, &words);
+        if crashes && self.env().network.transport == Transport::Stream {
+            self.break_streams(all);
+        }
+        words
+    }
+
+    fn apply_fault(
+        &mut self,
+        fault: &Fault,
+        number: u64,
+        hit: &Hit,
+        all: &[NodeId],
+        rng: &mut Rng,
+    ) {
+        let nodes = all.iter().copied();
+        let mut disturb = |of, what| self.env().disturb(of, what, number, hit);
+        match fault {
+            Fault::Loss { of, rate } => disturb(of, LinkFault::Loss(*rate)),
+            Fault::Delay { of, by } => disturb(of, LinkFault::Delay(*by)),
+            Fault::Duplicate { of, rate, by } => disturb(of, LinkFault::Duplicate(*rate, *by)),
+            Fault::Reorder { of, rate, by } => disturb(of, LinkFault::Reorder(*rate, *by)),
+            Fault::Corrupt { of, rate } => disturb(of, LinkFault::Corrupt(*rate)),
+            Fault::Cut { sides } => {
+                let links = self.env().between(hit, sides.one_way);
+                self.env().network.add_fault(number, links.into(), LinkFault::Cut);
+            }
+            Fault::Crash { disk, .. } => {
+                for node in nodes {
+                    self.stop(node.0);
+                    self.crash_disk(node, *disk, rng);
+                }
+                self.env().faults.roles_changed = true;
+            }
+            Fault::Restart { .. } => {}
+            Fault::Pause { .. } => nodes.for_each(|node| *self.pauses(node) += 1),
+            Fault::SlowNode { .. } | Fault::SlowDisk { .. } => self.slow_down(fault, all),
+            Fault::FullDisk { .. } => self.each(all, |it| it.disk.full += 1),
+            Fault::LyingSync { .. } => self.each(all, |it| it.disk.lying += 1),
+            Fault::BitRot { .. } => nodes.for_each(|node| self.rot(node, rng)),
+            Fault::ClockJump { by, back, .. } => {
+                let by = by.0.min(i64::MAX as u64) as i64;
+                self.each(all, |it| it.clock.jump(if *back { -by } else { by }));
+            }
+            Fault::ClockDrift { ppm, .. } => self.change_rates(all, i64::from(*ppm)),
+            Fault::Lie { lie, about, .. } => {
+                self.begin_lie(number, all, (fault.kind(), lie), about, rng)
+            }
+            Fault::BigMac { at, .. } => {
+                nodes.for_each(|client| self.spoil(client, self.view().readers(at, rng)))
+            }
+            Fault::Twins { .. } => nodes.for_each(|node| self.begin_twins(number, node, rng)),
+        }
+    }
+
+    /// Heals a fault, if it is still active.
+    pub fn heal(&mut self, number: u64) {
+        let env = self.env();
+        let place = env.faults.active.iter().position(|active| active.number == number);
+        let Some(active) = place.map(|place| env.faults.active.remove(place)) else { return };
+        let PlannedFault { id, fault, .. } = env.faults.get(active.index).clone();
+        if env.is_unfelt(number) {
+            env.faults.had_no_effect(active.index, UNFELT);
+        }
+        let all: Vec<NodeId> = active.hit.iter().map(|hit| hit.0).collect();
+        // A crash or a pause has already ended for a process that has crashed or restarted since.
+        let same = active.hit.iter().filter(|(node, life)| self.view().nodes.life(*node) == *life);
+        let same: Vec<NodeId> = same.map(|hit| hit.0).collect();
+        self.undo_fault(&fault, number, &all, &same);
+        let words = format!("healed: {}", active.words);
+        self.report(id, fault.kind(), FaultPhase::Heals, &all, &words);
+        match fault {
+            Fault::Crash { .. } => same.iter().for_each(|node| self.boot(*node)),
+            Fault::Pause { .. } => {
+                for node in same {
+                    if *self.pauses(node) == 0 {
+                        self.resume(node);
+                    }
+                }
+            }
+            Fault::FullDisk { .. } => all.iter().for_each(|node| self.sync(*node, false)),
+            // The current sync restarts at the normal speed of the disk.
+            Fault::SlowDisk { .. } => all.iter().for_each(|node| self.sync(*node, true)),
+            Fault::Cut { .. } => self.send_stalled(),
+            _ => {}
+        }
+    }
+
+    fn undo_fault(&mut self, fault: &Fault, number: u64, all: &[NodeId], same: &[NodeId]) {
+        match fault {
+            Fault::Pause { .. } => {
+                for node in same {
+                    *self.pauses(*node) = self.pauses(*node).saturating_sub(1);
+                }
+            }
+            Fault::SlowNode { .. } | Fault::SlowDisk { .. } => {
+                self.each(all, |it| (*it.slow, it.disk.slow) = (1, 1));
+                // Other faults may still slow these nodes down.
+                for Active { index, hit, .. } in self.env().faults.active.clone() {
+                    let other = self.env().faults.get(index).fault.clone();
+                    self.slow_down(&other, &hit.iter().map(|hit| hit.0).collect::<Vec<_>>());
+                }
+            }
+            Fault::FullDisk { .. } => self.each(all, |it| it.disk.full -= 1),
+            Fault::LyingSync { .. } => self.each(all, |it| it.disk.lying -= 1),
+            Fault::ClockDrift { ppm, .. } => self.change_rates(all, -i64::from(*ppm)),
+            Fault::Cut { .. }
+            | Fault::Loss { .. }
+            | Fault::Delay { .. }
+            | Fault::Duplicate { .. }
+            | Fault::Reorder { .. }
+            | Fault::Corrupt { .. } => self.env().network.remove_fault(number),
+            Fault::Crash { .. }
+            | Fault::Restart { .. }
+            | Fault::BitRot { .. }
+            | Fault::ClockJump { .. } => {}
+            Fault::Lie { .. } | Fault::Twins { .. } => self.end_lies(number),
+            Fault::BigMac { .. } => all.iter().for_each(|one| self.spoil(*one, Spoiled::default())),
+        }
+    }
+
+    /// Heals all faults except those that last forever, and cancels all faults that still wait.
+    pub fn heal_all(&mut self) {
+        for (index, why) in self.env().faults.close() {
+            self.cancel(index, why);
+        }
+        let active = self.env().faults.active.iter().filter(|active| !active.is_permanent);
+        for number in active.map(|active| active.number).collect::<Vec<u64>>() {
+            self.heal(number);
+        }
+    }
+
+    /// Ends a fault that has no effect.
+    fn cancel(&mut self, index: u32, why: &'static str) {
+        let faults = &mut self.env().faults;
+        faults.had_no_effect(index, why);
+        let (id, kind) = (faults.get(index).id, faults.get(index).fault.kind());
+        self.report(id, kind, FaultPhase::Idle, &[], &format!("{kind} has no effect: {why}"));
+    }
+
+    /// Shows a fault to the observers, as a step of its own.
+    pub fn report(
+        &mut self,
+        id: FaultId,
+        kind: FaultKind,
+        phase: FaultPhase,
+        hit: &[NodeId],
+        words: &str,
+    ) {
+        let env = self.env();
+        env.steps += 1;
+        let (at, number, next_event) = (env.now, env.steps, env.event_id + 1);
+        self.observe_fault(&FaultStep { at, number, next_event, id, kind, phase, hit, words });
+    }
+
+    fn each(&mut self, all: &[NodeId], change: impl Fn(Hardware<'_>)) {
+        for node in all.iter().filter(|node| !node.is_client()) {
+            change(self.hardware(*node));
+        }
+    }
+
+    /// If several faults slow down the same node, the worst counts.
+    fn slow_down(&mut self, fault: &Fault, all: &[NodeId]) {
+        match *fault {
+            Fault::SlowNode { factor, .. } => self.each(all, |it| *it.slow = factor.max(*it.slow)),
+            Fault::SlowDisk { factor, .. } => {
+                self.each(all, |it| it.disk.slow = factor.max(it.disk.slow))
+            }
+            _ => {}
+        }
+    }
+
+    /// Changes the drift of clocks by this many parts per million. Running timers continue at the new rate.
+    fn change_rates(&mut self, all: &[NodeId], ppm: i64) {
+        let now = self.env().now;
+        for node in all {
+            let clock = self.hardware(*node).clock;
+            let before = clock.clone();
+            clock.set_rate(now, before.rate() + ppm);
+            let after = clock.clone();
+            self.env().drift = self.env().drift.max(after.rate().unsigned_abs());
+            self.move_timers(*node, &|end| now + after.true_span(before.local_span(end - now)));
+        }
+    }
+
+    /// A crash breaks the streams of a node, which loses the messages on them. `crashed` is sorted.
+    fn break_streams(&mut self, crashed: &[NodeId]) {
+        let Environment { network, now, .. } = self.env();
+        network.reset(&network.addresses(crashed));
+        let (at, mut lost) = (*now, Vec::new());
+        // One search for all nodes, because it looks at every pending event.
+        self.drop_messages(&mut |from, to, event| {
+            let down = [from, to].into_iter().filter(|end| crashed.binary_search(end).is_ok());
+            let Some(first) = down.min().filter(|_| from != to) else { return false };
+            lost.extend(event.map(|event| (first, event, from, to)));
+            true
+        });
+        // Observers learn of the losses node by node.
+        lost.sort_unstable();
+        for (_, event, from, to) in lost {
+            self.observe_loss(&Lost { at, event, from, to, why: LostTo::Crash });
+        }
+    }
+}
+
+impl Environment {
+    /// Applies a fault to messages.
+    fn disturb(&mut self, of: &Messages, what: LinkFault, number: u64, hit: &Hit) {
+        let links = match &of.links {
+            Links::All => LinkSet::All,
+            Links::Of(_) => LinkSet::Of(self.network.addresses(&hit[0])),
+            Links::Between(sides) => self.between(hit, sides.one_way),
+        };
+        let kinds = kinds_named(self.kinds, &of.kinds);
+        self.network.add_fault(number, Traffic { links, kinds }, what);
+    }
+
+    fn between(&self, hit: &Hit, one_way: bool) -> LinkSet {
+        let groups = hit.iter().map(|group| self.network.addresses(group)).collect();
+        LinkSet::Between { groups, one_way }
+    }
+}

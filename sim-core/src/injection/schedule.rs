@@ -1,0 +1,214 @@
+//! The faults of the plan, and the events that they wait for.
+//!
+//! If a fault finds no target, it waits until a node has the required role. Each fault draws random numbers from a
+//! stream of its own, named by its id. When all faults heal, no new fault starts, and only faults that last forever
+//! remain.
+
+use super::no_effect::{NO_EVENT, absent};
+use crate::context::Effect;
+use crate::fact::Fact;
+use crate::fault::{FaultId, FaultKind, Moment, Plan, PlannedFault, Target};
+use crate::nodes::Roster;
+use crate::observe::{Cause, Machine};
+use crate::process::{NodeId, Process};
+use crate::random::{Stream, key};
+use crate::time::{Span, Time};
+use std::collections::BTreeMap;
+
+/// The kind of event that a fault waits for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Pattern {
+    Fact(usize),
+    Sends(usize),
+    Receives(usize),
+    Syncs,
+    Boots,
+}
+
+impl Pattern {
+    fn read(event: &str, kinds: &[&str]) -> Option<Pattern> {
+        let kind = |name: &str| kinds.iter().position(|kind| *kind == name);
+        match event.split_once(' ') {
+            Some(("sends", name)) => kind(name).map(Pattern::Sends),
+            Some(("receives", name)) => kind(name).map(Pattern::Receives),
+            _ if event == "syncs" => Some(Pattern::Syncs),
+            _ if event == "boots" => Some(Pattern::Boots),
+            _ => Fact::EVENTS.iter().position(|name| *name == event).map(Pattern::Fact),
+        }
+    }
+
+    /// How often the event occurs in a step.
+    pub fn count<P: Process>(self, cause: &Cause<'_, P>, effects: &[Effect<P>]) -> u32 {
+        let mut count = u32::from(match cause {
+            Cause::Message { message, .. } => self == Pattern::Receives(P::kind(message)),
+            Cause::Boot => self == Pattern::Boots,
+            _ => false,
+        });
+        for effect in effects {
+            count += u32::from(match (self, effect) {
+                (Pattern::Fact(event), Effect::Claim(claim)) => claim.fact.event() == event,
+                (Pattern::Sends(kind), Effect::Send { message, .. }) => P::kind(message) == kind,
+                (Pattern::Syncs, Effect::Sync) => true,
+                _ => false,
+            });
+        }
+        count
+    }
+}
+
+/// A fault that has not healed yet.
+#[derive(Clone, Debug)]
+pub(super) struct Active {
+    pub(super) number: u64,
+    pub(super) index: u32,
+    /// The nodes that it hit, with their lives at that time. A life starts or ends with each start and crash of a
+    /// node.
+    pub(super) hit: Vec<(NodeId, u32)>,
+    pub(super) words: String,
+    /// Whether it never heals.
+    pub(super) is_permanent: bool,
+}
+
+/// A fault that waits for an event.
+#[derive(Clone, Debug)]
+pub(super) struct Trigger {
+    pub fault: u32,
+    pub events_seen: u32,
+}
+
+/// The state of each fault of the plan. Its index in the plan identifies a fault.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Schedule {
+    pub plan: Plan,
+    pub(super) key: u64,
+    patterns: Vec<Option<Pattern>>,
+    pub(super) waiting: Vec<Trigger>,
+    /// Faults that found no target and wait for one.
+    pub(super) untargeted: Vec<u32>,
+    pub(super) active: Vec<Active>,
+    pub(super) started: u64,
+    pub(super) names: BTreeMap<String, Vec<NodeId>>,
+    /// The nodes that caused the events for which these faults waited.
+    pub(super) trigger_nodes: BTreeMap<u32, NodeId>,
+    /// The node that caused the event for which the current fault waited.
+    pub(super) trigger_node: Option<NodeId>,
+    /// Whether a role has changed since the faults without a target last looked for one.
+    pub roles_changed: bool,
+    /// Whether all faults have healed.
+    pub(super) over: bool,
+    /// Faults without an effect.
+    pub idle: Vec<FaultId>,
+    /// Their kinds, and why they had no effect.
+    pub(super) reasons: Vec<(FaultKind, &'static str)>,
+}
+
+impl Schedule {
+    pub fn new(plan: Plan, seed: u64, kinds: &[&str]) -> Schedule {
+        let pattern = |fault: &PlannedFault| Pattern::read(&fault.on.as_ref()?.event, kinds);
+        let patterns = plan.strikes.iter().map(pattern).collect();
+        Schedule { key: key(seed, Stream::Fault), patterns, plan, ..Schedule::default() }
+    }
+    pub fn get(&self, index: u32) -> &PlannedFault {
+        &self.plan.strikes[index as usize]
+    }
+    /// When all faults heal. A plan without this time never heals.
+    pub fn heal(&self) -> Option<Time> {
+        (self.plan.heal > Time::ZERO).then_some(self.plan.heal)
+    }
+    /// Whether any fault waits for an event or for a target.
+    #[inline]
+    pub fn is_waiting(&self) -> bool {
+        !self.waiting.is_empty() || !self.untargeted.is_empty()
+    }
+    pub(super) fn had_no_effect(&mut self, index: u32, why: &'static str) {
+        self.idle.push(self.get(index).id);
+        self.reasons.push((self.get(index).fault.kind(), why));
+    }
+
+    /// The faults that a step of a node triggers, each with its delay. `before` selects those that occur before the
+    /// event takes effect. `count` says how often the step contains an event.
+    pub fn triggered_by_node(
+        &mut self,
+        nodes: &dyn Roster,
+        machine: Machine,
+        before: bool,
+        count: &dyn Fn(Pattern) -> u32,
+    ) -> Vec<(u32, Span)> {
+        let mut due = self.take_due(
+            || nodes.identity(machine),
+            |faults, on, pattern| {
+                let new = if on.before == before { count(pattern) } else { 0 };
+                if new > 0 && faults.waits_for(on, nodes, machine) { new } else { 0 }
+            },
+        );
+        if !before && std::mem::take(&mut self.roles_changed) {
+            due.extend(self.untargeted.drain(..).map(|index| (index, Span::ZERO)));
+        }
+        due
+    }
+
+    /// The faults that a claim of a client triggers, each with its delay. `count` says how often it claimed an event.
+    pub fn triggered_by_client(
+        &mut self,
+        client: NodeId,
+        count: &dyn Fn(usize) -> u32,
+    ) -> Vec<(u32, Span)> {
+        let is_it = |target: &Target| [Target::Node(client), Target::Clients].contains(target);
+        self.take_due(
+            || client,
+            |_, on, pattern| match pattern {
+                Pattern::Fact(event) if on.by.is_empty() || on.by.iter().any(is_it) => count(event),
+                _ => 0,
+            },
+        )
+    }
+
+    /// Counts events for the faults that wait. Those that have seen enough stop waiting.
+    #[inline]
+    fn take_due(
+        &mut self,
+        node: impl Fn() -> NodeId,
+        count: impl Fn(&Self, &Moment, Pattern) -> u32,
+    ) -> Vec<(u32, Span)> {
+        let mut due = Vec::new();
+        for place in 0..self.waiting.len() {
+            let place = place - due.len();
+            let fault = self.waiting[place].fault;
+            let on = &self.plan.strikes[fault as usize].on;
+            let (Some(on), Some(pattern)) = (on, self.patterns[fault as usize]) else { continue };
+            let new = count(self, on, pattern);
+            self.waiting[place].events_seen += new;
+            if new > 0 && self.waiting[place].events_seen >= on.nth {
+                self.waiting.remove(place);
+                self.trigger_nodes.insert(fault, node());
+                due.push((fault, on.after));
+            }
+        }
+        due
+    }
+
+    /// Whether events of this machine count.
+    fn waits_for(&self, on: &Moment, nodes: &dyn Roster, machine: Machine) -> bool {
+        let me = nodes.identity(machine);
+        let role = nodes.role(machine).map(|(role, _)| role);
+        on.by.is_empty()
+            || on.by.iter().any(|target| match target {
+                Target::Node(node) => *node == me,
+                Target::The(wanted) => nodes.the(*wanted) == Some(me),
+                Target::A(wanted) | Target::Every(wanted) => role == Some(*wanted),
+                Target::Named(name) => self.names.get(name).is_some_and(|hit| hit.contains(&me)),
+                _ => true,
+            })
+    }
+
+    /// No fault starts from now on. Returns those that were waiting, with the reason.
+    pub(super) fn close(&mut self) -> Vec<(u32, &'static str)> {
+        self.over = true;
+        let mut left: Vec<_> = self.waiting.drain(..).map(|one| (one.fault, NO_EVENT)).collect();
+        for index in std::mem::take(&mut self.untargeted) {
+            left.push((index, absent(&self.get(index).fault)));
+        }
+        left.sort_by_cached_key(|(index, _)| u64::from(*index));
+        left
+    }
+}

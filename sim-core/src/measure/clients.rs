@@ -1,0 +1,99 @@
+//! What the clients experience: latencies, retries, and times without an answer.
+
+use super::rhythm::Beats;
+use crate::service::{Ending, RequestId};
+use crate::time::{Span, Time};
+use rustc_hash::FxHashMap;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct ClientSide {
+    /// When all faults heal.
+    pub healed: Time,
+    pub latency: Vec<u64>,
+    pub recovery: Vec<u64>,
+    /// For each open operation: when it was called, how often it was sent, and whether it only reads.
+    pub open: FxHashMap<RequestId, (Time, u32, bool)>,
+    pub invoked: u64,
+    /// The time since which clients have asked after all faults had healed, and the last time at which one of these
+    /// operations ended.
+    pub asked_since: Option<Time>,
+    pub answered_last: Time,
+    pub ok: u64,
+    pub reads: u64,
+    pub failed: u64,
+    pub unknown: u64,
+    pub retries: u64,
+    pub refused: u64,
+    /// Since when clients have waited without a pause: the last success, or the first call after that.
+    pub waiting_since: Option<Time>,
+    /// How long clients had waited since the last success, before that. A client that gives up and asks again still
+    /// waits; the time between both does not count.
+    pub waited: Span,
+    pub longest_wait: Span,
+    pub last_ok: Time,
+    pub longest_idle: Span,
+}
+
+impl ClientSide {
+    pub fn invokes(&mut self, id: RequestId, at: Time, is_read: bool) {
+        self.invoked += 1;
+        if at > self.healed {
+            self.asked_since.get_or_insert(at);
+        }
+        self.open.insert(id, (at, 0, is_read));
+        self.waiting_since.get_or_insert(at);
+    }
+
+    pub fn asks(&mut self, id: RequestId) {
+        if let Some((_, asked, _)) = self.open.get_mut(&id) {
+            self.retries += u64::from(*asked > 0);
+            *asked += 1;
+        }
+    }
+
+    pub fn returns(&mut self, id: RequestId, at: Time, ending: Ending<()>, beats: &mut Beats) {
+        let Some((since, _, is_read)) = self.open.remove(&id) else { return };
+        // The client waited from the healing on, and in vain.
+        let in_vain = since <= self.healed && at > self.healed && ending != Ending::Ok(());
+        if in_vain {
+            self.asked_since = Some(self.healed);
+        }
+        if since > self.healed || in_vain {
+            self.answered_last = at;
+        }
+        match ending {
+            Ending::Ok(()) => {
+                self.ok += 1;
+                beats.success(at);
+                self.reads += u64::from(is_read);
+                self.longest_idle = self.longest_idle.max(at - self.last_ok);
+                self.last_ok = at;
+                self.served(at);
+                self.latency.push((at - since).0);
+                if since > self.healed && self.recovery.is_empty() {
+                    self.recovery.push((at - self.healed).0);
+                }
+            }
+            Ending::Fail => self.failed += 1,
+            Ending::Unknown => self.unknown += 1,
+        }
+        if self.open.is_empty() {
+            self.pauses(at);
+        }
+    }
+
+    /// No client waits any more, or the run ends.
+    pub fn pauses(&mut self, at: Time) {
+        if let Some(since) = self.waiting_since.take() {
+            self.waited += at - since;
+            self.longest_wait = self.longest_wait.max(self.waited);
+        }
+    }
+
+    /// An operation has succeeded. Others may still be open.
+    fn served(&mut self, at: Time) {
+        self.pauses(at);
+        self.waited = Span::ZERO;
+        self.waiting_since = (!self.open.is_empty()).then_some(at);
+    }
+}

@@ -1,0 +1,193 @@
+//! What the injection of faults needs from a world. Only this part of it is compiled for each protocol.
+
+use super::{Event, Stalled, World};
+use crate::environment::Environment;
+use crate::fault::{DiskLoss, FaultId, FaultKind, Role};
+use crate::injection::{Cluster, Hardware, Pattern, View};
+use crate::nodes::{NodeExtras, Nodes};
+use crate::observe::{FaultStep, Lost, Machine, Observer};
+use crate::outcome::NoEffect;
+use crate::process::{NodeId, Process};
+use crate::random::Rng;
+use crate::seal::Spoiled;
+use crate::time::{Span, Time};
+
+impl<P: Process> World<P> {
+    /// Faults that had no effect.
+    pub fn idle_faults(&self) -> &[FaultId] {
+        &self.env.faults.idle
+    }
+
+    /// See [`Environment::without_effect`].
+    pub fn without_effect(&self) -> Vec<NoEffect> {
+        self.env.without_effect()
+    }
+
+    /// The cluster without the nodes that permanent faults affect. The rest can exchange messages with each other and
+    /// with at least one client. If permanent faults divide the cluster, this is the largest part.
+    pub fn well(&self) -> Nodes<P> {
+        let view = View { env: &self.env, nodes: &self.nodes };
+        let healthy = view.healthy(&|client| self.clients[client as usize].paused == 0);
+        let mut nodes = Nodes { list: Vec::new(), copies: self.nodes.copies.clone() };
+        for node in &self.nodes.list {
+            let identity = self.nodes.identity(nodes.list.len() as Machine);
+            nodes.list.push(node.copy(healthy.binary_search(&identity).is_ok()));
+        }
+        nodes
+    }
+
+    /// Starts the faults that must occur before the events that `count` finds. Returns true if any did.
+    #[inline(never)]
+    pub(super) fn start_faults_before(
+        &mut self,
+        machine: Machine,
+        count: &dyn Fn(Pattern) -> u32,
+        observer: &mut dyn Observer<P>,
+    ) -> bool {
+        let due = self.env.faults.triggered_by_node(&self.nodes, machine, true, count);
+        for (index, _) in &due {
+            Observed(self, observer).cluster().start_fault(*index);
+        }
+        !due.is_empty()
+    }
+
+    /// Puts faults whose event has happened into the queue.
+    #[inline(never)]
+    pub(super) fn schedule_faults(&mut self, due: Vec<(u32, Span)>) {
+        for &(index, after) in &due {
+            self.push(self.env.now + after, Event::Moment { index });
+        }
+    }
+}
+
+/// A world with its observers.
+pub(super) struct Observed<'a, P: Process>(pub &'a mut World<P>, pub &'a mut dyn Observer<P>);
+
+impl<P: Process> Observed<'_, P> {
+    pub fn cluster(&mut self) -> &mut dyn Cluster {
+        self
+    }
+    fn extras(&mut self, node: NodeId) -> &mut NodeExtras<P> {
+        self.0.nodes.list[node.index()].extras()
+    }
+}
+
+impl<P: Process> Cluster for Observed<'_, P> {
+    fn env(&mut self) -> &mut Environment {
+        &mut self.0.env
+    }
+    fn view(&self) -> View<'_> {
+        View { env: &self.0.env, nodes: &self.0.nodes }
+    }
+    fn hardware(&mut self, node: NodeId) -> Hardware<'_> {
+        let NodeExtras { slow, disk, clock, .. } = self.extras(node);
+        Hardware { slow, disk: &mut disk.faults, clock }
+    }
+    fn pauses(&mut self, node: NodeId) -> &mut u16 {
+        match node.is_client() {
+            true => &mut self.0.clients[node.index()].paused,
+            false => &mut self.0.nodes.list[node.index()].paused,
+        }
+    }
+    fn resume(&mut self, node: NodeId) {
+        match node.is_client() {
+            true => self.0.resume_client(node.index() as u32, self.1),
+            false => self.0.wake_later(node.0, self.0.env.now),
+        }
+    }
+    fn lose_inbox(&mut self, node: NodeId) {
+        while let Some(extras) = &mut self.0.nodes.list[node.index()].extras
+            && let Some((event_id, event)) = extras.inbox.pop_front()
+        {
+            self.0.lost_to_crash(event_id, &event, self.1);
+        }
+    }
+    fn stop(&mut self, machine: Machine) {
+        let node = &mut self.0.nodes.list[machine as usize];
+        node.process = None;
+        node.timers.clear();
+        node.life += 1;
+        (node.busy, node.paused, node.role, node.epoch) = (Time::ZERO, 0, Role::Follower, 0);
+        if let Some(extras) = &mut node.extras {
+            extras.held.clear();
+            extras.barriers.clear();
+            (extras.inbox, extras.waking) = Default::default();
+            extras.disk.give_up_sync();
+        }
+    }
+    fn crash_disk(&mut self, node: NodeId, loss: DiskLoss, rng: &mut Rng) {
+        if let Some(extras) = &mut self.0.nodes.list[node.index()].extras {
+            extras.disk.crash(loss, rng);
+        }
+    }
+    fn boot(&mut self, node: NodeId) {
+        self.0.boot(node.0, self.1);
+    }
+    fn rot(&mut self, node: NodeId, rng: &mut Rng) {
+        self.extras(node).disk.rot(rng);
+    }
+    fn sync(&mut self, node: NodeId, restart: bool) {
+        if restart {
+            self.extras(node).disk.give_up_sync();
+        }
+        self.0.start_sync(node.0);
+    }
+    fn move_timers(&mut self, node: NodeId, new: &dyn Fn(Time) -> Time) {
+        for place in 0..self.0.nodes.list[node.index()].timers.len() {
+            let alarm = &mut self.0.nodes.list[node.index()].timers[place];
+            let runs = alarm.deadline != Time::NEVER && alarm.deadline > self.0.env.now;
+            if runs && alarm.set(new(alarm.deadline)) {
+                let (at, timer) = (alarm.deadline, alarm.timer);
+                self.0.push(at, Event::Timer { node: node.0, timer });
+            }
+        }
+    }
+    fn drop_messages(&mut self, is_lost: &mut dyn FnMut(NodeId, NodeId, Option<u64>) -> bool) {
+        let World { nodes, stalled, queue, .. } = self.0;
+        stalled.retain(|stalled| !is_lost(stalled.from, stalled.to, None));
+        queue.retain(&mut |event_id, event| {
+            event.link(nodes).is_none_or(|(from, to)| !is_lost(from, to, Some(event_id)))
+        });
+    }
+    fn send_stalled(&mut self) {
+        for Stalled { from, to, event, size } in std::mem::take(&mut self.0.stalled) {
+            self.0.transmit(from, to, event, size, self.0.env.now, self.1);
+        }
+    }
+    fn spoil(&mut self, client: NodeId, readers: Spoiled) {
+        self.0.clients[client.index()].spoiled = readers;
+    }
+    fn makes_liars(&self, kind: FaultKind) -> bool {
+        World::<P>::makes_liars(kind)
+    }
+    fn mark_liar(&mut self, node: NodeId) {
+        self.0.nodes.list[node.index()].lies = true;
+    }
+    fn add_twin(&mut self, node: NodeId) {
+        let machine = self.0.nodes.list.len() as Machine;
+        let mut twin = self.0.nodes.list[node.index()].copy(true);
+        for place in 0..self.0.nodes.list[node.index()].timers.len() {
+            let mut alarm = self.0.nodes.list[node.index()].timers[place].clone();
+            if std::mem::take(&mut alarm.expired) {
+                alarm.deadline = self.0.env.now;
+            }
+            alarm.queued = alarm.deadline;
+            if alarm.deadline != Time::NEVER {
+                self.0.push(alarm.deadline, Event::Timer { node: machine, timer: alarm.timer });
+            }
+            twin.timers.push(alarm);
+        }
+        self.0.nodes.list.push(twin);
+        self.0.nodes.copies.push(node);
+        self.sync(NodeId(machine), true);
+    }
+    fn schedule_heal(&mut self, at: Time, number: u64) {
+        self.0.push(at, Event::Heal { active: number });
+    }
+    fn observe_fault(&mut self, step: &FaultStep<'_>) {
+        self.1.fault(&self.0.nodes, step);
+    }
+    fn observe_loss(&mut self, lost: &Lost) {
+        self.1.lost(lost);
+    }
+}
