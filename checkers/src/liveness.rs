@@ -60,13 +60,18 @@ impl CatchUp {
         nodes: &Nodes<P>,
         members: Option<NodeSet>,
     ) -> Option<String> {
-        let mut live = live(nodes, members);
+        self.lagging_among(&live(nodes, members))
+    }
+
+    /// [`lagging`](CatchUp::lagging) for these nodes.
+    pub fn lagging_among(&self, nodes: &[NodeId]) -> Option<String> {
+        let mut live = nodes.iter().map(|node| node.0);
         match &self.decided {
             Decided::InOrder { goal, by } => {
                 let reached = |machine: Machine| by.get(machine as usize).copied().unwrap_or(0);
                 let behind = live.map(|machine| (machine, reached(machine)));
                 let (machine, slot) = behind.min_by_key(|(_, slot)| *slot)?;
-                let node = nodes.identity(machine);
+                let node = NodeId(machine);
                 (slot < *goal).then(|| format!("{node} had reached only slot {slot} of {goal}"))
             }
             Decided::Apart { goal, by } => live.find_map(|machine| {
@@ -74,7 +79,7 @@ impl CatchUp {
                     None => goal.first(),
                     Some(has) => goal.difference(has).next(),
                 };
-                let node = nodes.identity(machine);
+                let node = NodeId(machine);
                 lacked.map(|slot| format!("{node} had not decided slot {slot}, unlike others,"))
             }),
         }
@@ -83,7 +88,12 @@ impl CatchUp {
     /// How many slots the live member that is furthest behind still lacks, of those decided before all faults had
     /// healed.
     pub fn backlog<P: Process>(&self, nodes: &Nodes<P>, members: Option<NodeSet>) -> u64 {
-        live(nodes, members).map(|machine| self.lacks(machine)).max().unwrap_or(0)
+        self.backlog_among(&live(nodes, members))
+    }
+
+    /// [`backlog`](CatchUp::backlog) for these nodes.
+    pub fn backlog_among(&self, nodes: &[NodeId]) -> u64 {
+        nodes.iter().map(|node| self.lacks(node.0)).max().unwrap_or(0)
     }
 
     fn lacks(&self, machine: Machine) -> u64 {
@@ -132,15 +142,17 @@ impl CatchUp {
     }
 }
 
-/// The machines that are up. With `members`, only these.
-fn live<P: Process>(
-    nodes: &Nodes<P>,
-    members: Option<NodeSet>,
-) -> impl Iterator<Item = Machine> + '_ {
-    let live = nodes.live().map(|(machine, _)| machine);
-    live.filter(move |machine| {
-        members.is_none_or(|members| members.contains(nodes.identity(*machine)))
-    })
+/// The honest nodes that are up. With `members`, only these.
+#[inline(never)]
+pub fn live<P: Process>(nodes: &Nodes<P>, members: Option<NodeSet>) -> Vec<NodeId> {
+    let mut live = Vec::new();
+    for node in 0..nodes.len() as Machine {
+        let is_member = members.is_none_or(|members| members.contains(NodeId(node)));
+        if is_member && nodes.process(node).is_some() && !nodes.is_liar(node) {
+            live.push(NodeId(node));
+        }
+    }
+    live
 }
 
 impl<P: Process> Observer<P> for CatchUp {

@@ -23,21 +23,24 @@ struct Item<O> {
     draws: Option<u64>,
 }
 
+/// The written operations of a client. Those with the same time are taken in the order in which they are listed.
+fn latest_first(all: &[Written], client: u32) -> Option<Vec<&Written>> {
+    let mut own: Vec<&Written> = all.iter().filter(|one| one.client == client).collect();
+    own.sort_by_cached_key(|one| one.at.0);
+    own.reverse();
+    (!own.iter().any(|one| one.is_random())).then_some(own)
+}
+
 impl<S: Service> Agenda<S> {
     /// The operations of the client with this index, or none if it chooses its operations at random. Texts that are no
     /// operation of the service are skipped.
     pub fn of<L>(settings: &ClientSettings<L>, index: u32) -> Option<Agenda<S>> {
-        let own = settings.written.as_ref()?.iter().filter(|written| written.client == index);
-        if own.clone().any(Written::is_random) {
-            return None;
+        let mut rest = Vec::new();
+        for Written { at, op, draws, .. } in latest_first(settings.written.as_ref()?, index)? {
+            if let Some(op) = S::read_op(op) {
+                rest.push(Item { at: *at, op, draws: *draws });
+            }
         }
-        let item = |Written { at, op, draws, .. }: &Written| {
-            S::read_op(op).map(|op| Item { at: *at, op, draws: *draws })
-        };
-        let mut rest: Vec<Item<S::Op>> = own.filter_map(item).collect();
-        // Operations with the same time stay in the order in which they are listed.
-        rest.reverse();
-        rest.sort_by_key(|item| std::cmp::Reverse(item.at));
         Some(Agenda { key: 0, rest })
     }
 

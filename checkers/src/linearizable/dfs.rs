@@ -5,9 +5,8 @@
 //! optional, equal crashed operations are only counted, and a configuration is dropped if an earlier one can do
 //! everything that it can ([`Antichains`]).
 
-use crate::linearizable::space::Space;
+use crate::linearizable::space::{START, Space};
 use crate::linearizable::timeline::{Antichains, Bits, Point, Timeline, Used, set};
-use crate::model::Model;
 
 /// A search that can be interrupted and continued.
 pub struct Dfs<'t> {
@@ -52,7 +51,7 @@ const NONE: u32 = u32::MAX;
 
 impl<'t> Dfs<'t> {
     /// A new search.
-    pub fn new<S: Model>(timeline: &'t Timeline, space: &mut Space<'_, S>) -> Dfs<'t> {
+    pub fn new(timeline: &'t Timeline, space: &mut Space<'_>) -> Dfs<'t> {
         let count = timeline.points.len() as u32;
         let mut nodes = vec![(0, 0); timeline.required.len()];
         for (node, (_, point)) in (1..).zip(&timeline.points) {
@@ -67,7 +66,7 @@ impl<'t> Dfs<'t> {
             prev: [count].into_iter().chain(0..count).collect(),
             nodes,
             used: smallvec::smallvec![0; timeline.classes.len()],
-            state: Space::<S>::START,
+            state: START,
             frames: Vec::new(),
             choices: Vec::new(),
             seen: Antichains::default(),
@@ -79,12 +78,12 @@ impl<'t> Dfs<'t> {
             remember: false,
             spent: 0,
         };
-        dfs.enter(NONE, Space::<S>::START, space);
+        dfs.enter(NONE, START, space);
         dfs
     }
 
     /// Continues until it is known whether an order exists, or until `limit` configurations were visited in total.
-    pub fn run<S: Model>(&mut self, space: &mut Space<'_, S>, limit: u64) -> Option<bool> {
+    pub fn run(&mut self, space: &mut Space<'_>, limit: u64) -> Option<bool> {
         while self.next[0] != 0 {
             if self.spent >= limit {
                 return None;
@@ -127,7 +126,7 @@ impl<'t> Dfs<'t> {
     }
 
     /// Executes the chosen operation, unless it is impossible or changes nothing.
-    fn take<S: Model>(&mut self, choice: u32, space: &mut Space<'_, S>) {
+    fn take(&mut self, choice: u32, space: &mut Space<'_>) {
         let before = self.state;
         match self.timeline.required.get(choice as usize) {
             Some(required) => {
@@ -148,7 +147,7 @@ impl<'t> Dfs<'t> {
 
     /// Enters the current configuration and lists its choices. If an earlier configuration makes it redundant, the
     /// choice is undone instead.
-    fn enter<S: Model>(&mut self, made: u32, before: u32, space: &mut Space<'_, S>) {
+    fn enter(&mut self, made: u32, before: u32, space: &mut Space<'_>) {
         self.spent += 1;
         let first = self.choices.len();
         let mut bits = self.timeline.no_bits();

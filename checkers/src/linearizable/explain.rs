@@ -7,9 +7,9 @@
 
 use crate::linearizable::decide;
 use crate::linearizable::dfs::Dfs;
+use crate::linearizable::key_op::{Interval, KeyOp, intervals, relax, until};
 use crate::linearizable::lists::{self, Conflict};
 use crate::linearizable::necessary;
-use crate::linearizable::seen::{Seen, until};
 use crate::linearizable::space::Space;
 use crate::linearizable::timeline::Timeline;
 use crate::linearizable::zones::{self, Zones};
@@ -45,7 +45,7 @@ const EFFORT: u64 = 5_000_000;
 pub(super) fn first<S: Model>(
     initial: &S,
     history: &[Operation<S>],
-    broken: &[&[Seen<'_, S>]],
+    broken: &[&[KeyOp<'_, S>]],
 ) -> Option<Explanation> {
     let cuts = broken.iter().filter_map(|seen| Some((first_unexplained(initial, seen)?, *seen)));
     let (place, seen) = cuts.min_by_key(|(place, _)| *place)?;
@@ -69,9 +69,9 @@ pub(super) fn first<S: Model>(
 pub(super) fn conflict<'a, S: Model>(
     initial: &S,
     history: &[Operation<S>],
-    seen: &[Seen<'a, S>],
+    seen: &[KeyOp<'a, S>],
     place: u64,
-) -> (Vec<Seen<'a, S>>, String) {
+) -> (Vec<KeyOp<'a, S>>, String) {
     if let Some(Conflict { operations, sentence }) = lists::conflict(history, seen, place) {
         return (operations.into_iter().map(|position| seen[position]).collect(), sentence);
     }
@@ -84,24 +84,33 @@ pub(super) fn conflict<'a, S: Model>(
 pub(super) fn plain_conflict<'a, S: Model>(
     initial: &S,
     history: &[Operation<S>],
-    seen: &[Seen<'a, S>],
+    seen: &[KeyOp<'a, S>],
     place: u64,
-) -> (Vec<Seen<'a, S>>, String) {
+) -> (Vec<KeyOp<'a, S>>, String) {
     let fewest = shrink(initial, until(seen, place));
     let sentence = Describer { initial, history, fewest: &fewest }.of_all(place);
     (fewest, sentence)
 }
 
-pub(super) fn is_broken<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> bool {
+pub(super) fn is_broken<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> bool {
     decide(initial, seen, ATTEMPT).0 == Verdict::Broken
 }
 
 /// The position of the earliest return that no order explains, as far as a few attempts can find it.
-pub(super) fn first_unexplained<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Option<u64> {
-    let mut returns: Vec<u64> = seen.iter().filter(|one| one.required()).map(|o| o.ret).collect();
+pub(super) fn first_unexplained<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Option<u64> {
+    bisect(&intervals(seen), blamed(initial, seen), &|ret| is_broken(initial, &until(seen, ret)))
+}
+
+fn bisect(
+    seen: &[Interval],
+    blamed: Option<Vec<usize>>,
+    is_broken_until: &dyn Fn(u64) -> bool,
+) -> Option<u64> {
+    let mut returns: Vec<u64> =
+        seen.iter().map(|one| one.ret).filter(|ret| *ret != u64::MAX).collect();
     returns.sort_unstable();
     let (mut low, mut high) = (0, returns.len().checked_sub(1)?);
-    if let Some(blamed) = blamed(initial, seen) {
+    if let Some(blamed) = blamed {
         // The known culprits suffice for a violation, so it has occurred by the time when the last of them has
         // returned.
         let last = blamed.iter().map(|position| seen[*position].ret).filter(|ret| *ret != u64::MAX);
@@ -113,7 +122,7 @@ pub(super) fn first_unexplained<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> 
     }
     while low < high {
         let middle = (low + high) / 2;
-        if is_broken(initial, &until(seen, returns[middle])) {
+        if is_broken_until(returns[middle]) {
             high = middle;
         } else {
             low = middle + 1;
@@ -123,7 +132,7 @@ pub(super) fn first_unexplained<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> 
 }
 
 /// Keeps only the required operations that are needed for the violation.
-fn shrink<'a, S: Model>(initial: &S, mut seen: Vec<Seen<'a, S>>) -> Vec<Seen<'a, S>> {
+fn shrink<'a, S: Model>(initial: &S, mut seen: Vec<KeyOp<'a, S>>) -> Vec<KeyOp<'a, S>> {
     if let Some(blamed) = blamed(initial, &seen) {
         // These operations suffice for a violation, whatever else was written.
         seen = blamed.into_iter().map(|position| seen[position]).collect();
@@ -138,7 +147,7 @@ fn shrink<'a, S: Model>(initial: &S, mut seen: Vec<Seen<'a, S>>) -> Vec<Seen<'a,
             if effort > EFFORT || !seen[chunk.clone()].iter().any(|one| one.required()) {
                 continue;
             }
-            let attempt = relax(&seen, |position| chunk.contains(&position));
+            let attempt = relax(&seen, &|position| chunk.contains(&position));
             let (verdict, spent) = decide(initial, &attempt, ATTEMPT);
             effort += (1 + spent) * attempt.len() as u64;
             if verdict == Verdict::Broken {
@@ -154,37 +163,27 @@ fn shrink<'a, S: Model>(initial: &S, mut seen: Vec<Seen<'a, S>>) -> Vec<Seen<'a,
 }
 
 /// The operations that cause the violation, if one of the fast techniques can name them.
-fn blamed<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Option<Vec<usize>> {
+fn blamed<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Option<Vec<usize>> {
     necessary::violation(initial, seen).or_else(|| match zones::judge(initial, seen) {
         Zones::Broken(operations) => Some(operations),
         _ => None,
     })
 }
 
-fn relax<'a, S: Model>(seen: &[Seen<'a, S>], which: impl Fn(usize) -> bool) -> Vec<Seen<'a, S>> {
-    let relaxed = |(position, one): (usize, &Seen<'a, S>)| {
-        if which(position) { one.relaxed() } else { Some(*one) }
-    };
-    seen.iter().enumerate().filter_map(relaxed).collect()
-}
-
 /// An order that explains as many operations as were found. Empty if there are more than 20 000.
-pub(super) fn order<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Vec<usize> {
+pub(super) fn order<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Vec<usize> {
     if seen.len() > LONG {
         return Vec::new();
     }
-    order_within(initial, seen, 1, &|| true)
+    order_within(Space::new(initial, seen), 1, &|| true)
 }
 
 /// The longest order that is found with `effort` configurations for each call and return, while `go_on` allows it.
-pub(super) fn order_within<S: Model>(
-    initial: &S,
-    seen: &[Seen<'_, S>],
+pub(super) fn order_within(
+    (mut space, timeline): (Space<'_>, Timeline),
     effort: u64,
     go_on: &dyn Fn() -> bool,
 ) -> Vec<usize> {
-    let mut space = Space::new(initial, seen);
-    let timeline = Timeline::new(seen, &mut space);
     let mut dfs = Dfs::new(&timeline, &mut space);
     dfs.remember = true;
     let budget = ATTEMPT + effort * timeline.points.len() as u64;
@@ -196,11 +195,42 @@ pub(super) fn order_within<S: Model>(
     dfs.order()
 }
 
+/// `text` gives the name and the reply of an operation.
+fn general_sentence(
+    fewest: &[Interval],
+    place: u64,
+    text: &dyn Fn(usize) -> (String, String),
+) -> String {
+    let last = fewest.iter().position(|one| one.ret == place).or(fewest.len().checked_sub(1));
+    let Some(last) = last else { return "no order of the operations explains the replies".into() };
+    let (who, reply) = text(last);
+    let others = (0..fewest.len()).filter(|one| *one != last).map(text);
+    let others: Vec<_> = others.map(|(name, reply)| format!("{name} = {reply}")).collect();
+    match others.as_slice() {
+        [] => format!("{who} returned {reply}, which the operations before it cannot lead to"),
+        [other] if fewest.iter().any(|one| one.ret < fewest[last].call) => format!(
+            "{who} returned {reply}, which no order can explain: {other} had finished before"
+        ),
+        [..] if others.len() <= 6 => {
+            let others = others.join("; ");
+            format!(
+                "{who} returned {reply}, which no order can explain together with \
+                     these results: {others}"
+            )
+        }
+        [..] => format!(
+            "{who} returned {reply}, which no order of this and {} other operations \
+                 can explain",
+            others.len()
+        ),
+    }
+}
+
 /// Describes the violation that the remaining operations show.
 struct Describer<'e, 'a, S: Model> {
     initial: &'e S,
     history: &'e [Operation<S>],
-    fewest: &'e [Seen<'a, S>],
+    fewest: &'e [KeyOp<'a, S>],
 }
 
 impl<S: Model> Describer<'_, '_, S> {
@@ -211,7 +241,7 @@ impl<S: Model> Describer<'_, '_, S> {
     }
 
     /// A sentence for a read of a register, if its mistake is a common one.
-    fn of_read(&self, read: &Seen<'_, S>, value: &S::Reply) -> Option<String> {
+    fn of_read(&self, read: &KeyOp<'_, S>, value: &S::Reply) -> Option<String> {
         let only = self.fewest.iter().all(|one| S::access(one.act.op) != Access::Other);
         let (who, text) = (self.name(read), S::show_reply(value));
         let initial = self.initial.clone().apply(read.act.op) == *value;
@@ -245,13 +275,13 @@ impl<S: Model> Describer<'_, '_, S> {
         self.went_back(read, &text, value)
     }
 
-    fn overwritten(&self, who: &str, text: &str, by: &Seen<'_, S>) -> String {
+    fn overwritten(&self, who: &str, text: &str, by: &KeyOp<'_, S>) -> String {
         let by = self.name(by);
         format!("{who} returned the old value {text}: {by} had replaced it before the read started")
     }
 
     /// Two reads: the first returned a newer value, and the second returned an older one.
-    fn went_back(&self, read: &Seen<'_, S>, text: &str, value: &S::Reply) -> Option<String> {
+    fn went_back(&self, read: &KeyOp<'_, S>, text: &str, value: &S::Reply) -> Option<String> {
         let newer = self.fewest.iter().find(|one| {
             one.ret < read.call && self.value_read(one).is_some_and(|other| other != value)
         })?;
@@ -276,35 +306,8 @@ impl<S: Model> Describer<'_, '_, S> {
 
     /// A sentence that fits every violation.
     fn of_all(&self, place: u64) -> String {
-        let last = self.fewest.iter().find(|one| one.ret == place).or(self.fewest.last());
-        let Some(last) = last else {
-            return "no order of the operations explains the replies".into();
-        };
-        let (who, reply) = (self.name(last), self.reply(last));
-        let others: Vec<_> = self
-            .fewest
-            .iter()
-            .filter(|one| one.index != last.index)
-            .map(|one| format!("{} = {}", self.name(one), self.reply(one)))
-            .collect();
-        match others.as_slice() {
-            [] => format!("{who} returned {reply}, which the operations before it cannot lead to"),
-            [other] if self.fewest.iter().any(|one| one.ret < last.call) => format!(
-                "{who} returned {reply}, which no order can explain: {other} had finished before"
-            ),
-            [..] if others.len() <= 6 => {
-                let others = others.join("; ");
-                format!(
-                    "{who} returned {reply}, which no order can explain together with \
-                     these results: {others}"
-                )
-            }
-            [..] => format!(
-                "{who} returned {reply}, which no order of this and {} other operations \
-                 can explain",
-                others.len()
-            ),
-        }
+        let text = |one: usize| (self.name(&self.fewest[one]), self.reply(&self.fewest[one]));
+        general_sentence(&intervals(self.fewest), place, &text)
     }
 
     /// A sentence for a value that was read but never written. None unless all operations say what they write.
@@ -330,12 +333,12 @@ impl<S: Model> Describer<'_, '_, S> {
     }
 
     /// The value that it returned.
-    fn value_read<'s>(&self, one: &Seen<'s, S>) -> Option<&'s S::Reply> {
+    fn value_read<'s>(&self, one: &KeyOp<'s, S>) -> Option<&'s S::Reply> {
         one.act.reply.filter(|_| S::access(one.act.op) == Access::Read)
     }
 
     /// The value that it certainly wrote.
-    fn value_written(&self, one: &Seen<'_, S>) -> Option<S::Reply> {
+    fn value_written(&self, one: &KeyOp<'_, S>) -> Option<S::Reply> {
         match S::access(one.act.op) {
             Access::Write(value) => Some(value),
             Access::MayWrite(value) if !S::inert(one.act) => Some(value),
@@ -343,11 +346,11 @@ impl<S: Model> Describer<'_, '_, S> {
         }
     }
 
-    fn name(&self, one: &Seen<'_, S>) -> String {
+    fn name(&self, one: &KeyOp<'_, S>) -> String {
         S::cite(&self.history[one.index])
     }
 
-    fn reply(&self, one: &Seen<'_, S>) -> String {
+    fn reply(&self, one: &KeyOp<'_, S>) -> String {
         one.act.reply.map(S::show_reply).unwrap_or_else(|| "?".into())
     }
 }

@@ -8,8 +8,8 @@
 //! * a number that was added stays until the whole list is replaced;
 //! * numbers stand in the order in which they were added, so every list has the same numbers before a given one.
 
-use crate::linearizable::seen::Seen;
-use crate::model::Model;
+use crate::linearizable::key_op::{Interval, KeyOp, intervals};
+use crate::model::{Act, Model};
 use rustc_hash::FxHashMap;
 use sim_core::Ending;
 use sim_core::history::Operation;
@@ -27,10 +27,45 @@ const PRINTED: usize = 8;
 /// applies.
 pub(super) fn conflict<S: Model>(
     history: &[Operation<S>],
-    seen: &[Seen<'_, S>],
+    seen: &[KeyOp<'_, S>],
     place: u64,
 ) -> Option<Conflict> {
-    let acts = seen.iter().map(|one| S::list(one.act)).collect::<Option<Vec<_>>>()?;
+    let mut acts = Vec::new();
+    for one in seen {
+        acts.push(S::list(one.act)?);
+    }
+    let texts = Texts {
+        name: &|one| S::cite(&history[seen[one].index]),
+        reply: &|one| seen[one].act.reply.map(S::show_reply).unwrap_or_default(),
+        is_read: &|one| S::is_read(seen[one].act.op),
+        failed: &|number| {
+            let is_it = |one: &&Operation<S>| {
+                let act = S::list(Act { op: &one.op, reply: None });
+                matches!(one.returned, Some((_, Ending::Fail)))
+                    && S::key(&one.op) == S::key(seen[0].act.op)
+                    && act.is_some_and(|act| act.wrote == Some(number))
+            };
+            history.iter().find(is_it).map(S::cite)
+        },
+    };
+    find(&intervals(seen), acts, texts, place)
+}
+
+/// What only the service can say about the operation at a position. The rules themselves are compiled once.
+struct Texts<'a> {
+    name: &'a dyn Fn(usize) -> String,
+    reply: &'a dyn Fn(usize) -> String,
+    is_read: &'a dyn Fn(usize) -> bool,
+    /// A failed operation that would have written this number.
+    failed: &'a dyn Fn(u64) -> Option<String>,
+}
+
+fn find(
+    seen: &[Interval],
+    acts: Vec<ListAct<'_>>,
+    texts: Texts<'_>,
+    place: u64,
+) -> Option<Conflict> {
     let mut writers = FxHashMap::<u64, Option<usize>>::default();
     for (position, act) in acts.iter().enumerate() {
         if let Some(number) = act.wrote {
@@ -48,7 +83,7 @@ pub(super) fn conflict<S: Model>(
     }
     let read = seen.iter().position(|one| one.ret == place)?;
     let saw = acts[read].saw.unwrap_or_default();
-    let lists = Lists { history, seen, acts, writers, over, born, read, saw };
+    let lists = Lists { texts, seen, acts, writers, over, born, read, saw };
     match lists.acts[read].saw {
         Some(_) => lists.conflict(),
         None => lists.denied(),
@@ -68,9 +103,9 @@ pub struct ListAct<'a> {
     pub denied: Option<u64>,
 }
 
-struct Lists<'l, 'a, S: Model> {
-    history: &'l [Operation<S>],
-    seen: &'l [Seen<'a, S>],
+struct Lists<'a> {
+    texts: Texts<'a>,
+    seen: &'a [Interval],
     acts: Vec<ListAct<'a>>,
     /// Who wrote each number. None if there are several.
     writers: FxHashMap<u64, Option<usize>>,
@@ -83,7 +118,7 @@ struct Lists<'l, 'a, S: Model> {
     saw: &'a [u64],
 }
 
-impl<S: Model> Lists<'_, '_, S> {
+impl Lists<'_> {
     fn conflict(&self) -> Option<Conflict> {
         None.or_else(|| self.twice())
             .or_else(|| self.unwritten())
@@ -100,7 +135,7 @@ impl<S: Model> Lists<'_, '_, S> {
     fn denied(&self) -> Option<Conflict> {
         let number = self.acts[self.read].denied?;
         let seen = *self.born.get(&number).filter(|_| !self.writers.contains_key(&number))?;
-        let reply = self.seen[self.read].act.reply.map(S::show_reply).unwrap_or_default();
+        let reply = (self.texts.reply)(self.read);
         let sentence = format!(
             "{} returned {reply}, but {} {}: no other operation writes {number}",
             self.name(self.read),
@@ -146,7 +181,7 @@ impl<S: Model> Lists<'_, '_, S> {
                         let sentence = format!("{who} {text}, but {by} had not changed anything");
                         return Some(self.found(&[denied], sentence));
                     }
-                    let sentence = match self.failed(*number) {
+                    let sentence = match (self.texts.failed)(*number) {
                         Some(failed) => format!("{who} {text}, but {failed} had failed"),
                         None => format!("{who} {text}, but no client ever wrote {number}"),
                     };
@@ -155,18 +190,6 @@ impl<S: Model> Lists<'_, '_, S> {
             }
         }
         None
-    }
-
-    /// A failed operation that would have written this number.
-    fn failed(&self, number: u64) -> Option<String> {
-        let key = S::key(self.seen[self.read].act.op);
-        let failed = self.history.iter().find(|one| {
-            let act = crate::model::Act { op: &one.op, reply: None };
-            matches!(one.returned, Some((_, Ending::Fail)))
-                && S::key(&one.op) == key
-                && S::list(act).is_some_and(|act| act.wrote == Some(number))
-        })?;
-        Some(S::cite(failed))
     }
 
     /// The list had been replaced before the read started.
@@ -384,7 +407,7 @@ impl<S: Model> Lists<'_, '_, S> {
     }
 
     fn name(&self, one: usize) -> String {
-        S::cite(&self.history[self.seen[one].index])
+        (self.texts.name)(one)
     }
 
     /// `returned 3 4`, or `succeeded on 3` for an operation that only compares the list.
@@ -393,7 +416,7 @@ impl<S: Model> Lists<'_, '_, S> {
     }
 
     fn verb(&self, one: usize) -> &'static str {
-        if S::is_read(self.seen[one].act.op) { "returned" } else { "succeeded on" }
+        if (self.texts.is_read)(one) { "returned" } else { "succeeded on" }
     }
 
     fn text(&self, list: &[u64]) -> String {

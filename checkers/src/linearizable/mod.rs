@@ -28,9 +28,9 @@
 
 mod dfs;
 pub mod explain;
+mod key_op;
 pub mod lists;
 mod necessary;
-mod seen;
 mod space;
 mod sweep;
 mod timeline;
@@ -41,7 +41,7 @@ mod zones;
 use crate::model::Model;
 use dfs::Dfs;
 use explain::Explanation;
-use seen::Seen;
+use key_op::KeyOp;
 use sim_core::history::Operation;
 use sim_core::outcome::Verdict;
 use sim_core::{RequestId, Time};
@@ -114,21 +114,21 @@ pub fn judge_told<S: Model>(
 ) -> Judgement {
     let initial = S::default();
     let witness = Witness::of(order);
-    let explained = |seen: &[Seen<'_, S>]| witness.explains(&initial, history, seen);
-    judge_keys(&initial, seen::by_key(history).values(), budget, explained).0
+    let explained = |seen: &[KeyOp<'_, S>]| witness.explains(&initial, history, seen);
+    judge_keys(&initial, &key_op::by_key(history), budget, &explained).0
 }
 
 /// Checks a history that started in the state `initial`, and explains a violation.
 pub fn check_from<S: Model>(initial: &S, history: &[Operation<S>], budget: u64) -> Judgement {
-    let keys = seen::by_key(history);
-    let (mut judgement, broken) = judge_keys(initial, keys.values(), budget, |_| false);
+    let keys = key_op::by_key(history);
+    let (mut judgement, broken) = judge_keys(initial, &keys, budget, &|_| false);
     judgement.explanation = explain::first(initial, history, &broken);
     judgement
 }
 
 /// Checks a history that started in the state `initial`, without an explanation, which is faster.
 pub fn judge_from<S: Model>(initial: &S, history: &[Operation<S>], budget: u64) -> Judgement {
-    judge_keys(initial, seen::by_key(history).values(), budget, |_| false).0
+    judge_keys(initial, &key_op::by_key(history), budget, &|_| false).0
 }
 
 /// The earliest time at which each operation can have taken effect, in an order that explains all replies: at its
@@ -137,7 +137,7 @@ pub fn judge_from<S: Model>(initial: &S, history: &[Operation<S>], budget: u64) 
 /// first one that cannot be explained.
 pub fn points<S: Model>(history: &[Operation<S>]) -> Vec<Option<Time>> {
     let mut points = vec![None; history.len()];
-    for seen in seen::by_key(history).values() {
+    for seen in &key_op::by_key(history) {
         let mut now = Time::ZERO;
         for index in explain::order(&S::default(), seen) {
             now = now.max(history[index].invoked);
@@ -149,10 +149,10 @@ pub fn points<S: Model>(history: &[Operation<S>]) -> Vec<Option<Time>> {
 
 fn judge_keys<'k, 'a: 'k, S: Model>(
     initial: &S,
-    keys: impl ExactSizeIterator<Item = &'k Vec<Seen<'a, S>>>,
+    keys: &'k [Vec<KeyOp<'a, S>>],
     budget: u64,
-    explained: impl Fn(&[Seen<'a, S>]) -> bool,
-) -> (Judgement, Vec<&'k [Seen<'a, S>]>) {
+    explained: &dyn Fn(&[KeyOp<'a, S>]) -> bool,
+) -> (Judgement, Vec<&'k [KeyOp<'a, S>]>) {
     let mut judgement = Judgement {
         verdict: Verdict::Holds,
         keys: keys.len() as u64,
@@ -182,12 +182,13 @@ fn judge_keys<'k, 'a: 'k, S: Model>(
 
 /// Decides one key with the cheapest technique that can. Returns the verdict and the number of configurations
 /// visited.
-fn decide<S: Model>(initial: &S, seen: &[Seen<'_, S>], budget: u64) -> (Verdict, u64) {
-    without_search(initial, seen).map_or_else(|| search(initial, seen, budget), |found| (found, 0))
+fn decide<S: Model>(initial: &S, seen: &[KeyOp<'_, S>], budget: u64) -> (Verdict, u64) {
+    without_search(initial, seen)
+        .map_or_else(|| search(Space::new(initial, seen), budget), |found| (found, 0))
 }
 
 /// The verdict of the techniques that need no search, if they have one.
-fn without_search<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Option<Verdict> {
+fn without_search<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Option<Verdict> {
     match zones::judge(initial, seen) {
         Zones::Linearizable => Some(Verdict::Holds),
         Zones::Broken(_) => Some(Verdict::Broken),
@@ -196,12 +197,10 @@ fn without_search<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Option<Verdict
 }
 
 /// Runs both searches in turns. Each turn is twice as long as the one before.
-fn search<S: Model>(initial: &S, seen: &[Seen<'_, S>], budget: u64) -> (Verdict, u64) {
+fn search((mut space, timeline): (Space<'_>, Timeline), budget: u64) -> (Verdict, u64) {
     const FIRST_TURN: u64 = 64;
-    let mut space = Space::new(initial, seen);
-    let timeline = Timeline::new(seen, &mut space);
     let mut dfs = Dfs::new(&timeline, &mut space);
-    let mut sweep = Sweep::new(&timeline, &space);
+    let mut sweep = Sweep::new(&timeline);
     let mut turn = FIRST_TURN;
     loop {
         let limit = turn.min(budget.saturating_sub(sweep.spent));
@@ -240,12 +239,12 @@ impl Technique {
     /// Checks a history with this technique alone. The verdict is unknown if the technique does not apply or the
     /// budget was used up.
     pub fn judge<S: Model>(self, initial: &S, history: &[Operation<S>], budget: u64) -> Verdict {
-        let keys = seen::by_key(history);
-        let verdicts = keys.values().map(|seen| self.judge_key(initial, seen, budget));
+        let keys = key_op::by_key(history);
+        let verdicts = keys.iter().map(|seen| self.judge_key(initial, seen, budget));
         verdicts.max().unwrap_or_default()
     }
 
-    fn judge_key<S: Model>(self, initial: &S, seen: &[Seen<'_, S>], budget: u64) -> Verdict {
+    fn judge_key<S: Model>(self, initial: &S, seen: &[KeyOp<'_, S>], budget: u64) -> Verdict {
         let found = match self {
             Technique::Necessary => necessary::violation(initial, seen).map(|_| false),
             Technique::Zones => match zones::judge(initial, seen) {
@@ -254,11 +253,10 @@ impl Technique {
                 Zones::DoNotApply => None,
             },
             Technique::Dfs | Technique::Sweep => {
-                let mut space = Space::new(initial, seen);
-                let timeline = Timeline::new(seen, &mut space);
+                let (mut space, timeline) = Space::new(initial, seen);
                 match self {
                     Technique::Dfs => Dfs::new(&timeline, &mut space).run(&mut space, budget),
-                    _ => Sweep::new(&timeline, &space).run(&mut space, budget),
+                    _ => Sweep::new(&timeline).run(&mut space, budget),
                 }
             }
         };

@@ -1,6 +1,6 @@
 //! Conditions that hold in every linearizable history, checked in linear time.
 
-use crate::linearizable::seen::Seen;
+use crate::linearizable::key_op::KeyOp;
 use crate::model::{Access, Model};
 use rustc_hash::FxHashMap;
 
@@ -9,7 +9,7 @@ use rustc_hash::FxHashMap;
 ///
 /// The conditions apply to keys whose operations only read and write whole values. Every value that was read must be
 /// the initial value or must have been written, and its write must not have started after the read had returned.
-pub fn violation<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Option<Vec<usize>> {
+pub fn violation<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Option<Vec<usize>> {
     let mut writers = FxHashMap::<S::Reply, usize>::default();
     for (position, one) in seen.iter().enumerate() {
         match S::access(one.act.op) {

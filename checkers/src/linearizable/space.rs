@@ -1,54 +1,51 @@
 //! Numbers for states and acts, so that each transition is computed only once. An act is an operation with its reply.
 
-use crate::linearizable::seen::Seen;
-use crate::model::{Act, Model, Quotient};
+use crate::linearizable::key_op::KeyOp;
+use crate::linearizable::timeline::Timeline;
+use crate::model::{Act, Model};
 use rustc_hash::FxHashMap;
+use sim_core::drive::replay::hash_of;
+use std::hash::Hash;
 
-/// The states that one key can reach. Their numbers are valid in this space only.
-pub struct Space<'a, S: Model> {
-    states: Vec<S>,
-    numbers: FxHashMap<S, u32>,
-    acts: Vec<Act<'a, S>>,
-    act_numbers: FxHashMap<Act<'a, S>, u32>,
-    steps: FxHashMap<(u32, u32), u32>,
-    quotient: Option<Quotient<S>>,
-}
-
+/// The number of the initial state.
+pub const START: u32 = 0;
 /// The result of an act that is impossible in a state.
 const NOWHERE: u32 = u32::MAX;
 
-impl<'a, S: Model> Space<'a, S> {
-    /// The number of the initial state.
-    pub const START: u32 = 0;
+/// The states that one key can reach, as numbers. The searches use only these, so they are compiled once.
+pub struct Space<'a> {
+    steps: FxHashMap<(u32, u32), u32>,
+    compute: Box<dyn FnMut(u32, u32) -> u32 + 'a>,
+}
 
-    /// A space that starts at `initial`. `seen` must contain every operation that a search will use, relaxed or not,
-    /// because states are merged if these operations cannot distinguish them.
-    pub fn new(initial: &S, seen: &[Seen<'a, S>]) -> Self {
-        let mut acts: Vec<_> = seen.iter().map(|seen| seen.act).collect();
-        acts.extend(seen.iter().filter_map(|seen| seen.relaxed()).map(|seen| seen.act));
-        let mut space = Space {
-            states: Vec::new(),
-            numbers: FxHashMap::default(),
-            acts: Vec::new(),
-            act_numbers: FxHashMap::default(),
-            steps: FxHashMap::default(),
-            quotient: S::quotient(&acts),
-        };
-        space.number(initial.clone());
-        space
-    }
-
-    /// The number of an act.
-    pub fn act(&mut self, act: Act<'a, S>) -> u32 {
-        *self.act_numbers.entry(act).or_insert_with(|| {
-            self.acts.push(act);
-            self.acts.len() as u32 - 1
-        })
-    }
-
-    /// Whether an act leaves every state unchanged.
-    pub fn inert(&self, act: u32) -> bool {
-        S::inert(self.acts[act as usize])
+impl<'a> Space<'a> {
+    /// The space that starts at `initial`, and the timeline of these operations in it. States are merged if the
+    /// operations, relaxed or not, cannot distinguish them.
+    #[inline(never)]
+    pub fn new<S: Model>(initial: &S, seen: &[KeyOp<'a, S>]) -> (Self, Timeline) {
+        let (mut all, mut acts) = (Vec::new(), Numbers::new());
+        let mut timeline = Timeline::default();
+        for one in seen {
+            all.push(one.act);
+            timeline.add(acts.number(one.act), S::inert(one.act), (one.call, one.ret), one.index);
+        }
+        timeline.give_slots();
+        for one in seen {
+            if let Some(relaxed) = one.relaxed() {
+                all.push(relaxed.act);
+            }
+        }
+        let quotient = S::quotient(&all).unwrap_or_else(|| Box::new(|state| state));
+        let mut states = Numbers::new();
+        states.number(quotient(initial.clone()));
+        let compute = Box::new(move |state: u32, act: u32| {
+            let Act { op, reply } = acts.values[act as usize];
+            let mut after = states.values[state as usize].clone();
+            let answer = after.apply(op);
+            let is_possible = reply.is_none_or(|reply| *reply == answer);
+            if is_possible { states.number(quotient(after)) } else { NOWHERE }
+        });
+        (Space { steps: FxHashMap::default(), compute }, timeline)
     }
 
     /// The state after an act, or none if the service would have replied differently.
@@ -62,26 +59,54 @@ impl<'a, S: Model> Space<'a, S> {
     }
 
     fn first_step(&mut self, state: u32, act: u32) -> u32 {
-        let Act { op, reply } = self.acts[act as usize];
-        let mut after = self.states[state as usize].clone();
-        let answer = after.apply(op);
-        let possible = reply.is_none_or(|reply| *reply == answer);
-        let next = if possible { self.number(after) } else { NOWHERE };
+        let next = (self.compute)(state, act);
         self.steps.insert((state, act), next);
         next
     }
+}
 
-    fn number(&mut self, state: S) -> u32 {
-        let state = match &self.quotient {
-            Some(quotient) => quotient(state),
-            None => state,
-        };
-        if let Some(number) = self.numbers.get(&state) {
-            return *number;
+/// Numbers different values in the order in which they appear. Each value is stored once, and hashed once.
+struct Numbers<T> {
+    values: Vec<T>,
+    by_hash: FxHashMap<u64, u32>,
+}
+
+impl<T: Eq + Hash> Numbers<T> {
+    fn new() -> Self {
+        Numbers { values: Vec::new(), by_hash: FxHashMap::default() }
+    }
+
+    fn number(&mut self, value: T) -> u32 {
+        let is_it = |number: u32| self.values[number as usize] == value;
+        let number = find_or_add(&mut self.by_hash, hash_of(&value), &is_it);
+        if number as usize == self.values.len() {
+            self.values.push(value);
         }
-        let number = self.states.len() as u32;
-        self.states.push(state.clone());
-        self.numbers.insert(state, number);
         number
+    }
+}
+
+/// The number of a known value, or the next free one. If two values have the same hash, the later takes the next hash.
+fn find_or_add(
+    by_hash: &mut FxHashMap<u64, u32>,
+    mut hash: u64,
+    is_it: &dyn Fn(u32) -> bool,
+) -> u32 {
+    let next = by_hash.len() as u32;
+    loop {
+        let number = *by_hash.entry(hash).or_insert(next);
+        if number == next || is_it(number) {
+            return number;
+        }
+        hash = hash.wrapping_add(1);
+    }
+}
+
+#[cfg(test)]
+#[test]
+fn different_values_with_one_hash_get_different_numbers() {
+    let mut by_hash = FxHashMap::default();
+    for (hash, value) in [(7, 0), (7, 1), (8, 2), (7, 1), (7, 0), (8, 2)] {
+        assert_eq!(find_or_add(&mut by_hash, hash, &|known| known == value), value);
     }
 }

@@ -5,11 +5,10 @@
 //! left, no order exists, and this return is the first that cannot be explained. Crashed operations are counted and
 //! dominated as in the depth-first search.
 
-use crate::linearizable::space::Space;
+use crate::linearizable::space::{START, Space};
 use crate::linearizable::timeline::{
     Antichains, Bits, Point, Required, Timeline, Used, clear, has, set,
 };
-use crate::model::Model;
 
 /// A search that can be interrupted and continued.
 pub struct Sweep<'t> {
@@ -55,9 +54,9 @@ impl Configuration {
 
 impl<'t> Sweep<'t> {
     /// A new search.
-    pub fn new<S: Model>(timeline: &'t Timeline, _: &Space<'_, S>) -> Sweep<'t> {
+    pub fn new(timeline: &'t Timeline) -> Sweep<'t> {
         let used = smallvec::smallvec![0; timeline.classes.len()];
-        let start = Configuration { state: Space::<S>::START, done: timeline.no_bits(), used };
+        let start = Configuration { state: START, done: timeline.no_bits(), used };
         Sweep {
             timeline,
             at: 0,
@@ -73,7 +72,7 @@ impl<'t> Sweep<'t> {
     }
 
     /// Continues until it is known whether an order exists, or until `limit` configurations were visited in total.
-    pub fn run<S: Model>(&mut self, space: &mut Space<'_, S>, limit: u64) -> Option<bool> {
+    pub fn run(&mut self, space: &mut Space<'_>, limit: u64) -> Option<bool> {
         while let Some((place, point)) = self.timeline.points.get(self.at).copied() {
             match point {
                 Point::Call(number) => self.live.push(number),
@@ -121,11 +120,11 @@ impl<'t> Sweep<'t> {
     }
 
     /// Advances all configurations until each has executed `returning`. False if the limit was reached first.
-    fn close<S: Model>(
+    fn close(
         &mut self,
         place: u64,
         returning: Required,
-        space: &mut Space<'_, S>,
+        space: &mut Space<'_>,
         limit: u64,
     ) -> bool {
         while self.level < self.levels.len() {
@@ -152,7 +151,7 @@ impl<'t> Sweep<'t> {
     }
 
     /// Executes all open operations that are possible now and change nothing. No order needs them later.
-    fn absorb<S: Model>(&self, one: &mut Configuration, space: &mut Space<'_, S>) {
+    fn absorb(&self, one: &mut Configuration, space: &mut Space<'_>) {
         for number in &self.live {
             let required = self.timeline.required[*number as usize];
             if required.inert
@@ -164,7 +163,7 @@ impl<'t> Sweep<'t> {
         }
     }
 
-    fn advance<S: Model>(&mut self, place: u64, one: &Configuration, space: &mut Space<'_, S>) {
+    fn advance(&mut self, place: u64, one: &Configuration, space: &mut Space<'_>) {
         for i in 0..self.live.len() {
             let required = self.timeline.required[self.live[i] as usize];
             if has(&one.done, required.slot) {

@@ -1,8 +1,5 @@
 //! The input of both searches: required operations in slots, and optional ones in classes.
 
-use crate::linearizable::seen::Seen;
-use crate::linearizable::space::Space;
-use crate::model::Model;
 use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
@@ -43,6 +40,7 @@ pub enum Point {
 }
 
 /// The operations on one key, sorted by time.
+#[derive(Default)]
 pub struct Timeline {
     /// The required operations, by call.
     pub required: Vec<Required>,
@@ -52,36 +50,26 @@ pub struct Timeline {
     pub points: Vec<(u64, Point)>,
     /// How many words a set of slots needs.
     pub words: usize,
+    class_of: FxHashMap<u32, usize>,
 }
 
 impl Timeline {
-    /// Creates the timeline of these operations.
-    pub fn new<'a, S: Model>(seen: &[Seen<'a, S>], space: &mut Space<'a, S>) -> Timeline {
-        let mut timeline =
-            Timeline { required: Vec::new(), classes: Vec::new(), points: Vec::new(), words: 1 };
-        let mut class_of = FxHashMap::<u32, usize>::default();
-        for one in seen {
-            let act = space.act(one.act);
-            if one.required() {
-                let number = timeline.required.len() as u32;
-                let inert = space.inert(act);
-                timeline.required.push(Required { act, inert, slot: 0, index: one.index });
-                timeline.points.push((one.call, Point::Call(number)));
-                timeline.points.push((one.ret, Point::Return(number)));
-                continue;
-            }
-            let class = *class_of.entry(act).or_insert_with(|| {
-                timeline.classes.push(Class { act, calls: Vec::new() });
-                timeline.classes.len() - 1
-            });
-            timeline.classes[class].calls.push((one.call, one.index));
+    /// Adds the next operation by call. It is optional if it never returns.
+    pub fn add(&mut self, act: u32, inert: bool, (call, ret): (u64, u64), index: usize) {
+        if ret != u64::MAX {
+            let number = self.required.len() as u32;
+            self.required.push(Required { act, inert, slot: 0, index });
+            return self.points.extend([(call, Point::Call(number)), (ret, Point::Return(number))]);
         }
-        timeline.give_slots();
-        timeline
+        let class = *self.class_of.entry(act).or_insert_with(|| {
+            self.classes.push(Class { act, calls: Vec::new() });
+            self.classes.len() - 1
+        });
+        self.classes[class].calls.push((call, index));
     }
 
     /// Sorts the calls and returns by time, and gives operations that overlap different slots.
-    fn give_slots(&mut self) {
+    pub fn give_slots(&mut self) {
         self.points.sort_by_key(|(place, _)| *place);
         let (mut free, mut slots) = (Vec::new(), 0);
         for (_, point) in &self.points {

@@ -1,10 +1,9 @@
 //! Checks a history of any length for as long as the caller wants, and reports the progress.
 
 use crate::linearizable::dfs::Dfs;
-use crate::linearizable::seen::{self, Seen, until};
+use crate::linearizable::key_op::{self, KeyOp, until};
 use crate::linearizable::space::Space;
 use crate::linearizable::sweep::Sweep;
-use crate::linearizable::timeline::Timeline;
 use crate::linearizable::{explain, lists, verdict, without_search};
 use crate::model::{Access, Model};
 use rustc_hash::FxHashSet;
@@ -28,7 +27,7 @@ pub struct Watched {
 
 /// The operations on one key, and what is known about them.
 struct Key<'a, S: Model> {
-    seen: Vec<Seen<'a, S>>,
+    seen: Vec<KeyOp<'a, S>>,
     verdict: Verdict,
     /// The position of the first return that a search could not pass. None if there was no search.
     front: Option<u64>,
@@ -51,7 +50,7 @@ pub fn check<S: Model>(
     go_on: &dyn Fn(u64) -> bool,
 ) -> Watched {
     let new = |seen| Key { seen, verdict: Verdict::Unknown, front: None, ordered: 0 };
-    let mut keys: Vec<Key<'_, S>> = seen::by_key(history).into_values().map(new).collect();
+    let mut keys: Vec<Key<'_, S>> = key_op::by_key(history).into_iter().map(new).collect();
     let mut watched = Watched::default();
     // Budgets grow in rounds, so that a hard key does not hide a violation on an easy one.
     for budget in [1 << 14, 1 << 20, u64::MAX / 2] {
@@ -75,7 +74,8 @@ pub fn check<S: Model>(
         watched.conflict = conflict.iter().map(|one| one.index).collect();
         watched.sentence = sentence;
         let before = until(&key.seen, place.saturating_sub(1));
-        watched.order = explain::order_within(initial, &before, 8, &|| go_on(watched.ordered));
+        watched.order =
+            explain::order_within(Space::new(initial, &before), 8, &|| go_on(watched.ordered));
     }
     watched
 }
@@ -93,10 +93,9 @@ impl<'a, S: Model> Key<'a, S> {
     }
 
     fn search(&mut self, initial: &S, budget: u64, go_on: &dyn Fn(u64) -> bool) {
-        let mut space = Space::new(initial, &self.seen);
-        let timeline = Timeline::new(&self.seen, &mut space);
+        let (mut space, timeline) = Space::new(initial, &self.seen);
         let mut dfs = Dfs::new(&timeline, &mut space);
-        let mut sweep = Sweep::new(&timeline, &space);
+        let mut sweep = Sweep::new(&timeline);
         let budget = budget + 64 * self.seen.len() as u64;
         // Looking at a window takes linear time, so it waits until the search has stalled for about as long.
         let (mut stalled, patience) = (0, 4 + self.seen.len() as u64 / (16 * TURN));
@@ -124,9 +123,9 @@ impl<'a, S: Model> Key<'a, S> {
 
     /// A write shortly before the front, the state after it, and the operations from there to the front, if these alone
     /// have no order. The write replaces the whole value, so what ended before it does not matter.
-    fn broken_window(&self, initial: &S) -> Option<(Seen<'a, S>, S, Vec<Seen<'a, S>>)> {
+    fn broken_window(&self, initial: &S) -> Option<(KeyOp<'a, S>, S, Vec<KeyOp<'a, S>>)> {
         let seen = until(&self.seen, self.front?);
-        let writes = |one: &&Seen<'a, S>| {
+        let writes = |one: &&KeyOp<'a, S>| {
             one.required() && matches!(S::access(one.act.op), Access::Write(_))
         };
         [1, 16, 256].into_iter().find_map(|distance| {
@@ -187,18 +186,18 @@ impl<'a, S: Model> Key<'a, S> {
 }
 
 /// Operations, and a sentence about them.
-type Blamed<'a, S> = (Vec<Seen<'a, S>>, String);
+type Blamed<'a, S> = (Vec<KeyOp<'a, S>>, String);
 
 /// The read that returns at `place`, if another value had followed the last write of its value. Shrinking would keep
 /// all earlier writes of this value, too.
 fn stale_read<'a, S: Model>(
     history: &[Operation<S>],
-    seen: &[Seen<'a, S>],
+    seen: &[KeyOp<'a, S>],
     place: u64,
 ) -> Option<Blamed<'a, S>> {
     let read = seen.iter().find(|one| one.ret == place)?;
     let value = read.act.reply.filter(|_| S::access(read.act.op) == Access::Read)?;
-    let (mut writes, mut newer) = (Vec::<&Seen<'a, S>>::new(), None);
+    let (mut writes, mut newer) = (Vec::<&KeyOp<'a, S>>::new(), None);
     for one in seen.iter().take_while(|one| one.call < place) {
         let differs = match S::access(one.act.op) {
             Access::Other => return None,
@@ -225,9 +224,13 @@ fn stale_read<'a, S: Model>(
 }
 
 /// The operation that returns at `place`, and the finished operations that overlap it.
-fn open<'a, S: Model>(history: &[Operation<S>], seen: &[Seen<'a, S>], place: u64) -> Blamed<'a, S> {
+fn open<'a, S: Model>(
+    history: &[Operation<S>],
+    seen: &[KeyOp<'a, S>],
+    place: u64,
+) -> Blamed<'a, S> {
     let Some(last) = seen.iter().find(|one| one.ret == place) else { return Blamed::default() };
-    let overlaps = |one: &&Seen<'a, S>| one.required() && one.call < place && one.ret > last.call;
+    let overlaps = |one: &&KeyOp<'a, S>| one.required() && one.call < place && one.ret > last.call;
     let sentence = format!(
         "no order of the earlier operations explains {}; the history is too long to shrink, so \
          the operations that overlap it are listed",
@@ -272,7 +275,7 @@ mod tests {
     fn no_window_and_no_read_of_a_linearizable_history_is_blamed() {
         for seed in 0..200 {
             let history = linearizable(&mut Rng::named(0, seed)).operations;
-            let seen = seen::by_key(&history).remove(&0).unwrap();
+            let seen = key_op::by_key(&history).remove(0);
             for place in seen.iter().filter(|one| one.required()).map(|one| one.ret) {
                 let key = Key {
                     seen: seen.clone(),

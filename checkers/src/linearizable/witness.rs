@@ -8,7 +8,7 @@
 //! Reads may be missing from the order. Each of them is put at the earliest place that explains it, in the order of
 //! their calls. This leaves the most choice for later reads.
 
-use super::seen::Seen;
+use super::key_op::{Interval, KeyOp, intervals};
 use crate::model::Model;
 use rustc_hash::FxHashMap;
 use sim_core::RequestId;
@@ -34,46 +34,53 @@ impl Witness {
         &self,
         initial: &S,
         history: &[Operation<S>],
-        seen: &[Seen<'_, S>],
+        seen: &[KeyOp<'_, S>],
     ) -> bool {
-        let mut placed: Vec<(u64, Seen<'_, S>)> = Vec::new();
-        let mut reads = Vec::new();
-        for seen in seen {
-            match self.0.get(&history[seen.index].id) {
-                Some(place) => placed.push((*place, *seen)),
-                None if !seen.required() => {}
-                None if S::is_read(seen.act.op) => reads.push(*seen),
-                None => return false,
+        // The states before, between and after the operations of the order.
+        let mut states = vec![initial.clone()];
+        let request = |one: usize| (history[seen[one].index].id, S::is_read(seen[one].act.op));
+        let Some((placed, reads)) = self.order(&intervals(seen), &request) else { return false };
+        let apply = |state: &S, one: usize| {
+            let mut state = state.clone();
+            let reply = state.apply(seen[one].act.op);
+            seen[one].act.reply.is_none_or(|expected| *expected == reply).then_some(state)
+        };
+        for (one, _) in &placed {
+            let Some(state) = apply(&states[states.len() - 1], *one) else { return false };
+            states.push(state);
+        }
+        every_read_fits(&placed, &reads, &|read, place| apply(&states[place], read).is_some())
+    }
+
+    /// The operations of the order, and the reads that it lacks. None if it lacks a required write or contradicts real
+    /// time. `request` identifies an operation, and says whether it is a read.
+    fn order(
+        &self,
+        seen: &[Interval],
+        request: &dyn Fn(usize) -> (RequestId, bool),
+    ) -> Option<(Vec<Numbered>, Vec<Numbered>)> {
+        let (mut placed, mut reads) = (Vec::new(), Vec::new());
+        for (one, interval) in seen.iter().enumerate() {
+            let (id, is_read) = request(one);
+            match self.0.get(&id) {
+                Some(place) => placed.push((*place, one)),
+                None if interval.ret == u64::MAX => {}
+                None if is_read => reads.push((one, *interval)),
+                None => return None,
             }
         }
-        placed.sort_by_cached_key(|(place, _)| *place);
-        let placed: Vec<Seen<'_, S>> = placed.into_iter().map(|(_, seen)| seen).collect();
-        let Some(states) = states(initial, &placed) else { return false };
-        reads.sort_by_cached_key(|read| read.call);
-        every_read_fits(&states, &Bounds::of(&placed), &reads)
+        placed.sort_unstable();
+        let mut latest_call = 0;
+        let in_time = |&(_, one): &(u64, usize)| {
+            latest_call = seen[one].call.max(latest_call);
+            (seen[one].ret >= latest_call).then_some((one, seen[one]))
+        };
+        Some((placed.iter().map(in_time).collect::<Option<_>>()?, reads))
     }
 }
 
-/// The states before, between and after the operations in this order. None if the order contradicts real time or a
-/// reply.
-fn states<S: Model>(initial: &S, placed: &[Seen<'_, S>]) -> Option<Vec<S>> {
-    let mut state = initial.clone();
-    let mut states = Vec::with_capacity(placed.len() + 1);
-    let mut latest_call = 0;
-    states.push(state.clone());
-    for seen in placed {
-        latest_call = seen.call.max(latest_call);
-        if seen.ret < latest_call {
-            return None;
-        }
-        let reply = state.apply(seen.act.op);
-        if seen.act.reply.is_some_and(|expected| *expected != reply) {
-            return None;
-        }
-        states.push(state.clone());
-    }
-    Some(states)
-}
+/// An operation with its position among those of the key, which are sorted by call.
+type Numbered = (usize, Interval);
 
 /// The range of places that a read can have in the order.
 struct Bounds {
@@ -84,8 +91,8 @@ struct Bounds {
 }
 
 impl Bounds {
-    fn of<S: Model>(placed: &[Seen<'_, S>]) -> Bounds {
-        let places = || placed.iter().enumerate();
+    fn of(placed: &[Numbered]) -> Bounds {
+        let places = || placed.iter().map(|(_, seen)| seen).enumerate();
         let mut after: Vec<(u64, usize)> = places().map(|(i, seen)| (seen.ret, i + 1)).collect();
         after.sort_unstable();
         let mut most = 0;
@@ -114,10 +121,15 @@ impl Bounds {
     }
 }
 
-fn every_read_fits<S: Model>(states: &[S], bounds: &Bounds, reads: &[Seen<'_, S>]) -> bool {
+fn every_read_fits(
+    placed: &[Numbered],
+    reads: &[Numbered],
+    explains: &dyn Fn(usize, usize) -> bool,
+) -> bool {
+    let bounds = Bounds::of(placed);
     let mut open: BinaryHeap<Reverse<(u64, usize)>> = BinaryHeap::new();
     let mut reached = 0;
-    for read in reads {
+    for (one, read) in reads {
         // Reads that returned before this one was called come before it.
         while let Some(Reverse((ret, place))) = open.peek().copied() {
             if ret > read.call {
@@ -126,13 +138,8 @@ fn every_read_fits<S: Model>(states: &[S], bounds: &Bounds, reads: &[Seen<'_, S>
             open.pop();
             reached = place.max(reached);
         }
-        let places = bounds.earliest(read.call).max(reached)..=bounds.latest(read.ret);
-        let explains = |place: &usize| {
-            let reply = states[*place].clone().apply(read.act.op);
-            read.act.reply.is_some_and(|expected| *expected == reply)
-        };
-        let mut places = places;
-        let Some(place) = places.find(explains) else { return false };
+        let mut places = bounds.earliest(read.call).max(reached)..=bounds.latest(read.ret);
+        let Some(place) = places.find(|place| explains(*one, *place)) else { return false };
         open.push(Reverse((read.ret, place)));
     }
     true

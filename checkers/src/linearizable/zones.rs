@@ -6,7 +6,7 @@
 //! of these operations overlap, and can take effect at one instant in the *backward* zone from `s` to `f`. An order
 //! exists exactly when no two forward zones overlap and no backward zone lies inside a forward one.
 
-use crate::linearizable::seen::Seen;
+use crate::linearizable::key_op::KeyOp;
 use crate::model::{Access, Model};
 use rustc_hash::FxHashMap;
 
@@ -49,7 +49,7 @@ fn after(place: u64) -> u64 {
 }
 
 /// Decides one key by its zones.
-pub fn judge<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Zones {
+pub fn judge<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Zones {
     let mut values = FxHashMap::<S::Reply, u32>::default();
     // Growing the table takes much of the time for a long history.
     values.reserve(seen.len() / 2);
@@ -94,7 +94,11 @@ pub fn judge<S: Model>(initial: &S, seen: &[Seen<'_, S>]) -> Zones {
         }
         zone.add(one.call, one.ret, Some(position));
     }
-    match clash(&zones) {
+    verdict(&zones)
+}
+
+fn verdict(zones: &[Zone]) -> Zones {
+    match clash(zones) {
         None => Zones::Linearizable,
         Some(pair) => {
             let mut operations: Vec<_> = pair.iter().flat_map(|zone| zone.operations()).collect();

@@ -52,7 +52,7 @@ pub struct ClientAct<'a, S: Service> {
 
 /// A violation with its time and step.
 #[derive(Clone, Debug)]
-pub struct Found {
+pub struct TimedViolation {
     /// What is wrong.
     pub violation: Violation,
     /// When, in true time.
@@ -70,7 +70,7 @@ pub trait ClientCheck<S: Service> {
     fn fault(&mut self, _step: &FaultStep<'_>) {}
 
     /// The first violation of each property so far.
-    fn found(&self) -> Vec<Found>;
+    fn found(&self) -> Vec<TimedViolation>;
 
     /// Whether clients did anything that this property is about. If not, the run has no verdict on it.
     fn concerns(&self, _property: &str) -> bool {

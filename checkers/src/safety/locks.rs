@@ -6,7 +6,7 @@
 //! `fenced`: the protected system accepts no write with an old token after one with a newer token. This must hold even
 //! then.
 
-use crate::model::{ClientAct, ClientCheck, Found};
+use crate::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::{ClientEffect, Fact, NodeId, Service, Time, Violation};
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ pub struct Locks {
     newest: BTreeMap<u64, u64>,
     /// The lock and the older token of the first violation of `mutual-exclusion`, until the older holder writes.
     overlap: Option<(u64, u64)>,
-    found: Vec<Found>,
+    found: Vec<TimedViolation>,
 }
 
 impl Locks {
@@ -81,7 +81,7 @@ impl Locks {
     fn find(&mut self, property: &'static str, why: String, at: Time, step: u64) -> bool {
         let is_first = self.found.iter().all(|one| one.violation.property != property);
         if is_first {
-            self.found.push(Found { violation: Violation { property, why }, at, step });
+            self.found.push(TimedViolation { violation: Violation { property, why }, at, step });
         }
         is_first
     }
@@ -95,7 +95,7 @@ impl<S: Service> ClientCheck<S> for Locks {
             }
         }
     }
-    fn found(&self) -> Vec<Found> {
+    fn found(&self) -> Vec<TimedViolation> {
         self.found.clone()
     }
 }
