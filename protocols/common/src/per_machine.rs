@@ -22,8 +22,14 @@ impl<T: Default + Clone> PerMachine<T> {
     #[inline]
     pub fn of<P: Process>(&mut self, nodes: &Nodes<P>, machine: Machine) -> &mut T {
         let place = machine as usize;
-        if self.0.len() <= place {
-            self.0.resize(nodes.len().max(place + 1), T::default());
+        if place < self.0.len() { &mut self.0[place] } else { self.grow(nodes.len(), place) }
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn grow(&mut self, nodes: usize, place: usize) -> &mut T {
+        while self.0.len() < nodes.max(place + 1) {
+            self.0.push(T::default());
         }
         &mut self.0[place]
     }

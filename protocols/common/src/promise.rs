@@ -73,10 +73,13 @@ pub const SYNCHRONOUS: &[FaultKind] = &[
 /// The promises of a protocol and of its service. What a service promises holds under the faults under which the log is
 /// linearizable, except those that the service names.
 pub(crate) fn all<P: Protocol>(config: &P::Config) -> Vec<Promise> {
-    let mut promises = P::promises(config);
+    with_service(P::promises(config), P::Service::promises())
+}
+
+fn with_service(mut promises: Vec<Promise>, of_service: &[ServicePromise]) -> Vec<Promise> {
     let log = promises.iter().find(|promise| promise.property == "linearizable");
     let Some(under) = log.map(|promise| promise.under.clone()) else { return promises };
-    promises.extend(P::Service::promises().iter().map(|promise| {
+    promises.extend(of_service.iter().map(|promise| {
         let ServicePromise { property, except, words, .. } = *promise;
         let under = under.iter().copied().filter(|kind| !except.contains(kind)).collect();
         Promise { property, under, words }

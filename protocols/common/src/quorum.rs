@@ -29,10 +29,16 @@ pub fn agreed_beyond(
     values: impl Iterator<Item = u64> + Clone,
     quorum: usize,
 ) -> Option<u64> {
-    let beyond = values.clone().filter(|value| *value > known);
-    match beyond.clone().count() {
+    let (mut count, mut least) = (0, u64::MAX);
+    for value in values.clone() {
+        if value > known {
+            (count, least) = (count + 1, least.min(value));
+        }
+    }
+    match count {
+        0 => None,
         fewer if fewer < quorum => None,
-        just if just == quorum => beyond.min(),
+        just if just == quorum => Some(least),
         _ => Some(agreed(values, quorum)).filter(|agreed| *agreed > known),
     }
 }

@@ -3,7 +3,8 @@
 //! | module | contents |
 //! |---|---|
 //! | `clients` | the clients, and what they ask |
-//! | `watch` | everything that observes the run |
+//! | `simulation` | the only part that has the protocol's types |
+//! | `observers` | everything that observes the run |
 //! | `ending` | how long the run goes on after the last fault has healed |
 //! | `judged` | the check of the clients' history |
 //! | `liveness` | the checks of the time after the faults |
@@ -14,24 +15,25 @@ mod ending;
 mod findings;
 mod judged;
 mod liveness;
-mod watch;
+mod observers;
+mod simulation;
 
 use crate::protocol::Protocol;
-use checkers::model::{Judged, Model};
+use checkers::model::{Judged, Model, ServicePromise};
 use ending::{Ended, until_recovered};
 use findings::Findings;
-use liveness::{Due, NO_CLIENTS};
-use sim_core::drive::replay::{Digest, Recording};
+use liveness::NO_CLIENTS;
+use sim_core::drive::replay::Recording;
 use sim_core::fault::{Disturbance, Plan};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::reach::Reach;
 use sim_core::trace::Trace;
-use sim_core::{ClientSettings, Safety, Settings, Span, Time, World, Written};
+use sim_core::{ClientSettings, Safety, Settings, Span, Time, Written};
+use simulation::{Simulation, Typed};
 use std::any::Any;
 use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
-use watch::Watch;
 
 /// Options in the protocol's own type. Only the protocol's entry in the catalogue knows this type.
 pub type Options = Arc<dyn Any + Send + Sync>;
@@ -75,6 +77,16 @@ pub struct Job<'a> {
     pub brief: bool,
 }
 
+impl Job<'_> {
+    fn has_clients(&self) -> bool {
+        self.clients.is_some() && self.settings.clients > 0
+    }
+
+    fn settings_and_plan(&self) -> (Settings, Plan) {
+        (self.settings.clone(), self.plan.clone())
+    }
+}
+
 /// The result of a run and its records.
 #[derive(Clone, Debug)]
 pub struct RunOutput {
@@ -111,9 +123,12 @@ pub const ALL_END: &str = "all-end";
 
 /// The names of the safety properties. Several checks may share one.
 pub(crate) fn safety<P: Protocol>() -> Vec<&'static str> {
+    unique(P::Safety::properties(), P::Service::promises())
+}
+
+fn unique(mut properties: Vec<&'static str>, of_service: &[ServicePromise]) -> Vec<&'static str> {
     let mut seen = BTreeSet::new();
-    let mut properties = P::Safety::properties();
-    properties.extend(P::Service::promises().iter().map(|promise| promise.property));
+    properties.extend(of_service.iter().map(|promise| promise.property));
     properties.retain(|property| seen.insert(*property));
     properties
 }
@@ -139,32 +154,24 @@ pub fn run<P: Protocol>(job: &Job<'_>) -> RunOutput {
 ///
 /// See [`run`].
 pub fn run_while<P: Protocol>(job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
-    let config = job.options.downcast_ref::<P::Config>().expect("the protocol's own options");
-    let mut settle =
-        job.settle.unwrap_or_else(|| P::settle(config, &job.settings) + clients::search::<P>(job));
-    let clients = clients::all::<P>(job, config);
-    let has_clients = !clients.is_empty();
-    let mut watch = Watch::<P>::new(job);
-    let mut world =
-        World::<P>::new(job.settings.clone(), config.clone(), clients, job.plan.clone(), job.seed)
-            .with_guests(clients::guests(job));
-    if job.write_out {
-        world.write_out();
-    }
+    simulate(&mut Typed::<P>::new(job), job, go_on)
+}
+
+fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
+    let rules = &sim.rules();
+    let mut settle = job.settle.unwrap_or_else(|| sim.settle() + clients::search(job, rules));
     let mut ended = Ended::default();
     let panicked = catch_unwind(AssertUnwindSafe(|| {
-        world.start(&mut watch);
-        let inputs = (job, config, go_on);
-        ended = until_recovered::<P>(&mut world, &mut watch, inputs, &mut settle, has_clients);
+        sim.start();
+        ended = until_recovered(sim, (job, rules), go_on, &mut settle);
     }));
-    let mut findings = Findings::<P> { config, world: &world, list: Vec::new() };
-    findings.safety(&watch.safety, &watch.by_clients.found());
-    findings.list.retain(|finding| !watch.by_clients.is_unused(&finding.property));
+    let mut findings = Findings { job, rules, sim, list: Vec::new() };
+    findings.safety();
     findings.panic(panicked.err());
-    let judged = judged::judge::<P::Service>(&watch.history, &watch.order.requests, job.budget);
+    let judged = sim.judge_history(job.budget);
     if let Some(property) = judged.property {
         let (verdict, why) = match judged.verdict {
-            Verdict::Holds if !has_clients => (Verdict::NotJudged, NO_CLIENTS.to_owned()),
+            Verdict::Holds if !job.has_clients() => (Verdict::NotJudged, NO_CLIENTS.to_owned()),
             Verdict::Holds if judged.operations == 0 => {
                 (Verdict::NotJudged, "clients sent nothing that this check covers".to_owned())
             }
@@ -172,41 +179,33 @@ pub fn run_while<P: Protocol>(job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> Ru
         };
         findings.add(property, verdict, why, judged.at, None);
     }
-    let due = Due::of(config, &job.plan, &world);
-    findings.liveness(&due, ended, has_clients, &watch, settle);
-    let no_effect = world.without_effect();
+    findings.liveness(ended, settle);
+    let env = sim.environment();
+    let no_effect = env.without_effect();
     let mut outcome = Outcome {
         seed: job.seed,
         nodes: job.settings.nodes,
         clients: job.settings.clients,
-        digest: watch.digest.as_ref().map_or(0, Digest::value),
-        waypoints: watch
-            .digest
-            .as_ref()
-            .map_or_else(Vec::new, |digest| digest.waypoints().to_vec()),
-        steps: world.steps(),
-        lasted: world.now() - Time::ZERO,
+        steps: env.steps(),
+        lasted: env.now() - Time::ZERO,
         findings: findings.list,
-        fired: world.fired().clone(),
+        fired: env.fired().clone(),
         idle: no_effect.iter().map(|fault| fault.id.to_string()).collect(),
         no_effect,
         operations: judged.operations,
         keys: judged.keys,
-        reached: watch.reach.as_ref().map(Reach::reached),
         settle,
         ..Outcome::default()
     };
-    watch.measures.finish(world.now(), &mut outcome);
-    watch.by_clients.add_measures(&mut outcome);
-    watch.safety.checks.add_measures(world.nodes(), world.now(), &mut outcome);
-    let Watch { mut trace, recording, history, .. } = watch;
+    let written = job.write_out.then(|| WrittenOut {
+        messages: env.disturbances().to_vec(),
+        operations: sim.invoked().to_vec(),
+    });
+    let (mut trace, recording, reach) = sim.finish(&mut outcome).records.take().unwrap_or_default();
+    outcome.reached = reach.as_ref().map(Reach::reached);
     if let Some(trace) = trace.as_mut().filter(|_| job.show) {
-        trace.operations = judged::shown(&history);
+        trace.operations = sim.show_history();
         trace.blame = judged.blame;
     }
-    let written = job.write_out.then(|| WrittenOut {
-        messages: world.disturbances().to_vec(),
-        operations: world.invoked().to_vec(),
-    });
     RunOutput { outcome, trace, recording, written }
 }

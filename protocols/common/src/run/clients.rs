@@ -1,20 +1,21 @@
 //! The clients of a run, and what they ask.
 
 use super::Job;
+use super::simulation::Rules;
 use crate::protocol::Protocol;
 use sim_core::{Client, ClientSettings, Service, Span};
 
 /// Creates the clients of a run.
 pub(super) fn all<P: Protocol>(
     job: &Job<'_>,
-    config: &P::Config,
+    config: &mut P::Config,
 ) -> Vec<<P::Service as Service>::Client> {
     type ClientOf<P> = <<P as sim_core::Process>::Service as Service>::Client;
     type Load<P> = <ClientOf<P> as Client>::Load;
     let Some(settings) = &job.clients else { return Vec::new() };
     let load = settings.load.downcast_ref::<Load<P>>().expect("the load's own options");
     let mut load = load.clone();
-    if let Some(bugs) = P::service_bugs(&mut config.clone()) {
+    if let Some(bugs) = P::service_bugs(config) {
         <ClientOf<P> as Client>::plant(&mut load, bugs);
     }
     let settings = ClientSettings {
@@ -31,9 +32,11 @@ pub(super) fn all<P: Protocol>(
     };
     // Clients share keys and values among them, but not with guests.
     let count = job.settings.clients - guests(job);
-    (0..job.settings.clients)
-        .map(|index| Client::new(&settings, index, count.max(index + 1)))
-        .collect()
+    let mut clients = Vec::new();
+    for index in 0..job.settings.clients {
+        clients.push(Client::new(&settings, index, count.max(index + 1)));
+    }
+    clients
 }
 
 /// The number of clients that ask only what is written, and change nothing before.
@@ -43,19 +46,18 @@ pub(super) fn guests(job: &Job<'_>) -> u32 {
 }
 
 /// The number of operations that are written for the clients of the run. None if the clients draw their operations.
-pub(super) fn asked<P: Protocol>(job: &Job<'_>) -> Option<u64> {
+pub(super) fn asked(job: &Job<'_>, rules: &Rules) -> Option<u64> {
     let written = job.clients.as_ref()?.written.as_ref()?;
-    let own = written
-        .iter()
-        .filter(|one| one.client < job.settings.clients && P::Service::read_op(&one.op).is_some());
+    let own =
+        written.iter().filter(|one| one.client < job.settings.clients && (rules.is_op)(&one.op));
     Some(own.count() as u64)
 }
 
 /// How long a client may need to find a live node if the maximum number of tolerated nodes is down forever. The
 /// client tries one node after the other, and each crashed node costs one timeout.
-pub(super) fn search<P: Protocol>(job: &Job<'_>) -> Span {
+pub(super) fn search(job: &Job<'_>, rules: &Rules) -> Span {
     let Some(clients) = &job.clients else { return Span::ZERO };
     let nodes = job.settings.nodes;
-    let down = (0..nodes).rev().find(|down| P::tolerating(*down) <= nodes).unwrap_or(0);
+    let down = (0..nodes).rev().find(|down| (rules.tolerating)(*down) <= nodes).unwrap_or(0);
     clients.timeout * u64::from(down)
 }

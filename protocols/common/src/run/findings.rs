@@ -1,23 +1,22 @@
 //! Which properties hold, and which of them are promised under the faults that occurred.
 
-use super::safety;
-use super::watch::Judge;
-use crate::promise;
-use crate::protocol::Protocol;
-use checkers::model::Found;
+use super::Job;
+use super::simulation::{Rules, Simulation};
+use checkers::model::TimedViolation;
+use sim_core::Time;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Finding, Verdict};
-use sim_core::{Time, World};
 use std::any::Any;
 
 /// The verdicts of a run.
-pub(super) struct Findings<'a, P: Protocol> {
-    pub config: &'a P::Config,
-    pub world: &'a World<P>,
+pub(super) struct Findings<'a> {
+    pub job: &'a Job<'a>,
+    pub rules: &'a Rules,
+    pub sim: &'a dyn Simulation,
     pub list: Vec<Finding>,
 }
 
-impl<P: Protocol> Findings<'_, P> {
+impl Findings<'_> {
     pub fn add(
         &mut self,
         property: &str,
@@ -26,27 +25,24 @@ impl<P: Protocol> Findings<'_, P> {
         at: Option<Time>,
         step: Option<u64>,
     ) {
-        let struck = self.world.fired().by(at.unwrap_or(Time::NEVER));
-        let promises = promise::all::<P>(self.config);
-        let promise = promises.iter().find(|promise| promise.property == property);
-        let by = at.unwrap_or(Time::NEVER);
-        let liars = self.world.liars(by) > P::liars(self.config, self.world.nodes().len() as u32);
+        let (env, rules, by) = (self.sim.environment(), self.rules, at.unwrap_or(Time::NEVER));
+        let promise = rules.promises.iter().find(|promise| promise.property == property);
+        let liars = env.became_liars(by).count() > rules.liars as usize;
         // With more Byzantine nodes than the protocol tolerates, their messages may cause a panic.
         let always = property == "no-panic" && !liars;
-        let bound = promise::drift_bound::<P>(self.config, property).map(u64::from);
-        let drifts = bound.is_some_and(|bound| self.world.worst_drift() > bound);
-        let network = &self.world.settings().network;
-        let is_slow =
-            P::delay_bound(self.config).is_some_and(|bound| network.longest_delay() > bound);
+        let bound = self.sim.drift_bound(property).map(u64::from);
+        let drifts = bound.is_some_and(|bound| env.worst_drift() > bound);
+        let network = &self.job.settings.network;
+        let is_slow = rules.delay_bound.is_some_and(|bound| network.longest_delay() > bound);
         let under = |kind: &FaultKind| {
             always
                 || promise.is_some_and(|promise| promise.under.contains(kind))
                     && !(drifts && *kind == FaultKind::ClockDrift)
-                    && !(liars && World::<P>::makes_liars(*kind))
+                    && !(liars && (rules.makes_liars)(*kind))
         };
-        let mut beyond: Vec<FaultKind> = struck.filter(|kind| !under(kind)).collect();
+        let mut beyond: Vec<FaultKind> = env.fired().by(by).filter(|kind| !under(kind)).collect();
         // The checks ignore a node from the moment when it becomes Byzantine, even before it sends a wrong message.
-        for kind in self.world.became_liars(by).filter(|_| liars) {
+        for kind in env.became_liars(by).filter(|_| liars) {
             if !beyond.contains(&kind) {
                 beyond.push(kind);
             }
@@ -69,12 +65,13 @@ impl<P: Protocol> Findings<'_, P> {
         });
     }
 
-    pub fn safety(&mut self, judge: &Judge<P::Safety>, by_clients: &[Found]) {
-        for property in safety::<P>() {
-            let mut found = judge.found.iter().chain(by_clients);
+    pub fn safety(&mut self) {
+        let (sim, by_clients) = (self.sim, self.sim.client_violations());
+        for property in self.rules.safety.iter().copied().filter(|one| !sim.is_unused(one)) {
+            let mut found = sim.observers().violations.iter().chain(&by_clients);
             match found.find(|found| found.violation.property == property) {
                 None => self.add(property, Verdict::Holds, String::new(), None, None),
-                Some(Found { violation, at, step }) => {
+                Some(TimedViolation { violation, at, step }) => {
                     let why = violation.why.clone();
                     self.add(property, Verdict::Broken, why, Some(*at), Some(*step));
                 }
@@ -89,7 +86,7 @@ impl<P: Protocol> Findings<'_, P> {
         let words = payload.downcast_ref::<String>().map(String::as_str);
         let words = words.or_else(|| payload.downcast_ref::<&str>().copied());
         let why = format!("the protocol's code panicked: {}", words.unwrap_or("without a message"));
-        let (at, step) = (self.world.now(), self.world.steps());
+        let (at, step) = (self.sim.environment().now(), self.sim.environment().steps());
         self.add("no-panic", Verdict::Broken, why, Some(at), Some(step));
     }
 }

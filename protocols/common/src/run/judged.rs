@@ -29,18 +29,23 @@ pub(super) struct Verdicts {
 pub(super) fn judge<S: Model>(history: &History<S>, order: &[RequestId], budget: u64) -> Verdicts {
     let judged = S::judged();
     let verdicts = match judged {
-        Judged::Linearizable => as_operations(&check_told(&history.operations, order, budget)),
+        Judged::Linearizable if const { is_ordered::<S>() } => {
+            as_operations(check_told(&history.operations, order, budget))
+        }
+        Judged::Linearizable => panic!("`Model::judged` contradicts `Model::JUDGED`"),
         Judged::Transactions(micros) => {
-            let mut transactions = serializable::from_history(history, micros);
-            transactions.retain(|one| !one.micros.is_empty());
-            as_transactions(&transactions)
+            as_transactions(serializable::from_history(history, micros))
         }
         Judged::Beliefs => Verdicts::default(),
     };
     Verdicts { property: judged.property(), ..verdicts }
 }
 
-fn as_operations(judgement: &checkers::Judgement) -> Verdicts {
+const fn is_ordered<S: Model>() -> bool {
+    matches!(S::JUDGED, Judged::Linearizable)
+}
+
+fn as_operations(judgement: checkers::Judgement) -> Verdicts {
     Verdicts {
         verdict: judgement.verdict,
         why: judgement.why(),
@@ -57,8 +62,9 @@ fn as_operations(judgement: &checkers::Judgement) -> Verdicts {
     }
 }
 
-fn as_transactions(transactions: &[Transaction]) -> Verdicts {
-    let judgement = serializable::judge(transactions, Level::StrictSerializable);
+fn as_transactions(mut transactions: Vec<Transaction>) -> Verdicts {
+    transactions.retain(|one| !one.micros.is_empty());
+    let judgement = serializable::judge(&transactions, Level::StrictSerializable);
     let seen = |worst: &serializable::Anomaly| {
         worst.transactions.iter().filter_map(|one| transactions[*one].returned).max()
     };
@@ -79,8 +85,8 @@ fn as_transactions(transactions: &[Transaction]) -> Verdicts {
 pub(super) fn shown<S: Model>(history: &History<S>) -> Vec<TraceOperation> {
     let is_ordered = matches!(S::judged(), Judged::Linearizable);
     let points = match is_ordered {
-        true => points(&history.operations),
-        false => vec![None; history.operations.len()],
+        true if const { self::is_ordered::<S>() } => points(&history.operations),
+        _ => vec![None; history.operations.len()],
     };
     let operations = history.operations.iter().zip(points);
     let shown = |(one, point): (&Operation<S>, Option<Time>)| {

@@ -2,57 +2,58 @@
 
 use super::ending::Ended;
 use super::findings::Findings;
-use super::watch::Watch;
+use super::observers::General;
+use super::simulation::{LiveNodes, Simulation};
 use super::{ALL_END, CHANGE_OVER};
-use crate::protocol::Protocol;
-use sim_core::fault::{Disturbs, FaultKind, Lasts, Plan};
+use sim_core::fault::{Disturbs, FaultKind, Lasts};
 use sim_core::outcome::Verdict;
 use sim_core::words::join;
-use sim_core::{Nodes, Process, Span, World};
+use sim_core::{NodeId, Span, Time};
 
 pub(super) const NO_CLIENTS: &str = "there were no clients";
 
 /// Which part of the cluster must recover.
-pub(super) enum Due<P: Process> {
+enum Due {
     /// All nodes that are up.
     All,
     /// Only these nodes. Faults that never heal affect the others.
-    Some(Nodes<P>),
+    Some(LiveNodes),
     /// None, for this reason.
     None(String),
 }
 
-impl<P: Protocol> Due<P> {
-    pub(super) fn of(config: &P::Config, plan: &Plan, world: &World<P>) -> Due<P> {
-        let nodes = world.nodes().len() as u32;
-        if !P::can_go_on(world.nodes()) {
-            let live = world.nodes().live().count();
+impl Due {
+    fn of(Findings { job, rules, sim, .. }: &Findings<'_>) -> Due {
+        let live = sim.live(false);
+        if !live.can_go_on {
+            let (live, nodes) = (live.all.len(), job.settings.nodes);
             return Due::None(format!("only {live} of {nodes} honest nodes were up at the end"));
         }
-        let stands_liars = world.liars(sim_core::Time::NEVER) <= P::liars(config, nodes);
+        let tolerates_liars =
+            sim.environment().became_liars(Time::NEVER).count() <= rules.liars as usize;
         let lasting = |kind: FaultKind| {
             // The world knows which nodes are down, and a wrong clock does not keep a node from recovering.
             let hinders = kind.lasts() && !kind.is_crash() && kind.disturbs() != Disturbs::Clock;
-            hinders && !(stands_liars && kind.is_lie())
+            hinders && !(tolerates_liars && kind.is_lie())
         };
-        let mut forever = plan.strikes.iter().filter(|one| one.lasts == Lasts::Forever);
-        let Some(strike) = forever.find(|strike| lasting(strike.fault.kind())) else {
+        let mut forever = job.plan.strikes.iter().filter(|one| one.lasts == Lasts::Forever);
+        let Some(planned) = forever.find(|planned| lasting(planned.fault.kind())) else {
             return Due::All;
         };
-        let well = world.well();
-        let kind = strike.fault.kind();
-        if P::can_go_on(&well) && !kind.is_lie() {
+        let well = sim.live(true);
+        let kind = planned.fault.kind();
+        if well.can_go_on && !kind.is_lie() {
             return Due::Some(well);
         }
         Due::None(format!(
             "fault {} ({kind}) never heals, and leaves too few nodes that are well and connected",
-            strike.id
+            planned.id
         ))
     }
 }
 
 /// The result of one check.
-enum Found {
+enum Recovery {
     Held,
     /// It failed, as this sentence says without the time limit.
     Late(String),
@@ -60,56 +61,46 @@ enum Found {
     Open(String),
 }
 
-impl<P: Protocol> Findings<'_, P> {
+impl Findings<'_> {
     /// The properties about the time after all faults have healed.
-    pub(super) fn liveness(
-        &mut self,
-        due: &Due<P>,
-        ended: Ended,
-        has_clients: bool,
-        watch: &Watch<P>,
-        settle: Span,
-    ) {
-        let heal = watch.catch_up.healed();
-        let nodes = self.world.nodes();
-        let live_again = served::<P>(watch, has_clients, settle);
+    pub(super) fn liveness(&mut self, ended: Ended, settle: Span) {
+        let (sim, due, heal) = (self.sim, &Due::of(self), self.job.plan.heal);
         let mut checks = vec![
-            ("live-again", live_again),
-            ("catch-up", caught_up(watch, due, nodes, ended.recovered)),
+            ("live-again", served(sim.observers(), self.job.has_clients(), settle)),
+            ("catch-up", caught_up(sim, due, ended.recovered)),
         ];
-        let ends = |late: Option<String>| late.map_or(Found::Held, Found::Late);
-        let promises = P::promises(self.config);
-        if promises.iter().any(|promise| promise.property == CHANGE_OVER) {
+        let ends = |late: Option<String>| late.map_or(Recovery::Held, Recovery::Late);
+        if self.rules.promises.iter().any(|promise| promise.property == CHANGE_OVER) {
             checks.push((CHANGE_OVER, ends(ended.open_change)));
         }
-        if let Some(end) = &watch.all_end {
+        if let Some(end) = &sim.observers().all_end {
             checks.push((ALL_END, ends(end.open())));
         }
-        let unfinished = P::unfinished(&watch.safety.checks, nodes, heal);
-        for property in P::ENDINGS {
+        let unfinished = sim.unfinished(heal);
+        for property in self.rules.endings {
             let found = unfinished.iter().find(|(broken, _)| broken == property);
             checks.push((property, ends(found.map(|(_, what)| what.clone()))));
         }
         for (property, found) in checks {
             let (verdict, why) = match (found, due) {
-                (Found::Held, _) => (Verdict::Holds, String::new()),
-                (Found::Open(why), _) => (Verdict::NotJudged, why),
-                (Found::Late(_), Due::None(why)) => (Verdict::NotJudged, why.clone()),
-                (Found::Late(_), _) if ended.at_limit => {
-                    let steps = self.world.steps();
-                    let pending = self.world.count_pending();
+                (Recovery::Held, _) => (Verdict::Holds, String::new()),
+                (Recovery::Open(why), _) => (Verdict::NotJudged, why),
+                (Recovery::Late(_), Due::None(why)) => (Verdict::NotJudged, why.clone()),
+                (Recovery::Late(_), _) if ended.at_limit => {
+                    let steps = sim.environment().steps();
+                    let pending = sim.count_pending();
                     let why = format!(
                         "the run was stopped after {steps} steps, with {pending} events pending"
                     );
                     (Verdict::Unknown, why)
                 }
-                (Found::Late(what), Due::All) => {
+                (Recovery::Late(what), Due::All) => {
                     (Verdict::Broken, format!("{what} within {settle} after all faults had healed"))
                 }
-                (Found::Late(what), Due::Some(well))
+                (Recovery::Late(what), Due::Some(well))
                     if ["live-again", "catch-up"].contains(&property) =>
                 {
-                    let names = well.live().map(|(machine, _)| well.identity(machine).to_string());
+                    let names = well.all.iter().map(NodeId::to_string);
                     let names = join(&names.collect::<Vec<_>>());
                     let why = format!(
                         "{what} within {settle} after all other faults had healed, although \
@@ -117,7 +108,7 @@ impl<P: Protocol> Findings<'_, P> {
                     );
                     (Verdict::Broken, why)
                 }
-                (Found::Late(_), Due::Some(_)) => {
+                (Recovery::Late(_), Due::Some(_)) => {
                     (Verdict::NotJudged, "a fault that never heals affects some nodes".to_owned())
                 }
             };
@@ -128,41 +119,39 @@ impl<P: Protocol> Findings<'_, P> {
 }
 
 /// Whether clients were served again.
-fn served<P: Protocol>(watch: &Watch<P>, has_clients: bool, settle: Span) -> Found {
+fn served(observers: &General, has_clients: bool, settle: Span) -> Recovery {
     if !has_clients {
-        return Found::Open(NO_CLIENTS.to_owned());
+        return Recovery::Open(NO_CLIENTS.to_owned());
     }
-    if watch.measures.recovered() {
-        return Found::Held;
+    if observers.measures.recovered() {
+        return Recovery::Held;
     }
-    let waited = watch.measures.wanting(watch.catch_up.healed() + settle);
+    let waited = observers.measures.wanting(observers.catch_up.healed() + settle);
     match waited {
         Span::ZERO => {
-            Found::Open("no client asked for anything after all faults had healed".to_owned())
+            Recovery::Open("no client asked for anything after all faults had healed".to_owned())
         }
         // In less than half of the recovery time, the missing success proves nothing.
         short if short < Span(settle.0 / 2) => {
-            Found::Open(format!("clients waited only {} for an answer", short.short()))
+            Recovery::Open(format!("clients waited only {} for an answer", short.short()))
         }
-        _ => Found::Late("no new operation succeeded".to_owned()),
+        _ => Recovery::Late("no new operation succeeded".to_owned()),
     }
 }
 
 /// Whether all nodes that must recover know what was decided before all faults had healed. If the whole cluster had
 /// caught up at any time after that, `recovered` is true.
-fn caught_up<P: Protocol>(
-    watch: &Watch<P>,
-    due: &Due<P>,
-    nodes: &Nodes<P>,
-    recovered: bool,
-) -> Found {
-    if !watch.catch_up.has_goal() {
-        return Found::Open("no node had decided anything before all faults had healed".to_owned());
+fn caught_up(sim: &dyn Simulation, due: &Due, recovered: bool) -> Recovery {
+    let catch_up = &sim.observers().catch_up;
+    if !catch_up.has_goal() {
+        return Recovery::Open(
+            "no node had decided anything before all faults had healed".to_owned(),
+        );
     }
     let nodes = match due {
         Due::Some(well) => well,
-        _ => nodes,
+        _ => &sim.live(false),
     };
-    let lagging = watch.catch_up.lagging(nodes, P::members(nodes)).filter(|_| !recovered);
-    lagging.map_or(Found::Held, Found::Late)
+    let lagging = catch_up.lagging_among(&nodes.members()).filter(|_| !recovered);
+    lagging.map_or(Recovery::Held, Recovery::Late)
 }

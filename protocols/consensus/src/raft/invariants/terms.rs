@@ -97,10 +97,13 @@ impl Known {
     }
 
     /// What decreased in this step.
+    #[inline]
     fn in_one_life<S: Service>(&self, raft: &Raft<S>) -> Option<String> {
-        if self.has_kept(raft) {
-            return None;
-        }
+        if self.has_kept(raft) { None } else { self.decreased(raft) }
+    }
+
+    #[cold]
+    fn decreased<S: Service>(&self, raft: &Raft<S>) -> Option<String> {
         let went_back = |what: &str, before: u64, now: u64| {
             (now < before).then(|| format!("went back from {what} {before} to {now}"))
         };

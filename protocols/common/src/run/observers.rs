@@ -1,0 +1,174 @@
+//! What observes a run.
+
+use super::{Job, does_transactions};
+use crate::protocol::Protocol;
+use checkers::Model;
+use checkers::liveness::{AllEnd, CatchUp};
+use checkers::model::{ClientAct, ClientCheck, TimedViolation};
+use sim_core::context::Kinds;
+use sim_core::drive::replay::{Digest, Recording};
+use sim_core::history::History;
+use sim_core::measure::Measures;
+use sim_core::observe::Lost;
+use sim_core::outcome::{Outcome, Samples};
+use sim_core::reach::Reach;
+use sim_core::trace::Trace;
+use sim_core::{
+    Cause, Claim, ClientStep, Effect, Fact, FaultStep, NodeId, Nodes, Observer, RequestId, Safety,
+    Step, Time, VecMap, Violation,
+};
+
+/// All observers of a run.
+pub(super) struct Observers<P: Protocol> {
+    pub general: Box<General>,
+    pub history: History<P::Service>,
+    pub safety: P::Safety,
+    /// For services with promises of their own.
+    pub client_check: Option<Box<dyn ClientCheck<P::Service>>>,
+}
+
+/// The observers whose types do not depend on the protocol.
+pub(super) struct General {
+    digest: Option<Digest>,
+    pub measures: Measures,
+    /// The first violation of each invariant.
+    pub violations: Vec<TimedViolation>,
+    pub catch_up: CatchUp,
+    pub order: Order,
+    /// For protocols with transactions.
+    pub all_end: Option<AllEnd>,
+    /// What only some runs record.
+    pub records: Option<(Option<Trace>, Option<Recording>, Option<Reach>)>,
+}
+
+type Named<T> = Vec<(&'static str, T)>;
+
+impl General {
+    fn new(job: &Job<'_>, in_order: bool, transactions: bool) -> Box<General> {
+        let heal = job.plan.heal;
+        let trace = job.trace.then(|| if job.show { Trace::showing() } else { Trace::default() });
+        let records = (trace, job.record.then(Recording::default), job.reach.then(Reach::default));
+        Box::new(General {
+            digest: job.digest.then(Digest::default),
+            measures: Measures::new(heal),
+            violations: Vec::new(),
+            catch_up: CatchUp::new(heal, in_order),
+            order: Order::default(),
+            all_end: transactions.then(|| AllEnd::new(heal)),
+            records: (job.trace || job.record || job.reach).then_some(records),
+        })
+    }
+
+    #[cold]
+    fn report(&mut self, violation: Violation, at: Time, step: u64) {
+        if self.violations.iter().all(|known| known.violation.property != violation.property) {
+            self.violations.push(TimedViolation { violation, at, step });
+        }
+    }
+
+    /// Adds the digest and the measures to the outcome, also those of the check of the clients.
+    pub fn finish(
+        &mut self,
+        end: Time,
+        of_clients: Option<(Named<Vec<u64>>, Named<u64>)>,
+        outcome: &mut Outcome,
+    ) {
+        if let Some(digest) = &self.digest {
+            (outcome.digest, outcome.waypoints) = (digest.value(), digest.waypoints().to_vec());
+        }
+        std::mem::replace(&mut self.measures, Measures::new(end)).finish(end, outcome);
+        let (samples, counts) = of_clients.unwrap_or_default();
+        outcome.samples.extend(samples.into_iter().map(|(name, all)| (name.into(), Samples(all))));
+        outcome.counts.extend(counts.into_iter().map(|(name, count)| (name.into(), count)));
+    }
+}
+
+impl<P: Protocol> Observers<P> {
+    pub fn new(job: &Job<'_>) -> Self {
+        Observers {
+            general: General::new(job, P::decides_in_order(), does_transactions::<P>()),
+            history: History::default(),
+            safety: P::Safety::default(),
+            client_check: P::Service::client_check(),
+        }
+    }
+}
+
+/// Each observer gets only the steps that concern it.
+impl<P: Protocol> Observer<P> for Observers<P> {
+    fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
+        let general = &mut *self.general;
+        general.digest.observe(nodes, step);
+        general.measures.observe(nodes, step);
+        self.history.observe(nodes, step);
+        // No promise covers what a Byzantine node believes or claims.
+        if !nodes.is_liar(step.machine) {
+            self.safety.check(nodes, step, &mut |one| general.report(one, step.at, step.number));
+            if step.kinds.any_of(Kinds::CLAIMS) || matches!(step.cause, Cause::Boot) {
+                general.catch_up.observe(nodes, step);
+                general.all_end.observe(nodes, step);
+                for effect in step.effects {
+                    if let Effect::Claim(Claim { group, fact }) = *effect
+                        && let Fact::Executes { slot, client, number } = fact
+                    {
+                        let id = RequestId { client: NodeId::client(client), number };
+                        general.order.executes(group, slot, id);
+                    }
+                }
+                general.order.end_step();
+            }
+        }
+        general.records.observe(nodes, step);
+    }
+
+    fn client(&mut self, step: &ClientStep<'_, P>) {
+        let ClientStep { at, number, client, answered, cause, effects, .. } = *step;
+        let general = &mut *self.general;
+        general.digest.client(step);
+        general.measures.client(step);
+        self.history.client(step);
+        self.safety.check_client(step, &mut |violation| general.report(violation, at, number));
+        if let Some(check) = &mut self.client_check {
+            check.see(&ClientAct { at, number, client, answered, cause, effects });
+        }
+        general.records.client(step);
+    }
+
+    fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
+        self.general.digest.fault(nodes, step);
+        self.general.measures.fault(nodes, step);
+        self.safety.fault(nodes, step);
+        if let Some(check) = &mut self.client_check {
+            check.fault(step);
+        }
+        self.general.records.fault(nodes, step);
+    }
+
+    fn lost(&mut self, lost: &Lost) {
+        Observer::<P>::lost(&mut self.general.digest, lost);
+        Observer::<P>::lost(&mut self.general.records, lost);
+    }
+}
+
+/// The order in which requests were executed. The first node that executes a slot defines it. A node executes all
+/// requests of a slot in one step.
+#[derive(Default)]
+pub(super) struct Order {
+    pub requests: Vec<RequestId>,
+    /// By group of processes: the highest slot that was executed in an earlier step.
+    slots: VecMap<u16, u64>,
+    in_this_step: Option<(u16, u64)>,
+}
+
+impl Order {
+    fn executes(&mut self, group: u16, slot: u64, id: RequestId) {
+        if slot > self.slots.get(&group).copied().unwrap_or(0) {
+            self.in_this_step = Some((group, slot));
+            self.requests.push(id);
+        }
+    }
+
+    fn end_step(&mut self) {
+        self.slots.extend(self.in_this_step.take());
+    }
+}

@@ -1,0 +1,172 @@
+//! A world with its observers, behind a trait without type parameters. The rest of a run is compiled only once.
+
+use super::judged::{self, Verdicts};
+use super::observers::{General, Observers};
+use super::{Job, clients};
+use crate::promise::{self, Promise};
+use crate::protocol::Protocol;
+use checkers::liveness::live;
+use checkers::model::{Model, TimedViolation};
+use sim_core::drive::timed::{self, Stopped};
+use sim_core::environment::Environment;
+use sim_core::fault::FaultKind;
+use sim_core::outcome::Outcome;
+use sim_core::trace::TraceOperation;
+use sim_core::{NodeId, NodeSet, Safety, Service, Span, Time, World, Written};
+
+/// What a protocol declares for the options of a run. The fields are explained in [`Protocol`].
+pub(super) struct Rules {
+    pub promises: Vec<Promise>,
+    pub safety: Vec<&'static str>,
+    pub endings: &'static [&'static str],
+    pub liars: u32,
+    pub delay_bound: Option<Span>,
+    pub check_every: Option<Span>,
+    pub afterglow: Span,
+    pub makes_liars: fn(FaultKind) -> bool,
+    pub tolerating: fn(u32) -> u32,
+    /// Whether a text is an operation of the service.
+    pub is_op: fn(&str) -> bool,
+}
+
+/// The honest nodes that are up.
+pub(super) struct LiveNodes {
+    pub all: Vec<NodeId>,
+    members: Option<NodeSet>,
+    pub can_go_on: bool,
+}
+
+impl LiveNodes {
+    /// Those that belong to the cluster.
+    pub fn members(&self) -> Vec<NodeId> {
+        let is_member = |node: &NodeId| self.members.is_none_or(|all| all.contains(*node));
+        self.all.iter().copied().filter(is_member).collect()
+    }
+}
+
+/// One run of a protocol. Methods without a comment call the one of [`Protocol`] or [`World`] with the same name.
+pub(super) trait Simulation {
+    fn rules(&self) -> Rules;
+    fn settle(&self) -> Span;
+    fn bring_up(&self, slots: u64) -> Span;
+    fn drift_bound(&self, property: &str) -> Option<u32>;
+    fn start(&mut self);
+    /// Runs until this time, for at most `limit` events.
+    fn advance(&mut self, until: Time, limit: u64) -> Stopped;
+    fn environment(&self) -> &Environment;
+    fn observers(&self) -> &General;
+    fn count_pending(&self) -> usize;
+    fn invoked(&self) -> &[Written];
+    /// With `only_well`, without the nodes that permanent faults affect.
+    fn live(&self, only_well: bool) -> LiveNodes;
+    fn open_change(&self) -> Option<String>;
+    fn unfinished(&self, before: Time) -> Vec<(&'static str, String)>;
+    /// The violations of the service's promises.
+    fn client_violations(&self) -> Vec<TimedViolation>;
+    /// Whether this is a promise of the service that the clients of this run did not put to the test.
+    fn is_unused(&self, property: &str) -> bool;
+    fn judge_history(&self, budget: u64) -> Verdicts;
+    fn show_history(&self) -> Vec<TraceOperation>;
+    /// Adds the measures to the outcome, and gives access to the records of the run.
+    fn finish(&mut self, outcome: &mut Outcome) -> &mut General;
+}
+
+pub(super) struct Typed<'a, P: Protocol> {
+    config: &'a P::Config,
+    world: World<P>,
+    observers: Observers<P>,
+}
+
+impl<'a, P: Protocol> Typed<'a, P> {
+    pub fn new(job: &Job<'a>) -> Self {
+        let config = job.options.downcast_ref::<P::Config>().expect("the protocol's own options");
+        let mut own = config.clone();
+        let clients = clients::all::<P>(job, &mut own);
+        let (settings, plan) = job.settings_and_plan();
+        let mut world =
+            World::new(settings, own, clients, plan, job.seed).with_guests(clients::guests(job));
+        if job.write_out {
+            world.write_out();
+        }
+        Typed { config, world, observers: Observers::new(job) }
+    }
+}
+
+impl<P: Protocol> Simulation for Typed<'_, P> {
+    fn rules(&self) -> Rules {
+        let (config, settings) = (self.config, self.world.settings());
+        Rules {
+            liars: P::liars(config, settings.nodes),
+            delay_bound: P::delay_bound(config),
+            check_every: P::check_every(config),
+            afterglow: P::afterglow(config, settings),
+            promises: promise::all::<P>(config),
+            safety: super::safety::<P>(),
+            endings: P::ENDINGS,
+            makes_liars: World::<P>::makes_liars,
+            tolerating: P::tolerating,
+            is_op: |text| P::Service::read_op(text).is_some(),
+        }
+    }
+    fn settle(&self) -> Span {
+        P::settle(self.config, self.world.settings())
+    }
+    fn bring_up(&self, slots: u64) -> Span {
+        P::bring_up(self.config, self.world.settings(), slots)
+    }
+    fn drift_bound(&self, property: &str) -> Option<u32> {
+        promise::drift_bound::<P>(self.config, property)
+    }
+    fn start(&mut self) {
+        self.world.start(&mut self.observers);
+    }
+    fn advance(&mut self, until: Time, limit: u64) -> Stopped {
+        timed::run(&mut self.world, until, limit, &mut self.observers)
+    }
+    fn environment(&self) -> &Environment {
+        self.world.environment()
+    }
+    fn observers(&self) -> &General {
+        &self.observers.general
+    }
+    fn count_pending(&self) -> usize {
+        self.world.count_pending()
+    }
+    fn invoked(&self) -> &[Written] {
+        self.world.invoked()
+    }
+    fn live(&self, only_well: bool) -> LiveNodes {
+        let nodes = if only_well { &self.world.well() } else { self.world.nodes() };
+        LiveNodes {
+            members: P::members(nodes),
+            can_go_on: P::can_go_on(nodes),
+            all: live(nodes, None),
+        }
+    }
+    fn open_change(&self) -> Option<String> {
+        P::open_change(self.world.nodes())
+    }
+    fn unfinished(&self, before: Time) -> Vec<(&'static str, String)> {
+        P::unfinished(&self.observers.safety, self.world.nodes(), before)
+    }
+    fn client_violations(&self) -> Vec<TimedViolation> {
+        self.observers.client_check.as_ref().map_or(Vec::new(), |check| check.found())
+    }
+    fn is_unused(&self, property: &str) -> bool {
+        P::Service::promises().iter().any(|promise| promise.property == property)
+            && self.observers.client_check.as_ref().is_some_and(|check| !check.concerns(property))
+    }
+    fn judge_history(&self, budget: u64) -> Verdicts {
+        judged::judge(&self.observers.history, &self.observers.general.order.requests, budget)
+    }
+    fn show_history(&self) -> Vec<TraceOperation> {
+        judged::shown(&self.observers.history)
+    }
+    fn finish(&mut self, outcome: &mut Outcome) -> &mut General {
+        let Observers { general, safety, client_check, .. } = &mut self.observers;
+        let of_clients = client_check.as_ref().map(|check| (check.samples(), check.counts()));
+        general.finish(self.world.now(), of_clients, outcome);
+        safety.add_measures(self.world.nodes(), self.world.now(), outcome);
+        general
+    }
+}
