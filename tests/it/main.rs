@@ -16,7 +16,7 @@
 //! | [`play`] | the server of the live page |
 //! | [`bad_input`] | invalid files and wrong command lines |
 //! | [`slips`] | obvious slips, which are accepted or corrected |
-//! | [`released`] | files that the first released version wrote |
+//! | [`released`] | files that released versions wrote |
 //! | [`in_tests`] | a search inside `cargo test` |
 //! | [`library_example`] | a small program with its own protocol |
 //! | [`tidy`] | dependency rules and file rules |

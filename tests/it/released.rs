@@ -1,10 +1,12 @@
-//! Files that users stored with the first released version still open, and mean the same.
+//! Files that users stored with a released version still open, and mean the same.
 //!
-//! `tests/released` has one of each kind, written by that version. A replay may report a changed run, because a
-//! corrected protocol can change what a seed does; the failure must still be recognised.
+//! `tests/released` has one of each kind, written by the first version, and `764ff8a` in it by the second. A replay may
+//! report a changed run, because a corrected protocol can change what a seed does; the failure must still be
+//! recognised. `.ci/released` checks the programs.
 
 use crate::room::Room;
 use results::json::Run;
+use results::json::check::Checked;
 use serde_json::Value;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -53,12 +55,35 @@ fn failures_break_again_with_the_same_fingerprint() {
 }
 
 #[test]
-fn regressions_keep_their_verdict() {
-    let room = room_with(&["regressions"]);
-    for name in room.files("regressions") {
-        let said = room.run(&format!("run regressions/{name}")).ended(1);
-        assert!(said.out.contains("monotonicity"), "{name}: {}", said.out);
+fn failures_of_the_second_version_replay_with_their_stories() {
+    let room = room_with(&["764ff8a/failures"]);
+    let files = room.files("764ff8a/failures");
+    let names: Vec<_> = files.iter().filter_map(|name| name.strip_suffix(".json")).collect();
+    assert_eq!(names.len(), 4);
+    for name in names {
+        let story = room.read(&format!("764ff8a/failures/{name}.txt"));
+        let headline = story.lines().find(|line| line.contains(" failed in seed ")).expect(name);
+        let replayed = room.run(&format!("replay 764ff8a/failures/{name}.json")).ended(1);
+        assert!(replayed.out.contains(headline), "{headline}: {}", replayed.out);
     }
+}
+
+#[test]
+fn regressions_keep_their_verdict() {
+    for folder in ["regressions", "764ff8a/regressions"] {
+        let room = room_with(&[folder]);
+        for name in room.files(folder) {
+            let said = room.run(&format!("run {folder}/{name}")).ended(1);
+            assert!(said.out.contains("monotonicity"), "{name}: {}", said.out);
+        }
+    }
+}
+
+#[test]
+fn shares_of_the_second_version_can_be_merged() {
+    let room = room_with(&["764ff8a/share-1.json", "764ff8a/share-2.json"]);
+    let merged = room.run("merge 764ff8a/share-1.json 764ff8a/share-2.json").ended(0);
+    assert!(merged.out.contains("swim/swarm: all 4 runs"), "{}", merged.out);
 }
 
 #[test]
@@ -80,7 +105,8 @@ fn every_scenario_that_shipped_is_still_valid() {
     }
     let mut files = Vec::new();
     gather(&released().join("scenarios"), &mut files);
-    assert!(files.len() > 150, "{}", files.len());
+    gather(&released().join("764ff8a/scenarios"), &mut files);
+    assert!(files.len() > 240, "{}", files.len());
     let room = Room::new();
     for file in files {
         let file = file.to_string_lossy();
@@ -109,13 +135,23 @@ fn results_in_json_have_all_fields_that_they_had() {
             _ => {}
         }
     }
-    let old = fs::read_to_string(released().join("minority-leader-20.json")).expect("a file");
-    let old = old.lines().next().expect("a line");
-    let run: Run = serde_json::from_str(old).expect("today's type can read it");
-    assert_eq!(run.seeds.run, 20);
-    let old: Value = serde_json::from_str(old).expect("JSON");
-    let new = Room::new().run("run raft/minority-leader --seeds 20 --format json").ended(0).json();
-    let mut found = Vec::new();
-    missing(&old, &new, "", &mut found);
-    assert!(found.is_empty(), "{found:?}");
+    let room = room_with(&["764ff8a/stale.jsonl"]);
+    for (file, command, code) in [
+        ("minority-leader-20.json", "run raft/minority-leader --seeds 20", 0),
+        ("764ff8a/expiry-pause-3.json", "run locks/expiry-pause --seeds 3", 0),
+        ("764ff8a/stale.check.json", "check 764ff8a/stale.jsonl", 1),
+    ] {
+        let old = fs::read_to_string(released().join(file)).expect("a file");
+        let old = old.lines().next().expect("a line");
+        match command.starts_with("run") {
+            true => drop(serde_json::from_str::<Run>(old).expect(file)),
+            false => drop(serde_json::from_str::<Checked>(old).expect(file)),
+        }
+        let old: Value = serde_json::from_str(old).expect("JSON");
+        let new = room.run(&format!("{command} --format json")).ended(code).json();
+        assert_eq!(old["verdict"], new["verdict"], "{file}");
+        let mut found = Vec::new();
+        missing(&old, &new, "", &mut found);
+        assert!(found.is_empty(), "{file}: {found:?}");
+    }
 }

@@ -18,8 +18,8 @@ pub type Section = common::catalogue::Section;
 #[deprecated(note = "renamed to `sim_core::measure::Measure`")]
 pub type Measure = sim_core::measure::Measure;
 
-#[deprecated(note = "renamed to `sim_core::measure::Unit`")]
-pub type Unit = sim_core::measure::Unit;
+/// Now [`sim_core::measure::Unit`]. A type alias could warn, but programs could not import its variants.
+pub use sim_core::measure::Unit;
 
 #[deprecated(note = "use `protocols::Catalogue`, `sim_core::measure::MEASURES` and \
                      `sim_core::topology::TOPOLOGIES`")]

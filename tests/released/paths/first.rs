@@ -101,7 +101,8 @@ exists!(protocols::fast_paxos::config: Config First);
 exists!(protocols::fast_paxos::config::First: Classic Fast);
 exists!(protocols::fast_paxos::message: Message Record Timer Vote);
 exists!(protocols::fast_paxos::message::Message: Accept Accepted Any Lacks Learn Nack Prepare Promise Propose);
-exists!(protocols::fast_paxos::message::Record: Decided Promised Voted);
+// These were variants of `fast_paxos::message::Record`; see `same_types` in main.rs.
+exists!(protocols::single_decree::Record: Decided Promised Voted);
 exists!(protocols::fast_paxos::message::Timer: CatchUp Retry);
 exists!(protocols::fast_paxos::round: Round fast_quorum);
 exists!(protocols::generals: Algorithm Bug Bugs Commander Config General Message Order oral signed);

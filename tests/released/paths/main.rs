@@ -11,3 +11,18 @@ macro_rules! exists {
 
 mod first;
 mod second;
+
+/// The second version made each of these pairs one type, and programs may rely on it. The separate types of the first
+/// version therefore cannot return.
+#[test]
+fn same_types() {
+    use protocols::fast_paxos::{message, round::Round};
+    use protocols::single_decree::Record;
+    use scenarios::format;
+
+    let _: fn(&message::Record) -> &Record<Round> = |same| same;
+    let _: fn(&Record) -> &Record<protocols::ballot::Ballot> = |same| same;
+    let _: fn(&format::Measure) -> &sim_core::measure::Measure = |same| same;
+    let _: fn(&format::Unit) -> &sim_core::measure::Unit = |same| same;
+    let _: fn(&dyn format::ProtocolWords) -> &dyn protocols::Entry = |same| same;
+}
