@@ -1,5 +1,17 @@
 //! Declares the planted bugs of a protocol: an enum, and a set of them as a bit mask.
 
+use crate::quorum::majority;
+use serde::{Serialize, Serializer};
+
+/// Serializes a bit mask. A single word is a plain number, because digests depend on this form.
+#[doc(hidden)]
+pub fn serialize_mask<S: Serializer>(words: &[u64], serializer: S) -> Result<S::Ok, S::Error> {
+    match words {
+        [word] => serializer.serialize_newtype_struct("Bugs", word),
+        _ => words.serialize(serializer),
+    }
+}
+
 /// Declares the enum `Bug` with a description of each bug, and the set `Bugs` that the protocol queries.
 #[macro_export]
 #[doc(hidden)]
@@ -52,13 +64,23 @@ macro_rules! planted_bugs {
         }
 
         /// A set of planted bugs.
-        #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, serde::Serialize)]
-        pub struct Bugs(u64);
+        #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+        pub struct Bugs([u64; Bug::ALL.len().div_ceil(64)]);
+
+        impl serde::Serialize for Bugs {
+            fn serialize<S: serde::Serializer>(&self, to: S) -> std::result::Result<S::Ok, S::Error> {
+                $crate::planted::serialize_mask(&self.0, to)
+            }
+        }
 
         impl Bugs {
             /// The set of these bugs.
             pub fn of(bugs: &[Bug]) -> Bugs {
-                Bugs(bugs.iter().fold(0, |bits, bug| bits | 1 << *bug as u64))
+                let mut set = Bugs::default();
+                for bug in bugs {
+                    set.0[*bug as usize / 64] |= 1 << (*bug as usize % 64);
+                }
+                set
             }
 
             /// The set of the bugs with these identifiers.
@@ -70,14 +92,13 @@ macro_rules! planted_bugs {
             /// Whether the set contains this bug.
             #[inline]
             pub fn on(self, bug: Bug) -> bool {
-                self.0 & 1 << bug as u64 != 0
+                self.0[bug as usize / 64] & 1 << (bug as usize % 64) != 0
             }
         }
 
         #[cfg(test)]
         #[test]
         fn scenario_files_name_bugs_by_their_ids() {
-            assert!(Bug::ALL.len() <= 64, "the set is a bit mask of 64 bits");
             for bug in Bug::ALL {
                 assert_eq!(serde_json::to_value(bug).unwrap(), bug.about().id);
             }
@@ -123,4 +144,59 @@ pub use plants;
 pub fn unknown_bug<S: checkers::Model>(ids: &[String]) -> Option<String> {
     let unknown = ids.iter().find(|id| S::bugs().iter().all(|bug| bug.id != *id))?;
     Some(format!("the service has no bug `{unknown}`"))
+}
+
+/// Number of voters that count as a majority. With the bug `quorum-half`, half of an even number is enough.
+#[inline]
+pub fn majority_or_half(voters: usize, is_planted: bool) -> usize {
+    if is_planted { voters.div_ceil(2) } else { majority(voters) }
+}
+
+/// Declares a test that these options stay valid when `Bug::config` changes them.
+#[macro_export]
+#[doc(hidden)]
+macro_rules! test_unmasking {
+    ($config:expr) => {
+        #[test]
+        fn each_bug_sets_a_valid_configuration() {
+            for bug in Bug::ALL {
+                let mut config = $config;
+                bug.config(&mut config);
+                assert_eq!(config.complaint(), None, "{bug:?}");
+            }
+        }
+    };
+}
+
+#[cfg(test)]
+mod tests {
+    macro_rules! numbered {
+        ($($bug:ident $id:literal)+) => { planted_bugs! { $($bug $id ["agreement"] [] "A bug.", "a test";)+ } };
+    }
+    numbered! {
+        B0 "b0" B1 "b1" B2 "b2" B3 "b3" B4 "b4" B5 "b5" B6 "b6" B7 "b7" B8 "b8" B9 "b9" B10 "b10"
+        B11 "b11" B12 "b12" B13 "b13" B14 "b14" B15 "b15" B16 "b16" B17 "b17" B18 "b18" B19 "b19" B20 "b20" B21 "b21"
+        B22 "b22" B23 "b23" B24 "b24" B25 "b25" B26 "b26" B27 "b27" B28 "b28" B29 "b29" B30 "b30" B31 "b31" B32 "b32"
+        B33 "b33" B34 "b34" B35 "b35" B36 "b36" B37 "b37" B38 "b38" B39 "b39" B40 "b40" B41 "b41" B42 "b42" B43 "b43"
+        B44 "b44" B45 "b45" B46 "b46" B47 "b47" B48 "b48" B49 "b49" B50 "b50" B51 "b51" B52 "b52" B53 "b53" B54 "b54"
+        B55 "b55" B56 "b56" B57 "b57" B58 "b58" B59 "b59" B60 "b60" B61 "b61" B62 "b62" B63 "b63" B64 "b64" B65 "b65"
+    }
+
+    #[test]
+    fn a_set_holds_more_than_64_bugs() {
+        for planted in Bug::ALL {
+            let set = Bugs::of(&[*planted]);
+            assert!(Bug::ALL.iter().all(|bug| set.on(*bug) == (bug == planted)), "{planted:?}");
+        }
+        assert_eq!(serde_json::to_string(&Bugs::of(&[Bug::B0, Bug::B65])).unwrap(), "[1,2]");
+    }
+
+    mod few {
+        numbered! { A "a" B "b" C "c" }
+
+        #[test]
+        fn a_small_set_is_serialized_as_one_number() {
+            assert_eq!(serde_json::to_string(&Bugs::of(&[Bug::A, Bug::C])).unwrap(), "5");
+        }
+    }
 }

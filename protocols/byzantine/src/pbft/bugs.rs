@@ -241,16 +241,4 @@ impl<S: Service> Pbft<S> {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_bug_sets_a_valid_configuration() {
-        for bug in Bug::ALL {
-            let mut config = Config::default();
-            bug.config(&mut config);
-            assert_eq!(config.complaint(), None, "{bug:?}");
-        }
-    }
-}
+common::test_unmasking!(Config::default());

@@ -6,8 +6,8 @@ use super::config::{Config, Reads};
 use super::log::{Slot, Value, Vote};
 use super::{MultiPaxos, Role};
 use common::ballot::Ballot;
+use common::planted::majority_or_half;
 use common::planted_bugs;
-use common::quorum::majority;
 use serde::Serialize;
 use sim_core::{NodeId, NodeSet, Service, Span};
 use std::collections::BTreeMap;
@@ -161,7 +161,7 @@ impl Noted {
 impl Bugs {
     /// Number of acceptors that count as a majority.
     pub(super) fn quorum(self, acceptors: usize) -> usize {
-        if self.on(Bug::QuorumHalf) { acceptors.div_ceil(2) } else { majority(acceptors) }
+        majority_or_half(acceptors, self.on(Bug::QuorumHalf))
     }
 
     pub(super) fn demands_more(self, ballot: Ballot, promised: Ballot) -> bool {
@@ -216,16 +216,4 @@ impl<S: Service> MultiPaxos<S> {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn what_a_bug_asks_of_the_configuration_can_run() {
-        for bug in Bug::ALL {
-            let mut config = Config { snapshot_after: 0, ..Config::default() };
-            bug.config(&mut config);
-            assert_eq!(config.complaint(), None, "{bug:?}");
-        }
-    }
-}
+common::test_unmasking!(Config { snapshot_after: 0, ..Config::default() });

@@ -303,10 +303,6 @@ impl Bug {
 }
 
 impl Bugs {
-    pub(super) fn quorum(self, majority: usize, servers: usize) -> usize {
-        if self.on(Bug::QuorumHalf) { servers.div_ceil(2) } else { majority }
-    }
-
     /// The servers whose numbers count for a group of voters: the voters themselves.
     #[inline]
     pub(super) fn counted(self, group: NodeSet, peers: NodeSet) -> NodeSet {
@@ -385,16 +381,4 @@ impl<S: Service> Raft<S> {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn what_a_bug_asks_of_the_configuration_can_run() {
-        for bug in Bug::ALL {
-            let mut config = Config { snapshot_after: 0, ..Config::default() };
-            bug.config(&mut config);
-            assert_eq!(config.complaint(), None, "{bug:?}");
-        }
-    }
-}
+common::test_unmasking!(Config { snapshot_after: 0, ..Config::default() });

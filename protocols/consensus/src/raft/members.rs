@@ -7,7 +7,8 @@ use super::Raft;
 use super::bugs::Bug;
 use super::log::Index;
 use super::replication::Progress;
-use common::quorum::{agreed_beyond, majority};
+use common::planted::majority_or_half;
+use common::quorum::agreed_beyond;
 use serde::Serialize;
 use sim_core::{NodeSet, Service};
 use smallvec::{SmallVec, smallvec};
@@ -132,7 +133,7 @@ impl<S: Service> Raft<S> {
     /// Number of servers that form a majority of a group.
     #[inline]
     fn enough(&self, group: NodeSet) -> usize {
-        self.bugs.quorum(majority(group.len()), group.len())
+        majority_or_half(group.len(), self.bugs.on(Bug::QuorumHalf))
     }
 
     /// Whether these servers can elect, commit or confirm: they must include a majority of each group. Servers

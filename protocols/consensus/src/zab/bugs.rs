@@ -103,16 +103,4 @@ impl Bugs {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn what_a_bug_asks_of_the_configuration_can_run() {
-        for bug in Bug::ALL {
-            let mut config = Config { snapshot_after: 0, ..Config::default() };
-            bug.config(&mut config);
-            assert_eq!(config.complaint(), None, "{bug:?}");
-        }
-    }
-}
+common::test_unmasking!(Config { snapshot_after: 0, ..Config::default() });
