@@ -6,43 +6,16 @@ use super::bugs::Bug;
 use super::config::First;
 use super::message::{Message, Timer, Vote};
 use super::round::Round;
-use crate::single_decree::duel::{Duel, give_up};
+use crate::single_decree::duel::Duel;
+use crate::single_decree::node::{Node, Phase};
 use crate::single_decree::rules::Number;
+use crate::single_decree::synod::Synod;
 use crate::single_decree::{Key, Value};
 use common::ballot::Ballot;
 use common::quorum::majority;
-use serde::Serialize;
-use sim_core::{Context, Fact, NodeId};
+use sim_core::Context;
 use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
-
-/// The work of a node on one decision.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Proposal {
-    /// Its ballots, and those of its competitors.
-    pub(super) duel: Duel,
-    pub(super) phase: Phase,
-    /// The value that its first client asked for.
-    own: Option<Value>,
-    /// The acceptors that have promised, each with its last vote.
-    promises: BTreeMap<NodeId, Option<Vote>>,
-    /// Number of ballots that it has run.
-    ballots: u32,
-}
-
-/// The phase of the work.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub enum Phase {
-    /// The node waits, because it has sent a client's value or was overtaken.
-    #[default]
-    Waiting,
-    /// It has asked for promises.
-    Preparing,
-    /// Acceptors may vote for any value.
-    Open,
-    /// It has proposed this value in the classic round.
-    Proposing(Value),
-}
+use std::sync::Arc;
 
 /// What the coordinator may propose after the reports of a quorum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,95 +28,35 @@ pub(super) enum Choice {
     Nothing,
 }
 
-impl FastPaxos {
-    /// Sends a client's value directly to the acceptors or, if the first round is classic, to its coordinator. If
-    /// this does not lead to a decision, the node later runs a ballot.
-    pub(super) fn offer(&mut self, key: Key, value: Value, ctx: &mut Context<Self>) {
-        if let Some(proposal) = self.proposals.get_mut(&key) {
-            proposal.own = proposal.own.or(Some(value));
-            return;
-        }
-        let proposal = Proposal { own: Some(value), ..Proposal::default() };
-        self.proposals.insert(key, proposal);
-        ctx.set_timer(Timer::Retry(key), self.config.retry);
-        self.tell_value(key, value, ctx);
+impl Synod<Round> for FastPaxos {
+    const PREPARE: fn(Key, Ballot) -> Message = |key, ballot| Message::Prepare { key, ballot };
+    const PROMISE: fn(Key, Ballot, Option<Vote>) -> Message =
+        |key, ballot, vote| Message::Promise { key, ballot, vote };
+    const NACK: fn(Key, Ballot, Round) -> Message =
+        |key, ballot, promised| Message::Nack { key, ballot, promised };
+    const LACKS: fn(Key, Arc<[Key]>) -> Message =
+        |beyond, missing| Message::Lacks { beyond, missing };
+
+    fn node(&mut self) -> &mut Node<Round> {
+        &mut self.node
     }
 
-    fn tell_value(&mut self, key: Key, value: Value, ctx: &mut Context<Self>) {
-        let coordinator = self.first_ballot().proposer;
-        match self.config.first {
-            First::Classic if coordinator == self.id => self.on_forwarded(key, value, ctx),
-            First::Classic => ctx.send(coordinator, Message::Propose { key, value }),
-            First::Fast => {
-                ctx.broadcast(Message::Propose { key, value });
-                self.on_offer(key, value, ctx);
-            }
-        }
+    fn first_round(ballot: Ballot) -> Round {
+        Round::fast(ballot)
     }
 
-    /// Handles a value at the coordinator of a classic first round. There is no lower round to ask about. If its own
-    /// acceptor has not voted yet, the round is still unused.
-    pub(super) fn on_forwarded(&mut self, key: Key, value: Value, ctx: &mut Context<Self>) {
-        let ballot = self.first_ballot();
-        if self.acceptor(key).promised < Round::classic(ballot) {
-            self.propose(key, ballot, value, ctx);
-        }
+    fn next_ballot(&self, promised: Round, duel: Duel) -> Ballot {
+        duel.higher(promised.ballot.max(self.first_ballot()), self.node.id)
     }
 
-    /// Starts to find out whether a value may have been chosen.
-    pub(super) fn pursue(&mut self, key: Key, ctx: &mut Context<Self>) {
-        if let Entry::Vacant(free) = self.proposals.entry(key) {
-            free.insert(Proposal::default());
-            self.run_ballot(key, ctx);
-        }
-    }
-
-    /// Phase 1a, with a number above all that this node has seen.
-    fn run_ballot(&mut self, key: Key, ctx: &mut Context<Self>) {
-        let promised = self.acceptor(key).promised.ballot.max(self.first_ballot());
-        let id = self.id;
-        let Some(proposal) = self.proposals.get_mut(&key) else { return };
-        proposal.duel.ballot = proposal.duel.higher(promised, id);
-        proposal.phase = Phase::Preparing;
-        proposal.promises.clear();
-        proposal.ballots += 1;
-        self.learner.cover(key);
-        self.prepare(key, ctx);
-    }
-
-    fn prepare(&mut self, key: Key, ctx: &mut Context<Self>) {
-        let Some(proposal) = self.proposals.get(&key) else { return };
-        let ballot = proposal.duel.ballot;
-        ctx.set_timer(Timer::Retry(key), self.config.retry);
-        self.on_prepare(self.id, key, ballot, ctx);
-        ctx.claim(Fact::Campaigns { epoch: ballot.epoch() });
-        ctx.broadcast(Message::Prepare { key, ballot });
-    }
-
-    /// Handles a promise.
-    pub(super) fn on_promise(
-        &mut self,
-        from: NodeId,
-        key: Key,
-        ballot: Ballot,
-        vote: Option<Vote>,
-        ctx: &mut Context<Self>,
-    ) {
-        let quorum = majority(self.nodes as usize);
-        let Some(proposal) = self.proposals.get_mut(&key) else { return };
-        if proposal.duel.ballot != ballot || proposal.phase != Phase::Preparing {
-            return;
-        }
-        proposal.promises.insert(from, vote);
-        if proposal.promises.len() >= quorum {
-            self.begin_phase_two(key, ctx);
-        }
+    fn majority(&self) -> usize {
+        majority(self.node.nodes as usize)
     }
 
     /// Phase 2a. If no votes were reported, every second ballot is fast again. The others are classic, because there
     /// may be a majority but no fast quorum.
     fn begin_phase_two(&mut self, key: Key, ctx: &mut Context<Self>) {
-        let Some(proposal) = self.proposals.get(&key) else { return };
+        let Some(proposal) = self.node.proposals.get(&key) else { return };
         let (ballot, own) = (proposal.duel.ballot, proposal.own);
         let votes: Vec<Vote> = proposal.promises.values().flatten().copied().collect();
         let choice = self.choice(proposal.promises.len(), &votes);
@@ -158,6 +71,51 @@ impl FastPaxos {
             (Choice::Free(_) | Choice::Nothing, Some(own)) => self.propose(key, ballot, own, ctx),
             (Choice::Free(value), None) => self.propose(key, ballot, value, ctx),
             (Choice::Nothing, None) => self.find_nothing(key, ctx),
+        }
+    }
+
+    /// Phase 2a of a classic round. The node's own acceptor votes first, so that the round gets no second value after
+    /// a crash.
+    fn propose(&mut self, key: Key, ballot: Ballot, value: Value, ctx: &mut Context<Self>) {
+        if let Some(proposal) = self.node.proposals.get_mut(&key)
+            && proposal.duel.ballot == ballot
+        {
+            proposal.phase = Phase::Proposing(value);
+            ctx.set_timer(Timer::Retry(key), self.config.retry);
+        }
+        self.on_accept(self.node.id, key, ballot, value, ctx);
+        ctx.broadcast(Message::Accept { key, ballot, value });
+    }
+}
+
+impl FastPaxos {
+    /// Sends a client's value directly to the acceptors or, if the first round is classic, to its coordinator. If
+    /// this does not lead to a decision, the node later runs a ballot.
+    pub(super) fn offer(&mut self, key: Key, value: Value, ctx: &mut Context<Self>) {
+        if self.node.start_proposal(key, Some(value)) {
+            ctx.set_timer(Timer::Retry(key), self.config.retry);
+            self.tell_value(key, value, ctx);
+        }
+    }
+
+    fn tell_value(&mut self, key: Key, value: Value, ctx: &mut Context<Self>) {
+        let coordinator = self.first_ballot().proposer;
+        match self.config.first {
+            First::Classic if coordinator == self.node.id => self.on_forwarded(key, value, ctx),
+            First::Classic => ctx.send(coordinator, Message::Propose { key, value }),
+            First::Fast => {
+                ctx.broadcast(Message::Propose { key, value });
+                self.on_offer(key, value, ctx);
+            }
+        }
+    }
+
+    /// Handles a value at the coordinator of a classic first round. There is no lower round to ask about. If its own
+    /// acceptor has not voted yet, the round is still unused.
+    pub(super) fn on_forwarded(&mut self, key: Key, value: Value, ctx: &mut Context<Self>) {
+        let ballot = self.first_ballot();
+        if self.node.acceptor(key).promised < Round::classic(ballot) {
+            self.propose(key, ballot, value, ctx);
         }
     }
 
@@ -176,7 +134,7 @@ impl FastPaxos {
         if self.bugs.on(Bug::FastRecoveryPlainRule) {
             return counts.keys().next().map_or(Choice::Nothing, |value| Choice::Only(*value));
         }
-        let unheard = self.nodes as usize - heard;
+        let unheard = self.node.nodes as usize - heard;
         let quorum = self.quorum(highest);
         let may_be_chosen = |count: usize| !highest.is_free() || count + unheard >= quorum;
         match counts.iter().find(|(_, count)| may_be_chosen(**count)) {
@@ -187,7 +145,7 @@ impl FastPaxos {
 
     /// Phase 2a of a fast round. The client's value is sent again, because acceptors may have lost it.
     fn open(&mut self, key: Key, ballot: Ballot, own: Value, ctx: &mut Context<Self>) {
-        if let Some(proposal) = self.proposals.get_mut(&key) {
+        if let Some(proposal) = self.node.proposals.get_mut(&key) {
             proposal.phase = Phase::Open;
         }
         ctx.set_timer(Timer::Retry(key), self.config.retry);
@@ -196,32 +154,19 @@ impl FastPaxos {
         self.on_any(key, ballot, ctx);
     }
 
-    /// Phase 2a of a classic round. The node's own acceptor votes first, so that the round gets no second value after
-    /// a crash.
-    fn propose(&mut self, key: Key, ballot: Ballot, value: Value, ctx: &mut Context<Self>) {
-        if let Some(proposal) = self.proposals.get_mut(&key)
-            && proposal.duel.ballot == ballot
-        {
-            proposal.phase = Phase::Proposing(value);
-            ctx.set_timer(Timer::Retry(key), self.config.retry);
-        }
-        self.on_accept(self.id, key, ballot, value, ctx);
-        ctx.broadcast(Message::Accept { key, ballot, value });
-    }
-
     /// Coordinated recovery: no value can reach a fast quorum any more, and a majority has voted. These votes serve
     /// as promises for the following classic round.
     pub(super) fn recover(&mut self, key: Key, ballot: Ballot, ctx: &mut Context<Self>) {
         let fast = Round::fast(ballot);
-        let is_used = self.acceptor(key).promised > fast;
-        let tallies = self.learner.tallies(key).iter().filter(|tally| tally.ballot == fast);
+        let is_used = self.node.acceptor(key).promised > fast;
+        let tallies = self.node.learner.tallies(key).iter().filter(|tally| tally.ballot == fast);
         let votes: Vec<Vote> = tallies
             .flat_map(|tally| {
                 let vote = Vote { ballot: fast, value: tally.value };
                 tally.voters.iter().map(move |_| vote)
             })
             .collect();
-        let nodes = self.nodes as usize;
+        let nodes = self.node.nodes as usize;
         if is_used || votes.len() < majority(nodes) {
             return;
         }
@@ -232,38 +177,6 @@ impl FastPaxos {
         }
         if let Choice::Only(value) | Choice::Free(value) = self.choice(votes.len(), &votes) {
             self.propose(key, ballot, value, ctx);
-        }
-    }
-
-    /// Ends a ballot in which a majority has reported no votes.
-    fn find_nothing(&mut self, key: Key, ctx: &mut Context<Self>) {
-        match self.learner.report_nothing(key, ctx) {
-            true => self.run_ballot(key, ctx),
-            false => give_up(&mut self.proposals, key, ctx),
-        }
-    }
-
-    /// Ends a ballot when a higher one has started.
-    pub(super) fn overtaken(&mut self, key: Key, by: Ballot, ctx: &mut Context<Self>) {
-        let Some(proposal) = self.proposals.get_mut(&key) else { return };
-        if !proposal.duel.sees_higher(by) || proposal.phase == Phase::Waiting {
-            return;
-        }
-        if !self.learner.is_awaited(key) {
-            return give_up(&mut self.proposals, key, ctx);
-        }
-        proposal.phase = Phase::Waiting;
-        let wait = proposal.duel.back_off(self.config.pause, ctx.rng());
-        ctx.set_timer(Timer::Retry(key), wait);
-    }
-
-    /// Continues after a wait.
-    pub(super) fn on_retry(&mut self, key: Key, ctx: &mut Context<Self>) {
-        let Some(proposal) = self.proposals.get(&key) else { return };
-        match (proposal.phase, proposal.duel.ballot) {
-            (Phase::Waiting | Phase::Open, _) => self.run_ballot(key, ctx),
-            (Phase::Preparing, _) => self.prepare(key, ctx),
-            (Phase::Proposing(value), ballot) => self.propose(key, ballot, value, ctx),
         }
     }
 }

@@ -24,10 +24,11 @@
 //! | in the papers | here |
 //! |---|---|
 //! | fast and classic rounds, quorums (3.1, 3.4) | [`round`] |
+//! | phase 1 (2.2), and retries | [`single_decree`](crate::single_decree) |
 //! | the acceptor (2.2, 3.1) | `acceptor`, [`message::Record`] |
 //! | the coordinator's rule (2.2.2, observation O4; Vieira and Buzato) | `coordinator` |
 //! | collisions, coordinated recovery (3.2) | `coordinator` |
-//! | learning | `learning`, [`learner`] |
+//! | learning | `learning`, [`Learner`] |
 //! | the rules of classic and fast rounds | [`rules`](crate::single_decree::rules) |
 //! | known implementation mistakes | [`bugs`] |
 
@@ -42,14 +43,15 @@ pub mod round;
 mod show;
 
 use crate::single_decree::Key;
-use crate::single_decree::learner::{self, Learner};
-use acceptor::Acceptor;
+use crate::single_decree::learner::Learner;
+use crate::single_decree::node::Node;
+use crate::single_decree::synod::Synod;
+use acceptor::Offer;
 use bugs::Bugs;
 use checkers::model::decisions::{DecisionReply, Decisions};
 use common::ballot::Ballot;
 pub use config::Config;
 use config::First;
-use coordinator::Proposal;
 use message::{Message, Record, Timer};
 use round::Round;
 use serde::Serialize;
@@ -60,14 +62,10 @@ use std::sync::Arc;
 /// A node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct FastPaxos {
-    id: NodeId,
-    nodes: u32,
+    node: Node<Round>,
     config: Arc<Config>,
     bugs: Bugs,
-    /// On disk before a message that depends on it is sent.
-    acceptors: BTreeMap<Key, Acceptor>,
-    proposals: BTreeMap<Key, Proposal>,
-    learner: Learner<Round>,
+    offers: BTreeMap<Key, Offer>,
 }
 
 impl Process for FastPaxos {
@@ -80,18 +78,12 @@ impl Process for FastPaxos {
     const KINDS: &'static [&'static str] = message::KINDS;
 
     fn boot(config: &Config, disk: &[Record], ctx: &mut Context<Self>) -> Self {
-        let mut node = FastPaxos {
-            id: ctx.id(),
-            nodes: ctx.nodes(),
+        FastPaxos {
+            node: Node::boot(config.pace(), disk, ctx),
             config: Arc::new(config.clone()),
             bugs: Bugs::of(&config.bugs),
-            acceptors: BTreeMap::new(),
-            proposals: BTreeMap::new(),
-            learner: Learner::default(),
-        };
-        node.recover_from(disk, ctx);
-        learner::look_again(node.config.catch_up, ctx);
-        node
+            offers: BTreeMap::new(),
+        }
     }
 
     fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut Context<Self>) {
@@ -111,10 +103,10 @@ impl Process for FastPaxos {
             }
             Message::Accepted { key, vote } => self.on_accepted(from, *key, *vote, ctx),
             Message::Learn { decided } => {
-                decided.iter().for_each(|(key, value)| self.decide(*key, *value, ctx));
+                decided.iter().for_each(|(key, value)| self.node.decide(*key, *value, ctx));
             }
             Message::Lacks { beyond, missing } => {
-                let decided = self.learner.those(*beyond, missing, self.config.batch);
+                let decided = self.node.learner.those(*beyond, missing, self.config.batch);
                 if !decided.is_empty() {
                     ctx.send(from, Message::Learn { decided });
                 }
@@ -131,18 +123,18 @@ impl Process for FastPaxos {
 
     fn on_request(&mut self, request: &Request<Decisions>, ctx: &mut Context<Self>) {
         let key = request.op.key();
-        if let Some(value) = self.learner.decided(key) {
+        if let Some(value) = self.node.learner.decided(key) {
             return ctx.reply(request.id, DecisionReply::Decided(value));
         }
-        self.learner.wait(request);
+        self.node.learner.wait(request);
         match request.op.value() {
             Some(value) => self.offer(key, value, ctx),
-            None => self.pursue(key, ctx),
+            None => self.pursue(key, None, ctx),
         }
     }
 
     fn glance(&self) -> String {
-        show::glance(self)
+        self.node.glance(Round::classic)
     }
 
     #[inline]
@@ -157,39 +149,14 @@ impl Process for FastPaxos {
 }
 
 impl FastPaxos {
-    /// Restores the state from the journal.
-    fn recover_from(&mut self, disk: &[Record], ctx: &mut Context<Self>) {
-        for record in disk {
-            match *record {
-                Record::Promised(key, round) => self.acceptor(key).promised = round,
-                Record::Voted(key, vote) => {
-                    self.acceptor(key).vote(vote);
-                    self.learner.note_vote(key);
-                }
-                Record::Decided(key, value) => {
-                    self.learner.decide(key, value);
-                }
-            }
-        }
-        self.learner.recovered().for_each(|fact| ctx.claim(fact));
-    }
-
     /// The lowest ballot of all.
     fn first_ballot(&self) -> Ballot {
         Ballot::default().next(NodeId(0))
     }
 
-    fn acceptor(&mut self, key: Key) -> &mut Acceptor {
-        let any = match self.config.first {
-            First::Fast => self.first_ballot(),
-            First::Classic => Ballot::default(),
-        };
-        self.acceptors.entry(key).or_insert(Acceptor { any, ..Acceptor::default() })
-    }
-
     /// Number of votes that choose a value in a round.
     fn quorum(&self, round: Round) -> usize {
-        self.bugs.quorum(round, self.nodes as usize)
+        self.bugs.quorum(round, self.node.nodes as usize)
     }
 }
 
@@ -197,6 +164,6 @@ impl FastPaxos {
 impl FastPaxos {
     /// The decisions that this node knows.
     pub fn learner(&self) -> &Learner<Round> {
-        &self.learner
+        &self.node.learner
     }
 }

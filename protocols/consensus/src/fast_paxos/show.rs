@@ -1,8 +1,6 @@
-//! How messages, records and states are printed: in one line each. `7@2.n1f` is a vote for value 7 in the fast round
+//! How messages are printed: in one line each. `7@2.n1f` is a vote for value 7 in the fast round
 //! of ballot 2.n1.
 
-use super::FastPaxos;
-use super::coordinator::Phase;
 use super::message::{KINDS, Message};
 use crate::single_decree::show_vote;
 use std::fmt::{Debug, Formatter, Result};
@@ -27,23 +25,4 @@ impl Debug for Message {
             Message::Lacks { beyond, missing } => write!(f, "{missing:?} and beyond {beyond}"),
         }
     }
-}
-
-/// The state of a node in one line.
-pub(super) fn glance(node: &FastPaxos) -> String {
-    let mut parts = Vec::new();
-    for (key, proposal) in &node.proposals {
-        let ballot = proposal.duel.ballot;
-        parts.push(match proposal.phase {
-            Phase::Waiting => format!("waits for {key}"),
-            Phase::Preparing => format!("prepares {key}: {ballot}"),
-            Phase::Open => format!("opens {key}: {ballot}"),
-            Phase::Proposing(value) => format!("proposes {key}: {value}@{ballot}c"),
-        });
-    }
-    for (key, acceptor) in &node.acceptors {
-        parts.push(format!("{key}: promised {}, {}", acceptor.promised, show_vote(acceptor.vote)));
-    }
-    parts.push(format!("decided {:?}", node.learner.decisions()));
-    parts.join("; ")
 }

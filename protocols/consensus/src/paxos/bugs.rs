@@ -3,12 +3,10 @@
 //! The protocol asks [`Bugs::on`] at one place for each bug. Any further code that a bug needs is here.
 
 use super::Value;
-use super::acceptor::Acceptor;
 use super::learner::Tally;
-use super::message::Vote;
+use crate::single_decree::node::Acceptor;
 use common::ballot::Ballot;
 use common::planted_bugs;
-use common::quorum::majority;
 use sim_core::NodeId;
 
 planted_bugs! {
@@ -60,11 +58,6 @@ planted_bugs! {
 }
 
 impl Bugs {
-    /// Number of acceptors that count as a majority.
-    pub(super) fn quorum(self, acceptors: usize) -> usize {
-        if self.on(Bug::QuorumHalf) { acceptors.div_ceil(2) } else { majority(acceptors) }
-    }
-
     /// The ballot below which an acceptor accepts nothing.
     pub(super) fn bound(self, acceptor: Acceptor) -> Ballot {
         match self.on(Bug::AcceptWithoutPromiseCheck) {
@@ -75,11 +68,6 @@ impl Bugs {
 
     pub(super) fn demands_more(self, ballot: Ballot, promised: Ballot) -> bool {
         self.on(Bug::AcceptStrictlyGreater) && ballot == promised
-    }
-
-    /// Whether a reported vote replaces another one: its ballot must be higher.
-    pub(super) fn replaces(self, known: Vote, vote: Vote) -> bool {
-        vote.ballot > known.ballot && !self.on(Bug::ValueFromFirstPromise)
     }
 
     /// The old ballot number with which a proposer continues after a crash, if the bug is planted.

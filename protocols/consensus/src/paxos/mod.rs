@@ -23,8 +23,9 @@
 //! | in the paper | here |
 //! |---|---|
 //! | proposal numbers (2.4) | [`ballot`](common::ballot) |
+//! | phase 1 (2.2), and retries | [`single_decree`](crate::single_decree) |
 //! | the acceptor: P1a (2.2), and what it must remember (2.5) | `acceptor`, [`message::Record`] |
-//! | the proposer: P2c (2.2), progress (2.4) | `proposer` |
+//! | the proposer: P2c (2.2) | `proposer` |
 //! | learning a chosen value (2.3) | `learning`, [`learner`] |
 //! | P1, P2 and their consequences | [`rules`](crate::single_decree::rules), [`invariants`], [`promises`] |
 //! | known implementation mistakes | [`bugs`] |
@@ -40,17 +41,16 @@ mod proposer;
 mod protocol;
 mod show;
 
-use acceptor::Acceptor;
+use crate::single_decree::node::Node;
+use crate::single_decree::synod::Synod;
 use bugs::Bugs;
 use checkers::model::decisions::{DecisionReply, Decisions};
 use common::ballot::Ballot;
 pub use config::Config;
 use learner::Learner;
 use message::{Message, Record, Timer};
-use proposer::Proposal;
 use serde::Serialize;
 use sim_core::{Context, NodeId, Process, Request};
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 pub use crate::single_decree::{Key, Value, learner};
@@ -58,14 +58,9 @@ pub use crate::single_decree::{Key, Value, learner};
 /// A node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Paxos {
-    id: NodeId,
-    nodes: u32,
+    node: Node<Ballot>,
     config: Arc<Config>,
     bugs: Bugs,
-    /// On disk before a message that depends on it is sent.
-    acceptors: BTreeMap<Key, Acceptor>,
-    proposals: BTreeMap<Key, Proposal>,
-    learner: Learner<Ballot>,
 }
 
 impl Process for Paxos {
@@ -78,18 +73,11 @@ impl Process for Paxos {
     const KINDS: &'static [&'static str] = message::KINDS;
 
     fn boot(config: &Config, disk: &[Record], ctx: &mut Context<Self>) -> Self {
-        let mut node = Paxos {
-            id: ctx.id(),
-            nodes: ctx.nodes(),
+        Paxos {
+            node: Node::boot(config.pace(), disk, ctx),
             config: Arc::new(config.clone()),
             bugs: Bugs::of(&config.bugs),
-            acceptors: BTreeMap::new(),
-            proposals: BTreeMap::new(),
-            learner: Learner::default(),
-        };
-        node.recover(disk, ctx);
-        learner::look_again(node.config.catch_up, ctx);
-        node
+        }
     }
 
     fn on_message(&mut self, from: NodeId, message: &Message, ctx: &mut Context<Self>) {
@@ -108,10 +96,10 @@ impl Process for Paxos {
                 self.on_accepted(from, *key, *ballot, *value, ctx);
             }
             Message::Learn { decided } => {
-                decided.iter().for_each(|(key, value)| self.decide(*key, *value, ctx));
+                decided.iter().for_each(|(key, value)| self.node.decide(*key, *value, ctx));
             }
             Message::Lacks { beyond, missing } => {
-                let decided = self.learner.those(*beyond, missing, self.config.batch);
+                let decided = self.node.learner.those(*beyond, missing, self.config.batch);
                 if !decided.is_empty() {
                     ctx.send(from, Message::Learn { decided });
                 }
@@ -129,15 +117,15 @@ impl Process for Paxos {
     /// Answers at once if the decision is known. Otherwise a ballot is needed.
     fn on_request(&mut self, request: &Request<Decisions>, ctx: &mut Context<Self>) {
         let key = request.op.key();
-        if let Some(value) = self.learner.decided(key) {
+        if let Some(value) = self.node.learner.decided(key) {
             return ctx.reply(request.id, DecisionReply::Decided(value));
         }
-        self.learner.wait(request);
+        self.node.learner.wait(request);
         self.pursue(key, request.op.value(), ctx);
     }
 
     fn glance(&self) -> String {
-        show::glance(self)
+        self.node.glance(|ballot| ballot)
     }
 
     #[inline]
@@ -151,39 +139,11 @@ impl Process for Paxos {
     }
 }
 
-impl Paxos {
-    /// Restores the state from the journal.
-    fn recover(&mut self, disk: &[Record], ctx: &mut Context<Self>) {
-        for record in disk {
-            match *record {
-                Record::Promised(key, ballot) => self.acceptor(key).promised = ballot,
-                Record::Voted(key, vote) => {
-                    self.acceptor(key).vote(vote);
-                    self.learner.note_vote(key);
-                }
-                Record::Decided(key, value) => {
-                    self.learner.decide(key, value);
-                }
-            }
-        }
-        self.learner.recovered().for_each(|fact| ctx.claim(fact));
-    }
-
-    fn acceptor(&mut self, key: Key) -> &mut Acceptor {
-        self.acceptors.entry(key).or_default()
-    }
-
-    /// Number of acceptors that form a majority.
-    fn quorum(&self) -> usize {
-        self.bugs.quorum(self.nodes as usize)
-    }
-}
-
 /// The state that observers may read.
 impl Paxos {
     /// The decisions that this node knows.
     pub fn learner(&self) -> &Learner<Ballot> {
-        &self.learner
+        &self.node.learner
     }
     /// Its options.
     pub fn config(&self) -> &Config {

@@ -1,9 +1,7 @@
-//! How messages, records and states are printed: in one line each, in whiteboard notation. `7@2.n1` is a vote for
+//! How messages are printed: in one line each, in whiteboard notation. `7@2.n1` is a vote for
 //! value 7 in round 2 of n1. `3: 7` is the decision of value 7 for key 3.
 
-use super::Paxos;
 use super::message::{KINDS, Message};
-use super::proposer::Phase;
 use crate::single_decree::show_vote;
 use std::fmt::{Debug, Formatter, Result};
 
@@ -25,22 +23,4 @@ impl Debug for Message {
             Message::Lacks { beyond, missing } => write!(f, "{missing:?} and beyond {beyond}"),
         }
     }
-}
-
-/// The state of a node in one line.
-pub(super) fn glance(node: &Paxos) -> String {
-    let mut parts = Vec::new();
-    for (key, proposal) in &node.proposals {
-        let ballot = proposal.duel.ballot;
-        parts.push(match proposal.phase {
-            Phase::Waiting => format!("waits for {key}"),
-            Phase::Preparing => format!("prepares {key}: {ballot}"),
-            Phase::Proposing(value) => format!("proposes {key}: {value}@{ballot}"),
-        });
-    }
-    for (key, acceptor) in &node.acceptors {
-        parts.push(format!("{key}: promised {}, {}", acceptor.promised, show_vote(acceptor.vote)));
-    }
-    parts.push(format!("decided {:?}", node.learner.decisions()));
-    parts.join("; ")
 }

@@ -2,11 +2,9 @@
 //! sections 2.3 and 2.4).
 
 use super::pace::LONGEST;
-use super::{Key, Timer};
 use common::ballot::Ballot;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Process, Rng, Span, SpanRange};
-use std::collections::BTreeMap;
+use sim_core::{NodeId, Rng, Span, SpanRange};
 
 /// A proposer's ballots for one decision, and those of its competitors.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -41,19 +39,5 @@ impl Duel {
         let widest = pause * (1 << self.lost.min(6)).min(LONGEST);
         self.lost += 1;
         SpanRange { from: Span::ZERO, to: widest }.draw(rng)
-    }
-}
-
-/// Ends the work on a decision, because it is done or another node does it.
-pub fn give_up<P: Process<Timer = Timer>, W>(
-    proposals: &mut BTreeMap<Key, W>,
-    key: Key,
-    ctx: &mut Context<P>,
-) {
-    if proposals.remove(&key).is_some() {
-        ctx.cancel_timer(Timer::Retry(key));
-        if proposals.is_empty() {
-            ctx.claim(Fact::Follows { epoch: 0 });
-        }
     }
 }

@@ -1,10 +1,12 @@
 //! What the single-decree protocols have in common: [`paxos`](crate::paxos) and [`fast_paxos`](crate::fast_paxos).
 //!
-//! Both decide one value for each key, independently of all other keys. How they reach a decision is in their own
-//! folders: ballots, promises and votes. This folder contains everything around it.
+//! Both decide one value for each key, independently of all other keys. They differ in phase 2, which is in their own
+//! folders. This folder contains everything else.
 //!
 //! | in "Paxos Made Simple" | here |
 //! |---|---|
+//! | the three roles, and what an acceptor must remember (2.5) | `node` |
+//! | phase 1 (2.2) | `synod` |
 //! | learning a chosen value (2.3) | [`learner`] |
 //! | competing proposers (2.3, 2.4) | `duel` |
 //! | P1, P2 and their consequences (2.2), checked at every step | [`rules`] |
@@ -12,9 +14,11 @@
 
 pub(crate) mod duel;
 pub mod learner;
+pub(crate) mod node;
 pub(crate) mod pace;
 pub mod promises;
 pub mod rules;
+pub(crate) mod synod;
 
 use common::ballot::Ballot;
 use serde::Serialize;

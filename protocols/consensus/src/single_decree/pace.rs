@@ -1,9 +1,10 @@
 //! Waiting times and batch sizes: the options that the protocols share, and the time that they need to recover.
 
+use serde::Serialize;
 use sim_core::{Settings, Span, SpanRange};
 
 /// These options have the same names in scenario files, which describe them.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Pace {
     pub retry: Span,
     pub pause: Span,

@@ -120,7 +120,7 @@ struct Poll {
     votes: SmallVec<[(Value, NodeSet); 1]>,
 }
 
-type Found = Result<(), (&'static str, String)>;
+type RuleResult = Result<(), (&'static str, String)>;
 
 impl<R: Number> Place<R> {
     fn new(nodes: usize) -> Place<R> {
@@ -129,7 +129,7 @@ impl<R: Number> Place<R> {
         Place { asked, said: vec![said; nodes], ballots, chosen: None }
     }
 
-    fn hear(&mut self, node: NodeId, life: u32, saying: Saying<R>) -> Found {
+    fn hear(&mut self, node: NodeId, life: u32, saying: Saying<R>) -> RuleResult {
         match saying {
             Saying::Begins(ballot) => {
                 let begins = self.said[node.index()].begun.begins(node, ballot, life);
@@ -147,7 +147,7 @@ impl<R: Number> Place<R> {
     }
 
     /// Binds an acceptor to a ballot, even across restarts.
-    fn bind(&mut self, node: NodeId, ballot: R, what: &str) -> Found {
+    fn bind(&mut self, node: NodeId, ballot: R, what: &str) -> RuleResult {
         let said = &mut self.said[node.index()];
         if ballot < said.promised {
             let why = format!(
@@ -160,7 +160,7 @@ impl<R: Number> Place<R> {
         Ok(())
     }
 
-    fn on_promise(&mut self, node: NodeId, ballot: R, vote: Option<Vote<R>>) -> Found {
+    fn on_promise(&mut self, node: NodeId, ballot: R, vote: Option<Vote<R>>) -> RuleResult {
         self.bind(node, ballot, "promised")?;
         let last = self.said[node.index()].vote;
         if vote.map(|vote| vote.ballot) < last.map(|vote| vote.ballot) {
@@ -176,7 +176,7 @@ impl<R: Number> Place<R> {
         vote.map_or(Ok(()), |vote| self.count(node, vote))
     }
 
-    fn on_proposal(&mut self, node: NodeId, ballot: R, value: Option<Value>) -> Found {
+    fn on_proposal(&mut self, node: NodeId, ballot: R, value: Option<Value>) -> RuleResult {
         if let Some(value) = value.filter(|value| !self.asked.contains(value)) {
             let why = format!("{node} proposed {value}, but no client asked for it");
             return Err(("validity", why));
@@ -185,7 +185,7 @@ impl<R: Number> Place<R> {
     }
 
     /// Records a proposal. It may be a repeated one.
-    fn propose(&mut self, node: NodeId, ballot: R, value: Option<Value>) -> Found {
+    fn propose(&mut self, node: NodeId, ballot: R, value: Option<Value>) -> RuleResult {
         let poll = self.ballots.entry(ballot).or_default();
         match poll.proposed {
             Some(known) if known == value => return Ok(()),
@@ -244,13 +244,13 @@ impl<R: Number> Place<R> {
         }
     }
 
-    fn on_vote(&mut self, node: NodeId, vote: Vote<R>) -> Found {
+    fn on_vote(&mut self, node: NodeId, vote: Vote<R>) -> RuleResult {
         self.bind(node, vote.ballot, "voted in")?;
         self.count(node, vote)
     }
 
     /// Counts a vote that an acceptor has reported.
-    fn count(&mut self, node: NodeId, vote: Vote<R>) -> Found {
+    fn count(&mut self, node: NodeId, vote: Vote<R>) -> RuleResult {
         let Vote { ballot, value } = vote;
         if !self.asked.contains(&value) {
             let why = format!("{node} voted for {value}, but no client asked for it");
@@ -297,7 +297,7 @@ impl<R: Number> Place<R> {
         }
     }
 
-    fn decide(&mut self, node: NodeId, value: Value) -> Found {
+    fn decide(&mut self, node: NodeId, value: Value) -> RuleResult {
         let said = &mut self.said[node.index()];
         match said.decided {
             Some(other) if other != value => {

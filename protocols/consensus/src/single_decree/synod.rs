@@ -1,0 +1,181 @@
+//! The steps that both protocols take: phase 1 ("Paxos Made Simple", section 2.2), retries (2.4), and catching up.
+
+use super::duel::Duel;
+use super::learner::{another_node, look_again};
+use super::node::{Acceptor, Node, Phase};
+use super::{Key, Record, Timer, Value, Vote};
+use checkers::model::decisions::Decisions;
+use common::ballot::Ballot;
+use sim_core::{Context, Fact, NodeId, Process};
+use std::fmt::Debug;
+use std::sync::Arc;
+
+/// A form of the single-decree protocol, which Lamport calls the Synod. It supplies its messages and its phase 2.
+pub trait Synod<R: Copy + Ord + Default + Debug>:
+    Process<Service = Decisions, Timer = Timer, Record = Record<R>>
+{
+    const PREPARE: fn(Key, Ballot) -> Self::Message;
+    const PROMISE: fn(Key, Ballot, Option<Vote<R>>) -> Self::Message;
+    const NACK: fn(Key, Ballot, R) -> Self::Message;
+    const LACKS: fn(Key, Arc<[Key]>) -> Self::Message;
+
+    fn node(&mut self) -> &mut Node<R>;
+
+    /// The lowest round of a ballot.
+    fn first_round(ballot: Ballot) -> R;
+
+    /// A number above all that this node has promised or seen.
+    fn next_ballot(&self, promised: R, duel: Duel) -> Ballot;
+
+    /// Number of acceptors that form a majority.
+    fn majority(&self) -> usize;
+
+    /// Picks the value for phase 2, after a majority has promised.
+    fn begin_phase_two(&mut self, key: Key, ctx: &mut Context<Self>);
+
+    /// Phase 2a.
+    fn propose(&mut self, key: Key, ballot: Ballot, value: Value, ctx: &mut Context<Self>);
+
+    /// Where options or planted bugs change the steps below.
+    fn deviations(&self) -> Deviations {
+        Deviations::default()
+    }
+
+    /// Works towards a decision. Without an own value, it only finds out whether a value may have been chosen.
+    fn pursue(&mut self, key: Key, own: Option<Value>, ctx: &mut Context<Self>) {
+        if self.node().start_proposal(key, own) {
+            self.run_ballot(key, ctx);
+        }
+    }
+
+    /// Starts a new ballot.
+    fn run_ballot(&mut self, key: Key, ctx: &mut Context<Self>) {
+        let promised = self.node().acceptor(key).promised;
+        let Some(duel) = self.node().proposals.get(&key).map(|it| it.duel) else { return };
+        let ballot = self.next_ballot(promised, duel);
+        let proposal = self.node().proposals.entry(key).or_default();
+        proposal.duel.ballot = ballot;
+        proposal.phase = Phase::Preparing;
+        proposal.promises.clear();
+        proposal.highest = None;
+        proposal.ballots += 1;
+        self.node().learner.cover(key);
+        self.prepare(key, ballot, ctx);
+    }
+
+    /// Phase 1a. The node's own acceptor promises first. The number is therefore on disk before another node sees it,
+    /// and is not used again after a crash.
+    fn prepare(&mut self, key: Key, ballot: Ballot, ctx: &mut Context<Self>) {
+        ctx.set_timer(Timer::Retry(key), self.node().pace.retry);
+        self.on_prepare(ctx.id(), key, ballot, ctx);
+        ctx.claim(Fact::Campaigns { epoch: ballot.epoch() });
+        ctx.broadcast(Self::PREPARE(key, ballot));
+    }
+
+    /// Phase 1b: "If an acceptor receives a prepare request with number n greater than that of any prepare request to
+    /// which it has already responded, then it responds to the request with a promise not to accept any more proposals
+    /// numbered less than n and with the highest-numbered proposal (if any) that it has accepted."
+    fn on_prepare(&mut self, from: NodeId, key: Key, ballot: Ballot, ctx: &mut Context<Self>) {
+        let round = Self::first_round(ballot);
+        let Acceptor { promised, vote } = *self.node().acceptor(key);
+        if round < promised {
+            return ctx.send(from, Self::NACK(key, ballot, promised));
+        }
+        if round > promised {
+            self.node().acceptor(key).promised = round;
+            ctx.append(Record::Promised(key, round));
+            if !self.deviations().forgets_promises {
+                ctx.sync();
+            }
+        }
+        ctx.send(from, Self::PROMISE(key, ballot, vote));
+        if from != ctx.id() {
+            self.overtaken(key, ballot, ctx);
+        }
+    }
+
+    /// Collects promises until a majority has answered.
+    fn on_promise(
+        &mut self,
+        from: NodeId,
+        key: Key,
+        ballot: Ballot,
+        vote: Option<Vote<R>>,
+        ctx: &mut Context<Self>,
+    ) {
+        let keeps_first = self.deviations().keeps_first_vote;
+        let Some(proposal) = self.node().proposals.get_mut(&key) else { return };
+        if proposal.duel.ballot != ballot || proposal.phase != Phase::Preparing {
+            return;
+        }
+        proposal.promises.insert(from, vote);
+        proposal.highest = match (proposal.highest, vote) {
+            (Some(known), Some(vote)) if vote.ballot > known.ballot && !keeps_first => Some(vote),
+            (known, vote) => known.or(vote),
+        };
+        if proposal.promises.len() >= self.majority() {
+            self.begin_phase_two(key, ctx);
+        }
+    }
+
+    /// Ends a ballot in which a majority has reported no votes.
+    fn find_nothing(&mut self, key: Key, ctx: &mut Context<Self>) {
+        match self.node().learner.report_nothing(key, ctx) {
+            true => self.run_ballot(key, ctx),
+            false => self.node().give_up(key, ctx),
+        }
+    }
+
+    /// Ends a ballot when a higher one has started: "it is probably a good idea to abandon a proposal if some
+    /// proposer has begun trying to issue a higher-numbered one" (section 2.3).
+    fn overtaken(&mut self, key: Key, by: Ballot, ctx: &mut Context<Self>) {
+        let (deviations, node) = (self.deviations(), self.node());
+        let Some(proposal) = node.proposals.get_mut(&key) else { return };
+        if !proposal.duel.sees_higher(by) || proposal.phase == Phase::Waiting {
+            return;
+        }
+        if !node.learner.is_awaited(key) {
+            return node.give_up(key, ctx);
+        }
+        if deviations.retries_at_once {
+            return self.run_ballot(key, ctx);
+        }
+        proposal.phase = Phase::Waiting;
+        let wait = proposal.duel.back_off(node.pace.pause, ctx.rng());
+        ctx.set_timer(Timer::Retry(key), wait);
+    }
+
+    /// Continues after a wait. A ballot that was not overtaken is repeated unchanged, because messages may have been
+    /// lost.
+    fn on_retry(&mut self, key: Key, ctx: &mut Context<Self>) {
+        let Some(proposal) = self.node().proposals.get(&key) else { return };
+        let ballot = proposal.duel.ballot;
+        match proposal.phase {
+            Phase::Waiting | Phase::Open => self.run_ballot(key, ctx),
+            Phase::Preparing => self.prepare(key, ballot, ctx),
+            Phase::Proposing(value) => self.propose(key, ballot, value, ctx),
+        }
+    }
+
+    /// Asks another node for missing decisions, and starts ballots to learn the outcome of old votes.
+    fn on_catch_up_due(&mut self, ctx: &mut Context<Self>) {
+        let (deviations, node) = (self.deviations(), self.node());
+        look_again(node.pace.catch_up, ctx);
+        if let Some(other) = another_node(ctx) {
+            let most = if deviations.ignores_gaps { 0 } else { node.pace.batch };
+            ctx.send(other, Self::LACKS(node.learner.highest(), node.learner.missing(most)));
+        }
+        for key in node.learner.overdue(|key| node.proposals.contains_key(key)) {
+            self.pursue(key, None, ctx);
+        }
+    }
+}
+
+/// Changes to the shared steps. The first is an option, and the others are planted bugs.
+#[derive(Default)]
+pub struct Deviations {
+    pub retries_at_once: bool,
+    pub forgets_promises: bool,
+    pub keeps_first_vote: bool,
+    pub ignores_gaps: bool,
+}
