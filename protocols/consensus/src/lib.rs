@@ -1,7 +1,11 @@
 //! Consensus and replicated logs that tolerate crashes: Raft, three forms of Paxos, Zab, and two baselines.
 
+#[cfg(any(feature = "raft", feature = "zab"))]
+pub mod chained_log;
 #[cfg(feature = "paxos")]
 pub mod fast_paxos;
+#[cfg(any(feature = "raft", feature = "paxos", feature = "zab"))]
+mod log_promises;
 #[cfg(feature = "paxos")]
 pub mod multi_paxos;
 #[cfg(feature = "paxos")]

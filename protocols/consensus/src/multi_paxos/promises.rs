@@ -4,6 +4,7 @@
 #![doc = include_str!("PROMISES.md")]
 
 use super::config::{Config, Reads};
+use crate::log_promises;
 use common::promise::{CRASH_RECOVERY, Promise};
 use sim_core::Span;
 
@@ -26,19 +27,13 @@ const ALWAYS: &[(&str, &str)] = &[
     ),
     ("prefix-execution", "servers execute slots in order and without gaps"),
     ("state-equality", "servers that have executed the same slots have the same state"),
-    ("exactly-once", "a request changes the state at most once, even if it is sent several times"),
+    log_promises::EXACTLY_ONCE,
     (
         "reconfiguration-window",
         "the acceptors of a slot are those that were set `window` slots earlier (the paper's alpha)",
     ),
-    (
-        "live-again",
-        "after all faults have healed, the cluster completes new requests within the time limit",
-    ),
-    (
-        "catch-up",
-        "after all faults have healed, every live node learns all decisions within the time limit",
-    ),
+    log_promises::LIVE_AGAIN,
+    log_promises::CATCH_UP,
 ];
 
 /// Multi-Paxos's promises with these options.
@@ -51,22 +46,9 @@ pub fn promises(config: &Config) -> Vec<Promise> {
     let mut promises: Vec<Promise> = ALWAYS.iter().copied().map(promise).collect();
     match config.reads {
         Reads::Local => {}
-        Reads::Lease => promises.extend([
-            promise((
-                "linearizable",
-                "every operation takes effect at one instant between its call and its return, while clocks drift by at \
-                 most `lease-drift`",
-            )),
-            promise((
-                "lease-disjointness",
-                "two nodes never hold a lease at the same time, while clocks drift by at most `lease-drift`",
-            )),
-        ]),
+        Reads::Lease => promises.extend(log_promises::LEASE_READS.map(promise)),
         Reads::Log | Reads::Quorum => {
-            promises.push(promise((
-                "linearizable",
-                "every operation takes effect at one instant between its call and its return",
-            )));
+            promises.push(promise(log_promises::LINEARIZABLE));
         }
     }
     promises

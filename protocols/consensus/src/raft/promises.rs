@@ -3,6 +3,7 @@
 #![doc = include_str!("PROMISES.md")]
 
 use super::config::{Config, Reads};
+use crate::log_promises;
 use common::promise::{CRASH_RECOVERY, Promise};
 use sim_core::Span;
 
@@ -28,7 +29,7 @@ const ALWAYS: &[(&str, &str)] = &[
         "stale-rejection",
         "a server rejects messages of an older term, and they change nothing (5.1)",
     ),
-    ("exactly-once", "a request changes the state at most once, even if it is sent several times"),
+    log_promises::EXACTLY_ONCE,
     ("pre-vote-free", "a pre-vote changes neither a term nor a vote"),
     (
         "configuration-safety",
@@ -47,14 +48,8 @@ const ALWAYS: &[(&str, &str)] = &[
         "bounded-wait",
         "a leader accepts writes again if a leadership transfer takes longer than an election timeout (thesis, 3.10)",
     ),
-    (
-        "live-again",
-        "after all faults have healed, the cluster completes new requests within the time limit",
-    ),
-    (
-        "catch-up",
-        "after all faults have healed, every live node learns all decisions within the time limit",
-    ),
+    log_promises::LIVE_AGAIN,
+    log_promises::CATCH_UP,
     (
         "change-over",
         "after all faults have healed, every membership change is completed or dropped",
@@ -77,22 +72,9 @@ pub fn promises(config: &Config) -> Vec<Promise> {
     }
     match config.reads {
         Reads::Local => {}
-        Reads::Lease => promises.extend([
-            promise((
-                "linearizable",
-                "every operation takes effect at one instant between its call and its return, while clocks drift by at \
-                 most `lease-drift`",
-            )),
-            promise((
-                "lease-disjointness",
-                "two nodes never hold a lease at the same time, while clocks drift by at most `lease-drift`",
-            )),
-        ]),
+        Reads::Lease => promises.extend(log_promises::LEASE_READS.map(promise)),
         Reads::Log | Reads::ReadIndex | Reads::FollowerReadIndex => {
-            promises.push(promise((
-                "linearizable",
-                "every operation takes effect at one instant between its call and its return",
-            )));
+            promises.push(promise(log_promises::LINEARIZABLE));
         }
     }
     promises

@@ -1,9 +1,9 @@
 //! The history of a server: transactions in the order of their zxids.
 
+use crate::chained_log::{ChainedLog, Stamped};
 use serde::Serialize;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{Request, Service};
-use std::collections::VecDeque;
 
 /// A position in the history, from 1. Committed transactions have the same position on every server.
 pub type Index = u64;
@@ -49,67 +49,32 @@ impl<S: Service> Txn<S> {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-struct Slot<S: Service> {
-    txn: Txn<S>,
-    chain: u64,
-}
-
-/// The history after the part that a snapshot replaced: ZooKeeper's transaction log and its list `committedLog`. For
-/// each transaction it also stores a hash of the history up to there. Only observers use this hash.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Log<S: Service> {
-    base: Index,
-    base_zxid: Zxid,
-    base_chain: u64,
-    slots: VecDeque<Slot<S>>,
-}
-
-impl<S: Service> Default for Log<S> {
-    fn default() -> Self {
-        Log { base: 0, base_zxid: Zxid::default(), base_chain: 0, slots: VecDeque::new() }
+impl<S: Service> Stamped<Zxid> for Txn<S> {
+    fn stamp(&self) -> Zxid {
+        self.zxid
+    }
+    #[inline]
+    fn checksum(&self) -> u64 {
+        self.checksum
     }
 }
+
+/// The history after the part that a snapshot replaced: ZooKeeper's transaction log and its list `committedLog`.
+pub type Log<S> = ChainedLog<Txn<S>, Zxid>;
 
 impl<S: Service> Log<S> {
-    /// The last position that was compacted away; 0 if none was.
-    pub fn base(&self) -> Index {
-        self.base
-    }
-    /// The position of the last transaction.
-    #[inline]
-    pub fn last_index(&self) -> Index {
-        self.base + self.slots.len() as u64
-    }
     /// `lastZxid`: the identifier of the last transaction.
     #[inline]
     pub fn last_zxid(&self) -> Zxid {
-        self.slots.back().map_or(self.base_zxid, |slot| slot.txn.zxid)
-    }
-    /// The transaction at a position, if it was not compacted away.
-    #[inline]
-    pub fn get(&self, index: Index) -> Option<&Txn<S>> {
-        self.slot(index).map(|slot| &slot.txn)
+        self.slots.back().map_or(self.base_stamp, |slot| slot.entry.zxid)
     }
     /// The identifier of the transaction at a position. It is still known for the last compacted position.
     #[inline]
     pub fn zxid_at(&self, index: Index) -> Option<Zxid> {
-        match self.slot(index) {
-            Some(slot) => Some(slot.txn.zxid),
-            None => (index == self.base).then_some(self.base_zxid),
+        match self.get(index) {
+            Some(entry) => Some(entry.zxid),
+            None => (index == self.base()).then_some(self.base_stamp),
         }
-    }
-    /// A hash of the history up to this position, if it is still known.
-    #[inline]
-    pub fn chain_at(&self, index: Index) -> Option<u64> {
-        match self.slot(index) {
-            Some(slot) => Some(slot.chain),
-            None => (index == self.base).then_some(self.base_chain),
-        }
-    }
-    #[inline]
-    fn slot(&self, index: Index) -> Option<&Slot<S>> {
-        self.slots.get(index.checked_sub(self.base + 1)? as usize)
     }
 
     /// The position of the last transaction with this identifier or a lower one. None if it was compacted away.
@@ -118,38 +83,12 @@ impl<S: Service> Log<S> {
         if zxid >= self.last_zxid() {
             return Some(self.last_index());
         }
-        let after = self.slots.partition_point(|slot| slot.txn.zxid <= zxid) as u64;
-        (after > 0 || zxid >= self.base_zxid).then_some(self.base + after)
+        let after = self.slots.partition_point(|slot| slot.entry.zxid <= zxid) as u64;
+        (after > 0 || zxid >= self.base_stamp).then_some(self.base() + after)
     }
 
-    /// Appends a transaction.
-    #[inline]
-    pub(super) fn push(&mut self, txn: Txn<S>) {
-        let before = self.slots.back().map_or(self.base_chain, |slot| slot.chain);
-        self.slots.push_back(Slot { chain: stable_hash(&(before, txn.checksum)), txn });
-    }
     /// Drops the transactions after this position.
     pub(super) fn truncate_after(&mut self, index: Index) {
-        self.slots.truncate(index.saturating_sub(self.base) as usize);
-    }
-    /// Drops the transactions up to this position, which must be in the log.
-    pub(super) fn compact_to(&mut self, index: Index) {
-        while self.base < index
-            && let Some(slot) = self.slots.pop_front()
-        {
-            (self.base, self.base_zxid, self.base_chain) =
-                (self.base + 1, slot.txn.zxid, slot.chain);
-        }
-    }
-    /// Drops all transactions. The log then starts after this position.
-    pub(super) fn reset(&mut self, index: Index, zxid: Zxid, chain: u64) {
-        self.slots.clear();
-        (self.base, self.base_zxid, self.base_chain) = (index, zxid, chain);
-    }
-    /// All transactions after this position.
-    pub(super) fn after(&self, index: Index) -> impl Iterator<Item = (Index, &Txn<S>)> {
-        let start = (index.max(self.base) - self.base) as usize;
-        let slots = self.slots.range(start.min(self.slots.len())..);
-        (self.base + 1 + start as u64..).zip(slots.map(|slot| &slot.txn))
+        self.slots.truncate(index.saturating_sub(self.base()) as usize);
     }
 }

@@ -3,6 +3,7 @@
 #![doc = include_str!("PROMISES.md")]
 
 use super::config::{Config, Reads};
+use crate::log_promises;
 use common::promise::{CRASH_RECOVERY, Promise};
 use sim_core::Span;
 
@@ -40,15 +41,9 @@ const ALWAYS: &[(&str, &str)] = &[
         "a leader answers a read after a transaction is committed that it proposed after the read had arrived",
     ),
     ("replay-determinism", "servers that have executed the same transactions have the same state"),
-    ("exactly-once", "a request changes the state at most once, even if it is sent several times"),
-    (
-        "live-again",
-        "after all faults have healed, the cluster completes new requests within the time limit",
-    ),
-    (
-        "catch-up",
-        "after all faults have healed, every live node learns all decisions within the time limit",
-    ),
+    log_promises::EXACTLY_ONCE,
+    log_promises::LIVE_AGAIN,
+    log_promises::CATCH_UP,
 ];
 
 /// Zab's promises with these options.
@@ -57,10 +52,7 @@ pub fn promises(config: &Config) -> Vec<Promise> {
     let promise = |(property, words)| Promise { property, under: under.clone(), words };
     let mut promises: Vec<Promise> = ALWAYS.iter().copied().map(promise).collect();
     if config.reads != Reads::Local {
-        promises.push(promise((
-            "linearizable",
-            "every operation takes effect at one instant between its call and its return",
-        )));
+        promises.push(promise(log_promises::LINEARIZABLE));
     }
     promises
 }
