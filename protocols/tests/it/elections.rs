@@ -1,5 +1,6 @@
 //! Bully and ring elections: the exact message counts of the papers.
 
+use crate::costs;
 use protocols::bully::Config;
 use protocols::run::{Job, Options};
 use protocols::{Entry, all};
@@ -177,16 +178,9 @@ fn serves_without_the_highest(config: Config) -> Verdict {
         settings: Settings { nodes: 3, clients: 1, ..Settings::default() },
         options: &options,
         clients: Some(ClientSettings {
-            think: SpanRange::millis(20, 80),
-            interval: None,
             timeout: Span::millis(300),
             patience: Span::secs(4),
-            persists_from: Time::NEVER,
-            operations: 0,
-            until: Time::NEVER,
-            matching: Default::default(),
-            load,
-            written: None,
+            ..costs::client_settings(SpanRange::millis(20, 80), load)
         }),
         plan: Plan { strikes: vec![strike], heal: Time(6_000_000_000), ..Plan::default() },
         settle: Some(Span::secs(4)),

@@ -1,5 +1,6 @@
 //! Whole runs of protocols in the world, and golden scripts.
 
+mod costs;
 mod counter;
 mod elections;
 mod fast_paxos;

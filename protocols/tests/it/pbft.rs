@@ -1,73 +1,34 @@
 //! PBFT in the simulator: its message costs, and its promises under faults.
 
+use crate::costs::{self, Costs};
 use checkers::model::kv::{Kv, KvClient};
 use protocols::pbft::{Config, Pbft};
 use protocols::{Job, Options, Protocol};
-use sim_core::drive::timed;
 use sim_core::fault::{
     DiskLoss, Fault, FaultId, Lasts, Links, Plan, PlannedFault, Role, Sides, Target,
 };
 use sim_core::outcome::Verdict;
 use sim_core::settings::Delay;
 use sim_core::{
-    Authentication, Chance, Client, ClientSettings, ClientStep, Effect, FaultStep, Nodes, Observer,
-    Process, Rng, Settings, Span, SpanRange, Step, Time, World,
+    Authentication, Chance, Client, ClientSettings, Rng, Settings, Span, SpanRange, Time, World,
 };
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 type Replica = Pbft<Kv>;
 
-/// Counts messages between replicas, by kind, and answers.
-#[derive(Default)]
-struct Count {
-    sent: BTreeMap<&'static str, u64>,
-    replies: u64,
-}
-
-impl Observer<Replica> for Count {
-    fn observe(&mut self, nodes: &Nodes<Replica>, step: &Step<'_, Replica>) {
-        for effect in step.effects {
-            match effect {
-                Effect::Send { to, message } => {
-                    let receivers = match to {
-                        sim_core::context::Target::One(_) => 1,
-                        sim_core::context::Target::Peers => nodes.len() as u64 - 1,
-                    };
-                    let kind = Replica::KINDS[Replica::kind(message)];
-                    *self.sent.entry(kind).or_default() += receivers;
-                }
-                Effect::Reply { .. } => self.replies += 1,
-                _ => {}
-            }
-        }
-    }
-    fn client(&mut self, _: &ClientStep<'_, Replica>) {}
-    fn fault(&mut self, _: &Nodes<Replica>, _: &FaultStep<'_>) {}
-}
-
 /// Runs one client with this number of operations, one after another, without faults.
-fn undisturbed(config: &Config, nodes: u32, operations: u32) -> Count {
+fn undisturbed(config: &Config, nodes: u32, operations: u32) -> Costs {
     let settings = ClientSettings {
-        written: None,
-        think: SpanRange::millis(1, 1),
-        interval: None,
-        timeout: Span::secs(1),
         patience: Span::secs(10),
-        persists_from: Time::NEVER,
         operations,
-        until: Time::NEVER,
         matching: Replica::matching(config, nodes),
-        load: KvClient::loads()[0].1.clone(),
+        ..costs::client_settings(SpanRange::millis(1, 1), KvClient::loads()[0].1.clone())
     };
     let clients = vec![KvClient::new(&settings, 0, 1)];
     let mut world = Settings { nodes, ..Settings::default() };
     world.network.delay = Delay::Uniform(SpanRange::millis(1, 2));
     let mut world = World::<Replica>::new(world, config.clone(), clients, Plan::default(), 1);
-    let mut count = Count::default();
-    world.start(&mut count);
-    timed::run(&mut world, Time::ZERO + Span::millis(900), 5_000_000, &mut count);
-    count
+    costs::run(&mut world, Span::millis(900), ())
 }
 
 #[test]
@@ -77,7 +38,7 @@ fn the_message_cost_of_an_operation_matches_the_paper() {
         let operations = 20;
         let count = undisturbed(&config, n, operations);
         let (n, operations) = (u64::from(n), u64::from(operations));
-        let each = |kind: &str| count.sent.get(kind).copied().unwrap_or(0);
+        let each = |kind: &str| count.sent(kind);
         assert_eq!(each("pre-prepare"), operations * (n - 1), "n = {n}");
         assert_eq!(each("prepare"), operations * (n - 1) * (n - 1), "n = {n}");
         assert_eq!(each("commit"), operations * n * (n - 1), "n = {n}");
@@ -153,16 +114,9 @@ fn run(config: &Config, nodes: u32, seed: u64) -> Vec<String> {
         settings: Settings { nodes, clients: 3, ..Settings::default() },
         options: &options,
         clients: Some(ClientSettings {
-            written: None,
-            think: SpanRange::millis(1, 40),
-            interval: None,
             timeout: Span::millis(300),
             patience: Span::secs(4),
-            persists_from: Time::NEVER,
-            operations: 0,
-            until: Time::NEVER,
-            matching: Default::default(),
-            load,
+            ..costs::client_settings(SpanRange::millis(1, 40), load)
         }),
         plan: random_faults(seed),
         settle: None,

@@ -1,6 +1,7 @@
 //! Raft in the simulator: with and without faults, correct and with planted bugs.
 
-use crate::counter::{Asker, Call, Counter, Load, judge};
+use crate::costs::{self, Calls};
+use crate::counter::{Asker, Counter, Load, judge};
 use protocols::raft::bugs::Bug;
 use protocols::raft::config::{Config, Reads};
 use protocols::raft::invariants::Invariants;
@@ -12,8 +13,8 @@ use sim_core::fault::{
     DiskLoss, Fault, FaultId, Lasts, Links, Moment, Plan, PlannedFault, Role, Sides, Target,
 };
 use sim_core::{
-    Chance, Client, ClientEffect, ClientSettings, ClientStep, Effect, Ending, Fact, FaultStep,
-    NodeId, Nodes, Observer, Rng, Safety, Settings, Span, SpanRange, Step, Time, Violation, World,
+    Chance, Client, ClientSettings, ClientStep, Effect, Fact, FaultStep, NodeId, Nodes, Observer,
+    Rng, Safety, Settings, Span, SpanRange, Step, Time, Violation, World,
 };
 use std::collections::BTreeMap;
 
@@ -24,7 +25,7 @@ type Process = Raft<Counter>;
 struct Watch {
     invariants: Invariants,
     violations: Vec<Violation>,
-    calls: Vec<Call>,
+    calls: Calls,
     facts: BTreeMap<usize, u64>,
     /// Number of AppendEntries messages with entries, of those without, and of answers to both.
     appends: [u64; 3],
@@ -52,19 +53,7 @@ impl Observer<Process> for Watch {
         }
     }
     fn client(&mut self, step: &ClientStep<'_, Process>) {
-        for effect in step.effects {
-            match effect {
-                ClientEffect::Invoke { id, op } => {
-                    let (id, op, invoked) = (*id, *op, step.at);
-                    self.calls.push(Call { id, op, invoked, returned: None });
-                }
-                ClientEffect::Return { id, ending: Ending::Ok(value) } => {
-                    let call = self.calls.iter_mut().rev().find(|call| call.id == *id);
-                    call.expect("it was invoked").returned = Some((step.at, *value));
-                }
-                _ => {}
-            }
-        }
+        self.calls.client(step);
     }
     fn fault(&mut self, nodes: &Nodes<Process>, step: &FaultStep<'_>) {
         <Invariants as Safety<Process>>::fault(&mut self.invariants, nodes, step);
@@ -78,16 +67,10 @@ const END: Time = Time(17_500_000_000);
 /// Clients that send requests until well after all faults have healed.
 fn clients(count: u32) -> Vec<Asker> {
     let settings = ClientSettings {
-        written: None,
-        think: SpanRange::millis(1, 60),
-        interval: None,
         timeout: Span::millis(150),
         patience: Span::secs(2),
-        persists_from: Time::NEVER,
-        operations: 0,
         until: JUST_BEFORE,
-        matching: Default::default(),
-        load: Load::default(),
+        ..costs::client_settings(SpanRange::millis(1, 60), Load::default())
     };
     (0..count).map(|index| Asker::new(&settings, index, count)).collect()
 }
@@ -172,13 +155,13 @@ fn run_with(
     timed::run(&mut world, END, 5_000_000, &mut watch);
     let mut wrong: Vec<(&'static str, String)> =
         watch.violations.iter().map(|v| (v.property, v.why.clone())).collect();
-    if let Err(why) = judge(&watch.calls) {
+    if let Err(why) = judge(&watch.calls.0) {
         wrong.push(("linearizable", why));
     }
     let bound = promises::settle(config, Span::millis(10), Span::millis(2));
     // A client may give up before the bound has passed, so only requests after the bound are checked.
     let from = HEAL + bound;
-    for call in watch.calls.iter().filter(|call| call.invoked >= from) {
+    for call in watch.calls.0.iter().filter(|call| call.invoked >= from) {
         let late = call.returned.is_none() && call.invoked + Span::secs(2) < END;
         if late && config.sessions > 4 {
             wrong.push(("live-again", format!("{} {:?} has no answer", call.id, call.op)));
@@ -219,7 +202,7 @@ fn raft_keeps_its_promises_under_faults() {
             let nodes = [5, 3, 1, 4, 7, 2][seed as usize % 6];
             let (wrong, watch) = run(&config, nodes, seed);
             assert_eq!(wrong, [], "{name}, {nodes} nodes, seed {seed}");
-            assert!(watch.calls.iter().filter(|call| call.returned.is_some()).count() > 100);
+            assert!(watch.calls.0.iter().filter(|call| call.returned.is_some()).count() > 100);
             watch.facts.iter().for_each(|(fact, count)| *facts.entry(*fact).or_default() += count);
         }
     }
@@ -238,8 +221,8 @@ fn an_undisturbed_cluster_elects_once_and_loses_nothing() {
     timed::run(&mut world, END, 5_000_000, &mut watch);
     assert_eq!(watch.violations, []);
     assert_eq!(watch.facts[&1], 1, "one leader");
-    assert!(watch.calls.iter().all(|call| call.returned.is_some()));
-    judge(&watch.calls).unwrap();
+    assert!(watch.calls.0.iter().all(|call| call.returned.is_some()));
+    judge(&watch.calls.0).unwrap();
     let states: Vec<_> = world.nodes().live().map(|(_, raft)| raft.service().clone()).collect();
     assert!(states.windows(2).all(|pair| pair[0] == pair[1]), "{states:?}");
 }
