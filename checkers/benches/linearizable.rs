@@ -4,6 +4,7 @@
 //! Run `cargo bench -p checkers`. The environment variable `SPLITBRAIN_HISTORIES` names the folder of recorded
 //! histories.
 
+#![allow(deprecated, reason = "the typed readers must keep working")]
 #![allow(clippy::disallowed_methods, clippy::disallowed_types, reason = "it measures real time")]
 
 use checkers::Model;

@@ -7,10 +7,9 @@ use std::collections::BTreeSet;
 
 /// `SPLITBRAIN_HISTORIES` names a folder with public histories and `verdicts.tsv`.
 #[test]
+#[ignore = "needs the public histories in SPLITBRAIN_HISTORIES"]
 fn public_histories_get_their_recorded_verdicts() {
-    let Ok(folder) = std::env::var("SPLITBRAIN_HISTORIES") else {
-        return eprintln!("skipped: SPLITBRAIN_HISTORIES is not set");
-    };
+    let folder = std::env::var("SPLITBRAIN_HISTORIES").expect("SPLITBRAIN_HISTORIES must be set");
     let table = std::fs::read_to_string(format!("{folder}/verdicts.tsv")).unwrap();
     let room = Room::new();
     assert!(table.lines().count() > 1);

@@ -2,9 +2,8 @@
 
 #![allow(clippy::disallowed_methods)] // a variable can name a build
 
-use crate::library_example::is_fresh;
-use crate::room::{Room, SMALL, SPLITBRAIN};
-use std::path::{Path, PathBuf};
+use crate::room::{Room, SMALL};
+use std::path::Path;
 
 const SCENARIOS: [&str; 3] =
     ["small.toml --seeds 12", "raft/minority-leader --seeds 3", "raft/soak --seeds 3"];
@@ -74,31 +73,16 @@ fn running_twice_finds_nothing_that_differs() {
     assert_eq!(alias.out, said.out);
 }
 
-/// Another build of the same sources: the one that `SPLITBRAIN_OTHER_BUILD` names, or that of the other profile if it
-/// is newer than all sources.
-fn other_build() -> Option<PathBuf> {
-    if let Some(path) = std::env::var_os("SPLITBRAIN_OTHER_BUILD") {
-        let path = PathBuf::from(path);
-        assert!(path.is_file(), "SPLITBRAIN_OTHER_BUILD names no file: {}", path.display());
-        return Some(path);
-    }
-    let mine = Path::new(SPLITBRAIN);
-    let profile = if mine.parent()?.ends_with("release") { "debug" } else { "release" };
-    let other = mine.parent()?.parent()?.join(profile).join(mine.file_name()?);
-    is_fresh(&other).then_some(other)
-}
-
 #[test]
+#[ignore = "needs another build of the same sources in SPLITBRAIN_OTHER_BUILD"]
 fn debug_and_release_builds_give_the_same_bytes() {
-    let Some(other) = other_build() else {
-        println!("skipped: there is no other build; name one in SPLITBRAIN_OTHER_BUILD");
-        return;
-    };
+    let other =
+        std::env::var("SPLITBRAIN_OTHER_BUILD").expect("SPLITBRAIN_OTHER_BUILD must be set");
     let room = room();
     for scenario in SCENARIOS {
         let words = format!("run {scenario} --format json");
         let words: Vec<&str> = words.split_whitespace().collect();
-        let theirs = room.run_with(&other, &words, &[]).ended(0).out;
+        let theirs = room.run_with(Path::new(&other), &words, &[]).ended(0).out;
         assert_eq!(room.run_words(&words).ended(0).out, theirs, "{scenario}");
     }
 }

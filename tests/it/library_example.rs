@@ -22,7 +22,7 @@ fn example() -> PathBuf {
 }
 
 /// Whether a file is newer than every source.
-pub fn is_fresh(path: &Path) -> bool {
+fn is_fresh(path: &Path) -> bool {
     let changed = |path: &Path| fs::metadata(path).and_then(|data| data.modified()).ok();
     let sources = crate::tidy::files();
     changed(path) > sources.iter().filter_map(|source| changed(source)).max()

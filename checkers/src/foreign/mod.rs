@@ -1,5 +1,5 @@
-//! Readers for histories that other tools recorded, each for one model. The crate `histories` uses the same parsers
-//! for all models, and accepts incomplete files.
+//! Parsers for histories that other tools recorded. The readers for single models are deprecated: the crate
+//! `histories` reads all models, accepts incomplete files, and gets all new formats.
 //!
 //! | module | format |
 //! |---|---|

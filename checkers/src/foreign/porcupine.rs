@@ -8,6 +8,7 @@ use crate::model::text_kv::{TextAction, TextKv, TextOp, TextReply};
 use sim_core::history::History;
 
 /// Reads a history of texts by key.
+#[deprecated(note = "use the crate `histories`, which reads this format for every model")]
 pub fn text_kv(text: &str) -> Result<History<TextKv>, Error> {
     history(events(text)?, op, reply)
 }

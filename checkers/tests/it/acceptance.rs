@@ -3,6 +3,8 @@
 //! The environment variable `SPLITBRAIN_HISTORIES` names their folder. It contains `verdicts.tsv` with the columns
 //! file, format, model, initial value, and whether the history holds.
 
+#![allow(deprecated, reason = "the typed readers must keep working")]
+
 use checkers::foreign::{jepsen_edn, jepsen_log, porcupine};
 use checkers::linearizable::check_from;
 use checkers::model::cas_register::CasRegister;
@@ -15,12 +17,10 @@ use std::path::Path;
 const BUDGET: u64 = 1_000_000;
 
 #[test]
+#[ignore = "needs the public histories in SPLITBRAIN_HISTORIES"]
 #[allow(clippy::disallowed_methods, reason = "the recorded histories are elsewhere")]
 fn every_public_verdict_is_confirmed() {
-    let Ok(folder) = std::env::var("SPLITBRAIN_HISTORIES") else {
-        println!("SPLITBRAIN_HISTORIES is not set: nothing was checked");
-        return;
-    };
+    let folder = std::env::var("SPLITBRAIN_HISTORIES").expect("SPLITBRAIN_HISTORIES must be set");
     let folder = Path::new(&folder);
     let table = std::fs::read_to_string(folder.join("verdicts.tsv")).unwrap();
     let mut wrong = Vec::new();

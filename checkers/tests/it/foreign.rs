@@ -1,5 +1,7 @@
 //! Tests of the readers of recorded histories, and of their error messages.
 
+#![allow(deprecated, reason = "the typed readers must keep working")]
+
 use checkers::foreign::{jepsen_edn, jepsen_log, porcupine};
 use checkers::model::cas_register::{CasOp, CasReply};
 use sim_core::{Ending, Time};

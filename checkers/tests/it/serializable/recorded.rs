@@ -1,5 +1,7 @@
 //! Histories that other tools recorded, from the folder `SPLITBRAIN_HISTORIES`, and tests of their reader.
 
+#![allow(deprecated, reason = "the typed readers must keep working")]
+
 use checkers::foreign::list_append;
 use checkers::serializable::{Level, Status, judge};
 use sim_core::Time;
@@ -7,12 +9,10 @@ use sim_core::outcome::Verdict;
 use std::path::Path;
 
 #[test]
+#[ignore = "needs the public histories in SPLITBRAIN_HISTORIES"]
 #[allow(clippy::disallowed_methods, reason = "the recorded histories are elsewhere")]
 fn every_public_verdict_on_transactions_is_confirmed() {
-    let Ok(folder) = std::env::var("SPLITBRAIN_HISTORIES") else {
-        println!("SPLITBRAIN_HISTORIES is not set: nothing was checked");
-        return;
-    };
+    let folder = std::env::var("SPLITBRAIN_HISTORIES").expect("SPLITBRAIN_HISTORIES must be set");
     let folder = Path::new(&folder);
     let table = std::fs::read_to_string(folder.join("verdicts.tsv")).unwrap();
     let mut checked = 0;
