@@ -157,7 +157,7 @@ struct Run<'a> {
     schema: &'static str,
     head: Head<'a>,
     story: &'a str,
-    findings: Vec<Found<'a>>,
+    findings: Vec<ShownFinding<'a>>,
     faults: Faults,
     lanes: Lanes,
     lives: Lives,
@@ -186,7 +186,7 @@ struct Head<'a> {
 }
 
 #[derive(Serialize)]
-struct Found<'a> {
+struct ShownFinding<'a> {
     property: &'a str,
     about: String,
     verdict: Verdict,
@@ -247,12 +247,12 @@ impl<'a> Run<'a> {
 }
 
 /// Sorted: failures first, and promises before other properties.
-fn findings<'a>(outcome: &'a Outcome, about: &dyn Fn(&str) -> String) -> Vec<Found<'a>> {
+fn findings<'a>(outcome: &'a Outcome, about: &dyn Fn(&str) -> String) -> Vec<ShownFinding<'a>> {
     let mut found: Vec<&Finding> = outcome.findings.iter().collect();
     found.sort_by_key(|finding| {
         (std::cmp::Reverse((finding.verdict, finding.promised)), finding.at, finding.step)
     });
-    let found_of = |finding: &'a Finding| Found {
+    let found_of = |finding: &'a Finding| ShownFinding {
         property: &finding.property,
         about: about(&finding.property),
         verdict: finding.verdict,

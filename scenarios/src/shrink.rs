@@ -176,7 +176,11 @@ pub struct Task<'a> {
 /// # Errors
 ///
 /// If the run does not violate the property, or a scenario file cannot contain the run.
-pub fn shrink(task: &Task<'_>, stop: &AtomicBool, seen: Seen<'_>) -> Result<Shrunk, String> {
+pub fn shrink(
+    task: &Task<'_>,
+    stop: &AtomicBool,
+    seen: ProgressCallback<'_>,
+) -> Result<Shrunk, String> {
     let Task { course: runner, case, property, .. } = *task;
     let found = bench::EFFORTS.into_iter().find_map(|effort| {
         let job = case.job(Extras { write_out: true, ..Extras::default() });
@@ -243,14 +247,14 @@ fn others(task: &Task<'_>, (wanted, effort): (&Breaks, u64), stop: &AtomicBool) 
 }
 
 /// Gets the smallest scenario so far, and the number of runs.
-type Seen<'a> = &'a dyn Fn(&Scenario, u64);
+type ProgressCallback<'a> = &'a dyn Fn(&Scenario, u64);
 
 /// Reduces one failure.
 fn shrink_one(
     task: &Task<'_>,
     first: Scenario,
     (wanted, effort): (&Breaks, u64),
-    (stop, seen): (&AtomicBool, Seen<'_>),
+    (stop, seen): (&AtomicBool, ProgressCallback<'_>),
 ) -> Result<Shrunk, String> {
     let Task { catalogue, property, budget, .. } = *task;
     let before = Size::of(&first);

@@ -2,7 +2,7 @@
 //! a file is missing or invalid, the search finds such inputs again.
 
 use crate::cli::files::write_whole;
-use scenarios::campaign::corpus::Found;
+use scenarios::campaign::corpus::CorpusEntry;
 use scenarios::failure::hex;
 use scenarios::format::limits;
 use scenarios::run::Runner;
@@ -23,7 +23,7 @@ struct Kept {
     schema: String,
     /// The digest of the scenario: with another scenario, an input means another run.
     scenario: String,
-    inputs: Vec<Found>,
+    inputs: Vec<CorpusEntry>,
 }
 
 /// The corpus of one target.
@@ -31,7 +31,7 @@ struct Kept {
 pub struct Corpus {
     path: PathBuf,
     scenario: String,
-    known: Vec<Found>,
+    known: Vec<CorpusEntry>,
 }
 
 impl Corpus {
@@ -46,7 +46,7 @@ impl Corpus {
         let kept = kept.filter(|kept| kept.schema == SCHEMA && kept.scenario == scenario);
         let mut known = kept.map(|kept| kept.inputs).unwrap_or_default();
         let sizes = runner.entry().sizes();
-        known.retain(|Found { input, .. }| {
+        known.retain(|CorpusEntry { input, .. }| {
             sizes.contains(&input.nodes) && input.plan.strikes.len() as u64 <= limits::STRIKES
         });
         known.truncate(MOST);
@@ -54,13 +54,13 @@ impl Corpus {
     }
 
     /// The inputs with which a search starts.
-    pub fn known(&self) -> &[Found] {
+    pub fn known(&self) -> &[CorpusEntry] {
         &self.known
     }
 
     /// The digest of these inputs, in hexadecimal; empty if there are none.
     pub fn digest(&self) -> String {
-        let text = |found: &Found| serde_json::to_string(&found.input).unwrap_or_default();
+        let text = |found: &CorpusEntry| serde_json::to_string(&found.input).unwrap_or_default();
         match self.known.as_slice() {
             [] => String::new(),
             known => hex(hash_of(&known.iter().map(text).collect::<Vec<_>>())),
@@ -69,11 +69,12 @@ impl Corpus {
 
     /// Writes the known inputs and the new ones: each input that reached a state which no earlier input had reached.
     /// The search goes on if the file cannot be written.
-    pub fn write(&self, found: &[Found]) {
+    pub fn write(&self, found: &[CorpusEntry]) {
         let mut met = BTreeSet::new();
         let all = self.known.iter().chain(found).cloned();
-        let mut brings = |found: &Found| found.states.iter().filter(|s| met.insert(**s)).count();
-        let mut inputs: Vec<(usize, Found)> =
+        let mut brings =
+            |found: &CorpusEntry| found.states.iter().filter(|s| met.insert(**s)).count();
+        let mut inputs: Vec<(usize, CorpusEntry)> =
             all.map(|found| (brings(&found), found)).filter(|(new, _)| *new > 0).collect();
         while inputs.len() > MOST {
             // Remove the input with the fewest new states. Of several, remove the newest: later ones build on earlier

@@ -34,12 +34,15 @@ impl Input {
 /// An input whose run reached a new state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-pub struct Found {
+pub struct CorpusEntry {
     /// The input.
     pub input: Input,
     /// The coarse states that its run reached.
     pub states: Vec<u16>,
 }
+
+#[doc(hidden)]
+pub use CorpusEntry as Found;
 
 /// The inputs that a range has kept so far, with the states that they reached.
 pub(super) struct Corpus {
@@ -64,8 +67,8 @@ const RIVALS: usize = 6;
 
 impl Corpus {
     /// A corpus that starts with known inputs.
-    pub(super) fn new(known: &[Found]) -> Corpus {
-        let kept = |Found { input, states }: &Found| Kept {
+    pub(super) fn new(known: &[CorpusEntry]) -> Corpus {
+        let kept = |CorpusEntry { input, states }: &CorpusEntry| Kept {
             input: input.clone(),
             states: states.clone(),
             events: Vec::new(),
@@ -112,7 +115,7 @@ impl Corpus {
     }
 
     /// Records the states that a run reached. Returns its input if it reached one first.
-    pub(super) fn take(&mut self, input: Input, outcome: &Outcome) -> Option<Found> {
+    pub(super) fn take(&mut self, input: Input, outcome: &Outcome) -> Option<CorpusEntry> {
         let reached = outcome.reached.as_ref()?;
         let mut is_first = false;
         for state in &reached.states {
@@ -126,6 +129,6 @@ impl Corpus {
         events.iter().for_each(|event| self.events[usize::from(*event)] += 1);
         let states = reached.states.clone();
         self.kept.push(Kept { input: input.clone(), states: states.clone(), events });
-        is_first.then_some(Found { input, states })
+        is_first.then_some(CorpusEntry { input, states })
     }
 }

@@ -15,7 +15,7 @@ pub mod share;
 use crate::format::Scenario;
 use crate::run::{Case, Extras, Runner};
 use crate::tally::Collector;
-use corpus::{Corpus, Found, Input};
+use corpus::{Corpus, CorpusEntry, Input};
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
 use sim_core::outcome::Outcome;
@@ -122,7 +122,7 @@ pub struct Harvest {
     /// The number of later seeds that did run.
     pub after_cut: u64,
     /// Inputs that reached a state first in the campaign, the newest last.
-    pub kept: Vec<Found>,
+    pub kept: Vec<CorpusEntry>,
 }
 
 /// One protocol in one scenario, with its seeds.
@@ -132,7 +132,7 @@ pub struct Target<'a> {
     /// The seeds.
     pub portion: Portion,
     /// Inputs that reached new states in earlier campaigns.
-    pub known: Vec<Found>,
+    pub known: Vec<CorpusEntry>,
 }
 
 /// Runs a campaign: range by range, with all targets in turn. After each range of a target, `told` gets the results so

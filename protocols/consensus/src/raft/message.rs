@@ -37,7 +37,7 @@ pub enum Message<S: Service> {
         /// The round of the AppendEntries message.
         round: u64,
         /// The result.
-        outcome: Outcome,
+        outcome: AppendResult,
     },
     /// One piece of a snapshot (Fig. 13).
     InstallSnapshot {
@@ -127,7 +127,7 @@ pub struct AppendEntries<S: Service> {
 
 /// The result of an AppendEntries message, or of a snapshot piece with an old term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum Outcome {
+pub enum AppendResult {
     /// The message had an old term. The answer contains the follower's term. The sender may have won an election in
     /// that term since; the answer then does not show that it still leads *that* term.
     OldTerm,
@@ -144,6 +144,9 @@ pub enum Outcome {
         first: Index,
     },
 }
+
+#[doc(hidden)]
+pub use AppendResult as Outcome;
 
 /// Size of an entry on the network in bytes. It is the same on every platform, whatever the size in memory.
 const ENTRY_SIZE: usize = 64;

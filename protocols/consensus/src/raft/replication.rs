@@ -2,7 +2,7 @@
 
 use super::bugs::Bug;
 use super::log::{Entry, Index, Payload, Term};
-use super::message::{AppendEntries, Message, Outcome, Timer};
+use super::message::{AppendEntries, AppendResult, Message, Timer};
 use super::snapshot::Shipment;
 use super::{Raft, Role};
 use serde::Serialize;
@@ -264,14 +264,14 @@ impl<S: Service> Raft<S> {
         let (round, prev) = (append.round, append.prev_index);
         // 1. Reply false if term < currentTerm.
         if append.term < self.term {
-            let outcome = Outcome::OldTerm;
+            let outcome = AppendResult::OldTerm;
             return ctx.send(from, Message::Appended { term: self.term, round, outcome });
         }
         self.hear(from, ctx);
         // 2. Reply false if log doesn't contain an entry at prevLogIndex whose term matches
         //    prevLogTerm.
         let outcome = if self.has_entry(prev, append.prev_term) {
-            Outcome::Matched(self.take_entries(append, ctx))
+            AppendResult::Matched(self.take_entries(append, ctx))
         } else {
             self.conflict(prev)
         };
@@ -318,10 +318,10 @@ impl<S: Service> Raft<S> {
     }
 
     /// Refuses an append. The answer lets the leader skip the whole conflicting term at once (section 5.3, end).
-    fn conflict(&self, prev: Index) -> Outcome {
+    fn conflict(&self, prev: Index) -> AppendResult {
         match self.log.term_at(prev) {
-            Some(term) => Outcome::Conflict { prev, term, first: self.log.term_begins(prev) },
-            None => Outcome::Conflict { prev, term: 0, first: self.log.last_index() + 1 },
+            Some(term) => AppendResult::Conflict { prev, term, first: self.log.term_begins(prev) },
+            None => AppendResult::Conflict { prev, term: 0, first: self.log.last_index() + 1 },
         }
     }
 
@@ -332,10 +332,11 @@ impl<S: Service> Raft<S> {
         from: NodeId,
         term: Term,
         round: u64,
-        outcome: Outcome,
+        outcome: AppendResult,
         ctx: &mut Context<Self>,
     ) {
-        let is_refusal = outcome == Outcome::OldTerm && !self.bugs.on(Bug::RefusalConfirmsRound);
+        let is_refusal =
+            outcome == AppendResult::OldTerm && !self.bugs.on(Bug::RefusalConfirmsRound);
         let is_peer = self.peers.contains(from);
         if self.role != Role::Leader || term != self.term || is_refusal || !is_peer {
             return;
@@ -343,15 +344,15 @@ impl<S: Service> Raft<S> {
         self.on_answer(from, round, ctx);
         let progress = &mut self.progress[from.index()];
         match outcome {
-            Outcome::OldTerm => {}
-            Outcome::Matched(index) => {
+            AppendResult::OldTerm => {}
+            AppendResult::Matched(index) => {
                 // Only planted bugs produce a match index beyond the leader's own log.
                 progress.matched(index.min(self.log.last_index()), self.reads.round);
                 self.advance_commit(ctx);
                 self.continue_transfer(from, ctx);
                 self.continue_change(ctx);
             }
-            Outcome::Conflict { prev, term, first } => {
+            AppendResult::Conflict { prev, term, first } => {
                 let is_old = prev <= progress.match_index || prev >= progress.next_index;
                 if progress.has_lost(prev, round) {
                     // Its disk has lost synced entries. It needs them again, and no longer counts for them.

@@ -2,7 +2,7 @@
 //! `3@2(put x 1)`: index 3, term 2.
 
 use super::log::{Entry, Index, Payload, Term};
-use super::message::{AppendEntries, Candidacy, Message, Outcome, Record};
+use super::message::{AppendEntries, AppendResult, Candidacy, Message, Record};
 use super::snapshot::{Snapshot, SnapshotId};
 use super::{Raft, Role};
 use sim_core::Service;
@@ -96,12 +96,14 @@ impl<S: Service> Debug for Message<S> {
     }
 }
 
-fn show_outcome(outcome: Outcome, f: &mut Formatter<'_>) -> Result {
+fn show_outcome(outcome: AppendResult, f: &mut Formatter<'_>) -> Result {
     match outcome {
-        Outcome::OldTerm => write!(f, "old term"),
-        Outcome::Matched(index) => write!(f, "matched up to {index}"),
-        Outcome::Conflict { prev, term: 0, first } => write!(f, "nothing at {prev}, try {first}"),
-        Outcome::Conflict { prev, term, first } => {
+        AppendResult::OldTerm => write!(f, "old term"),
+        AppendResult::Matched(index) => write!(f, "matched up to {index}"),
+        AppendResult::Conflict { prev, term: 0, first } => {
+            write!(f, "nothing at {prev}, try {first}")
+        }
+        AppendResult::Conflict { prev, term, first } => {
             write!(f, "{prev} has term {term} here, which starts at {first}")
         }
     }

@@ -6,7 +6,7 @@
 use super::bugs::Bug;
 use super::log::{Index, Term};
 use super::members::{Members, Membership};
-use super::message::{Message, Outcome, Record};
+use super::message::{AppendResult, Message, Record};
 use super::session::Sessions;
 use super::{Raft, Role};
 use common::piece::Piece;
@@ -199,7 +199,7 @@ impl<S: Service> Raft<S> {
     ) {
         // 1. Reply immediately if term < currentTerm.
         if term < self.term {
-            let (term, outcome) = (self.term, Outcome::OldTerm);
+            let (term, outcome) = (self.term, AppendResult::OldTerm);
             return ctx.send(from, Message::Appended { term, round, outcome });
         }
         self.hear(from, ctx);

@@ -16,7 +16,7 @@
 use super::bugs::Bug;
 use super::host::Row;
 use super::message::{Event, Message, Order, SagaId, Verdict};
-use super::record::{Act, Outcome, Record, What};
+use super::record::{Act, Record, SagaEnding, What};
 use super::steps::{Sagas, Why, point_of_no_return};
 use super::{Saga, Timer, number};
 use serde::Serialize;
@@ -30,7 +30,7 @@ pub(super) struct Begun<S: Sagas> {
     op: S::Op,
     /// Time of the watchdog's last check.
     watched: Time,
-    pub outcome: Option<Outcome>,
+    pub outcome: Option<SagaEnding>,
 }
 
 /// The sagas that started at a node.
@@ -103,12 +103,12 @@ impl<S: Sagas> Saga<S> {
         let order = |step| Order { saga: event.saga, op: event.op.clone(), step, key: 0 };
         match event.what {
             What::Done if event.step == last => {
-                self.conclude_here(event.saga, Outcome::Completed, ctx);
+                self.conclude_here(event.saga, SagaEnding::Completed, ctx);
                 Verdict::Done
             }
             What::Done => self.try_step(&order(event.step + 1), ctx),
             What::Failed(cause) | What::Undone(cause) if event.step == 1 => {
-                self.conclude_here(event.saga, Outcome::Rejected(cause), ctx);
+                self.conclude_here(event.saga, SagaEnding::Rejected(cause), ctx);
                 Verdict::Done
             }
             What::Failed(cause) | What::Undone(cause) => {
@@ -118,19 +118,19 @@ impl<S: Sagas> Saga<S> {
     }
 
     /// Ends a saga that started at this node, and answers the client.
-    fn conclude_here(&mut self, saga: SagaId, outcome: Outcome, ctx: &mut Context<Self>) {
+    fn conclude_here(&mut self, saga: SagaId, outcome: SagaEnding, ctx: &mut Context<Self>) {
         let Some(op) = self.record_outcome(saga, outcome) else { return };
         ctx.append(Record::Over { saga, outcome });
         ctx.sync();
         self.claim_outcome(saga, outcome, ctx);
         ctx.reply(saga, reply_of::<S>(&op, outcome));
-        if outcome == Outcome::Completed {
+        if outcome == SagaEnding::Completed {
             self.free(saga, &op, ctx);
         }
     }
 
     /// Records the outcome of a saga. Returns its operation if it had not ended before.
-    pub(super) fn record_outcome(&mut self, saga: SagaId, outcome: Outcome) -> Option<S::Op> {
+    pub(super) fn record_outcome(&mut self, saga: SagaId, outcome: SagaEnding) -> Option<S::Op> {
         let begun = self.origin.sagas.get_mut(&saga)?;
         self.origin.open.remove(&saga).then(|| {
             begun.outcome = Some(outcome);
@@ -139,8 +139,8 @@ impl<S: Sagas> Saga<S> {
     }
 
     /// Reports the outcome of a saga to observers, and reports it again after each restart.
-    pub(super) fn claim_outcome(&self, saga: SagaId, outcome: Outcome, ctx: &mut Context<Self>) {
-        let (transaction, commits) = (number(saga), outcome == Outcome::Completed);
+    pub(super) fn claim_outcome(&self, saga: SagaId, outcome: SagaEnding, ctx: &mut Context<Self>) {
+        let (transaction, commits) = (number(saga), outcome == SagaEnding::Completed);
         ctx.claim(Fact::Concludes { transaction, commits });
         ctx.claim(Fact::Ends { transaction });
     }
@@ -150,7 +150,7 @@ impl<S: Sagas> Saga<S> {
         &self,
         saga: SagaId,
         op: &S::Op,
-        outcome: Outcome,
+        outcome: SagaEnding,
         ctx: &mut Context<Self>,
     ) {
         let (client, number) = (saga.client.index() as u32, saga.number);
@@ -210,9 +210,9 @@ impl<S: Sagas> Saga<S> {
 }
 
 /// The reply to the client for an outcome.
-pub(super) fn reply_of<S: Sagas>(op: &S::Op, outcome: Outcome) -> S::Reply {
+pub(super) fn reply_of<S: Sagas>(op: &S::Op, outcome: SagaEnding) -> S::Reply {
     match outcome {
-        Outcome::Completed => S::completed(op),
-        Outcome::Rejected(cause) => S::rejected(op, cause.step, cause.why),
+        SagaEnding::Completed => S::completed(op),
+        SagaEnding::Rejected(cause) => S::rejected(op, cause.step, cause.why),
     }
 }

@@ -55,7 +55,9 @@ pub use config::{Config, Locks, Style};
 pub use host::Row;
 pub use layout::Layout;
 pub use message::{Event, Message, Order, SagaId, Verdict};
-pub use record::{Act, Cause, Entry, Lacks, Local, Outcome, Record, What};
+#[doc(hidden)]
+pub use record::SagaEnding as Outcome;
+pub use record::{Act, Cause, Entry, Lacks, Local, Record, SagaEnding, What};
 pub use steps::{Kind, Sagas, Step, Steps, Why};
 
 use choreography::Origin;
@@ -270,7 +272,7 @@ impl<S: Sagas> Saga<S> {
             Record::Over { saga, outcome } => {
                 if let Some(op) = self.record_outcome(*saga, *outcome) {
                     self.claim_outcome(*saga, *outcome, ctx);
-                    if *outcome == Outcome::Completed && self.config.locks != Locks::None {
+                    if *outcome == SagaEnding::Completed && self.config.locks != Locks::None {
                         self.freeing.insert(*saga, self.marked_at(&op));
                     }
                 }

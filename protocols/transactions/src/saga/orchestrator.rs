@@ -13,7 +13,7 @@
 use super::bugs::Bug;
 use super::choreography::reply_of;
 use super::message::{Message, Order, SagaId, Verdict};
-use super::record::{Cause, Entry, Outcome, Record};
+use super::record::{Cause, Entry, Record, SagaEnding};
 use super::steps::{Sagas, Steps, Why, point_of_no_return};
 use super::{Saga, Timer, number};
 use serde::Serialize;
@@ -30,7 +30,7 @@ pub(super) enum Stage {
     /// This step is to be undone; 0 if all are.
     Undoing(u32),
     /// It has ended.
-    Over(Outcome),
+    Over(SagaEnding),
 }
 
 /// The state of a saga according to its log, and its current request.
@@ -256,20 +256,20 @@ impl<S: Sagas> Saga<S> {
         match progress.stage {
             Stage::New => {}
             Stage::Doing(step) if step as usize > steps.len() => {
-                self.log(saga, Entry::Ended { outcome: Outcome::Completed }, ctx);
+                self.log(saga, Entry::Ended { outcome: SagaEnding::Completed }, ctx);
             }
             Stage::Doing(step) => {
                 ctx.send(self.layout.owner(&steps, step), Message::Command(order(step)));
             }
             Stage::Undoing(0) => {
                 let cause = progress.cause.unwrap_or(Cause { step: 1, why: Why::Late });
-                self.log(saga, Entry::Ended { outcome: Outcome::Rejected(cause) }, ctx);
+                self.log(saga, Entry::Ended { outcome: SagaEnding::Rejected(cause) }, ctx);
             }
             Stage::Undoing(step) => {
                 ctx.send(self.layout.owner(&steps, step), Message::Compensate(order(step)));
             }
             Stage::Over(outcome) => {
-                let frees = outcome == Outcome::Completed && !progress.freed;
+                let frees = outcome == SagaEnding::Completed && !progress.freed;
                 ctx.reply(saga, reply_of::<S>(&op, outcome));
                 if frees {
                     self.free(saga, &op, ctx);
@@ -378,7 +378,7 @@ impl<S: Sagas> Saga<S> {
             ctx.claim(Fact::Begins { transaction: number(*saga) });
             let Stage::Over(outcome) = progress.stage else { continue };
             over.push((*saga, outcome));
-            if outcome == Outcome::Completed && !progress.freed {
+            if outcome == SagaEnding::Completed && !progress.freed {
                 unfreed.push((*saga, progress.op.clone()));
             }
         }

@@ -30,7 +30,7 @@ pub enum Record<S: Service> {
         /// The saga.
         saga: SagaId,
         /// The outcome.
-        outcome: Outcome,
+        outcome: SagaEnding,
     },
     /// An event was acknowledged.
     Published {
@@ -162,7 +162,7 @@ pub enum Entry<S: Service> {
     /// The saga has ended.
     Ended {
         /// The outcome.
-        outcome: Outcome,
+        outcome: SagaEnding,
     },
     /// All services have released its semantic locks.
     Freed,
@@ -170,7 +170,7 @@ pub enum Entry<S: Service> {
 
 /// The outcome of a saga.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum Outcome {
+pub enum SagaEnding {
     /// Every step is done.
     Completed,
     /// A step was not done, and the earlier ones were undone.
@@ -242,11 +242,11 @@ impl<S: Service> fmt::Debug for Entry<S> {
     }
 }
 
-impl fmt::Display for Outcome {
+impl fmt::Display for SagaEnding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Outcome::Completed => f.write_str("completed"),
-            Outcome::Rejected(Cause { step, why }) => {
+            SagaEnding::Completed => f.write_str("completed"),
+            SagaEnding::Rejected(Cause { step, why }) => {
                 write!(f, "rejected, step {step} {why}")
             }
         }

@@ -78,7 +78,7 @@ impl Place {
     }
 }
 
-type Found = Option<(&'static str, String)>;
+type BrokenRule = Option<(&'static str, String)>;
 
 impl Choices {
     fn begin<S: Service>(&mut self, nodes: &Nodes<MultiPaxos<S>>, machine: u32) {
@@ -116,7 +116,7 @@ impl Choices {
         proposer: NodeId,
         (ballot, slot): (Ballot, Slot),
         value: &Value<S>,
-    ) -> (Found, bool) {
+    ) -> (BrokenRule, bool) {
         let Some(place) = self.slots.at(slot) else { return (None, false) };
         let checksum = value.checksum;
         if let Some(known) = place.find(ballot) {
@@ -139,7 +139,7 @@ impl Choices {
         node: NodeId,
         (ballot, slot): (Ballot, Slot),
         value: &Value<S>,
-    ) -> Found {
+    ) -> BrokenRule {
         let (found, is_new) = self.note(node, (ballot, slot), value);
         if !is_new {
             return found;
@@ -163,7 +163,7 @@ impl Choices {
     }
 
     /// Checks P2c.
-    fn is_safe(&self, node: NodeId, (ballot, slot): (Ballot, Slot), value: u64) -> Found {
+    fn is_safe(&self, node: NodeId, (ballot, slot): (Ballot, Slot), value: u64) -> BrokenRule {
         let acceptors = self.acceptors_of(slot);
         let quorum = majority(acceptors.len());
         let promised = self.promised.iter().rev().find(|(known, _)| *known == ballot);
@@ -199,7 +199,7 @@ impl Choices {
     }
 
     /// Records a vote that an acceptor has reported.
-    fn vote(&mut self, node: NodeId, ballot: Ballot, slot: Slot) -> Found {
+    fn vote(&mut self, node: NodeId, ballot: Ballot, slot: Slot) -> BrokenRule {
         let acceptors = *self.acceptors_of(slot);
         let place = self.slots.at(slot)?;
         let proposal = place.find(ballot)?;
@@ -230,7 +230,7 @@ impl Choices {
         None
     }
 
-    fn learn(&mut self, node: NodeId, slot: Slot, value: u64) -> Found {
+    fn learn(&mut self, node: NodeId, slot: Slot, value: u64) -> BrokenRule {
         match self.slots.at(slot)?.chosen {
             None => {
                 let why = format!("{node} executed slot {slot}, but no value was chosen for it");
@@ -254,7 +254,7 @@ impl Choices {
         me: NodeId,
         before: Option<(Ballot, Slot)>,
         message: &Message<S>,
-    ) -> Found {
+    ) -> BrokenRule {
         let ballot = leader.ballot();
         if leader.role() != Role::Leader || ballot.proposer != me {
             return None;
@@ -314,7 +314,7 @@ impl Choices {
         nodes: &Nodes<MultiPaxos<S>>,
         step: &Step<'_, MultiPaxos<S>>,
         message: &Message<S>,
-    ) -> Found {
+    ) -> BrokenRule {
         let node = step.node;
         match message {
             Message::Prepare { ballot, .. } => {

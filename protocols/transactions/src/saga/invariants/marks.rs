@@ -1,6 +1,6 @@
 //! S9, with semantic locks: only the saga that holds a semantic lock changes the locked data.
 
-use super::course::Courses;
+use super::history::SagaHistories;
 use crate::saga::{Locks, Saga, Sagas};
 use sim_core::fact::Number;
 use sim_core::{Fact, Invariant, Nodes, Step, Violation};
@@ -12,21 +12,21 @@ type Place = (u32, u64);
 /// Compares each step with earlier changes of the same row.
 #[derive(Clone, Debug)]
 pub struct MarksExclude<S: Sagas> {
-    courses: Courses<S>,
+    histories: SagaHistories<S>,
     /// By row: the sagas that changed it and may still be open, each with the step that did so.
     changed: BTreeMap<Place, Vec<(u64, u32)>>,
 }
 
 impl<S: Sagas> Default for MarksExclude<S> {
     fn default() -> Self {
-        MarksExclude { courses: Courses::default(), changed: BTreeMap::new() }
+        MarksExclude { histories: SagaHistories::default(), changed: BTreeMap::new() }
     }
 }
 
 impl<S: Sagas> MarksExclude<S> {
     /// The row that a saga's step changes, if any.
     fn place(&self, services: u32, saga: u64, step: u32) -> Option<Place> {
-        let op = self.courses.asked(saga)?;
+        let op = self.histories.asked(saga)?;
         let service = S::steps(op, services).get(step as usize - 1)?.service;
         Some((service, S::touches(op, step)?))
     }
@@ -34,10 +34,10 @@ impl<S: Sagas> MarksExclude<S> {
     /// Records that a step has changed a row. Returns another open saga that had changed the row before, if
     /// there is one.
     fn change(&mut self, place: Place, saga: u64, step: u32) -> Option<u64> {
-        let courses = &self.courses;
+        let histories = &self.histories;
         let under_way = |(saga, step): &(u64, u32)| {
-            let course = courses.get(*saga);
-            course.is_some_and(|course| course.ended.is_none() && course.is_effective(*step))
+            let history = histories.get(*saga);
+            history.is_some_and(|history| history.ended.is_none() && history.is_effective(*step))
         };
         let changed = self.changed.entry(place).or_default();
         changed.retain(under_way);
@@ -55,11 +55,11 @@ impl<S: Sagas> Invariant<Saga<S>> for MarksExclude<S> {
         if process.config().locks == Locks::None {
             return Ok(());
         }
-        self.courses.hear(step);
+        self.histories.hear(step);
         let services = process.layout().services;
         let mut result = Ok(());
         for fact in step.facts() {
-            let is_new = self.courses.see::<()>(nodes, step, fact, |_| Ok(())).unwrap_or(false);
+            let is_new = self.histories.see::<()>(nodes, step, fact, |_| Ok(())).unwrap_or(false);
             let Fact::Does { transaction, step: number, .. } = *fact else { continue };
             let Some(place) = self.place(services, transaction, number).filter(|_| is_new) else {
                 continue;

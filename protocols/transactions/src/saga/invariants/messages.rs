@@ -1,7 +1,7 @@
 //! S6: a reply, an event or an acknowledgement reports only transactions that are on disk. In the other
 //! direction, every event of a committed transaction is acknowledged or becomes a dead letter.
 
-use super::course::{Course, Courses};
+use super::history::{SagaHistories, SagaHistory};
 use crate::saga::{Event, Message, Saga, Sagas, Style, Verdict, What, number};
 use sim_core::context::Target;
 use sim_core::{Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, Time, Violation};
@@ -13,7 +13,7 @@ type Place = (NodeId, u64);
 /// Compares messages with the transactions on disk.
 #[derive(Clone, Debug)]
 pub struct MessageIffState<S: Sagas> {
-    courses: Courses<S>,
+    histories: SagaHistories<S>,
     /// Received events.
     events: BTreeMap<Place, Event<S>>,
     /// Events of committed transactions that are not acknowledged yet, each with the true time of its
@@ -24,7 +24,7 @@ pub struct MessageIffState<S: Sagas> {
 impl<S: Sagas> Default for MessageIffState<S> {
     fn default() -> Self {
         MessageIffState {
-            courses: Courses::default(),
+            histories: SagaHistories::default(),
             events: BTreeMap::new(),
             open: BTreeMap::new(),
         }
@@ -39,7 +39,7 @@ impl<S: Sagas> MessageIffState<S> {
     }
 
     fn claim(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>, fact: &Fact) {
-        let is_new = self.courses.see::<()>(nodes, step, fact, |_| Ok(())).unwrap_or(false);
+        let is_new = self.histories.see::<()>(nodes, step, fact, |_| Ok(())).unwrap_or(false);
         let process = nodes.process(step.machine);
         let tells = process.is_some_and(|p| p.config().style == Style::Choreographed);
         match *fact {
@@ -59,24 +59,24 @@ impl<S: Sagas> MessageIffState<S> {
 
     /// Whether the content of a message is true.
     fn is_true(&self, to: NodeId, message: &Message<S>) -> bool {
-        let course = |saga| self.courses.get(number(saga));
-        let is = |saga, holds: &dyn Fn(&Course) -> bool| course(saga).is_some_and(holds);
+        let history = |saga| self.histories.get(number(saga));
+        let is = |saga, holds: &dyn Fn(&SagaHistory) -> bool| history(saga).is_some_and(holds);
         match message {
             Message::Reply { saga, step, verdict }
-            | Message::Compensated { saga, step, verdict } => is(*saga, &|course| match verdict {
-                Verdict::Done | Verdict::TooLate => course.was_done(*step),
+            | Message::Compensated { saga, step, verdict } => is(*saga, &|history| match verdict {
+                Verdict::Done | Verdict::TooLate => history.was_done(*step),
                 Verdict::Declined(_) | Verdict::Undone => {
-                    course.was_declined(*step) || course.was_undone(*step)
+                    history.was_declined(*step) || history.was_undone(*step)
                 }
                 Verdict::NotNow => true,
             }),
-            Message::Event(event) => is(event.saga, &|course| match event.what {
-                What::Done => course.was_done(event.step),
-                What::Failed(_) => course.was_declined(event.step),
-                What::Undone(_) => course.was_undone(event.step),
+            Message::Event(event) => is(event.saga, &|history| match event.what {
+                What::Done => history.was_done(event.step),
+                What::Failed(_) => history.was_declined(event.step),
+                What::Undone(_) => history.was_undone(event.step),
             }),
             Message::Ack { number } => match self.events.get(&(to, *number)) {
-                Some(event) => is(event.saga, &|course| is_handled(event, course)),
+                Some(event) => is(event.saga, &|history| is_handled(event, history)),
                 // No event has this number.
                 None => false,
             },
@@ -88,15 +88,15 @@ impl<S: Sagas> MessageIffState<S> {
 }
 
 /// Whether the service has done what an event asks for.
-fn is_handled<S: Sagas>(event: &Event<S>, course: &Course) -> bool {
+fn is_handled<S: Sagas>(event: &Event<S>, history: &SagaHistory) -> bool {
     let settled =
-        |step| course.was_done(step) || course.was_declined(step) || course.was_undone(step);
+        |step| history.was_done(step) || history.was_declined(step) || history.was_undone(step);
     match event.what {
-        What::Done if event.step == course.steps => course.ended.is_some(),
+        What::Done if event.step == history.steps => history.ended.is_some(),
         What::Done => settled(event.step + 1),
-        What::Failed(_) | What::Undone(_) if event.step == 1 => course.ended.is_some(),
+        What::Failed(_) | What::Undone(_) if event.step == 1 => history.ended.is_some(),
         What::Failed(_) | What::Undone(_) => {
-            course.was_undone(event.step - 1) || course.was_declined(event.step - 1)
+            history.was_undone(event.step - 1) || history.was_declined(event.step - 1)
         }
     }
 }
@@ -105,7 +105,7 @@ impl<S: Sagas> Invariant<Saga<S>> for MessageIffState<S> {
     const PROPERTIES: &'static [&'static str] = &["message-iff-state"];
 
     fn check(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
-        self.courses.hear(step);
+        self.histories.hear(step);
         match &step.cause {
             Cause::Message { from, message: Message::Event(event) } => {
                 self.events.insert((*from, event.number), event.clone());

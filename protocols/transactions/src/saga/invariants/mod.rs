@@ -1,9 +1,9 @@
 //! The checks of sagas: rules that always hold, and things that must end.
 //!
 //! The checks use what services report after a transaction is on disk. This history is kept for the whole run
-//! ([`course`]).
+//! ([`history`]).
 
-mod course;
+mod history;
 mod marks;
 mod messages;
 mod per_key;
@@ -46,14 +46,14 @@ pub fn unfinished<S: Sagas>(
     nodes: &Nodes<Saga<S>>,
     before: Time,
 ) -> Vec<(&'static str, String)> {
-    let courses = &safety.0.courses;
+    let histories = &safety.0.courses;
     let saga =
-        courses.unended(before).map(|course| format!("saga {} had not ended", course.name()));
+        histories.unended(before).map(|history| format!("saga {} had not ended", history.name()));
     let event = safety.5.open(before);
     let mark = nodes.live().find_map(|(machine, process)| {
         let is_over = |saga: &super::SagaId| {
-            let course = courses.get(super::number(*saga));
-            course.and_then(|course| course.ended).is_some_and(|(_, at)| at < before)
+            let history = histories.get(super::number(*saga));
+            history.and_then(|history| history.ended).is_some_and(|(_, at)| at < before)
         };
         let saga = process.marks().find(is_over)?;
         Some(format!(

@@ -1,7 +1,7 @@
 //! Checks the data of the services. S9: when no saga is open, all amounts add up. S10: no amount is ever
 //! negative.
 
-use super::course::Courses;
+use super::history::SagaHistories;
 use crate::saga::{Saga, Sagas};
 use sim_core::context::Kinds;
 use sim_core::{Fact, Invariant, NodeId, Nodes, Step, Violation};
@@ -10,14 +10,14 @@ use std::collections::BTreeMap;
 /// S9: when no saga is open, all amounts add up.
 #[derive(Clone, Debug)]
 pub struct Conservation<S: Sagas> {
-    courses: Courses<S>,
+    histories: SagaHistories<S>,
     /// The last transaction on the disk of each node. The state in memory may be newer.
     claimed: BTreeMap<NodeId, u64>,
 }
 
 impl<S: Sagas> Default for Conservation<S> {
     fn default() -> Self {
-        Conservation { courses: Courses::default(), claimed: BTreeMap::new() }
+        Conservation { histories: SagaHistories::default(), claimed: BTreeMap::new() }
     }
 }
 
@@ -41,11 +41,11 @@ impl<S: Sagas> Invariant<Saga<S>> for Conservation<S> {
     const PROPERTIES: &'static [&'static str] = &["conservation"];
 
     fn check(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
-        self.courses.hear(step);
+        self.histories.hear(step);
         let mut ends = false;
         for fact in step.facts() {
             ends |= matches!(fact, Fact::Concludes { .. });
-            let _ = self.courses.see::<()>(nodes, step, fact, |_| Ok(()));
+            let _ = self.histories.see::<()>(nodes, step, fact, |_| Ok(()));
             if let Fact::Does { local, .. }
             | Fact::Undoes { local, .. }
             | Fact::Declines { local, .. } = *fact
@@ -54,7 +54,7 @@ impl<S: Sagas> Invariant<Saga<S>> for Conservation<S> {
                 *claimed = local.max(*claimed);
             }
         }
-        if !ends || !self.courses.is_at_rest() {
+        if !ends || !self.histories.is_at_rest() {
             return Ok(());
         }
         let services = self.services(nodes, step);

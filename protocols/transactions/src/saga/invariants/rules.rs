@@ -1,6 +1,6 @@
 //! The rules for a single saga, checked against its history.
 
-use super::course::{Course, Courses};
+use super::history::{SagaHistories, SagaHistory};
 use crate::saga::{Saga, Sagas};
 use sim_core::context::Kinds;
 use sim_core::{Fact, Invariant, NodeId, Nodes, Step, Violation};
@@ -12,20 +12,20 @@ pub trait Rule: Default + 'static {
     const NAME: &'static str;
 
     /// Whether a new fact is allowed after the saga's history so far.
-    fn judge(course: &Course, node: NodeId, fact: &Fact) -> Result<(), String>;
+    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String>;
 }
 
 /// Checks a property for every saga.
 #[derive(Clone, Debug)]
 pub struct Judged<S: Sagas, R> {
     /// The histories of all sagas of the run.
-    pub courses: Courses<S>,
+    pub courses: SagaHistories<S>,
     rule: PhantomData<R>,
 }
 
 impl<S: Sagas, R> Default for Judged<S, R> {
     fn default() -> Self {
-        Judged { courses: Courses::default(), rule: PhantomData }
+        Judged { courses: SagaHistories::default(), rule: PhantomData }
     }
 }
 
@@ -38,7 +38,7 @@ impl<S: Sagas, R: Rule> Invariant<Saga<S>> for Judged<S, R> {
         let mut result = Ok(());
         for fact in step.facts() {
             let judged =
-                self.courses.see(nodes, step, fact, |course| R::judge(course, step.node, fact));
+                self.courses.see(nodes, step, fact, |history| R::judge(history, step.node, fact));
             result = result.and(judged.map(|_| ()));
         }
         result.map_err(|why| Violation { property: R::NAME, why })
@@ -53,11 +53,11 @@ pub struct Atomicity;
 impl Rule for Atomicity {
     const NAME: &'static str = "saga-atomicity";
 
-    fn judge(course: &Course, node: NodeId, fact: &Fact) -> Result<(), String> {
-        let name = course.name();
-        match (*fact, course.ended) {
+    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
+        let name = history.name();
+        match (*fact, history.ended) {
             (Fact::Concludes { commits: true, .. }, _) => {
-                match course.each().find(|step| !course.is_effective(*step)) {
+                match history.each().find(|step| !history.is_effective(*step)) {
                     Some(step) => {
                         Err(format!("saga {name} completed, but step {step} is not done"))
                     }
@@ -65,7 +65,7 @@ impl Rule for Atomicity {
                 }
             }
             (Fact::Concludes { commits: false, .. }, _) => {
-                match course.each().find(|step| course.is_effective(*step)) {
+                match history.each().find(|step| history.is_effective(*step)) {
                     Some(step) => {
                         Err(format!("saga {name} was undone, but step {step} is still done"))
                     }
@@ -90,13 +90,13 @@ pub struct StepsOnce;
 impl Rule for StepsOnce {
     const NAME: &'static str = "steps-once";
 
-    fn judge(course: &Course, node: NodeId, fact: &Fact) -> Result<(), String> {
-        let name = course.name();
+    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
+        let name = history.name();
         match *fact {
-            Fact::Does { step, .. } if course.was_done(step) => {
+            Fact::Does { step, .. } if history.was_done(step) => {
                 Err(format!("{node} did step {step} of saga {name} a second time"))
             }
-            Fact::Undoes { step, .. } if course.was_undone(step) => {
+            Fact::Undoes { step, .. } if history.was_undone(step) => {
                 Err(format!("{node} undid step {step} of saga {name} a second time"))
             }
             _ => Ok(()),
@@ -111,16 +111,16 @@ pub struct UndoWhatWasDone;
 impl Rule for UndoWhatWasDone {
     const NAME: &'static str = "undo-what-was-done";
 
-    fn judge(course: &Course, node: NodeId, fact: &Fact) -> Result<(), String> {
-        let name = course.name();
+    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
+        let name = history.name();
         match *fact {
-            Fact::Undoes { step, .. } if !course.was_done(step) => {
+            Fact::Undoes { step, .. } if !history.was_done(step) => {
                 Err(format!("{node} undid step {step} of saga {name}, which was never done"))
             }
-            Fact::Does { step, .. } if course.was_undone(step) => {
+            Fact::Does { step, .. } if history.was_undone(step) => {
                 Err(format!("{node} did step {step} of saga {name}, which had already been undone"))
             }
-            Fact::Does { step, .. } if course.was_declined(step) => Err(format!(
+            Fact::Does { step, .. } if history.was_declined(step) => Err(format!(
                 "{node} did step {step} of saga {name}, which had already been declined"
             )),
             _ => Ok(()),
@@ -135,16 +135,18 @@ pub struct ReverseOrder;
 impl Rule for ReverseOrder {
     const NAME: &'static str = "reverse-order";
 
-    fn judge(course: &Course, node: NodeId, fact: &Fact) -> Result<(), String> {
-        let name = course.name();
+    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
+        let name = history.name();
         match *fact {
-            Fact::Does { step, .. } if step > 1 && !course.is_effective(step - 1) => {
+            Fact::Does { step, .. } if step > 1 && !history.is_effective(step - 1) => {
                 let before = step - 1;
                 Err(format!("{node} did step {step} of saga {name} before step {before} was done"))
             }
             Fact::Undoes { step, .. } => {
-                let later =
-                    course.each().rev().find(|later| *later > step && course.is_effective(*later));
+                let later = history
+                    .each()
+                    .rev()
+                    .find(|later| *later > step && history.is_effective(*later));
                 match later {
                     Some(later) => Err(format!(
                         "{node} undid step {step} of saga {name} before the later step {later} was \
@@ -165,14 +167,14 @@ pub struct NoReturn;
 impl Rule for NoReturn {
     const NAME: &'static str = "no-return-past-pivot";
 
-    fn judge(course: &Course, node: NodeId, fact: &Fact) -> Result<(), String> {
-        let (name, point) = (course.name(), course.point);
+    fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
+        let (name, point) = (history.name(), history.point);
         match *fact {
-            Fact::Undoes { step, .. } if course.was_done(point) => Err(format!(
+            Fact::Undoes { step, .. } if history.was_done(point) => Err(format!(
                 "{node} undid step {step} of saga {name} after its pivot, step {point}, was done"
             )),
             Fact::Does { step, .. } if step == point => {
-                match course.each().find(|step| course.was_undone(*step)) {
+                match history.each().find(|step| history.was_undone(*step)) {
                     Some(undone) => Err(format!(
                         "{node} did the pivot of saga {name} after step {undone} was undone"
                     )),
@@ -206,12 +208,12 @@ mod tests {
     }
 
     /// The history of a saga with these facts. It has three steps, and the last one is the pivot.
-    fn after(facts: &[Fact]) -> Course {
+    fn after(facts: &[Fact]) -> SagaHistory {
         let kinds = [Kind::Compensatable, Kind::Compensatable, Kind::Pivot];
         let steps: Steps = kinds.iter().map(|kind| Step { service: 0, kind: *kind }).collect();
-        let mut course = Course::new(1, &steps, Time::ZERO);
-        facts.iter().for_each(|fact| course.take(HERE, fact, Time(1)));
-        course
+        let mut history = SagaHistory::new(1, &steps, Time::ZERO);
+        facts.iter().for_each(|fact| history.take(HERE, fact, Time(1)));
+        history
     }
 
     fn allows<R: Rule>(facts: &[Fact], next: Fact) -> bool {

@@ -1,6 +1,6 @@
 //! S8: the outcome that a client receives is final and correct.
 
-use super::course::{Course, Courses};
+use super::history::{SagaHistories, SagaHistory};
 use crate::saga::{Saga, Sagas, number};
 use sim_core::{Answer, Claim, Effect, Fact, Invariant, Nodes, Step, Violation};
 use std::collections::BTreeMap;
@@ -8,14 +8,14 @@ use std::collections::BTreeMap;
 /// Stores the outcomes that clients received.
 #[derive(Clone, Debug)]
 pub struct TruthfulOutcomes<S: Sagas> {
-    courses: Courses<S>,
+    histories: SagaHistories<S>,
     /// By saga: whether the client received the outcome "completed".
     reported: BTreeMap<u64, bool>,
 }
 
 impl<S: Sagas> Default for TruthfulOutcomes<S> {
     fn default() -> Self {
-        TruthfulOutcomes { courses: Courses::default(), reported: BTreeMap::new() }
+        TruthfulOutcomes { histories: SagaHistories::default(), reported: BTreeMap::new() }
     }
 }
 
@@ -31,21 +31,22 @@ impl<S: Sagas> TruthfulOutcomes<S> {
                 "a client received two outcomes for its saga: first {one}, then {other}"
             ));
         }
-        let Some(course) = self.courses.get(saga) else {
-            if self.courses.is_no_saga(saga) {
+        let Some(history) = self.histories.get(saga) else {
+            if self.histories.is_no_saga(saga) {
                 return Ok(());
             }
             return Err("a client received an outcome for a saga that never started".to_owned());
         };
-        let as_reported = |course: &Course| course.ended.is_some_and(|(how, _)| how == completed);
-        let steps_agree = course.each().all(|step| course.is_effective(step) == completed);
-        if steps_agree && as_reported(course) {
+        let as_reported =
+            |history: &SagaHistory| history.ended.is_some_and(|(how, _)| how == completed);
+        let steps_agree = history.each().all(|step| history.is_effective(step) == completed);
+        if steps_agree && as_reported(history) {
             return Ok(());
         }
         Err(format!(
             "a client received the outcome \"{}\" for saga {}, which is wrong",
             words(completed),
-            course.name()
+            history.name()
         ))
     }
 
@@ -71,12 +72,12 @@ impl<S: Sagas> Invariant<Saga<S>> for TruthfulOutcomes<S> {
     const PROPERTIES: &'static [&'static str] = &["truthful-outcomes"];
 
     fn check(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
-        self.courses.hear(step);
+        self.histories.hear(step);
         let mut result = Ok(());
         for effect in step.effects {
             match effect {
                 Effect::Claim(Claim { fact, .. }) => {
-                    let seen = self.courses.see::<()>(nodes, step, fact, |_| Ok(()));
+                    let seen = self.histories.see::<()>(nodes, step, fact, |_| Ok(()));
                     result = result.and(self.change(fact, seen.unwrap_or(false)));
                 }
                 Effect::Reply { id, answer: Answer::Done(reply) } => {

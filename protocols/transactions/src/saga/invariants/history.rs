@@ -11,7 +11,7 @@ pub type Transaction = (NodeId, u64);
 
 /// The history of one saga.
 #[derive(Clone, Debug)]
-pub struct Course {
+pub struct SagaHistory {
     /// The number of the saga.
     pub saga: u64,
     /// Number of steps.
@@ -30,10 +30,10 @@ pub struct Course {
     pub ended: Option<(bool, Time)>,
 }
 
-impl Course {
-    pub(super) fn new(saga: u64, steps: &Steps, begun: Time) -> Course {
+impl SagaHistory {
+    pub(super) fn new(saga: u64, steps: &Steps, begun: Time) -> SagaHistory {
         let none = vec![None; steps.len() + 1];
-        Course {
+        SagaHistory {
             saga,
             steps: steps.len() as u32,
             point: steps::point_of_no_return(steps),
@@ -108,19 +108,19 @@ impl Course {
 
 /// The histories of all sagas of a run.
 #[derive(Clone, Debug)]
-pub struct Courses<S: Sagas> {
+pub struct SagaHistories<S: Sagas> {
     asked: BTreeMap<u64, S::Op>,
-    by: BTreeMap<u64, Course>,
+    by: BTreeMap<u64, SagaHistory>,
     open: u64,
 }
 
-impl<S: Sagas> Default for Courses<S> {
+impl<S: Sagas> Default for SagaHistories<S> {
     fn default() -> Self {
-        Courses { asked: BTreeMap::new(), by: BTreeMap::new(), open: 0 }
+        SagaHistories { asked: BTreeMap::new(), by: BTreeMap::new(), open: 0 }
     }
 }
 
-impl<S: Sagas> Courses<S> {
+impl<S: Sagas> SagaHistories<S> {
     /// Stores the request of a client.
     pub fn hear(&mut self, step: &Step<'_, Saga<S>>) {
         if let Cause::Request(request) = step.cause {
@@ -135,21 +135,21 @@ impl<S: Sagas> Courses<S> {
         nodes: &Nodes<Saga<S>>,
         step: &Step<'_, Saga<S>>,
         fact: &Fact,
-        judge: impl FnOnce(&Course) -> Result<(), E>,
+        judge: impl FnOnce(&SagaHistory) -> Result<(), E>,
     ) -> Result<bool, E> {
         let Some(saga) = saga_of(fact) else { return Ok(false) };
         if let Fact::Begins { .. } = fact {
             self.begin(nodes, step, saga);
             return Ok(false);
         }
-        let Some(course) = self.by.get_mut(&saga) else { return Ok(false) };
-        if course.knows(step.node, fact) {
+        let Some(history) = self.by.get_mut(&saga) else { return Ok(false) };
+        if history.knows(step.node, fact) {
             return Ok(false);
         }
-        let judged = judge(course);
-        let was_open = course.ended.is_none();
-        course.take(step.node, fact, step.at);
-        self.open -= u64::from(was_open && course.ended.is_some());
+        let judged = judge(history);
+        let was_open = history.ended.is_none();
+        history.take(step.node, fact, step.at);
+        self.open -= u64::from(was_open && history.ended.is_some());
         judged.map(|()| true)
     }
 
@@ -158,11 +158,11 @@ impl<S: Sagas> Courses<S> {
             return;
         };
         let open = &mut self.open;
-        let course = self.by.entry(saga).or_insert_with(|| {
+        let history = self.by.entry(saga).or_insert_with(|| {
             *open += 1;
-            Course::new(saga, &S::steps(op, process.layout().services), step.at)
+            SagaHistory::new(saga, &S::steps(op, process.layout().services), step.at)
         });
-        course.charge.insert(step.node);
+        history.charge.insert(step.node);
     }
 
     /// The client's request with this number.
@@ -171,7 +171,7 @@ impl<S: Sagas> Courses<S> {
     }
 
     /// The history of a saga that has started.
-    pub fn get(&self, saga: u64) -> Option<&Course> {
+    pub fn get(&self, saga: u64) -> Option<&SagaHistory> {
         self.by.get(&saga)
     }
 
@@ -186,8 +186,8 @@ impl<S: Sagas> Courses<S> {
     }
 
     /// A saga that started before this time and has not ended.
-    pub fn unended(&self, before: Time) -> Option<&Course> {
-        self.by.values().find(|course| course.ended.is_none() && course.begun < before)
+    pub fn unended(&self, before: Time) -> Option<&SagaHistory> {
+        self.by.values().find(|history| history.ended.is_none() && history.begun < before)
     }
 }
 
