@@ -4,75 +4,78 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// Each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 16] = [
+/// What every family of protocols may use.
+const FAMILY: &[&str] = &["sim-core", "checkers", "common"];
+
+/// The same for families whose services run on a replicated log.
+const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "common", "consensus"];
+
+/// The folder of each crate, with the crates of the workspace on which it may depend.
+const MAY_USE: [(&str, &[&str]); 21] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
     ("histories", &["results", "sim-core", "checkers"]),
-    ("protocols", &["sim-core", "checkers"]),
-    ("coordination", &["sim-core", "checkers", "protocols"]),
-    ("membership", &["sim-core", "checkers", "protocols"]),
-    ("gossip", &["sim-core", "checkers", "protocols"]),
-    ("leaderless", &["sim-core", "checkers", "protocols"]),
-    ("scenarios", &["sim-core", "checkers", "protocols"]),
-    ("reports", &["results"]),
-    ("live", &["sim-core", "protocols", "scenarios", "reports"]),
-    ("in-page", &["protocols", "live"]),
+    ("protocols/common", &["sim-core", "checkers"]),
+    ("protocols/consensus", FAMILY),
+    ("protocols/byzantine", FAMILY),
+    ("protocols/elections", FAMILY),
+    ("protocols/transactions", FAMILY),
+    ("protocols/gossip", FAMILY),
+    ("protocols/coordination", ON_CONSENSUS),
+    ("protocols/membership", ON_CONSENSUS),
+    ("protocols/leaderless", ON_CONSENSUS),
     (
-        "splitbrain",
+        "protocols",
+        &[
+            "sim-core",
+            "checkers",
+            "common",
+            "consensus",
+            "byzantine",
+            "elections",
+            "transactions",
+            "gossip",
+            "coordination",
+            "membership",
+            "leaderless",
+        ],
+    ),
+    ("scenarios", &["results", "sim-core", "checkers", "common"]),
+    ("reports", &["results"]),
+    ("live", &["sim-core", "common", "scenarios", "reports"]),
+    ("live/in-page", &["protocols", "live"]),
+    (
+        "",
         &[
             "results",
             "sim-core",
             "checkers",
             "histories",
             "protocols",
-            "coordination",
-            "membership",
-            "gossip",
-            "leaderless",
             "scenarios",
             "reports",
             "live",
         ],
     ),
-    ("failover", &["splitbrain"]),
-    ("tikv-raft", &["splitbrain"]),
+    ("examples/failover", &["splitbrain"]),
+    ("examples/tikv-raft", &["splitbrain"]),
 ];
 
-/// The crates of protocols that are off by default. The tests of `scenarios` use them, too.
-const OPTIONAL: [&str; 4] = ["coordination", "membership", "gossip", "leaderless"];
+/// Dependencies that only tests may have, so that a change to a protocol does not rebuild these crates.
+const TESTS_MAY_USE: [(&str, &str); 2] = [("scenarios", "protocols"), ("live", "protocols")];
 
-/// The folder of a crate.
-fn folder(name: &str) -> &str {
-    match name {
-        "splitbrain" => "",
-        "in-page" => "live/in-page",
-        "failover" => "examples/failover",
-        "tikv-raft" => "examples/tikv-raft",
-        name => name,
-    }
+/// The name of the crate in a folder.
+fn crate_in(folder: &str) -> &str {
+    folder.rsplit('/').find(|name| !name.is_empty()).unwrap_or("splitbrain")
 }
 
-/// Crates whose code runs inside a simulation. It may depend only on the scenario and the seed.
-const PURE: [&str; 10] = [
-    "results",
-    "sim-core",
-    "checkers",
-    "protocols",
-    "coordination",
-    "membership",
-    "gossip",
-    "leaderless",
-    "examples/failover",
-    "examples/tikv-raft",
-];
+/// Folders whose code runs inside a simulation. It may depend only on the scenario and the seed.
+const PURE: [&str; 6] =
+    ["results", "sim-core", "checkers", "protocols", "examples/failover", "examples/tikv-raft"];
 
 /// Maximum number of lines of a source file.
 const LONGEST: usize = 600;
-
-/// Longer files, each with the reason.
-const LONG: [(&str, &str); 0] = [];
 
 /// Maximum number of columns of a line.
 const WIDEST: usize = 120;
@@ -84,9 +87,7 @@ fn root() -> &'static Path {
 /// Every source file and manifest of the workspace, in order.
 pub fn files() -> Vec<PathBuf> {
     let mut found = vec![root().join("Cargo.toml"), root().join("Cargo.lock")];
-    for folder in
-        ["results", "sim-core", "checkers", "protocols", "scenarios"].into_iter().chain(OPTIONAL)
-    {
+    for folder in ["results", "sim-core", "checkers", "protocols", "scenarios"] {
         gather(&root().join(folder), &mut found);
     }
     for folder in ["histories", "reports", "live", "src", "tests/it", "tests/check", "examples"] {
@@ -121,12 +122,55 @@ impl Source {
         self.name.starts_with("src/") || self.name.contains("/src/")
     }
 
-    /// The lines of code with their numbers, without comments and unit tests.
+    /// The lines of code with their numbers, without comments and `#[cfg(test)]` items. It relies on the layout of
+    /// `rustfmt`: an item ends at the indentation at which it starts.
     fn code(&self) -> impl Iterator<Item = (usize, &str)> {
-        let lines = self.text.lines().take_while(|line| !line.starts_with("#[cfg(test)]"));
-        let lines = lines.enumerate().map(|(at, line)| (at + 1, line));
-        lines.filter(|(_, line)| !line.trim_start().starts_with("//"))
+        let mut test_indent = None;
+        (1..).zip(self.text.lines()).filter(move |(_, line)| {
+            let code = line.split("//").next().unwrap_or(line).trim();
+            let indent = line.len() - line.trim_start().len();
+            match test_indent {
+                None if code == "#[cfg(test)]" => test_indent = Some(indent),
+                None => return !code.is_empty(),
+                Some(start) if indent <= start && code.ends_with([';', '}', ',']) => {
+                    test_indent = None
+                }
+                Some(_) => {}
+            }
+            false
+        })
     }
+
+    /// Whether the file checks runs, and implements no node.
+    fn is_invariant(&self) -> bool {
+        let has = |text| self.code().any(|(_, line)| line.contains(text));
+        (has(" Invariant<") || has(" ClientCheck<")) && !has(" Process for ")
+    }
+}
+
+#[test]
+fn only_comments_and_test_items_are_skipped() {
+    let text = "
+        #[cfg(test)]
+        mod tests; // in another file
+        struct Read {
+            #[cfg(test)]
+            skipped: u8,
+        }
+        #[cfg(test)]
+        /// A comment,
+        #[inline]
+        fn skipped(
+            argument: u8,
+        ) {
+            #[cfg(test)]
+            loop {}
+        }
+        // #[cfg(test)]
+        fn read() {}";
+    let source = Source { name: String::new(), text: text.to_owned() };
+    let code: Vec<_> = source.code().map(|(at, line)| (at, line.trim())).collect();
+    assert_eq!(code, [(4, "struct Read {"), (7, "}"), (18, "fn read() {}")]);
 }
 
 fn sources() -> Vec<Source> {
@@ -149,10 +193,11 @@ fn none(what: &str, found: &[String]) {
 
 #[test]
 fn dependencies_run_one_way() {
-    let crates: BTreeSet<&str> = MAY_USE.iter().map(|(name, _)| *name).collect();
+    let crates: BTreeSet<&str> = MAY_USE.iter().map(|(folder, _)| crate_in(folder)).collect();
     let mut seen = BTreeSet::new();
-    for (name, allowed) in MAY_USE {
-        let manifest = root().join(folder(name)).join("Cargo.toml");
+    for (folder, allowed) in MAY_USE {
+        let name = crate_in(folder);
+        let manifest = root().join(folder).join("Cargo.toml");
         let text = fs::read_to_string(manifest).expect("a manifest");
         let manifest: toml::Table = text.parse().expect("TOML");
         assert_eq!(manifest["package"]["name"].as_str(), Some(name));
@@ -160,8 +205,7 @@ fn dependencies_run_one_way() {
             let table = manifest.get(section).and_then(toml::Value::as_table);
             for dependency in table.into_iter().flat_map(toml::Table::keys) {
                 let is_for_tests = section == "dev-dependencies"
-                    && name == "scenarios"
-                    && OPTIONAL.contains(&dependency.as_str());
+                    && TESTS_MAY_USE.contains(&(name, dependency.as_str()));
                 let wrong = crates.contains(dependency.as_str())
                     && !allowed.contains(&dependency.as_str())
                     && !is_for_tests
@@ -170,7 +214,7 @@ fn dependencies_run_one_way() {
             }
         }
         assert!(manifest.get("target").is_none(), "{name} must be the same on every platform");
-        seen.insert(folder(name));
+        seen.insert(folder);
     }
     let text = fs::read_to_string(root().join("Cargo.toml")).expect("a manifest");
     let manifest: toml::Table = text.parse().expect("TOML");
@@ -290,13 +334,16 @@ fn the_engine_names_no_protocol_and_no_service() {
 fn protocols_know_faults_only_from_their_promises() {
     let mut found = Vec::new();
     for source in sources() {
-        let is_protocol =
-            source.name.starts_with("protocols/src/") && source.name.matches('/').count() > 2;
-        // This folder runs protocols; it is none.
-        let is_protocol = is_protocol && !source.name.starts_with("protocols/src/run/");
+        // `common` runs protocols; it is none.
+        let is_protocol = source.is_shipped()
+            && source.name.starts_with("protocols/")
+            && !source.name.starts_with("protocols/common/");
+        // Promises name kinds of faults and roles, but not faults that occur in a run.
+        let mut words = vec!["Fault", "PlannedFault", "Strike", "Plan", "Fired", "Moment"];
+        if !source.is_invariant() {
+            words.push("FaultStep");
+        }
         for (at, line) in source.code().filter(|_| is_protocol) {
-            // Promises name kinds of faults and roles, but not faults that occur in a run.
-            let words = ["Fault", "PlannedFault", "Plan", "Fired", "Moment", "FaultStep"];
             let words = words.iter().filter(|word| has_word(line, word));
             found.extend(words.map(|word| format!("{}:{at}: {word}", source.name)));
         }
@@ -340,16 +387,11 @@ fn every_file_starts_with_its_purpose() {
 
 #[test]
 fn files_are_short() {
-    let long: BTreeMap<&str, &str> = LONG.into_iter().collect();
     let mut found = Vec::new();
     for source in sources() {
         let lines = source.text.lines().count();
-        match long.get(source.name.as_str()) {
-            None if lines > LONGEST => found.push(format!("{}: {lines} lines", source.name)),
-            Some(_) if lines <= LONGEST => {
-                found.push(format!("{}: no longer needs an exception", source.name));
-            }
-            _ => {}
+        if lines > LONGEST {
+            found.push(format!("{}: {lines} lines", source.name));
         }
     }
     none(&format!("more than {LONGEST} lines"), &found);
@@ -383,13 +425,6 @@ fn shipped_scenarios_have_different_short_titles() {
     }
 }
 
-/// The schema beside the library has the protocols of all features.
-#[cfg(all(
-    feature = "coordination",
-    feature = "membership",
-    feature = "gossip",
-    feature = "leaderless"
-))]
 #[test]
 fn the_schema_beside_the_library_is_the_one_that_the_command_prints() {
     let path = root().join("scenarios/scenario.schema.json");
@@ -398,6 +433,6 @@ fn the_schema_beside_the_library_is_the_one_that_the_command_prints() {
         fs::write(&path, &printed).expect("the schema can be written");
     }
     let kept = fs::read_to_string(&path).unwrap_or_default();
-    let command = "SPLITBRAIN_UPDATE=1 cargo test --release --all-features --test it";
+    let command = "SPLITBRAIN_UPDATE=1 cargo test --release --workspace --test it";
     assert!(kept == printed, "`{command}` writes {}", path.display());
 }
