@@ -8,6 +8,7 @@ use crate::breaches::is_meant;
 use crate::known::{Fate, Known};
 use crate::text::{Runs, of_runs};
 use crate::words::{WIDTH, join};
+use crate::xml::escaped;
 use crate::{Colour, checked};
 use results::Span;
 use results::json::check::Checked;
@@ -42,21 +43,21 @@ pub fn histories(all: &[Checked], unread: &[(String, String)]) -> String {
         with(Verdict::Unknown) + with(Verdict::NotJudged),
     );
     let judged = all.iter().map(|one| {
-        let why = text(&format!("{}: {}", checked::word(one.verdict), one.why));
+        let why = escaped(&format!("{}: {}", checked::word(one.verdict), one.why));
         let result = match one.verdict {
             Verdict::Holds => String::new(),
             Verdict::Unknown | Verdict::NotJudged => format!("<skipped message=\"{why}\"/>"),
             Verdict::Broken => {
-                let story = text(&checked::text(one, Colour::Never, WIDTH));
+                let story = escaped(&checked::text(one, Colour::Never, WIDTH));
                 format!("<failure type=\"{}\" message=\"{why}\">{story}</failure>", one.level)
             }
         };
         (&one.file, result)
     });
     let unread =
-        unread.iter().map(|(file, why)| (file, format!("<error message=\"{}\"/>", text(why))));
+        unread.iter().map(|(file, why)| (file, format!("<error message=\"{}\"/>", escaped(why))));
     for (file, result) in judged.chain(unread) {
-        let file = text(file);
+        let file = escaped(file);
         let _ =
             writeln!(out, "    <testcase classname=\"check\" name=\"{file}\">{result}</testcase>");
     }
@@ -77,7 +78,7 @@ fn regressions(out: &mut String, known: &[Known]) {
     for one in known {
         let Known { file, fate, property, why, replay, .. } = one;
         let property = property.as_deref().unwrap_or_default();
-        let (file, why) = (text(file), text(why));
+        let (file, why) = (escaped(file), escaped(why));
         let _ = write!(out, "    <testcase classname=\"regressions\" name=\"{file}\"");
         let _ = match fate {
             Fate::Holds => writeln!(out, "/>"),
@@ -86,8 +87,8 @@ fn regressions(out: &mut String, known: &[Known]) {
             Fate::Broken => writeln!(
                 out,
                 ">\n      <failure type=\"{0}\" message=\"{0}: {why}\">Replay it:  {1}</failure>\n    </testcase>",
-                text(property),
-                text(replay),
+                escaped(property),
+                escaped(replay),
             ),
         };
     }
@@ -104,7 +105,7 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
     let share = seconds(Span(summary.virtual_time.0 / count));
     let failures = cases.iter().filter(|tally| tally.broken > 0).count()
         + missed.iter().filter(|expectation| expectation.met == Some(false)).count();
-    let name = text(&format!("{} {}", summary.protocol, summary.scenario));
+    let name = escaped(&format!("{} {}", summary.protocol, summary.scenario));
     let _ = writeln!(
         out,
         "  <testsuite name=\"{name}\" tests=\"{}\" failures=\"{failures}\" errors=\"0\" skipped=\"{}\" \
@@ -122,11 +123,11 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
         case(out, summary, tally, stories, &share);
     }
     for expectation in missed {
-        let what = text(&expectation_name(expectation));
+        let what = escaped(&expectation_name(expectation));
         let _ = write!(out, "    <testcase classname=\"{name}\" name=\"{what}\" time=\"{share}\"");
         match expectation.met {
             Some(false) => {
-                let measured = text(&format!("not met: measured {}", expectation.measured));
+                let measured = escaped(&format!("not met: measured {}", expectation.measured));
                 let _ = writeln!(
                     out,
                     "><failure message=\"{measured}\">{what}: {measured}</failure></testcase>"
@@ -164,14 +165,14 @@ fn case(
     stories: &[(&SeedViolation, String)],
     time: &str,
 ) {
-    let class = text(&format!("{} {}", summary.protocol, summary.scenario));
-    let property = text(&tally.property);
+    let class = escaped(&format!("{} {}", summary.protocol, summary.scenario));
+    let property = escaped(&tally.property);
     let _ = write!(out, "    <testcase classname=\"{class}\" name=\"{property}\" time=\"{time}\"");
     let runs = Runs::of(summary, tally);
     match verdict(summary, tally) {
         Verdict::Holds => out.push_str("/>\n"),
         Verdict::NotJudged => {
-            let why = text(&format!("not judged: {}", tally.why_not));
+            let why = escaped(&format!("not judged: {}", tally.why_not));
             let _ = writeln!(out, "><skipped message=\"{why}\"/></testcase>");
         }
         Verdict::Unknown => {
@@ -190,40 +191,23 @@ fn case(
                 bugs => format!(", with the planted bug {}", join(&bugs)),
             };
             let failed = of_runs(runs.broken, summary.seeds.run);
-            let message = text(&format!("failed in {failed}{planted}: {why}"));
+            let message = escaped(&format!("failed in {failed}{planted}: {why}"));
             let _ = write!(
                 out,
                 ">\n      <failure type=\"{}\" message=\"{message}\">",
-                text(&tally.property)
+                escaped(&tally.property)
             );
             if ours.is_empty() {
                 out.push_str(&message);
             }
             for (breach, story) in ours {
-                out.push_str(&text(story));
+                out.push_str(&escaped(story));
                 if !story.contains(&breach.replay) {
-                    out.push_str(&text(&format!("\nReplay it:  {}\n", breach.replay)));
+                    out.push_str(&escaped(&format!("\nReplay it:  {}\n", breach.replay)));
                 }
                 out.push('\n');
             }
             out.push_str("</failure>\n    </testcase>\n");
         }
     }
-}
-
-/// A text in XML. Characters that XML does not allow are replaced.
-fn text(plain: &str) -> String {
-    let mut out = String::with_capacity(plain.len());
-    for c in plain.chars() {
-        match c {
-            '&' => out.push_str("&amp;"),
-            '<' => out.push_str("&lt;"),
-            '>' => out.push_str("&gt;"),
-            '"' => out.push_str("&quot;"),
-            '\n' | '\t' => out.push(c),
-            c if c.is_control() || matches!(c, '\u{FFFE}' | '\u{FFFF}') => out.push('\u{FFFD}'),
-            c => out.push(c),
-        }
-    }
-    out
 }

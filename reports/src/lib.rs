@@ -50,6 +50,7 @@ mod lives;
 mod measured;
 mod past;
 mod senders;
+mod xml;
 
 pub use colour::Colour;
 pub use layout::Layout;

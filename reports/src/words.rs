@@ -3,8 +3,11 @@
 use results::summary::Summary;
 pub use results::words::{count, either, join};
 use results::{NodeId, Span};
+use textwrap::core::Word;
+use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm};
+use unicode_width::UnicodeWidthChar;
 
-/// The maximum length of a line when there is no terminal, in characters.
+/// The maximum length of a line when there is no terminal, in columns.
 pub const WIDTH: usize = 100;
 
 /// A number and what it counts: `1 seed`, `12 seeds`.
@@ -117,9 +120,13 @@ pub fn digest(digest: u64) -> String {
     text
 }
 
-/// The length of a text in characters.
+/// The number of columns that a text takes in a terminal.
 pub fn width(text: &str) -> usize {
-    text.chars().count()
+    text.chars().map(columns).sum()
+}
+
+fn columns(c: char) -> usize {
+    c.width().unwrap_or(1)
 }
 
 /// The text, filled up with blanks to this width. A text that is too long gets two blanks.
@@ -128,14 +135,19 @@ pub(crate) fn pad(text: &str, to: usize) -> String {
     format!("{text}{}", " ".repeat(blanks))
 }
 
-/// The text in at most this many characters. A text that is cut ends in `…`. Control characters are removed, so that a
+/// The text in at most this many columns. A text that is cut ends in `…`. Control characters are removed, so that a
 /// message cannot move the cursor of the terminal.
 pub fn cut(text: &str, to: usize) -> String {
     let text: String = text.chars().filter(|c| !c.is_control()).collect();
     if width(&text) <= to {
         return text;
     }
-    let mut kept: String = text.chars().take(to.saturating_sub(1)).collect();
+    let mut used = 0;
+    let fits = |c: &char| {
+        used += columns(*c);
+        used < to
+    };
+    let mut kept: String = text.chars().take_while(fits).collect();
     kept.truncate(kept.trim_end().len());
     kept.push('…');
     kept
@@ -168,43 +180,36 @@ pub fn wrap(text: &str, to: usize) -> Vec<String> {
             lines.push(paragraph.trim_end().to_owned());
             continue;
         }
-        let mut line = String::new();
-        for word in unbroken(&paragraph) {
-            if !line.is_empty() && width(&line) + 1 + width(&word) > to {
-                lines.push(std::mem::take(&mut line).trim_end().to_owned());
-            }
-            if !line.is_empty() {
-                line.push(' ');
-            }
-            line.push_str(&word);
-            while width(&line) > to {
-                let rest: String = line.chars().skip(to).collect();
-                lines.push(line.chars().take(to).collect());
-                line = rest;
-            }
-        }
-        lines.push(line.trim_end().to_owned());
+        let wrapped = textwrap::wrap(paragraph.trim_start_matches(' '), wrapping(to));
+        lines.extend(wrapped.iter().map(|line| line.trim_end().to_owned()));
     }
     lines
 }
 
+/// Wraps a text at this width, and keeps long words whole. Lines after the first start with `indent` spaces.
+pub fn fill(text: &str, to: usize, indent: usize) -> String {
+    textwrap::fill(text, wrapping(to).break_words(false).subsequent_indent(&" ".repeat(indent)))
+}
+
+/// The defaults of `textwrap` depend on its features, which another crate of a user may turn on.
+fn wrapping<'a>(to: usize) -> Options<'a> {
+    Options::new(to)
+        .wrap_algorithm(WrapAlgorithm::FirstFit)
+        .word_splitter(WordSplitter::NoHyphenation)
+        .word_separator(WordSeparator::Custom(unbroken))
+}
+
 /// The words of a line. A number with separated thousands is one word.
-fn unbroken(line: &str) -> Vec<String> {
-    let mut words: Vec<String> = Vec::new();
-    for word in line.split(' ') {
-        let digits = word.chars().take_while(char::is_ascii_digit).count();
-        match words
-            .last_mut()
-            .filter(|last| digits == 3 && last.ends_with(|c: char| c.is_ascii_digit()))
-        {
-            Some(last) => {
-                last.push(' ');
-                last.push_str(word);
-            }
-            None => words.push(word.to_owned()),
-        }
-    }
-    words
+fn unbroken(line: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
+    let starts = line.match_indices(' ').filter_map(|(at, _)| {
+        let (before, after) = (&line[..at], &line[at + 1..]);
+        let digits = after.chars().take_while(char::is_ascii_digit).count();
+        let is_in_number = digits == 3 && before.ends_with(|c: char| c.is_ascii_digit());
+        let is_start = after.starts_with(|c| c != ' ') && !before.trim_start().is_empty();
+        (is_start && !is_in_number).then_some(at + 1)
+    });
+    let bounds = [0].into_iter().chain(starts.clone()).zip(starts.chain([line.len()]));
+    Box::new(bounds.map(|(start, end)| Word::from(&line[start..end])))
 }
 
 /// The nodes and clients that a text names, such as `n1` and `c12`: each once, in the order of the text.
@@ -283,6 +288,20 @@ mod tests {
         assert_eq!(wrap("after 41 466 operations", 10), ["after", "41 466", "operations"]);
         assert_eq!(cut("a few words", 6), "a few…");
         assert_eq!(cut("\u{1b}[31mred", 20), "[31mred");
+    }
+
+    #[test]
+    fn widths_count_columns() {
+        assert_eq!((width("日本語"), width("e\u{301}")), (6, 1));
+        assert_eq!(wrap("日本語 日本語", 10), ["日本語", "日本語"]);
+        assert_eq!(cut("日本語です", 6), "日本…");
+    }
+
+    #[test]
+    fn long_texts_are_wrapped_between_words() {
+        assert_eq!(fill("name  one two three", 13, 6), "name  one two\n      three");
+        assert_eq!(fill("a-word-that-is-too-long b", 10, 2), "a-word-that-is-too-long\n  b");
+        assert_eq!(fill("  short", 10, 2), "  short");
     }
 
     #[test]

@@ -39,6 +39,8 @@ pub mod reached;
 pub mod summary;
 pub mod time;
 pub mod trace;
+#[doc(hidden)]
+pub mod utf16;
 pub mod words;
 
 pub use fact::{Claim, Fact, ReadPath};

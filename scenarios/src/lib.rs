@@ -25,6 +25,8 @@ pub mod format;
 pub mod library;
 pub mod measured;
 pub mod mutants;
+#[doc(hidden)]
+pub mod near;
 pub mod nemesis;
 pub mod plan;
 pub mod run;

@@ -10,7 +10,6 @@ pub mod failure_store;
 pub mod files;
 pub mod measures;
 pub mod names;
-pub mod near;
 pub mod parse;
 pub mod program;
 pub mod progress;

@@ -4,8 +4,9 @@
 //! so. An unknown name is an error that suggests the nearest names.
 
 use crate::cli::args::Command;
-use crate::cli::{campaign, near, program};
+use crate::cli::{campaign, program};
 use protocols::{Catalogue, Entry};
+use scenarios::near;
 
 /// Corrects the names in the arguments of a command.
 ///

@@ -1,9 +1,10 @@
 //! Finds scenarios: files, shipped ones, and standard input.
 
-use crate::cli::{files, near, program};
+use crate::cli::{files, program};
 use protocols::Catalogue;
 use scenarios::format::{self, Scenario, limits};
 use scenarios::library::{self, LIBRARY, Shipped};
+use scenarios::near;
 use std::path::Path;
 
 /// A scenario and the text that it was read from.

@@ -47,39 +47,7 @@ pub fn redraws() -> bool {
     std::io::stderr().is_terminal() && std::env::var_os("TERM").is_none_or(|term| term != "dumb")
 }
 
-/// Wraps a text at this width. Lines after the first start with `indent` spaces.
-pub fn wrap(text: &str, width: usize, indent: usize) -> String {
-    let mut out = String::new();
-    let mut column = 0;
-    for (place, word) in text.split(' ').enumerate() {
-        let length = word.chars().count();
-        if column > indent && column + 1 + length > width {
-            out.push('\n');
-            out.extend(std::iter::repeat_n(' ', indent));
-            column = indent;
-        } else if place > 0 {
-            out.push(' ');
-            column += 1;
-        }
-        out.push_str(word);
-        column += length;
-    }
-    out
-}
-
 /// Prints a line for people to standard error. If this fails, the command goes on: its results matter more.
 pub fn note(line: &str) {
     let _ = writeln!(std::io::stderr().lock(), "{line}");
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn long_texts_are_wrapped_between_words() {
-        assert_eq!(wrap("name  one two three", 13, 6), "name  one two\n      three");
-        assert_eq!(wrap("a-word-that-is-too-long b", 10, 2), "a-word-that-is-too-long\n  b");
-        assert_eq!(wrap("  short", 10, 2), "  short");
-    }
 }

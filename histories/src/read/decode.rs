@@ -14,15 +14,12 @@ pub const MOST_BYTES: usize = 1 << 30;
 /// If it is compressed and damaged, or too large.
 pub fn decode(bytes: Vec<u8>) -> Result<String, String> {
     let bytes = unpack(bytes).map_err(|error| format!("cannot unpack it: {error}"))?;
-    let utf16 = |unit: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> = bytes[2..].as_chunks().0.iter().copied().map(unit).collect();
-        String::from_utf16_lossy(&units)
-    };
-    let text = match bytes[..] {
-        [0xff, 0xfe, ..] => utf16(u16::from_le_bytes),
-        [0xfe, 0xff, ..] => utf16(u16::from_be_bytes),
+    let utf16 = results::utf16::decode(&bytes)
+        .map(|chars| chars.map(|c| c.unwrap_or(char::REPLACEMENT_CHARACTER)).collect());
+    let text = match utf16 {
+        Some(text) => text,
         // With a replacement character, different values would become equal.
-        _ => String::from_utf8(bytes).unwrap_or_else(|error| with_latin1(error.as_bytes())),
+        None => String::from_utf8(bytes).unwrap_or_else(|error| with_latin1(error.as_bytes())),
     };
     Ok(if text.contains('\n') { text } else { text.replace('\r', "\n") })
 }

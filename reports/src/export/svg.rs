@@ -3,6 +3,7 @@
 use super::Shown;
 use super::tale::Tale;
 use crate::words::{width, wrap};
+use crate::xml::escaped;
 use std::fmt::Write;
 
 const COLUMN: usize = 110;
@@ -81,19 +82,3 @@ const STYLE: &str = "text{font:13px ui-monospace,monospace;fill:#1c2733}.title,.
     .lane,.kind{text-anchor:middle}.time{fill:#5b6875}.kind{font-size:11px}.paper{fill:#fff}\
     path{stroke:#0072b2;fill:none}.line{stroke:#c3ccd4}.fault{stroke:#d55e00;stroke-dasharray:5 4}\
     .head{fill:#0072b2}circle{fill:#0072b2}";
-
-/// A text in XML. Characters that XML does not allow become blanks.
-fn escaped(text: &str) -> String {
-    let mut out = String::new();
-    for c in text.chars() {
-        match c {
-            '&' => out.push_str("&amp;"),
-            '<' => out.push_str("&lt;"),
-            '>' => out.push_str("&gt;"),
-            '"' => out.push_str("&quot;"),
-            c if c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}') => out.push(' '),
-            c => out.push(c),
-        }
-    }
-    out
-}

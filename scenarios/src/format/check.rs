@@ -2,7 +2,7 @@
 
 use super::file::Chosen;
 use super::limits::{self, grouped, steps};
-use super::problem::{Draft, Found, clip};
+use super::problem::{Draft, Drafts, clip};
 use super::scenario::{Clients, Count, FaultKinds, Nemesis};
 use super::value::event_suggestion;
 use common::Entry;
@@ -14,12 +14,8 @@ use std::ops::Range;
 
 /// `raft`, or `raft and pbft`; empty when there is none.
 pub(super) fn listed(protocols: &[&dyn Entry]) -> String {
-    let names: Vec<&str> = protocols.iter().map(|entry| entry.name()).collect();
-    match names.split_last() {
-        None => String::new(),
-        Some((only, [])) => only.to_string(),
-        Some((last, others)) => format!("{} and {last}", others.join(", ")),
-    }
+    let names: Vec<String> = protocols.iter().map(|entry| entry.name().to_owned()).collect();
+    results::words::join(&names)
 }
 
 /// The roles that mean the same in every protocol, and the others, each with a protocol that lacks it or uses it
@@ -48,7 +44,7 @@ pub(super) fn nodes(
     count: &Count,
     place: &Range<usize>,
     subjects: &[Chosen],
-    found: &mut Found,
+    found: &mut Drafts,
 ) -> Option<(u32, u32)> {
     let most = grouped(u64::from(*limits::NODES.end()));
     let mut wrong = |message: String, help: &str| {
@@ -117,7 +113,7 @@ pub(super) fn nemesis(
     [kinds, except, every, lasts, at_once, moments]: &[Range<usize>; 6],
     subjects: &[Chosen],
     duration: Option<Span>,
-    found: &mut Found,
+    found: &mut Drafts,
 ) {
     let these: &[FaultKind] = match &nemesis.kinds {
         FaultKinds::These(these) => these,
@@ -177,7 +173,7 @@ pub(super) fn nemesis(
 }
 
 /// Checks the events that a nemesis waits for.
-fn moments(nemesis: &Nemesis, place: &Range<usize>, subjects: &[Chosen], found: &mut Found) {
+fn moments(nemesis: &Nemesis, place: &Range<usize>, subjects: &[Chosen], found: &mut Drafts) {
     for (entry, _) in subjects {
         let events = entry.events();
         let strange = nemesis.moments.iter().find(|moment| !events.contains(moment));
@@ -208,7 +204,7 @@ impl Run<'_> {
         network: &NetworkSettings,
         costs: &Costs,
         places: &BTreeMap<String, Range<usize>>,
-        found: &mut Found,
+        found: &mut Drafts,
     ) {
         let Some((duration, at)) = self.duration else { return };
         let settle = self.settle.as_ref().map_or(Span::ZERO, |(settle, _)| *settle);
@@ -247,7 +243,7 @@ impl Run<'_> {
         round: Span,
         at: &Range<usize>,
         places: &BTreeMap<String, Range<usize>>,
-        found: &mut Found,
+        found: &mut Drafts,
     ) {
         let Clients { count, think, interval, operations, .. } = self.clients;
         let step = interval.unwrap_or(think.from + round);

@@ -1,7 +1,7 @@
 //! `[clients]`: the keys that all loads share, and the options of the load.
 
 use super::limits::{self, grouped};
-use super::problem::{Draft, Found, clip};
+use super::problem::{Draft, Drafts, clip};
 use super::scenario::Clients;
 use super::value::{TOP, Value, nothing, parse, section, suggestion, unknown};
 use common::{Entry, Options};
@@ -64,7 +64,7 @@ const OWN: [&str; 10] = [
 pub(super) fn read(
     written: Option<Value<'_>>,
     protocols: &[&dyn Entry],
-    found: &mut Found,
+    found: &mut Drafts,
 ) -> (Clients, Vec<Option<Options>>) {
     let value = written.unwrap_or_else(nothing);
     let place = value.span();
@@ -108,7 +108,7 @@ pub(super) fn read(
 
 /// The name of the load, if every protocol has it. If the file names no load and the default loads of the protocols
 /// differ, each protocol uses its own, and there is no name.
-fn load(own: &Section, protocols: &[&dyn Entry], found: &mut Found) -> Option<Option<String>> {
+fn load(own: &Section, protocols: &[&dyn Entry], found: &mut Drafts) -> Option<Option<String>> {
     for entry in protocols {
         let known = entry.loads();
         let (message, at, help) = match (&own.load, &own.count) {
@@ -142,7 +142,7 @@ fn load_options(
     rest: DeTable<'_>,
     place: &Range<usize>,
     protocols: &[&dyn Entry],
-    found: &mut Found,
+    found: &mut Drafts,
 ) -> Vec<Option<Options>> {
     let rest = Spanned::new(place.clone(), DeValue::Table(rest));
     let mut loads = Vec::new();
@@ -166,7 +166,7 @@ fn load_options(
 }
 
 impl Section {
-    fn settings(self, count: u32, load: Option<String>, found: &mut Found) -> Clients {
+    fn settings(self, count: u32, load: Option<String>, found: &mut Drafts) -> Clients {
         if let (Some(rate), Some(interval)) = (&self.rate, &self.interval) {
             let wrong =
                 Draft::at(rate.span(), "`rate` and `interval` both set how often clients ask");

@@ -5,7 +5,7 @@ use super::clients;
 use super::encoding;
 use super::expect::{self, Known};
 use super::file::{Chosen, File};
-use super::problem::{Found, Problems};
+use super::problem::{Drafts, Problems};
 use super::scenario::{Scenario, Subject};
 use super::slips;
 use super::swarm::{Choices, Laid, Swarm};
@@ -27,7 +27,7 @@ pub fn read(
 ) -> Result<Scenario, Problems> {
     let catalogue = catalogue.as_ref();
     let text = &*encoding::checked(text, path)?;
-    let mut found = Found::default();
+    let mut found = Drafts::default();
     let scenario = whole(text, catalogue, &mut found);
     if found.is_empty() {
         let each = scenario.iter().flat_map(Scenario::each);
@@ -40,7 +40,7 @@ pub fn read(
 }
 
 /// A scenario with all its variants. An error that several variants share is reported once.
-fn whole(text: &str, catalogue: &Catalogue, found: &mut Found) -> Option<Scenario> {
+fn whole(text: &str, catalogue: &Catalogue, found: &mut Drafts) -> Option<Scenario> {
     let table = parse(text, found)?;
     if !["variants", "sweep"].iter().any(|section| table.contains_key(*section)) {
         return document(text, table, None, &[], catalogue, found);
@@ -68,7 +68,7 @@ fn whole(text: &str, catalogue: &Catalogue, found: &mut Found) -> Option<Scenari
 }
 
 /// The table of a file; nothing if the file is not TOML.
-fn parse<'t>(text: &'t str, found: &mut Found) -> Option<DeTable<'t>> {
+fn parse<'t>(text: &'t str, found: &mut Drafts) -> Option<DeTable<'t>> {
     let (table, errors) = DeTable::parse_recoverable(text);
     slips::report(text, &errors, found);
     errors.is_empty().then(|| table.into_inner())
@@ -79,19 +79,19 @@ fn chosen(
     swarm: &Swarm,
     choices: &[Option<usize>],
     catalogue: &Catalogue,
-    found: &mut Found,
+    found: &mut Drafts,
 ) -> Option<Scenario> {
     let table = parse(&swarm.text, found)?;
     document(&swarm.text, table, swarm.variant, choices, catalogue, found)
 }
 
 /// Checks every value that a seed may draw, one at a time, so that errors are reported before the first run.
-fn each_value(swarm: &Swarm, catalogue: &Catalogue, found: &mut Found) {
+fn each_value(swarm: &Swarm, catalogue: &Catalogue, found: &mut Drafts) {
     for (place, draw) in swarm.draws.iter().enumerate() {
         for value in 0..draw.values.len() {
             let mut choices: Choices = vec![None; swarm.draws.len()];
             choices[place] = Some(value);
-            let mut alone = Found::default();
+            let mut alone = Drafts::default();
             chosen(swarm, &choices, catalogue, &mut alone);
             if !alone.is_empty() {
                 found.take(alone);
@@ -109,7 +109,7 @@ pub fn drawn(
     catalogue: &Catalogue,
 ) -> Option<(Scenario, Choices)> {
     let try_it = |choices: &Choices| {
-        let mut found = Found::default();
+        let mut found = Drafts::default();
         let scenario = chosen(swarm, choices, catalogue, &mut found);
         scenario.filter(|_| found.is_empty())
     };
@@ -133,7 +133,7 @@ fn document<'t>(
     which: Option<usize>,
     choices: &[Option<usize>],
     catalogue: &Catalogue,
-    found: &mut Found,
+    found: &mut Drafts,
 ) -> Option<Scenario> {
     let names: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
     let variants = Variants::take(&mut table, text, &names, found);

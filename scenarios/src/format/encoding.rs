@@ -1,7 +1,7 @@
 //! The bytes of a scenario file as text. Files are UTF-8; UTF-16, which some Windows programs write, is read as well.
 
 use super::limits;
-use super::problem::{Draft, Found, Problems};
+use super::problem::{Draft, Drafts, Problems};
 use std::borrow::Cow;
 
 /// The text of a scenario file without its byte order mark. This is the text that [`read`](super::read) reads; store
@@ -13,7 +13,7 @@ pub fn text_of(bytes: &[u8]) -> Cow<'_, str> {
 /// The text of a file that is neither too long nor empty.
 pub(super) fn checked<'t>(bytes: &'t [u8], path: &str) -> Result<Cow<'t, str>, Problems> {
     let refuse = |draft: Draft, text: &str| {
-        let mut found = Found::default();
+        let mut found = Drafts::default();
         found.say(draft);
         Err(found.finish(path, text).expect("there is one error"))
     };
@@ -50,17 +50,11 @@ pub(super) fn checked<'t>(bytes: &'t [u8], path: &str) -> Result<Cow<'t, str>, P
 
 /// The text, or the place of the first byte that is not text.
 fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, usize> {
-    let pair = |read: fn([u8; 2]) -> u16, bytes: &[u8]| {
-        let units = bytes.chunks_exact(2).map(|two| read([two[0], two[1]]));
-        char::decode_utf16(units).collect::<Result<String, _>>().map(Cow::Owned).map_err(|_| 0)
-    };
+    if let Some(chars) = results::utf16::decode(bytes) {
+        return chars.collect::<Result<_, _>>().map_err(|_| 0);
+    }
     match bytes {
         [0xEF, 0xBB, 0xBF, rest @ ..] => utf8(rest).map_err(|at| at + 3),
-        [0xFF, 0xFE, rest @ ..] => pair(u16::from_le_bytes, rest),
-        [0xFE, 0xFF, rest @ ..] => pair(u16::from_be_bytes, rest),
-        // TOML has no zero byte, so these are UTF-16 without a mark.
-        [letter, 0, ..] if *letter != 0 => pair(u16::from_le_bytes, bytes),
-        [0, letter, ..] if *letter != 0 => pair(u16::from_be_bytes, bytes),
         _ => utf8(bytes),
     }
 }

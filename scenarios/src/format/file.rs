@@ -4,7 +4,7 @@ use super::check;
 use super::fault::FaultLine;
 use super::limits;
 use super::line::{self, Bounds, Unresolved};
-use super::problem::{Draft, Found, clip};
+use super::problem::{Draft, Drafts, clip};
 use super::scenario::{Clients, Count, Nemesis};
 use super::target::Meaning;
 use super::value::{
@@ -53,7 +53,7 @@ impl<'t> File<'t> {
     pub(super) fn split(
         table: DeTable<'t>,
         catalogue: &Catalogue,
-        found: &mut Found,
+        found: &mut Drafts,
     ) -> Option<File<'t>> {
         // A newer format may have other keys, so errors about them would mislead.
         if let Some(format) = table.get("format") {
@@ -101,7 +101,7 @@ impl<'t> File<'t> {
     }
 
     /// A section that its type describes completely.
-    pub(super) fn plain<T>(&mut self, name: &str, found: &mut Found) -> T
+    pub(super) fn plain<T>(&mut self, name: &str, found: &mut Drafts) -> T
     where
         T: Default + for<'a> serde::Deserialize<'a>,
     {
@@ -110,7 +110,7 @@ impl<'t> File<'t> {
         section.unwrap_or_default()
     }
 
-    pub(super) fn span(&mut self, key: &str, found: &mut Found) -> Option<(Span, Range<usize>)> {
+    pub(super) fn span(&mut self, key: &str, found: &mut Drafts) -> Option<(Span, Range<usize>)> {
         let (_, written) = self.take(key)?;
         let place = written.span();
         let span: Span = value(written, found)?;
@@ -121,7 +121,7 @@ impl<'t> File<'t> {
         Some((span, place))
     }
 
-    pub(super) fn duration(&mut self, found: &mut Found) -> Option<(Span, Range<usize>)> {
+    pub(super) fn duration(&mut self, found: &mut Drafts) -> Option<(Span, Range<usize>)> {
         let duration = self.span("duration", found);
         if duration.is_none() && !self.places.contains_key("duration") {
             let wrong = Draft::whole("`duration` is missing: how long faults may occur");
@@ -131,7 +131,7 @@ impl<'t> File<'t> {
     }
 
     /// The title. Reports start with it, so an empty one gets a text.
-    pub(super) fn title(&mut self, found: &mut Found) -> Option<String> {
+    pub(super) fn title(&mut self, found: &mut Drafts) -> Option<String> {
         let Some((_, title)) = self.take("title") else {
             let help = "add what the scenario shows: title = \"A cut-off leader commits nothing\"";
             found.say(Draft::whole("`title` is missing").help(help));
@@ -142,7 +142,7 @@ impl<'t> File<'t> {
     }
 
     /// The only seed to run, if the file names one.
-    pub(super) fn seed(&mut self, found: &mut Found) -> Option<u64> {
+    pub(super) fn seed(&mut self, found: &mut Drafts) -> Option<u64> {
         let (_, written) = self.take("seed")?;
         if let Some(seeds) = self.places.get("seeds") {
             let wrong = Draft::at(written.span(), "a file has either `seed` or `seeds`");
@@ -152,7 +152,7 @@ impl<'t> File<'t> {
         value(written, found)
     }
 
-    pub(super) fn seeds(&mut self, found: &mut Found) -> u64 {
+    pub(super) fn seeds(&mut self, found: &mut Drafts) -> u64 {
         let default = if self.places.contains_key("seed") { 1 } else { SEEDS };
         let Some((_, written)) = self.take("seeds") else { return default };
         let place = written.span();
@@ -169,7 +169,7 @@ impl<'t> File<'t> {
     pub(super) fn protocols(
         &mut self,
         catalogue: &Catalogue,
-        found: &mut Found,
+        found: &mut Drafts,
     ) -> (Vec<&'static dyn Entry>, Vec<Range<usize>>) {
         let names: Vec<Spanned<String>> = match (self.take("protocol"), self.take("protocols")) {
             (Some((one, _)), Some((many, _))) => {
@@ -224,7 +224,7 @@ impl<'t> File<'t> {
         &mut self,
         protocols: &[&'static dyn Entry],
         places: &[Range<usize>],
-        found: &mut Found,
+        found: &mut Drafts,
     ) -> Vec<Chosen> {
         let mut written = BTreeMap::new();
         for (name, at, value) in std::mem::take(&mut self.sections) {
@@ -248,7 +248,7 @@ impl<'t> File<'t> {
     }
 
     /// The number of nodes.
-    pub(super) fn nodes(&mut self, subjects: &[Chosen], found: &mut Found) -> Option<Nodes> {
+    pub(super) fn nodes(&mut self, subjects: &[Chosen], found: &mut Drafts) -> Option<Nodes> {
         let Some((_, written)) = self.take("nodes") else {
             let help = "add nodes = 5, or nodes = { tolerate = 1 } to survive one faulty node";
             found.say(Draft::whole("`nodes` is missing").help(help));
@@ -260,7 +260,7 @@ impl<'t> File<'t> {
         Some(Nodes { count, least, most, place })
     }
 
-    pub(super) fn network(&mut self, found: &mut Found) -> NetworkSettings {
+    pub(super) fn network(&mut self, found: &mut Drafts) -> NetworkSettings {
         let Some((key, value)) = self.take("network") else { return NetworkSettings::default() };
         let place = |name| {
             let table = value.get_ref().as_table()?;
@@ -299,7 +299,7 @@ impl<'t> File<'t> {
         nodes: Option<&Nodes>,
         clients: &Clients,
         duration: Option<(Span, Range<usize>)>,
-        found: &mut Found,
+        found: &mut Drafts,
     ) -> Vec<FaultLine> {
         let Some((key, written)) = self.take("faults") else { return Vec::new() };
         let place = written.span();
@@ -355,7 +355,7 @@ impl<'t> File<'t> {
         &mut self,
         subjects: &[Chosen],
         duration: Option<(Span, Range<usize>)>,
-        found: &mut Found,
+        found: &mut Drafts,
     ) -> Option<Nemesis> {
         let (key, value) = self.take("nemesis")?;
         let place = |name: &str| {

@@ -2,7 +2,7 @@
 
 use super::fault::{FaultLine, LineLasts, Repeat, Wait, What};
 use super::limits;
-use super::problem::{Draft, Found, clip};
+use super::problem::{Draft, Drafts, clip};
 use super::target::{Meaning, Nodes};
 use super::value::{Value, event_suggestion, parse, section, unknown};
 use super::verb::{Verb, verbs};
@@ -102,7 +102,7 @@ pub(super) struct Bounds<'a> {
 }
 
 /// Reads one table of `[[faults]]`.
-pub(super) fn read<'t>(id: u32, value: Value<'t>, found: &mut Found) -> Option<Unresolved<'t>> {
+pub(super) fn read<'t>(id: u32, value: Value<'t>, found: &mut Drafts) -> Option<Unresolved<'t>> {
     let place = value.span();
     let DeValue::Table(table) = value.into_inner() else {
         let wrong = Draft::at(place, "a fault is a table");
@@ -174,7 +174,7 @@ impl Unresolved<'_> {
         self,
         meaning: &mut Meaning<'_>,
         bounds: &mut Bounds<'_>,
-        found: &mut Found,
+        found: &mut Drafts,
     ) -> Option<FaultLine> {
         let before = found.len();
         let verb = self.verb.as_ref().map(Verb::name);
@@ -198,7 +198,7 @@ impl Unresolved<'_> {
 }
 
 /// Gives a name to the nodes that a fault affects. Repetitions of one fault may give the same name.
-fn name(name: &Spanned<String>, id: u32, meaning: &mut Meaning<'_>, found: &mut Found) {
+fn name(name: &Spanned<String>, id: u32, meaning: &mut Meaning<'_>, found: &mut Drafts) {
     let (word, place) = (name.get_ref(), name.span());
     if let Some(why) = meaning.reserved(word) {
         let wrong = Draft::at(place, format!("`{}` cannot be used as a name", clip(word, 60)));
@@ -220,7 +220,7 @@ impl When {
         (verb, what): (&str, Option<What>),
         meaning: &Meaning<'_>,
         bounds: &mut Bounds<'_>,
-        found: &mut Found,
+        found: &mut Drafts,
     ) -> Option<FaultLine> {
         if self.at.is_none() && self.on.is_none() {
             let wrong =
@@ -253,7 +253,7 @@ impl When {
         place_in_file: u32,
         place: Range<usize>,
         bounds: &mut Bounds<'_>,
-        found: &mut Found,
+        found: &mut Drafts,
     ) -> (u32, u32) {
         for (key, number) in [("id", &self.id), ("nth", &self.nth)] {
             if let Some(number) = number
@@ -286,7 +286,7 @@ impl When {
         (id, nth)
     }
 
-    fn lasts(&self, verb: &str, found: &mut Found) -> LineLasts {
+    fn lasts(&self, verb: &str, found: &mut Drafts) -> LineLasts {
         let Some(lasts) = &self.lasts else {
             let is_lie = FaultKind::named(verb).is_some_and(FaultKind::is_lie);
             return if is_lie { LineLasts::Forever } else { LineLasts::UntilHealed };
@@ -310,7 +310,7 @@ impl When {
         }
     }
 
-    fn repeat(&self, at: SpanRange, bounds: &mut Bounds<'_>, found: &mut Found) -> Option<Repeat> {
+    fn repeat(&self, at: SpanRange, bounds: &mut Bounds<'_>, found: &mut Drafts) -> Option<Repeat> {
         let Some(every) = &self.every else {
             bounds.strikes += 1;
             if let Some(until) = &self.until {
@@ -362,7 +362,7 @@ impl Moment {
         self,
         meaning: &Meaning<'_>,
         bounds: &Bounds<'_>,
-        found: &mut Found,
+        found: &mut Drafts,
     ) -> Option<Wait> {
         let (event, place) = (self.event.get_ref(), self.event.span());
         let missing = bounds.events.iter().find(|(_, events)| !events.contains(event));

@@ -1,6 +1,6 @@
 //! The nodes that a fault affects: `"n1 leader"`, `"leader a-follower | rest"`, `"leader > rest"`.
 
-use super::problem::{Draft, Found, clip};
+use super::problem::{Draft, Drafts, clip};
 use super::value::{plain, suggestion};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
@@ -67,7 +67,7 @@ pub(super) struct Meaning<'t> {
 
 impl Meaning<'_> {
     /// A list of nodes.
-    pub(super) fn nodes(&self, nodes: &Nodes, found: &mut Found) -> Option<Targets> {
+    pub(super) fn nodes(&self, nodes: &Nodes, found: &mut Drafts) -> Option<Targets> {
         let place = Place::of(nodes, self.text);
         let text = nodes.0.get_ref().text.as_str();
         if let Some(sign) = text.find(['|', '>']) {
@@ -82,7 +82,7 @@ impl Meaning<'_> {
     }
 
     /// Two or more sides.
-    pub(super) fn sides(&self, nodes: &Nodes, found: &mut Found) -> Option<Sides> {
+    pub(super) fn sides(&self, nodes: &Nodes, found: &mut Drafts) -> Option<Sides> {
         let place = Place::of(nodes, self.text);
         let Words { text, items } = nodes.0.get_ref();
         let one_way = text.contains('>');
@@ -131,7 +131,7 @@ impl Meaning<'_> {
     }
 
     /// Links: all, those of some nodes, or those between sides.
-    pub(super) fn links(&self, nodes: &Nodes, found: &mut Found) -> Option<Links> {
+    pub(super) fn links(&self, nodes: &Nodes, found: &mut Drafts) -> Option<Links> {
         let text = nodes.0.get_ref().text.as_str();
         if plain(text) == "all" {
             return Some(Links::All);
@@ -146,7 +146,7 @@ impl Meaning<'_> {
     pub(super) fn kinds(
         &self,
         kinds: Vec<Spanned<String>>,
-        found: &mut Found,
+        found: &mut Drafts,
     ) -> Option<Vec<String>> {
         for kind in &kinds {
             known("message kind", kind, &self.kinds, found)?;
@@ -161,7 +161,7 @@ impl Meaning<'_> {
         start: usize,
         place: &Place<'_>,
         has_other: bool,
-        found: &mut Found,
+        found: &mut Drafts,
     ) -> Option<Targets> {
         let mut targets = Some(Vec::new());
         let mut at = start;
@@ -382,7 +382,7 @@ pub(super) fn known(
     what: &str,
     word: &Spanned<String>,
     words: &[String],
-    found: &mut Found,
+    found: &mut Drafts,
 ) -> Option<()> {
     if words.contains(word.get_ref()) {
         return Some(());

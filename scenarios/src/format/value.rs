@@ -1,6 +1,8 @@
 //! Reads one value or one section, and turns the parser's errors into messages for people.
 
-use super::problem::{Draft, Found, clip};
+use super::problem::{Draft, Drafts, clip};
+pub(super) use crate::near::plain;
+use crate::near::{corrections, question};
 use serde::Deserialize;
 use std::ops::Range;
 use toml::Spanned;
@@ -42,7 +44,7 @@ pub(super) fn parse<'t, T: Deserialize<'t>>(value: Value<'t>) -> Result<T, Error
 }
 
 /// Reads a value, or reports what is wrong with it.
-pub(super) fn read<'t, T: Deserialize<'t>>(value: Value<'t>, found: &mut Found) -> Option<T> {
+pub(super) fn read<'t, T: Deserialize<'t>>(value: Value<'t>, found: &mut Drafts) -> Option<T> {
     let place = value.span();
     parse(value).map_err(|error| found.say(explain(&error, place, &[]))).ok()
 }
@@ -55,7 +57,7 @@ pub(super) fn section<'t, T>(
     value: Value<'t>,
     beside: &[&str],
     read: impl Fn(Value<'t>) -> Result<T, Error>,
-    found: &mut Found,
+    found: &mut Drafts,
 ) -> Option<T> {
     let place = value.span();
     let Some(table) = value.get_ref().as_table() else {
@@ -179,14 +181,12 @@ pub(super) fn unknown<'a>(
 /// The known names that are like this one, or all of them.
 pub(super) fn suggestion(bad: &str, known: &[&str]) -> String {
     let bad = plain(bad);
-    let like = synonym(&bad, known).or_else(|| nearest(&bad, known));
+    let like = synonym(&bad, known).or_else(|| corrections(&bad, known).first().copied());
     let like = like.map_or_else(|| sharing(&bad, known), |name| vec![name]);
-    let quoted: Vec<String> = like.iter().map(|name| format!("`{name}`")).collect();
-    match quoted.split_last() {
+    match question(&like) {
+        Some(question) => question,
         None if known.is_empty() => "there is nothing to choose from here".into(),
         None => format!("choose from {}", known.join(", ")),
-        Some((only, [])) => format!("did you mean {only}?"),
-        Some((last, others)) => format!("did you mean {} or {last}?", others.join(", ")),
     }
 }
 
@@ -197,23 +197,6 @@ pub(super) fn event_suggestion(bad: &str, known: &[String]) -> String {
     let known: Vec<&str> = known.iter().map(String::as_str).collect();
     let same: Vec<&str> = known.iter().copied().filter(|event| of(event) == verb).collect();
     suggestion(bad, if verb.is_some() && !same.is_empty() { &same } else { &known })
-}
-
-/// A name as this project writes names: `Two_Phase Commit` is `two-phase-commit`.
-pub(super) fn plain(name: &str) -> String {
-    name.trim().to_ascii_lowercase().replace(['_', ' '], "-")
-}
-
-/// The known name of which this one is a misspelling, if any.
-fn nearest<'a>(bad: &str, known: &[&'a str]) -> Option<&'a str> {
-    let slips = |name: &str| 1 + name.len() / 4;
-    known
-        .iter()
-        .filter(|name| bad.len().abs_diff(name.len()) <= slips(name))
-        .map(|name| (strsim::damerau_levenshtein(bad, &plain(name)), *name))
-        .filter(|(distance, name)| *distance <= slips(name))
-        .min()
-        .map(|(_, name)| name)
 }
 
 /// Words that other tools and books use, and the names here.

@@ -3,7 +3,7 @@
 
 use super::fault::{Leap, What};
 use super::limits;
-use super::problem::{Draft, Found};
+use super::problem::{Draft, Drafts};
 use super::target::{Meaning, Nodes, known};
 use super::value::{Value, explain, parse, unknown};
 use serde::Deserialize;
@@ -44,7 +44,7 @@ impl<'t> Verb<'t> {
     }
 
     /// The fault, with the names of nodes and messages looked up.
-    pub(super) fn resolve(self, meaning: &Meaning<'_>, found: &mut Found) -> Option<What> {
+    pub(super) fn resolve(self, meaning: &Meaning<'_>, found: &mut Drafts) -> Option<What> {
         let kind = self.kind;
         let place = self.value.span();
         let mut fault = kind.fault();
@@ -84,7 +84,7 @@ impl<'t> Verb<'t> {
     }
 
     /// The arguments as a table. Text or a list of names stands for the first one.
-    fn table(self, arguments: &[Argument<'_>], found: &mut Found) -> Option<DeTable<'t>> {
+    fn table(self, arguments: &[Argument<'_>], found: &mut Drafts) -> Option<DeTable<'t>> {
         let Verb { kind, key, value } = self;
         let place = value.span();
         let first = arguments[0].key;
@@ -122,7 +122,7 @@ fn example(kind: FaultKind) -> String {
 struct Reader<'a, 'f> {
     kind: FaultKind,
     meaning: &'a Meaning<'a>,
-    found: &'f mut Found,
+    found: &'f mut Drafts,
     /// How far a clock jumps. Each repetition of the fault draws it from this range.
     leap: Option<Leap>,
 }

@@ -1,7 +1,7 @@
 //! Values of options that have a form of their own: seeds, shards and exports.
 
-use crate::cli::near;
 use reports::export::FORMS;
+use scenarios::near;
 use std::ops::Range;
 use std::path::PathBuf;
 use std::str::FromStr;

@@ -2,10 +2,11 @@
 
 use super::{App, Exit};
 use crate::cli::args::{Explain, Kind, List};
-use crate::cli::{near, program, sources, terminal};
+use crate::cli::{program, sources, terminal};
 use protocols::Entry;
 use scenarios::format::{read, write};
 use scenarios::library::LIBRARY;
+use scenarios::near;
 use serde_json::Value;
 use sim_core::fault::FaultKind;
 use sim_core::measure::{MEASURES, Measure};
@@ -164,8 +165,8 @@ fn protocol(entry: &dyn Entry) -> String {
     // Text is wrapped between its words, and continues below the start of the last column.
     let width = terminal::width();
     let wrap = |line: &str| {
-        let indent = line.rfind("  ").map_or(2, |at| line[..at + 2].chars().count());
-        terminal::wrap(line, width, indent.min(width / 2))
+        let indent = line.rfind("  ").map_or(2, |at| reports::words::width(&line[..at + 2]));
+        reports::words::fill(line, width, indent.min(width / 2))
     };
     text.lines().map(wrap).collect::<Vec<_>>().join("\n")
 }
@@ -211,7 +212,7 @@ fn option(app: &App, what: &str) -> Option<String> {
                     values.iter().map(|one| format!("\"{}\"", one.0)).collect();
                 let _ = writeln!(text, "  values    {}", names.join(", "));
             }
-            let wrap = |line: &str| terminal::wrap(line, terminal::width(), 2);
+            let wrap = |line: &str| reports::words::fill(line, terminal::width(), 2);
             found.push(text.trim_end().lines().map(wrap).collect::<Vec<_>>().join("\n"));
         }
     }
@@ -230,7 +231,7 @@ fn key(app: &App, what: &str) -> Option<String> {
         let own = value["properties"].get(what).filter(|_| app.catalogue.get(section).is_none());
         found.extend(own.map(|own| format!("{what}: a key in [{section}]. {}", about(own))));
     }
-    let wrap = |line: &String| terminal::wrap(line, terminal::width(), 2);
+    let wrap = |line: &String| reports::words::fill(line, terminal::width(), 2);
     (!found.is_empty()).then(|| found.iter().map(wrap).collect::<Vec<_>>().join("\n"))
 }
 

@@ -247,7 +247,7 @@ fn table(rows: &[Value]) -> String {
     let line = |row: &Value| {
         let line = format!("{:width$}  {}", name(row), about(row)).trim_end().to_owned();
         match std::io::stdout().is_terminal() {
-            true => terminal::wrap(&line, terminal::width(), width + 2),
+            true => reports::words::fill(&line, terminal::width(), width + 2),
             false => line,
         }
     };

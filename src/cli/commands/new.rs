@@ -3,8 +3,9 @@
 use super::{App, Exit};
 use crate::cli::args::New;
 use crate::cli::files::{is_standard, write_whole};
-use crate::cli::{names, near, program};
+use crate::cli::{names, program};
 use protocols::Entry;
+use scenarios::near;
 use std::path::{Path, PathBuf};
 
 /// Writes a scenario to a new file, or prints it.

@@ -3,13 +3,14 @@
 use super::{App, Exit, about_property};
 use crate::cli::args::Replay;
 use crate::cli::files::{self, write_whole};
+use crate::cli::program;
 use crate::cli::report::{self, One, Wanted};
 use crate::cli::sources::{self, Source};
-use crate::cli::{near, program};
 use protocols::RunOutput;
 use reports::{json, steps, story};
 use scenarios::failure::{Failure, LARGEST, Replayed};
 use scenarios::format::Scenario;
+use scenarios::near;
 use scenarios::run::{Case, Runner};
 use scenarios::tally;
 use sim_core::outcome::{Outcome, Verdict};

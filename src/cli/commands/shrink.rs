@@ -4,8 +4,8 @@ use super::replay::{Kept, departs, kept};
 use super::{App, Exit, about_property};
 use crate::cli::args::Shrink;
 use crate::cli::files::write_whole;
+use crate::cli::program;
 use crate::cli::progress::Counter;
-use crate::cli::{program, terminal};
 use protocols::RunOutput;
 use reports::story;
 use scenarios::failure::Failure;
@@ -124,8 +124,7 @@ fn comment(failure: &Failure, why: &str, notes: &[String], own: u64) -> Vec<Stri
 }
 
 fn wrap(text: &str) -> Vec<String> {
-    let lines = text.lines().map(|line| terminal::wrap(line, WIDTH, 0));
-    lines.flat_map(|line| line.lines().map(str::to_owned).collect::<Vec<_>>()).collect()
+    reports::words::fill(text, WIDTH, 0).lines().map(str::to_owned).collect()
 }
 
 /// How much smaller the scenario is, in a line or two.

@@ -3,37 +3,38 @@
 /// The maximum number of suggestions.
 const MOST: usize = 3;
 
-/// The length from which a name is no longer compared: no name is that long.
-const LONG: usize = 100;
-
-/// Whether two names differ only in the case of their letters, or in `_` instead of `-`.
+/// Whether two names differ only in the case of their letters, or in `_` or a space instead of `-`.
 pub fn is_same(one: &str, other: &str) -> bool {
     one.len() == other.len() && plain(one) == plain(other)
 }
 
-fn plain(name: &str) -> String {
-    name.trim().to_ascii_lowercase().replace('_', "-")
+/// A name as this project writes names: `Two_Phase Commit` is `two-phase-commit`.
+pub(crate) fn plain(name: &str) -> String {
+    name.trim().to_ascii_lowercase().replace(['_', ' '], "-")
 }
 
-/// The names that are nearest to a misspelt one, the best first. If none is near, those that contain it.
-pub fn nearest<'a>(bad: &str, known: impl IntoIterator<Item = &'a str>) -> Vec<&'a str> {
-    if bad.len() > LONG {
-        return Vec::new();
-    }
-    let bad = plain(bad);
-    let known: Vec<&str> = known.into_iter().collect();
+/// The known names of which this plain one may be a misspelling, the best first.
+pub(crate) fn corrections<'a>(bad: &str, known: &[&'a str]) -> Vec<&'a str> {
+    let slips = |name: &str| 1 + name.len() / 4;
     let mut near: Vec<(usize, &str)> = known
         .iter()
-        .map(|name| (strsim::damerau_levenshtein(&bad, &plain(name)), *name))
-        .filter(|(distance, name)| *distance <= 1 + name.len().min(bad.len()) / 4)
+        .filter(|name| bad.len().abs_diff(name.len()) <= slips(name))
+        .map(|name| (strsim::damerau_levenshtein(bad, &plain(name)), *name))
+        .filter(|(distance, name)| *distance <= slips(name))
         .collect();
     near.sort_unstable();
     near.dedup();
     let best = near.first().map_or(0, |(distance, _)| *distance);
-    let mut names: Vec<&str> =
-        near.into_iter().filter(|(distance, _)| *distance <= best + 1).map(|(_, n)| n).collect();
+    near.into_iter().filter(|(distance, _)| *distance <= best + 1).map(|(_, name)| name).collect()
+}
+
+/// The names that are nearest to a misspelt one, the best first. If none is near, those that contain it.
+fn nearest<'a>(bad: &str, known: impl IntoIterator<Item = &'a str>) -> Vec<&'a str> {
+    let bad = plain(bad);
+    let known: Vec<&str> = known.into_iter().collect();
+    let mut names = corrections(&bad, &known);
     if names.is_empty() && bad.len() >= 3 {
-        names = known.into_iter().filter(|name| name.contains(&bad)).collect();
+        names = known.into_iter().filter(|name| plain(name).contains(&bad)).collect();
         names.sort_unstable_by_key(|name| (name.len(), *name));
         names.dedup();
     }
@@ -43,13 +44,13 @@ pub fn nearest<'a>(bad: &str, known: impl IntoIterator<Item = &'a str>) -> Vec<&
 
 /// The question `did you mean …?` with the nearest names; none if no name is near.
 pub fn did_you_mean<'a>(bad: &str, known: impl IntoIterator<Item = &'a str>) -> Option<String> {
-    let names: Vec<String> =
-        nearest(bad, known).into_iter().map(|name| format!("`{name}`")).collect();
-    let (last, others) = names.split_last()?;
-    Some(match others {
-        [] => format!("did you mean {last}?"),
-        others => format!("did you mean {} or {last}?", others.join(", ")),
-    })
+    question(&nearest(bad, known))
+}
+
+/// The same question with these names.
+pub(crate) fn question(names: &[&str]) -> Option<String> {
+    let names: Vec<String> = names.iter().map(|name| format!("`{name}`")).collect();
+    (!names.is_empty()).then(|| format!("did you mean {}?", results::words::either(&names)))
 }
 
 #[cfg(test)]
