@@ -196,7 +196,9 @@ mod tests {
 
         #[test]
         fn a_small_set_is_serialized_as_one_number() {
-            assert_eq!(serde_json::to_string(&Bugs::of(&[Bug::A, Bug::C])).unwrap(), "5");
+            let set = Bugs::of(&[Bug::A, Bug::C]);
+            assert!(set.on(Bug::C) && !set.on(Bug::B));
+            assert_eq!(serde_json::to_string(&set).unwrap(), "5");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Imports every public path of the released versions, including hidden items and the variants of enums. The test is
 //! that this compiles. The lists come from the JSON output of rustdoc; never remove a name from them.
 
-#![allow(deprecated, unused_imports)]
+#![allow(deprecated, unused_imports, clippy::unsafe_removed_from_name)]
 
 macro_rules! exists {
     ($($parent:ident)::+ : $($name:ident)+) => {
