@@ -18,6 +18,10 @@ pub use sim_core::drive::replay::hash_of;
 #[doc(inline)]
 pub use sim_core::history::{History, Operation};
 #[doc(inline)]
+pub use sim_core::measure::{Better, Headline, OwnMeasure};
+#[doc(inline)]
+pub use sim_core::own_measure;
+#[doc(inline)]
 pub use sim_core::{
     Cause, Effect, Fact, Invariant, Machine, NodeSet, Nodes, Safety, Step, Violation,
 };

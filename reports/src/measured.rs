@@ -4,11 +4,11 @@ use crate::colour::{DIM, NAME};
 use crate::layout::Layout;
 use crate::words::{self, brief, count, cut, join, pad, width, wrap};
 use results::Span;
-use results::measure::MEASURES;
+use results::measure::Measure;
 use results::summary::{MeasureSummary, Summary};
 
 /// The measures that every report shows, and what they mean in a few words.
-const SHOWN: [(&str, &str); 10] = [
+const SHOWN: [(&str, &str); 7] = [
     ("failover", "from a lost leader to the next commit"),
     ("election-time", "from a lost leader to the next leader"),
     ("latency", "from a request to its answer"),
@@ -16,9 +16,6 @@ const SHOWN: [(&str, &str); 10] = [
     ("recovery", "from the end of all faults to an answer"),
     ("in-doubt", "from a yes vote to the known outcome"),
     ("lock-wait", "waiting for locks of other transactions"),
-    ("takeover-time", "from a stopped holder to the next one"),
-    ("full-detection", "from a crash until all nodes know"),
-    ("spread-time", "from an update to its last arrival"),
 ];
 
 /// The width of a number.
@@ -32,13 +29,15 @@ const NARROW: usize = 44;
 /// How long things took, and the cost of an operation; with `verbose`, every measure. Empty when nothing was measured.
 pub(crate) fn table(summary: &Summary, verbose: bool, layout: Layout) -> String {
     let mut lines = Vec::new();
-    let place = |name: &str| SHOWN.iter().position(|(shown, _)| *shown == name);
+    let own = summary.own_measures.iter().filter_map(|one| Some((one.measure.name, one.label?)));
+    let labels: Vec<_> = own.chain(SHOWN).collect();
+    let place = |name: &str| labels.iter().position(|(shown, _)| *shown == name);
     let is_shown = |measure: &&MeasureSummary| {
-        let is_wanted = verbose && is_distribution(measure);
+        let is_wanted = verbose && is_distribution(measure, summary);
         measure.samples > 0 && (is_wanted || place(&measure.name).is_some())
     };
     let mut shown: Vec<&MeasureSummary> = summary.measures.iter().filter(is_shown).collect();
-    shown.sort_by_key(|measure| place(&measure.name).unwrap_or(SHOWN.len()));
+    shown.sort_by_key(|measure| place(&measure.name).unwrap_or(labels.len()));
     let numbers = 4 * NUMBER;
     let room = layout.width - numbers;
     if !shown.is_empty() {
@@ -51,7 +50,7 @@ pub(crate) fn table(summary: &Summary, verbose: bool, layout: Layout) -> String 
         let MeasureSummary { name, unit, p50, p90, p99, max, .. } = measure;
         let values =
             [p50, p90, p99, max].map(|value| format!("{:>NUMBER$}", quantity(unit, *value)));
-        let about = place(name).map_or("", |place| SHOWN[place].1);
+        let about = place(name).map_or("", |place| labels[place].1);
         lines.extend(labelled(name, about, layout, &values.concat()));
     }
     let per_operation = per_operation(summary);
@@ -81,9 +80,8 @@ fn labelled(name: &str, about: &str, layout: Layout, numbers: &str) -> Vec<Strin
 }
 
 /// Whether a run yields many samples of it. This is assumed of measures that are not in the catalogue.
-fn is_distribution(measure: &MeasureSummary) -> bool {
-    let known = MEASURES.iter().find(|known| known.name == measure.name);
-    known.is_none_or(|known| known.distribution)
+fn is_distribution(measure: &MeasureSummary, summary: &Summary) -> bool {
+    Measure::find(&measure.name, &summary.own_measures).is_none_or(|known| known.distribution)
 }
 
 /// Messages, syncs and bytes for each operation that succeeded.
@@ -113,7 +111,8 @@ fn per_operation(summary: &Summary) -> String {
 
 /// What has one number in each run: the smallest, the median and the largest of all runs.
 fn numbers_of_runs(summary: &Summary, layout: Layout) -> Vec<String> {
-    let is_number = |measure: &&MeasureSummary| !is_distribution(measure) && measure.samples > 0;
+    let is_number =
+        |measure: &&MeasureSummary| !is_distribution(measure, summary) && measure.samples > 0;
     let room = layout.width - 3 * NUMBER;
     let mut lines: Vec<String> = Vec::new();
     for measure in summary.measures.iter().filter(is_number) {

@@ -8,7 +8,7 @@ use crate::measured::quantity;
 use crate::words::{cell, count, join};
 use results::compared::Compared;
 use results::json::measures as output;
-use results::measure::{MEASURES, Unit};
+use results::measure::{Unit, with_own};
 use results::measured::{Measured, MeasuredRuns};
 use results::summary::MeasureSummary;
 use std::fmt::Write as _;
@@ -40,10 +40,14 @@ pub fn compared_csv(compared: &Compared) -> String {
     let _ = table.write_record(["contender"].iter().chain(&COLUMNS));
     for one in &compared.contenders {
         let whose = [text(&one.name), text(&one.summary.scenario), text(&one.summary.protocol)];
+        let own = &one.summary.own_measures;
+        let all = with_own(own);
         for (seed, numbers) in &one.measured {
-            let mut numbers: Vec<Measured> =
-                numbers.iter().filter_map(|(name, value)| Measured::named(name, *value)).collect();
-            let place = |measure| MEASURES.iter().position(|known| known == measure);
+            let mut numbers: Vec<Measured> = numbers
+                .iter()
+                .filter_map(|(name, value)| Measured::find(name, *value, own))
+                .collect();
+            let place = |measure| all.iter().position(|known| *known == measure);
             numbers.sort_by_key(|number| place(number.measure));
             for number in &numbers {
                 let _ = table.write_record(whose.iter().chain(&row(*seed, number)));

@@ -1,6 +1,6 @@
 //! The result of a comparison: several protocols or variants with the same seeds, as plain data for reports.
 
-use crate::measure::Unit;
+use crate::measure::{OwnMeasure, Unit};
 use crate::summary::{Expectation, Summary};
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
@@ -24,6 +24,17 @@ pub struct Compared {
     pub growth: Vec<Growth>,
     /// The expectations about differences between contenders.
     pub expected: Vec<Expectation>,
+}
+
+/// The measures that the protocols of these contenders declare, each once.
+pub fn own_measures(contenders: &[Contender]) -> Vec<OwnMeasure> {
+    let mut all: Vec<OwnMeasure> = Vec::new();
+    for one in contenders.iter().flat_map(|contender| &contender.summary.own_measures) {
+        if all.iter().all(|known| known.measure.name != one.measure.name) {
+            all.push(one.clone());
+        }
+    }
+    all
 }
 
 /// One protocol or variant in a comparison.

@@ -48,33 +48,40 @@ macro_rules! measures {
 }
 
 mod common;
-mod detection;
-mod recipes;
-mod replicas;
-mod spread;
+mod own;
+mod released;
 
-const FAMILIES: [&[Measure]; 5] =
-    [common::LIST, recipes::LIST, detection::LIST, spread::LIST, replicas::LIST];
+pub use own::{Better, Headline, OwnMeasure};
 
-/// The number of measures in the first `families` families.
-const fn count(families: usize) -> usize {
-    if families == 0 { 0 } else { count(families - 1) + FAMILIES[families - 1].len() }
-}
-
-/// All measures.
+/// The measures that all protocols share, and those of the protocols of version 0.3. See also [`with_own`].
 pub const MEASURES: &[Measure] = &{
-    let mut all = [common::LIST[0]; count(FAMILIES.len())];
-    let mut family = 0;
-    while family < FAMILIES.len() {
-        let place = all.split_at_mut(count(family + 1)).0.split_at_mut(count(family)).1;
-        place.copy_from_slice(FAMILIES[family]);
-        family += 1;
-    }
+    let mut all = [common::LIST[0]; common::LIST.len() + released::LIST.len()];
+    let (first, rest) = all.split_at_mut(common::LIST.len());
+    first.copy_from_slice(common::LIST);
+    rest.copy_from_slice(released::LIST);
     all
 };
 
+/// [`MEASURES`] and these declared ones, in the order of reports. A declared one replaces one with the same name.
+pub fn with_own(own: &[OwnMeasure]) -> Vec<&'static Measure> {
+    let mut all: Vec<&Measure> = MEASURES.iter().collect();
+    for OwnMeasure { measure, .. } in own {
+        match all.iter_mut().find(|known| known.name == measure.name) {
+            Some(known) => *known = measure,
+            None => all.push(measure),
+        }
+    }
+    all
+}
+
 impl Measure {
-    /// The measure with this name.
+    /// The measure with this name: one of these declared ones, or one of [`MEASURES`].
+    pub fn find(name: &str, own: &[OwnMeasure]) -> Option<&'static Measure> {
+        let declared = own.iter().map(|one| one.measure).rfind(|measure| measure.name == name);
+        declared.or_else(|| Measure::named(name))
+    }
+
+    /// The measure of [`MEASURES`] with this name.
     pub fn named(name: &str) -> Option<&'static Measure> {
         MEASURES.iter().find(|measure| measure.name == name)
     }

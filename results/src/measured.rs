@@ -1,6 +1,6 @@
 //! The measures of single runs, as plain data for tables.
 
-use crate::measure::{Measure, Unit};
+use crate::measure::{Measure, OwnMeasure, Unit};
 use crate::summary::Summary;
 use std::collections::BTreeMap;
 
@@ -34,10 +34,15 @@ impl Measured {
     /// The number with this name, in the form of [`name`](Measured::name). None if the measure or the statistic
     /// does not exist.
     pub fn named(name: &str, value: u64) -> Option<Measured> {
+        Measured::find(name, value, &[])
+    }
+
+    /// The same for a protocol that declares these measures.
+    pub fn find(name: &str, value: u64, own: &[OwnMeasure]) -> Option<Measured> {
         let (name, statistic) = name.split_once('.').unwrap_or((name, ""));
         let mut known = ["", COUNT].into_iter().chain(STATISTICS.map(|(known, _)| known));
         let statistic = known.find(|known| *known == statistic)?;
-        Some(Measured { measure: Measure::named(name)?, statistic, value })
+        Some(Measured { measure: Measure::find(name, own)?, statistic, value })
     }
 
     /// The measure and its statistic, as in scenarios and comparisons: `latency.p50`.

@@ -1,6 +1,7 @@
 //! The result of one run, as plain data without the types of a protocol.
 
 use crate::fault::{FaultId, FaultKind, Fired};
+use crate::measure::OwnMeasure;
 use crate::reached::Reached;
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
@@ -125,6 +126,9 @@ pub struct Outcome {
     /// What theory predicts for runs with these options. Comparisons show it beside what was measured.
     #[serde(skip)]
     pub predictions: Vec<Prediction>,
+    /// The measures that the protocol declares.
+    #[serde(skip)]
+    pub own_measures: Vec<OwnMeasure>,
 }
 
 /// The mean of a measure over many seeds, according to a formula.

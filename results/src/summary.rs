@@ -1,6 +1,7 @@
 //! The result of many runs of one scenario, as plain data for reports and programs.
 
 use crate::fault::FaultKind;
+use crate::measure::OwnMeasure;
 use crate::outcome::Verdict;
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
@@ -62,6 +63,9 @@ pub struct Summary {
     pub digest: u64,
     /// The coverage of a search for failures, if this is the summary of one.
     pub hunt: Option<Hunt>,
+    /// The measures that the protocol declares.
+    #[serde(skip)]
+    pub own_measures: Vec<OwnMeasure>,
 }
 
 /// The coverage of a search for failures.

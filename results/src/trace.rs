@@ -22,6 +22,9 @@ pub struct Trace {
     /// The latest state of each machine. None if the trace should not show states.
     #[serde(skip)]
     shown: Option<Shown>,
+    /// In an outline: how many messages of each kind have their text.
+    #[serde(skip)]
+    quoted: Option<Vec<u8>>,
 }
 
 /// One operation, as its client saw it.
@@ -143,6 +146,28 @@ pub struct TraceLost {
 }
 
 impl Trace {
+    /// A trace of who did what and when, which is much quicker to record. It omits timers and writes. Only faults and
+    /// the first messages of each kind have a text.
+    pub fn outline() -> Trace {
+        Trace { quoted: Some(Vec::new()), ..Trace::default() }
+    }
+
+    /// Whether this is an [outline](Trace::outline).
+    pub fn is_outline(&self) -> bool {
+        self.quoted.is_some()
+    }
+
+    /// Counts a message of this kind that is sent. Returns whether the trace keeps its text.
+    pub fn count_message(&mut self, kind: usize) -> bool {
+        const QUOTED: u8 = 16;
+        let Some(quoted) = &mut self.quoted else { return true };
+        if quoted.len() <= kind {
+            quoted.resize(kind + 1, 0);
+        }
+        quoted[kind] = quoted[kind].saturating_add(1);
+        quoted[kind] <= QUOTED
+    }
+
     /// An empty trace that will also record the states of nodes.
     pub fn showing() -> Trace {
         Trace { shown: Some(Shown::default()), ..Trace::default() }

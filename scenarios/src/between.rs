@@ -1,8 +1,8 @@
 //! Judges `[expect.between]`: comparisons between the protocols or variants of a scenario.
 
 use crate::format::{Comparison, Statistic};
-use crate::tally::show;
-use sim_core::measure::{Measure, Unit};
+use crate::tally::{show, unit};
+use sim_core::measure::Unit;
 use sim_core::summary::{Expectation, Summary};
 
 /// One protocol in one variant of the scenario.
@@ -68,13 +68,14 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
 }
 
 fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expectation {
+    let unit = unit(&comparison.measure, &left.own_measures);
     let of = |summary| value(summary, &comparison.measure, comparison.statistic);
     let (left, right) = (of(left), of(right));
     let met = left.zip(right).is_some_and(|(left, right)| {
         comparison.op.holds(left as f64, comparison.factor * right as f64)
     });
     let show = |value: Option<u64>| match value {
-        Some(value) => show(&comparison.measure, comparison.statistic, value),
+        Some(value) => show(unit, comparison.statistic, value),
         None => "nothing measured".into(),
     };
     Expectation {
@@ -99,7 +100,7 @@ fn value(summary: &Summary, measure: &str, statistic: Option<Statistic>) -> Opti
         Some(Statistic::Max) => Some(values.max),
         Some(Statistic::Count) => Some(values.samples),
         Some(Statistic::Mean) => mean(),
-        None if Measure::named(measure).is_some_and(|it| it.unit == Unit::Ratio) => mean(),
+        None if unit(measure, &summary.own_measures) == Unit::Ratio => mean(),
         None => Some(values.total),
     }
 }

@@ -1,13 +1,13 @@
 //! The measures of one run as single numbers. Measures with many values are given as statistics.
 
-use sim_core::measure::MEASURES;
+use sim_core::measure::with_own;
 use sim_core::measured::{COUNT, Measured, STATISTICS};
 use sim_core::outcome::Outcome;
 
 /// The measures of a run, in the order of the catalogue. A measure without any value has only a count of 0.
 pub fn of_run(outcome: &Outcome) -> Vec<Measured> {
     let mut measured = Vec::new();
-    for measure in MEASURES {
+    for measure in with_own(&outcome.own_measures) {
         let number = |statistic, value| Measured { measure, statistic, value };
         if let Some(count) = outcome.counts.get(measure.name) {
             measured.push(number("", *count));

@@ -4,7 +4,7 @@ mod expected;
 mod no_effect;
 mod values;
 
-pub(crate) use expected::show;
+pub(crate) use expected::{show, unit};
 
 use crate::fingerprint::fingerprint;
 use crate::format::Expect;
@@ -13,7 +13,7 @@ use no_effect::Reasons;
 use serde::{Deserialize, Serialize};
 use sim_core::drive::replay::stable_hash;
 use sim_core::fault::FaultKind;
-use sim_core::measure::MEASURES;
+use sim_core::measure::with_own;
 use sim_core::outcome::{Finding, Outcome, Samples, Verdict};
 use sim_core::reach::event_name;
 use sim_core::summary::{FiredSummary, Hunt, PropertyTally, SeedViolation, Summary, Tally};
@@ -205,8 +205,8 @@ impl Collector {
         for (property, theirs) in other.held {
             self.held.entry(property).or_default().merge(theirs);
         }
-        for (name, theirs) in &other.measures {
-            self.measures.entry(name.clone()).or_default().merge(theirs);
+        for (name, theirs) in other.measures {
+            self.measures.entry(name).and_modify(|mine| mine.merge(&theirs)).or_insert(theirs);
         }
         for (kind, (times, seeds)) in other.fired {
             let mine = self.fired.entry(kind).or_default();
@@ -239,7 +239,8 @@ impl Collector {
         let expect = expect.as_ref();
         let run = self.tally.run;
         let written = runner.scenario.faults.iter().map(|line| line.id).collect();
-        let expectations = self.expectations(expect, runner.scenario.seeds);
+        let own_measures = runner.entry().own_measures();
+        let expectations = self.expectations(expect, &own_measures, runner.scenario.seeds);
         let mut properties: Vec<PropertyTally> = self.properties.values().cloned().collect();
         let mut broken = self.broken.clone();
         trim(&mut broken);
@@ -253,7 +254,7 @@ impl Collector {
             }
         }
         properties.sort_by_key(|tally| !tally.promised);
-        let measures = MEASURES.iter().filter_map(|measure| {
+        let measures = with_own(&own_measures).into_iter().filter_map(|measure| {
             self.measures.get(measure.name).map(|values| summary_of(measure, values))
         });
         Summary {
@@ -290,6 +291,7 @@ impl Collector {
             virtual_time: self.virtual_time,
             digest: if run == 1 { self.one } else { self.digest },
             hunt: None,
+            own_measures,
         }
     }
 

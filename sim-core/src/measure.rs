@@ -4,13 +4,15 @@
 mod away;
 mod clients;
 mod handled;
+mod histogram;
 mod locks;
 mod payments;
 mod rhythm;
 mod slots;
 mod transactions;
 
-pub use results::measure::{MEASURES, Measure, Unit};
+pub use histogram::Histogram;
+pub use results::measure::{Better, Headline, MEASURES, Measure, OwnMeasure, Unit, with_own};
 
 use crate::context::{Effect, Target};
 use crate::fact::{Claim, Fact, ReadPath};

@@ -57,7 +57,7 @@ pub struct FailureStore<'a> {
 #[derive(Default)]
 struct Kept {
     /// The failure with the lowest seed, for each kind.
-    store: BTreeMap<Shape, Find>,
+    failures: BTreeMap<Shape, Find>,
     /// The earlier content of each file that was written.
     earlier: BTreeMap<PathBuf, Option<Earlier>>,
     /// The kinds for which the file of an earlier campaign stays.
@@ -78,12 +78,12 @@ impl Kept {
     /// When there are too many kinds of failure, drops the one with the highest seed. The result therefore does not
     /// depend on the order in which they were found.
     fn drop_highest(&mut self) -> Option<Shape> {
-        if self.store.len() <= MOST_SHAPES {
+        if self.failures.len() <= MOST_SHAPES {
             return None;
         }
-        let (shape, _) = self.store.iter().max_by_key(|(shape, find)| (find.seed, *shape))?;
+        let (shape, _) = self.failures.iter().max_by_key(|(shape, find)| (find.seed, *shape))?;
         let shape = shape.clone();
-        self.store.remove(&shape);
+        self.failures.remove(&shape);
         Some(shape)
     }
 }
@@ -127,10 +127,10 @@ impl<'a> FailureStore<'a> {
         let shape = (verdict.property.clone(), verdict.fingerprint.clone());
         find.failure.replay = replay_file(program::name(), &self.path(&shape));
         let Ok(mut kept) = self.kept.lock() else { return };
-        if kept.store.get(&shape).is_some_and(|known| known.seed <= find.seed) {
+        if kept.failures.get(&shape).is_some_and(|known| known.seed <= find.seed) {
             return;
         }
-        kept.store.insert(shape.clone(), find);
+        kept.failures.insert(shape.clone(), find);
         let dropped = kept.drop_highest();
         if let Some(dropped) = dropped.as_ref().filter(|dropped| **dropped != shape) {
             self.take_back(&kept, dropped);
@@ -142,7 +142,7 @@ impl<'a> FailureStore<'a> {
 
     /// Writes the failure of a kind, unless the file of an earlier campaign is better.
     fn write(&self, kept: &mut Kept, shape: &Shape) {
-        let Some(Find { failure, .. }) = kept.store.get(shape) else { return };
+        let Some(Find { failure, .. }) = kept.failures.get(shape) else { return };
         let strikes = failure.plan.strikes.len();
         let text = serde_json::to_string_pretty(failure).unwrap_or_default() + "\n";
         for path in self.paths(shape) {
@@ -194,7 +194,7 @@ impl<'a> FailureStore<'a> {
 
     /// The failures, by kind.
     pub fn all(&self) -> BTreeMap<Shape, Find> {
-        self.kept.lock().map(|kept| kept.store.clone()).unwrap_or_default()
+        self.kept.lock().map(|kept| kept.failures.clone()).unwrap_or_default()
     }
 
     /// The first error when a file could not be written.
@@ -205,16 +205,16 @@ impl<'a> FailureStore<'a> {
     /// Prints a summary with the story of a failure, or with what happened in a typical run. Writes the stories to
     /// files.
     pub fn tell(&self, app: &App, mut summary: Summary) -> Summary {
-        let store = self.all();
+        let failures = self.all();
         summary.own_bugs = self.runner.own_bugs();
         for breach in &mut summary.broken {
-            breach.replay = self.replay_line(breach, &store);
+            breach.replay = self.replay_line(breach, &failures);
         }
         if app.is_json() {
             app.say(&json::run(&summary));
             return summary;
         }
-        let stories = self.stories(app, &summary, &store);
+        let stories = self.stories(app, &summary, &failures);
         if !app.manner.quiet || summary.verdict() != Verdict::Holds {
             let typical = match stories.is_empty() && !app.manner.quiet {
                 true => self.typical(&summary, layout(app)).unwrap_or_default(),
@@ -239,12 +239,11 @@ impl<'a> FailureStore<'a> {
         }
         let candidates = self.candidates.lock().ok()?;
         let seed = typical::choose(&candidates.values().copied().collect::<Vec<_>>())?;
-        let extras = Extras { trace: true, ..Extras::default() };
         let case = self.runner.case(seed);
         if report::is_huge(&case) {
             return None;
         }
-        let ran = self.runner.run_case(&case, extras);
+        let ran = self.runner.entry().run_outlined(&case.job(Extras::default()));
         let (trace, replay) = (ran.trace.unwrap_or_default(), report::by_seed(self.runner, seed));
         Some(typical::text(&ran.outcome, &trace, (summary.seeds.run, &replay), layout))
     }
@@ -274,11 +273,16 @@ impl<'a> FailureStore<'a> {
         self.runner.run_case(&case, extras).trace.unwrap_or_default()
     }
 
-    fn stories(&self, app: &App, summary: &Summary, store: &BTreeMap<Shape, Find>) -> Vec<String> {
+    fn stories(
+        &self,
+        app: &App,
+        summary: &Summary,
+        failures: &BTreeMap<Shape, Find>,
+    ) -> Vec<String> {
         let mut stories = Vec::new();
         for breach in &summary.broken {
             let shape = shape_of(breach);
-            let Some(find) = store.get(&shape).filter(|find| find.seed == breach.seed) else {
+            let Some(find) = failures.get(&shape).filter(|find| find.seed == breach.seed) else {
                 continue;
             };
             let trace = self.trace(find);
@@ -315,10 +319,10 @@ impl<'a> FailureStore<'a> {
     }
 
     /// The command that replays a failure: from its file, or else from its seed.
-    fn replay_line(&self, breach: &SeedViolation, store: &BTreeMap<Shape, Find>) -> String {
+    fn replay_line(&self, breach: &SeedViolation, failures: &BTreeMap<Shape, Find>) -> String {
         let shape = shape_of(breach);
         let is_written = self.kept.lock().is_ok_and(|kept| !kept.unwritten.contains(&shape));
-        if is_written && store.get(&shape).is_some_and(|find| find.seed == breach.seed) {
+        if is_written && failures.get(&shape).is_some_and(|find| find.seed == breach.seed) {
             return replay_file(program::typed(), &self.path(&shape));
         }
         if !self.by_seed {

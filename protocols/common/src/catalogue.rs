@@ -1,23 +1,21 @@
 //! All protocols by name. Only this module converts between a protocol's own types and common types. All other code
 //! uses [`Entry`].
 
-use crate::promise::{self, Promise};
-use crate::protocol::{BugAbout, ClosedForm, Protocol};
-use crate::run::{self, ALL_END, CHANGE_OVER, GENERAL, Job, Options, RunOutput};
-use checkers::Model;
-use schemars::{JsonSchema, Schema, SchemaGenerator};
-use serde::Deserialize;
-use serde_json::{Value, json};
+mod named;
+
+pub use named::Named;
+
+use crate::promise::Promise;
+use crate::protocol::{BugAbout, ClosedForm};
+use crate::run::{Job, Options, RunOutput};
+use schemars::{Schema, SchemaGenerator};
+use serde_json::Value;
 use sim_core::fault::{FaultKind, Target};
-use sim_core::{
-    Client, ClientContext, ClientEffect, ClientSettings, Fact, NodeId, Process, Rng, Service,
-    Settings, Span, SpanRange, Time, World,
-};
-use std::marker::PhantomData;
+use sim_core::measure::{self, Measure, OwnMeasure};
+use sim_core::{Settings, Span, Time};
 use std::ops::RangeInclusive;
-use std::sync::Arc;
 use toml::Spanned;
-use toml::de::{DeValue, Error, ValueDeserializer};
+use toml::de::{DeValue, Error};
 
 /// The keys and values of a section of a scenario file, as plain data.
 pub type Section = serde_json::Map<String, Value>;
@@ -66,6 +64,10 @@ pub trait Entry: Send + Sync {
     fn is_mutated(&self, options: &Options) -> bool;
     /// The properties whose violation also causes a violation of this one.
     fn implied_by(&self, property: &str) -> &'static [&'static str];
+    /// The measures that the protocol and its service declare.
+    fn own_measures(&self) -> Vec<OwnMeasure> {
+        Vec::new()
+    }
     /// Formulas for the cost of operations without faults.
     fn closed_forms(&self) -> &'static [ClosedForm];
     /// The minimum and maximum number of nodes.
@@ -128,10 +130,14 @@ pub trait Entry: Send + Sync {
     fn load_schema(&self, generator: &mut SchemaGenerator) -> Schema;
     /// Runs the protocol with one seed and checks the run.
     fn run(&self, job: &Job<'_>) -> RunOutput;
-    /// The same, but the run stops as soon as `go_on` returns false; see [`run::run_while`].
+    /// The same, but the run stops as soon as `go_on` returns false; see [`run_while`](crate::run::run_while).
     fn run_while(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
         let _ = go_on;
         self.run(job)
+    }
+    /// Runs the protocol, and records at least an [outline](sim_core::trace::Trace::outline).
+    fn run_outlined(&self, job: &Job<'_>) -> RunOutput {
+        self.run(&Job { trace: true, ..job.clone() })
     }
     /// Runs a golden script; see [`sim_core::drive::scripted`].
     ///
@@ -139,373 +145,6 @@ pub trait Entry: Send + Sync {
     ///
     /// Contains the line that failed and the reason.
     fn script(&self, script: &str) -> Result<String, String>;
-}
-
-/// Implements [`Entry`] for the protocol `P`.
-///
-/// With `SHIPPED`, the entry calls a simulation that the crate of its family has compiled; see `family!`.
-pub struct Named<P: Process, const SHIPPED: bool = false> {
-    simulation: Option<Simulation>,
-    name: &'static str,
-    /// The description and the default options, if this is another form of a protocol that already has a name.
-    form: Option<Form<P>>,
-    of: PhantomData<fn() -> P>,
-}
-
-/// [`run::run_while`] for one protocol.
-type Simulation = fn(&Job<'_>, &dyn Fn(Time) -> bool) -> RunOutput;
-
-/// The differences between a form and its protocol.
-struct Form<P: Process> {
-    about: &'static str,
-    preset: fn(&mut P::Config),
-}
-
-impl<P: Process> Named<P> {
-    /// The protocol `P` with this name.
-    pub const fn new(name: &'static str) -> Self {
-        Named { simulation: None, name, form: None, of: PhantomData }
-    }
-
-    /// Another form of a protocol with its own name, so that one scenario can run both. It has another service or
-    /// other default options. Bugs can be planted only under the protocol's first name.
-    pub const fn form(name: &'static str, about: &'static str, preset: fn(&mut P::Config)) -> Self {
-        Named { simulation: None, name, form: Some(Form { about, preset }), of: PhantomData }
-    }
-
-    #[doc(hidden)]
-    pub const fn shipped(self, simulation: Simulation) -> Named<P, true> {
-        Named { simulation: Some(simulation), name: self.name, form: self.form, of: PhantomData }
-    }
-}
-
-impl<P: Process, const SHIPPED: bool> Named<P, SHIPPED> {
-    fn first_values(&self) -> P::Config {
-        let mut config = P::Config::default();
-        if let Some(form) = &self.form {
-            (form.preset)(&mut config);
-        }
-        config
-    }
-}
-
-type ClientOf<P> = <<P as sim_core::Process>::Service as Service>::Client;
-type Load<P> = <ClientOf<P> as Client>::Load;
-
-impl<P: Protocol, const SHIPPED: bool> Named<P, SHIPPED>
-where
-    P::Config: Send + Sync,
-{
-    fn config(options: &Options) -> &P::Config {
-        options.downcast_ref().expect("the protocol's own options")
-    }
-}
-
-impl<P: Protocol, const SHIPPED: bool> Entry for Named<P, SHIPPED>
-where
-    P::Config: Send + Sync,
-    Load<P>: Send + Sync,
-{
-    fn name(&self) -> &'static str {
-        self.name
-    }
-    fn is_shipped(&self) -> bool {
-        SHIPPED
-    }
-    fn about(&self) -> &'static str {
-        self.form.as_ref().map_or_else(P::about, |form| form.about)
-    }
-    fn kinds(&self) -> &'static [&'static str] {
-        P::KINDS
-    }
-    fn roles(&self) -> Vec<(&'static str, Target)> {
-        P::roles()
-    }
-    fn events(&self) -> Vec<String> {
-        let facts = Fact::EVENTS.iter().map(ToString::to_string);
-        let sends = P::KINDS.iter().map(|kind| format!("sends {kind}"));
-        let receives = P::KINDS.iter().map(|kind| format!("receives {kind}"));
-        let own = ["syncs", "boots"].map(str::to_owned);
-        facts.chain(own).chain(sends).chain(receives).collect()
-    }
-    fn lies(&self) -> &'static [(&'static str, &'static str)] {
-        P::LIES
-    }
-    fn liars(&self, options: &Options, nodes: u32) -> u32 {
-        P::liars(Self::config(options), nodes)
-    }
-    fn makes_liars(&self, kind: FaultKind) -> bool {
-        World::<P>::makes_liars(kind)
-    }
-    fn properties(&self) -> Vec<&'static str> {
-        let mut properties = run::safety::<P>();
-        properties.extend(<P::Service as Model>::judged().property());
-        properties.extend(GENERAL);
-        properties.extend(run::does_transactions::<P>().then_some(ALL_END));
-        properties.extend(P::ENDINGS);
-        properties.extend(P::CHANGES_MEMBERS.then_some(CHANGE_OVER));
-        properties
-    }
-    fn endings(&self) -> Vec<&'static str> {
-        let mut endings = vec!["live-again", "catch-up", ALL_END, CHANGE_OVER];
-        endings.extend(P::ENDINGS);
-        endings
-    }
-    fn promises(&self, options: &Options) -> Vec<Promise> {
-        promise::all::<P>(Self::config(options))
-    }
-    /// Promises of the service that some of these faults break do not count.
-    fn survives(&self, options: &Options) -> Vec<FaultKind> {
-        let conditional =
-            P::Service::promises().iter().filter(|promise| !promise.except.is_empty());
-        let conditional: Vec<&str> = conditional.map(|promise| promise.property).collect();
-        let mut promises = self.promises(options);
-        promises.retain(|promise| !conditional.contains(&promise.property));
-        let all = FaultKind::ALL.into_iter();
-        all.filter(|kind| promises.iter().all(|promise| promise.under.contains(kind))).collect()
-    }
-    fn bugs(&self) -> Vec<BugAbout> {
-        let of_service = P::Service::bugs();
-        if !of_service.is_empty() && P::service_bugs(&mut self.first_values()).is_some() {
-            return of_service.to_vec();
-        }
-        if self.form.is_some() { Vec::new() } else { P::bugs() }
-    }
-    fn plant(&self, options: &Options, bug: &str) -> Option<Options> {
-        let mut config = Self::config(options).clone();
-        P::unmask(&mut config, bug);
-        let is_planted = match P::service_bugs(&mut config) {
-            Some(bugs) if P::Service::bugs().iter().any(|known| known.id == bug) => {
-                bugs.push(bug.to_owned());
-                true
-            }
-            _ => P::plant(&mut config, bug),
-        };
-        is_planted.then(|| Arc::new(config) as Options)
-    }
-    fn unmask(&self, options: &Options, bug: &str) -> Option<Options> {
-        let mut config = Self::config(options).clone();
-        P::unmask(&mut config, bug);
-        let known = [P::Service::bugs().to_vec(), P::bugs()].concat();
-        known.iter().any(|known| known.id == bug).then(|| Arc::new(config) as Options)
-    }
-    fn is_mutated(&self, options: &Options) -> bool {
-        let mut config = Self::config(options).clone();
-        let of_service = P::service_bugs(&mut config).is_some_and(|bugs| !bugs.is_empty());
-        of_service || P::is_mutated(&config)
-    }
-    fn implied_by(&self, property: &str) -> &'static [&'static str] {
-        P::implied_by(property)
-    }
-    fn closed_forms(&self) -> &'static [ClosedForm] {
-        P::CLOSED_FORMS
-    }
-    fn sizes(&self) -> RangeInclusive<u32> {
-        P::sizes()
-    }
-    fn tolerating(&self, faults: u32) -> u32 {
-        P::tolerating(faults)
-    }
-    fn settle(&self, options: &Options, settings: &Settings) -> Span {
-        P::settle(Self::config(options), settings)
-    }
-    fn shortest_timer(&self, options: &Options) -> Span {
-        P::shortest_timer(Self::config(options))
-    }
-    fn drift_bound(&self, options: &Options) -> u32 {
-        let config = Self::config(options);
-        let promises = promise::all::<P>(config);
-        let bounds = promises.iter().filter_map(|p| promise::drift_bound::<P>(config, p.property));
-        bounds.min().unwrap_or(1_000_000)
-    }
-    fn loads(&self) -> Vec<&'static str> {
-        ClientOf::<P>::loads().into_iter().map(|(name, _)| name).collect()
-    }
-    fn default_options(&self) -> Options {
-        Arc::new(self.first_values())
-    }
-    fn defaults(&self) -> Section {
-        match serde_json::to_value(self.first_values()) {
-            Ok(Value::Object(keys)) => keys,
-            _ => Section::new(),
-        }
-    }
-    fn read_options(&self, mut section: Spanned<DeValue<'_>>) -> Result<Options, Error> {
-        let of_service = take_bugs(&mut section, P::Service::bugs());
-        let given = P::Config::deserialize(ValueDeserializer::from(section.clone()))?;
-        let mut config = overlay(&self.first_values(), &given, &keys(&section))?;
-        if let Some(bugs) = P::service_bugs(&mut config) {
-            bugs.extend(of_service);
-        }
-        match P::complaint(&config) {
-            Some(complaint) => Err(serde::de::Error::custom(complaint)),
-            None => Ok(Arc::new(config)),
-        }
-    }
-    fn read_load(&self, load: &str, rest: Spanned<DeValue<'_>>) -> Result<Options, Error> {
-        let loads = ClientOf::<P>::loads();
-        let Some((_, begin)) = loads.into_iter().find(|(name, _)| *name == load) else {
-            return Err(serde::de::Error::custom(format!("{} has no load `{load}`", self.name)));
-        };
-        let given = Load::<P>::deserialize(ValueDeserializer::from(rest.clone()))?;
-        let load: Load<P> = overlay(&begin, &given, &keys(&rest))?;
-        if ClientOf::<P>::changes_members(&load) && !P::CHANGES_MEMBERS {
-            let why = format!("{} does not support the membership changes of this load", self.name);
-            return Err(serde::de::Error::custom(why));
-        }
-        match ClientOf::<P>::load_complaint(&load) {
-            Some(complaint) => Err(serde::de::Error::custom(complaint)),
-            None => Ok(Arc::new(load)),
-        }
-    }
-    fn write_options(&self, options: &Options) -> Section {
-        departures(&self.first_values(), Self::config(options))
-    }
-    fn write_load(&self, load: &str, options: &Options) -> Section {
-        let options = options.downcast_ref::<Load<P>>().expect("the load's own options");
-        let begin = ClientOf::<P>::loads().into_iter().find(|(name, _)| *name == load);
-        begin.map_or_else(Section::new, |(_, begin)| departures(&begin, options))
-    }
-    fn reads_op(&self, text: &str) -> Option<String> {
-        if self.loads().is_empty() {
-            return None;
-        }
-        let op = P::Service::read_op(text)?;
-        let is_possible = (P::CHANGES_MEMBERS || P::Service::members(&op).is_none())
-            && (P::HANDS_OVER || P::Service::successor(&op).is_none());
-        is_possible.then(|| P::Service::show_op(&op))
-    }
-    fn example_ops(&self, load: &str) -> Vec<String> {
-        let loads = ClientOf::<P>::loads();
-        let load = loads.into_iter().find(|(name, _)| *name == load);
-        load.map_or_else(Vec::new, |(_, load)| examples::<P::Service>(load))
-    }
-    fn options_schema(&self, generator: &mut SchemaGenerator) -> Schema {
-        let of_service = P::Service::bugs();
-        if of_service.is_empty() || P::service_bugs(&mut self.first_values()).is_none() {
-            return generator.subschema_for::<P::Config>();
-        }
-        // The section has the bugs of the service, too.
-        let mut schema = P::Config::json_schema(generator);
-        if let Some(bugs) = schema.pointer_mut("/properties/bugs/items") {
-            let ids: Vec<&str> = of_service.iter().map(|bug| bug.id).collect();
-            *bugs = json!({ "anyOf": [bugs.take(), { "enum": ids }] });
-        }
-        schema
-    }
-    fn load_schema(&self, generator: &mut SchemaGenerator) -> Schema {
-        Load::<P>::json_schema(generator)
-    }
-    fn run(&self, job: &Job<'_>) -> RunOutput {
-        self.run_while(job, &|_| true)
-    }
-    fn run_while(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
-        // The compiler generates no code for the branch that a constant excludes.
-        if SHIPPED {
-            self.simulation.expect("set by `shipped`")(job, go_on)
-        } else {
-            run::run_while::<P>(job, go_on)
-        }
-    }
-    fn script(&self, script: &str) -> Result<String, String> {
-        sim_core::drive::scripted::run::<P>(script, |options| {
-            let config: P::Config = toml::from_str(options).map_err(|e| e.message().to_owned())?;
-            P::complaint(&config).map_or(Ok(config), Err)
-        })
-    }
-}
-
-/// The keys whose values differ from the defaults. Keys without a value are omitted, because they cannot be
-/// written.
-fn departures<L: sim_core::Config>(begin: &L, options: &L) -> Section {
-    let [begin, options] = [begin, options].map(serde_json::to_value);
-    differing(begin, options)
-}
-
-fn differing(begin: serde_json::Result<Value>, options: serde_json::Result<Value>) -> Section {
-    let [begin, options] = [begin, options].map(|one| match one {
-        Ok(Value::Object(keys)) => keys,
-        _ => Section::new(),
-    });
-    let differs =
-        |(key, value): &(String, Value)| !value.is_null() && begin.get(key) != Some(value);
-    options.into_iter().filter(differs).collect()
-}
-
-/// A few different operations of a client: those that it calls if it gets no answer.
-fn examples<S: Service>(load: <S::Client as Client>::Load) -> Vec<String> {
-    let settings = ClientSettings {
-        think: SpanRange::millis(1, 1),
-        interval: Some(Span::millis(1)),
-        timeout: Span::secs(1),
-        patience: Span::secs(1),
-        persists_from: Time::NEVER,
-        operations: 0,
-        until: Time::NEVER,
-        matching: Default::default(),
-        load,
-        written: None,
-    };
-    let mut client = S::Client::new(&settings, 0, 1);
-    let mut ctx = ClientContext::new(NodeId::client(0), 3, Time::ZERO, Rng::named(1, 1));
-    client.start(&mut ctx);
-    let mut shown = Vec::new();
-    for _ in 0..40 {
-        let mut next = None;
-        for effect in ctx.take() {
-            match effect {
-                ClientEffect::Invoke { op, .. } => shown.push(S::show_op(&op)),
-                // The timer for the next operation expires first.
-                ClientEffect::SetTimer { timer, after } if after <= Span::millis(1) => {
-                    next = Some(timer);
-                }
-                _ => {}
-            }
-        }
-        let Some(timer) = next else { break };
-        client.on_timer(timer, &mut ctx);
-    }
-    shown.sort_by_key(String::len);
-    shown.dedup_by_key(|op| op.split(' ').next().map(str::to_owned));
-    shown.sort_unstable();
-    shown.dedup();
-    shown.truncate(4);
-    shown
-}
-
-/// Takes the bugs of a service out of the list `bugs`, in which users also write them.
-fn take_bugs(section: &mut Spanned<DeValue<'_>>, of_service: &[BugAbout]) -> Vec<String> {
-    let DeValue::Table(table) = section.get_mut() else { return Vec::new() };
-    let list = table.iter_mut().find(|(key, _)| key.get_ref() == "bugs");
-    let Some(DeValue::Array(list)) = list.map(|(_, list)| list.get_mut()) else {
-        return Vec::new();
-    };
-    let is_own = |bug: &Spanned<DeValue<'_>>| {
-        let id = bug.get_ref().as_str();
-        of_service.iter().any(|known| Some(known.id) == id)
-    };
-    let (own, others) = list.clone().into_iter().partition::<Vec<_>, _>(is_own);
-    *list = others.into_iter().collect();
-    own.iter().filter_map(|bug| bug.get_ref().as_str().map(str::to_owned)).collect()
-}
-
-/// The keys of a table.
-fn keys(table: &Spanned<DeValue<'_>>) -> Vec<String> {
-    match table.get_ref() {
-        DeValue::Table(table) => table.keys().map(|key| key.get_ref().to_string()).collect(),
-        _ => Vec::new(),
-    }
-}
-
-/// Combines default options with the keys that a file sets.
-fn overlay<L: sim_core::Config>(begin: &L, given: &L, keys: &[String]) -> Result<L, Error> {
-    let wrong = |e: serde_json::Error| serde::de::Error::custom(e.to_string());
-    let mut whole = serde_json::to_value(begin).map_err(wrong)?;
-    let mut given = serde_json::to_value(given).map_err(wrong)?;
-    for key in keys {
-        whole[key] = given[key].take();
-    }
-    serde_json::from_value(whole).map_err(wrong)
 }
 
 /// Protocols by name, in the order of lists.
@@ -527,6 +166,10 @@ impl Catalogue {
     /// The protocol with this name.
     pub fn get(&self, name: &str) -> Option<&'static dyn Entry> {
         self.iter().find(|entry| entry.name() == name)
+    }
+    /// The measures of all protocols.
+    pub fn all_measures(&self) -> Vec<&'static Measure> {
+        measure::with_own(&self.iter().flat_map(Entry::own_measures).collect::<Vec<_>>())
     }
     /// This catalogue, followed by another one. Each name occurs once: your own protocol replaces a shipped one, and
     /// otherwise the first stays.
@@ -589,8 +232,12 @@ macro_rules! family {
             $(#[$if])*
             &$crate::catalogue!(@ $name, $protocol $(, $about $(, $preset)?)?).shipped({
                 #[inline(never)]
-                fn simulate(job: &$crate::Job<'_>, go_on: &dyn Fn(sim_core::Time) -> bool) -> $crate::RunOutput {
-                    $crate::run::run_while::<$protocol>(job, go_on)
+                fn simulate(
+                    job: &$crate::Job<'_>,
+                    trace: Option<sim_core::trace::Trace>,
+                    go_on: &dyn Fn(sim_core::Time) -> bool,
+                ) -> $crate::RunOutput {
+                    $crate::run::run_into::<$protocol>(job, trace, go_on)
                 }
                 simulate
             })

@@ -4,6 +4,7 @@ use crate::promise::Promise;
 use checkers::Model;
 pub use checkers::model::BugAbout;
 use sim_core::fault::{Role, Target};
+use sim_core::measure::OwnMeasure;
 use sim_core::{Matching, NodeSet, Nodes, Process, Safety, Settings, Span, Time};
 use std::ops::RangeInclusive;
 
@@ -40,6 +41,11 @@ pub trait Protocol: Process<Service: Model> {
     /// The promises with these options, and the faults under which they hold. Other properties are checked too. If
     /// one of them fails, reports say "not promised".
     fn promises(config: &Self::Config) -> Vec<Promise>;
+
+    /// The measures that its invariants add to a run, and how reports show them; see [`OwnMeasure`].
+    fn own_measures() -> Vec<OwnMeasure> {
+        Vec::new()
+    }
 
     /// The bugs that can be planted.
     fn bugs() -> Vec<BugAbout> {

@@ -25,6 +25,7 @@ use findings::Findings;
 use liveness::NO_CLIENTS;
 use sim_core::drive::replay::Recording;
 use sim_core::fault::{Disturbance, Plan};
+use sim_core::measure::OwnMeasure;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::reach::Reach;
 use sim_core::trace::Trace;
@@ -78,6 +79,10 @@ pub struct Job<'a> {
 }
 
 impl Job<'_> {
+    pub(crate) fn empty_trace(&self) -> Option<Trace> {
+        self.trace.then(|| if self.show { Trace::showing() } else { Trace::default() })
+    }
+
     fn has_clients(&self) -> bool {
         self.clients.is_some() && self.settings.clients > 0
     }
@@ -133,6 +138,11 @@ fn unique(mut properties: Vec<&'static str>, of_service: &[ServicePromise]) -> V
     properties
 }
 
+/// The measures that a protocol and its service declare.
+pub(crate) fn measures<P: Protocol>() -> Vec<OwnMeasure> {
+    [P::Service::own_measures(), P::own_measures()].concat()
+}
+
 /// Whether the operations of the clients are transactions.
 pub(crate) fn does_transactions<P: Protocol>() -> bool {
     matches!(P::Service::judged(), Judged::Transactions(_))
@@ -154,7 +164,17 @@ pub fn run<P: Protocol>(job: &Job<'_>) -> RunOutput {
 ///
 /// See [`run`].
 pub fn run_while<P: Protocol>(job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
-    simulate(&mut Typed::<P>::new(job), job, go_on)
+    run_into::<P>(job, job.empty_trace(), go_on)
+}
+
+/// [`run_while`] that records into this trace, whatever the job asks for.
+#[doc(hidden)]
+pub fn run_into<P: Protocol>(
+    job: &Job<'_>,
+    trace: Option<Trace>,
+    go_on: &dyn Fn(Time) -> bool,
+) -> RunOutput {
+    simulate(&mut Typed::<P>::new(job, trace), job, go_on)
 }
 
 fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
@@ -195,6 +215,7 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         operations: judged.operations,
         keys: judged.keys,
         settle,
+        own_measures: rules.measures.clone(),
         ..Outcome::default()
     };
     let written = job.write_out.then(|| WrittenOut {

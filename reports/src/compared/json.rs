@@ -1,11 +1,11 @@
 //! A comparison for machines, and for the page. `web/src/compared/format.ts` describes the format.
 
-use super::{differences, grows, is_shown, sentence};
+use super::{differences, grows, main_value, sentence, shown};
 use crate::json::{expected, line, properties};
 use results::Span;
-use results::compared::{Compared, Contender, Difference, Growth, Line, Rhythms};
+use results::compared::{Compared, Contender, Difference, Growth, Line, Rhythms, own_measures};
 use results::json::compared as output;
-use results::measure::{MEASURES, Measure};
+use results::measure::{Measure, OwnMeasure, with_own};
 use results::summary::{FiredSummary, MeasureSummary, SeedViolation};
 
 /// The maximum number of seeds whose measures are listed.
@@ -22,7 +22,14 @@ pub fn json(compared: &Compared) -> String {
 pub(super) fn whole(compared: &Compared) -> output::Compared {
     let (from, to) = compared.seeds;
     let names: Vec<&str> = compared.contenders.iter().map(|one| one.name.as_str()).collect();
-    let apart = |one: &Difference| difference(one, &names);
+    let (own, shown) = (own_measures(&compared.contenders), shown(compared));
+    let declared = |one: &OwnMeasure| output::Declared {
+        measure: main_value(one),
+        first: one.is_first,
+        question: one.question.map(|(question, better)| (question.to_owned(), better)),
+        headline: one.headline.clone(),
+    };
+    let apart = |one: &Difference| difference(one, &names, &own, &shown);
     let all = (1..compared.contenders.len()).flat_map(|with| differences(compared, with, true));
     output::Compared {
         schema: "splitbrain.compared/1".into(),
@@ -40,6 +47,7 @@ pub(super) fn whole(compared: &Compared) -> output::Compared {
         values: values(compared),
         expected: expected(&compared.expected),
         growth: compared.growth.iter().map(grown).collect(),
+        declared: own.iter().map(declared).collect(),
     }
 }
 
@@ -95,14 +103,19 @@ fn rhythm(rhythms: &Rhythms) -> output::Rhythm {
     output::Rhythm { bin, heal: heal.0, ok, ran, struck }
 }
 
-fn difference(one: &Difference, names: &[&str]) -> output::Difference {
+fn difference(
+    one: &Difference,
+    names: &[&str],
+    own: &[OwnMeasure],
+    shown: &[String],
+) -> output::Difference {
     let name = |place: usize| names.get(place).copied().unwrap_or_default();
     let measure = one.measure.split('.').next().unwrap_or_default();
     output::Difference {
         measure: one.measure.clone(),
         unit: one.unit.name().into(),
-        about: Measure::named(measure).map_or("", |measure| measure.about).into(),
-        shown: is_shown(&one.measure),
+        about: Measure::find(measure, own).map_or("", |measure| measure.about).into(),
+        shown: shown.contains(&one.measure),
         with: one.with,
         pairs: one.pairs,
         medians: one.medians,
@@ -125,9 +138,10 @@ fn values(compared: &Compared) -> output::Values {
             named.push((&one.measure, one.unit.name()));
         }
     }
+    let all = with_own(&own_measures(&compared.contenders));
     let place = |name: &str| {
         let measure = name.split('.').next().unwrap_or_default();
-        MEASURES.iter().position(|known| known.name == measure)
+        all.iter().position(|known| known.name == measure)
     };
     named.sort_by_key(|(measure, _)| place(measure));
     let of = |measure: &str, one: &Contender| {

@@ -1,6 +1,6 @@
 //! A comparison as Markdown tables.
 
-use super::{differences, grows, is_shown, quantity, signed, theory, verdict};
+use super::{differences, grows, quantity, shown, signed, theory, verdict};
 use crate::words::{cell, of};
 use results::compared::Compared;
 use std::fmt::Write;
@@ -16,7 +16,7 @@ pub fn markdown(compared: &Compared) -> String {
         let held = of(seeds.held, seeds.run);
         let _ = writeln!(out, "| {} | {verdict} | {held} |", cell(&contender.name));
     }
-    for growth in compared.growth.iter().filter(|one| is_shown(&one.measure)) {
+    for growth in compared.growth.iter().filter(|one| shown(compared).contains(&one.measure)) {
         for line in &growth.lines {
             let gap = if out.ends_with("|\n") { "\n" } else { "" };
             let _ = writeln!(out, "{gap}- {}", cell(&grows(growth, line)));

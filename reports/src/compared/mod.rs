@@ -23,26 +23,12 @@ pub use text::text;
 
 use crate::measured;
 use crate::words::{count, join};
-use results::compared::{Between, Compared, Difference, Growth, Line};
-use results::measure::Unit;
+use results::compared::{Between, Compared, Difference, Growth, Line, own_measures};
+use results::measure::{OwnMeasure, Unit};
 use results::outcome::Verdict;
 
-/// The measures that a short report shows, in this order.
-const SHOWN: [&str; 30] = [
-    "late-writes",
-    "refused-writes",
-    "double-holders",
-    "takeover-time.p50",
-    "completed",
-    "deadlock-time.p50",
-    "locks-per-commit",
-    "false-deaths",
-    "first-detection.p50",
-    "unserved-calls",
-    "unserved",
-    "overdraft",
-    "oversold-seats",
-    "lost-likes",
+/// The common measures that a short report shows, in this order.
+const SHOWN: [&str; 13] = [
     "latency.p50",
     "latency.p99",
     "ok",
@@ -56,14 +42,17 @@ const SHOWN: [&str; 30] = [
     "unavailable.p50",
     "recovery.p50",
     "in-doubt.p50",
-    "spread-rounds",
-    "residue",
-    "traffic",
 ];
 
-/// Whether a short report shows this measure.
-fn is_shown(measure: &str) -> bool {
-    SHOWN.contains(&measure)
+/// The measures of a short report: those that the protocols put first, and the common ones.
+fn shown(compared: &Compared) -> Vec<String> {
+    let own = own_measures(&compared.contenders);
+    own.iter().filter(|one| one.is_first).map(main_value).chain(SHOWN.map(String::from)).collect()
+}
+
+/// The name of a measure's value in each run, or of its median there.
+fn main_value(OwnMeasure { measure, .. }: &OwnMeasure) -> String {
+    format!("{}{}", measure.name, if measure.distribution { ".p50" } else { "" })
 }
 
 fn verdict(verdict: Verdict) -> &'static str {
@@ -77,11 +66,12 @@ fn verdict(verdict: Verdict) -> &'static str {
 
 /// How another contender differs from the first. The measures of the short report come first.
 fn differences(compared: &Compared, with: usize, all: bool) -> Vec<&Difference> {
-    let place = |one: &&Difference| SHOWN.iter().position(|shown| *shown == one.measure);
+    let shown = shown(compared);
+    let place = |one: &&Difference| shown.iter().position(|shown| *shown == one.measure);
     let mut found: Vec<&Difference> =
         compared.differences.iter().filter(|one| one.with == with).collect();
     found.retain(|one| all || place(one).is_some());
-    found.sort_by_key(|one| place(one).unwrap_or(SHOWN.len()));
+    found.sort_by_key(|one| place(one).unwrap_or(shown.len()));
     found
 }
 

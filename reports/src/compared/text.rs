@@ -1,6 +1,6 @@
 //! A comparison for a terminal.
 
-use super::{differences, grows, is_shown, sentence, theory, verdict};
+use super::{differences, grows, sentence, shown, theory, verdict};
 use crate::colour::{BAD, DIM, GOOD, NAME};
 use crate::layout::Layout;
 use crate::text::{in_runs, of_runs};
@@ -38,8 +38,11 @@ pub fn text(compared: &Compared, all: bool, layout: impl Into<Layout>) -> String
     if !tables.is_empty() && compared.contenders.len() > FEW && !all {
         return report.out + MORE;
     }
-    let shown: Vec<&Growth> =
-        compared.growth.iter().filter(|one| all || is_shown(&one.measure)).collect();
+    let shown: Vec<&Growth> = compared
+        .growth
+        .iter()
+        .filter(|one| all || shown(compared).contains(&one.measure))
+        .collect();
     if !shown.is_empty() {
         report.out.push('\n');
         report.heading("How the measures grow");

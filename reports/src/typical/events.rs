@@ -135,7 +135,7 @@ impl Teller<'_> {
                 }
                 self.add(step.at, FAULT, words);
             }
-            // That a crash is over, the node says itself: it restarts.
+            // Skip the end of a crash: the restart is already reported.
             "heals" if !is_crash(kind) => {
                 let words = format!("fault {id} ends: {}", faults::ends(kind, hit, text));
                 self.add(step.at, CONSEQUENCE, words);

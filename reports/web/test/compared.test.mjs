@@ -68,6 +68,8 @@ describe("the answer", () => {
   test("locks are compared by the late writes that they accept", () => {
     const data = clean(["raft", "pbft"]);
     for (const one of data.contenders) one.properties[1].property = "fenced";
+    const headline = { kind: "harm", noun: "late writes", property: "fenced" };
+    data.declared = [{ measure: "late-writes", first: true, question: null, headline }];
     Object.assign(data.contenders[1].properties[1], { promised: false, held: 8, unpromised: 12 });
     return look(data, async (page) => assert.match(await title(page), /^PBFT lets late writes through\. Raft stops them/));
   });

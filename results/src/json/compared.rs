@@ -3,6 +3,7 @@
 use super::{Expected, Property};
 use crate::compared::Theory;
 use crate::fault::FaultKind;
+use crate::measure::{Better, Headline};
 use crate::outcome::Verdict;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -34,6 +35,22 @@ pub struct Compared {
     pub expected: Vec<Expected>,
     /// How the measures grow with the setting that varies.
     pub growth: Vec<Growth>,
+    /// How the protocols describe their own measures.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub declared: Vec<Declared>,
+}
+
+/// A measure that a protocol declares.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Declared {
+    /// Its name, with `.p50` if a run has many values.
+    pub measure: String,
+    /// Whether it comes before the common measures.
+    pub first: bool,
+    /// The question that it answers, and which values are better.
+    pub question: Option<(String, Better)>,
+    /// What it means for the headline.
+    pub headline: Option<Headline>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]

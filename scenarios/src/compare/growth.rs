@@ -21,7 +21,7 @@ pub(super) fn growth(runners: &[(String, Runner<'_>)], contenders: &[Contender])
     let mut found = Vec::new();
     for key in keys {
         let families = families(&key, contenders);
-        for (measure, unit) in quantities() {
+        for (measure, unit) in quantities(contenders) {
             let line = |family: &Family| line(&key, &measure, unit, family, runners, contenders);
             let lines: Vec<Line> = families.iter().filter_map(line).collect();
             if !lines.is_empty() {

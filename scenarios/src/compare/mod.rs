@@ -13,8 +13,8 @@ pub use matrix::matrix;
 
 use crate::measured;
 use crate::run::Runner;
-use sim_core::compared::{Between, Compared, Contender, Difference, Rhythms};
-use sim_core::measure::{MEASURES, Measure, Unit};
+use sim_core::compared::{Between, Compared, Contender, Difference, Rhythms, own_measures};
+use sim_core::measure::{Measure, Unit, with_own};
 use sim_core::measured::Measured as Number;
 use sim_core::outcome::{Outcome, Prediction, Rhythm};
 use std::collections::BTreeMap;
@@ -55,7 +55,7 @@ pub fn compare(
         let each = each.into_inner().unwrap_or_default();
         let rhythms = together(each.values().map(|run| &run.rhythm));
         let predictions: Vec<_> = each.values().map(|run| &run.predictions[..]).collect();
-        let theory = theory::beside(&predictions, |name| {
+        let theory = theory::beside(&predictions, &summary.own_measures, |name| {
             each.values().filter_map(|run| run.measured.get(name).copied()).collect()
         });
         let measured = each.into_iter().map(|(seed, run)| (seed, run.measured)).collect();
@@ -76,7 +76,7 @@ pub fn compare(
     let mut differences = Vec::new();
     if let [first, others @ ..] = contenders.as_slice() {
         for (place, other) in others.iter().enumerate() {
-            for (name, unit) in quantities() {
+            for (name, unit) in quantities(&contenders) {
                 let (first, other) = (&first.measured, &other.measured);
                 differences.extend(difference(&name, unit, place + 1, first, other));
             }
@@ -113,8 +113,8 @@ fn together<'a>(each: impl Iterator<Item = &'a Rhythm>) -> Rhythms {
 }
 
 /// The measures to compare, in the order of the catalogue.
-fn quantities() -> impl Iterator<Item = (String, Unit)> {
-    MEASURES.iter().flat_map(|measure| {
+fn quantities(contenders: &[Contender]) -> impl Iterator<Item = (String, Unit)> {
+    with_own(&own_measures(contenders)).into_iter().flat_map(|measure| {
         let Measure { name, unit, distribution, .. } = *measure;
         let names = match distribution {
             true => STATISTICS.iter().map(|of| format!("{name}.{of}")).collect(),

@@ -1,15 +1,19 @@
 //! Puts what theory predicts beside what was measured.
 
 use sim_core::compared::Theory;
-use sim_core::measure::{Measure, Unit};
+use sim_core::measure::{Measure, OwnMeasure, Unit};
 use sim_core::outcome::Prediction;
 
 /// The predictions that all runs share, each with the mean of the runs. `measured` gives the values of a measure.
-pub(super) fn beside(runs: &[&[Prediction]], measured: impl Fn(&str) -> Vec<u64>) -> Vec<Theory> {
+pub(super) fn beside(
+    runs: &[&[Prediction]],
+    own: &[OwnMeasure],
+    measured: impl Fn(&str) -> Vec<u64>,
+) -> Vec<Theory> {
     let first = runs.first().copied().unwrap_or_default();
     let shared = first.iter().filter(|one| runs.iter().all(|run| run.contains(one)));
     let theory = |one: &Prediction| {
-        let scale = scale(Measure::named(one.measure)?.unit);
+        let scale = scale(Measure::find(one.measure, own)?.unit);
         let values: Vec<f64> = measured(one.measure).iter().map(|n| *n as f64 / scale).collect();
         let (mean, margin) = mean(&values)?;
         Some(Theory {
@@ -47,10 +51,10 @@ mod tests {
         let of = |measure, millionths| Prediction { measure, formula: "", about: "", millionths };
         let one = [of("traffic", 2_500_000), of("residue", 1)];
         let other = [of("traffic", 2_500_000), of("residue", 2)];
-        let found = beside(&[&one, &other], |_| [1_000, 4_000].repeat(5));
+        let found = beside(&[&one, &other], &[], |_| [1_000, 4_000].repeat(5));
         let [Theory { predicted, mean, margin, .. }] = found[..] else { panic!("{found:?}") };
         assert_eq!((predicted, mean, margin), (2.5, 2.5, Some(1.0)));
-        assert_eq!(beside(&[&one], |_| vec![7])[0].margin, None);
-        assert!(beside(&[&one, &[]], |_| vec![7]).is_empty());
+        assert_eq!(beside(&[&one], &[], |_| vec![7])[0].margin, None);
+        assert!(beside(&[&one, &[]], &[], |_| vec![7]).is_empty());
     }
 }

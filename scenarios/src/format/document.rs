@@ -13,7 +13,7 @@ use super::value::read as value;
 use super::variants::Variants;
 use super::written::Around;
 use common::{Catalogue, Options};
-use sim_core::measure::MEASURES;
+use sim_core::measure::with_own;
 use toml::de::DeTable;
 
 /// Reads a scenario file. Errors call the file `path`; nothing is read from there.
@@ -157,6 +157,8 @@ fn document<'t>(
     let clocks = file.plain("clocks", found);
     let clients = file.take("clients").map(|(_, clients)| clients);
     let (clients, loads) = clients::read(clients, &protocols, found);
+    let own: Vec<_> = protocols.iter().flat_map(|entry| entry.own_measures()).collect();
+    let measures: Vec<_> = with_own(&own).into_iter().copied().collect();
     let known = Known {
         properties: protocols.iter().map(|entry| (entry.name(), entry.properties())).collect(),
         variants: &called,
@@ -167,7 +169,7 @@ fn document<'t>(
                 (entry.name(), forms.map(|form| form.measure).collect())
             })
             .collect(),
-        measures: MEASURES,
+        measures: &measures,
     };
     let faults = file.faults(text, &protocols, nodes.as_ref(), &clients, duration.clone(), found);
     let around = Around {

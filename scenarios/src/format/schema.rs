@@ -14,7 +14,6 @@ use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value, json};
 use sim_core::fault::{ArgumentValue, DiskLoss, FaultKind};
-use sim_core::measure::MEASURES;
 use sim_core::settings::{Clocks, Costs, NetworkSettings};
 use sim_core::{Chance, Span, SpanRange};
 
@@ -293,17 +292,18 @@ fn table(properties: Map<String, Value>) -> Value {
 }
 
 /// Every measure with a value, or with one for each statistic.
-fn measures_of(value: &Value) -> Value {
+fn measures_of(catalogue: &Catalogue, value: &Value) -> Value {
     let statistics = Statistic::ALL.iter().map(|one| (one.name().to_string(), value.clone()));
     let statistics = table(statistics.collect());
     let of = |distribution| if distribution { &statistics } else { value };
-    let measures = MEASURES.iter().map(|one| (one.name.to_string(), of(one.distribution).clone()));
+    let all = catalogue.all_measures();
+    let measures = all.iter().map(|one| (one.name.to_string(), of(one.distribution).clone()));
     table(measures.collect())
 }
 
 fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     let bound = of::<Bound>(generator);
-    let measures = measures_of(&bound);
+    let measures = measures_of(catalogue, &bound);
     let mut properties: Vec<&str> = Vec::new();
     for entry in catalogue.iter() {
         properties.extend(entry.properties());
@@ -321,7 +321,7 @@ fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     key("all", "Bounds for all runs together.", &measures);
     let comparison = json!({ "type": "string", "examples": ["pbft > 3 x raft"] });
     let about = "Comparisons between the protocols or variants, over all runs.";
-    key("between", about, &measures_of(&comparison));
+    key("between", about, &measures_of(catalogue, &comparison));
     table(keys)
 }
 

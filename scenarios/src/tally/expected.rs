@@ -4,7 +4,7 @@ use super::values::Values;
 use super::{Collector, Kept};
 use crate::format::{Expect, Quantity, Statistic, Wanted};
 use sim_core::Span;
-use sim_core::measure::{Measure, Unit};
+use sim_core::measure::{Measure, OwnMeasure, Unit};
 use sim_core::outcome::{Outcome, Samples, Verdict};
 use sim_core::summary::Expectation;
 use sim_core::words::count;
@@ -38,6 +38,7 @@ impl Collector {
         }
         self.each.resize(expect.each.len(), Kept::default());
         for (kept, wanted) in self.each.iter_mut().zip(&expect.each) {
+            let unit = unit(&wanted.measure, &outcome.own_measures);
             let measured = match outcome.samples.get(&wanted.measure) {
                 Some(Samples(samples)) => {
                     let mut values = Values::default();
@@ -46,13 +47,18 @@ impl Collector {
                 }
                 None => outcome.counts.get(&wanted.measure).copied(),
             };
-            let met = measured.is_some_and(|value| is_met(wanted, value));
+            let met = measured.is_some_and(|value| is_met(wanted, unit, value));
             kept.add(outcome.seed, met, measured);
         }
     }
 
     /// The expectations with their results. Those about all runs together are judged only after `needs` runs.
-    pub(super) fn expectations(&self, expect: &Expect, needs: u64) -> Vec<Expectation> {
+    pub(super) fn expectations(
+        &self,
+        expect: &Expect,
+        own: &[OwnMeasure],
+        needs: u64,
+    ) -> Vec<Expectation> {
         let run = self.tally.run;
         let enough = run >= needs;
         let needs = (!enough).then_some(needs);
@@ -97,7 +103,7 @@ impl Collector {
             list.push(Expectation {
                 scope: "each".into(),
                 text: wanted.to_string(),
-                measured: span_of(wanted, kept.least, kept.most),
+                measured: span_of(wanted, unit(&wanted.measure, own), kept.least, kept.most),
                 met: Some(kept.seeds == run),
                 seeds: kept.seeds,
                 missed_by: kept.missed_by,
@@ -105,17 +111,19 @@ impl Collector {
             });
         }
         for wanted in &expect.all {
+            let unit = unit(&wanted.measure, own);
             let values = self.measures.get(&wanted.measure);
             let measured = values.and_then(|values| match wanted.statistic {
                 Some(statistic) => values.statistic(statistic),
-                None if is_ratio(&wanted.measure) => values.statistic(Statistic::Mean),
+                // Ratios cannot be added over seeds.
+                None if unit == Unit::Ratio => values.statistic(Statistic::Mean),
                 None => Some(values.total),
             });
-            let met = measured.is_some_and(|value| is_met(wanted, value));
+            let met = measured.is_some_and(|value| is_met(wanted, unit, value));
             list.push(Expectation {
                 scope: "all".into(),
                 text: wanted.to_string(),
-                measured: span_of(wanted, measured, measured),
+                measured: span_of(wanted, unit, measured, measured),
                 met: enough.then_some(met),
                 seeds: run,
                 missed_by: None,
@@ -126,30 +134,30 @@ impl Collector {
     }
 }
 
-fn quantity(measure: &str, statistic: Option<Statistic>, value: u64) -> Quantity {
+fn quantity(unit: Unit, statistic: Option<Statistic>, value: u64) -> Quantity {
     if statistic == Some(Statistic::Count) {
         return Quantity::Number(value as f64);
     }
-    match Measure::named(measure).map(|measure| measure.unit) {
-        Some(Unit::Time) => Quantity::Time(Span(value)),
-        Some(Unit::Ratio) => Quantity::Number(value as f64 / 1_000.0),
+    match unit {
+        Unit::Time => Quantity::Time(Span(value)),
+        Unit::Ratio => Quantity::Number(value as f64 / 1_000.0),
         _ => Quantity::Number(value as f64),
     }
 }
 
-/// Whether a measure is a ratio. Ratios cannot be added over seeds, so their mean is used.
-fn is_ratio(measure: &str) -> bool {
-    Measure::named(measure).is_some_and(|measure| measure.unit == Unit::Ratio)
+/// The unit of a measure, for a protocol that declares these.
+pub(crate) fn unit(measure: &str, own: &[OwnMeasure]) -> Unit {
+    Measure::find(measure, own).map_or(Unit::Count, |measure| measure.unit)
 }
 
-fn is_met(wanted: &Wanted, value: u64) -> bool {
-    let quantity = quantity(&wanted.measure, wanted.statistic, value);
+fn is_met(wanted: &Wanted, unit: Unit, value: u64) -> bool {
+    let quantity = quantity(unit, wanted.statistic, value);
     wanted.bound.holds(quantity).unwrap_or(false)
 }
 
 /// A measured value as text: `612ms`.
-pub(crate) fn show(measure: &str, statistic: Option<Statistic>, value: u64) -> String {
-    match quantity(measure, statistic, value) {
+pub(crate) fn show(unit: Unit, statistic: Option<Statistic>, value: u64) -> String {
+    match quantity(unit, statistic, value) {
         Quantity::Time(span) => span.short(),
         other if other.amount().fract() == 0.0 => count(other.amount() as u64),
         other => format!("{:.2}", other.amount()),
@@ -157,11 +165,12 @@ pub(crate) fn show(measure: &str, statistic: Option<Statistic>, value: u64) -> S
 }
 
 /// The same, with all digits if the rounded value would be on the other side of the limit.
-fn show_beside_limit(wanted: &Wanted, value: u64) -> String {
-    let short = show(&wanted.measure, wanted.statistic, value);
-    match quantity(&wanted.measure, wanted.statistic, value) {
+fn show_beside_limit(wanted: &Wanted, unit: Unit, value: u64) -> String {
+    let short = show(unit, wanted.statistic, value);
+    match quantity(unit, wanted.statistic, value) {
         Quantity::Time(span) => {
-            let misleads = |shown: Span| is_met(wanted, shown.0) != is_met(wanted, value);
+            let misleads =
+                |shown: Span| is_met(wanted, unit, shown.0) != is_met(wanted, unit, value);
             if short.parse().is_ok_and(misleads) { span.to_string() } else { short }
         }
         _ => short,
@@ -169,8 +178,8 @@ fn show_beside_limit(wanted: &Wanted, value: u64) -> String {
 }
 
 /// The measured values as text: `612ms`, or `2 to 5`.
-fn span_of(wanted: &Wanted, least: Option<u64>, most: Option<u64>) -> String {
-    let show = |value| show_beside_limit(wanted, value);
+fn span_of(wanted: &Wanted, unit: Unit, least: Option<u64>, most: Option<u64>) -> String {
+    let show = |value| show_beside_limit(wanted, unit, value);
     match (least, most) {
         (Some(least), Some(most)) if least != most => format!("{} to {}", show(least), show(most)),
         (Some(one), _) | (_, Some(one)) => show(one),

@@ -1,16 +1,15 @@
 //! The values of a measure over many runs.
 
 use crate::format::Statistic;
-use hdrhistogram::Histogram;
 use serde::{Deserialize, Serialize};
-use sim_core::measure::Measure;
+use sim_core::measure::{Histogram, Measure};
 use sim_core::summary::{MeasureSummary, QUANTILES};
 
 /// The values of one measure: a histogram with three digits, and the numbers that must be exact.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(from = "Written", into = "Written")]
 pub(super) struct Values {
-    histogram: Histogram<u64>,
+    histogram: Histogram,
     pub(super) total: u64,
     min: u64,
     max: u64,
@@ -29,9 +28,7 @@ struct Written {
 impl From<Values> for Written {
     fn from(values: Values) -> Written {
         let Values { histogram, total, min, max } = values;
-        let met = histogram.iter_recorded();
-        let values = met.map(|step| (step.value_iterated_to(), step.count_at_value())).collect();
-        Written { total, min, max, values }
+        Written { total, min, max, values: histogram.recorded() }
     }
 }
 
@@ -40,8 +37,7 @@ impl From<Written> for Values {
         let Written { total, min, max, values } = written;
         let mut read = Values { total, min, max, ..Values::default() };
         for (value, times) in values {
-            // The histogram grows as needed, so no value is out of range.
-            let _ = read.histogram.record_n(value, times);
+            read.histogram.record(value, times);
         }
         read
     }
@@ -49,23 +45,19 @@ impl From<Written> for Values {
 
 impl Default for Values {
     fn default() -> Self {
-        // Three significant digits of any 64-bit value, with the default bounds of the library.
-        let histogram = Histogram::new(3).expect("three digits are allowed");
-        Values { histogram, total: 0, min: u64::MAX, max: 0 }
+        Values { histogram: Histogram::default(), total: 0, min: u64::MAX, max: 0 }
     }
 }
 
 impl Values {
     pub(super) fn add(&mut self, value: u64) {
-        // The histogram grows as needed, so no value is out of range.
-        let _ = self.histogram.record(value);
+        self.histogram.record(value, 1);
         self.total = self.total.saturating_add(value);
         self.min = self.min.min(value);
         self.max = self.max.max(value);
     }
     pub(super) fn merge(&mut self, other: &Values) {
-        // Both histograms grow as needed, so no value is out of range.
-        let _ = self.histogram.add(&other.histogram);
+        self.histogram.merge(&other.histogram);
         self.total = self.total.saturating_add(other.total);
         self.min = self.min.min(other.min);
         self.max = self.max.max(other.max);
@@ -73,11 +65,11 @@ impl Values {
     /// The values at these positions, which must increase; zeros if there are no values. One pass serves all positions,
     /// because the histogram has thousands of places.
     fn quantiles<const N: usize>(&self, parts: [f64; N]) -> [u64; N] {
-        let mut values = self.histogram.value_at_quantiles(parts);
+        let mut values = self.histogram.quantiles(&parts).into_iter();
         parts.map(|_| values.next().unwrap_or(0).max(self.min).min(self.max))
     }
     pub(super) fn statistic(&self, statistic: Statistic) -> Option<u64> {
-        let count = self.histogram.len();
+        let count = self.histogram.count();
         if statistic == Statistic::Count {
             return Some(count);
         }
@@ -97,7 +89,7 @@ impl Values {
 
 pub(super) fn summary_of(measure: &Measure, values: &Values) -> MeasureSummary {
     let at = |statistic| values.statistic(statistic).unwrap_or(0);
-    let quantiles = match measure.distribution && !values.histogram.is_empty() {
+    let quantiles = match measure.distribution && values.histogram.count() > 0 {
         true => values.quantiles(QUANTILES.map(|part| part as f64 / 1_000.0)).to_vec(),
         false => Vec::new(),
     };
@@ -105,7 +97,7 @@ pub(super) fn summary_of(measure: &Measure, values: &Values) -> MeasureSummary {
     MeasureSummary {
         name: measure.name.into(),
         unit: measure.unit.name().into(),
-        samples: values.histogram.len(),
+        samples: values.histogram.count(),
         total: values.total,
         min: at(Statistic::Min),
         p50,

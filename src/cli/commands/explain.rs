@@ -9,7 +9,6 @@ use scenarios::library::LIBRARY;
 use scenarios::near;
 use serde_json::Value;
 use sim_core::fault::FaultKind;
-use sim_core::measure::{MEASURES, Measure};
 use sim_core::topology::{TOPOLOGIES, Topology};
 use std::fmt::Write as _;
 
@@ -38,7 +37,7 @@ pub fn run(app: &App, args: &Explain) -> Exit {
 fn names(app: &App) -> Vec<String> {
     let mut names: Vec<String> = LIBRARY.iter().map(|shipped| shipped.name.to_owned()).collect();
     names.extend(FaultKind::ALL.iter().map(|kind| kind.name().to_owned()));
-    names.extend(MEASURES.iter().map(|measure| measure.name.to_owned()));
+    names.extend(app.catalogue.all_measures().iter().map(|measure| measure.name.to_owned()));
     names.extend(TOPOLOGIES.iter().map(|topology| topology.name.to_owned()));
     names.extend(
         app.catalogue.iter().flat_map(|entry| entry.defaults().into_iter().map(|one| one.0)),
@@ -94,7 +93,7 @@ fn find(app: &App, what: &str) -> Option<String> {
     if let Some(kind) = FaultKind::named(what) {
         return Some(fault(app, kind));
     }
-    if let Some(measure) = Measure::named(what) {
+    if let Some(measure) = app.catalogue.all_measures().iter().find(|one| one.name == what) {
         let kind = if measure.distribution { "many values per run" } else { "one value per run" };
         return Some(format!(
             "{}: {}\n  unit: {}, {kind}",

@@ -9,7 +9,6 @@ use reports::export::FORMS;
 use scenarios::library::{LIBRARY, TOPICS, topic};
 use serde_json::{Value, json};
 use sim_core::fault::FaultKind;
-use sim_core::measure::MEASURES;
 use sim_core::topology::TOPOLOGIES;
 use std::io::IsTerminal as _;
 
@@ -70,7 +69,9 @@ pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
             let events = entry.events().into_iter();
             events.map(|event| json!({ "name": event, "protocol": entry.name() })).collect()
         }),
-        Kind::Measures => MEASURES
+        Kind::Measures => app
+            .catalogue
+            .all_measures()
             .iter()
             .map(|m| {
                 json!({

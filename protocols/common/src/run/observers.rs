@@ -44,9 +44,14 @@ pub(super) struct General {
 type Named<T> = Vec<(&'static str, T)>;
 
 impl General {
-    fn new(job: &Job<'_>, in_order: bool, transactions: bool) -> Box<General> {
+    fn new(
+        job: &Job<'_>,
+        trace: Option<Trace>,
+        in_order: bool,
+        transactions: bool,
+    ) -> Box<General> {
         let heal = job.plan.heal;
-        let trace = job.trace.then(|| if job.show { Trace::showing() } else { Trace::default() });
+        let is_recorded = trace.is_some() || job.record || job.reach;
         let records = (trace, job.record.then(Recording::default), job.reach.then(Reach::default));
         Box::new(General {
             digest: job.digest.then(Digest::default),
@@ -55,7 +60,7 @@ impl General {
             catch_up: CatchUp::new(heal, in_order),
             order: Order::default(),
             all_end: transactions.then(|| AllEnd::new(heal)),
-            records: (job.trace || job.record || job.reach).then_some(records),
+            records: is_recorded.then_some(records),
         })
     }
 
@@ -84,9 +89,9 @@ impl General {
 }
 
 impl<P: Protocol> Observers<P> {
-    pub fn new(job: &Job<'_>) -> Self {
+    pub fn new(job: &Job<'_>, trace: Option<Trace>) -> Self {
         Observers {
-            general: General::new(job, P::decides_in_order(), does_transactions::<P>()),
+            general: General::new(job, trace, P::decides_in_order(), does_transactions::<P>()),
             history: History::default(),
             safety: P::Safety::default(),
             client_check: P::Service::client_check(),

@@ -10,8 +10,9 @@ use checkers::model::{Model, TimedViolation};
 use sim_core::drive::timed::{self, Stopped};
 use sim_core::environment::Environment;
 use sim_core::fault::FaultKind;
+use sim_core::measure::OwnMeasure;
 use sim_core::outcome::Outcome;
-use sim_core::trace::TraceOperation;
+use sim_core::trace::{Trace, TraceOperation};
 use sim_core::{NodeId, NodeSet, Safety, Service, Span, Time, World, Written};
 
 /// What a protocol declares for the options of a run. The fields are explained in [`Protocol`].
@@ -19,6 +20,7 @@ pub(super) struct Rules {
     pub promises: Vec<Promise>,
     pub safety: Vec<&'static str>,
     pub endings: &'static [&'static str],
+    pub measures: Vec<OwnMeasure>,
     pub liars: u32,
     pub delay_bound: Option<Span>,
     pub check_every: Option<Span>,
@@ -78,8 +80,9 @@ pub(super) struct Typed<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> Typed<'a, P> {
-    pub fn new(job: &Job<'a>) -> Self {
+    pub fn new(job: &Job<'a>, trace: Option<Trace>) -> Self {
         let config = job.options.downcast_ref::<P::Config>().expect("the protocol's own options");
+        let observers = Observers::new(job, trace);
         let mut own = config.clone();
         let clients = clients::all::<P>(job, &mut own);
         let (settings, plan) = job.settings_and_plan();
@@ -88,7 +91,7 @@ impl<'a, P: Protocol> Typed<'a, P> {
         if job.write_out {
             world.write_out();
         }
-        Typed { config, world, observers: Observers::new(job) }
+        Typed { config, world, observers }
     }
 }
 
@@ -102,6 +105,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
             afterglow: P::afterglow(config, settings),
             promises: promise::all::<P>(config),
             safety: super::safety::<P>(),
+            measures: super::measures::<P>(),
             endings: P::ENDINGS,
             makes_liars: World::<P>::makes_liars,
             tolerating: P::tolerating,

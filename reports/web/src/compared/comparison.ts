@@ -3,6 +3,7 @@
 import { Choice } from "./choice";
 import type { Compared, Difference, Expected } from "./format";
 import { headline } from "./answer/headline";
+import { addDeclared } from "./answer/measures";
 import { Names } from "./answer/names";
 import { panels } from "./answer/panels";
 import { select, type Selection } from "./answer/select";
@@ -38,6 +39,7 @@ export function comparison(data: Compared): void {
     .map(({ name }) => label(name))
     .slice(0, 4)
     .join(", ")} compared`;
+  addDeclared(data.declared ?? []);
   const choice = new Choice(data);
   const names = new Names(data);
   const selection = select(data);

@@ -28,6 +28,17 @@ export interface Compared {
   expected: Expected[];
   /** How measures grow with the swept key; empty unless its values are numbers. */
   growth: Growth[];
+  /** How the protocols describe their own measures. */
+  declared?: Declared[];
+}
+
+export interface Declared {
+  /** Its name, with `.p50` if a run has many values. */
+  measure: string;
+  /** Whether it comes before the common measures. */
+  first: boolean;
+  question: [ask: string, better: "less" | "more"] | null;
+  headline: { kind: "cost"; noun: string } | { kind: "harm"; noun: string; property: string } | { kind: "trade-off" } | null;
 }
 
 export interface Contender {

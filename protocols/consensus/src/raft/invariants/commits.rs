@@ -3,7 +3,7 @@
 //! Both properties depend on what servers have acknowledged durably, so one structure records this for both.
 
 use super::super::log::{Index, Term};
-use super::super::message::{Message, Outcome, Record};
+use super::super::message::{AppendResult, Message, Record};
 use super::super::{Raft, Role};
 use super::PerMachine;
 use sim_core::context::Kinds;
@@ -73,7 +73,7 @@ impl Acknowledged {
 #[inline]
 fn acknowledged<S: Service>(message: &Message<S>) -> Option<(Term, Index)> {
     match message {
-        Message::Appended { term, outcome: Outcome::Matched(index), .. }
+        Message::Appended { term, outcome: AppendResult::Matched(index), .. }
         | Message::OwnSync { term, index } => Some((*term, *index)),
         _ => None,
     }

@@ -1,7 +1,7 @@
 //! Reads that depend on a round of heartbeats.
 
 use super::super::log::{Index, Term};
-use super::super::message::{Message, Outcome};
+use super::super::message::{AppendResult, Message};
 use super::super::{Raft, Role};
 use super::PerMachine;
 use sim_core::context::Target;
@@ -53,7 +53,7 @@ impl Leading {
                     Reader::Follower(*from, *ticket)
                 }
                 Message::Appended { term, round, outcome }
-                    if *term == self.term && *outcome != Outcome::OldTerm =>
+                    if *term == self.term && *outcome != AppendResult::OldTerm =>
                 {
                     return self.answer(*from, *round);
                 }

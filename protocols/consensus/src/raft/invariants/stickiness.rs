@@ -1,7 +1,7 @@
 //! Needless elections: a leader stays as long as a majority hears from it in time.
 
 use super::super::log::Term;
-use super::super::message::{Message, Outcome};
+use super::super::message::{AppendResult, Message};
 use super::super::{Raft, Role};
 use super::{PerMachine, PreVoteFree};
 use sim_core::context::Target;
@@ -198,7 +198,7 @@ impl Known {
             {
                 self.heard = Some(now);
             }
-            Message::Appended { outcome: Outcome::OldTerm, .. } => {}
+            Message::Appended { outcome: AppendResult::OldTerm, .. } => {}
             Message::Appended { term, .. } | Message::Installed { term, .. }
                 if self.leads && *term == self.term =>
             {

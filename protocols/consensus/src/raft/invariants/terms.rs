@@ -1,7 +1,7 @@
 //! Terms, votes and indices: they never decrease, old messages change nothing, and neither does a Pre-Vote.
 
 use super::super::log::{Index, Term};
-use super::super::message::{self, Message, Outcome};
+use super::super::message::{self, AppendResult, Message};
 use super::super::{Raft, Role};
 use super::PerMachine;
 use sim_core::context::{Kinds, Target};
@@ -181,7 +181,7 @@ impl Known {
 
     fn say<S: Service>(&mut self, message: &Message<S>, to: Option<NodeId>, me: NodeId) {
         let stored = match message {
-            Message::Appended { outcome: Outcome::Matched(index), .. } => Some(*index),
+            Message::Appended { outcome: AppendResult::Matched(index), .. } => Some(*index),
             Message::Installed { last_index, wanted: None, .. } => Some(*last_index),
             _ => None,
         };

@@ -6,6 +6,7 @@ import { type Check, checkOf, faultsOf } from "./checks";
 import { WORDINGS, type Wording, wordingOf } from "./measures";
 import type { Names } from "./names";
 import { type Result, Results } from "./results";
+import { measureOf } from "./select";
 
 export interface Claim {
   /** The places of the contenders that it is about, and whether it speaks for them. */
@@ -43,23 +44,25 @@ export function answer(data: Compared, names: Names, shown: Result[]): Claim[][]
   const latency = shown.some(({ measure }) => measure === LATENCY) ? panelOf(LATENCY) : ALIKE;
   const others = ends === null ? choice(told) : sweep(data, ends, told, latency);
   const isBroken = (place: number) => checks[place]!.state === "broken";
-  const start = fencing(data, checks) ?? (first === null ? [] : [first]);
+  const start = harm(data, checks) ?? (first === null ? [] : [first]);
   if (!checks.some((_, place) => isBroken(place))) return sentences([...start, ...others]);
   // The advantages of a broken protocol do not matter.
   const useful = told.map(bestOf).filter(({ who }) => !who.some(isBroken));
   return sentences([...start, ...keepers(checks), ...useful]);
 }
 
-/** Every lock with an expiry can have two holders. Locks differ in whether the data stays safe then. */
-function fencing({ contenders }: Compared, checks: Check[]): Claim[] | null {
-  const areLocks = contenders.every(({ properties }) => properties.some(({ property }) => property === "fenced"));
-  if (!areLocks || checks.some(({ state }) => state === "broken")) return null;
+/** Who causes a harm that a protocol has declared, and who prevents it. */
+function harm({ contenders, declared = [] }: Compared, checks: Check[]): Claim[] | null {
+  const isChecked = (name: string) => contenders.every(({ properties }) => properties.some((one) => one.property === name));
+  const harms = declared.flatMap(({ headline }) => (headline?.kind === "harm" ? [headline] : []));
+  const found = harms.find(({ property }) => isChecked(property));
+  if (found === undefined || checks.some(({ state }) => state === "broken")) return null;
   const which = (fails: boolean): number[] =>
-    checks.flatMap(({ properties }, place) => (properties.includes("fenced") === fails ? [place] : []));
+    checks.flatMap(({ properties }, place) => (properties.includes(found.property) === fails ? [place] : []));
   const [unsafe, safe] = [which(true), which(false)];
   if (unsafe.length === 0 || safe.length === 0) return null;
   return [
-    { who: unsafe, isGood: false, verb: ["lets", "let"], link: "late writes through", panel: CHECKS },
+    { who: unsafe, isGood: false, verb: ["lets", "let"], link: `${found.noun} through`, panel: CHECKS },
     { who: safe, isGood: true, verb: ["stops", "stop"], link: "them", panel: CHECKS },
   ];
 }
@@ -92,9 +95,10 @@ function survival(data: Compared, checks: Check[]): Claim | null {
   return { ...claim, who: failed, verb: ["fails", "fail"], link };
 }
 
-/** Where availability or late writes are compared, failing a check that is not promised can be a choice. */
-export function isTradeOff(data: Compared): boolean {
-  return data.expected.some(({ text }) => /^(unserved|late-writes)\b/.test(text));
+/** Where such a measure is compared, failing a check that is not promised can be a choice. */
+export function isTradeOff({ expected, declared = [] }: Compared): boolean {
+  const traded = declared.filter(({ headline }) => headline !== null && headline.kind !== "cost");
+  return traded.some(({ measure }) => expected.some((one) => measureOf(one) === measure));
 }
 
 /** The advantage of the best in the most important measure, then what the others cost. */

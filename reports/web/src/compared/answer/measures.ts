@@ -1,5 +1,7 @@
 // The main measures in words: the question that each of them answers, and how a difference is said.
 
+import type { Declared } from "../format";
+
 export interface Wording {
   /** The question that the measure answers. */
   ask: string;
@@ -98,13 +100,6 @@ export const WORDINGS: Record<string, Wording> = {
     best: ["needs", "need", "the fewest messages to elect a leader", "fewer messages to elect a leader"],
     times: ["needs", "need", "{n} times as many messages to elect a leader"],
   },
-  "spread-rounds": {
-    ask: "How many rounds does an update need to spread?",
-    note: "Nodes that it never reaches do not count.",
-    better: "less",
-    best: ["needs", "need", "the fewest rounds", "fewer rounds"],
-    times: ["needs", "need", "{n} times as many rounds"],
-  },
   elections: {
     ask: "How many elections are there?",
     better: "less",
@@ -126,17 +121,23 @@ const ASKED: Record<string, [ask: string, better: Better]> = {
   throughput: ["How many operations succeed per second?", "more"],
   "catch-up": ["How long does a returned node take to catch up?", "less"],
   commits: ["How many slots are decided?", null],
-  "double-holders": ["How often do two hold the lock?", "less"],
-  "late-writes": ["How many late writes are accepted?", "less"],
-  "takeover-time": ["How long until a stopped holder is replaced?", "less"],
-  "spread-delay": ["How long does a node wait for an update?", "less"],
-  residue: ["What share of the nodes does an update miss?", "less"],
-  traffic: ["How many copies of an update are sent per node?", "less"],
-  unserved: ["How many requests are not served?", "less"],
-  overdraft: ["How much money is paid out beyond the balance?", "less"],
-  "oversold-seats": ["How many seats are oversold?", "less"],
-  "lost-likes": ["How many likes are lost?", "less"],
 };
+
+/** Adds the words that the protocols of this page have for their own measures. */
+export function addDeclared(declared: Declared[]): void {
+  for (const { measure, question, headline } of declared) {
+    if (question === null) continue;
+    ASKED[measure.split(".")[0]!] = question;
+    if (headline?.kind !== "cost") continue;
+    const { noun } = headline;
+    WORDINGS[measure] = {
+      ask: question[0],
+      better: "less",
+      best: ["needs", "need", `the fewest ${noun}`, `fewer ${noun}`],
+      times: ["needs", "need", `{n} times as many ${noun}`],
+    };
+  }
+}
 
 export function wordingOf(measure: string): Wording | null {
   return Object.hasOwn(WORDINGS, measure) ? WORDINGS[measure]! : null;

@@ -29,7 +29,9 @@ export function select(data: Compared): Selection {
   const isFirst = (one: Result) => isLarge(one) || compared.includes(one);
   const [large, small] = [clear.filter(isFirst), clear.filter((one) => !isFirst(one))];
   const special = compared.filter((one) => !main.includes(one));
-  const wanted = [...new Set([...missed, ...special, ...large, ...small, ...compared])];
+  const declared = (data.declared ?? []).filter(({ first }) => first).map(({ measure }) => measure);
+  const own = found(declared).filter(({ worst }) => worst.length > 0);
+  const wanted = [...new Set([...missed, ...special, ...own, ...large, ...small, ...compared])];
   // With nothing to compare, the values themselves are what there is to see.
   const shown = data.differences.length === 0 ? [...new Set([...wanted, ...main])] : wanted;
   const open = data.contenders.some((one) => checkOf(one).state !== "passed") ? OPEN - 1 : OPEN;
