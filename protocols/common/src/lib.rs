@@ -19,6 +19,7 @@ pub mod protocol;
 pub mod quorum;
 pub mod run;
 pub mod session;
+pub mod vector_clock;
 
 pub use catalogue::{Catalogue, Entry};
 pub use promise::Promise;

@@ -2,7 +2,6 @@
 //!
 //! | module | contents |
 //! |---|---|
-//! | `vector_clock` | one counter for each node, with their partial order |
 //! | `store` | the service that Dynamo and Raft both offer, and its clients |
 //! | `dynamo` | replicas on a ring, with quorums, hints, read repair and anti-entropy |
 //! | `clocks` | Lamport clocks, vector clocks and version vectors side by side |
@@ -14,7 +13,6 @@ mod clocks;
 mod dynamo;
 mod snapshots;
 mod store;
-mod vector_clock;
 
 use common::{Catalogue, family};
 use consensus::raft::Raft;

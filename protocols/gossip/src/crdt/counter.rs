@@ -1,20 +1,21 @@
 //! A counter that goes up and down (PN-counter): the sums of each node's increments and decrements.
 
-use super::clock::Vector;
 use super::{Bug, Bugs};
+use common::vector_clock::VectorClock;
 use serde::Serialize;
+use sim_core::NodeId;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Counter {
-    up: Vector,
-    down: Vector,
+    up: VectorClock,
+    down: VectorClock,
 }
 
 impl Counter {
-    pub fn add(&mut self, node: usize, amount: i32, bugs: Bugs) {
+    pub fn add(&mut self, node: NodeId, amount: i32, bugs: Bugs) {
         let sums = if amount < 0 { &mut self.down } else { &mut self.up };
-        let place = if bugs.on(Bug::CounterSharesSum) { 0 } else { node };
-        sums.raise(place, amount.unsigned_abs().into());
+        let place = if bugs.on(Bug::CounterSharesSum) { NodeId(0) } else { node };
+        sums.set(place, sums.get(place) + u64::from(amount.unsigned_abs()));
     }
 
     pub fn merge(&mut self, other: &Counter, bugs: Bugs) {

@@ -1,8 +1,8 @@
 //! The add-wins set (observed-remove set) and the multi-value register. Both tag each value with the update that added
 //! it. Neither needs tombstones: a replica that has seen an update and lacks its value has removed it.
 
-use super::clock::{Dot, Vector};
 use super::{Bug, Bugs};
+use common::vector_clock::{Dot, VectorClock};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,7 +30,13 @@ impl Dotted {
     }
 
     /// Keeps the values that both have, and those that the other side has not seen yet.
-    pub fn merge(&mut self, seen: &Vector, other: &Dotted, other_seen: &Vector, bugs: Bugs) {
+    pub fn merge(
+        &mut self,
+        seen: &VectorClock,
+        other: &Dotted,
+        other_seen: &VectorClock,
+        bugs: Bugs,
+    ) {
         self.0.retain(|dot, _| other.0.contains_key(dot) || !other_seen.contains(*dot));
         let is_new = |dot: Dot| !seen.contains(dot) || bugs.on(Bug::RemovedComesBack);
         self.0.extend(other.0.iter().filter(|(dot, _)| is_new(**dot)));

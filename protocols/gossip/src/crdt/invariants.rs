@@ -1,11 +1,11 @@
 //! Compares each object that changes with its specification, and with the other replicas.
 
-use super::clock::Vector;
 use super::objects::{Object, Objects};
 use super::service::{DataType, Value};
 use super::specification::History;
 use crate::node::Gossip;
 use crate::spread::brought;
+use common::vector_clock::VectorClock;
 use sim_core::{Cause, Invariant, Machine, NodeId, Nodes, Step, Violation};
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ type Node = Gossip<Objects>;
 fn touched<'a>(
     nodes: &'a Nodes<Node>,
     step: &Step<'a, Node>,
-) -> impl Iterator<Item = (DataType, &'a Vector, &'a Object)> {
+) -> impl Iterator<Item = (DataType, &'a VectorClock, &'a Object)> {
     let own = nodes.process(step.machine).map(|node| &node.replica);
     let arrived = if matches!(step.cause, Cause::Boot) { own } else { brought(step) };
     let arrived = arrived.into_iter().flat_map(|objects| &objects.0);
@@ -27,7 +27,7 @@ fn touched<'a>(
 pub struct NoLostUpdate {
     histories: BTreeMap<DataType, History>,
     /// The updates that have reached each node, and the value that they give.
-    reached: BTreeMap<(Machine, DataType), (Vector, Option<Value>)>,
+    reached: BTreeMap<(Machine, DataType), (VectorClock, Option<Value>)>,
 }
 
 impl Invariant<Node> for NoLostUpdate {
@@ -41,10 +41,10 @@ impl Invariant<Node> for NoLostUpdate {
             let history = self.histories.entry(name).or_default();
             let (seen, due) = self.reached.entry((step.machine, name)).or_default();
             if let Cause::Request(request) = step.cause {
-                history.record(step.node.index(), seen, request.op);
-                seen.raise(step.node.index(), 1);
+                history.record(step.node, seen, request.op);
+                seen.increment(step.node);
                 *due = None;
-            } else if !seen.covers(arrived) {
+            } else if !seen.includes(arrived) {
                 seen.merge(arrived);
                 *due = None;
             }
@@ -62,7 +62,7 @@ impl Invariant<Node> for NoLostUpdate {
 
 /// Replicas that have seen the same updates have the same value, also at different times.
 #[derive(Default)]
-pub struct StrongConvergence(BTreeMap<(DataType, Vector), (NodeId, Value)>);
+pub struct StrongConvergence(BTreeMap<(DataType, VectorClock), (NodeId, Value)>);
 
 impl Invariant<Node> for StrongConvergence {
     const PROPERTIES: &'static [&'static str] = &["strong-convergence"];
@@ -70,10 +70,10 @@ impl Invariant<Node> for StrongConvergence {
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
         if let (Cause::Boot, Some(node)) = (&step.cause, nodes.process(step.machine)) {
             // Updates that were not on disk never left the node, which now uses their numbers again.
-            let me = step.node.index();
-            let kept = |name: &DataType| node.replica.0.get(name).map_or(0, |own| own.seen.of(me));
+            let me = step.node;
+            let kept = |name: &DataType| node.replica.0.get(name).map_or(0, |own| own.seen.get(me));
             self.0.retain(|(name, seen), (first, _)| {
-                *first != step.node || seen.of(me) <= kept(name)
+                *first != step.node || seen.get(me) <= kept(name)
             });
         }
         for (name, _, object) in touched(nodes, step) {

@@ -3,12 +3,11 @@
 //! | module | contents |
 //! |---|---|
 //! | `counter`, `dotted`, `list` | the counter; the set and the register; the list |
-//! | `clock`, `objects` | version vectors, and the objects as gossip sees them |
+//! | `objects` | the objects as gossip sees them |
 //! | `service` | the operations of clients |
 //! | `specification`, `invariants`, `bugs` | what the values must be, and the checks |
 
 mod bugs;
-mod clock;
 mod counter;
 mod dotted;
 mod invariants;

@@ -1,6 +1,5 @@
 //! The objects of one node. Each has a version vector, which is its digest, and travels as a whole.
 
-use super::clock::Vector;
 use super::counter::Counter;
 use super::dotted::Dotted;
 use super::list::List;
@@ -8,6 +7,7 @@ use super::service::{DataType, Op, Value};
 use super::{Bug, Bugs, CrdtOptions};
 use crate::node::{Replica, Rules, Site};
 use crate::text::write_keys;
+use common::vector_clock::VectorClock;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt;
@@ -19,7 +19,7 @@ pub struct Objects(pub(super) BTreeMap<DataType, Arc<Object>>);
 
 #[derive(Clone, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Object {
-    pub seen: Vector,
+    pub seen: VectorClock,
     state: State,
 }
 
@@ -39,21 +39,21 @@ impl Object {
             DataType::Register => State::Register(Dotted::default()),
             DataType::List => State::List(List::default()),
         };
-        Arc::new(Object { seen: Vector::default(), state })
+        Arc::new(Object { seen: VectorClock::default(), state })
     }
 
     fn update(&mut self, op: Op, site: &Site<Bugs>) {
-        let (node, bugs) = (site.id.index(), site.policy);
+        let (node, bugs) = (site.id, site.policy);
         self.seen.widen(site.nodes as usize);
-        self.seen.raise(node, 1);
-        let dot = (node, self.seen.of(node));
+        self.seen.increment(node);
+        let dot = (node, self.seen.get(node));
         match (&mut self.state, op) {
             (State::Counter(counter), Op::Count(amount)) => counter.add(node, amount, bugs),
             (State::Set(set), Op::Add(value)) => set.add(dot, value, bugs),
             (State::Set(set), Op::Remove(value)) => set.remove(value),
             (State::Register(register), Op::Write(value)) => register.write(dot, value),
             (State::List(list), Op::Insert { index, value }) => {
-                list.insert((self.seen.sum(), node), index.into(), value, bugs);
+                list.insert((self.seen.sum(), node.index()), index.into(), value, bugs);
             }
             (State::List(list), Op::Delete { index }) => list.delete(index.into()),
             _ => unreachable!("an operation names its object"),
@@ -89,7 +89,7 @@ impl Object {
     }
 
     fn size(&self) -> usize {
-        let vector = 8 * self.seen.0.len();
+        let vector = 8 * self.seen.width();
         vector
             + match &self.state {
                 State::Counter(_) => 2 * vector,
@@ -100,7 +100,7 @@ impl Object {
 }
 
 impl Replica for Objects {
-    type Digest = BTreeMap<DataType, Vector>;
+    type Digest = BTreeMap<DataType, VectorClock>;
     type Service = Objects;
     type Config = CrdtOptions;
     type Policy = Bugs;
@@ -123,7 +123,7 @@ impl Replica for Objects {
         let mut news = Objects::default();
         for (name, new) in &updates.0 {
             let own = self.0.entry(*name).or_insert_with(|| Object::new(*name));
-            match (own.seen.covers(&new.seen), new.seen.covers(&own.seen)) {
+            match (own.seen.includes(&new.seen), new.seen.includes(&own.seen)) {
                 (true, _) => continue,
                 (_, true) => *own = new.clone(),
                 _ => Arc::make_mut(own).merge(new, site.policy),
@@ -138,12 +138,14 @@ impl Replica for Objects {
     }
 
     fn lacks(&self, digest: &Self::Digest) -> bool {
-        digest.iter().any(|(name, seen)| self.0.get(name).is_none_or(|own| !own.seen.covers(seen)))
+        digest
+            .iter()
+            .any(|(name, seen)| self.0.get(name).is_none_or(|own| !own.seen.includes(seen)))
     }
 
     fn missing_in(&self, digest: &Self::Digest, _: Bugs) -> Option<Objects> {
         let mut missing = self.clone();
-        missing.0.retain(|name, own| digest.get(name).is_none_or(|seen| !seen.covers(&own.seen)));
+        missing.0.retain(|name, own| digest.get(name).is_none_or(|seen| !seen.includes(&own.seen)));
         (!missing.0.is_empty()).then_some(missing)
     }
 
@@ -152,7 +154,7 @@ impl Replica for Objects {
     }
 
     fn digest_size(digest: &Self::Digest) -> usize {
-        digest.values().map(|seen| 8 * seen.0.len()).sum()
+        digest.values().map(|seen| 8 * seen.width()).sum()
     }
 }
 

@@ -1,8 +1,9 @@
 //! The value that an object must have, computed from the operations that a replica has seen. It merges no states, and
 //! shares no code with the data types.
 
-use super::clock::{Dot, Vector};
 use super::service::{DataType, Op, Value};
+use common::vector_clock::{Dot, VectorClock};
+use sim_core::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// All updates of one object.
@@ -21,7 +22,7 @@ struct Event {
 
 impl History {
     /// Records an operation of a node that had seen these updates. It replaces one that a crash has erased.
-    pub fn record(&mut self, node: usize, seen: &Vector, op: Op) {
+    pub fn record(&mut self, node: NodeId, seen: &VectorClock, op: Op) {
         let mut shown = self.elements(op.object(), seen).into_iter();
         let (removes, left) = match op {
             Op::Remove(value) => {
@@ -32,10 +33,10 @@ impl History {
             Op::Insert { index, .. } => (Vec::new(), shown.take(index.into()).next_back()),
             _ => (Vec::new(), None),
         };
-        self.0.insert((node, seen.of(node) + 1), Event { op, time: seen.sum(), removes, left });
+        self.0.insert((node, seen.get(node) + 1), Event { op, time: seen.sum(), removes, left });
     }
 
-    pub fn value(&self, of: DataType, seen: &Vector) -> Value {
+    pub fn value(&self, of: DataType, seen: &VectorClock) -> Value {
         let values = self.elements(of, seen).into_iter().filter_map(|dot| number(self.0[&dot].op));
         let values = match of {
             DataType::Counter => vec![values.sum()],
@@ -46,7 +47,7 @@ impl History {
     }
 
     /// The updates that were seen and added a value, which no update that was seen has removed.
-    fn elements(&self, of: DataType, seen: &Vector) -> Vec<Dot> {
+    fn elements(&self, of: DataType, seen: &VectorClock) -> Vec<Dot> {
         let events = self.0.iter().filter(|(dot, _)| seen.contains(**dot));
         let removed: BTreeSet<&Dot> = events.clone().flat_map(|(_, one)| &one.removes).collect();
         let added = events.filter(|(_, event)| number(event.op).is_some());

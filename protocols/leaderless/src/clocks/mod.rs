@@ -6,8 +6,8 @@ mod invariants;
 mod protocol;
 mod service;
 
-use crate::vector_clock::VectorClock;
 use bugs::{Bug, Bugs};
+use common::vector_clock::VectorClock;
 use protocol::Config;
 use serde::Serialize;
 use service::{Command, Events, Reading};
@@ -111,7 +111,7 @@ impl Process for Clocks {
     }
 
     fn size(sent: &Event) -> u32 {
-        36 + sent.vector.bytes() + sent.version.bytes()
+        36 + 4 * (sent.vector.width() + sent.version.width()) as u32
     }
 
     fn glance(&self) -> String {

@@ -1,8 +1,8 @@
 //! Clients cause the events of the nodes, and can state which clock they expect.
 
-use crate::vector_clock::VectorClock;
 use checkers::client::{Paced, Sends, Workload};
 use checkers::model::{Judged, Model};
+use common::vector_clock::VectorClock;
 use serde::Serialize;
 use sim_core::{ClientContext, NoOptions, NodeId, Service};
 

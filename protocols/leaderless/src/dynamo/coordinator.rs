@@ -8,7 +8,7 @@ use super::quorum::{Phase, Round};
 use super::version::{Siblings, Stamp, Version};
 use super::{Ctx, Dynamo};
 use crate::store::{Action, CausalContext, Key, Reply, Store, Value};
-use crate::vector_clock::VectorClock;
+use common::vector_clock::VectorClock;
 use sim_core::{NodeId, Request, Span};
 
 impl Dynamo {

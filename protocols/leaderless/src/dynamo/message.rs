@@ -92,7 +92,7 @@ impl Message {
 
     pub fn bytes(&self) -> u32 {
         32 + match self {
-            Message::Forward(request) => 16 + request.op.context.clock.bytes(),
+            Message::Forward(request) => 16 + 4 * request.op.context.clock.width() as u32,
             Message::ReadReply { siblings, .. }
             | Message::Write { siblings, .. }
             | Message::Handoff { siblings, .. } => siblings.bytes(),

@@ -1,7 +1,7 @@
 //! The versions of a key, and how replicas merge them (section 4.4).
 
 use crate::store::{CausalContext, Reply, Value, VersionId, alternatives};
-use crate::vector_clock::VectorClock;
+use common::vector_clock::VectorClock;
 use serde::Serialize;
 use sim_core::{NodeId, RequestId};
 use std::fmt;
@@ -12,7 +12,7 @@ use std::rc::Rc;
 pub enum Stamp {
     /// A dotted version vector (Preguica et al., 2010). The dot names this write, apart from the past that it has
     /// seen. Two writes through one coordinator can therefore be concurrent.
-    Causal { dot: (NodeId, u32), past: VectorClock },
+    Causal { dot: (NodeId, u64), past: VectorClock },
     /// The coordinator's wall clock.
     Wall { millis: u64 },
 }
@@ -112,7 +112,7 @@ impl Siblings {
 
     pub fn bytes(&self) -> u32 {
         let stamp = |version: &Version| match &version.stamp {
-            Stamp::Causal { past, .. } => 8 + past.bytes(),
+            Stamp::Causal { past, .. } => 8 + 4 * past.width() as u32,
             Stamp::Wall { .. } => 8,
         };
         self.iter().map(|one| 8 + stamp(one) + 12 * one.value.items().len() as u32).sum()

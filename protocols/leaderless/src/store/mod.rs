@@ -6,9 +6,9 @@ mod workload;
 
 pub use value::{Item, Key, Value};
 
-use crate::vector_clock::VectorClock;
 use checkers::client::Paced;
 use checkers::model::{Access, Act, ClientCheck, Model};
+use common::vector_clock::VectorClock;
 use serde::Serialize;
 use sim_core::Service;
 use std::collections::BTreeMap;

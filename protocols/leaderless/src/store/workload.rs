@@ -1,8 +1,8 @@
 //! The clients of the store: what they ask, and the contexts that they remember.
 
 use super::{Action, CausalContext, Item, Key, Op, Reply, Store};
-use crate::vector_clock::VectorClock;
 use checkers::client::{Ended, Sends, Workload};
+use common::vector_clock::VectorClock;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Chance, ClientContext, Ending, NodeId, Rng};
