@@ -26,7 +26,7 @@ pub mod workload;
 use bugs::Bug;
 use common::session::{self, Sessions};
 use config::{Config, Deadlocks};
-use rows::{Rows, Seen, Values};
+use rows::{ReadValues, Rows, Values};
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, Process, Request, RequestId, Span, Time};
 use std::collections::BTreeMap;
@@ -44,7 +44,7 @@ const CONNECTIONS: usize = 100;
 pub struct Database {
     config: Config,
     values: Values,
-    sessions: Sessions<Seen>,
+    sessions: Sessions<ReadValues>,
     locks: LockTable,
     open: BTreeMap<Age, Transaction>,
     /// The number of the last attempt. Its upper half counts the starts of the server.
@@ -59,7 +59,7 @@ pub enum Record {
     /// The server has started.
     Start,
     /// A transaction has committed: its request, its writes, and what it read.
-    Commit(Request<Rows>, Values, Seen),
+    Commit(Request<Rows>, Values, ReadValues),
 }
 
 /// A timer.

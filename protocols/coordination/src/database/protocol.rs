@@ -4,10 +4,13 @@ use super::Database;
 use super::bugs::Bug;
 use super::config::{Config, Deadlocks};
 use super::invariants::{CompatibleLocks, Cycles};
+use super::rows::{ReadValues, Rows, Statement};
+use super::workload::Transactions;
+use checkers::client::Paced;
 use common::promise::CRASH_RECOVERY;
 use common::{Promise, Protocol};
 use sim_core::fault::Target;
-use sim_core::{Settings, Span};
+use sim_core::{Service, Settings, Span};
 use std::ops::RangeInclusive;
 
 impl Protocol for Database {
@@ -64,5 +67,34 @@ impl Protocol for Database {
     fn complaint(config: &Config) -> Option<String> {
         let why = "statement, detect-every, lock-timeout and back-off must be at least 10us";
         (config.shortest() < Span::micros(10)).then(|| why.to_owned())
+    }
+}
+
+impl Service for Rows {
+    type Op = Vec<Statement>;
+    type Reply = ReadValues;
+    type Client = Paced<Transactions>;
+
+    fn apply(&mut self, statements: &Vec<Statement>) -> ReadValues {
+        let mut seen = ReadValues::new();
+        for statement in statements {
+            seen.extend(statement.rows().map(|row| self.0.get(&row).copied()));
+            self.0.extend(statement.write());
+        }
+        seen
+    }
+    fn is_read(statements: &Vec<Statement>) -> bool {
+        statements.iter().all(|statement| statement.write().is_none())
+    }
+    fn show_op(statements: &Vec<Statement>) -> String {
+        statements.iter().map(Statement::show).collect::<Vec<_>>().join(", ")
+    }
+    fn show_reply(seen: &ReadValues) -> String {
+        let values =
+            seen.iter().map(|value| value.map_or("-".to_owned(), |value| value.to_string()));
+        values.collect::<Vec<_>>().join(" ")
+    }
+    fn read_op(text: &str) -> Option<Vec<Statement>> {
+        text.split(',').map(Statement::read).collect()
     }
 }

@@ -1,11 +1,8 @@
 //! The rows of the database, and the transactions on them.
 
-use super::workload::Transactions;
-use checkers::client::Paced;
 use checkers::model::{Judged, Model};
 use checkers::serializable::Micro;
 use serde::Serialize;
-use sim_core::Service;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -17,7 +14,9 @@ pub const PAGE: u32 = 8;
 /// The value of each row that was written. No value is written twice, so it also serves as the row's version.
 pub type Values = BTreeMap<u32, i64>;
 /// All values that a transaction has read, in order.
-pub type Seen = Vec<Option<i64>>;
+pub type ReadValues = Vec<Option<i64>>;
+#[doc(hidden)]
+pub use ReadValues as Seen;
 
 /// A statement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -44,7 +43,7 @@ impl Statement {
         if let Statement::Update(row, value) = self { Some((row, value)) } else { None }
     }
 
-    fn show(&self) -> String {
+    pub(super) fn show(&self) -> String {
         match self {
             Statement::Read(row) => format!("read {row}"),
             Statement::Update(row, value) => format!("update {row} {value}"),
@@ -52,7 +51,7 @@ impl Statement {
         }
     }
 
-    fn read(text: &str) -> Option<Statement> {
+    pub(super) fn read(text: &str) -> Option<Statement> {
         let number = |word: &str| word.parse::<u16>().ok().map(u32::from);
         match text.split_whitespace().collect::<Vec<_>>()[..] {
             ["read", row] => number(row).map(Statement::Read),
@@ -65,36 +64,7 @@ impl Statement {
 
 /// What a database does that runs one transaction at a time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Rows(Values);
-
-impl Service for Rows {
-    type Op = Vec<Statement>;
-    type Reply = Seen;
-    type Client = Paced<Transactions>;
-
-    fn apply(&mut self, statements: &Vec<Statement>) -> Seen {
-        let mut seen = Seen::new();
-        for statement in statements {
-            seen.extend(statement.rows().map(|row| self.0.get(&row).copied()));
-            self.0.extend(statement.write());
-        }
-        seen
-    }
-    fn is_read(statements: &Vec<Statement>) -> bool {
-        statements.iter().all(|statement| statement.write().is_none())
-    }
-    fn show_op(statements: &Vec<Statement>) -> String {
-        statements.iter().map(Statement::show).collect::<Vec<_>>().join(", ")
-    }
-    fn show_reply(seen: &Seen) -> String {
-        let values =
-            seen.iter().map(|value| value.map_or("-".to_owned(), |value| value.to_string()));
-        values.collect::<Vec<_>>().join(" ")
-    }
-    fn read_op(text: &str) -> Option<Vec<Statement>> {
-        text.split(',').map(Statement::read).collect()
-    }
-}
+pub struct Rows(pub(super) Values);
 
 impl Model for Rows {
     fn judged() -> Judged<Rows> {

@@ -3,7 +3,7 @@
 use super::Age;
 use super::bugs::Bug;
 use super::config::{Config, Deadlocks, Granularity};
-use super::rows::{Rows, Seen, Statement, Values};
+use super::rows::{ReadValues, Rows, Statement, Values};
 use super::table::{LockTable, Mode, Resource};
 use serde::Serialize;
 use sim_core::{Request, Rng, Span, Time};
@@ -18,7 +18,7 @@ pub struct Transaction {
     pub due: Time,
     pub is_waiting: bool,
     pub writes: Values,
-    pub seen: Seen,
+    pub seen: ReadValues,
     /// The committed values that it has read.
     reads: Vec<(u32, Option<i64>)>,
     executed: usize,

@@ -4,9 +4,9 @@
 //! learned of, in the order of the revisions, and none twice. A client that opens a watch again must continue where it
 //! stopped.
 
-use crate::services::site::{Site, SiteOp, SiteReply};
-use crate::services::store::{Change, Edit, Keys, Outcome, StoreOp, StoreReply};
-use checkers::model::{ClientAct, Found};
+use super::service::{EtcdOp, EtcdReply, EtcdService};
+use super::store::{Change, Edit, Keys, StoreOp, StoreReply, StoreResult};
+use checkers::model::{ClientAct, ClientCheck, Found};
 use sim_core::{Answer, ClientCause};
 use sim_core::{ClientEffect, Ending, NodeId, RequestId, Violation};
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,7 +16,7 @@ type Place = (u64, String);
 
 /// An answer to a watch.
 #[derive(Clone, Debug)]
-struct Told {
+struct WatchAnswer {
     client: NodeId,
     keys: Keys,
     after: u64,
@@ -30,17 +30,16 @@ pub struct Watches {
     calls: BTreeMap<RequestId, StoreOp>,
     opened: BTreeMap<RequestId, Keys>,
     changes: BTreeSet<Place>,
-    answers: Vec<Told>,
+    answers: Vec<WatchAnswer>,
     /// By client that copies keys: the revision up to which it has seen all changes.
     seen: BTreeMap<NodeId, u64>,
-    found: Vec<Found>,
+    pub(crate) found: Vec<Found>,
 }
 
-impl Watches {
-    /// Looks at a step of a client.
-    pub fn see(&mut self, act: &ClientAct<'_, Site>) {
+impl ClientCheck<EtcdService> for Watches {
+    fn see(&mut self, act: &ClientAct<'_, EtcdService>) {
         let mut wrong = None;
-        if let (Some((_, id)), ClientCause::Answer(Answer::Done(SiteReply::Store(reply)))) =
+        if let (Some((_, id)), ClientCause::Answer(Answer::Done(EtcdReply::Store(reply)))) =
             (act.answered, act.cause)
             && let Some(keys) = self.opened.get(&id).cloned()
         {
@@ -48,13 +47,13 @@ impl Watches {
         }
         for effect in act.effects {
             let more = match effect {
-                ClientEffect::Invoke { id, op: SiteOp::Store(op) } => {
+                ClientEffect::Invoke { id, op: EtcdOp::Store(op) } => {
                     self.calls.insert(*id, op.clone());
                     None
                 }
                 ClientEffect::Return { id, ending } => self.end(*id, ending),
                 ClientEffect::Ask { request, .. } => match &request.op {
-                    SiteOp::Store(StoreOp::Watch { keys, after, .. }) => {
+                    EtcdOp::Store(StoreOp::Watch { keys, after, .. }) => {
                         self.opened.insert(request.id, keys.clone());
                         self.open(act.client, keys, *after)
                     }
@@ -69,12 +68,12 @@ impl Watches {
             self.found.push(Found { violation, at: act.at, step: act.number });
         }
     }
-
-    /// The first violation, if there is one.
-    pub fn found(&self) -> &[Found] {
-        &self.found
+    fn found(&self) -> Vec<Found> {
+        self.found.clone()
     }
+}
 
+impl Watches {
     /// A client opens a watch. What a client of a lock has seen is not recorded: it asks for the lock again anyway.
     fn open(&self, client: NodeId, keys: &Keys, after: u64) -> Option<String> {
         let seen = *self.seen.get(&client)?;
@@ -84,13 +83,13 @@ impl Watches {
     }
 
     /// An operation has ended.
-    fn end(&mut self, id: RequestId, ending: &Ending<SiteReply>) -> Option<String> {
+    fn end(&mut self, id: RequestId, ending: &Ending<EtcdReply>) -> Option<String> {
         let op = self.calls.remove(&id)?;
-        let Ending::Ok(SiteReply::Store(StoreReply { revision, result })) = ending else {
+        let Ending::Ok(EtcdReply::Store(StoreReply { revision, result })) = ending else {
             return None;
         };
         match (op, result) {
-            (StoreOp::Txn { then, .. }, Outcome::Txn { done: true, .. }) => {
+            (StoreOp::Txn { then, .. }, StoreResult::Txn { done: true, .. }) => {
                 // A deletion of a missing key changes nothing.
                 let puts = then.into_iter().filter_map(|edit| match edit {
                     Edit::Put { key, .. } => Some((*revision, key)),
@@ -98,7 +97,7 @@ impl Watches {
                 });
                 puts.filter_map(|place| self.learn(place)).next()
             }
-            (StoreOp::Range { keys: Keys::Prefix(_), at: 0 }, Outcome::Found(_)) => {
+            (StoreOp::Range { keys: Keys::Prefix(_), at: 0 }, StoreResult::Found(_)) => {
                 self.seen.insert(id.client, *revision);
                 None
             }
@@ -115,7 +114,7 @@ impl Watches {
     }
 
     fn answer(&mut self, client: NodeId, keys: Keys, reply: &StoreReply) -> Option<String> {
-        let Outcome::Changes { after, changes } = &reply.result else { return None };
+        let StoreResult::Changes { after, changes } = &reply.result else { return None };
         let (after, until) = (*after, reply.revision);
         if let Some(seen) = self.seen.get_mut(&client).filter(|seen| after <= **seen) {
             *seen = until.max(*seen);
@@ -131,23 +130,23 @@ impl Watches {
                 after + 1
             ));
         }
-        let told = Told { client, keys, after, until, places: places.clone() };
+        let answer = WatchAnswer { client, keys, after, until, places: places.clone() };
         let known = self.changes.range((after + 1, String::new())..(until + 1, String::new()));
-        let lacks = known.into_iter().find_map(|place| told.lacks(place));
-        self.answers.push(told);
+        let lacks = known.into_iter().find_map(|place| answer.lacks(place));
+        self.answers.push(answer);
         let others: Vec<String> =
             places.into_iter().filter_map(|place| self.learn(place)).collect();
         lacks.or(others.into_iter().next())
     }
 }
 
-impl Told {
+impl WatchAnswer {
     fn lacks(&self, place: &Place) -> Option<String> {
         let (revision, key) = place;
         let is_covered =
             *revision > self.after && *revision <= self.until && self.keys.contains(key);
         (is_covered && !self.places.contains(place)).then(|| {
-            let Told { client, after, until, .. } = self;
+            let WatchAnswer { client, after, until, .. } = self;
             format!(
                 "{key} changed at revision {revision}, but the watch of {client} did not report this, although it \
                  reported all changes from revision {} to {until}",

@@ -1,6 +1,6 @@
 //! How operations of the store and their replies read in reports.
 
-use super::store::{Change, Compare, Edit, Entry, Keys, Outcome, StoreOp, StoreReply};
+use super::store::{Change, Compare, Edit, Entry, Keys, StoreOp, StoreReply, StoreResult};
 use std::fmt::{Display, Formatter, Result};
 
 impl Display for Keys {
@@ -71,25 +71,27 @@ impl Display for Change {
 impl Display for StoreReply {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match &self.result {
-            Outcome::Found(found) => {
+            StoreResult::Found(found) => {
                 let found: Vec<String> =
                     found.iter().map(|(key, entry)| format!("{key} = {entry}")).collect();
                 write!(f, "[{}]", found.join(", "))?;
             }
-            Outcome::Lease(lease) => write!(f, "lease {lease}")?,
-            Outcome::WasAlive(true) => write!(f, "done")?,
-            Outcome::WasAlive(false) => write!(f, "no such lease")?,
-            Outcome::Txn { done, entry } => {
+            StoreResult::Lease(lease) => write!(f, "lease {lease}")?,
+            StoreResult::WasAlive(true) => write!(f, "done")?,
+            StoreResult::WasAlive(false) => write!(f, "no such lease")?,
+            StoreResult::Txn { done, entry } => {
                 write!(f, "{}, ", if *done { "done" } else { "not done" })?;
                 match entry {
                     Some(entry) => write!(f, "{entry}")?,
                     None => write!(f, "no value")?,
                 }
             }
-            Outcome::Changes { after, changes } => write!(f, "after {after}: {}", list(changes))?,
-            Outcome::Compacted(revision) => write!(f, "compacted up to {revision}")?,
-            Outcome::Future => write!(f, "no such revision yet")?,
-            Outcome::Done => write!(f, "done")?,
+            StoreResult::Changes { after, changes } => {
+                write!(f, "after {after}: {}", list(changes))?
+            }
+            StoreResult::Compacted(revision) => write!(f, "compacted up to {revision}")?,
+            StoreResult::Future => write!(f, "no such revision yet")?,
+            StoreResult::Done => write!(f, "done")?,
         }
         write!(f, ", revision {}", self.revision)
     }

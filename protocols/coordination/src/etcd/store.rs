@@ -8,7 +8,7 @@
 //! The store has no clock. The leader of the log measures the time of leases, and proposes their end
 //! ([`StoreOp::Expire`]). This deletes the keys of a lease in one revision.
 
-use crate::bugs::{Bug, Bugs};
+use super::bugs::{Bug, Bugs};
 use serde::Serialize;
 use sim_core::Span;
 use std::collections::{BTreeMap, BTreeSet};
@@ -184,12 +184,12 @@ pub struct StoreReply {
     /// The revision.
     pub revision: u64,
     /// The content.
-    pub result: Outcome,
+    pub result: StoreResult,
 }
 
 /// The content of a reply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum Outcome {
+pub enum StoreResult {
     /// The keys that exist, in their order.
     Found(Vec<(String, Entry)>),
     /// The new lease.
@@ -245,27 +245,27 @@ impl Store {
                 if done {
                     self.change(then);
                 }
-                Outcome::Txn { done, entry: self.get(get).cloned() }
+                StoreResult::Txn { done, entry: self.get(get).cloned() }
             }
             StoreOp::Grant { ttl } => {
                 self.granted += 1;
                 self.leases.insert(self.granted, Lease { ttl: *ttl, renewals: 0 });
-                Outcome::Lease(self.granted)
+                StoreResult::Lease(self.granted)
             }
             StoreOp::KeepAlive { lease } => {
                 let lease = self.leases.get_mut(lease);
-                Outcome::WasAlive(lease.map(|lease| lease.renewals += 1).is_some())
+                StoreResult::WasAlive(lease.map(|lease| lease.renewals += 1).is_some())
             }
-            StoreOp::Revoke { lease } => Outcome::WasAlive(self.end(*lease)),
+            StoreOp::Revoke { lease } => StoreResult::WasAlive(self.end(*lease)),
             StoreOp::Expire { lease, renewals } => {
                 let is_same = |own: &Lease| own.renewals == *renewals;
                 let is_due = self.leases.get(lease).is_some_and(is_same);
                 let ends = is_due || self.bugs.on(Bug::ExpireIgnoresRenewal);
-                Outcome::WasAlive(ends && self.end(*lease))
+                StoreResult::WasAlive(ends && self.end(*lease))
             }
             StoreOp::Compact { revision } => self.compact(*revision),
             // A watch reads what the log has applied, so it does not go through the log.
-            StoreOp::Watch { .. } => Outcome::Done,
+            StoreOp::Watch { .. } => StoreResult::Done,
         };
         StoreReply { revision: self.revision, result }
     }
@@ -288,7 +288,7 @@ impl Store {
         let reply = |result| Some(StoreReply { revision: self.revision, result });
         if *checked < self.compacted {
             (*after, *checked) = (self.revision, self.revision);
-            return reply(Outcome::Compacted(self.compacted));
+            return reply(StoreResult::Compacted(self.compacted));
         }
         let seen = *checked + u64::from(self.bugs.on(Bug::WatchSkipsRevision));
         let changes = self.versions(keys);
@@ -310,7 +310,7 @@ impl Store {
             return None;
         }
         let after = std::mem::replace(after, self.revision);
-        reply(Outcome::Changes { after, changes })
+        reply(StoreResult::Changes { after, changes })
     }
 
     /// These keys with their versions.
@@ -323,20 +323,20 @@ impl Store {
         self.keys.get(key)?.last()?.entry.as_ref()
     }
 
-    fn range(&self, keys: &Keys, at: u64) -> Outcome {
+    fn range(&self, keys: &Keys, at: u64) -> StoreResult {
         let at = if at == 0 { self.revision } else { at };
         if at > self.revision {
-            return Outcome::Future;
+            return StoreResult::Future;
         }
         if at < self.compacted {
-            return Outcome::Compacted(self.compacted);
+            return StoreResult::Compacted(self.compacted);
         }
         let found = self.versions(keys);
         let found = found.filter_map(|(key, versions)| {
             let version = versions.iter().rfind(|version| version.revision <= at)?;
             Some((key.clone(), version.entry.clone()?))
         });
-        Outcome::Found(found.collect())
+        StoreResult::Found(found.collect())
     }
 
     fn holds(&self, compare: &Compare) -> bool {
@@ -391,12 +391,12 @@ impl Store {
         true
     }
 
-    fn compact(&mut self, revision: u64) -> Outcome {
+    fn compact(&mut self, revision: u64) -> StoreResult {
         if revision > self.revision {
-            return Outcome::Future;
+            return StoreResult::Future;
         }
         if revision <= self.compacted {
-            return Outcome::Compacted(self.compacted);
+            return StoreResult::Compacted(self.compacted);
         }
         self.compacted = revision;
         self.keys.retain(|_, versions| {
@@ -405,7 +405,7 @@ impl Store {
             versions.drain(..old.saturating_sub(1));
             versions.len() > 1 || versions[0].entry.is_some() || versions[0].revision > revision
         });
-        Outcome::Done
+        StoreResult::Done
     }
 }
 
@@ -419,7 +419,7 @@ mod tests {
     }
 
     fn values(reply: &StoreReply) -> Vec<&str> {
-        let Outcome::Found(found) = &reply.result else { panic!("{reply:?}") };
+        let StoreResult::Found(found) = &reply.result else { panic!("{reply:?}") };
         found.iter().map(|(_, entry)| entry.value.as_str()).collect()
     }
 
@@ -437,7 +437,7 @@ mod tests {
         let first = store.apply(&create("x"));
         let second = store.apply(&create("y"));
         let entry = Entry { value: "x".into(), created: 2, changed: 2, version: 1, lease: 0 };
-        let txn = |done| Outcome::Txn { done, entry: Some(entry.clone()) };
+        let txn = |done| StoreResult::Txn { done, entry: Some(entry.clone()) };
         assert_eq!(first, StoreReply { revision: 2, result: txn(true) });
         assert_eq!(second, StoreReply { revision: 2, result: txn(false) });
     }
@@ -452,14 +452,14 @@ mod tests {
         let expire = StoreOp::Expire { lease: 1, renewals: 0 };
         assert_eq!(store.timeouts(), [(expire.clone(), Span::secs(1))]);
         store.apply(&StoreOp::KeepAlive { lease: 1 });
-        assert_eq!(store.apply(&expire).result, Outcome::WasAlive(false));
+        assert_eq!(store.apply(&expire).result, StoreResult::WasAlive(false));
         let expire = StoreOp::Expire { lease: 1, renewals: 1 };
-        let ended = StoreReply { revision: 5, result: Outcome::WasAlive(true) };
+        let ended = StoreReply { revision: 5, result: StoreResult::WasAlive(true) };
         assert_eq!(store.apply(&expire), ended);
         let all = StoreOp::Range { keys: Keys::Prefix(String::new()), at: 0 };
         assert_eq!(values(&store.apply(&all)), ["y"], "b left the lease");
         let late = put(&mut store, "a", "z", 1);
-        assert_eq!(late.result, Outcome::Txn { done: false, entry: None }, "the lease is gone");
+        assert_eq!(late.result, StoreResult::Txn { done: false, entry: None }, "the lease is gone");
     }
 
     #[test]
@@ -472,10 +472,11 @@ mod tests {
             store.apply(&StoreOp::Range { keys: Keys::One("a".into()), at })
         };
         assert_eq!(values(&at(&mut store, 2)), ["1"]);
-        assert_eq!(at(&mut store, 5).result, Outcome::Future);
+        assert_eq!(at(&mut store, 5).result, StoreResult::Future);
         let watch = |after| StoreOp::Watch { keys: Keys::One("a".into()), after, checked: after };
         let (mut old, mut new) = (watch(1), watch(4));
-        let Some(Outcome::Changes { after: 1, changes }) = store.news(&mut old).map(|r| r.result)
+        let Some(StoreResult::Changes { after: 1, changes }) =
+            store.news(&mut old).map(|r| r.result)
         else {
             panic!("three changes are new");
         };
@@ -483,11 +484,11 @@ mod tests {
         assert_eq!((store.news(&mut old), store.news(&mut new)), (None, None));
         put(&mut store, "other", "x", 0);
         assert_eq!(store.news(&mut new), None);
-        assert_eq!(store.apply(&StoreOp::Compact { revision: 5 }).result, Outcome::Done);
-        assert_eq!(at(&mut store, 4).result, Outcome::Compacted(5));
+        assert_eq!(store.apply(&StoreOp::Compact { revision: 5 }).result, StoreResult::Done);
+        assert_eq!(at(&mut store, 4).result, StoreResult::Compacted(5));
         assert_eq!(values(&at(&mut store, 5)), ["3"]);
         assert_eq!(store.news(&mut new), None, "it had seen everything");
         let late = store.news(&mut watch(3)).map(|reply| reply.result);
-        assert_eq!(late, Some(Outcome::Compacted(5)));
+        assert_eq!(late, Some(StoreResult::Compacted(5)));
     }
 }

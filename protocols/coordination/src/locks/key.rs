@@ -3,7 +3,7 @@
 //! **Source.** Redis documentation, "Distributed Locks with Redis": `SET` with `NX` and `PX`, and scripts that compare
 //! the value before they extend or delete the key.
 
-use super::Reply;
+use crate::resources::payments::Paid;
 use serde::Serialize;
 use sim_core::{NodeId, Span, Time};
 use std::fmt::{Display, Formatter, Result};
@@ -24,6 +24,17 @@ pub enum Command {
     Delete,
     /// Frees the lock, if the key still has this version.
     Expire(u64),
+}
+
+/// A reply.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum Reply {
+    /// The command took effect. The server has granted the lock this many times.
+    Yes(u64),
+    /// The lock is not the client's.
+    No,
+    /// The result of a payment.
+    Paid(Paid),
 }
 
 impl Display for Command {

@@ -1,10 +1,10 @@
 //! One command of Redlock: it goes to all instances at once, and succeeds if a majority agrees.
 
 use super::bugs::{Bug, Bugs};
-use super::key::Command;
-use super::{Kind, Lock, Op, Reply};
+use super::key::{Command, Reply};
+use super::service::{Kind, Lock, Op};
 use serde::Serialize;
-use sim_core::{ClientContext, Ending, NodeId, NodeSet, Request, RequestId};
+use sim_core::{ClientContext, NodeId, NodeSet, Request, RequestId};
 
 /// An open command.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -41,12 +41,12 @@ impl Round {
     }
 
     /// Counts an answer. Returns the result when it is certain.
-    pub fn count(&mut self, from: NodeId, reply: &Reply) -> Option<Ending<Reply>> {
+    pub fn count(&mut self, from: NodeId, reply: &Reply) -> Option<Reply> {
         let (side, needed) = match reply {
             Reply::No => (&mut self.no, self.needs_no),
             _ => (&mut self.yes, self.needs_yes),
         };
         *side = side.or(NodeSet::of(from));
-        (side.len() >= needed).then(|| Ending::Ok(reply.clone()))
+        (side.len() >= needed).then(|| reply.clone())
     }
 }

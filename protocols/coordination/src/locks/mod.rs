@@ -8,68 +8,25 @@
 //! | [`LockService`] | the lock as a service of a replicated log, with fencing tokens as in Chubby |
 //! | [`worker`], `majority` | the clients |
 //! | [`bugs`] | planted bugs of Redlock |
+//! | [`lease`] | leadership by a lease, among nodes whose clocks drift |
 
 pub mod bugs;
 pub mod key;
+pub mod lease;
 mod majority;
 pub mod redis;
 pub mod redlock;
+mod service;
 pub mod worker;
 
-use crate::checks::{FENCED, MUTUAL_EXCLUSION};
-use crate::resources::payments::{Paid, Pay, Payments, Till};
+pub use key::Reply;
+pub use service::{Consensus, Kind, Lock, LockService, Op};
+
+use crate::properties::{FENCED, MUTUAL_EXCLUSION};
+use crate::resources::payments::{Paid, Pay, PaymentOps};
 use checkers::model::{BugAbout, ClientCheck, Judged, Model, ServicePromise};
 use checkers::safety::Locks;
-use key::{Command, Key};
-use serde::Serialize;
-use sim_core::{Data, Service, Span};
-
-/// How the servers keep the lock.
-pub trait Kind: Data + Default {
-    /// Whether they agree on one order of all commands. Only then can they hand out tokens that always grow.
-    const AGREE: bool = false;
-    /// Whether a client must ask all of them.
-    const INDEPENDENT: bool = false;
-}
-
-/// The servers run a consensus protocol.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Consensus;
-
-impl Kind for Consensus {
-    const AGREE: bool = true;
-}
-
-/// The lock as a service of a replicated log (Burrows, "The Chubby lock service", 2006, section 2.4: sequencers).
-pub type LockService = Lock<Consensus>;
-
-/// The lock, together with the payment database that it protects.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Lock<K> {
-    kind: K,
-    key: Key,
-    payments: Payments,
-}
-
-/// An operation.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum Op {
-    /// A command for the lock.
-    Lock(Command),
-    /// A payment.
-    Pay(Pay),
-}
-
-/// A reply.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum Reply {
-    /// The command took effect. The server has granted the lock this many times.
-    Yes(u64),
-    /// The lock is not the client's.
-    No,
-    /// The result of a payment.
-    Paid(Paid),
-}
+use sim_core::{Service, Span};
 
 impl<K: Kind> Service for Lock<K> {
     type Op = Op;
@@ -104,7 +61,7 @@ impl<K: Kind> Service for Lock<K> {
     }
 }
 
-impl<K: Kind> Till for Lock<K> {
+impl<K: Kind> PaymentOps for Lock<K> {
     fn payment(op: &Op) -> Option<&Pay> {
         if let Op::Pay(pay) = op { Some(pay) } else { None }
     }
@@ -129,7 +86,3 @@ impl<K: Kind> Model for Lock<K> {
         Some(Box::new(Locks::default()))
     }
 }
-
-const EXCLUSIVE: (&str, &str) =
-    ("mutual-exclusion", "two clients never believe at the same time that they hold the lock");
-const LIVE_AGAIN: (&str, &str) = ("live-again", "clients are served again after the faults");

@@ -6,8 +6,8 @@
 //! majority of them misses the primary, they elect one sentinel, which promotes the replica with the most changes. The
 //! old primary serves until it hears of this. The key is only in memory; the sentinels' epochs are on disk.
 
-use super::key::TimedKey;
-use super::{EXCLUSIVE, Kind, LIVE_AGAIN, Lock, Op, Reply};
+use super::key::{Reply, TimedKey};
+use super::service::{EXCLUSIVE, Kind, LIVE_AGAIN, Lock, Op};
 use common::promise::CRASH_RECOVERY;
 use common::{Promise, Protocol};
 use schemars::JsonSchema;

@@ -6,8 +6,8 @@
 //! partitions. It fails if a wall clock jumps forward, or if the holder pauses.
 
 use super::bugs::{Bug, Bugs};
-use super::key::TimedKey;
-use super::{EXCLUSIVE, Kind, LIVE_AGAIN, Lock, Op, Reply};
+use super::key::{Reply, TimedKey};
+use super::service::{EXCLUSIVE, Kind, LIVE_AGAIN, Lock, Op};
 use common::promise::CRASH_RECOVERY;
 use common::{Promise, Protocol};
 use schemars::JsonSchema;

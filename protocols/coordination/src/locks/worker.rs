@@ -1,19 +1,17 @@
 //! Workers that take the lock, extend it while they work, pay, and release it. The last client is their database.
 
 use super::bugs::{Bug, Bugs};
-use super::key::{Command, Owner};
+use super::key::{Command, Owner, Reply};
 use super::majority::Round;
-use super::{Kind, Lock, Op, Reply};
-use crate::clients::lock::LOCK;
-use crate::clients::{pause, reliable, short_expiry};
+use super::service::{Kind, Lock, Op};
 use crate::resources::payments::{Database, Pay};
-use checkers::client::{Caller, Patience, Sends};
+use crate::session::{
+    Input, Session, SessionEvent, Timer, TimerOrder, forward_inputs, reliable, short_expiry,
+};
+use checkers::client::Sends;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{
-    Answer, Client, ClientContext, ClientSettings, Ending, Fact, NodeId, Request, RequestId, Span,
-    SpanRange, Time,
-};
+use sim_core::{Answer, Client, ClientContext, ClientSettings, Ending, NodeId, Span, SpanRange};
 
 /// The options of the clients.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -41,12 +39,7 @@ impl Default for Load {
     }
 }
 
-/// The timers of a worker. Lower numbers belong to its caller.
-const NEXT: u32 = u32::MAX;
-const WORK: u32 = u32::MAX - 1;
-const EXTEND: u32 = u32::MAX - 2;
-const LAPSE: u32 = u32::MAX - 3;
-const ROUND: u32 = u32::MAX - 4;
+const TIMERS: TimerOrder = [Timer::Turn, Timer::Work, Timer::Renew, Timer::Lapse, Timer::Silence];
 /// The requests of rounds have numbers of their own, from here on.
 const FIRST_ROUND: u32 = 1 << 20;
 
@@ -55,60 +48,53 @@ type Context<K> = ClientContext<Lock<K>>;
 /// A client that pays while it holds the lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Worker<K: Kind> {
-    settings: ClientSettings<Load>,
+    session: Session<Lock<K>, Load>,
     database: NodeId,
-    caller: Caller<Lock<K>>,
     round: Option<Round>,
     rounds: u32,
     owner: Owner,
-    /// When its last command started.
-    asked: Time,
-    /// Its token, while it believes that it holds the lock.
-    token: Option<u64>,
 }
 
 impl<K: Kind> Worker<K> {
     fn has(&self, bug: Bug) -> bool {
-        self.settings.load.bugs.on(bug)
+        self.session.load().bugs.on(bug)
     }
 
     /// The random pause also keeps rivals from splitting the instances between them again.
     fn rest(&mut self, ctx: &mut Context<K>) {
-        if let Some(pause) = pause(&self.settings, self.owner.1, ctx.now(), ctx.rng()) {
-            ctx.set_timer(NEXT, pause);
-        }
+        self.session.rest(ctx);
     }
 
     fn send(&mut self, command: Command, ctx: &mut Context<K>) {
-        self.asked = ctx.now();
+        self.session.asked = ctx.now();
         if !K::INDEPENDENT {
-            self.caller.call(Op::Lock(command), Sends::ToLeader, ctx);
+            self.session.call(Op::Lock(command), ctx);
             return;
         }
         self.rounds += 1;
-        let round = Round::start(FIRST_ROUND + self.rounds, command, self.settings.load.bugs, ctx);
+        let round = Round::start(FIRST_ROUND + self.rounds, command, self.session.load().bugs, ctx);
         if let Some(old) = self.round.replace(round) {
             ctx.ret(old.id, Ending::Unknown);
         }
-        ctx.set_timer(ROUND, self.settings.timeout);
+        self.session.set(Timer::Silence, self.session.settings.timeout, ctx);
     }
 
-    fn end_round(&mut self, ending: Ending<Reply>, ctx: &mut Context<K>) {
+    fn end_round(&mut self, reply: Option<Reply>, ctx: &mut Context<K>) {
         let Some(round) = self.round.take() else { return };
-        ctx.cancel_timer(ROUND);
-        ctx.ret(round.id, ending.clone());
-        self.on_end(&Op::Lock(round.command), &ending, ctx);
+        self.session.cancel(&[Timer::Silence], ctx);
+        ctx.ret(round.id, reply.clone().map_or(Ending::Unknown, Ending::Ok));
+        self.on_end(&Op::Lock(round.command), reply, ctx);
     }
 
-    fn on_end(&mut self, op: &Op, ending: &Ending<Reply>, ctx: &mut Context<K>) {
-        match (op, ending) {
-            (Op::Pay(pay), _) if self.token != Some(pay.token) => {}
+    fn on_end(&mut self, op: &Op, reply: Option<Reply>, ctx: &mut Context<K>) {
+        match (op, reply) {
+            (Op::Pay(pay), _) if self.session.token != Some(pay.token) => {}
             (Op::Lock(Command::Extend(owner)), _)
-                if *owner != self.owner || self.token.is_none() => {}
+                if *owner != self.owner || self.session.token.is_none() => {}
             (Op::Lock(Command::Release(_) | Command::Delete), _) => self.rest(ctx),
-            (_, Ending::Ok(Reply::Yes(grants))) => self.hold(*grants, ctx),
-            (Op::Lock(extend @ Command::Extend(_)), Ending::Unknown) => self.send(*extend, ctx),
-            (Op::Lock(Command::Take(..)), Ending::Ok(_)) if !K::INDEPENDENT => self.rest(ctx),
+            (_, Some(Reply::Yes(grants))) => self.hold(grants, ctx),
+            (Op::Lock(extend @ Command::Extend(_)), None) => self.send(*extend, ctx),
+            (Op::Lock(Command::Take(..)), Some(_)) if !K::INDEPENDENT => self.rest(ctx),
             // After a failed attempt, some servers may still have its key.
             _ => self.release(ctx),
         }
@@ -116,53 +102,51 @@ impl<K: Kind> Worker<K> {
 
     /// The lock was granted or extended. Its time has run since the command started.
     fn hold(&mut self, grants: u64, ctx: &mut Context<K>) {
-        let expiry = self.settings.load.expiry;
-        let start = if self.has(Bug::TimeFromAnswer) { ctx.now() } else { self.asked };
+        let expiry = self.session.load().expiry;
+        let start = if self.has(Bug::TimeFromAnswer) { ctx.now() } else { self.session.asked };
         let end = start + if self.has(Bug::DriftIgnored) { expiry } else { reliable(expiry) };
         if ctx.now() >= end {
             return self.release(ctx);
         }
-        ctx.set_timer(LAPSE, end - ctx.now());
-        ctx.set_timer(EXTEND, Span(expiry.0 / 3));
-        if self.token.is_none() {
+        self.session.extend(end, ctx.now() + Span(expiry.0 / 3), ctx);
+        if self.session.token.is_none() {
             // Without fencing, the token is the time in milliseconds. It only lets the checks count late writes.
             let token = if K::AGREE { grants } else { ctx.now().0 / 1_000_000 };
-            self.token = Some(token);
-            ctx.claim(Fact::Enters { lock: LOCK, token });
-            let work = self.settings.load.work.draw(ctx.rng());
-            ctx.set_timer(WORK, work);
+            self.session.enter(token, self.session.load().work, ctx);
         }
     }
 
     fn release(&mut self, ctx: &mut Context<K>) {
-        [WORK, EXTEND, LAPSE].into_iter().for_each(|timer| ctx.cancel_timer(timer));
-        if let Some(token) = self.token.take() {
-            ctx.claim(Fact::Leaves { lock: LOCK, token });
-        }
+        self.session.cancel(&[Timer::Work, Timer::Renew, Timer::Lapse], ctx);
+        self.session.leave(ctx);
         let is_blind = self.has(Bug::UnlocksForOthers);
         self.send(if is_blind { Command::Delete } else { Command::Release(self.owner) }, ctx);
     }
 
-    fn on_timer(&mut self, timer: u32, ctx: &mut Context<K>) {
-        match timer {
-            NEXT => {
-                self.owner.1 += 1;
-                self.send(Command::Take(self.owner, self.settings.load.expiry), ctx);
+    fn on(&mut self, input: Input<'_, Lock<K>>, ctx: &mut Context<K>) {
+        if let Input::Answer(from, id, Answer::Done(reply)) = input
+            && let Some(round) = self.round.as_mut().filter(|round| round.id == id)
+        {
+            let Some(reply) = round.count(from, reply) else { return };
+            return self.end_round(Some(reply), ctx);
+        }
+        match self.session.on(input, ctx) {
+            SessionEvent::Start => self.rest(ctx),
+            SessionEvent::Timer(Timer::Turn) => {
+                self.session.turns += 1;
+                self.owner.1 = self.session.turns;
+                self.send(Command::Take(self.owner, self.session.load().expiry), ctx);
             }
-            // A check of the time here would not help: the process could pause right after it.
-            WORK => {
-                let Some(token) = self.token else { return };
-                let pay = Pay { token, fenced: self.settings.load.fenced };
-                self.caller.call(Op::Pay(pay), Sends::To(self.database), ctx);
+            SessionEvent::Timer(Timer::Work) => {
+                let Some(token) = self.session.token else { return };
+                let pay = Pay { token, fenced: self.session.load().fenced };
+                self.session.caller.call(Op::Pay(pay), Sends::To(self.database), ctx);
             }
-            EXTEND => self.send(Command::Extend(self.owner), ctx),
-            LAPSE => self.release(ctx),
-            ROUND => self.end_round(Ending::Unknown, ctx),
-            _ => {
-                if let Some(ended) = self.caller.on_timer(timer, ctx) {
-                    self.on_end(&ended.op, &ended.ending, ctx);
-                }
-            }
+            SessionEvent::Timer(Timer::Renew) => self.send(Command::Extend(self.owner), ctx),
+            SessionEvent::Timer(Timer::Lapse) => self.release(ctx),
+            SessionEvent::Timer(Timer::Silence) => self.end_round(None, ctx),
+            SessionEvent::Ended(_, op, reply) => self.on_end(&op, reply, ctx),
+            _ => {}
         }
     }
 }
@@ -197,50 +181,27 @@ impl<K: Kind> Client for Participant<K> {
     }
     fn new(settings: &ClientSettings<Load>, index: u32, count: u32) -> Self {
         if index + 1 == count {
-            return Participant::Database(Database::new(Default::default()));
+            return Participant::Database(Database::default());
         }
         Participant::Worker(Box::new(Worker {
-            settings: settings.alone(),
+            session: Session::new(settings, TIMERS),
             database: NodeId::client(count - 1),
-            caller: Caller::new(Patience::of(settings)),
             round: None,
             rounds: 0,
             owner: (NodeId::client(index), 0),
-            asked: Time::ZERO,
-            token: None,
         }))
     }
-    fn start(&mut self, ctx: &mut Context<K>) {
-        if let Participant::Worker(worker) = self {
-            worker.rest(ctx);
-        }
-    }
-    fn on_answer(
-        &mut self,
-        from: NodeId,
-        id: RequestId,
-        answer: &Answer<Reply>,
-        ctx: &mut Context<K>,
-    ) {
-        let Participant::Worker(worker) = self else { return };
-        if let (Some(round), Answer::Done(reply)) = (&mut worker.round, answer)
-            && round.id == id
-        {
-            if let Some(ending) = round.count(from, reply) {
-                worker.end_round(ending, ctx);
+    forward_inputs!(Context<K>, Reply);
+}
+
+impl<K: Kind> Participant<K> {
+    fn on(&mut self, input: Input<'_, Lock<K>>, ctx: &mut Context<K>) {
+        match (self, input) {
+            (Self::Worker(worker), input) => worker.on(input, ctx),
+            (Self::Database(database), Input::Request(request)) => {
+                database.on_request(request, ctx)
             }
-        } else if let Some(ended) = worker.caller.on_answer(from, id, answer, ctx) {
-            worker.on_end(&ended.op, &ended.ending, ctx);
-        }
-    }
-    fn on_timer(&mut self, timer: u32, ctx: &mut Context<K>) {
-        if let Participant::Worker(worker) = self {
-            worker.on_timer(timer, ctx);
-        }
-    }
-    fn on_request(&mut self, request: &Request<Lock<K>>, ctx: &mut Context<K>) {
-        if let Participant::Database(database) = self {
-            database.on_request(request, ctx);
+            (Self::Database(_), _) => {}
         }
     }
 }

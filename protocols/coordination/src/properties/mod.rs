@@ -1,13 +1,14 @@
-//! Checks of what the clients of the store and the tree claim and are answered, and the promises of every lock.
+//! The promises and checks that several systems share.
 
-pub mod events;
 pub mod queue;
-pub mod session_order;
-pub mod watches;
+pub mod report;
 
-use crate::clients::lock::DRIFT;
-use checkers::model::ServicePromise;
+use checkers::model::{ClientAct, ClientCheck, Found, ServicePromise};
+use sim_core::Service;
 use sim_core::fault::FaultKind;
+
+/// The clock drift that locks tolerate, in parts per million. A client gives up its session this much earlier.
+pub const DRIFT: u32 = 10_000;
 
 /// A promise that holds whenever the log is linearizable.
 pub(crate) const fn always(property: &'static str, words: &'static str) -> ServicePromise {
@@ -28,3 +29,18 @@ pub(crate) const FENCED: ServicePromise = always(
     "fenced",
     "the database accepts no write with an old fencing token after one with a newer token",
 );
+
+/// The violations and samples of several checks.
+pub(crate) struct Combined<S>(pub Vec<Box<dyn ClientCheck<S>>>);
+
+impl<S: Service> ClientCheck<S> for Combined<S> {
+    fn see(&mut self, act: &ClientAct<'_, S>) {
+        self.0.iter_mut().for_each(|check| check.see(act));
+    }
+    fn found(&self) -> Vec<Found> {
+        self.0.iter().flat_map(|check| check.found()).collect()
+    }
+    fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {
+        self.0.iter().flat_map(|check| check.samples()).collect()
+    }
+}

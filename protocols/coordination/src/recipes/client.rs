@@ -3,13 +3,14 @@
 use super::bugs::Bugs;
 use super::coordinator::Coordinator;
 use super::load::Load;
-use super::session::Session;
-use super::{Op, Recipes, Reply};
-use crate::clients::lock::LOCK;
+use super::runner::Runner;
+use super::service::{Op, Recipes, Reply};
+use crate::resources::LOCK;
 use crate::resources::payments::Database;
 use crate::resources::tasks::{Task, Tasks};
+use crate::session::{Input, forward_inputs};
 use serde::Serialize;
-use sim_core::{Answer, Client, ClientContext, ClientSettings, Fact, NodeId, Request, RequestId};
+use sim_core::{Client, ClientContext, ClientSettings, Fact, RequestId};
 use std::collections::BTreeMap;
 
 /// A client.
@@ -18,7 +19,7 @@ pub struct Participant<C: Coordinator>(Role<C>);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 enum Role<C: Coordinator> {
-    Worker(Box<Session<C>>),
+    Worker(Box<Runner<C>>),
     Outside { database: Database, tasks: Tasks, answers: BTreeMap<RequestId, Option<u64>> },
 }
 
@@ -37,39 +38,20 @@ impl<C: Coordinator> Client for Participant<C> {
     }
     fn new(settings: &ClientSettings<Load>, index: u32, count: u32) -> Self {
         if index + 1 < count {
-            return Participant(Role::Worker(Box::new(Session::new(settings, index, count - 1))));
+            return Participant(Role::Worker(Box::new(Runner::new(settings, index, count - 1))));
         }
-        let database = Database::new(Default::default());
+        let database = Database::default();
         Participant(Role::Outside { database, tasks: Tasks::default(), answers: BTreeMap::new() })
     }
-    fn start(&mut self, ctx: &mut ClientContext<Recipes<C>>) {
-        if let Role::Worker(session) = &mut self.0 {
-            session.start(ctx);
-        }
-    }
-    fn on_answer(
-        &mut self,
-        from: NodeId,
-        id: RequestId,
-        answer: &Answer<Reply>,
-        ctx: &mut ClientContext<Recipes<C>>,
-    ) {
-        if let Role::Worker(session) = &mut self.0 {
-            session.on_answer(from, id, answer, ctx);
-        }
-    }
-    fn on_timer(&mut self, timer: u32, ctx: &mut ClientContext<Recipes<C>>) {
-        if let Role::Worker(session) = &mut self.0 {
-            session.on_timer(timer, ctx);
-        }
-    }
-    fn on_request(&mut self, request: &Request<Recipes<C>>, ctx: &mut ClientContext<Recipes<C>>) {
-        match (&mut self.0, &request.op) {
-            (Role::Worker(session), Op::Note(note)) => {
-                session.on_note(request.id.client, note, ctx)
-            }
-            (Role::Worker(_), _) => {}
-            (Role::Outside { tasks, answers, .. }, Op::Task(task)) => {
+    forward_inputs!(ClientContext<Recipes<C>>, Reply);
+}
+
+impl<C: Coordinator> Participant<C> {
+    fn on(&mut self, input: Input<'_, Recipes<C>>, ctx: &mut ClientContext<Recipes<C>>) {
+        match (&mut self.0, input) {
+            (Role::Worker(runner), input) => runner.on(input, ctx),
+            (Role::Outside { database, tasks, answers }, Input::Request(request)) => {
+                let Op::Task(task) = &request.op else { return database.on_request(request, ctx) };
                 let next = *answers.entry(request.id).or_insert_with(|| {
                     let next = tasks.apply(*task);
                     if let Task { number: Some(_), token: Some(token) } = *task {
@@ -83,7 +65,7 @@ impl<C: Coordinator> Client for Participant<C> {
                 });
                 ctx.reply(request.id, Reply::Task(next));
             }
-            (Role::Outside { database, .. }, _) => database.on_request(request, ctx),
+            _ => {}
         }
     }
 }

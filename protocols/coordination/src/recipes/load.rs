@@ -146,6 +146,6 @@ impl Load {
         if self.period < Span::millis(1) {
             return Some("period must be at least 1ms".to_owned());
         }
-        crate::clients::short_expiry(self.expiry)
+        crate::session::short_expiry(self.expiry)
     }
 }

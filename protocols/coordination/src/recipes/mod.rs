@@ -3,7 +3,7 @@
 //! | module | contents |
 //! |---|---|
 //! | [`coordinator`] | the calls that recipes make, and how the store and the tree execute them |
-//! | `session` | the client library: it keeps the session alive, and sends calls and watches |
+//! | `runner` | runs a program in a session |
 //! | `programs` | the recipes, one in each file |
 //! | [`note`] | what programs report about themselves, and send to each other |
 //! | `checks` | the checks of these reports |
@@ -17,49 +17,16 @@ pub mod coordinator;
 pub mod load;
 pub mod note;
 mod programs;
-mod session;
+mod runner;
+mod service;
 
-use crate::resources::payments::{Paid, Pay, Payments, Till};
-use crate::resources::tasks::{Task, Tasks};
+pub use service::{Op, Recipes, Reply};
+
+use crate::resources::payments::{Paid, Pay, PaymentOps};
+use crate::resources::tasks::Task;
 use checkers::model::{BugAbout, ClientCheck, Model, ServicePromise};
-use coordinator::{Call, Coordinator, Outcome, Watch};
-use note::Note;
-use serde::Serialize;
+use coordinator::{CallResult, Coordinator, Watch};
 use sim_core::{Service, Span};
-
-/// A coordination service whose clients run recipes, together with the outside systems that they use.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Recipes<C> {
-    coordinator: C,
-    payments: Payments,
-    tasks: Tasks,
-}
-
-/// An operation.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum Op {
-    /// A call of the coordination service.
-    Call(Call),
-    /// A watch, which stays open at a replica. None after it has fired.
-    Watch(Option<Watch>),
-    /// A payment.
-    Pay(Pay),
-    /// A task of a leader.
-    Task(Task),
-    /// A message to another client. It has no reply, and is not part of the history.
-    Note(Note),
-}
-
-/// A reply.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum Reply {
-    /// The reply to a call or a watch.
-    Call(Outcome),
-    /// The result of a payment.
-    Paid(Paid),
-    /// The next task. None: the token was refused.
-    Task(Option<u64>),
-}
 
 impl<C: Coordinator> Service for Recipes<C> {
     type Op = Op;
@@ -71,7 +38,7 @@ impl<C: Coordinator> Service for Recipes<C> {
             Op::Call(call) => Reply::Call(self.coordinator.call(call)),
             Op::Pay(pay) => Reply::Paid(self.payments.pay(pay)),
             Op::Task(task) => Reply::Task(self.tasks.apply(*task)),
-            Op::Watch(_) | Op::Note(_) => Reply::Call(Outcome::Done),
+            Op::Watch(_) | Op::Note(_) => Reply::Call(CallResult::Done),
         }
     }
     fn key(op: &Op) -> u64 {
@@ -113,7 +80,7 @@ impl<C: Coordinator> Service for Recipes<C> {
     }
 }
 
-impl<C: Coordinator> Till for Recipes<C> {
+impl<C: Coordinator> PaymentOps for Recipes<C> {
     fn payment(op: &Op) -> Option<&Pay> {
         if let Op::Pay(pay) = op { Some(pay) } else { None }
     }

@@ -2,3 +2,6 @@
 
 pub mod payments;
 pub mod tasks;
+
+/// The lock in facts. There is only one.
+pub const LOCK: u64 = 1;

@@ -2,8 +2,7 @@
 //!
 //! **Source.** Kleppmann, "How to do distributed locking", 2016.
 
-use crate::bugs::{Bug, Bugs};
-use crate::clients::lock::LOCK;
+use super::LOCK;
 use serde::Serialize;
 use sim_core::{ClientContext, Fact, NodeId, Request, RequestId, Service};
 use std::collections::BTreeMap;
@@ -38,12 +37,15 @@ pub enum Paid {
 }
 
 /// A service whose clients can pay.
-pub trait Till: Service {
+pub trait PaymentOps: Service {
     /// The payment, if the operation is one.
     fn payment(op: &Self::Op) -> Option<&Pay>;
     /// The reply.
     fn paid(paid: Paid) -> Self::Reply;
 }
+
+#[doc(hidden)]
+pub use PaymentOps as Till;
 
 impl Display for Pay {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
@@ -74,25 +76,21 @@ impl Payments {
 }
 
 /// The database. It does not crash.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Database {
     payments: Payments,
     /// Clients repeat a request if its answer was lost.
     answers: BTreeMap<RequestId, Paid>,
-    bugs: Bugs,
+    /// Planted bugs.
+    pub(crate) ignores_tokens: bool,
+    pub(crate) compares_per_client: bool,
     /// The newest token of each client. Only a planted bug uses this.
     connections: BTreeMap<NodeId, u64>,
 }
 
 impl Database {
-    /// A database without payments.
-    pub fn new(bugs: Bugs) -> Database {
-        let (answers, connections) = (BTreeMap::new(), BTreeMap::new());
-        Database { payments: Payments::default(), answers, bugs, connections }
-    }
-
     /// Answers a client.
-    pub fn on_request<S: Till>(&mut self, request: &Request<S>, ctx: &mut ClientContext<S>) {
+    pub fn on_request<S: PaymentOps>(&mut self, request: &Request<S>, ctx: &mut ClientContext<S>) {
         let Some(pay) = S::payment(&request.op) else { return };
         if !self.answers.contains_key(&request.id) {
             let paid = self.pay(request.id.client, pay);
@@ -107,10 +105,10 @@ impl Database {
     }
 
     fn pay(&mut self, client: NodeId, pay: &Pay) -> Paid {
-        if self.bugs.on(Bug::TokenNotChecked) {
+        if self.ignores_tokens {
             return self.payments.pay(&Pay { fenced: false, ..*pay });
         }
-        if self.bugs.on(Bug::TokenPerConnection) {
+        if self.compares_per_client {
             let newest = self.connections.entry(client).or_default();
             let fenced = pay.fenced && pay.token < *newest;
             *newest = pay.token.max(*newest);

@@ -1,16 +1,204 @@
-//! Clients that use the own operations of the store or the tree.
+//! The library under every client of etcd, ZooKeeper, the recipes and the lock servers.
+//!
+//! A client passes each [`Input`] to its [`Session`], which repeats requests and reopens the watch. The client handles
+//! the [`SessionEvent`] that is left.
 
-pub mod copies;
-pub mod editor;
-pub mod keeper_clients;
-pub mod lock;
 pub mod queue_lock;
-pub mod watcher;
+pub mod watch;
 
-use sim_core::{ClientSettings, Rng, Span, Time};
+use crate::properties::DRIFT;
+use crate::resources::LOCK;
+use checkers::client::{Caller, Ended, Patience, Sends};
+use serde::Serialize;
+use sim_core::{
+    Answer, ClientContext, ClientSettings, Ending, Fact, NodeId, Request, RequestId, Rng, Service,
+    Span, SpanRange, Time,
+};
+use watch::{FIRST_DIRECT, ReplicaWatch};
+
+/// What the simulator passes to a client.
+pub enum Input<'a, S: Service> {
+    Start,
+    Timer(u32),
+    Answer(NodeId, RequestId, &'a Answer<S::Reply>),
+    Request(&'a Request<S>),
+}
+
+/// Implements the handlers of [`sim_core::Client`] by a method `on` that takes an [`Input`].
+macro_rules! forward_inputs {
+    ($context:ty, $reply:ty) => {
+        fn start(&mut self, ctx: &mut $context) {
+            self.on(Input::Start, ctx);
+        }
+        fn on_timer(&mut self, timer: u32, ctx: &mut $context) {
+            self.on(Input::Timer(timer), ctx);
+        }
+        fn on_answer(
+            &mut self,
+            from: sim_core::NodeId,
+            id: sim_core::RequestId,
+            answer: &sim_core::Answer<$reply>,
+            ctx: &mut $context,
+        ) {
+            self.on(Input::Answer(from, id, answer), ctx);
+        }
+        fn on_request(&mut self, request: &sim_core::Request<Self::Service>, ctx: &mut $context) {
+            self.on(Input::Request(request), ctx);
+        }
+    };
+}
+pub(crate) use forward_inputs;
+
+/// What a client has to handle.
+pub enum SessionEvent<'a, S: Service> {
+    Start,
+    Timer(Timer),
+    /// An operation has ended. Without a reply, it may have taken effect.
+    Ended(RequestId, S::Op, Option<S::Reply>),
+    /// A replica has answered the watch or the read with this request number.
+    Replica(u32, &'a S::Reply),
+    Request(&'a Request<S>),
+    Nothing,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum Timer {
+    /// The next turn starts.
+    Turn,
+    /// Requests that bypass the log have had their time.
+    Silence,
+    Work,
+    Renew,
+    /// The session may end from now on.
+    Lapse,
+}
+
+/// Numbers the timers from `u32::MAX` down. Digests contain these numbers, so each client keeps its order.
+pub type TimerOrder = [Timer; 5];
+pub const TIMERS: TimerOrder =
+    [Timer::Turn, Timer::Silence, Timer::Work, Timer::Renew, Timer::Lapse];
+
+fn timer_number(order: TimerOrder, timer: Timer) -> u32 {
+    u32::MAX - order.iter().take_while(|other| **other != timer).count() as u32
+}
+
+/// The connection of a client with the options `L` to the service `S`.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Session<S: Service, L> {
+    pub settings: ClientSettings<L>,
+    pub caller: Caller<S>,
+    pub watch: ReplicaWatch<S>,
+    /// The number of the session or the lease.
+    pub id: Option<u64>,
+    /// How many turns the client has started. `operations` limits this.
+    pub turns: u32,
+    /// When the last request started that can renew the session.
+    pub asked: Time,
+    /// When the session may end.
+    pub lapses: Time,
+    /// The fencing token, between `enter` and `leave`.
+    pub token: Option<u64>,
+    timers: TimerOrder,
+}
+
+impl<S: Service, L: Clone> Session<S, L> {
+    pub fn new(settings: &ClientSettings<L>, timers: TimerOrder) -> Self {
+        Session {
+            settings: settings.alone(),
+            caller: Caller::new(Patience::of(settings)),
+            watch: ReplicaWatch::new(timer_number(timers, Timer::Silence)),
+            id: None,
+            turns: 0,
+            asked: Time::ZERO,
+            lapses: Time::NEVER,
+            token: None,
+            timers,
+        }
+    }
+
+    pub fn load(&self) -> &L {
+        &self.settings.load
+    }
+
+    pub fn on<'a>(
+        &mut self,
+        input: Input<'a, S>,
+        ctx: &mut ClientContext<S>,
+    ) -> SessionEvent<'a, S> {
+        let ended = match input {
+            Input::Start => return SessionEvent::Start,
+            Input::Request(request) => return SessionEvent::Request(request),
+            Input::Answer(_, id, Answer::Done(reply)) if id.number > FIRST_DIRECT => {
+                return SessionEvent::Replica(id.number, reply);
+            }
+            Input::Answer(from, id, answer) => self.caller.on_answer(from, id, answer, ctx),
+            Input::Timer(number) => match self.timers.get((u32::MAX - number) as usize) {
+                Some(Timer::Silence) if self.watch.op.is_some() => {
+                    self.watch.reopen(ctx);
+                    None
+                }
+                Some(timer) => return SessionEvent::Timer(*timer),
+                None => self.caller.on_timer(number, ctx),
+            },
+        };
+        let Some(Ended { id, op, ending }) = ended else { return SessionEvent::Nothing };
+        SessionEvent::Ended(id, op, if let Ending::Ok(reply) = ending { Some(reply) } else { None })
+    }
+
+    /// Sends an operation to the leader.
+    pub fn call(&mut self, op: S::Op, ctx: &mut ClientContext<S>) {
+        self.caller.call(op, Sends::ToLeader, ctx);
+    }
+
+    /// The same for an operation whose reply can renew the session.
+    pub fn call_renewing(&mut self, op: S::Op, ctx: &mut ClientContext<S>) {
+        self.asked = ctx.now();
+        self.call(op, ctx);
+    }
+
+    /// The session lasts for its expiry from the request on. Its next renewal is due a third of this after `start`.
+    pub fn renewed(&mut self, expiry: Span, start: Time, ctx: &mut ClientContext<S>) {
+        self.extend(self.asked + reliable(expiry), start + Span(expiry.0 / 3), ctx);
+    }
+
+    pub fn extend(&mut self, lapses: Time, renewal: Time, ctx: &mut ClientContext<S>) {
+        self.lapses = lapses;
+        self.set(Timer::Lapse, lapses.since(ctx.now()), ctx);
+        self.set(Timer::Renew, renewal.since(ctx.now()), ctx);
+    }
+
+    /// Waits until the next turn. Returns false after the last one.
+    pub fn rest(&self, ctx: &mut ClientContext<S>) -> bool {
+        let pause = pause(&self.settings, self.turns, ctx.now(), ctx.rng());
+        pause.inspect(|pause| self.set(Timer::Turn, *pause, ctx)).is_some()
+    }
+
+    /// Starts to work under the lock. A check of the session at the end of the work would not help: the process could
+    /// pause right after it.
+    pub fn enter(&mut self, token: u64, work: SpanRange, ctx: &mut ClientContext<S>) {
+        self.token = Some(token);
+        ctx.claim(Fact::Enters { lock: LOCK, token });
+        self.set(Timer::Work, work.draw(ctx.rng()), ctx);
+    }
+
+    /// Stops using the lock.
+    pub fn leave(&mut self, ctx: &mut ClientContext<S>) {
+        if let Some(token) = self.token.take() {
+            ctx.claim(Fact::Leaves { lock: LOCK, token });
+        }
+    }
+
+    pub fn set(&self, timer: Timer, after: Span, ctx: &mut ClientContext<S>) {
+        ctx.set_timer(timer_number(self.timers, timer), after);
+    }
+
+    pub fn cancel(&self, timers: &[Timer], ctx: &mut ClientContext<S>) {
+        timers.iter().for_each(|timer| ctx.cancel_timer(timer_number(self.timers, *timer)));
+    }
+}
 
 /// The time until the next turn of a client that has had this many. None if it has had its last one.
-pub(crate) fn pause<L>(
+pub fn pause<L>(
     settings: &ClientSettings<L>,
     turns: u32,
     now: Time,
@@ -22,13 +210,13 @@ pub(crate) fn pause<L>(
 }
 
 /// An error if a lease or a session is too short to be renewed.
-pub(crate) fn short_expiry(expiry: Span) -> Option<String> {
+pub fn short_expiry(expiry: Span) -> Option<String> {
     (expiry < Span::millis(10))
         .then(|| format!("an expiry of {expiry} is too short; write \"10ms\" or more"))
 }
 
 /// How long a client relies on a lease or a session, from the start of the request that renewed it. The clock of the
 /// server may run faster than its own.
-pub(crate) fn reliable(expiry: Span) -> Span {
-    Span(expiry.0 - expiry.0 / 1_000_000 * u64::from(lock::DRIFT))
+pub fn reliable(expiry: Span) -> Span {
+    Span(expiry.0 - expiry.0 / 1_000_000 * u64::from(DRIFT))
 }

@@ -1,59 +1,14 @@
-//! The clients of the tree, and their options.
+//! Which client of ZooKeeper runs what.
 
+use super::bugs::Bugs;
 use super::editor::Editor;
-use super::queue_lock::Worker;
-use crate::bugs::Bugs as OtherBugs;
+use super::load::{Load, Recipe};
+use super::lock::Worker;
+use super::service::{Context, ZooKeeperReply, ZooKeeperService};
 use crate::resources::payments::Database;
-use crate::services::keeper::{Keeper, KeeperReply};
-use crate::tree_bugs::Bugs;
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
-use sim_core::{
-    Answer, Client, ClientContext, ClientSettings, NodeId, Request, RequestId, Span, SpanRange,
-};
-
-/// The options of the clients.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-pub struct Load {
-    /// What the clients do.
-    pub recipe: Recipe,
-    /// Whether a worker lists the queue at any replica. Otherwise, all its reads go through the log.
-    pub local_reads: bool,
-    /// The time after which a session ends if its client sends nothing. Its place in the queue is then free.
-    pub expiry: Span,
-    /// How long a worker holds the lock before it pays.
-    pub work: SpanRange,
-    /// Whether the database refuses payments with old fencing tokens.
-    pub fenced: bool,
-    /// The planted bugs, from the options of the protocol.
-    #[serde(skip)]
-    pub bugs: Bugs,
-}
-
-impl Default for Load {
-    fn default() -> Self {
-        Load {
-            recipe: Recipe::Lock,
-            local_reads: true,
-            expiry: Span::secs(30),
-            work: SpanRange::millis(200, 500),
-            fenced: true,
-            bugs: Bugs::default(),
-        }
-    }
-}
-
-/// What the clients do.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "kebab-case")]
-pub enum Recipe {
-    /// They take a lock, and pay while they hold it.
-    #[default]
-    Lock,
-    /// They read and change nodes at random.
-    Nodes,
-}
+use crate::session::{Input, forward_inputs, short_expiry};
+use serde::Serialize;
+use sim_core::{Client, ClientSettings, NodeId};
 
 /// A client. With a lock, the last one is the database, and all others are workers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -67,7 +22,7 @@ pub enum Participant {
 }
 
 impl Client for Participant {
-    type Service = Keeper;
+    type Service = ZooKeeperService;
     type Load = Load;
 
     fn loads() -> Vec<(&'static str, Load)> {
@@ -75,7 +30,7 @@ impl Client for Participant {
         vec![("lock", Load::default()), ("nodes", nodes)]
     }
     fn load_complaint(load: &Load) -> Option<String> {
-        super::short_expiry(load.expiry)
+        short_expiry(load.expiry)
     }
     fn plant(load: &mut Load, bugs: &[String]) {
         load.bugs = Bugs::named(bugs);
@@ -85,41 +40,23 @@ impl Client for Participant {
             return Participant::Editor(Box::new(Editor::new(settings)));
         }
         if index + 1 == count {
-            return Participant::Database(Database::new(OtherBugs::default()));
+            return Participant::Database(Database::default());
         }
         let database = NodeId::client(count - 1);
         Participant::Worker(Box::new(Worker::new(settings, database)))
     }
-    fn start(&mut self, ctx: &mut ClientContext<Keeper>) {
-        match self {
-            Participant::Worker(worker) => worker.rest(ctx),
-            Participant::Editor(editor) => editor.rest(ctx),
-            Participant::Database(_) => {}
-        }
-    }
-    fn on_answer(
-        &mut self,
-        from: NodeId,
-        id: RequestId,
-        answer: &Answer<KeeperReply>,
-        ctx: &mut ClientContext<Keeper>,
-    ) {
-        match self {
-            Participant::Worker(worker) => worker.on_answer(from, id, answer, ctx),
-            Participant::Editor(editor) => editor.on_answer(from, id, answer, ctx),
-            Participant::Database(_) => {}
-        }
-    }
-    fn on_timer(&mut self, timer: u32, ctx: &mut ClientContext<Keeper>) {
-        match self {
-            Participant::Worker(worker) => worker.on_timer(timer, ctx),
-            Participant::Editor(editor) => editor.on_timer(timer, ctx),
-            Participant::Database(_) => {}
-        }
-    }
-    fn on_request(&mut self, request: &Request<Keeper>, ctx: &mut ClientContext<Keeper>) {
-        if let Participant::Database(database) = self {
-            database.on_request(request, ctx);
+    forward_inputs!(Context, ZooKeeperReply);
+}
+
+impl Participant {
+    fn on(&mut self, input: Input<'_, ZooKeeperService>, ctx: &mut Context) {
+        match (self, input) {
+            (Self::Worker(worker), input) => worker.on(input, ctx),
+            (Self::Editor(editor), input) => editor.on(input, ctx),
+            (Self::Database(database), Input::Request(request)) => {
+                database.on_request(request, ctx)
+            }
+            (Self::Database(_), _) => {}
         }
     }
 }

@@ -1,97 +1,69 @@
-//! The tree of ZooKeeper together with the payment database that its clients use.
+//! ZooKeeper: the [`tree`], its clients ([`lock`], [`editor`]) and their [`checks`].
+//!
+//! This module connects the service to its clients and checks, so that the state machine imports neither.
 
-use crate::checks::events::Events;
-use crate::checks::queue::Queue;
-use crate::checks::session_order::SessionOrder;
-use crate::checks::{FENCED, MUTUAL_EXCLUSION, always, in_time};
-use crate::clients::keeper_clients::Participant;
-use crate::resources::payments::{Paid, Pay, Payments, Till};
-use crate::services::tree::{Tree, TreeOp, TreeReply};
-use crate::tree_bugs::{Bug, Bugs};
-use checkers::model::{BugAbout, ClientAct, ClientCheck, Found, Model, ServicePromise};
+pub mod bugs;
+pub mod checks;
+pub mod client;
+pub mod editor;
+pub mod load;
+pub mod lock;
+pub mod service;
+pub mod tree;
+
+pub use service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
+
+use crate::properties::{Combined, FENCED, MUTUAL_EXCLUSION, always, in_time};
+use crate::resources::payments::Payments;
+use bugs::{Bug, Bugs};
+use checkers::model::{BugAbout, ClientCheck, Model, ServicePromise};
 use checkers::safety::Locks;
-use serde::Serialize;
+use checks::{events::Events, queue::Queue, session_order::SessionOrder};
 use sim_core::{Service, Span};
+use tree::{Tree, TreeOp};
 
-/// What one correct copy of the tree and one of the database would do.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Keeper {
-    tree: Tree,
-    payments: Payments,
-}
+impl Service for ZooKeeperService {
+    type Op = ZooKeeperOp;
+    type Reply = ZooKeeperReply;
+    type Client = client::Participant;
 
-/// An operation.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum KeeperOp {
-    /// An operation of the tree.
-    Tree(TreeOp),
-    /// A payment.
-    Pay(Pay),
-}
-
-/// A reply.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum KeeperReply {
-    /// A reply of the tree.
-    Tree(TreeReply),
-    /// The result of a payment.
-    Paid(Paid),
-}
-
-impl Till for Keeper {
-    fn payment(op: &KeeperOp) -> Option<&Pay> {
+    fn with_bugs(bugs: &[String]) -> Self {
+        Self { tree: Tree::with_bugs(Bugs::named(bugs)), payments: Payments::default() }
+    }
+    fn apply(&mut self, op: &ZooKeeperOp) -> ZooKeeperReply {
         match op {
-            KeeperOp::Pay(pay) => Some(pay),
-            KeeperOp::Tree(_) => None,
+            ZooKeeperOp::Tree(op) => ZooKeeperReply::Tree(self.tree.apply(op)),
+            ZooKeeperOp::Pay(pay) => ZooKeeperReply::Paid(self.payments.pay(pay)),
         }
     }
-    fn paid(paid: Paid) -> KeeperReply {
-        KeeperReply::Paid(paid)
+    fn key(op: &ZooKeeperOp) -> u64 {
+        u64::from(matches!(op, ZooKeeperOp::Pay(_)))
     }
-}
-
-impl Service for Keeper {
-    type Op = KeeperOp;
-    type Reply = KeeperReply;
-    type Client = Participant;
-
-    fn with_bugs(bugs: &[String]) -> Keeper {
-        Keeper { tree: Tree::with_bugs(Bugs::named(bugs)), payments: Payments::default() }
+    fn timeouts(&self) -> Vec<(ZooKeeperOp, Span)> {
+        self.tree.timeouts().into_iter().map(|(op, after)| (ZooKeeperOp::Tree(op), after)).collect()
     }
-    fn apply(&mut self, op: &KeeperOp) -> KeeperReply {
+    fn is_watch(op: &ZooKeeperOp) -> bool {
+        matches!(op, ZooKeeperOp::Tree(TreeOp::Read { .. } | TreeOp::Watch { .. }))
+    }
+    fn news(&self, watch: &mut ZooKeeperOp) -> Option<ZooKeeperReply> {
+        let ZooKeeperOp::Tree(watch) = watch else { return None };
+        self.tree.news(watch).map(ZooKeeperReply::Tree)
+    }
+    fn show_op(op: &ZooKeeperOp) -> String {
         match op {
-            KeeperOp::Tree(op) => KeeperReply::Tree(self.tree.apply(op)),
-            KeeperOp::Pay(pay) => KeeperReply::Paid(self.payments.pay(pay)),
+            ZooKeeperOp::Tree(op) => op.to_string(),
+            ZooKeeperOp::Pay(pay) => pay.to_string(),
         }
     }
-    fn key(op: &KeeperOp) -> u64 {
-        u64::from(matches!(op, KeeperOp::Pay(_)))
-    }
-    fn timeouts(&self) -> Vec<(KeeperOp, Span)> {
-        self.tree.timeouts().into_iter().map(|(op, after)| (KeeperOp::Tree(op), after)).collect()
-    }
-    fn is_watch(op: &KeeperOp) -> bool {
-        matches!(op, KeeperOp::Tree(TreeOp::Read { .. } | TreeOp::Watch { .. }))
-    }
-    fn news(&self, watch: &mut KeeperOp) -> Option<KeeperReply> {
-        let KeeperOp::Tree(watch) = watch else { return None };
-        self.tree.news(watch).map(KeeperReply::Tree)
-    }
-    fn show_op(op: &KeeperOp) -> String {
-        match op {
-            KeeperOp::Tree(op) => op.to_string(),
-            KeeperOp::Pay(pay) => pay.to_string(),
-        }
-    }
-    fn show_reply(reply: &KeeperReply) -> String {
+    fn show_reply(reply: &ZooKeeperReply) -> String {
         match reply {
-            KeeperReply::Tree(reply) => reply.to_string(),
-            KeeperReply::Paid(paid) => paid.to_string(),
+            ZooKeeperReply::Tree(reply) => reply.to_string(),
+            ZooKeeperReply::Paid(paid) => paid.to_string(),
         }
     }
 }
 
-impl Model for Keeper {
+impl Model for ZooKeeperService {
     fn promises() -> &'static [ServicePromise] {
         const PROMISES: &[ServicePromise] = &[
             MUTUAL_EXCLUSION,
@@ -122,37 +94,12 @@ impl Model for Keeper {
     fn bugs() -> &'static [BugAbout] {
         Bug::ABOUT
     }
-    fn client_check() -> Option<Box<dyn ClientCheck<Keeper>>> {
-        Some(Box::new(Checks::default()))
-    }
-}
-
-/// All checks of what clients claim and are answered.
-#[derive(Default)]
-struct Checks {
-    locks: Locks,
-    queue: Queue,
-    order: SessionOrder,
-    events: Events,
-}
-
-impl ClientCheck<Keeper> for Checks {
-    fn see(&mut self, act: &ClientAct<'_, Keeper>) {
-        self.locks.see(act);
-        self.queue.see(act);
-        self.order.see(act);
-        self.events.see(act);
-    }
-    fn found(&self) -> Vec<Found> {
-        [
-            ClientCheck::<Keeper>::found(&self.locks),
-            self.queue.found(),
-            self.order.found(),
-            self.events.found(),
-        ]
-        .concat()
-    }
-    fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {
-        [self.queue.samples(), self.order.samples()].concat()
+    fn client_check() -> Option<Box<dyn ClientCheck<ZooKeeperService>>> {
+        Some(Box::new(Combined(vec![
+            Box::new(Locks::default()),
+            Box::new(Queue::default()),
+            Box::new(SessionOrder::default()),
+            Box::new(Events::default()),
+        ])))
     }
 }

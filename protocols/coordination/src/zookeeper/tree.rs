@@ -11,7 +11,7 @@ mod show;
 #[cfg(test)]
 mod tests;
 
-use crate::tree_bugs::{Bug, Bugs};
+use super::bugs::{Bug, Bugs};
 use serde::Serialize;
 use sim_core::Span;
 use std::collections::BTreeMap;
@@ -184,12 +184,12 @@ pub struct TreeReply {
     /// The zxid.
     pub zxid: u64,
     /// The content.
-    pub result: Outcome,
+    pub result: TreeResult,
 }
 
 /// The content of a reply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum Outcome {
+pub enum TreeResult {
     /// The new session.
     Connected(u64),
     /// The operation is done.
@@ -262,7 +262,7 @@ impl Tree {
                 self.zxid += 1;
                 self.opened += 1;
                 self.sessions.insert(self.opened, Session { timeout: *timeout, requests: 0 });
-                Outcome::Connected(self.opened)
+                TreeResult::Connected(self.opened)
             }
             TreeOp::Ask { session, what } => self.ask(*session, what),
             TreeOp::Expire { session, requests } => {
@@ -271,40 +271,40 @@ impl Tree {
                 if is_due || self.bugs.on(Bug::ExpiresActiveSession) {
                     self.end(*session);
                 }
-                Outcome::Done
+                TreeResult::Done
             }
             // These read what the log has applied, so they do not go through the log.
-            TreeOp::Read { .. } | TreeOp::Watch { .. } => Outcome::Done,
+            TreeOp::Read { .. } | TreeOp::Watch { .. } => TreeResult::Done,
         };
         TreeReply { zxid: self.zxid, result }
     }
 
-    fn ask(&mut self, session: u64, what: &Ask) -> Outcome {
+    fn ask(&mut self, session: u64, what: &Ask) -> TreeResult {
         let is_read = matches!(what, Ask::Get(_) | Ask::Children(_));
         match self.sessions.get_mut(&session) {
             Some(_) if is_read && self.bugs.on(Bug::ReadsDoNotRenew) => {}
             Some(own) => own.requests += 1,
-            None => return Outcome::SessionExpired,
+            None => return TreeResult::SessionExpired,
         }
         match what {
-            Ask::Ping => Outcome::Done,
+            Ask::Ping => TreeResult::Done,
             Ask::Close => {
                 self.end(session);
-                Outcome::Done
+                TreeResult::Done
             }
             Ask::Get(_) | Ask::Children(_) => self.read(what),
             Ask::Edit(edits) => self.edit_all(session, edits),
         }
     }
 
-    fn read(&self, what: &Ask) -> Outcome {
+    fn read(&self, what: &Ask) -> TreeResult {
         match what {
-            Ask::Get(path) => Outcome::Node(self.nodes.get(path).cloned()),
+            Ask::Get(path) => TreeResult::Node(self.nodes.get(path).cloned()),
             Ask::Children(path) if self.nodes.contains_key(path) => {
-                Outcome::Children(self.children(path).map(str::to_owned).collect())
+                TreeResult::Children(self.children(path).map(str::to_owned).collect())
             }
-            Ask::Children(_) => Outcome::Refused { edit: 0, why: Refusal::NoNode },
-            Ask::Ping | Ask::Close | Ask::Edit(_) => Outcome::Done,
+            Ask::Children(_) => TreeResult::Refused { edit: 0, why: Refusal::NoNode },
+            Ask::Ping | Ask::Close | Ask::Edit(_) => TreeResult::Done,
         }
     }
 
@@ -333,11 +333,11 @@ impl Tree {
         let has_ended = !self.sessions.contains_key(&session) && self.zxid >= after;
         *done = true;
         let result = match open {
-            _ if has_ended => Outcome::SessionExpired,
+            _ if has_ended => TreeResult::SessionExpired,
             TreeOp::Read { what, .. } => self.read(what),
             TreeOp::Watch { path, change, after, fired, .. } => {
                 match self.event(path, *change, *after) {
-                    Some(event) => Outcome::Event { path: path.clone(), event },
+                    Some(event) => TreeResult::Event { path: path.clone(), event },
                     None => {
                         *fired = false;
                         return None;
@@ -375,7 +375,7 @@ impl Tree {
         names.filter(|name| !name.is_empty() && !name.contains('/'))
     }
 
-    fn edit_all(&mut self, session: u64, edits: &[Edit]) -> Outcome {
+    fn edit_all(&mut self, session: u64, edits: &[Edit]) -> TreeResult {
         // A single edit changes nothing if it is refused.
         let before = (edits.len() > 1).then(|| self.nodes.clone());
         self.zxid += 1;
@@ -388,11 +388,11 @@ impl Tree {
                     if let Some(before) = before.filter(|_| !self.bugs.on(Bug::MultiPartial)) {
                         self.nodes = before;
                     }
-                    return Outcome::Refused { edit: place, why };
+                    return TreeResult::Refused { edit: place, why };
                 }
             }
         }
-        Outcome::Edited(paths)
+        TreeResult::Edited(paths)
     }
 
     /// Makes one change. Returns the path of the node.

@@ -2,7 +2,7 @@
 
 use super::bugs::Bug;
 use super::{Config, GRANTOR, Message, Node, Timer};
-use crate::clients::lock::LOCK;
+use crate::resources::LOCK;
 use serde::Serialize;
 use sim_core::{Context, Fact, Span, Time};
 

@@ -2,7 +2,7 @@
 
 use super::bugs::Bug;
 use super::{Config, Fencing, Message, Node};
-use crate::clients::lock::LOCK;
+use crate::resources::LOCK;
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, Time};
 

@@ -2,8 +2,8 @@
 
 use super::bugs::Bug;
 use super::{Config, Fencing, GRANTOR, Node};
-use crate::checks::FENCED;
-use crate::clients::lock::LOCK;
+use crate::properties::FENCED;
+use crate::resources::LOCK;
 use checkers::model::ClientCheck;
 use checkers::model::parley::Parley;
 use checkers::safety::Locks;

@@ -1,6 +1,6 @@
 //! `all-together`: no member passes a barrier too early.
 
-use super::{Check, Note, Report, Seen};
+use super::{Check, Note, Observation, Report};
 use sim_core::NodeId;
 use std::collections::BTreeMap;
 
@@ -13,8 +13,8 @@ pub struct Barrier {
 }
 
 impl Check for Barrier {
-    fn see(&mut self, client: NodeId, seen: Seen<'_>, report: &mut Report) {
-        let Seen::Note(note) = seen else { return };
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
+        let Observation::Note(note) = seen else { return };
         match *note {
             Note::Arrives(round) => {
                 self.arrived.insert(client, round);

@@ -1,6 +1,6 @@
 //! `whole-config`, and how a configuration spreads.
 
-use super::{Call, Check, Note, Outcome, Report, Seen};
+use super::{Call, CallResult, Check, Note, Observation, Report};
 use crate::recipes::coordinator::Edit;
 use crate::recipes::programs::config::{FOLDER, HARMFUL, INVALID};
 use sim_core::{NodeId, Time};
@@ -36,9 +36,9 @@ impl Config {
 }
 
 impl Check for Config {
-    fn see(&mut self, client: NodeId, seen: Seen<'_>, report: &mut Report) {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
         match seen {
-            Seen::Call(Call::Edit(_, edits)) => {
+            Observation::Call(Call::Edit(_, edits)) => {
                 if let [Edit::Put(key, version), ..] = &edits[..]
                     && key.starts_with(FOLDER)
                     && *version != self.newest
@@ -47,12 +47,12 @@ impl Check for Config {
                     self.published.insert(version.clone(), report.now);
                 }
             }
-            Seen::Result(Call::List(_, folder), _, Outcome::Found(_, keys))
+            Observation::Result(Call::List(_, folder), _, CallResult::Found(_, keys))
                 if folder.starts_with(FOLDER) =>
             {
                 self.read.extend(keys.first().map(|host| (client, host.value.clone())));
             }
-            Seen::Note(Note::Uses(values)) => {
+            Observation::Note(Note::Uses(values)) => {
                 report.judge("whole-config", self.mistake(client, values));
                 let Some(version) = values.first() else { return };
                 if self.used.insert(client, version.clone()).as_ref() == Some(version) {

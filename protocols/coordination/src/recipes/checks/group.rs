@@ -1,6 +1,6 @@
 //! `same-messages`: what each member delivers is the start of one sequence, in which no message occurs twice.
 
-use super::{Check, Note, Report, Seen};
+use super::{Check, Note, Observation, Report};
 use crate::recipes::programs::group::VIEW;
 use sim_core::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,8 +14,8 @@ pub struct Group {
 }
 
 impl Check for Group {
-    fn see(&mut self, client: NodeId, seen: Seen<'_>, report: &mut Report) {
-        let Seen::Note(Note::Delivers(_, text)) = seen else { return };
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
+        let Observation::Note(Note::Delivers(_, text)) = seen else { return };
         let place = self.delivered.entry(client).or_default();
         let wrong = match self.sequence.get(*place) {
             Some((first, other)) => {

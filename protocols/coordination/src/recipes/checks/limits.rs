@@ -1,6 +1,6 @@
 //! How many clients work at a time: `mutual-exclusion` between readers and writers, and `within-limit`.
 
-use super::{Check, Note, Report, Seen};
+use super::{Check, Note, Observation, Report};
 use sim_core::words::join;
 use sim_core::{Fact, NodeId};
 use std::collections::BTreeSet;
@@ -24,17 +24,17 @@ impl Limits {
 }
 
 impl Check for Limits {
-    fn see(&mut self, client: NodeId, seen: Seen<'_>, report: &mut Report) {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
         match seen {
-            Seen::Claim(Fact::Enters { .. }) => {
+            Observation::Claim(Fact::Enters { .. }) => {
                 self.writers.insert(client);
                 self.exclude(report);
             }
-            Seen::Claim(Fact::Leaves { .. }) => drop(self.writers.remove(&client)),
+            Observation::Claim(Fact::Leaves { .. }) => drop(self.writers.remove(&client)),
             // `Locks` checks the order of the tokens, and that there is only one writer.
-            Seen::Claim(Fact::Writes { .. }) => report.judge("fenced", None),
-            Seen::Paid => report.complete(true),
-            Seen::Note(&Note::Shares(permits)) => {
+            Observation::Claim(Fact::Writes { .. }) => report.judge("fenced", None),
+            Observation::Paid => report.complete(true),
+            Observation::Note(&Note::Shares(permits)) => {
                 self.sharers.insert(client);
                 report.peak("most-holders", self.sharers.len());
                 let Some(permits) = permits else { return self.exclude(report) };
@@ -47,8 +47,8 @@ impl Check for Limits {
                 };
                 report.judge("within-limit", (self.sharers.len() > permits as usize).then(why));
             }
-            Seen::Note(Note::Releases) => report.complete(self.sharers.remove(&client)),
-            Seen::Note(&Note::Admits(limit, period)) => {
+            Observation::Note(Note::Releases) => report.complete(self.sharers.remove(&client)),
+            Observation::Note(&Note::Admits(limit, period)) => {
                 let window = report.now.0 / period.0;
                 let count = if self.admitted.0 == window { self.admitted.1 + 1 } else { 1 };
                 self.admitted = (window, count);
@@ -61,7 +61,7 @@ impl Check for Limits {
                 };
                 report.judge("within-limit", (count > limit).then(why));
             }
-            Seen::Note(Note::Throttles) => report.count("throttled", true),
+            Observation::Note(Note::Throttles) => report.count("throttled", true),
             _ => {}
         }
     }

@@ -8,19 +8,19 @@ mod once;
 mod registry;
 mod waiting;
 
-use super::coordinator::{Call, Coordinator, Outcome};
+use super::coordinator::{Call, CallResult, Coordinator};
 use super::note::Note;
-use super::{Op, Recipes, Reply};
-use crate::checks::{FENCED, MUTUAL_EXCLUSION, always, in_time};
+use super::service::{Op, Recipes, Reply};
+use crate::properties::queue::QueueCheck;
+use crate::properties::report::Report;
+use crate::properties::{FENCED, MUTUAL_EXCLUSION, always, in_time};
 use crate::resources::payments::Paid;
 use crate::resources::tasks::Task;
 use checkers::model::{ClientAct, ClientCheck, Found, ServicePromise};
 use checkers::safety::Locks;
 use sim_core::fault::FaultKind;
 use sim_core::observe::FaultPhase;
-use sim_core::{
-    ClientCause, ClientEffect, Ending, Fact, FaultStep, NodeId, RequestId, Time, Violation,
-};
+use sim_core::{ClientCause, ClientEffect, Ending, Fact, FaultStep, NodeId, RequestId, Time};
 use std::collections::BTreeMap;
 
 pub(super) const PROMISES: &[ServicePromise] = &[
@@ -54,12 +54,12 @@ pub(super) const PROMISES: &[ServicePromise] = &[
 
 /// What the checks see of a client.
 #[derive(Clone, Copy)]
-enum Seen<'a> {
+enum Observation<'a> {
     Note(&'a Note),
     Claim(&'a Fact),
     Call(&'a Call),
     /// A call that started at this time has a result.
-    Result(&'a Call, Time, &'a Outcome),
+    Result(&'a Call, Time, &'a CallResult),
     /// The outside system has executed this task, for this request.
     Task(u64, RequestId),
     /// Its payment was made.
@@ -70,48 +70,7 @@ enum Seen<'a> {
 
 /// The check of one recipe.
 trait Check {
-    fn see(&mut self, client: NodeId, seen: Seen<'_>, report: &mut Report);
-}
-
-/// What the checks have found and measured.
-#[derive(Default)]
-struct Report {
-    now: Time,
-    step: u64,
-    /// The properties that were put to the test, each with its first violation.
-    verdicts: BTreeMap<&'static str, Option<Found>>,
-    counts: BTreeMap<&'static str, u64>,
-    samples: BTreeMap<&'static str, Vec<u64>>,
-}
-
-impl Report {
-    fn judge(&mut self, property: &'static str, wrong: Option<String>) {
-        let verdict = self.verdicts.entry(property).or_default();
-        if let Some(why) = wrong {
-            let violation = Violation { property, why };
-            verdict.get_or_insert(Found { violation, at: self.now, step: self.step });
-        }
-    }
-    fn count(&mut self, measure: &'static str, occurred: bool) {
-        *self.counts.entry(measure).or_default() += u64::from(occurred);
-    }
-    fn complete(&mut self, occurred: bool) {
-        self.count("completed", occurred);
-        if occurred {
-            self.counts.insert("last-completion", self.now.0);
-        }
-    }
-    fn peak(&mut self, measure: &'static str, value: usize) {
-        let peak = self.counts.entry(measure).or_default();
-        *peak = (value as u64).max(*peak);
-    }
-    fn samples(&mut self, measure: &'static str) -> &mut Vec<u64> {
-        self.samples.entry(measure).or_default()
-    }
-    fn time_since(&mut self, measure: &'static str, start: Time) {
-        let took = self.now - start;
-        self.samples(measure).push(took.0);
-    }
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report);
 }
 
 /// All checks.
@@ -125,7 +84,7 @@ pub(super) struct Checks {
 impl Default for Checks {
     fn default() -> Self {
         let others: [Box<dyn Check>; 7] = [
-            Box::<waiting::Waiting>::default(),
+            Box::<QueueCheck>::default(),
             Box::<limits::Limits>::default(),
             Box::<once::Once>::default(),
             Box::<barrier::Barrier>::default(),
@@ -139,7 +98,7 @@ impl Default for Checks {
 }
 
 impl Checks {
-    fn show(&mut self, client: NodeId, seen: Seen<'_>) {
+    fn show(&mut self, client: NodeId, seen: Observation<'_>) {
         self.others.iter_mut().for_each(|check| check.see(client, seen, &mut self.report));
     }
 }
@@ -150,31 +109,31 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
         self.locks.see(act);
         for effect in act.effects {
             match effect {
-                ClientEffect::Claim(fact) => self.show(act.client, Seen::Claim(fact)),
+                ClientEffect::Claim(fact) => self.show(act.client, Observation::Claim(fact)),
                 ClientEffect::Ask { request, .. } => {
                     if let Op::Note(note) = &request.op {
-                        self.show(act.client, Seen::Note(note));
+                        self.show(act.client, Observation::Note(note));
                     }
                 }
                 ClientEffect::Invoke { id, op: Op::Call(call) } => {
                     self.open.insert(*id, (call.clone(), act.at));
-                    self.show(act.client, Seen::Call(call));
+                    self.show(act.client, Observation::Call(call));
                 }
                 ClientEffect::Return { ending: Ending::Ok(Reply::Paid(Paid::Made(_))), .. } => {
-                    self.show(act.client, Seen::Paid)
+                    self.show(act.client, Observation::Paid)
                 }
                 ClientEffect::Return { id, ending } => {
                     if let (Some((call, since)), Ending::Ok(Reply::Call(outcome))) =
                         (self.open.remove(id), ending)
                     {
-                        self.show(act.client, Seen::Result(&call, since, outcome));
+                        self.show(act.client, Observation::Result(&call, since, outcome));
                     }
                 }
                 ClientEffect::Reply { id, reply: Reply::Task(Some(_)) } => {
                     if let ClientCause::Request(request) = act.cause
                         && let Op::Task(Task { number: Some(number), .. }) = request.op
                     {
-                        self.show(id.client, Seen::Task(number, *id));
+                        self.show(id.client, Observation::Task(number, *id));
                     }
                 }
                 _ => {}
@@ -184,13 +143,13 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.report.now = step.at;
         if step.kind == FaultKind::Pause && step.phase != FaultPhase::Idle {
-            let seen = Seen::Paused(step.phase == FaultPhase::Strikes);
+            let seen = Observation::Paused(step.phase == FaultPhase::Strikes);
             step.hit.iter().for_each(|client| self.show(*client, seen));
         }
     }
     fn found(&self) -> Vec<Found> {
         let mut found = ClientCheck::<Recipes<C>>::found(&self.locks);
-        found.extend(self.report.verdicts.values().flatten().cloned());
+        found.extend(self.report.found());
         found.sort_by_key(|one| one.step);
         found
     }

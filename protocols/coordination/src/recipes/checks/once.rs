@@ -1,6 +1,6 @@
 //! `each-once`: no task, order or item of a queue is completed twice or lost.
 
-use super::{Call, Check, Note, Outcome, Report, Seen};
+use super::{Call, CallResult, Check, Note, Observation, Report};
 use crate::recipes::coordinator::Edit;
 use crate::recipes::programs::{orders, queue};
 use sim_core::{NodeId, RequestId};
@@ -46,9 +46,9 @@ impl Once {
 }
 
 impl Check for Once {
-    fn see(&mut self, client: NodeId, seen: Seen<'_>, report: &mut Report) {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
         match seen {
-            Seen::Task(number, request) if self.requests.insert(request) => {
+            Observation::Task(number, request) if self.requests.insert(request) => {
                 let next = self.completed.len() as u64;
                 let why = || {
                     format!("{client} executed task {number}, but task {next} was never executed")
@@ -57,20 +57,20 @@ impl Check for Once {
                 let again = self.complete(&format!("task {number}"), client, report);
                 report.count("done-twice", again);
             }
-            Seen::Call(Call::Edit(_, edits)) => {
+            Observation::Call(Call::Edit(_, edits)) => {
                 if let [Edit::Create(key, name), ..] = &edits[..]
                     && key.starts_with(queue::ITEM)
                 {
                     self.items.insert(key.clone(), name.clone());
                 }
             }
-            Seen::Result(Call::Edit(_, edits), _, Outcome::Done) => {
+            Observation::Result(Call::Edit(_, edits), _, CallResult::Done) => {
                 edits.iter().for_each(|edit| self.edited(edit, client, report));
             }
-            Seen::Note(Note::Processes(name)) => {
+            Observation::Note(Note::Processes(name)) => {
                 report.count("done-twice", !self.processed.insert(name.clone()))
             }
-            Seen::Note(Note::LosesSession) => {
+            Observation::Note(Note::LosesSession) => {
                 let Some(name) = self.removed.get(&client) else { return };
                 let why = || {
                     format!(

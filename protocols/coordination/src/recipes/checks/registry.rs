@@ -1,6 +1,6 @@
 //! `no-dead-entries`, and what a stopped instance costs its callers.
 
-use super::{Call, Check, Note, Outcome, Report, Seen};
+use super::{Call, CallResult, Check, Note, Observation, Report};
 use crate::recipes::programs::registry::{FOLDER, instance, session};
 use sim_core::{NodeId, Time};
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,18 +16,20 @@ pub struct Registry {
 }
 
 impl Check for Registry {
-    fn see(&mut self, client: NodeId, seen: Seen<'_>, report: &mut Report) {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
         match seen {
-            Seen::Result(Call::Close(session), ..) => {
+            Observation::Result(Call::Close(session), ..) => {
                 self.closed.insert(*session, report.now);
             }
-            Seen::Paused(true) if self.listed.1.contains(&client) => {
+            Observation::Paused(true) if self.listed.1.contains(&client) => {
                 self.paused.entry(client).or_insert(report.now);
             }
-            Seen::Paused(false) => drop(self.paused.remove(&client)),
-            Seen::Result(Call::List(_, folder), since, Outcome::Found(revision, keys))
-                if folder == FOLDER =>
-            {
+            Observation::Paused(false) => drop(self.paused.remove(&client)),
+            Observation::Result(
+                Call::List(_, folder),
+                since,
+                CallResult::Found(revision, keys),
+            ) if folder == FOLDER => {
                 let dead = keys.iter().find_map(|entry| {
                     let end = self.closed.get(&session(entry)).filter(|end| **end < since)?.short();
                     Some(format!("{client} found {}, whose session had ended by {end}", entry.key))
@@ -44,7 +46,7 @@ impl Check for Registry {
                     is_listed
                 });
             }
-            Seen::Note(Note::Called(took)) => {
+            Observation::Note(Note::Called(took)) => {
                 report.complete(took.is_some());
                 report.count("failed-calls", took.is_none());
                 report.samples("call-time").extend(took.map(|took| took.0));

@@ -15,13 +15,13 @@ pub trait Coordinator: Data + Default {
     const EDITS_NEED_SESSION: bool;
 
     /// Executes a call, at one place of the log.
-    fn call(&mut self, call: &Call) -> Outcome;
+    fn call(&mut self, call: &Call) -> CallResult;
 
     /// The [`Call::Expire`] of each session, and the time after which it is due.
     fn expiries(&self) -> Vec<(Call, Span)>;
 
     /// The answer to a watch, if it fires in this state.
-    fn fires(&self, watch: &mut Watch) -> Option<Outcome>;
+    fn fires(&self, watch: &mut Watch) -> Option<CallResult>;
 }
 
 /// A call.
@@ -90,7 +90,7 @@ impl Entry {
 
 /// The result of a call or a watch.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum Outcome {
+pub enum CallResult {
     /// The new session.
     Opened(u64),
     /// The call took effect.
@@ -107,11 +107,14 @@ pub enum Outcome {
     Cancelled,
 }
 
-impl Outcome {
-    fn found(revision: u64, entries: impl Iterator<Item = Entry>) -> Outcome {
+#[doc(hidden)]
+pub use CallResult as Outcome;
+
+impl CallResult {
+    fn found(revision: u64, entries: impl Iterator<Item = Entry>) -> CallResult {
         let mut entries: Vec<Entry> = entries.collect();
         entries.sort_by_key(|entry| entry.created);
-        Outcome::Found(revision, entries)
+        CallResult::Found(revision, entries)
     }
 }
 

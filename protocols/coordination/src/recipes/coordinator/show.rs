@@ -1,6 +1,6 @@
 //! Calls and their results as text for people.
 
-use super::{Call, Edit, Outcome, Until, Watch};
+use super::{Call, CallResult, Edit, Until, Watch};
 use std::fmt::{Display, Formatter, Result};
 
 impl Display for Call {
@@ -31,20 +31,20 @@ impl Display for Edit {
     }
 }
 
-impl Display for Outcome {
+impl Display for CallResult {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match self {
-            Outcome::Opened(session) => write!(f, "session {session}"),
-            Outcome::Done => f.write_str("done"),
-            Outcome::Conflict => f.write_str("conflict"),
-            Outcome::Expired => f.write_str("the session has ended"),
-            Outcome::Found(revision, entries) => {
+            CallResult::Opened(session) => write!(f, "session {session}"),
+            CallResult::Done => f.write_str("done"),
+            CallResult::Conflict => f.write_str("conflict"),
+            CallResult::Expired => f.write_str("the session has ended"),
+            CallResult::Found(revision, entries) => {
                 let entries =
                     entries.iter().map(|entry| format!("{} = {}", entry.key, entry.value));
                 write!(f, "[{}] at revision {revision}", entries.collect::<Vec<_>>().join(", "))
             }
-            Outcome::Changed => f.write_str("changed"),
-            Outcome::Cancelled => f.write_str("the watch was cancelled"),
+            CallResult::Changed => f.write_str("changed"),
+            CallResult::Cancelled => f.write_str("the watch was cancelled"),
         }
     }
 }

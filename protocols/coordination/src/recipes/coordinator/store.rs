@@ -1,7 +1,7 @@
 //! Recipes on the store of etcd: a session is a lease, a folder is a prefix, and changes are a transaction.
 
-use super::{Call, Coordinator, Edit, Entry, Outcome, Until, Watch};
-use crate::services::store::{self, Compare, Keys, Store, StoreOp, StoreReply};
+use super::{Call, CallResult, Coordinator, Edit, Entry, Until, Watch};
+use crate::etcd::store::{self, Compare, Keys, Store, StoreOp, StoreReply, StoreResult};
 use sim_core::Span;
 
 /// The store keeps at least this many revisions, like etcd with `auto-compaction-mode=revision`.
@@ -10,7 +10,7 @@ const RETENTION: u64 = 100;
 impl Coordinator for Store {
     const EDITS_NEED_SESSION: bool = false;
 
-    fn call(&mut self, call: &Call) -> Outcome {
+    fn call(&mut self, call: &Call) -> CallResult {
         let StoreReply { revision, result } = self.apply(&match *call {
             Call::Open(ttl) => StoreOp::Grant { ttl },
             Call::Renew(lease) => StoreOp::KeepAlive { lease },
@@ -24,19 +24,19 @@ impl Coordinator for Store {
             self.apply(&StoreOp::Compact { revision: revision - RETENTION });
         }
         match result {
-            store::Outcome::Lease(lease) => Outcome::Opened(lease),
-            store::Outcome::WasAlive(false) => Outcome::Expired,
-            store::Outcome::Txn { done: false, .. } => Outcome::Conflict,
-            store::Outcome::Found(found) => {
+            StoreResult::Lease(lease) => CallResult::Opened(lease),
+            StoreResult::WasAlive(false) => CallResult::Expired,
+            StoreResult::Txn { done: false, .. } => CallResult::Conflict,
+            StoreResult::Found(found) => {
                 let entry = |(key, store::Entry { value, created, changed, .. })| Entry {
                     key,
                     value,
                     created,
                     version: changed,
                 };
-                Outcome::found(revision, found.into_iter().map(entry))
+                CallResult::found(revision, found.into_iter().map(entry))
             }
-            _ => Outcome::Done,
+            _ => CallResult::Done,
         }
     }
 
@@ -50,7 +50,7 @@ impl Coordinator for Store {
         self.timeouts().into_iter().filter_map(expiry).collect()
     }
 
-    fn fires(&self, watch: &mut Watch) -> Option<Outcome> {
+    fn fires(&self, watch: &mut Watch) -> Option<CallResult> {
         let keys = match &watch.until {
             Until::Changed(key) | Until::Created(key) => Keys::One(key.clone()),
             Until::Children(folder) => all_in(folder),
@@ -61,8 +61,8 @@ impl Coordinator for Store {
             watch.after = checked;
         }
         Some(match news?.result {
-            store::Outcome::Compacted(_) => Outcome::Cancelled,
-            _ => Outcome::Changed,
+            StoreResult::Compacted(_) => CallResult::Cancelled,
+            _ => CallResult::Changed,
         })
     }
 }

@@ -3,14 +3,14 @@
 //! A client of ZooKeeper needs further requests to create a missing parent, to choose between `create` and `setData`,
 //! and to read the data of children. Here these are part of the call.
 
-use super::{Call, Coordinator, Edit, Entry, Outcome, Until, Watch};
-use crate::services::tree::{self, Ask, Change, Tree, TreeOp, TreeReply};
+use super::{Call, CallResult, Coordinator, Edit, Entry, Until, Watch};
+use crate::zookeeper::tree::{self, Ask, Change, Tree, TreeOp, TreeReply, TreeResult};
 use sim_core::Span;
 
 impl Coordinator for Tree {
     const EDITS_NEED_SESSION: bool = true;
 
-    fn call(&mut self, call: &Call) -> Outcome {
+    fn call(&mut self, call: &Call) -> CallResult {
         let ask = |session, what| TreeOp::Ask { session, what };
         let op = match *call {
             Call::Open(timeout) => TreeOp::Connect { timeout },
@@ -29,15 +29,15 @@ impl Coordinator for Tree {
         };
         let TreeReply { zxid, result } = self.apply(&op);
         match (call, result) {
-            (_, tree::Outcome::Connected(session)) => Outcome::Opened(session),
-            (_, tree::Outcome::SessionExpired) => Outcome::Expired,
-            (_, tree::Outcome::Refused { .. }) => Outcome::Conflict,
-            (Call::Get(_, key), _) => Outcome::found(zxid, entry(self, key.clone()).into_iter()),
-            (Call::List(_, folder), tree::Outcome::Children(names)) => {
+            (_, TreeResult::Connected(session)) => CallResult::Opened(session),
+            (_, TreeResult::SessionExpired) => CallResult::Expired,
+            (_, TreeResult::Refused { .. }) => CallResult::Conflict,
+            (Call::Get(_, key), _) => CallResult::found(zxid, entry(self, key.clone()).into_iter()),
+            (Call::List(_, folder), TreeResult::Children(names)) => {
                 let keys = names.iter().map(|name| format!("{folder}/{name}"));
-                Outcome::found(zxid, keys.filter_map(|key| entry(self, key)))
+                CallResult::found(zxid, keys.filter_map(|key| entry(self, key)))
             }
-            _ => Outcome::Done,
+            _ => CallResult::Done,
         }
     }
 
@@ -51,7 +51,7 @@ impl Coordinator for Tree {
         self.timeouts().into_iter().filter_map(expiry).collect()
     }
 
-    fn fires(&self, watch: &mut Watch) -> Option<Outcome> {
+    fn fires(&self, watch: &mut Watch) -> Option<CallResult> {
         let (path, change) = match &watch.until {
             Until::Changed(key) => (path(key), Change::Node),
             Until::Created(key) => (path(key), Change::Creation),
@@ -60,8 +60,8 @@ impl Coordinator for Tree {
         let Watch { session, after, .. } = *watch;
         let mut op = TreeOp::Watch { session, path, change, after, fired: false };
         Some(match self.news(&mut op)?.result {
-            tree::Outcome::SessionExpired => Outcome::Cancelled,
-            _ => Outcome::Changed,
+            TreeResult::SessionExpired => CallResult::Cancelled,
+            _ => CallResult::Changed,
         })
     }
 }

@@ -4,7 +4,7 @@ use crate::recipes::bugs::Bug;
 use crate::recipes::coordinator::{Call, Edit, Entry, Until};
 use crate::recipes::load::Load;
 use crate::recipes::note::Note;
-use crate::recipes::{Op, Reply};
+use crate::recipes::service::{Op, Reply};
 use sim_core::{ClientSettings, Fact, NodeId, Rng, Span, Time};
 
 /// What happens to a program. It gets the result of its last call only.
@@ -102,7 +102,7 @@ impl Api<'_> {
     /// The time until the next turn. None after the last one.
     pub fn next_turn(&mut self) -> Option<Span> {
         *self.turns += 1;
-        crate::clients::pause(self.settings, *self.turns - 1, self.now, self.rng)
+        crate::session::pause(self.settings, *self.turns - 1, self.now, self.rng)
     }
     /// Sets the alarm to the next turn, unless this was the last one.
     pub fn rest(&mut self) {

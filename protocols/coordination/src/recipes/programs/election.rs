@@ -7,8 +7,8 @@
 
 use super::mutex::{Mutex, Progress};
 use super::{Api, Bug, Event};
-use crate::clients::lock::LOCK;
-use crate::recipes::{Op, Reply};
+use crate::recipes::service::{Op, Reply};
+use crate::resources::LOCK;
 use crate::resources::tasks::Task;
 use serde::Serialize;
 use sim_core::Fact;

@@ -2,8 +2,8 @@
 
 use super::mutex::{Mutex, Progress};
 use super::{Api, Event, Note, Recipe};
-use crate::clients::lock::LOCK;
-use crate::recipes::Op;
+use crate::recipes::service::Op;
+use crate::resources::LOCK;
 use crate::resources::payments::Pay;
 use serde::Serialize;
 use sim_core::Fact;

@@ -1,11 +1,9 @@
 //! A fair lock for readers and writers, which its holder can take again. Other recipes build on it.
 //!
-//! **Source.** ZooKeeper Recipes and Solutions, "Locks" and "Shared Locks".
-//!
-//! Each client creates an ephemeral key. The revisions that created the keys order the queue. A writer waits for the
-//! key before its own, and a reader for the last writer before it.
+//! The revisions that created the keys order the [queue](crate::session::queue_lock).
 
 use super::{Api, Bug, Edit, Entry, Event, Note, Until};
+use crate::session::queue_lock::{LockBugs, Place, Stage};
 use serde::Serialize;
 
 pub const FOLDER: &str = "lock";
@@ -19,17 +17,6 @@ pub struct Mutex {
     depth: u32,
     /// Makes the name of each key new.
     attempts: u64,
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-enum Stage {
-    #[default]
-    Free,
-    Joining,
-    /// Its key has this revision, and it waits for the end of another key.
-    Waiting(u64, String),
-    Held,
-    Releasing,
 }
 
 /// What an event means for the user of the lock.
@@ -49,15 +36,15 @@ impl Mutex {
     }
 
     pub fn is_waiting(&self) -> bool {
-        matches!(self.stage, Stage::Waiting(..))
+        matches!(self.stage, Stage::Waiting(..) | Stage::Listing(Some(_)))
     }
 
     /// Asks for the lock. A holder has it at once, and gets no [`Progress::Locked`].
     pub fn lock(&mut self, is_reader: bool, api: &mut Api<'_>) {
         self.depth += 1;
         if self.depth == 1 || api.has(Bug::ReentryQueuesAgain) {
-            self.is_reader = is_reader;
-            self.join(api);
+            (self.stage, self.is_reader) = (Stage::Joining, is_reader);
+            self.proceed(api);
         }
     }
 
@@ -73,79 +60,60 @@ impl Mutex {
     }
 
     pub fn on<'a>(&mut self, event: Event<'a>, api: &mut Api<'_>) -> Progress<'a> {
+        let bugs = LockBugs {
+            create_retried_blindly: api.has(Bug::CreateRetriedBlindly),
+            release_not_repeated: false,
+            watches_holder: api.has(Bug::WatchesHolder),
+            sorts_by_name: api.has(Bug::SortsByName),
+            reader_checks_neighbour: api.has(Bug::ReaderChecksNeighbour),
+            enters_without_check: api.has(Bug::EntersWithoutCheck),
+            own_key_not_checked: api.has(Bug::OwnKeyNotChecked),
+        };
         match (&self.stage, event) {
             (_, Event::Lost) => {
                 *self = Mutex::default();
                 return Progress::Other(event);
             }
-            (Stage::Joining, Event::Unknown) if api.has(Bug::CreateRetriedBlindly) => {
-                self.join(api)
+            (Stage::Joining | Stage::Releasing, Event::Unknown) => self.stage.on_edit(false, bugs),
+            (Stage::Joining | Stage::Releasing, Event::Done) => self.stage.on_edit(true, bugs),
+            (Stage::Joining, Event::Conflict) => self.stage.on_edit(true, bugs),
+            (Stage::Listing(_), Event::Found(queue)) => {
+                let places = queue.iter().map(|Entry { key, value, created, .. }| {
+                    let conflicts = !self.is_reader || value != READER;
+                    Place { name: key, number: *created, conflicts }
+                });
+                self.stage.on_queue(places.collect(), &self.key(api), bugs);
             }
-            // The queue also shows whether a `create` without an answer took effect.
-            (Stage::Joining, Event::Done | Event::Conflict | Event::Unknown) => api.list(FOLDER),
-            (Stage::Joining | Stage::Waiting(..), Event::Found(queue)) => {
-                return self.on_queue(queue, api);
-            }
-            (Stage::Waiting(token, key), Event::Woken { changed }) => {
+            (Stage::Waiting(_, key), Event::Woken { changed }) => {
                 if changed && !self.is_reader {
                     api.log(Note::Wakes(key.clone()));
                 }
-                if api.has(Bug::EntersWithoutCheck) {
-                    return self.hold(*token);
-                }
-                // The client before this one may have left the queue without having had the lock.
-                api.list(FOLDER);
-            }
-            (Stage::Releasing, Event::Unknown) => api.edit([Edit::Delete(self.key(api))]),
-            (Stage::Releasing, Event::Done) => {
-                self.stage = Stage::Free;
-                return Progress::Unlocked;
+                self.stage.on_wake(bugs);
             }
             _ => return Progress::Other(event),
         }
-        Progress::Pending
+        self.proceed(api)
     }
 
-    fn join(&mut self, api: &mut Api<'_>) {
-        self.stage = Stage::Joining;
-        self.attempts += 1;
-        let mode = if self.is_reader { READER } else { "writer" };
-        api.edit([Edit::Ephemeral(self.key(api), mode.to_owned())]);
-    }
-
-    fn on_queue(&mut self, queue: &[Entry], api: &mut Api<'_>) -> Progress<'static> {
-        let key = self.key(api);
-        let token = match (queue.iter().find(|entry| entry.key == key), &self.stage) {
-            (Some(own), _) => own.created,
-            (None, Stage::Waiting(token, _)) if api.has(Bug::OwnKeyNotChecked) => *token,
-            (None, _) => {
-                self.join(api);
-                return Progress::Pending;
+    /// Sends the request of this stage.
+    fn proceed(&mut self, api: &mut Api<'_>) -> Progress<'static> {
+        match &self.stage {
+            Stage::Free => return Progress::Unlocked,
+            Stage::Joining => {
+                self.attempts += 1;
+                let mode = if self.is_reader { READER } else { "writer" };
+                api.edit([Edit::Ephemeral(self.key(api), mode.to_owned())]);
             }
-        };
-        let before = &queue[..queue.partition_point(|entry| entry.created < token)];
-        let blocks = |entry: &&Entry| !self.is_reader || entry.value != READER;
-        let blocker = if api.has(Bug::WatchesHolder) {
-            before.iter().find(blocks)
-        } else if api.has(Bug::SortsByName) {
-            queue
-                .iter()
-                .filter(blocks)
-                .filter(|entry| entry.key < key)
-                .max_by_key(|entry| &entry.key)
-        } else if api.has(Bug::ReaderChecksNeighbour) {
-            before.last().filter(blocks)
-        } else {
-            before.iter().rfind(blocks)
-        };
-        let Some(blocker) = blocker else { return self.hold(token) };
-        self.stage = Stage::Waiting(token, blocker.key.clone());
-        api.watch(Until::Changed(blocker.key.clone()));
+            Stage::Listing(_) => api.list(FOLDER),
+            Stage::Waiting(_, key) => api.watch(Until::Changed(key.clone())),
+            Stage::Held(token) => return Progress::Locked(*token),
+            Stage::Releasing => api.edit([Edit::Delete(self.key(api))]),
+        }
         Progress::Pending
     }
+}
 
-    fn hold(&mut self, token: u64) -> Progress<'static> {
-        self.stage = Stage::Held;
-        Progress::Locked(token)
-    }
+/// The session in a [key](Mutex::key) of the queue.
+pub fn session(key: &str) -> Option<u64> {
+    key.split(['.', '-']).nth(1)?.parse().ok()
 }

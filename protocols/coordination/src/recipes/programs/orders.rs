@@ -4,7 +4,7 @@
 //! same check. In ZooKeeper, a new key has the same version as the old one, but the requests of the old session fail.
 
 use super::{Api, Bug, Edit, Entry, Event, Until};
-use crate::clients::lock::LOCK;
+use crate::resources::LOCK;
 use serde::Serialize;
 use sim_core::Fact;
 

@@ -1,8 +1,8 @@
 //! The check of the tree's watches: `true-events`. An event is newer than what its client had seen, and no later list
 //! of children contradicts it.
 
-use crate::services::keeper::{Keeper, KeeperOp, KeeperReply};
-use crate::services::tree::{Event, Outcome, TreeOp, TreeReply};
+use crate::zookeeper::service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
+use crate::zookeeper::tree::{Event, TreeOp, TreeReply, TreeResult};
 use checkers::model::{ClientAct, ClientCheck, Found};
 use sim_core::{Answer, ClientCause, ClientEffect, RequestId, Violation};
 use std::collections::BTreeMap;
@@ -22,7 +22,7 @@ impl Events {
     fn contradiction(&mut self, id: RequestId, reply: &TreeReply) -> Option<String> {
         let zxid = reply.zxid;
         match &reply.result {
-            Outcome::Event { path, event } => {
+            TreeResult::Event { path, event } => {
                 if *event == Event::Deleted {
                     self.deleted.entry(path.rsplit('/').next()?.to_owned()).or_insert(zxid);
                 }
@@ -32,7 +32,7 @@ impl Events {
                     id.client
                 ))
             }
-            Outcome::Children(names) => names.iter().find_map(|name| {
+            TreeResult::Children(names) => names.iter().find_map(|name| {
                 let at = self.deleted.get(name).filter(|at| **at <= zxid)?;
                 Some(format!(
                     "a watch reported at zxid {at} that {name} was deleted, but it exists at {zxid}"
@@ -43,9 +43,9 @@ impl Events {
     }
 }
 
-impl ClientCheck<Keeper> for Events {
-    fn see(&mut self, act: &ClientAct<'_, Keeper>) {
-        if let (Some((_, id)), ClientCause::Answer(Answer::Done(KeeperReply::Tree(reply)))) =
+impl ClientCheck<ZooKeeperService> for Events {
+    fn see(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
+        if let (Some((_, id)), ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply)))) =
             (act.answered, act.cause)
             && let Some(why) = self.contradiction(id, reply)
         {
@@ -54,7 +54,7 @@ impl ClientCheck<Keeper> for Events {
         }
         for effect in act.effects {
             if let ClientEffect::Ask { request, .. } = effect
-                && let KeeperOp::Tree(TreeOp::Watch { after, .. }) = request.op
+                && let ZooKeeperOp::Tree(TreeOp::Watch { after, .. }) = request.op
             {
                 self.watches.insert(request.id, after);
             }

@@ -2,8 +2,8 @@
 //!
 //! **Source.** ZooKeeper's Programmer's Guide, "Consistency Guarantees": a single system image.
 
-use crate::services::keeper::{Keeper, KeeperOp, KeeperReply};
-use crate::services::tree::TreeOp;
+use crate::zookeeper::service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
+use crate::zookeeper::tree::TreeOp;
 use checkers::model::{ClientAct, ClientCheck, Found};
 use sim_core::{Answer, ClientCause, ClientEffect, NodeId, RequestId, Time, Violation};
 use std::collections::BTreeMap;
@@ -21,9 +21,9 @@ pub struct SessionOrder {
     found: Vec<Found>,
 }
 
-impl ClientCheck<Keeper> for SessionOrder {
-    fn see(&mut self, act: &ClientAct<'_, Keeper>) {
-        if let (Some((node, id)), ClientCause::Answer(Answer::Done(KeeperReply::Tree(reply)))) =
+impl ClientCheck<ZooKeeperService> for SessionOrder {
+    fn see(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
+        if let (Some((node, id)), ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply)))) =
             (act.answered, act.cause)
         {
             let read = self.reads.get(&id);
@@ -46,7 +46,7 @@ impl ClientCheck<Keeper> for SessionOrder {
         }
         for effect in act.effects {
             if let ClientEffect::Ask { request, .. } = effect
-                && matches!(request.op, KeeperOp::Tree(TreeOp::Read { .. }))
+                && matches!(request.op, ZooKeeperOp::Tree(TreeOp::Read { .. }))
             {
                 let seen = self.seen.get(&act.client).copied().unwrap_or(0);
                 self.reads.insert(request.id, (seen, act.at));

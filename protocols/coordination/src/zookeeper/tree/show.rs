@@ -1,6 +1,6 @@
 //! How operations of the tree and their replies read in reports.
 
-use super::{Ask, Change, Edit, Event, Outcome, Refusal, TreeOp, TreeReply};
+use super::{Ask, Change, Edit, Event, Refusal, TreeOp, TreeReply, TreeResult};
 use std::fmt::{Display, Formatter, Result};
 
 impl Display for Edit {
@@ -59,18 +59,18 @@ impl Display for TreeOp {
 impl Display for TreeReply {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         match &self.result {
-            Outcome::Connected(session) => write!(f, "session {session}"),
-            Outcome::Done => f.write_str("ok"),
-            Outcome::Node(None) => f.write_str("no node"),
-            Outcome::Node(Some(node)) => {
+            TreeResult::Connected(session) => write!(f, "session {session}"),
+            TreeResult::Done => f.write_str("ok"),
+            TreeResult::Node(None) => f.write_str("no node"),
+            TreeResult::Node(Some(node)) => {
                 write!(f, "{} at version {}", node.data, node.version)
             }
-            Outcome::Children(names) if names.is_empty() => f.write_str("no children"),
-            Outcome::Children(names) => f.write_str(&list(names, " ")),
-            Outcome::Edited(paths) => write!(f, "ok {}", list(paths, " ")),
-            Outcome::Refused { why, .. } => write!(f, "refused: {why}"),
-            Outcome::SessionExpired => f.write_str("the session has expired"),
-            Outcome::Event { path, event } => write!(f, "{path} {event}"),
+            TreeResult::Children(names) if names.is_empty() => f.write_str("no children"),
+            TreeResult::Children(names) => f.write_str(&list(names, " ")),
+            TreeResult::Edited(paths) => write!(f, "ok {}", list(paths, " ")),
+            TreeResult::Refused { why, .. } => write!(f, "refused: {why}"),
+            TreeResult::SessionExpired => f.write_str("the session has expired"),
+            TreeResult::Event { path, event } => write!(f, "{path} {event}"),
         }
     }
 }

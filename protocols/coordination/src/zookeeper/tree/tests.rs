@@ -4,11 +4,11 @@ use super::*;
 
 fn connect(tree: &mut Tree) -> u64 {
     let reply = tree.apply(&TreeOp::Connect { timeout: Span::secs(1) });
-    let Outcome::Connected(session) = reply.result else { panic!("{reply:?}") };
+    let TreeResult::Connected(session) = reply.result else { panic!("{reply:?}") };
     session
 }
 
-fn ask(tree: &mut Tree, session: u64, what: Ask) -> Outcome {
+fn ask(tree: &mut Tree, session: u64, what: Ask) -> TreeResult {
     tree.apply(&TreeOp::Ask { session, what }).result
 }
 
@@ -16,19 +16,19 @@ fn create(path: &str, ephemeral: bool, sequential: bool) -> Edit {
     Edit::Create { path: path.into(), data: String::new(), ephemeral, sequential }
 }
 
-fn edited(paths: &[&str]) -> Outcome {
-    Outcome::Edited(paths.iter().map(|path| (*path).to_owned()).collect())
+fn edited(paths: &[&str]) -> TreeResult {
+    TreeResult::Edited(paths.iter().map(|path| (*path).to_owned()).collect())
 }
 
 fn children(tree: &mut Tree, session: u64, path: &str) -> Vec<String> {
     match ask(tree, session, Ask::Children(path.into())) {
-        Outcome::Children(names) => names,
+        TreeResult::Children(names) => names,
         other => panic!("{other:?}"),
     }
 }
 
-fn refused(edit: usize, why: Refusal) -> Outcome {
-    Outcome::Refused { edit, why }
+fn refused(edit: usize, why: Refusal) -> TreeResult {
+    TreeResult::Refused { edit, why }
 }
 
 #[test]
@@ -85,11 +85,11 @@ fn only_the_end_of_its_session_or_a_client_deletes_an_ephemeral_node() {
     assert_eq!(children(&mut tree, second, "/"), ["a", "b"], "there was a request meanwhile");
     tree.apply(&tree.timeouts()[0].0.clone());
     assert_eq!(children(&mut tree, second, "/"), ["b"]);
-    assert_eq!(ask(&mut tree, first, Ask::Ping), Outcome::SessionExpired);
+    assert_eq!(ask(&mut tree, first, Ask::Ping), TreeResult::SessionExpired);
     let late = ask(&mut tree, first, Ask::Edit(vec![create("/c", true, false)]));
-    assert_eq!(late, Outcome::SessionExpired);
+    assert_eq!(late, TreeResult::SessionExpired);
     ask(&mut tree, second, Ask::Edit(vec![create("/d", true, false)]));
-    assert_eq!(ask(&mut tree, second, Ask::Close), Outcome::Done);
+    assert_eq!(ask(&mut tree, second, Ask::Close), TreeResult::Done);
     assert_eq!(tree.nodes.keys().collect::<Vec<_>>(), ["/", "/b"]);
 }
 
@@ -111,7 +111,7 @@ fn a_watch_fires_once_for_each_change_after_what_the_client_has_seen() {
     ];
     let mut events = |tree: &Tree| {
         all.each_mut().map(|watch| match tree.news(watch)?.result {
-            Outcome::Event { event, .. } => Some(event),
+            TreeResult::Event { event, .. } => Some(event),
             other => panic!("{other:?}"),
         })
     };
@@ -126,7 +126,7 @@ fn a_watch_fires_once_for_each_change_after_what_the_client_has_seen() {
     assert_eq!(Tree::default().news(&mut watch("/a", Change::Node)), None, "it lags behind");
     ask(&mut tree, session, Ask::Close);
     let late = tree.news(&mut watch("/a", Change::Node)).map(|reply| reply.result);
-    assert_eq!(late, Some(Outcome::SessionExpired));
+    assert_eq!(late, Some(TreeResult::SessionExpired));
 }
 
 #[test]
@@ -141,7 +141,7 @@ fn a_replica_answers_a_read_once_it_has_seen_what_the_client_has_seen() {
     let (mut old, mut new) = (read(1), read(3));
     let listed = |zxid, names: &[&str]| {
         let names = names.iter().map(|name| (*name).to_owned()).collect();
-        Some(TreeReply { zxid, result: Outcome::Children(names) })
+        Some(TreeReply { zxid, result: TreeResult::Children(names) })
     };
     assert_eq!((tree.news(&mut old), tree.news(&mut new)), (listed(2, &["a"]), None));
     ask(&mut tree, session, Ask::Edit(vec![create("/b", false, false)]));

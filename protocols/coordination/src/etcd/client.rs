@@ -1,0 +1,72 @@
+//! Which client of etcd runs what.
+
+use super::bugs::{Bug, Bugs};
+use super::copies::Copier;
+use super::load::{Load, Recipe};
+use super::lock::Worker;
+use super::service::{Context, EtcdReply, EtcdService};
+use crate::resources::payments::Database;
+use crate::session::{Input, forward_inputs, short_expiry};
+use serde::Serialize;
+use sim_core::{Client, ClientSettings, NodeId};
+
+/// A client. With a lock, the last one is the database, and all others are workers.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum Participant {
+    /// A worker.
+    Worker(Box<Worker>),
+    /// The database.
+    Database(Database),
+    /// A client that keeps a copy of some keys.
+    Copier(Box<Copier>),
+}
+
+impl Client for Participant {
+    type Service = EtcdService;
+    type Load = Load;
+
+    fn loads() -> Vec<(&'static str, Load)> {
+        let copies = Load { recipe: Recipe::Copies, ..Load::default() };
+        vec![("lock", Load::default()), ("copies", copies)]
+    }
+    fn load_complaint(load: &Load) -> Option<String> {
+        short_expiry(load.expiry)
+    }
+    fn plant(load: &mut Load, bugs: &[String]) {
+        load.bugs = Bugs::named(bugs);
+    }
+    fn new(settings: &ClientSettings<Load>, index: u32, count: u32) -> Participant {
+        if settings.load.recipe == Recipe::Copies {
+            return Participant::Copier(Box::new(Copier::new(settings)));
+        }
+        if index + 1 == count {
+            return Participant::Database(Database::new(settings.load.bugs));
+        }
+        let database = NodeId::client(count - 1);
+        Participant::Worker(Box::new(Worker::new(settings, database)))
+    }
+    forward_inputs!(Context, EtcdReply);
+}
+
+impl Participant {
+    fn on(&mut self, input: Input<'_, EtcdService>, ctx: &mut Context) {
+        match (self, input) {
+            (Self::Worker(worker), input) => worker.on(input, ctx),
+            (Self::Copier(copier), input) => copier.on(input, ctx),
+            (Self::Database(database), Input::Request(request)) => {
+                database.on_request(request, ctx)
+            }
+            (Self::Database(_), _) => {}
+        }
+    }
+}
+
+impl Database {
+    /// A database without payments. Its planted bugs are among those of etcd.
+    pub fn new(bugs: Bugs) -> Database {
+        let mut database = Database::default();
+        database.ignores_tokens = bugs.on(Bug::TokenNotChecked);
+        database.compares_per_client = bugs.on(Bug::TokenPerConnection);
+        database
+    }
+}
