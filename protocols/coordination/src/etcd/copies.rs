@@ -1,0 +1,109 @@
+//! Clients that keep a copy of some keys, as Kubernetes and configuration systems do.
+//!
+//! A client reads all keys once, and then follows their changes with a watch. If the store no longer has the changes
+//! that the client lacks, it reads all keys again. Meanwhile it changes keys, reads them at old revisions, and compacts
+//! the store.
+
+use super::bugs::Bug;
+use super::load::Load;
+use super::service::{Context, EtcdOp, EtcdReply, EtcdService};
+use super::store::{Compare, Edit, Entry, Keys, StoreOp, StoreReply, StoreResult};
+use super::watch::News;
+use crate::session::{Input, Session, SessionEvent, TIMERS, Timer};
+use serde::Serialize;
+use sim_core::ClientSettings;
+use std::collections::BTreeMap;
+
+/// A client with a copy.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Copier {
+    session: Session<EtcdService, Load>,
+    copy: BTreeMap<String, Entry>,
+}
+
+impl Copier {
+    /// A client that has read nothing yet.
+    pub fn new(settings: &ClientSettings<Load>) -> Copier {
+        Copier { session: Session::new(settings, TIMERS), copy: BTreeMap::new() }
+    }
+
+    /// Waits until the next turn, unless it was the last one.
+    pub fn rest(&mut self, ctx: &mut Context) {
+        self.session.rest(ctx);
+    }
+
+    pub(crate) fn on(&mut self, input: Input<'_, EtcdService>, ctx: &mut Context) {
+        match self.session.on(input, ctx) {
+            SessionEvent::Start => self.rest(ctx),
+            SessionEvent::Timer(Timer::Turn) => self.turn(ctx),
+            SessionEvent::Replica(_, EtcdReply::Store(reply)) => self.on_news(reply, ctx),
+            SessionEvent::Ended(_, op, reply) => self.on_end(op, reply, ctx),
+            _ => {}
+        }
+    }
+
+    fn turn(&mut self, ctx: &mut Context) {
+        self.session.turns += 1;
+        let op = match self.session.watch.seen() {
+            Some(seen) => self.draw(seen, ctx),
+            None => StoreOp::Range { keys: all(), at: 0 },
+        };
+        self.session.call(EtcdOp::Store(op), ctx);
+    }
+
+    fn draw(&self, seen: u64, ctx: &mut Context) -> StoreOp {
+        let key = |at: u64| format!("config/{}", at % u64::from(self.session.load().keys.max(1)));
+        let (first, kind) = (ctx.rng().below(1 << 20), ctx.rng().below(20));
+        // No value is written twice.
+        let value = format!("{}.{}", ctx.id(), self.session.turns);
+        let put = |key| Edit::Put { key, value: value.clone(), lease: 0 };
+        let txn = |when, then| StoreOp::Txn { when, then, get: key(first) };
+        match kind {
+            0..=5 => txn(Vec::new(), vec![put(key(first))]),
+            6..=9 if self.session.load().keys > 1 => {
+                txn(Vec::new(), vec![put(key(first)), put(key(first + 1))])
+            }
+            6..=13 => {
+                let changed = self.copy.get(&key(first)).map_or(0, |entry| entry.changed);
+                txn(vec![Compare::Changed(key(first), changed)], vec![put(key(first))])
+            }
+            14 | 15 => txn(Vec::new(), vec![Edit::Delete(key(first))]),
+            16 => StoreOp::Compact { revision: seen.saturating_sub(first % 5).max(1) },
+            _ => StoreOp::Range { keys: all(), at: seen.saturating_sub(first % 10).max(1) },
+        }
+    }
+
+    fn on_end(&mut self, op: EtcdOp, reply: Option<EtcdReply>, ctx: &mut Context) {
+        if let EtcdOp::Store(StoreOp::Range { at: 0, .. }) = op
+            && let Some(EtcdReply::Store(reply)) = reply
+            && let StoreResult::Found(found) = reply.result
+        {
+            self.copy = found.into_iter().collect();
+            self.session.watch.start(all(), reply.revision, ctx);
+        }
+        self.rest(ctx);
+    }
+
+    fn on_news(&mut self, reply: &StoreReply, ctx: &mut Context) {
+        match self.session.watch.on_answer(reply, ctx) {
+            News::Changes(changes) => {
+                for change in changes {
+                    match change.entry {
+                        Some(entry) => drop(self.copy.insert(change.key, entry)),
+                        None => drop(self.copy.remove(&change.key)),
+                    }
+                }
+            }
+            News::Compacted if self.session.load().bugs.on(Bug::ResumesWithoutReading) => {
+                self.session.watch.start(all(), reply.revision, ctx);
+            }
+            // The next turn reads all keys.
+            News::Compacted => {}
+        }
+    }
+}
+
+/// The keys that are copied.
+fn all() -> Keys {
+    Keys::Prefix("config/".to_owned())
+}

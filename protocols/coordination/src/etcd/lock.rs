@@ -1,0 +1,170 @@
+//! A lock with an expiry, and workers that hold it while they make a payment.
+//!
+//! A worker gets a lease and creates the key of the lock with it. If the key exists, the worker watches it until it is
+//! deleted, and tries again. It renews its lease, and stops using the lock when the lease may have ended.
+//!
+//! This is as safe as a lock with an expiry can be, and not safe enough. A process can pause between any check and the
+//! write that depends on it. Only the system that receives the write can refuse it, by its fencing token. The token is
+//! the revision that created the key.
+
+use super::bugs::Bug;
+use super::load::Load;
+use super::service::{Context, EtcdOp, EtcdReply, EtcdService};
+use super::store::{Compare, Edit, Keys, StoreOp, StoreReply, StoreResult};
+use super::watch::News;
+use crate::resources::payments::Pay;
+use crate::session::{Input, Session, SessionEvent, TIMERS, Timer};
+use checkers::client::Sends;
+use serde::Serialize;
+use sim_core::{ClientSettings, NodeId};
+
+const KEY: &str = "lock";
+
+/// A client that pays while it holds the lock.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Worker {
+    session: Session<EtcdService, Load>,
+    database: NodeId,
+}
+
+impl Worker {
+    pub(super) fn new(settings: &ClientSettings<Load>, database: NodeId) -> Worker {
+        Worker { session: Session::new(settings, TIMERS), database }
+    }
+
+    pub(crate) fn on(&mut self, input: Input<'_, EtcdService>, ctx: &mut Context) {
+        match self.session.on(input, ctx) {
+            SessionEvent::Start => self.rest(ctx),
+            SessionEvent::Timer(Timer::Turn) => {
+                self.session.turns += 1;
+                let ttl = self.session.load().expiry;
+                self.session.call_renewing(EtcdOp::Store(StoreOp::Grant { ttl }), ctx);
+            }
+            SessionEvent::Timer(Timer::Work) => {
+                let Some(token) = self.session.token else { return };
+                let pay = Pay { token, fenced: self.session.load().fenced };
+                self.session.caller.call(EtcdOp::Pay(pay), Sends::To(self.database), ctx);
+            }
+            SessionEvent::Timer(Timer::Renew) => self.renew(ctx),
+            SessionEvent::Timer(Timer::Lapse) if !self.has(Bug::LeaseNotWatched) => self.leave(ctx),
+            SessionEvent::Replica(_, EtcdReply::Store(reply)) => self.on_news(reply, ctx),
+            SessionEvent::Ended(_, op, reply) => self.on_end(op, reply, ctx),
+            _ => {}
+        }
+    }
+
+    fn has(&self, bug: Bug) -> bool {
+        self.session.load().bugs.on(bug)
+    }
+
+    fn ask(&mut self, op: StoreOp, ctx: &mut Context) {
+        self.session.call(EtcdOp::Store(op), ctx);
+    }
+
+    /// Waits until the next turn, unless it was the last one.
+    fn rest(&mut self, ctx: &mut Context) {
+        self.session.id = None;
+        self.session.watch.stop(ctx);
+        self.session.cancel(&[Timer::Renew, Timer::Lapse, Timer::Work], ctx);
+        self.session.rest(ctx);
+    }
+
+    fn renew(&mut self, ctx: &mut Context) {
+        let Some(lease) = self.session.id else { return };
+        self.session.call_renewing(EtcdOp::Store(StoreOp::KeepAlive { lease }), ctx);
+    }
+
+    /// Creates the key, if it does not exist.
+    fn try_lock(&mut self, ctx: &mut Context) {
+        let Some(lease) = self.session.id else { return };
+        self.session.watch.stop(ctx);
+        let (key, value) = (KEY.to_owned(), ctx.id().to_string());
+        let is_free = Compare::Created(key.clone(), 0);
+        let when = if self.has(Bug::LockOverwrites) { Vec::new() } else { vec![is_free] };
+        let then = vec![Edit::Put { key: key.clone(), value, lease }];
+        self.ask(StoreOp::Txn { when, then, get: key }, ctx);
+    }
+
+    fn enter(&mut self, token: u64, ctx: &mut Context) {
+        self.session.watch.stop(ctx);
+        self.session.enter(token, self.session.load().work, ctx);
+    }
+
+    /// Stops using the lock, and releases it. Also does so if the lease may have ended, in case it has not.
+    fn leave(&mut self, ctx: &mut Context) {
+        self.session.leave(ctx);
+        if self.has(Bug::UnlocksForOthers) {
+            let (when, then) = (Vec::new(), vec![Edit::Delete(KEY.to_owned())]);
+            self.ask(StoreOp::Txn { when, then, get: KEY.to_owned() }, ctx);
+        } else if let Some(lease) = self.session.id {
+            self.ask(StoreOp::Revoke { lease }, ctx);
+        }
+        self.rest(ctx);
+    }
+
+    /// An answer to its watch.
+    fn on_news(&mut self, reply: &StoreReply, ctx: &mut Context) {
+        let is_free = match self.session.watch.on_answer(reply, ctx) {
+            News::Changes(changes) => changes.last().is_some_and(|change| change.entry.is_none()),
+            // Only another attempt shows whether the lock is free.
+            News::Compacted => true,
+        };
+        match is_free {
+            true if self.has(Bug::EntersWhenFree) => self.enter(reply.revision, ctx),
+            true => self.try_lock(ctx),
+            false => {}
+        }
+    }
+
+    fn on_end(&mut self, op: EtcdOp, reply: Option<EtcdReply>, ctx: &mut Context) {
+        let Session { id, token, .. } = self.session;
+        match (op, reply) {
+            (EtcdOp::Pay(pay), _) if token == Some(pay.token) => self.leave(ctx),
+            (EtcdOp::Store(op), Some(EtcdReply::Store(reply))) => self.on_reply(&op, reply, ctx),
+            (EtcdOp::Store(StoreOp::Grant { .. }), _) => self.rest(ctx),
+            (EtcdOp::Store(StoreOp::KeepAlive { lease }), _) if id == Some(lease) => {
+                self.renew(ctx)
+            }
+            (EtcdOp::Store(op), _) if self.is_own(&op) => self.try_lock(ctx),
+            _ => {}
+        }
+    }
+
+    /// Whether the transaction creates the key with the current lease.
+    fn is_own(&self, op: &StoreOp) -> bool {
+        let StoreOp::Txn { then, .. } = op else { return false };
+        let lease = then.iter().find_map(|edit| match edit {
+            Edit::Put { lease, .. } => Some(*lease),
+            Edit::Delete(_) => None,
+        });
+        self.session.token.is_none() && lease.is_some() && lease == self.session.id
+    }
+
+    fn on_reply(&mut self, op: &StoreOp, reply: StoreReply, ctx: &mut Context) {
+        let Session { id, lapses, .. } = self.session;
+        match (op, reply.result) {
+            (StoreOp::Grant { .. }, StoreResult::Lease(lease)) => {
+                self.session.id = Some(lease);
+                self.session.renewed(self.session.load().expiry, ctx.now(), ctx);
+                self.try_lock(ctx);
+            }
+            (StoreOp::KeepAlive { lease }, StoreResult::WasAlive(alive)) if id == Some(*lease) => {
+                match alive {
+                    true => self.session.renewed(self.session.load().expiry, ctx.now(), ctx),
+                    false if self.has(Bug::LeaseNotWatched) => {}
+                    false => self.leave(ctx),
+                }
+            }
+            (StoreOp::Txn { .. }, StoreResult::Txn { entry, .. }) if self.is_own(op) => match entry
+            {
+                // The answer may have taken longer than the lease.
+                _ if ctx.now() >= lapses && !self.has(Bug::LeaseNotWatched) => self.leave(ctx),
+                // This also covers an earlier attempt whose answer was lost.
+                Some(entry) if Some(entry.lease) == id => self.enter(entry.created, ctx),
+                Some(_) => self.session.watch.start(Keys::One(KEY.into()), reply.revision, ctx),
+                None => self.leave(ctx),
+            },
+            _ => {}
+        }
+    }
+}

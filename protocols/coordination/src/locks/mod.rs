@@ -1,0 +1,88 @@
+//! Servers that offer one lock with an expiry. The same worker uses all of them, so that they can be compared.
+//!
+//! | module | contents |
+//! |---|---|
+//! | [`key`] | the lock itself: take, extend and release |
+//! | [`redis`] | one primary with asynchronous replicas and failover |
+//! | [`redlock`] | independent instances, of which a client needs a majority |
+//! | [`LockService`] | the lock as a service of a replicated log, with fencing tokens as in Chubby |
+//! | [`worker`], `majority` | the clients |
+//! | [`bugs`] | planted bugs of Redlock |
+//! | [`lease`] | leadership by a lease, among nodes whose clocks drift |
+
+pub mod bugs;
+pub mod key;
+pub mod lease;
+mod majority;
+pub mod redis;
+pub mod redlock;
+mod service;
+pub mod worker;
+
+pub use key::Reply;
+pub use service::{Consensus, Kind, Lock, LockService, Op};
+
+use crate::properties::{FENCED, MUTUAL_EXCLUSION};
+use crate::resources::payments::{Paid, Pay, PaymentOps};
+use checkers::model::{BugAbout, ClientCheck, Judged, Model, ServicePromise};
+use checkers::safety::Locks;
+use sim_core::{Service, Span};
+
+impl<K: Kind> Service for Lock<K> {
+    type Op = Op;
+    type Reply = Reply;
+    type Client = worker::Participant<K>;
+
+    fn apply(&mut self, op: &Op) -> Reply {
+        match op {
+            Op::Lock(command) => self.key.apply(command),
+            Op::Pay(pay) => Reply::Paid(self.payments.pay(pay)),
+        }
+    }
+    fn key(op: &Op) -> u64 {
+        u64::from(matches!(op, Op::Pay(_)))
+    }
+    fn timeouts(&self) -> Vec<(Op, Span)> {
+        Vec::from_iter(self.key.expiry().map(|(expire, after)| (Op::Lock(expire), after)))
+    }
+    fn show_op(op: &Op) -> String {
+        match op {
+            Op::Lock(command) => command.to_string(),
+            Op::Pay(pay) => pay.to_string(),
+        }
+    }
+    fn show_reply(reply: &Reply) -> String {
+        match reply {
+            Reply::Yes(token) if K::AGREE => format!("yes, token {token}"),
+            Reply::Yes(_) => "yes".to_owned(),
+            Reply::No => "no".to_owned(),
+            Reply::Paid(paid) => paid.to_string(),
+        }
+    }
+}
+
+impl<K: Kind> PaymentOps for Lock<K> {
+    fn payment(op: &Op) -> Option<&Pay> {
+        if let Op::Pay(pay) = op { Some(pay) } else { None }
+    }
+    fn paid(paid: Paid) -> Reply {
+        Reply::Paid(paid)
+    }
+}
+
+impl<K: Kind> Model for Lock<K> {
+    fn judged() -> Judged<Self> {
+        if K::AGREE { Judged::Linearizable } else { Judged::Beliefs }
+    }
+    fn promises() -> &'static [ServicePromise] {
+        // Servers that do not agree name the faults themselves, in their own promises.
+        const CHECKED: ServicePromise = ServicePromise { except: &[], ..MUTUAL_EXCLUSION };
+        if K::AGREE { &[MUTUAL_EXCLUSION, FENCED] } else { &[CHECKED, FENCED] }
+    }
+    fn bugs() -> &'static [BugAbout] {
+        if K::INDEPENDENT { bugs::Bug::ABOUT } else { &[] }
+    }
+    fn client_check() -> Option<Box<dyn ClientCheck<Self>>> {
+        Some(Box::new(Locks::default()))
+    }
+}

@@ -1,0 +1,207 @@
+//! Workers that take the lock, extend it while they work, pay, and release it. The last client is their database.
+
+use super::bugs::{Bug, Bugs};
+use super::key::{Command, Owner, Reply};
+use super::majority::Round;
+use super::service::{Kind, Lock, Op};
+use crate::resources::payments::{Database, Pay};
+use crate::session::{
+    Input, Session, SessionEvent, Timer, TimerOrder, forward_inputs, reliable, short_expiry,
+};
+use checkers::client::Sends;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use sim_core::{Answer, Client, ClientContext, ClientSettings, Ending, NodeId, Span, SpanRange};
+
+/// The options of the clients.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+pub struct Load {
+    /// The time after which the lock is free if its holder does not extend it.
+    pub expiry: Span,
+    /// How long a worker holds the lock before it pays.
+    pub work: SpanRange,
+    /// Whether the database refuses payments with old fencing tokens. Redis and Redlock have no such tokens.
+    pub fenced: bool,
+    /// The planted bugs, from the options of the protocol.
+    #[serde(skip)]
+    pub bugs: Bugs,
+}
+
+impl Default for Load {
+    fn default() -> Self {
+        Load {
+            expiry: Span::secs(30),
+            work: SpanRange::millis(200, 500),
+            fenced: true,
+            bugs: Bugs::default(),
+        }
+    }
+}
+
+const TIMERS: TimerOrder = [Timer::Turn, Timer::Work, Timer::Renew, Timer::Lapse, Timer::Silence];
+/// The requests of rounds have numbers of their own, from here on.
+const FIRST_ROUND: u32 = 1 << 20;
+
+type Context<K> = ClientContext<Lock<K>>;
+
+/// A client that pays while it holds the lock.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Worker<K: Kind> {
+    session: Session<Lock<K>, Load>,
+    database: NodeId,
+    round: Option<Round>,
+    rounds: u32,
+    owner: Owner,
+}
+
+impl<K: Kind> Worker<K> {
+    fn has(&self, bug: Bug) -> bool {
+        self.session.load().bugs.on(bug)
+    }
+
+    /// The random pause also keeps rivals from splitting the instances between them again.
+    fn rest(&mut self, ctx: &mut Context<K>) {
+        self.session.rest(ctx);
+    }
+
+    fn send(&mut self, command: Command, ctx: &mut Context<K>) {
+        self.session.asked = ctx.now();
+        if !K::INDEPENDENT {
+            self.session.call(Op::Lock(command), ctx);
+            return;
+        }
+        self.rounds += 1;
+        let round = Round::start(FIRST_ROUND + self.rounds, command, self.session.load().bugs, ctx);
+        if let Some(old) = self.round.replace(round) {
+            ctx.ret(old.id, Ending::Unknown);
+        }
+        self.session.set(Timer::Silence, self.session.settings.timeout, ctx);
+    }
+
+    fn end_round(&mut self, reply: Option<Reply>, ctx: &mut Context<K>) {
+        let Some(round) = self.round.take() else { return };
+        self.session.cancel(&[Timer::Silence], ctx);
+        ctx.ret(round.id, reply.clone().map_or(Ending::Unknown, Ending::Ok));
+        self.on_end(&Op::Lock(round.command), reply, ctx);
+    }
+
+    fn on_end(&mut self, op: &Op, reply: Option<Reply>, ctx: &mut Context<K>) {
+        match (op, reply) {
+            (Op::Pay(pay), _) if self.session.token != Some(pay.token) => {}
+            (Op::Lock(Command::Extend(owner)), _)
+                if *owner != self.owner || self.session.token.is_none() => {}
+            (Op::Lock(Command::Release(_) | Command::Delete), _) => self.rest(ctx),
+            (_, Some(Reply::Yes(grants))) => self.hold(grants, ctx),
+            (Op::Lock(extend @ Command::Extend(_)), None) => self.send(*extend, ctx),
+            (Op::Lock(Command::Take(..)), Some(_)) if !K::INDEPENDENT => self.rest(ctx),
+            // After a failed attempt, some servers may still have its key.
+            _ => self.release(ctx),
+        }
+    }
+
+    /// The lock was granted or extended. Its time has run since the command started.
+    fn hold(&mut self, grants: u64, ctx: &mut Context<K>) {
+        let expiry = self.session.load().expiry;
+        let start = if self.has(Bug::TimeFromAnswer) { ctx.now() } else { self.session.asked };
+        let end = start + if self.has(Bug::DriftIgnored) { expiry } else { reliable(expiry) };
+        if ctx.now() >= end {
+            return self.release(ctx);
+        }
+        self.session.extend(end, ctx.now() + Span(expiry.0 / 3), ctx);
+        if self.session.token.is_none() {
+            // Without fencing, the token is the time in milliseconds. It only lets the checks count late writes.
+            let token = if K::AGREE { grants } else { ctx.now().0 / 1_000_000 };
+            self.session.enter(token, self.session.load().work, ctx);
+        }
+    }
+
+    fn release(&mut self, ctx: &mut Context<K>) {
+        self.session.cancel(&[Timer::Work, Timer::Renew, Timer::Lapse], ctx);
+        self.session.leave(ctx);
+        let is_blind = self.has(Bug::UnlocksForOthers);
+        self.send(if is_blind { Command::Delete } else { Command::Release(self.owner) }, ctx);
+    }
+
+    fn on(&mut self, input: Input<'_, Lock<K>>, ctx: &mut Context<K>) {
+        if let Input::Answer(from, id, Answer::Done(reply)) = input
+            && let Some(round) = self.round.as_mut().filter(|round| round.id == id)
+        {
+            let Some(reply) = round.count(from, reply) else { return };
+            return self.end_round(Some(reply), ctx);
+        }
+        match self.session.on(input, ctx) {
+            SessionEvent::Start => self.rest(ctx),
+            SessionEvent::Timer(Timer::Turn) => {
+                self.session.turns += 1;
+                self.owner.1 = self.session.turns;
+                self.send(Command::Take(self.owner, self.session.load().expiry), ctx);
+            }
+            SessionEvent::Timer(Timer::Work) => {
+                let Some(token) = self.session.token else { return };
+                let pay = Pay { token, fenced: self.session.load().fenced };
+                self.session.caller.call(Op::Pay(pay), Sends::To(self.database), ctx);
+            }
+            SessionEvent::Timer(Timer::Renew) => self.send(Command::Extend(self.owner), ctx),
+            SessionEvent::Timer(Timer::Lapse) => self.release(ctx),
+            SessionEvent::Timer(Timer::Silence) => self.end_round(None, ctx),
+            SessionEvent::Ended(_, op, reply) => self.on_end(&op, reply, ctx),
+            _ => {}
+        }
+    }
+}
+
+/// A client.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum Participant<K: Kind> {
+    /// A worker.
+    Worker(Box<Worker<K>>),
+    /// The database.
+    Database(Database),
+}
+
+impl<K: Kind> Client for Participant<K> {
+    type Service = Lock<K>;
+    type Load = Load;
+
+    fn loads() -> Vec<(&'static str, Load)> {
+        vec![("lock", Load { fenced: K::AGREE, ..Load::default() })]
+    }
+    fn load_complaint(load: &Load) -> Option<String> {
+        if load.fenced && !K::AGREE {
+            return Some(
+                "Redis and Redlock have no fencing tokens; remove `fenced`, or run `lock-service`"
+                    .into(),
+            );
+        }
+        short_expiry(load.expiry)
+    }
+    fn plant(load: &mut Load, bugs: &[String]) {
+        load.bugs = Bugs::named(bugs);
+    }
+    fn new(settings: &ClientSettings<Load>, index: u32, count: u32) -> Self {
+        if index + 1 == count {
+            return Participant::Database(Database::default());
+        }
+        Participant::Worker(Box::new(Worker {
+            session: Session::new(settings, TIMERS),
+            database: NodeId::client(count - 1),
+            round: None,
+            rounds: 0,
+            owner: (NodeId::client(index), 0),
+        }))
+    }
+    forward_inputs!(Context<K>, Reply);
+}
+
+impl<K: Kind> Participant<K> {
+    fn on(&mut self, input: Input<'_, Lock<K>>, ctx: &mut Context<K>) {
+        match (self, input) {
+            (Self::Worker(worker), input) => worker.on(input, ctx),
+            (Self::Database(database), Input::Request(request)) => {
+                database.on_request(request, ctx)
+            }
+            (Self::Database(_), _) => {}
+        }
+    }
+}

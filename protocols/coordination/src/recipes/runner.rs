@@ -1,0 +1,182 @@
+//! Runs the program of a recipe in a session, and opens a new session when one is lost.
+//!
+//! Calls go through the log one at a time. A call whose result is unknown therefore takes effect before the next one,
+//! or never.
+
+use super::bugs::Bug;
+use super::coordinator::{Call, CallResult, Coordinator, Watch};
+use super::load::Load;
+use super::note::Note;
+use super::programs::{Action, Api, Event, Program};
+use super::service::{Op, Recipes, Reply};
+use crate::session::watch::{SILENCE, send_direct};
+use crate::session::{Input, Session, SessionEvent, Timer, TimerOrder};
+use checkers::client::Sends;
+use serde::Serialize;
+use sim_core::{ClientContext, ClientSettings, NodeId, Request, RequestId, Time};
+use std::collections::VecDeque;
+
+const ALARM: Timer = Timer::Turn;
+const TICK: Timer = Timer::Work;
+const TIMERS: TimerOrder = [ALARM, TICK, Timer::Silence, Timer::Renew, Timer::Lapse];
+
+type Context<C> = ClientContext<Recipes<C>>;
+
+/// A program with its connection.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub(super) struct Runner<C: Coordinator> {
+    session: Session<Recipes<C>, Load>,
+    workers: u32,
+    program: Program,
+    queue: VecDeque<Call>,
+    /// Whether a call is open.
+    busy: bool,
+    /// The open request to the outside system, if the program still waits for it.
+    outside: Option<RequestId>,
+    /// The revision of the last read.
+    revision: u64,
+    /// Answers up to this request number belong to earlier watches.
+    stale: u32,
+}
+
+impl<C: Coordinator> Runner<C> {
+    pub fn new(settings: &ClientSettings<Load>, index: u32, workers: u32) -> Self {
+        let mut session = Session::new(settings, TIMERS);
+        session.watch.replica = index;
+        let program = Program::new(&settings.load, index, workers);
+        let (queue, outside) = ([Call::Open(settings.load.expiry)].into(), None);
+        Runner { session, workers, program, queue, busy: false, outside, revision: 0, stale: 0 }
+    }
+
+    pub fn on(&mut self, input: Input<'_, Recipes<C>>, ctx: &mut Context<C>) {
+        if let Input::Answer(..) = input {
+            self.check_time(ctx);
+        }
+        match self.session.on(input, ctx) {
+            // A check of the session here would not help: the process could pause right after it.
+            SessionEvent::Timer(ALARM) => self.run(Event::Alarm, ctx),
+            SessionEvent::Timer(TICK) => self.run(Event::Tick, ctx),
+            SessionEvent::Timer(Timer::Renew) => {
+                self.session.id.into_iter().for_each(|id| self.queue.push_front(Call::Renew(id)))
+            }
+            SessionEvent::Timer(Timer::Lapse) => self.check_time(ctx),
+            SessionEvent::Ended(_, Op::Call(call), Some(Reply::Call(result))) => {
+                self.on_result(call, Some(result), ctx)
+            }
+            SessionEvent::Ended(_, Op::Call(call), _) => self.on_result(call, None, ctx),
+            SessionEvent::Ended(id, _, reply) if self.outside == Some(id) => {
+                self.run(Event::Outside(reply.as_ref()), ctx)
+            }
+            SessionEvent::Replica(number, Reply::Call(result))
+                if number > self.stale && self.session.watch.op.is_some() =>
+            {
+                self.session.watch.op = None;
+                self.run(Event::Woken { changed: *result == CallResult::Changed }, ctx);
+            }
+            SessionEvent::Request(Request { id, op: Op::Note(note), .. }) => {
+                self.run(Event::Heard(id.client, note), ctx)
+            }
+            _ => {}
+        }
+        if !self.busy
+            && let Some(call) = self.queue.pop_front()
+        {
+            self.busy = true;
+            self.session.call_renewing(Op::Call(call), ctx);
+        }
+    }
+
+    fn on_result(&mut self, call: Call, result: Option<CallResult>, ctx: &mut Context<C>) {
+        self.busy = false;
+        let (expiry, asked) = (self.session.load().expiry, self.session.asked);
+        // The program waits only for its last call.
+        let is_awaited = self.queue.iter().all(|next| matches!(next, Call::Renew(_)));
+        match (&call, result) {
+            (_, Some(CallResult::Opened(id))) => {
+                self.session.id = Some(id);
+                self.session.renewed(expiry, asked, ctx);
+                self.run(Event::Connected, ctx);
+            }
+            (Call::Open(_), None) => self.queue.push_front(call),
+            _ if self.session.id.is_none() => {}
+            (_, Some(CallResult::Expired)) if !self.is_blind() => self.lose(ctx),
+            (Call::Renew(_), Some(CallResult::Done)) => self.session.renewed(expiry, asked, ctx),
+            (Call::Renew(_), Some(_)) => self.session.set(Timer::Renew, SILENCE, ctx),
+            (Call::Renew(_), None) => self.queue.push_front(call),
+            _ if !is_awaited => {}
+            (Call::Edit(..), None) => self.run(Event::Unknown, ctx),
+            (_, None) => self.queue.push_back(call),
+            (_, Some(CallResult::Found(revision, entries))) => {
+                self.revision = revision;
+                self.run(Event::Found(&entries), ctx);
+            }
+            (_, Some(CallResult::Done)) => self.run(Event::Done, ctx),
+            (_, Some(_)) => self.run(Event::Conflict, ctx),
+        }
+    }
+
+    /// A planted bug: a client that waits for a lock does not look at its session.
+    fn is_blind(&self) -> bool {
+        self.session.load().bugs.on(Bug::OwnKeyNotChecked) && self.program.waits_for_lock()
+    }
+
+    fn check_time(&mut self, ctx: &mut Context<C>) {
+        let ignores = self.session.load().bugs.on(Bug::SuspensionIgnored) || self.is_blind();
+        if ctx.now() >= self.session.lapses && !ignores {
+            self.lose(ctx);
+        }
+    }
+
+    /// Gives up the session, because it has ended or may end at any time, and opens a new one.
+    fn lose(&mut self, ctx: &mut Context<C>) {
+        let Some(id) = self.session.id.take() else { return };
+        (self.session.watch.op, self.outside, self.session.lapses) = (None, None, Time::NEVER);
+        self.session.cancel(&[ALARM, Timer::Renew, Timer::Lapse], ctx);
+        self.queue = [Call::Close(id), Call::Open(self.session.load().expiry)].into();
+        self.send_note(NodeId::client(self.workers), Note::LosesSession, ctx);
+        self.run(Event::Lost, ctx);
+    }
+
+    /// Lets the program handle an event, and does what it asks for.
+    fn run(&mut self, event: Event<'_>, ctx: &mut Context<C>) {
+        let mut api = Api {
+            settings: &self.session.settings,
+            load: &self.session.settings.load,
+            me: ctx.id(),
+            workers: self.workers,
+            session: self.session.id.unwrap_or(0),
+            now: ctx.now(),
+            rng: ctx.rng(),
+            turns: &mut self.session.turns,
+            actions: Vec::new(),
+        };
+        self.program.on(event, &mut api);
+        for action in api.actions {
+            match (action, self.session.id) {
+                (Action::Call(_) | Action::Watch(_), None) => {}
+                (Action::Call(call), Some(_)) => {
+                    self.session.watch.op = None;
+                    self.queue.push_back(call);
+                }
+                (Action::Watch(until), Some(session)) => {
+                    self.stale = self.session.watch.last;
+                    let watch = Watch { session, until, after: self.revision };
+                    self.session.watch.open(Op::Watch(Some(watch)), ctx);
+                }
+                (Action::Outside(op), _) => {
+                    let to = Sends::To(NodeId::client(self.workers));
+                    self.outside = Some(self.session.caller.call(op, to, ctx));
+                }
+                (Action::Send(to, note), _) => self.send_note(to, note, ctx),
+                (Action::Claim(fact), _) => ctx.claim(fact),
+                (Action::Alarm(after), _) => self.session.set(ALARM, after, ctx),
+                (Action::Tick(after), _) => self.session.set(TICK, after, ctx),
+            }
+        }
+    }
+
+    fn send_note(&mut self, to: NodeId, note: Note, ctx: &mut Context<C>) {
+        self.session.watch.last += 1;
+        send_direct(to, self.session.watch.last, Op::Note(note), ctx);
+    }
+}

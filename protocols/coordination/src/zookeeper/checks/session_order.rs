@@ -1,0 +1,62 @@
+//! The check of reads at any replica: `session-order`. A read can be old, but time never runs backwards for a client.
+//!
+//! **Source.** ZooKeeper's Programmer's Guide, "Consistency Guarantees": a single system image.
+
+use crate::zookeeper::service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
+use crate::zookeeper::tree::TreeOp;
+use checkers::model::{ClientAct, ClientCheck, Found};
+use sim_core::{Answer, ClientCause, ClientEffect, NodeId, RequestId, Time, Violation};
+use std::collections::BTreeMap;
+
+/// What the clients have seen.
+#[derive(Clone, Debug, Default)]
+pub struct SessionOrder {
+    /// The highest zxid in any reply, by client.
+    seen: BTreeMap<NodeId, u64>,
+    /// By request: what its client had seen when it sent the read, and when this was.
+    reads: BTreeMap<RequestId, (u64, Time)>,
+    /// Each zxid that was the highest in any reply, with the time of that reply.
+    known: Vec<(u64, Time)>,
+    lags: Vec<u64>,
+    found: Vec<Found>,
+}
+
+impl ClientCheck<ZooKeeperService> for SessionOrder {
+    fn see(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
+        if let (Some((node, id)), ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply)))) =
+            (act.answered, act.cause)
+        {
+            let read = self.reads.get(&id);
+            let newer = self.known.get(self.known.partition_point(|(zxid, _)| *zxid <= reply.zxid));
+            self.lags.extend(read.map(|(_, sent)| newer.map_or(0, |(_, at)| sent.since(*at).0)));
+            if self.known.last().is_none_or(|(zxid, _)| *zxid < reply.zxid) {
+                self.known.push((reply.zxid, act.at));
+            }
+            let late = read.filter(|(seen, _)| reply.zxid < *seen);
+            if let Some((seen, _)) = late.filter(|_| self.found.is_empty()) {
+                let why = format!(
+                    "{} had seen zxid {seen}, and then read the older state {} at {node}",
+                    act.client, reply.zxid
+                );
+                let violation = Violation { property: "session-order", why };
+                self.found.push(Found { violation, at: act.at, step: act.number });
+            }
+            let seen = self.seen.entry(act.client).or_default();
+            *seen = reply.zxid.max(*seen);
+        }
+        for effect in act.effects {
+            if let ClientEffect::Ask { request, .. } = effect
+                && matches!(request.op, ZooKeeperOp::Tree(TreeOp::Read { .. }))
+            {
+                let seen = self.seen.get(&act.client).copied().unwrap_or(0);
+                self.reads.insert(request.id, (seen, act.at));
+            }
+        }
+    }
+    fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {
+        vec![("read-lag", self.lags.clone())]
+    }
+    fn found(&self) -> Vec<Found> {
+        self.found.clone()
+    }
+}

@@ -1,0 +1,117 @@
+//! Clients that read and change nodes at random: versions, several changes at once, and nodes that end with a session.
+
+use super::load::Load;
+use super::service::{Context, ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
+use super::tree::{Ask, Edit, Node, TreeOp, TreeReply, TreeResult};
+use crate::session::watch::{FIRST_DIRECT, send_direct};
+use crate::session::{Input, Session, SessionEvent, TIMERS, Timer};
+use serde::Serialize;
+use sim_core::{Answer, ClientSettings, NodeId};
+use std::collections::BTreeMap;
+
+const PATHS: [&str; 5] = ["/a", "/b", "/a/x", "/a/y", "/b/x"];
+
+/// A client without a plan.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Editor {
+    session: Session<ZooKeeperService, Load>,
+    /// The last version of each node that it has read.
+    versions: BTreeMap<String, u32>,
+    /// The highest zxid that it has seen.
+    seen: u64,
+}
+
+impl Editor {
+    /// A client that has no session yet.
+    pub fn new(settings: &ClientSettings<Load>) -> Editor {
+        Editor { session: Session::new(settings, TIMERS), versions: BTreeMap::new(), seen: 0 }
+    }
+
+    /// Waits until the next turn, unless it was the last one.
+    pub fn rest(&mut self, ctx: &mut Context) {
+        self.session.rest(ctx);
+    }
+
+    pub(crate) fn on(&mut self, input: Input<'_, ZooKeeperService>, ctx: &mut Context) {
+        if let Input::Answer(_, _, Answer::Done(ZooKeeperReply::Tree(reply))) = input {
+            self.seen = self.seen.max(reply.zxid);
+        }
+        match self.session.on(input, ctx) {
+            SessionEvent::Start => self.rest(ctx),
+            SessionEvent::Timer(Timer::Turn) => self.turn(ctx),
+            SessionEvent::Ended(_, ZooKeeperOp::Tree(op), Some(ZooKeeperReply::Tree(reply))) => {
+                self.learn(&op, reply);
+                self.rest(ctx);
+            }
+            SessionEvent::Ended(..) => self.rest(ctx),
+            _ => {}
+        }
+    }
+
+    fn turn(&mut self, ctx: &mut Context) {
+        self.session.turns += 1;
+        let op = match self.session.id {
+            Some(session) => TreeOp::Ask { session, what: self.draw(ctx) },
+            None => TreeOp::Connect { timeout: self.session.load().expiry },
+        };
+        if let (TreeOp::Ask { session, what: what @ (Ask::Get(_) | Ask::Children(_)) }, 0) =
+            (&op, ctx.rng().below(2))
+        {
+            self.read(*session, what.clone(), ctx);
+        }
+        self.session.call(ZooKeeperOp::Tree(op), ctx);
+    }
+
+    /// Reads at any replica, too.
+    fn read(&self, session: u64, what: Ask, ctx: &mut Context) {
+        let op = TreeOp::Read { session, what, after: self.seen, answered: false };
+        let nodes = u64::from(ctx.nodes());
+        let replica = NodeId(ctx.rng().below(nodes) as u32);
+        send_direct(replica, FIRST_DIRECT + self.session.turns, ZooKeeperOp::Tree(op), ctx);
+    }
+
+    fn draw(&self, ctx: &mut Context) -> Ask {
+        match ctx.rng().below(20) {
+            0..=2 => Ask::Get(path(ctx)),
+            3..=5 => Ask::Children(["/", "/a", "/b"][ctx.rng().below(3) as usize].to_owned()),
+            6 => Ask::Close,
+            7..=15 => Ask::Edit(vec![self.edit(ctx)]),
+            _ => Ask::Edit(vec![self.edit(ctx), self.edit(ctx), self.edit(ctx)]),
+        }
+    }
+
+    fn edit(&self, ctx: &mut Context) -> Edit {
+        let path = path(ctx);
+        // No data is written twice.
+        let data = format!("{}.{}", ctx.id(), self.session.turns);
+        let known = self.versions.get(&path).copied();
+        let version = known.filter(|_| ctx.rng().below(3) > 0);
+        match ctx.rng().below(10) {
+            0..=3 => {
+                let (ephemeral, sequential) = (ctx.rng().below(3) == 0, ctx.rng().below(5) == 0);
+                Edit::Create { path, data, ephemeral, sequential }
+            }
+            4 | 5 => Edit::Delete { path, version },
+            6..=8 => Edit::Set { path, data, version },
+            _ => Edit::Check { path, version: known.unwrap_or(0) },
+        }
+    }
+
+    fn learn(&mut self, op: &TreeOp, reply: TreeReply) {
+        match (op, reply.result) {
+            (_, TreeResult::Connected(session)) => self.session.id = Some(session),
+            (_, TreeResult::SessionExpired) | (TreeOp::Ask { what: Ask::Close, .. }, _) => {
+                self.session.id = None;
+            }
+            (TreeOp::Ask { what: Ask::Get(path), .. }, TreeResult::Node(Some(node))) => {
+                let Node { version, .. } = node;
+                self.versions.insert(path.clone(), version);
+            }
+            _ => {}
+        }
+    }
+}
+
+fn path(ctx: &mut Context) -> String {
+    PATHS[ctx.rng().below(PATHS.len() as u64) as usize].to_owned()
+}
