@@ -10,7 +10,7 @@ use serde::{Serialize, Serializer};
 use std::cmp::Ordering;
 use std::fmt::{self, Debug, Formatter};
 use std::ops::{Bound, Index, RangeBounds};
-use std::{mem, slice, vec};
+use std::{iter, mem, slice, vec};
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct VecMap<K, V>(Vec<(K, V)>);
@@ -59,7 +59,7 @@ iterator!(keys, Keys, Iter, &'a K, (key, _) => key);
 iterator!(values, Values, Iter, &'a V, (_, value) => value);
 iterator!(values_mut, ValuesMut, IterMut mut, &'a mut V, (_, value) => value);
 
-impl<K: Ord, V> VecMap<K, V> {
+impl<K, V> VecMap<K, V> {
     pub const fn new() -> Self {
         VecMap(Vec::new())
     }
@@ -72,6 +72,9 @@ impl<K: Ord, V> VecMap<K, V> {
     pub fn clear(&mut self) {
         self.0.clear();
     }
+}
+
+impl<K: Ord, V> VecMap<K, V> {
     pub fn get(&self, key: &K) -> Option<&V> {
         Some(&self.0[self.find(key).ok()?].1)
     }
@@ -189,6 +192,9 @@ impl<K: Ord> VecSet<K> {
     pub fn contains(&self, key: &K) -> bool {
         self.0.contains_key(key)
     }
+    pub fn last(&self) -> Option<&K> {
+        self.iter().next_back()
+    }
     pub fn first(&self) -> Option<&K> {
         self.iter().next()
     }
@@ -246,6 +252,11 @@ macro_rules! collection {
 collection!(VecMap<K, V>, (K, V), (key, value) => (key, value), debug_map, collect_map);
 collection!(VecSet<K>, K, key => (key), debug_set, collect_seq);
 
+impl<K: Ord, V, const N: usize> From<[(K, V); N]> for VecMap<K, V> {
+    fn from(entries: [(K, V); N]) -> Self {
+        VecMap::from_iter(entries)
+    }
+}
 impl<K: Ord, V> Index<&K> for VecMap<K, V> {
     type Output = V;
     fn index(&self, key: &K) -> &V {
@@ -271,6 +282,13 @@ impl<'a, K, V> IntoIterator for &'a mut VecMap<K, V> {
     type IntoIter = IterMut<'a, K, V>;
     fn into_iter(self) -> Self::IntoIter {
         self.iter_mut()
+    }
+}
+impl<K> IntoIterator for VecSet<K> {
+    type Item = K;
+    type IntoIter = iter::Map<vec::IntoIter<(K, ())>, fn((K, ())) -> K>;
+    fn into_iter(self) -> Self::IntoIter {
+        self.0.into_iter().map(|(key, ())| key)
     }
 }
 impl<'a, K> IntoIterator for &'a VecSet<K> {

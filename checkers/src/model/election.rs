@@ -72,9 +72,7 @@ impl Service for Election {
 }
 
 impl Model for Election {
-    fn judged() -> Judged<Election> {
-        Judged::Beliefs
-    }
+    const JUDGED: Judged<Election> = Judged::Beliefs;
 }
 
 /// A client that asks a random node each time.

@@ -7,18 +7,17 @@
 //! then.
 
 use crate::model::{ClientAct, ClientCheck, TimedViolation};
-use sim_core::{ClientEffect, Fact, NodeId, Service, Time, Violation};
-use std::collections::BTreeMap;
+use sim_core::{ClientEffect, Fact, NodeId, Service, Time, VecMap, Violation};
 
 /// What clients and protected systems have claimed about locks.
 #[derive(Clone, Debug, Default)]
 pub struct Locks {
     /// By lock and client: its token and since when it believes that it holds the lock.
-    holders: BTreeMap<(u64, NodeId), (u64, Time)>,
+    holders: VecMap<(u64, NodeId), (u64, Time)>,
     /// By lock and token: the client that got it.
-    takers: BTreeMap<(u64, u64), NodeId>,
+    takers: VecMap<(u64, u64), NodeId>,
     /// By lock: the newest token of an accepted write.
-    newest: BTreeMap<u64, u64>,
+    newest: VecMap<u64, u64>,
     /// The lock and the older token of the first violation of `mutual-exclusion`, until the older holder writes.
     overlap: Option<(u64, u64)>,
     found: Vec<TimedViolation>,

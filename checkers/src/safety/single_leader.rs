@@ -1,8 +1,7 @@
 //! An epoch has at most one leader.
 
 use sim_core::context::Kinds;
-use sim_core::{Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
-use std::collections::BTreeMap;
+use sim_core::{Fact, Invariant, NodeId, Nodes, Process, Step, VecMap, Violation};
 
 /// How many epochs are remembered. A second leader of an older epoch is not detected.
 const EPOCHS: usize = 4_096;
@@ -10,7 +9,7 @@ const EPOCHS: usize = 4_096;
 /// The leader of each epoch.
 #[derive(Clone, Debug, Default)]
 pub struct SingleLeader {
-    leaders: BTreeMap<u64, NodeId>,
+    leaders: VecMap<u64, NodeId>,
 }
 
 impl SingleLeader {

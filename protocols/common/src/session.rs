@@ -11,8 +11,9 @@
 //! was executed.
 
 use serde::Serialize;
-use sim_core::{Context, Data, Fact, NodeId, Process, ReadPath, Request, RequestId, Service};
-use std::collections::BTreeMap;
+use sim_core::{
+    Context, Data, Fact, NodeId, Process, ReadPath, Request, RequestId, Service, VecMap,
+};
 
 /// Executes a request that was decided for a slot, but only once, even if several slots contain it. Keeps at
 /// most `most` sessions. Only a leader answers the client.
@@ -119,14 +120,14 @@ impl<R> Session<R> {
 /// The session table, by client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Sessions<R> {
-    open: BTreeMap<u32, Session<R>>,
+    open: VecMap<u32, Session<R>>,
     /// The highest request number that each expired session had executed.
-    closed: BTreeMap<u32, u32>,
+    closed: VecMap<u32, u32>,
 }
 
 impl<R> Default for Sessions<R> {
     fn default() -> Self {
-        Sessions { open: BTreeMap::new(), closed: BTreeMap::new() }
+        Sessions { open: VecMap::new(), closed: VecMap::new() }
     }
 }
 
@@ -201,7 +202,7 @@ impl<R: Data> Sessions<R> {
     /// Adds a slice to the table.
     pub fn merge(&mut self, slice: &Sessions<R>) {
         self.open.extend(slice.open.iter().map(|(client, session)| (*client, session.clone())));
-        self.closed.extend(&slice.closed);
+        self.closed.extend(slice.closed.clone());
     }
 
     /// All stored replies.

@@ -158,7 +158,6 @@ fn document<'t>(
     let clients = file.take("clients").map(|(_, clients)| clients);
     let (clients, loads) = clients::read(clients, &protocols, found);
     let own: Vec<_> = protocols.iter().flat_map(|entry| entry.own_measures()).collect();
-    let measures: Vec<_> = with_own(&own).into_iter().copied().collect();
     let known = Known {
         properties: protocols.iter().map(|entry| (entry.name(), entry.properties())).collect(),
         variants: &called,
@@ -169,7 +168,7 @@ fn document<'t>(
                 (entry.name(), forms.map(|form| form.measure).collect())
             })
             .collect(),
-        measures: &measures,
+        measures: with_own(&own),
     };
     let faults = file.faults(text, &protocols, nodes.as_ref(), &clients, duration.clone(), found);
     let around = Around {

@@ -103,7 +103,7 @@ pub(super) struct Known<'a> {
     /// The name of each protocol, and the measures that it has a formula for.
     pub(super) closed_forms: Vec<(&'a str, Vec<&'a str>)>,
     /// What runs measure.
-    pub(super) measures: &'static [Measure],
+    pub(super) measures: Vec<&'static Measure>,
 }
 
 /// Reads the section.
@@ -184,7 +184,7 @@ impl Known<'_> {
                 break;
             }
             let name = key.get_ref().as_ref();
-            match self.measures.iter().find(|measure| measure.name == name) {
+            match self.measures.iter().copied().find(|measure| measure.name == name) {
                 Some(measure) => self.measure(*measure, value, &mut wanted, found),
                 None => {
                     let names = self.measures.iter().map(|measure| measure.name);
@@ -209,7 +209,8 @@ impl Known<'_> {
         let mut comparisons = Vec::new();
         for (key, value) in table {
             let name = key.get_ref().as_ref();
-            let Some(measure) = self.measures.iter().find(|measure| measure.name == name) else {
+            let Some(measure) = self.measures.iter().copied().find(|measure| measure.name == name)
+            else {
                 let names = self.measures.iter().map(|measure| measure.name);
                 found.say(unknown(key.span(), "measure", name, names));
                 continue;

@@ -81,7 +81,7 @@ impl BankWorkload {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::collections::BTreeSet;
+    use sim_core::VecSet;
 
     fn client(load: BankLoad, index: u32) -> BankWorkload {
         BankWorkload::new(&load, index, 3)
@@ -89,7 +89,7 @@ mod tests {
 
     #[test]
     fn shares_accounts_and_numbers_are_those_of_the_load() {
-        let mut written = BTreeSet::new();
+        let mut written = VecSet::new();
         let mut kinds = [0; 3];
         for index in 0..3 {
             let mut client = client(BankLoad::default(), index);

@@ -297,7 +297,7 @@ impl Service for Bank {
                 Err(Declined) => return BankReply::Declined,
             }
         }
-        op.reply(1, &BTreeMap::from([(0, found)]))
+        op.reply(1, &BTreeMap::from_iter([(0, found)]))
     }
 
     fn is_read(op: &BankOp) -> bool {
@@ -379,9 +379,7 @@ fn read_list_step(text: &str) -> Option<Step> {
 }
 
 impl Model for Bank {
-    fn judged() -> Judged<Bank> {
-        Judged::Transactions(micros)
-    }
+    const JUDGED: Judged<Bank> = Judged::Transactions(micros);
 }
 
 /// The steps of a transaction on lists. Transfers and audits have none, because they use no lists.

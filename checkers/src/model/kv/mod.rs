@@ -13,7 +13,8 @@ use crate::model::{Access, Act, ListAct, Model, Quotient};
 use serde::Serialize;
 use sim_core::{NodeId, NodeSet, Rng, Service};
 use smallvec::{SmallVec, smallvec};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 /// The value of a key.
 pub type Value = SmallVec<[u64; 2]>;

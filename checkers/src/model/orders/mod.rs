@@ -326,9 +326,7 @@ impl Service for Orders {
 
 /// A question about an order in progress returns its current state, so these replies are not checked.
 impl Model for Orders {
-    fn judged() -> Judged<Orders> {
-        Judged::Beliefs
-    }
+    const JUDGED: Judged<Orders> = Judged::Beliefs;
 }
 
 #[cfg(test)]

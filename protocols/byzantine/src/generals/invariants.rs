@@ -6,8 +6,7 @@ use super::{Algorithm, General, Message, Order};
 use checkers::safety::Agreement;
 use sim_core::context::{Kinds, Target};
 use sim_core::drive::replay::stable_hash;
-use sim_core::{Cause, Effect, Fact, Invariant, NodeId, Nodes, Step, Violation};
-use std::collections::BTreeMap;
+use sim_core::{Cause, Effect, Fact, Invariant, NodeId, Nodes, Step, VecMap, Violation};
 
 /// All checks of the generals.
 pub type Invariants = (Consistency, Obedience, Prescription, Choice);
@@ -33,7 +32,7 @@ impl Invariant<General> for Consistency {
 #[derive(Clone, Debug, Default)]
 pub struct Obedience {
     /// The hash of the order that a loyal commander gave, by battle.
-    ordered: BTreeMap<u64, u64>,
+    ordered: VecMap<u64, u64>,
 }
 
 /// Maximum number of battles that the check remembers.

@@ -3,9 +3,8 @@
 use super::bugs::{Bug, Bugs};
 use super::{General, Order};
 use serde::Serialize;
-use sim_core::{Authentication, Context, Liar, NodeId, Seal};
+use sim_core::{Authentication, Context, Liar, NodeId, Seal, VecMap};
 use smallvec::SmallVec;
-use std::collections::BTreeMap;
 use std::fmt;
 
 /// "v : 0 : j₁ : … : jₖ": an order with the signatures of the commander and of all generals that forwarded
@@ -101,7 +100,7 @@ impl Signed {
 /// arrived, with its round.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Orders {
-    known: BTreeMap<Order, (u32, Signed)>,
+    known: VecMap<Order, (u32, Signed)>,
     first: Option<Order>,
 }
 

@@ -7,8 +7,7 @@ use super::message::{Message, Record, Seq, StateDigest, Vote};
 use common::session::{Known, Sessions};
 use serde::Serialize;
 use sim_core::drive::replay::stable_hash;
-use sim_core::{Context, Fact, NodeId, Service};
-use std::collections::BTreeMap;
+use sim_core::{Context, Fact, NodeId, Service, VecMap};
 use std::sync::Arc;
 
 /// The state after a sequence number.
@@ -42,17 +41,16 @@ impl<S: Service> Snapshot<S> {
 pub struct Checkpoints<S: Service> {
     /// The last stable checkpoint; 0 for the initial state.
     pub(super) stable: Seq,
-    pub(super) own: BTreeMap<Seq, (StateDigest, Arc<Snapshot<S>>)>,
+    pub(super) own: VecMap<Seq, (StateDigest, Arc<Snapshot<S>>)>,
     /// The newest reported checkpoints of each replica. The maximum number is that of the checkpoints that a
     /// replica can have.
-    said: BTreeMap<NodeId, BTreeMap<Seq, StateDigest>>,
+    said: VecMap<NodeId, VecMap<Seq, StateDigest>>,
 }
 
 impl<S: Service> Checkpoints<S> {
     pub(super) fn new() -> Self {
         let genesis = Snapshot { seq: 0, state: S::default(), sessions: Sessions::default() };
-        let mut checkpoints =
-            Checkpoints { stable: 0, own: BTreeMap::new(), said: BTreeMap::new() };
+        let mut checkpoints = Checkpoints { stable: 0, own: VecMap::new(), said: VecMap::new() };
         checkpoints.keep(Arc::new(genesis));
         checkpoints
     }

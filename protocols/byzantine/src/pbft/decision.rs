@@ -6,7 +6,7 @@
 use super::bugs::{Bug, Bugs};
 use super::message::{Digest, Entry, Seq, StateDigest, ViewChange};
 use super::quorums::Quorums;
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{VecMap, VecSet};
 
 /// The start of a new view.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,7 +34,7 @@ impl Rules {
         let start = self.start(changes)?;
         let end = start.0.saturating_add(self.log_size);
         let entries = changes.iter().flat_map(|change| &change.prepared);
-        let said: BTreeSet<Seq> =
+        let said: VecSet<Seq> =
             entries.map(|entry| entry.seq).filter(|seq| *seq > start.0 && *seq <= end).collect();
         let mut chosen = Vec::new();
         let mut last = 0;
@@ -52,9 +52,9 @@ impl Rules {
     /// The highest checkpoint that at least one honest replica has, and from which a quorum can continue
     /// because it has discarded nothing above it.
     fn start(&self, changes: &[&ViewChange]) -> Option<(Seq, StateDigest)> {
-        let mut support: BTreeMap<(Seq, StateDigest), usize> = BTreeMap::new();
+        let mut support: VecMap<(Seq, StateDigest), usize> = VecMap::new();
         for change in changes {
-            let said: BTreeSet<_> = change.checkpoints.iter().copied().collect();
+            let said: VecSet<_> = change.checkpoints.iter().copied().collect();
             said.into_iter().for_each(|one| *support.entry(one).or_default() += 1);
         }
         let supported = support.into_iter().rev().filter(|(_, by)| *by >= self.quorums.weak);

@@ -74,8 +74,7 @@ use normal::{Slot, Waiting};
 use quorums::Quorums;
 use serde::Serialize;
 use sim_core::seal::Liar;
-use sim_core::{Context, Fact, NodeId, Process, Request, Service};
-use std::collections::BTreeMap;
+use sim_core::{Context, Fact, NodeId, Process, Request, Service, VecMap};
 use std::sync::Arc;
 
 /// A replica. The one-letter names in the comments are those of the papers.
@@ -95,14 +94,14 @@ pub struct Pbft<S: Service> {
     /// The replica's VIEW-CHANGE message for the view.
     change: Option<Arc<SealedViewChange>>,
     /// The set P: the last prepared batch at each sequence number.
-    prepared: BTreeMap<Seq, (View, Digest)>,
+    prepared: VecMap<Seq, (View, Digest)>,
     /// The set Q: the pre-prepared batches at each sequence number, each with its last view.
-    pre_prepared: BTreeMap<(Seq, Digest), View>,
+    pre_prepared: VecMap<(Seq, Digest), View>,
     checkpoints: Checkpoints<S>,
 
     // The log above the stable checkpoint.
-    log: BTreeMap<Seq, Slot<S>>,
-    batches: BTreeMap<Digest, Batch<S>>,
+    log: VecMap<Seq, Slot<S>>,
+    batches: VecMap<Digest, Batch<S>>,
 
     // The last executed sequence number, and the state after it.
     executed: Seq,
@@ -114,7 +113,7 @@ pub struct Pbft<S: Service> {
     /// before a crash.
     reading_from: Seq,
     /// The last unordered read of each client that was answered.
-    read: BTreeMap<NodeId, u32>,
+    read: VecMap<NodeId, u32>,
 
     // Known requests that are not executed yet.
     waiting: Waiting<S>,
@@ -122,7 +121,7 @@ pub struct Pbft<S: Service> {
     next: Seq,
 
     // Data for view changes.
-    changes: BTreeMap<NodeId, Arc<SealedViewChange>>,
+    changes: VecMap<NodeId, Arc<SealedViewChange>>,
     acks: view_change::Acks,
     proposed: Option<Arc<NewView>>,
     /// The last view for whose start a timer was set.
@@ -237,22 +236,22 @@ impl<S: Service> Pbft<S> {
             active: true,
             began: None,
             change: None,
-            prepared: BTreeMap::new(),
-            pre_prepared: BTreeMap::new(),
+            prepared: VecMap::new(),
+            pre_prepared: VecMap::new(),
             checkpoints: Checkpoints::new(),
-            log: BTreeMap::new(),
-            batches: BTreeMap::new(),
+            log: VecMap::new(),
+            batches: VecMap::new(),
             executed: 0,
             service: S::default(),
             sessions: Sessions::default(),
             undo: None,
             reads: Vec::new(),
             reading_from: 0,
-            read: BTreeMap::new(),
+            read: VecMap::new(),
             waiting: Waiting::default(),
             next: 1,
-            changes: BTreeMap::new(),
-            acks: BTreeMap::new(),
+            changes: VecMap::new(),
+            acks: VecMap::new(),
             proposed: None,
             timed: 0,
             attempts: 0,

@@ -4,8 +4,7 @@
 use super::Pbft;
 use super::message::{Digest, Message, PrePrepare, Seq, Status, View, Vote};
 use serde::Serialize;
-use sim_core::{Context, NodeId, Service};
-use std::collections::BTreeSet;
+use sim_core::{Context, NodeId, Service, VecSet};
 
 /// The progress of a replica at its last status check.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -62,7 +61,7 @@ impl<S: Service> Pbft<S> {
             self.acknowledge_all(ctx);
         }
         self.ask_about_doubted(ctx);
-        let missing: BTreeSet<Digest> = self.missing_batches().collect();
+        let missing: VecSet<Digest> = self.missing_batches().collect();
         missing.into_iter().for_each(|digest| self.fetch_batch(digest, ctx));
         if let Some(state) = self.reachable_state() {
             self.transfer = Some(state);

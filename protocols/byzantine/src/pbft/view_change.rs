@@ -13,12 +13,11 @@ use super::message::{
 };
 use super::{Pbft, Timer};
 use sim_core::drive::replay::stable_hash;
-use sim_core::{Authentication, Context, Fact, NodeId, Service, Span};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{Authentication, Context, Fact, NodeId, Service, Span, VecMap, VecSet};
 use std::sync::Arc;
 
 /// The last acknowledged VIEW-CHANGE message, by its author and the replica that acknowledged it.
-pub(super) type Acks = BTreeMap<(NodeId, NodeId), (View, u64)>;
+pub(super) type Acks = VecMap<(NodeId, NodeId), (View, u64)>;
 
 fn digest_of(change: &SealedViewChange) -> u64 {
     stable_hash(&change.content)
@@ -115,7 +114,7 @@ impl<S: Service> Pbft<S> {
         // There is no upper limit for the numbers: a replica that is behind can enter a view that starts from a later
         // checkpoint than its own. The decision ignores numbers outside of its window.
         let mut in_window = entries.map(|entry| entry.view < *view && entry.seq > *stable);
-        let numbers: BTreeSet<u64> = prepared.iter().map(|entry| entry.seq).collect();
+        let numbers: VecSet<u64> = prepared.iter().map(|entry| entry.seq).collect();
         let by = self.config.authentication;
         in_window.all(|fits| fits)
             && numbers.len() == prepared.len()
@@ -215,7 +214,7 @@ impl<S: Service> Pbft<S> {
         let (view, start, chosen) = (self.view, decision.start, decision.chosen);
         let new = Arc::new(NewView { view, changes, start, chosen });
         self.proposed = Some(new.clone());
-        let missing: BTreeSet<Digest> = self.missing_batches().collect();
+        let missing: VecSet<Digest> = self.missing_batches().collect();
         if !missing.is_empty() {
             missing.into_iter().for_each(|digest| self.fetch_batch(digest, ctx));
             return;
@@ -250,7 +249,7 @@ impl<S: Service> Pbft<S> {
     /// Whether a NEW-VIEW message follows from the VIEW-CHANGE messages that it contains.
     fn is_sound(&self, new: &NewView) -> bool {
         let said: Vec<&ViewChange> = new.changes.iter().map(|change| &change.content).collect();
-        let authors: BTreeSet<NodeId> = said.iter().map(|change| change.replica).collect();
+        let authors: VecSet<NodeId> = said.iter().map(|change| change.replica).collect();
         let nodes = self.quorums.replicas;
         authors.len() == said.len()
             && authors.iter().all(|author| author.0 < nodes)
@@ -311,7 +310,7 @@ impl<S: Service> Pbft<S> {
         }
         self.next = self.lowest_free();
         self.accept_choice(ctx);
-        let missing: BTreeSet<Digest> = self.missing_batches().collect();
+        let missing: VecSet<Digest> = self.missing_batches().collect();
         missing.into_iter().for_each(|digest| self.fetch_batch(digest, ctx));
         if new.start.0 > self.executed {
             self.fetch_state(new.start, ctx);

@@ -13,8 +13,7 @@ use crate::single_decree::synod::Synod;
 use crate::single_decree::{Key, Value};
 use common::ballot::Ballot;
 use common::quorum::majority;
-use sim_core::Context;
-use std::collections::BTreeMap;
+use sim_core::{Context, VecMap};
 use std::sync::Arc;
 
 /// What the coordinator may propose after the reports of a quorum.
@@ -126,7 +125,7 @@ impl FastPaxos {
         let Some(highest) = votes.iter().map(|vote| vote.ballot).max() else {
             return Choice::Nothing;
         };
-        let mut counts = BTreeMap::new();
+        let mut counts = VecMap::new();
         for vote in votes.iter().filter(|vote| vote.ballot == highest) {
             *counts.entry(vote.value).or_insert(0) += 1;
         }

@@ -55,8 +55,7 @@ use config::First;
 use message::{Message, Record, Timer};
 use round::Round;
 use serde::Serialize;
-use sim_core::{Context, NodeId, Process, Request};
-use std::collections::BTreeMap;
+use sim_core::{Context, NodeId, Process, Request, VecMap};
 use std::sync::Arc;
 
 /// A node.
@@ -65,7 +64,7 @@ pub struct FastPaxos {
     node: Node<Round>,
     config: Arc<Config>,
     bugs: Bugs,
-    offers: BTreeMap<Key, Offer>,
+    offers: VecMap<Key, Offer>,
 }
 
 impl Process for FastPaxos {
@@ -82,7 +81,7 @@ impl Process for FastPaxos {
             node: Node::boot(config.pace(), disk, ctx),
             config: Arc::new(config.clone()),
             bugs: Bugs::of(&config.bugs),
-            offers: BTreeMap::new(),
+            offers: VecMap::new(),
         }
     }
 

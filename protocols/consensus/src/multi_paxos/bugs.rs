@@ -9,8 +9,7 @@ use common::ballot::Ballot;
 use common::planted::majority_or_half;
 use common::planted_bugs;
 use serde::Serialize;
-use sim_core::{NodeId, NodeSet, Service, Span};
-use std::collections::BTreeMap;
+use sim_core::{NodeId, NodeSet, Service, Span, VecMap};
 
 planted_bugs! {
     AcceptorForgetsPromise "acceptor-forgets-promise" ["promise-integrity" "agreement"] [Crash]
@@ -148,7 +147,7 @@ impl Bug {
 
 /// The reported votes of each slot, without their ballots.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Noted(BTreeMap<Slot, Vec<(NodeId, u64)>>);
+pub struct Noted(VecMap<Slot, Vec<(NodeId, u64)>>);
 
 impl Noted {
     /// The acceptors that are known to have voted for a value.

@@ -56,9 +56,9 @@ use members::Memberships;
 use message::{Message, Record, Timer};
 use proposer::{Open, Promises};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Process, Request, RequestId, Service, Time};
+use sim_core::{Context, Fact, NodeId, Process, Request, RequestId, Service, Time, VecMap};
 use snapshot::{Incoming, Snapshot};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// What the proposer of a server currently does.
@@ -110,7 +110,7 @@ pub struct MultiPaxos<S: Service> {
     duels: u32,
     /// The first slot for which it has not proposed a value.
     next_slot: Slot,
-    open: BTreeMap<Slot, Open<S>>,
+    open: VecMap<Slot, Open<S>>,
     queue: VecDeque<Command<S>>,
     /// Whether it must ask new acceptors for a promise.
     must_prepare: bool,
@@ -252,7 +252,7 @@ impl<S: Service> MultiPaxos<S> {
             promises: Promises::default(),
             duels: 0,
             next_slot: 1,
-            open: BTreeMap::new(),
+            open: VecMap::new(),
             queue: VecDeque::new(),
             must_prepare: false,
             peers: vec![Peer { heard: now, round: 0 }; ctx.nodes() as usize],

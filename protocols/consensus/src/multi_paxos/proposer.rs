@@ -9,8 +9,7 @@ use super::message::{Message, Timer};
 use super::{MultiPaxos, Role};
 use common::ballot::Ballot;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, NodeSet, Service, Span, SpanRange};
-use std::collections::BTreeMap;
+use sim_core::{Context, Fact, NodeId, NodeSet, Service, Span, SpanRange, VecMap};
 use std::sync::Arc;
 
 /// The promises for a ballot, and the votes that they report.
@@ -19,12 +18,12 @@ pub struct Promises<S: Service> {
     /// The acceptors that have promised.
     pub(super) from: NodeSet,
     /// The highest-numbered reported vote for each slot.
-    pub(super) reports: BTreeMap<Slot, Vote<S>>,
+    pub(super) reports: VecMap<Slot, Vote<S>>,
     /// The highest slot with a reported vote. The leader fills the gaps below it.
     pub(super) last: Slot,
     /// The highest slot up to which an acceptor has compacted its votes, and how far each one has.
     pub(super) base: Slot,
-    bases: BTreeMap<NodeId, Slot>,
+    bases: VecMap<NodeId, Slot>,
     /// The server that has executed most, and its last executed slot.
     pub(super) ahead: Option<(NodeId, Slot)>,
     /// The memory of a planted bug; otherwise empty.
@@ -35,10 +34,10 @@ impl<S: Service> Default for Promises<S> {
     fn default() -> Self {
         Promises {
             from: NodeSet::default(),
-            reports: BTreeMap::new(),
+            reports: VecMap::new(),
             last: 0,
             base: 0,
-            bases: BTreeMap::new(),
+            bases: VecMap::new(),
             ahead: None,
             noted: Noted::default(),
         }

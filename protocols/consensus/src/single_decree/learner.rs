@@ -4,9 +4,11 @@
 use super::{Key, Timer, Value};
 use checkers::model::decisions::{DecisionOp, DecisionReply, Decisions};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, NodeSet, Process, Request, RequestId, SpanRange};
+use sim_core::{
+    Context, Fact, NodeId, NodeSet, Process, Request, RequestId, SpanRange, VecMap, VecSet,
+};
 use smallvec::SmallVec;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Maximum number of ballots that a node runs at once to learn the outcome of old votes.
@@ -17,15 +19,15 @@ const AT_ONCE: usize = 8;
 pub struct Learner<R> {
     decided: BTreeMap<Key, Value>,
     /// Undecided keys below the highest decided one, as far as this node knows.
-    missing: BTreeSet<Key>,
+    missing: VecSet<Key>,
     /// The last of these keys for which it has asked.
     asked: Key,
-    tallies: BTreeMap<Key, SmallVec<[Tally<R>; 1]>>,
-    askers: BTreeMap<Key, SmallVec<[Asker; 1]>>,
+    tallies: VecMap<Key, SmallVec<[Tally<R>; 1]>>,
+    askers: VecMap<Key, SmallVec<[Asker; 1]>>,
     /// Keys for which this node has voted but does not know the decision.
-    open: BTreeSet<Key>,
+    open: VecSet<Key>,
     /// Keys that were already open at the previous check.
-    overdue: BTreeSet<Key>,
+    overdue: VecSet<Key>,
 }
 
 /// The voters for a value in one ballot.
@@ -52,12 +54,12 @@ impl<R> Default for Learner<R> {
     fn default() -> Self {
         Learner {
             decided: BTreeMap::new(),
-            missing: BTreeSet::new(),
+            missing: VecSet::new(),
             asked: 0,
-            tallies: BTreeMap::new(),
-            askers: BTreeMap::new(),
-            open: BTreeSet::new(),
-            overdue: BTreeSet::new(),
+            tallies: VecMap::new(),
+            askers: VecMap::new(),
+            open: VecSet::new(),
+            overdue: VecSet::new(),
         }
     }
 }
@@ -126,7 +128,7 @@ impl<R: Copy + Ord> Learner<R> {
     /// Some of the keys that were already open at the previous check: "if a learner needs to know whether a value has
     /// been chosen, it can have a proposer issue a proposal" ("Paxos Made Simple", section 2.3).
     pub fn overdue(&mut self, is_pursued: impl Fn(&Key) -> bool) -> Vec<Key> {
-        let both = self.open.intersection(&self.overdue);
+        let both = self.open.iter().filter(|key| self.overdue.contains(key));
         let overdue = both.filter(|key| !is_pursued(key)).take(AT_ONCE).copied().collect();
         self.overdue.clone_from(&self.open);
         overdue

@@ -7,8 +7,7 @@ use super::{Key, Record, Timer, Value, Vote, show_vote};
 use checkers::model::decisions::Decisions;
 use common::ballot::Ballot;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Process};
-use std::collections::BTreeMap;
+use sim_core::{Context, Fact, NodeId, Process, VecMap};
 use std::fmt::Debug;
 
 /// A proposer, an acceptor and a learner. `R` is the type of the rounds in which acceptors vote.
@@ -18,8 +17,8 @@ pub struct Node<R> {
     pub nodes: u32,
     pub pace: Pace,
     /// On disk before a message that depends on it is sent.
-    acceptors: BTreeMap<Key, Acceptor<R>>,
-    pub proposals: BTreeMap<Key, Proposal<R>>,
+    acceptors: VecMap<Key, Acceptor<R>>,
+    pub proposals: VecMap<Key, Proposal<R>>,
     pub learner: Learner<R>,
 }
 
@@ -41,7 +40,7 @@ pub struct Proposal<R> {
     /// The value that it proposes if acceptors report none: that of its first client.
     pub own: Option<Value>,
     /// The acceptors that have promised, each with its last vote.
-    pub promises: BTreeMap<NodeId, Option<Vote<R>>>,
+    pub promises: VecMap<NodeId, Option<Vote<R>>>,
     /// The highest reported vote.
     pub highest: Option<Vote<R>>,
     /// Number of ballots that it has run.
@@ -73,8 +72,8 @@ impl<R: Copy + Ord + Default + Debug> Node<R> {
             id: ctx.id(),
             nodes: ctx.nodes(),
             pace,
-            acceptors: BTreeMap::new(),
-            proposals: BTreeMap::new(),
+            acceptors: VecMap::new(),
+            proposals: VecMap::new(),
             learner: Learner::default(),
         };
         for record in disk {

@@ -8,9 +8,10 @@ use super::{Key, Value, Vote};
 use checkers::model::decisions::Decisions;
 use common::ballot::{Ballot, Begun};
 use common::quorum::majority;
-use sim_core::{Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Process, Step, Violation};
+use sim_core::{
+    Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Process, Step, VecMap, Violation,
+};
 use smallvec::SmallVec;
-use std::collections::BTreeMap;
 use std::fmt::Display;
 
 /// The meaning of a message, in the terms of the papers.
@@ -77,7 +78,7 @@ pub trait Decides: Process<Service = Decisions> {
 /// | `integrity` | a node decides once |
 #[derive(Clone, Debug)]
 pub struct Rules<R> {
-    places: BTreeMap<Key, Place<R>>,
+    places: VecMap<Key, Place<R>>,
     /// The highest forgotten key. Messages about keys up to this one are not checked.
     forgotten: Key,
     /// Number of starts of each node.
@@ -89,7 +90,7 @@ const DECISIONS: usize = 1 << 14;
 
 impl<R> Default for Rules<R> {
     fn default() -> Self {
-        Rules { places: BTreeMap::new(), forgotten: 0, lives: Vec::new() }
+        Rules { places: VecMap::new(), forgotten: 0, lives: Vec::new() }
     }
 }
 
@@ -98,7 +99,7 @@ impl<R> Default for Rules<R> {
 struct Place<R> {
     asked: SmallVec<[Value; 4]>,
     said: Vec<Said<R>>,
-    ballots: BTreeMap<R, Poll>,
+    ballots: VecMap<R, Poll>,
     chosen: Option<(R, Value)>,
 }
 
@@ -125,7 +126,7 @@ type RuleResult = Result<(), (&'static str, String)>;
 impl<R: Number> Place<R> {
     fn new(nodes: usize) -> Place<R> {
         let said = Said::default();
-        let (asked, ballots) = (SmallVec::new(), BTreeMap::new());
+        let (asked, ballots) = (SmallVec::new(), VecMap::new());
         Place { asked, said: vec![said; nodes], ballots, chosen: None }
     }
 

@@ -4,8 +4,7 @@ use super::original::Status;
 use super::{Bully, Message, Standing, Timer, Variant};
 use checkers::safety::{Elects, HighestLeads, LeadersAgree, NoLowerLeader, TruthfulAnswers};
 use sim_core::context::{Kinds, Target};
-use sim_core::{Cause, Effect, Invariant, Machine, NodeId, Nodes, Span, Step, Violation};
-use std::collections::BTreeSet;
+use sim_core::{Cause, Effect, Invariant, Machine, NodeId, Nodes, Span, Step, VecSet, Violation};
 
 /// All checks of Bully.
 pub type Invariants = (
@@ -62,7 +61,7 @@ impl Invariant<Bully> for Bullies {
 #[derive(Clone, Debug, Default)]
 pub struct OneElectionAtATime {
     /// Nodes that were running an election after their last step.
-    holding: BTreeSet<Machine>,
+    holding: VecSet<Machine>,
 }
 
 impl Invariant<Bully> for OneElectionAtATime {
@@ -101,7 +100,7 @@ impl Invariant<Bully> for OneElectionAtATime {
 #[derive(Clone, Debug, Default)]
 pub struct BoundedWait {
     /// Nodes that were waiting for an answer after their last step.
-    asking: BTreeSet<Machine>,
+    asking: VecSet<Machine>,
 }
 
 impl Invariant<Bully> for BoundedWait {

@@ -45,8 +45,7 @@ pub use message::{Ask, Message};
 use checkers::model::election::Election;
 use original::Reorganisation;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Process, Request, Service};
-use std::collections::BTreeSet;
+use sim_core::{Context, Fact, NodeId, Process, Request, Service, VecSet};
 
 /// The timers of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -84,7 +83,7 @@ pub struct Bully {
     /// The number of the last election that it knows. It leads or follows under this number.
     epoch: u64,
     /// Higher nodes that did not answer. Only a planted bug keeps them after the election.
-    silent: BTreeSet<NodeId>,
+    silent: VecSet<NodeId>,
     reorganisation: Reorganisation,
 }
 
@@ -103,7 +102,7 @@ impl Process for Bully {
             id: ctx.id(),
             standing: Standing::Waits,
             epoch: 0,
-            silent: BTreeSet::new(),
+            silent: VecSet::new(),
             reorganisation: Reorganisation::default(),
         };
         if bully.bugs.on(Bug::BullyRecoverSilently) && ctx.now().0 > 0 {

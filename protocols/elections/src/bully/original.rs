@@ -3,8 +3,7 @@
 
 use super::{Ask, Bug, Bully, Message, Standing, Timer};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId};
-use std::collections::BTreeSet;
+use sim_core::{Context, Fact, NodeId, VecSet};
 use std::fmt;
 
 /// The paper's status of a node. Its value "Down" is not needed, because a node that is down has no state.
@@ -31,9 +30,9 @@ pub struct Reorganisation {
     /// The node that halted it last, and the number of the election.
     halted: Option<(NodeId, u64)>,
     /// The nodes that it has halted. It considers them up.
-    up: BTreeSet<NodeId>,
+    up: VecSet<NodeId>,
     /// Nodes that have not answered the current request.
-    open: BTreeSet<NodeId>,
+    open: VecSet<NodeId>,
     asks: Option<Ask>,
     /// The number of its own election.
     number: u64,

@@ -3,8 +3,9 @@
 use super::{Algorithm, Message, Ring, Says, Standing, Timer, Token};
 use checkers::safety::{Elects, HighestLeads, LeadersAgree, NoLowerLeader};
 use sim_core::context::Kinds;
-use sim_core::{Cause, Effect, Fact, Invariant, Machine, NodeId, Nodes, Span, Step, Violation};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{
+    Cause, Effect, Fact, Invariant, Machine, NodeId, Nodes, Span, Step, VecMap, VecSet, Violation,
+};
 
 /// All checks of ring elections.
 pub type Invariants = (
@@ -114,7 +115,7 @@ impl Invariant<Ring> for SmallerSwallowed {
 #[derive(Clone, Debug, Default)]
 pub struct OwnNameOnce {
     /// Nodes that took part in an election after their last step.
-    taking_part: BTreeSet<Machine>,
+    taking_part: VecSet<Machine>,
 }
 
 impl Invariant<Ring> for OwnNameOnce {
@@ -145,7 +146,7 @@ impl Invariant<Ring> for OwnNameOnce {
 #[derive(Clone, Debug, Default)]
 pub struct LaterElectionStands {
     /// The election in which each node's leader was elected.
-    newest: BTreeMap<Machine, u64>,
+    newest: VecMap<Machine, u64>,
 }
 
 impl Invariant<Ring> for LaterElectionStands {

@@ -48,8 +48,7 @@ pub use message::{Message, Says, Token};
 use checkers::model::election::Election;
 use passing::Outbox;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Process, Request, Service};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{Context, Fact, NodeId, Process, Request, Service, VecMap, VecSet};
 
 /// The timers of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -93,7 +92,7 @@ pub struct Ring {
     newest: u64,
     outbox: Outbox,
     /// The numbers of received messages, by sender, to detect duplicates.
-    received: BTreeMap<NodeId, BTreeSet<u64>>,
+    received: VecMap<NodeId, VecSet<u64>>,
 }
 
 impl Process for Ring {
@@ -115,7 +114,7 @@ impl Process for Ring {
             epoch: 0,
             newest: 0,
             outbox: Outbox::new(ctx),
-            received: BTreeMap::new(),
+            received: VecMap::new(),
         };
         if ring.bugs.on(Bug::RingRecoverSilently) && ctx.now().0 > 0 {
             ctx.claim(Fact::Follows { epoch: 0 });

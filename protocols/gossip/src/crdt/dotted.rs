@@ -4,7 +4,8 @@
 use super::{Bug, Bugs};
 use common::vector_clock::{Dot, VectorClock};
 use serde::Serialize;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 #[derive(Clone, Default, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Dotted(BTreeMap<Dot, i32>);

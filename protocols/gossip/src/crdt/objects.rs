@@ -9,13 +9,14 @@ use crate::node::{Replica, Rules, Site};
 use crate::text::write_keys;
 use common::vector_clock::VectorClock;
 use serde::Serialize;
+use sim_core::VecMap;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
 /// The objects that have been updated. Messages and records share them with the node.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Objects(pub(super) BTreeMap<DataType, Arc<Object>>);
+pub struct Objects(pub(super) VecMap<DataType, Arc<Object>>);
 
 #[derive(Clone, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Object {
@@ -116,7 +117,7 @@ impl Replica for Objects {
             return (object.value(), None);
         }
         Arc::make_mut(&mut object).update(*op, site);
-        (object.value(), Some(Objects([(name, object)].into())))
+        (object.value(), Some(Objects(VecMap::from_iter([(name, object)]))))
     }
 
     fn merge(&mut self, updates: &Objects, site: &Site<Bugs>) -> Option<Objects> {

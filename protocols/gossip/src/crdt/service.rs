@@ -123,9 +123,7 @@ impl Service for Objects {
 }
 
 impl Model for Objects {
-    fn judged() -> Judged<Objects> {
-        Judged::Beliefs
-    }
+    const JUDGED: Judged<Objects> = Judged::Beliefs;
 }
 
 /// The options of the load `objects`.

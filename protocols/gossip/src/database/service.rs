@@ -4,8 +4,7 @@ use checkers::client::{Paced, Sends, Workload};
 use checkers::model::{Judged, Model};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Chance, ClientContext, Service};
-use std::collections::BTreeMap;
+use sim_core::{Chance, ClientContext, Service, VecMap};
 use std::fmt;
 use std::num::NonZeroU16;
 
@@ -30,7 +29,7 @@ pub enum Op {
 
 /// Keys with numbers. Each operation returns the value that its key has afterwards.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Directory(BTreeMap<Key, Option<u64>>);
+pub struct Directory(VecMap<Key, Option<u64>>);
 
 impl Service for Directory {
     type Op = Op;
@@ -76,9 +75,7 @@ impl Service for Directory {
 }
 
 impl Model for Directory {
-    fn judged() -> Judged<Directory> {
-        Judged::Beliefs
-    }
+    const JUDGED: Judged<Directory> = Judged::Beliefs;
 }
 
 /// The options of the load `entries`.

@@ -78,9 +78,7 @@ impl Service for Events {
 }
 
 impl Model for Events {
-    fn judged() -> Judged<Events> {
-        Judged::Beliefs
-    }
+    const JUDGED: Judged<Events> = Judged::Beliefs;
 }
 
 /// Updates and messages at random nodes.

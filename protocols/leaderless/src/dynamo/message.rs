@@ -3,14 +3,13 @@
 use super::version::Siblings;
 use crate::store::{Key, Store};
 use serde::Serialize;
-use sim_core::{NodeId, Request};
-use std::collections::BTreeMap;
+use sim_core::{NodeId, Request, VecMap};
 use std::fmt;
 
 /// Identifies one round of reads or writes. It is random, so that answers from before a restart match no round.
 pub type RoundId = u64;
 
-pub type Copies = BTreeMap<Key, Siblings>;
+pub type Copies = VecMap<Key, Siblings>;
 
 #[derive(Clone, PartialEq, Eq, Hash, Serialize)]
 pub enum Message {

@@ -33,8 +33,7 @@ use quorum::Round;
 use replica::Stored;
 use ring::Ring;
 use serde::Serialize;
-use sim_core::{Context, NodeId, Process, Request, Span, Time};
-use std::collections::BTreeMap;
+use sim_core::{Context, NodeId, Process, Request, Span, Time, VecMap};
 use version::Siblings;
 
 const MOST_NODES: u32 = 64;
@@ -48,15 +47,15 @@ pub struct Dynamo {
     bugs: Bugs,
     ring: Ring,
     /// The only state that is on disk.
-    data: BTreeMap<Key, Stored>,
+    data: VecMap<Key, Stored>,
     /// The number of records on disk.
     records: usize,
     /// For each peer, a tree over the keys of which both nodes are replicas.
-    trees: BTreeMap<NodeId, MerkleTree>,
+    trees: VecMap<NodeId, MerkleTree>,
     last_partner: NodeId,
-    rounds: BTreeMap<RoundId, Round>,
+    rounds: VecMap<RoundId, Round>,
     /// Since when each node owes an answer.
-    silent: BTreeMap<NodeId, Time>,
+    silent: VecMap<NodeId, Time>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -108,12 +107,12 @@ impl Process for Dynamo {
             config: config.within(ctx.nodes()),
             bugs: Bugs::of(&config.bugs),
             ring: Ring::new(ctx.nodes(), config.virtual_nodes),
-            data: BTreeMap::new(),
+            data: VecMap::new(),
             records: disk.len(),
-            trees: BTreeMap::new(),
+            trees: VecMap::new(),
             last_partner: ctx.id(),
-            rounds: BTreeMap::new(),
-            silent: BTreeMap::new(),
+            rounds: VecMap::new(),
+            silent: VecMap::new(),
         };
         disk.iter().for_each(|(key, stored)| node.remember(*key, stored.clone()));
         let first = ctx.rng().within(Span::ZERO, config.repair_interval);

@@ -7,8 +7,7 @@ use super::version::Siblings;
 use super::{Ctx, Dynamo, Timer};
 use crate::store::{Reply, Store};
 use serde::Serialize;
-use sim_core::{NodeId, Request, Time};
-use std::collections::BTreeMap;
+use sim_core::{NodeId, Request, Time, VecMap};
 
 /// A round ends after this many timeouts. The client's own timeout then leads to a retry.
 pub const ATTEMPTS: u64 = 10;
@@ -40,7 +39,7 @@ pub struct Round {
     /// What is written, or what has been read so far.
     pub siblings: Siblings,
     /// The nodes that have answered. For a read, with the digest of their copy.
-    pub answers: BTreeMap<NodeId, u64>,
+    pub answers: VecMap<NodeId, u64>,
     /// Whether it has had its quorum. It stays open for read repair and for substitutes.
     pub is_decided: bool,
     /// The coordinator has the first.

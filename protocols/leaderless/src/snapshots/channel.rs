@@ -1,16 +1,16 @@
 //! A channel that delivers each message once and in order, over a network that does neither.
 
 use serde::Serialize;
-use std::collections::BTreeMap;
+use sim_core::VecMap;
 
 /// One node's end of the two channels between it and a peer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Channel<T> {
     sent: u32,
     sent_at_last_retry: u32,
-    unacknowledged: BTreeMap<u32, T>,
+    unacknowledged: VecMap<u32, T>,
     expected: u32,
-    early: BTreeMap<u32, T>,
+    early: VecMap<u32, T>,
 }
 
 impl<T: Clone> Channel<T> {
@@ -18,9 +18,9 @@ impl<T: Clone> Channel<T> {
         Channel {
             sent: 0,
             sent_at_last_retry: 0,
-            unacknowledged: BTreeMap::new(),
+            unacknowledged: VecMap::new(),
             expected: 0,
-            early: BTreeMap::new(),
+            early: VecMap::new(),
         }
     }
 

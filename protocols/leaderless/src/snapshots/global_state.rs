@@ -3,8 +3,7 @@
 use super::application::{Note, State};
 use super::bugs::{Bug, Bugs};
 use serde::Serialize;
-use sim_core::{NodeId, NodeSet};
-use std::collections::BTreeMap;
+use sim_core::{NodeId, NodeSet, VecMap};
 
 /// What one node records.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -15,7 +14,7 @@ pub struct Part {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct GlobalState(pub BTreeMap<NodeId, Part>);
+pub struct GlobalState(pub VecMap<NodeId, Part>);
 
 impl GlobalState {
     pub fn money_in_flight(&self) -> u64 {

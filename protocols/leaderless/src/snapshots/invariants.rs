@@ -8,8 +8,7 @@ use super::message::{Packet, Payload, Snapshot, SnapshotId};
 use crate::checks::{Measured, appended};
 use sim_core::context::Target;
 use sim_core::outcome::Outcome;
-use sim_core::{Effect, Invariant, NodeId, NodeSet, Time, Violation};
-use std::collections::BTreeMap;
+use sim_core::{Effect, Invariant, NodeId, NodeSet, Time, VecMap, Violation};
 use std::ops::Range;
 
 type Nodes = sim_core::Nodes<ChandyLamport>;
@@ -109,8 +108,8 @@ struct Open {
 #[derive(Default)]
 pub struct Wire {
     /// By sender and receiver: the next sequence number, and all notes so far.
-    channels: BTreeMap<(NodeId, NodeId), (u32, Vec<Note>)>,
-    open: BTreeMap<SnapshotId, Open>,
+    channels: VecMap<(NodeId, NodeId), (u32, Vec<Note>)>,
+    open: VecMap<SnapshotId, Open>,
     markers: u64,
     durations: Vec<u64>,
 }

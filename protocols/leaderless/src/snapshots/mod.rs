@@ -22,8 +22,7 @@ use global_state::GlobalState;
 use markers::Recording;
 use message::{Packet, Payload, Snapshot, SnapshotId};
 use serde::Serialize;
-use sim_core::{Context, NodeId, Process};
-use std::collections::BTreeMap;
+use sim_core::{Context, NodeId, Process, VecMap};
 
 type Ctx = Context<ChandyLamport>;
 
@@ -33,7 +32,7 @@ pub struct ChandyLamport {
     bugs: Bugs,
     state: State,
     channels: Vec<Channel<Payload>>,
-    recordings: BTreeMap<SnapshotId, Recording>,
+    recordings: VecMap<SnapshotId, Recording>,
     /// The number of snapshots that this node has started, and the parts of the last one so far.
     started: u32,
     collected: GlobalState,
@@ -105,7 +104,7 @@ impl Process for ChandyLamport {
             bugs: Bugs::of(&config.bugs),
             state: State::new(ctx.nodes()),
             channels: vec![Channel::new(); ctx.nodes() as usize],
-            recordings: BTreeMap::new(),
+            recordings: VecMap::new(),
             started: 0,
             collected: GlobalState::default(),
         }

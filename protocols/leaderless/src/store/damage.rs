@@ -2,18 +2,17 @@
 
 use super::{Action, Item, Key, Op, Reply, Store, Value};
 use checkers::model::{ClientAct, ClientCheck, Found};
-use sim_core::{ClientEffect, Ending, RequestId, Span, Time};
-use std::collections::BTreeMap;
+use sim_core::{ClientEffect, Ending, RequestId, Span, Time, VecMap};
 
 /// A younger like may still be on its way to the replica that is read.
 const GRACE: Span = Span::secs(2);
 
 #[derive(Default)]
 pub struct Damage {
-    open: BTreeMap<RequestId, (Time, Op)>,
+    open: VecMap<RequestId, (Time, Op)>,
     unserved: u64,
     /// For keys with a limit: the confirmed items, and the limit.
-    sold: BTreeMap<Key, (Value, u32)>,
+    sold: VecMap<Key, (Value, u32)>,
     likes: Vec<(Time, Item)>,
     /// The start and the result of the last read of the likes.
     last_count: Option<(Time, Value)>,

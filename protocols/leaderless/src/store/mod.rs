@@ -10,14 +10,13 @@ use checkers::client::Paced;
 use checkers::model::{Access, Act, ClientCheck, Model};
 use common::vector_clock::VectorClock;
 use serde::Serialize;
-use sim_core::Service;
-use std::collections::BTreeMap;
+use sim_core::{Service, VecMap};
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
 /// The sequential specification: a single copy.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Store(BTreeMap<Key, Value>);
+pub struct Store(VecMap<Key, Value>);
 
 #[derive(Clone, PartialEq, Eq, Hash, Serialize)]
 pub struct Op {

@@ -5,8 +5,7 @@ use checkers::client::{Ended, Sends, Workload};
 use common::vector_clock::VectorClock;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Chance, ClientContext, Ending, NodeId, Rng};
-use std::collections::BTreeMap;
+use sim_core::{Chance, ClientContext, Ending, NodeId, Rng, VecMap};
 use std::num::NonZeroU16;
 
 /// A client reads a key after this many puts. Each put without a read adds a sibling.
@@ -81,7 +80,7 @@ pub struct Customer {
     next_item: u64,
     clients: u32,
     nearest: NodeId,
-    sessions: BTreeMap<Key, Session>,
+    sessions: VecMap<Key, Session>,
 }
 
 impl Customer {
@@ -130,7 +129,7 @@ impl Workload for Customer {
             next_item: u64::from(index) + 1,
             clients,
             nearest: NodeId(0),
-            sessions: BTreeMap::new(),
+            sessions: VecMap::new(),
         }
     }
 

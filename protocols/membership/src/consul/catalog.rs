@@ -8,16 +8,15 @@ use super::layout::Dc;
 use super::rules::{Access, Rules, Token};
 use checkers::Model;
 use serde::Serialize;
-use sim_core::{NodeId, Service, Span};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{NodeId, Service, Span, VecMap, VecSet};
 
 /// The state of one data center.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Catalog {
     /// The nodes that SWIM has declared dead.
-    pub(super) failed: BTreeSet<NodeId>,
-    registries: BTreeMap<NodeId, Registry>,
-    pub(super) sessions: BTreeMap<SessionId, Session>,
+    pub(super) failed: VecSet<NodeId>,
+    registries: VecMap<NodeId, Registry>,
+    pub(super) sessions: VecMap<SessionId, Session>,
     last_session: SessionId,
     pub(super) lock: Lock,
     /// How often the lock was acquired. This is the fencing token.

@@ -2,8 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::NodeId;
-use std::collections::BTreeMap;
+use sim_core::{NodeId, VecMap};
 
 /// The authority with which a request is made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -47,7 +46,7 @@ pub enum Access {
 pub struct Rules {
     /// The number of changes so far.
     pub version: u64,
-    by_client: BTreeMap<NodeId, BTreeMap<Resource, Access>>,
+    by_client: VecMap<NodeId, VecMap<Resource, Access>>,
 }
 
 impl Rules {

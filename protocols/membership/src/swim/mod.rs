@@ -28,7 +28,7 @@ use message::{Belief, Body, Message, Probe, Status, Timer, Update};
 use probing::Pending;
 pub(crate) use protocol::LIST_PROMISES;
 use serde::Serialize;
-use sim_core::{Context, NodeId, Process, Span};
+use sim_core::{Context, NodeId, Process, Span, VecMap};
 use std::collections::BTreeMap;
 use suspicion::Suspicion;
 
@@ -41,14 +41,14 @@ pub struct Swim {
     list: BTreeMap<NodeId, Belief>,
     /// How often the list has changed.
     changes: u64,
-    suspicions: BTreeMap<NodeId, Suspicion>,
+    suspicions: VecMap<NodeId, Suspicion>,
 
     period: u64,
     /// The targets that are left in this round.
     round: Vec<NodeId>,
     pending: Option<Pending>,
     /// By origin: the probe for which this member waits as a relay.
-    relayed: BTreeMap<NodeId, Probe>,
+    relayed: VecMap<NodeId, Probe>,
     /// Lifeguard's local health multiplier: the factor on the period and the timeout. 1 is healthy.
     slowness: u64,
 
@@ -66,11 +66,11 @@ impl Swim {
             config: config.clone(),
             list: group.iter().map(|member| (*member, Belief::default())).collect(),
             changes: 0,
-            suspicions: BTreeMap::new(),
+            suspicions: VecMap::new(),
             period: 0,
             round: Vec::new(),
             pending: None,
-            relayed: BTreeMap::new(),
+            relayed: VecMap::new(),
             slowness: 1,
             news: Vec::new(),
             reconnected: ctx.id(),

@@ -20,9 +20,7 @@ use super::record::{Act, Record, SagaEnding, What};
 use super::steps::{Sagas, Why, point_of_no_return};
 use super::{Saga, Timer, number};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Request, Time};
-use std::collections::btree_map::Entry;
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{Context, Fact, NodeId, Request, Time, VecMap, VecSet};
 
 /// A saga whose first step was handled at this node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -36,15 +34,15 @@ pub(super) struct Begun<S: Sagas> {
 /// The sagas that started at a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Origin<S: Sagas> {
-    pub sagas: BTreeMap<SagaId, Begun<S>>,
+    pub sagas: VecMap<SagaId, Begun<S>>,
     /// The sagas that have not ended.
-    open: BTreeSet<SagaId>,
+    open: VecSet<SagaId>,
     is_armed: bool,
 }
 
 impl<S: Sagas> Default for Origin<S> {
     fn default() -> Self {
-        Origin { sagas: BTreeMap::new(), open: BTreeSet::new(), is_armed: false }
+        Origin { sagas: VecMap::new(), open: VecSet::new(), is_armed: false }
     }
 }
 
@@ -79,8 +77,10 @@ impl<S: Sagas> Saga<S> {
 
     /// Records that a saga has started. Any transaction for its first step starts it.
     pub(super) fn record_start(&mut self, saga: SagaId, op: &S::Op, now: Time) {
-        let Entry::Vacant(entry) = self.origin.sagas.entry(saga) else { return };
-        entry.insert(Begun { op: op.clone(), watched: now, outcome: None });
+        if self.origin.sagas.contains_key(&saga) {
+            return;
+        }
+        self.origin.sagas.insert(saga, Begun { op: op.clone(), watched: now, outcome: None });
         self.origin.open.insert(saga);
     }
 

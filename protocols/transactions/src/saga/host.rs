@@ -15,8 +15,8 @@ use super::record::{Act, Cause, Lacks, Local, Record};
 use super::steps::{Kind, Sagas, Why, point_of_no_return};
 use super::{Saga, number};
 use serde::Serialize;
-use sim_core::{Context, Fact};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use sim_core::{Context, Fact, VecMap, VecSet};
+use std::collections::VecDeque;
 
 /// Maximum number of sagas that are remembered for each row that they changed.
 const WRITERS: usize = 8;
@@ -40,13 +40,13 @@ type Place = (u32, u64);
 pub(super) struct Host<S: Sagas> {
     pub rows: S,
     /// The fence rows, by saga, step and idempotency key.
-    pub fence: BTreeMap<(SagaId, u32, u64), Row>,
+    pub fence: VecMap<(SagaId, u32, u64), Row>,
     /// Semantic locks: rows that an open saga has changed.
-    pub locks: BTreeMap<Place, SagaId>,
+    pub locks: VecMap<Place, SagaId>,
     /// The last sagas that changed a row and did not undo the change.
-    writers: BTreeMap<Place, VecDeque<SagaId>>,
+    writers: VecMap<Place, VecDeque<SagaId>>,
     /// Sagas that wait for a lock.
-    waiting: BTreeSet<SagaId>,
+    waiting: VecSet<SagaId>,
     /// The number of the last local transaction.
     pub last: u64,
     /// Copies of the rows before the last transactions, for a planted bug.
@@ -57,10 +57,10 @@ impl<S: Sagas> Default for Host<S> {
     fn default() -> Self {
         Host {
             rows: S::default(),
-            fence: BTreeMap::new(),
-            locks: BTreeMap::new(),
-            writers: BTreeMap::new(),
-            waiting: BTreeSet::new(),
+            fence: VecMap::new(),
+            locks: VecMap::new(),
+            writers: VecMap::new(),
+            waiting: VecSet::new(),
             last: 0,
             stale: VecDeque::new(),
         }

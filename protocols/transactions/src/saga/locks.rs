@@ -9,8 +9,7 @@ use super::message::{Message, SagaId};
 use super::record::{Entry, Record};
 use super::steps::Sagas;
 use super::{Saga, Timer, number};
-use sim_core::{Context, Fact, NodeId};
-use std::collections::BTreeSet;
+use sim_core::{Context, Fact, NodeId, VecSet};
 
 impl<S: Sagas> Saga<S> {
     /// Releases the semantic locks of a completed saga at all its services.
@@ -28,12 +27,12 @@ impl<S: Sagas> Saga<S> {
     }
 
     /// The nodes where an operation's steps leave semantic locks.
-    pub(super) fn marked_at(&self, op: &S::Op) -> BTreeSet<NodeId> {
+    pub(super) fn marked_at(&self, op: &S::Op) -> VecSet<NodeId> {
         let steps = S::steps(op, self.layout.services);
         steps.iter().map(|step| self.layout.host(step.service)).collect()
     }
 
-    fn send_releases(&self, saga: SagaId, hosts: &BTreeSet<NodeId>, ctx: &mut Context<Self>) {
+    fn send_releases(&self, saga: SagaId, hosts: &VecSet<NodeId>, ctx: &mut Context<Self>) {
         hosts.iter().for_each(|host| ctx.send(*host, Message::Release { saga }));
     }
 

@@ -67,8 +67,7 @@ use orchestrator::Orchestrator;
 use outbox::Outbox;
 use questions::Question;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Process, Request, RequestId};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{Context, Fact, NodeId, Process, Request, RequestId, VecMap, VecSet};
 
 /// The timers of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -99,9 +98,9 @@ pub struct Saga<S: Sagas> {
     origin: Origin<S>,
     orchestrator: Option<Orchestrator<S>>,
     store: Option<Store<S>>,
-    questions: BTreeMap<RequestId, Question<S>>,
+    questions: VecMap<RequestId, Question<S>>,
     /// Completed sagas whose semantic locks are not released yet, with the nodes that still hold them.
-    freeing: BTreeMap<SagaId, BTreeSet<NodeId>>,
+    freeing: VecMap<SagaId, VecSet<NodeId>>,
 }
 
 /// A saga's number in facts: the client's number in the upper 32 bits, the request's number in the lower 32
@@ -132,8 +131,8 @@ impl<S: Sagas> Process for Saga<S> {
             origin: Origin::default(),
             orchestrator: orchestrates.then(|| Orchestrator::new(ctx.now())),
             store: (layout.store() == Some(id)).then(Store::default),
-            questions: BTreeMap::new(),
-            freeing: BTreeMap::new(),
+            questions: VecMap::new(),
+            freeing: VecMap::new(),
         };
         disk.iter().for_each(|record| saga.recall(record, ctx));
         saga.start_work(ctx);

@@ -17,8 +17,7 @@ use super::record::{Cause, Entry, Record, SagaEnding};
 use super::steps::{Sagas, Steps, Why, point_of_no_return};
 use super::{Saga, Timer, number};
 use serde::Serialize;
-use sim_core::{Context, Fact, Request, Time};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{Context, Fact, Request, Time, VecMap, VecSet};
 
 /// The stage of a saga.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -62,9 +61,9 @@ pub(super) struct Orchestrator<S: Sagas> {
     pub epoch: u64,
     /// The epoch that it requested from the store.
     pub wanted: Option<u64>,
-    pub sagas: BTreeMap<SagaId, Progress<S>>,
+    pub sagas: VecMap<SagaId, Progress<S>>,
     /// The sagas that have not ended.
-    pub open: BTreeSet<SagaId>,
+    pub open: VecSet<SagaId>,
     pub is_armed: bool,
     /// The number of this start, if the log is at the store.
     pub life: u32,
@@ -148,8 +147,8 @@ impl<S: Sagas> Orchestrator<S> {
             is_active: false,
             epoch: 0,
             wanted: None,
-            sagas: BTreeMap::new(),
-            open: BTreeSet::new(),
+            sagas: VecMap::new(),
+            open: VecSet::new(),
             is_armed: false,
             life: 0,
             born: now.0,

@@ -15,8 +15,7 @@ use super::record::{Act, Cause, Lacks, Local, Record, What};
 use super::steps::Sagas;
 use super::{Saga, SagaId, Timer};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Time};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{Context, Fact, NodeId, Time, VecMap, VecSet};
 
 /// An event that is not acknowledged.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -34,21 +33,21 @@ pub(super) struct Row<S: Sagas> {
 /// The unacknowledged events of a node, by number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Outbox<S: Sagas> {
-    pub rows: BTreeMap<u64, Row<S>>,
-    pub dead: BTreeMap<u64, Row<S>>,
+    pub rows: VecMap<u64, Row<S>>,
+    pub dead: VecMap<u64, Row<S>>,
     is_armed: bool,
 }
 
 impl<S: Sagas> Default for Outbox<S> {
     fn default() -> Self {
-        Outbox { rows: BTreeMap::new(), dead: BTreeMap::new(), is_armed: false }
+        Outbox { rows: VecMap::new(), dead: VecMap::new(), is_armed: false }
     }
 }
 
 impl<S: Sagas> Outbox<S> {
     /// The first event of each key for each service. Only these may be sent now.
     fn heads(&self) -> Vec<u64> {
-        let mut seen = BTreeSet::new();
+        let mut seen = VecSet::new();
         let first = |(_, row): &(&u64, &Row<S>)| seen.insert((row.to, row.key));
         self.rows.iter().filter(first).map(|(number, _)| *number).collect()
     }

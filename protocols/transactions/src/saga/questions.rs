@@ -6,15 +6,14 @@ use super::Saga;
 use super::message::Message;
 use super::steps::Sagas;
 use serde::Serialize;
-use sim_core::{Context, Request, RequestId};
-use std::collections::BTreeMap;
+use sim_core::{Context, Request, RequestId, VecMap};
 
 /// A question to several services.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Question<S: Sagas> {
     op: S::Op,
     /// The answers so far, by service.
-    parts: BTreeMap<u32, Option<S::Reply>>,
+    parts: VecMap<u32, Option<S::Reply>>,
 }
 
 impl<S: Sagas> Saga<S> {

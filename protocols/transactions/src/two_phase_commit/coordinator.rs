@@ -9,8 +9,7 @@ use super::{Alarm, Ctx, Options, Timer};
 use checkers::model::bank::{Bank, BankReply, Found, Step};
 use common::session::{Known, Sessions};
 use serde::Serialize;
-use sim_core::{Fact, NodeId, Request, Time};
-use std::collections::BTreeMap;
+use sim_core::{Fact, NodeId, Request, Time, VecMap};
 
 /// The stage of a transaction at a participant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -60,7 +59,7 @@ pub(super) enum Phase {
 pub(super) struct Open {
     /// The client's request; `None` after a crash.
     pub request: Option<Request<Bank>>,
-    pub sites: BTreeMap<NodeId, Site>,
+    pub sites: VecMap<NodeId, Site>,
     pub phase: Phase,
     /// When unanswered messages are sent again.
     pub due: Time,
@@ -92,7 +91,7 @@ pub struct Coordinator {
     pub(super) life: u32,
     /// The number of the last transaction since the start.
     pub(super) last: u32,
-    pub(super) open: BTreeMap<Tx, Open>,
+    pub(super) open: VecMap<Tx, Open>,
     pub(super) sessions: Sessions<BankReply>,
     /// Number of answered requests. It shows which sessions were used last.
     pub(super) answered: u64,
@@ -107,7 +106,7 @@ impl Coordinator {
             options,
             life,
             last: 0,
-            open: BTreeMap::new(),
+            open: VecMap::new(),
             sessions: Sessions::default(),
             answered: 0,
             logged: 0,
@@ -259,9 +258,9 @@ impl Coordinator {
         open.give_up = ctx.now() + self.options.config.give_up;
         if self.options.on(Bug::ParticipantLeftOut)
             && open.sites.len() > 1
-            && let Some(mut last) = open.sites.last_entry()
+            && let Some(last) = open.sites.values_mut().next_back()
         {
-            last.get_mut().stage = Stage::Voted(Vote::ReadOnly);
+            last.stage = Stage::Voted(Vote::ReadOnly);
         }
         let sites = self.open.get(&tx).map(|open| self.voters(open)).unwrap_or_default();
         if self.initiates() && !sites.is_empty() {

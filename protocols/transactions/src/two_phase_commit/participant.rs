@@ -8,7 +8,7 @@ use super::show;
 use super::{Alarm, COORDINATOR, Ctx, Options, Timer};
 use checkers::model::bank::{Bank, Declined, Found, Item, Step};
 use serde::Serialize;
-use sim_core::{Fact, NodeId, Time};
+use sim_core::{Fact, NodeId, Time, VecMap};
 use std::collections::BTreeMap;
 
 /// The stage of a transaction at this participant.
@@ -61,11 +61,11 @@ pub struct Participant {
     pub(super) floor: Tx,
     /// The committed data.
     pub(super) bank: Bank,
-    pub(super) branches: BTreeMap<Tx, Branch>,
+    pub(super) branches: VecMap<Tx, Branch>,
     pub(super) locks: Locks,
     /// Transactions that have ended at this participant: all that have not ended at the coordinator, and the
     /// last ones that have.
-    pub(super) over: BTreeMap<Tx, Over>,
+    pub(super) over: VecMap<Tx, Over>,
     /// Number of records in the log.
     pub(super) logged: u32,
     alarms: [Alarm; 3],
@@ -84,9 +84,9 @@ impl Participant {
             life,
             floor: Tx::default(),
             bank: Bank::default(),
-            branches: BTreeMap::new(),
+            branches: VecMap::new(),
             locks: Locks::default(),
-            over: BTreeMap::new(),
+            over: VecMap::new(),
             logged: 0,
             alarms: [Alarm::default(); 3],
         }

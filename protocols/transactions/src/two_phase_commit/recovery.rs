@@ -6,8 +6,7 @@ use super::coordinator::{Coordinator, Open, Phase, Site};
 use super::message::{Answered, CoordinatorCheckpoint, ParticipantCheckpoint, Record, Tx, Write};
 use super::participant::{Branch, Over, Participant, Stage, apply, locked_by};
 use super::{Ctx, Options};
-use sim_core::{Fact, NodeId, Time};
-use std::collections::BTreeMap;
+use sim_core::{Fact, NodeId, Time, VecMap};
 
 /// The number of the current start, according to the log.
 fn next_life(disk: &[Record]) -> u32 {
@@ -30,7 +29,7 @@ impl Coordinator {
         };
         let mut node = Coordinator::new(options, life);
         node.logged = disk.len() as u32;
-        let mut open = BTreeMap::<Tx, (Option<bool>, Vec<NodeId>)>::new();
+        let mut open = VecMap::<Tx, (Option<bool>, Vec<NodeId>)>::new();
         let mut committed = Vec::new();
         for record in disk {
             match record {
@@ -129,7 +128,7 @@ impl Participant {
         let life = next_life(disk);
         let mut node = Participant::new(options, life);
         node.logged = disk.len() as u32;
-        let mut in_doubt = BTreeMap::<Tx, (Vec<NodeId>, Vec<Write>)>::new();
+        let mut in_doubt = VecMap::<Tx, (Vec<NodeId>, Vec<Write>)>::new();
         for record in disk {
             match record {
                 Record::Prepared { tx, peers, writes } => {

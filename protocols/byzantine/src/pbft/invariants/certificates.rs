@@ -12,9 +12,8 @@ use super::super::quorums::Quorums;
 use super::changes::Changes;
 use super::{Ghost, PerMachine};
 use sim_core::{
-    Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Span, Step, Violation,
+    Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Span, Step, VecSet, Violation,
 };
-use std::collections::BTreeSet;
 
 /// The required messages:
 ///
@@ -259,7 +258,7 @@ fn unfounded(new: &NewView, quorums: Quorums) -> Option<String> {
     let said: Vec<&ViewChange> = new.changes.iter().map(|change| &change.content).collect();
     let count = |says: &dyn Fn(&ViewChange) -> bool| {
         let authors = said.iter().filter(|change| change.view == new.view && says(change));
-        authors.map(|change| change.replica).collect::<BTreeSet<NodeId>>().len()
+        authors.map(|change| change.replica).collect::<VecSet<NodeId>>().len()
     };
     let left = count(&|_| true);
     if left < quorums.quorum {

@@ -4,8 +4,7 @@ use super::super::Pbft;
 use super::super::message::{Digest, Record, Seq, StateDigest, View, Vote};
 use super::{Ghost, PerMachine};
 use sim_core::context::Kinds;
-use sim_core::{Cause, Effect, Fact, Invariant, NodeId, Nodes, Service, Step, Violation};
-use std::collections::BTreeMap;
+use sim_core::{Cause, Effect, Fact, Invariant, NodeId, Nodes, Service, Step, VecMap, Violation};
 
 /// S4: a replica executes batches in order and without gaps, and honest replicas reach the same states.
 #[derive(Clone, Debug, Default)]
@@ -100,16 +99,16 @@ fn stable<S: Service>(records: &[Record<S>]) -> Seq {
 
 /// S8: a replica's log stays between its water marks, and prepared batches in it are never discarded.
 #[derive(Clone, Debug, Default)]
-pub struct WaterMarks(PerMachine<BTreeMap<Seq, (View, Digest)>>);
+pub struct WaterMarks(PerMachine<VecMap<Seq, (View, Digest)>>);
 
 impl WaterMarks {
     /// A sequence number above the stable checkpoint whose prepared batch is missing in the journal.
     fn lost<S: Service>(
-        prepared: &BTreeMap<Seq, (View, Digest)>,
+        prepared: &VecMap<Seq, (View, Digest)>,
         stable: Seq,
         records: &[Record<S>],
     ) -> Option<Seq> {
-        let kept: BTreeMap<Seq, View> = records
+        let kept: VecMap<Seq, View> = records
             .iter()
             .filter_map(|record| match record {
                 Record::Prepared(vote) => Some((vote.seq, vote.view)),

@@ -9,10 +9,10 @@ use common::quorum::majority;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{
     Cause, Effect, Fact, Invariant, Machine, NodeId, NodeSet, Nodes, RequestId, Service, Step,
-    Violation,
+    VecMap, Violation,
 };
 use smallvec::SmallVec;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 /// The rules for proposals and votes, and their purpose.
 ///
@@ -406,7 +406,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for Choices {
 
 /// A hash of each of the newest requests of every client.
 #[derive(Clone, Debug, Default)]
-struct Asked(BTreeMap<NodeId, Ring<u64, REQUESTS>>);
+struct Asked(VecMap<NodeId, Ring<u64, REQUESTS>>);
 
 /// Number of requests that are remembered for each client. Older ones are not checked.
 const REQUESTS: usize = 4_096;

@@ -6,8 +6,7 @@ use super::super::message::Message;
 use super::PerMachine;
 use checkers::safety::SingleLeader;
 use sim_core::context::{Kinds, Target};
-use sim_core::{Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, Violation};
-use std::collections::BTreeMap;
+use sim_core::{Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, VecMap, Violation};
 
 /// "At most one leader can be elected in a given term." A candidate wins if it "receives votes from a majority of the
 /// servers in the full cluster for the same term" (section 5.2), or from a majority of each group of voters during
@@ -16,7 +15,7 @@ use std::collections::BTreeMap;
 pub struct ElectionSafety {
     leaders: SingleLeader,
     /// The voters of each candidate, by term.
-    votes: BTreeMap<(Term, NodeId), NodeSet>,
+    votes: VecMap<(Term, NodeId), NodeSet>,
     /// The newest configuration of each server after its last step. It decides how many votes the server needs.
     newest: PerMachine<Index>,
 }

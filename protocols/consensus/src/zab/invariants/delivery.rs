@@ -5,8 +5,7 @@ use super::super::message::Record;
 use super::super::{Role, Zab};
 use checkers::safety::{Agreement, named};
 use sim_core::context::Kinds;
-use sim_core::{Effect, Fact, Invariant, Nodes, Service, Step, Violation};
-use std::collections::BTreeMap;
+use sim_core::{Effect, Fact, Invariant, Nodes, Service, Step, VecMap, Violation};
 
 /// Total order and agreement: "If some process delivers ⟨v, z⟩ before ⟨v′, z′⟩, then any process that delivers ⟨v′, z′⟩
 /// must also deliver ⟨v, z⟩ and deliver ⟨v, z⟩ before ⟨v′, z′⟩." All servers have the same transaction at the same
@@ -65,7 +64,7 @@ impl<S: Service> Invariant<Zab<S>> for ReplayDeterminism {
 #[derive(Clone, Debug, Default)]
 pub struct PrimaryIntegrity {
     /// For each epoch, the last position with one of its transactions that a server has executed.
-    executed: BTreeMap<Epoch, Index>,
+    executed: VecMap<Epoch, Index>,
 }
 
 /// Number of epochs that are remembered.

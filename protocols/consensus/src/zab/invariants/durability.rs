@@ -5,8 +5,9 @@ use super::super::message::{Message, Packet, Record};
 use super::super::{Role, Zab};
 use super::PerMachine;
 use sim_core::context::Kinds;
-use sim_core::{Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, Violation};
-use std::collections::BTreeMap;
+use sim_core::{
+    Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, VecMap, Violation,
+};
 
 /// A transaction that a quorum has acknowledged is in the history of every later leader, even if no server has noticed
 /// that it is committed. Servers acknowledge only transactions that are on their disk, and execute only those that a
@@ -15,7 +16,7 @@ use std::collections::BTreeMap;
 /// For each epoch, the check remembers only the newest committed transaction and a hash of the history up to it.
 #[derive(Clone, Debug, Default)]
 pub struct Durability {
-    committed: BTreeMap<Epoch, (Index, u64)>,
+    committed: VecMap<Epoch, (Index, u64)>,
     /// The last position that a leader has committed.
     last: Index,
     /// What each server has acknowledged in the newest epoch.

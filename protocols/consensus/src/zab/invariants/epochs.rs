@@ -4,8 +4,7 @@ use super::super::log::{Epoch, Index};
 use super::super::message::{Message, Packet};
 use super::super::{Role, Zab};
 use super::PerMachine;
-use sim_core::{Cause, Effect, Invariant, Nodes, Service, Step, Violation};
-use std::collections::BTreeMap;
+use sim_core::{Cause, Effect, Invariant, Nodes, Service, Step, VecMap, Violation};
 
 /// The accepted and the current epoch of a server never decrease, and the accepted one is never the lower one. This
 /// also holds across restarts, as far as others have received messages that depend on these epochs. A leader proposes
@@ -106,7 +105,7 @@ impl<S: Service> Invariant<Zab<S>> for EpochMonotonicity {
 pub struct Synchronisation {
     current: PerMachine<Epoch>,
     /// The last position and the hash of the history with which each epoch started.
-    initial: BTreeMap<Epoch, (Index, u64)>,
+    initial: VecMap<Epoch, (Index, u64)>,
 }
 
 /// Number of epochs that are remembered.

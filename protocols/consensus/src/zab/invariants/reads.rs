@@ -8,9 +8,8 @@ use super::PerMachine;
 use sim_core::context::Target;
 use sim_core::{
     Answer, Cause, Effect, Fact, Invariant, NodeId, Nodes, ReadPath, RequestId, Service, Step,
-    Violation,
+    VecMap, Violation,
 };
-use std::collections::BTreeMap;
 
 /// A leader answers a read only after it has committed a transaction that it proposed after the read had arrived. The
 /// rule is checked directly, because most reads that violate it still return the right value: most leaders were not
@@ -27,7 +26,7 @@ struct Leading {
     /// The waiting readers, each with the last position when the read arrived.
     waiting: Vec<(Reader, Index)>,
     /// For each learner, its last read that was answered. Connections repeat packets that seem lost.
-    answered: BTreeMap<NodeId, Ticket>,
+    answered: VecMap<NodeId, Ticket>,
 }
 
 /// A connection and the number of a read on it. Both only grow.

@@ -5,11 +5,10 @@ use crate::dynamo::Dynamo;
 use crate::dynamo::replica::Stored;
 use crate::dynamo::version::Version;
 use crate::store::{Key, VersionId};
-use sim_core::{Cause, Machine, Nodes, Step};
-use std::collections::BTreeMap;
+use sim_core::{Cause, Machine, Nodes, Step, VecMap};
 
 #[derive(Default)]
-pub struct AllCopies(BTreeMap<Key, BTreeMap<Machine, Stored>>);
+pub struct AllCopies(VecMap<Key, VecMap<Machine, Stored>>);
 
 pub struct Change {
     pub key: Key,
@@ -34,7 +33,7 @@ impl AllCopies {
     }
 
     pub fn of(&self, key: Key) -> impl Iterator<Item = &Stored> {
-        self.0.get(&key).into_iter().flat_map(BTreeMap::values)
+        self.0.get(&key).into_iter().flat_map(VecMap::values)
     }
 
     /// The versions of a key on all machines.

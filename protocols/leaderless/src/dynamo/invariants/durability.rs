@@ -8,18 +8,18 @@ use crate::dynamo::version::Siblings;
 use crate::store::{Key, Reply, VersionId};
 use sim_core::outcome::Outcome;
 use sim_core::{
-    ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Step, Time, Violation,
+    ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Step, Time, VecMap,
+    VecSet, Violation,
 };
-use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
 pub struct Durability {
     lineage: Lineage,
     copies: AllCopies,
-    open: BTreeMap<RequestId, Key>,
-    acknowledged: BTreeMap<Key, Vec<RequestId>>,
+    open: VecMap<RequestId, Key>,
+    acknowledged: VecMap<Key, Vec<RequestId>>,
     /// The acknowledged versions that no later acknowledged write has seen.
-    required: BTreeMap<Key, Vec<VersionId>>,
+    required: VecMap<Key, Vec<VersionId>>,
 }
 
 impl Durability {
@@ -59,7 +59,7 @@ impl Durability {
         let mut merged = Siblings::default();
         self.copies.of(key).for_each(|stored| merged.merge(&stored.siblings));
         let kept = self.lineage.ancestry(&merged.ids(), 0).into_iter();
-        let kept: BTreeSet<_> =
+        let kept: VecSet<_> =
             kept.filter_map(|id| Some(self.lineage.version(id)?.request)).collect();
         acknowledged.iter().filter(|request| !kept.contains(request)).count() as u64
     }

@@ -8,9 +8,8 @@ use crate::store::{Key, Reply, VersionId};
 use sim_core::outcome::Outcome;
 use sim_core::{
     ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Span, Step, Time,
-    Violation,
+    VecMap, Violation,
 };
-use std::collections::BTreeMap;
 
 /// Measures of reads by the time since the last write of their key, each with its lower bound.
 const AGES: [(&str, Span); 3] = [
@@ -50,8 +49,8 @@ pub struct Reads<const GUARANTEE: usize> {
     lineage: Lineage,
     last_write_wins: bool,
     /// By key, and for a session guarantee by client.
-    due: BTreeMap<(Key, Option<NodeId>), Vec<Due>>,
-    open: BTreeMap<RequestId, Call>,
+    due: VecMap<(Key, Option<NodeId>), Vec<Due>>,
+    open: VecMap<RequestId, Call>,
     /// The stale reads and all reads, for each of [`AGES`].
     by_age: [(u64, u64); AGES.len()],
     missed_ages: Vec<u64>,

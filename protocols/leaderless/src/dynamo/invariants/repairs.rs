@@ -7,8 +7,9 @@ use crate::dynamo::version::Version;
 use crate::store::{Key, VersionId};
 use sim_core::observe::FaultPhase;
 use sim_core::outcome::Outcome;
-use sim_core::{Cause, FaultStep, Invariant, NodeId, NodeSet, Nodes, Step, Time, Violation};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{
+    Cause, FaultStep, Invariant, NodeId, NodeSet, Nodes, Step, Time, VecMap, VecSet, Violation,
+};
 use std::rc::Rc;
 
 /// A version that a replica lacks.
@@ -22,7 +23,7 @@ struct Gap {
 #[derive(Default)]
 pub struct Repairs {
     copies: AllCopies,
-    gaps: BTreeMap<(Key, NodeId), BTreeMap<VersionId, Gap>>,
+    gaps: VecMap<(Key, NodeId), VecMap<VersionId, Gap>>,
     /// When a fault healed last, and when a gap from before this time was closed last.
     healing: Option<(Time, Time)>,
     divergent_keys: u64,
@@ -77,7 +78,7 @@ impl Repairs {
     /// The first gap of each kind that running nodes could have closed.
     pub fn unfinished(&self, nodes: &Nodes<Dynamo>, before: Time) -> Vec<(&'static str, String)> {
         let is_up = |node: &NodeId| nodes.process(node.0).is_some();
-        let mut found = BTreeMap::new();
+        let mut found = VecMap::new();
         for (key, replica, Gap { version, substitutes, .. }) in self.gaps_until(before) {
             let Some(node) = nodes.process(replica.0) else { continue };
             let mut peers = node.replicas(key).into_iter().filter(is_up);
@@ -113,7 +114,7 @@ impl Invariant<Dynamo> for Repairs {
 
     fn fault(&mut self, _: &Nodes<Dynamo>, step: &FaultStep<'_>) {
         if step.phase == FaultPhase::Heals {
-            let keys: BTreeSet<Key> = self.gaps_until(step.at).map(|(key, ..)| key).collect();
+            let keys: VecSet<Key> = self.gaps_until(step.at).map(|(key, ..)| key).collect();
             self.divergent_keys = keys.len() as u64;
             self.healing = Some((step.at, step.at));
         }

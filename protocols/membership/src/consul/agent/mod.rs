@@ -23,8 +23,7 @@ use consensus::raft::message::Record;
 use message::{Message, Pool, Rpc, Timer};
 use serde::Serialize;
 use server::Server;
-use sim_core::{Context, NodeId, Process, Request, Span, Time};
-use std::collections::BTreeSet;
+use sim_core::{Context, NodeId, Process, Request, Span, Time, VecSet};
 
 /// The time between two attempts to bring the catalog up to date.
 const RETRY: Span = Span::millis(200);
@@ -46,7 +45,7 @@ pub struct Agent {
     /// When the current interval of the checks started.
     checked: Time,
     /// The instances whose check has succeeded in this interval.
-    passed: BTreeSet<NodeId>,
+    passed: VecSet<NodeId>,
 }
 
 impl Agent {

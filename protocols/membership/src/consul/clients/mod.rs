@@ -19,9 +19,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{
     Answer, Chance, Client, ClientContext, ClientSettings, Fact, NodeId, Request, RequestId,
-    SpanRange,
+    SpanRange, VecMap,
 };
-use std::collections::BTreeMap;
 
 type Ctx = ClientContext<Catalog>;
 
@@ -85,7 +84,7 @@ enum Role {
 struct Database {
     fences: bool,
     /// For the lock of each data center: the highest lock index of a write.
-    newest: BTreeMap<Dc, u64>,
+    newest: VecMap<Dc, u64>,
 }
 
 /// The number of a data center's lock in facts.
@@ -131,7 +130,7 @@ impl Client for Participant {
                 ctx.cancel_timer(timer::HELLO);
                 self.role = if self.database == Some(ctx.id()) {
                     let fences = !config.has(Bug::SequencerNotChecked);
-                    Role::Database(Database { fences, newest: BTreeMap::new() })
+                    Role::Database(Database { fences, newest: VecMap::new() })
                 } else {
                     let consul = Connection::new(&self.settings, config, self.database, ctx);
                     Role::Application(Box::new(Application::start(consul, ctx)))

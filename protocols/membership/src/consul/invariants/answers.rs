@@ -7,9 +7,9 @@ use crate::consul::api::{Call, Op, Reply};
 use crate::consul::layout::{Dc, Layout, host};
 use sim_core::outcome::Outcome;
 use sim_core::{
-    ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Step, Time, Violation,
+    ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Step, Time, VecMap,
+    Violation,
 };
-use std::collections::BTreeMap;
 
 /// Checks `access-rules`, `healthy-lookups` and `separate-catalogs`.
 #[derive(Default)]
@@ -18,7 +18,7 @@ pub struct Answers {
     /// The layout, with the number of nodes.
     layout: Option<(Layout, u32)>,
     /// The open calls, each with the log index and the version of the rules at its start.
-    open: BTreeMap<RequestId, (Dc, Call, u64, u64)>,
+    open: VecMap<RequestId, (Dc, Call, u64, u64)>,
     denied: u64,
     remote: u64,
 }

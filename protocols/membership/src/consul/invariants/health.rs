@@ -12,9 +12,8 @@ use sim_core::observe::FaultPhase;
 use sim_core::outcome::Outcome;
 use sim_core::{
     Answer, Cause, ClientCause, ClientEffect, ClientStep, FaultStep, Invariant, NodeId, Nodes,
-    Request, RequestId, Span, Step, Time, Violation,
+    Request, RequestId, Span, Step, Time, VecMap, Violation,
 };
-use std::collections::BTreeMap;
 
 /// A call to an instance has failed if it takes longer than this.
 const CALL_TIMEOUT: Span = Span::secs(1);
@@ -31,13 +30,13 @@ struct Evidence {
 #[derive(Default)]
 pub struct Health {
     newest: Newest,
-    evidence: BTreeMap<NodeId, Evidence>,
+    evidence: VecMap<NodeId, Evidence>,
     has_database: bool,
     /// The faults that have not healed, with their starts and targets.
     faults: Vec<(FaultId, Time, Vec<NodeId>)>,
     deregistrations: Vec<u64>,
     /// The calls to instances: when each was sent, and whether it was served in time.
-    calls: BTreeMap<RequestId, (Time, bool)>,
+    calls: VecMap<RequestId, (Time, bool)>,
 }
 
 impl Health {

@@ -13,12 +13,11 @@ pub use sessions::{Holders, Sessions};
 use super::Agent;
 use super::catalog::Catalog;
 use super::layout::Dc;
-use sim_core::{Nodes, Step};
-use std::collections::BTreeMap;
+use sim_core::{Nodes, Step, VecMap};
 
 /// For each data center: the newest state that any of its servers has reached, with its log index.
 #[derive(Default)]
-struct Newest(BTreeMap<Dc, (u64, Catalog)>);
+struct Newest(VecMap<Dc, (u64, Catalog)>);
 
 impl Newest {
     /// The states before and after a step, if its server was the first to apply some entries.

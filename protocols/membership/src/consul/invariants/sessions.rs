@@ -11,23 +11,23 @@ use checkers::model::ClientCheck;
 use checkers::safety::Locks;
 use sim_core::outcome::Outcome;
 use sim_core::{
-    ClientEffect, ClientStep, Ending, Invariant, Nodes, RequestId, Span, Step, Time, Violation,
+    ClientEffect, ClientStep, Ending, Invariant, Nodes, RequestId, Span, Step, Time, VecMap,
+    VecSet, Violation,
 };
-use std::collections::{BTreeMap, BTreeSet};
 
 /// Checks `session-health`, `session-ttl`, `lock-delay` and `growing-sequencer`.
 #[derive(Default)]
 pub struct Sessions {
     newest: Newest,
     /// The open renewals, with the times of their calls.
-    renewing: BTreeMap<RequestId, ((Dc, SessionId), Time)>,
+    renewing: VecMap<RequestId, ((Dc, SessionId), Time)>,
     /// For each session: the call of its last successful renewal.
-    renewed: BTreeMap<(Dc, SessionId), Time>,
+    renewed: VecMap<(Dc, SessionId), Time>,
     /// The sessions whose owners have asked to release the lock, and to destroy them.
-    released: BTreeSet<(Dc, SessionId)>,
-    destroyed: BTreeSet<(Dc, SessionId)>,
+    released: VecSet<(Dc, SessionId)>,
+    destroyed: VecSet<(Dc, SessionId)>,
     /// The locks that were taken from their holder: when, and with which lock-delay.
-    taken: BTreeMap<Dc, (Time, Span)>,
+    taken: VecMap<Dc, (Time, Span)>,
     invalidated: u64,
     waits: Vec<u64>,
 }

@@ -10,8 +10,7 @@ pub use updates::Updates;
 
 use super::Swim;
 use super::message::{Belief, Message};
-use sim_core::{Cause, NodeId, Process, Step};
-use std::collections::BTreeMap;
+use sim_core::{Cause, NodeId, Process, Step, VecMap};
 
 /// A process that is or contains a member of SWIM.
 pub trait Member: Process {
@@ -39,7 +38,7 @@ struct Change {
 
 /// A copy of each node's list, with the number of its changes.
 #[derive(Default)]
-struct Lists(BTreeMap<NodeId, (u64, Vec<Belief>)>);
+struct Lists(VecMap<NodeId, (u64, Vec<Belief>)>);
 
 impl Lists {
     /// The entries that this step has changed.

@@ -5,17 +5,16 @@ use crate::checking::{add_ratio, add_samples, require};
 use crate::swim::Swim;
 use crate::swim::message::{Body, Probe, Status, Timer};
 use sim_core::outcome::Outcome;
-use sim_core::{Cause, Effect, Invariant, NodeId, Nodes, Step, Time, Violation};
-use std::collections::BTreeMap;
+use sim_core::{Cause, Effect, Invariant, NodeId, Nodes, Step, Time, VecMap, Violation};
 
 /// Checks `indirect-probes`, `justified-suspicion` and `bounded-probe-gap`, and measures the probes.
 #[derive(Default)]
 pub struct Probes {
     lists: Lists,
     /// By origin: the probe of its current period.
-    open: BTreeMap<NodeId, Open>,
+    open: VecMap<NodeId, Open>,
     /// By origin and target: the period of the last probe, unless the target was dead since then.
-    last: BTreeMap<NodeId, BTreeMap<NodeId, u64>>,
+    last: VecMap<NodeId, VecMap<NodeId, u64>>,
     gaps: Vec<u64>,
     ended: u64,
     messages: u64,

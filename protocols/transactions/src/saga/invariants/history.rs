@@ -3,8 +3,7 @@
 
 use crate::saga::{Saga, Sagas, Steps, number, steps};
 use sim_core::fact::Number;
-use sim_core::{Cause, Fact, NodeId, Nodes, Step, Time};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{Cause, Fact, NodeId, Nodes, Step, Time, VecMap, VecSet};
 
 /// A local transaction: its node, and its number there.
 pub type Transaction = (NodeId, u64);
@@ -25,7 +24,7 @@ pub struct SagaHistory {
     undone: Vec<Option<Transaction>>,
     declined: Vec<Option<Transaction>>,
     /// The nodes that have coordinated it.
-    charge: BTreeSet<NodeId>,
+    charge: VecSet<NodeId>,
     /// Whether it completed, and when it ended, as reported by a node that coordinated it.
     pub ended: Option<(bool, Time)>,
 }
@@ -41,7 +40,7 @@ impl SagaHistory {
             done: none.clone(),
             undone: none.clone(),
             declined: none,
-            charge: BTreeSet::new(),
+            charge: VecSet::new(),
             ended: None,
         }
     }
@@ -109,14 +108,14 @@ impl SagaHistory {
 /// The histories of all sagas of a run.
 #[derive(Clone, Debug)]
 pub struct SagaHistories<S: Sagas> {
-    asked: BTreeMap<u64, S::Op>,
-    by: BTreeMap<u64, SagaHistory>,
+    asked: VecMap<u64, S::Op>,
+    by: VecMap<u64, SagaHistory>,
     open: u64,
 }
 
 impl<S: Sagas> Default for SagaHistories<S> {
     fn default() -> Self {
-        SagaHistories { asked: BTreeMap::new(), by: BTreeMap::new(), open: 0 }
+        SagaHistories { asked: VecMap::new(), by: VecMap::new(), open: 0 }
     }
 }
 

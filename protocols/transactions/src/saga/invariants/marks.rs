@@ -3,8 +3,7 @@
 use super::history::SagaHistories;
 use crate::saga::{Locks, Saga, Sagas};
 use sim_core::fact::Number;
-use sim_core::{Fact, Invariant, Nodes, Step, Violation};
-use std::collections::BTreeMap;
+use sim_core::{Fact, Invariant, Nodes, Step, VecMap, Violation};
 
 /// A row: its service, and its key there.
 type Place = (u32, u64);
@@ -14,12 +13,12 @@ type Place = (u32, u64);
 pub struct MarksExclude<S: Sagas> {
     histories: SagaHistories<S>,
     /// By row: the sagas that changed it and may still be open, each with the step that did so.
-    changed: BTreeMap<Place, Vec<(u64, u32)>>,
+    changed: VecMap<Place, Vec<(u64, u32)>>,
 }
 
 impl<S: Sagas> Default for MarksExclude<S> {
     fn default() -> Self {
-        MarksExclude { histories: SagaHistories::default(), changed: BTreeMap::new() }
+        MarksExclude { histories: SagaHistories::default(), changed: VecMap::new() }
     }
 }
 

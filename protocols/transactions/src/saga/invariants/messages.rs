@@ -4,8 +4,9 @@
 use super::history::{SagaHistories, SagaHistory};
 use crate::saga::{Event, Message, Saga, Sagas, Style, Verdict, What, number};
 use sim_core::context::Target;
-use sim_core::{Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, Time, Violation};
-use std::collections::BTreeMap;
+use sim_core::{
+    Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, Time, VecMap, Violation,
+};
 
 /// An event, identified by its sender and its number there.
 type Place = (NodeId, u64);
@@ -15,18 +16,18 @@ type Place = (NodeId, u64);
 pub struct MessageIffState<S: Sagas> {
     histories: SagaHistories<S>,
     /// Received events.
-    events: BTreeMap<Place, Event<S>>,
+    events: VecMap<Place, Event<S>>,
     /// Events of committed transactions that are not acknowledged yet, each with the true time of its
     /// transaction.
-    open: BTreeMap<Place, Time>,
+    open: VecMap<Place, Time>,
 }
 
 impl<S: Sagas> Default for MessageIffState<S> {
     fn default() -> Self {
         MessageIffState {
             histories: SagaHistories::default(),
-            events: BTreeMap::new(),
-            open: BTreeMap::new(),
+            events: VecMap::new(),
+            open: VecMap::new(),
         }
     }
 }

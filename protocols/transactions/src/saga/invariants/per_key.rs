@@ -3,8 +3,9 @@
 
 use crate::saga::{Event, Message, Saga, Sagas};
 use sim_core::context::Target;
-use sim_core::{Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, Violation};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{
+    Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, VecMap, VecSet, Violation,
+};
 
 /// An event, identified by its sender and its number there.
 type Place = (NodeId, u64);
@@ -12,20 +13,20 @@ type Place = (NodeId, u64);
 /// Checks the order of acknowledgements.
 #[derive(Clone, Debug)]
 pub struct OrderPerKey<S: Sagas> {
-    events: BTreeMap<Place, Event<S>>,
-    acknowledged: BTreeSet<Place>,
-    dead: BTreeSet<Place>,
+    events: VecMap<Place, Event<S>>,
+    acknowledged: VecSet<Place>,
+    dead: VecSet<Place>,
     /// By sender, receiver and item: the newest acknowledged event.
-    newest: BTreeMap<(NodeId, NodeId, u64), u64>,
+    newest: VecMap<(NodeId, NodeId, u64), u64>,
 }
 
 impl<S: Sagas> Default for OrderPerKey<S> {
     fn default() -> Self {
         OrderPerKey {
-            events: BTreeMap::new(),
-            acknowledged: BTreeSet::new(),
-            dead: BTreeSet::new(),
-            newest: BTreeMap::new(),
+            events: VecMap::new(),
+            acknowledged: VecSet::new(),
+            dead: VecSet::new(),
+            newest: VecMap::new(),
         }
     }
 }

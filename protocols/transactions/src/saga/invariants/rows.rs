@@ -4,20 +4,19 @@
 use super::history::SagaHistories;
 use crate::saga::{Saga, Sagas};
 use sim_core::context::Kinds;
-use sim_core::{Fact, Invariant, NodeId, Nodes, Step, Violation};
-use std::collections::BTreeMap;
+use sim_core::{Fact, Invariant, NodeId, Nodes, Step, VecMap, Violation};
 
 /// S9: when no saga is open, all amounts add up.
 #[derive(Clone, Debug)]
 pub struct Conservation<S: Sagas> {
     histories: SagaHistories<S>,
     /// The last transaction on the disk of each node. The state in memory may be newer.
-    claimed: BTreeMap<NodeId, u64>,
+    claimed: VecMap<NodeId, u64>,
 }
 
 impl<S: Sagas> Default for Conservation<S> {
     fn default() -> Self {
-        Conservation { histories: SagaHistories::default(), claimed: BTreeMap::new() }
+        Conservation { histories: SagaHistories::default(), claimed: VecMap::new() }
     }
 }
 

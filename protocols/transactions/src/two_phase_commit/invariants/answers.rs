@@ -7,8 +7,10 @@ use super::super::{COORDINATOR, TwoPhaseCommit};
 use super::Past;
 use checkers::model::bank::{BankReply, Step as Work};
 use sim_core::context::{Kinds, Target};
-use sim_core::{Answer, Cause, Effect, Fact, Invariant, NodeId, Nodes, RequestId, Step, Violation};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{
+    Answer, Cause, Effect, Fact, Invariant, NodeId, Nodes, RequestId, Step, VecMap, VecSet,
+    Violation,
+};
 
 /// All participants that are in doubt about a transaction get the same answer, from the coordinator or from
 /// another participant. A presumed outcome counts like a decision. Answers to participants that already know
@@ -16,7 +18,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, Default)]
 pub struct Presumption {
     answered: Past<Option<(bool, NodeId)>>,
-    doubts: BTreeSet<(NodeId, Tx)>,
+    doubts: VecSet<(NodeId, Tx)>,
 }
 
 impl Presumption {
@@ -75,7 +77,7 @@ impl Invariant<TwoPhaseCommit> for Presumption {
 pub struct ToldTheTruth {
     /// The request of each transaction, and whether the transaction changes anything.
     works: Past<Option<(RequestId, bool)>>,
-    requests: BTreeMap<RequestId, Fate>,
+    requests: VecMap<RequestId, Fate>,
     /// Number of times that the coordinator has started.
     life: u32,
 }
@@ -249,7 +251,7 @@ impl Invariant<TwoPhaseCommit> for ToldTheTruth {
 /// another participant.
 #[derive(Clone, Debug, Default)]
 pub struct NeverAlone {
-    received: Past<BTreeSet<(NodeId, bool)>>,
+    received: Past<VecSet<(NodeId, bool)>>,
 }
 
 impl NeverAlone {
@@ -258,8 +260,7 @@ impl NeverAlone {
     }
 
     fn conclude(&mut self, node: NodeId, tx: Tx, commits: bool) -> Result<(), Violation> {
-        let has_received =
-            |received: &BTreeSet<(NodeId, bool)>| received.contains(&(node, commits));
+        let has_received = |received: &VecSet<(NodeId, bool)>| received.contains(&(node, commits));
         if self.received.has_forgotten(tx) || self.received.0.get(&tx).is_some_and(has_received) {
             return Ok(());
         }

@@ -6,13 +6,12 @@ use super::super::message::{Record, Tx, Write};
 use super::super::participant::locked_by;
 use checkers::model::bank::Item;
 use sim_core::context::Kinds;
-use sim_core::{Fact, Invariant, Machine, Nodes, Step, Violation};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{Fact, Invariant, Machine, Nodes, Step, VecMap, VecSet, Violation};
 
 /// The items of each transaction in doubt, by machine, as its log has them. Crashes do not change them.
 #[derive(Clone, Debug, Default)]
 pub struct InDoubtLocks {
-    doubts: BTreeMap<(Machine, Tx), BTreeSet<Item>>,
+    doubts: VecMap<(Machine, Tx), VecSet<Item>>,
 }
 
 impl InDoubtLocks {
@@ -97,7 +96,7 @@ mod tests {
     fn data_of_a_transaction_in_doubt_stays_locked() {
         let mut checker = InDoubtLocks::default();
         let (one, two) = (Item::Account(1), Item::List(1));
-        checker.doubts.insert((1, Tx(7)), BTreeSet::from([one]));
+        checker.doubts.insert((1, Tx(7)), VecSet::from_iter([one]));
         assert_eq!(checker.acquire(1, Tx(7), [one].iter()), Ok(()), "the same transaction");
         assert_eq!(checker.acquire(2, Tx(8), [one].iter()), Ok(()), "another machine");
         assert_eq!(checker.acquire(1, Tx(8), [two].iter()), Ok(()), "another item");

@@ -5,8 +5,7 @@ use super::super::message::{Message, Tx, Vote};
 use super::super::{COORDINATOR, TwoPhaseCommit};
 use super::Past;
 use sim_core::context::Target;
-use sim_core::{Cause, Effect, Fact, Invariant, NodeSet, Nodes, Step, Violation};
-use std::collections::BTreeSet;
+use sim_core::{Cause, Effect, Fact, Invariant, NodeSet, Nodes, Step, VecSet, Violation};
 
 /// The participants of a transaction and their votes.
 #[derive(Clone, Debug, Default)]
@@ -24,7 +23,7 @@ struct Voting {
 pub struct Votes {
     past: Past<Voting>,
     /// Transactions that were undecided after the last step.
-    undecided: BTreeSet<Tx>,
+    undecided: VecSet<Tx>,
 }
 
 impl Votes {

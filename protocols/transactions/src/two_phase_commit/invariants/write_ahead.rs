@@ -6,8 +6,7 @@ use super::super::message::{Message, Record, Tx, Vote};
 use super::super::{COORDINATOR, Coordinator, TwoPhaseCommit};
 use super::{Past, TRANSACTIONS};
 use sim_core::context::Kinds;
-use sim_core::{Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, Violation};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, VecMap, VecSet, Violation};
 
 /// PREPARED is on disk before a yes vote, COMMIT before the decision is sent, the outcome before ACK, and
 /// INITIATION before PREPARE.
@@ -15,10 +14,10 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct WriteAhead {
     /// Commits (`true`) and initiations (`false`) that are or were on the coordinator's disk. A checkpoint
     /// may have removed them.
-    logged: BTreeSet<(Tx, bool)>,
+    logged: VecSet<(Tx, bool)>,
     /// Transactions that the coordinator has ended. All participants that it still sends anything about them
     /// know the outcome.
-    ended: BTreeSet<Tx>,
+    ended: VecSet<Tx>,
 }
 
 /// Whether a participant is in doubt about a transaction, according to the last record about it.
@@ -201,7 +200,7 @@ pub struct ForgottenWhenAllKnow {
 struct Ends {
     outcome: Option<bool>,
     /// Participants that were in doubt, and whether each of them knows the outcome.
-    doubts: BTreeMap<NodeId, bool>,
+    doubts: VecMap<NodeId, bool>,
 }
 
 impl Invariant<TwoPhaseCommit> for ForgottenWhenAllKnow {
