@@ -61,8 +61,6 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     assert.deepEqual(page.asked.filter((url) => url !== address && url !== `${address}run`), []);
   };
 
-  /** Skips a test if the command was built without the feature of a scenario. */
-  const needs = (scenario) => ({ skip: spawnSync(resolve(command), ["run", scenario, "--dry-run"]).status !== 0 && `${scenario} is not built in` });
   const texts = (page, selector) => page.locator(selector).allTextContents();
   /** Goes through the run in steps until an element appears. */
   const seek = async (page, selector, from, step) => {
@@ -80,7 +78,7 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     await frames(page);
   };
 
-  test("a lock has two holders while the first one is paused", needs("locks/expiry-pause"), async () => {
+  test("a lock has two holders while the first one is paused", async () => {
     const page = await browser.visit(await play("locks/expiry-pause"));
     assert.match(await page.textContent(".locks"), /no holder/);
     await seek(page, ".locks .several", 35e9, 11e6);
@@ -91,7 +89,7 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     await isClean(page);
   });
 
-  test("messages carry their clocks, and concurrent writes become siblings", needs("crdt/siblings"), async () => {
+  test("messages carry their clocks, and concurrent writes become siblings", async () => {
     const page = await browser.visit(await play("crdt/siblings"));
     await goTo(page, 1.9e9);
     assert.deepEqual(await texts(page, ".values strong"), ["n2 n3", "n1"]);
@@ -103,7 +101,7 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     await isClean(page);
   });
 
-  test("the report of a run shows clocks and siblings, too", needs("crdt/siblings"), async () => {
+  test("the report of a run shows clocks and siblings, too", async () => {
     const page = await report("crdt/siblings");
     await clickHeat(page, 0.8);
     assert.deepEqual(await texts(page, ".sibling"), ["2", "3"]);
@@ -116,7 +114,7 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     await isClean(page);
   });
 
-  test("thousands of nodes are a map, on which a click crashes one", needs("gossip/partition"), async () => {
+  test("thousands of nodes are a map, on which a click crashes one", async () => {
     const page = await browser.visit(await play("gossip/partition"));
     await goTo(page, 0.7e9);
     assert.deepEqual(await texts(page, ".values bdi"), ["heard", "no value"]);
@@ -129,7 +127,7 @@ describe("the live page", { skip: command === undefined && "SPLITBRAIN_COMMAND i
     await isClean(page);
   });
 
-  test("the heat map of thousands of nodes fills up", needs("gossip/partition"), async () => {
+  test("the heat map of thousands of nodes fills up", async () => {
     const page = await report("gossip/partition");
     assert.equal((await texts(page, ".values strong"))[0], "n1");
     const [early, cut, healed] = await page.$eval("#spread canvas", (canvas) =>
