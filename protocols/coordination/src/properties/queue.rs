@@ -2,7 +2,7 @@
 
 use super::report::Report;
 use sim_core::NodeId;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// What clients have shown of the queue.
 #[derive(Clone, Debug, Default)]
@@ -10,19 +10,26 @@ pub struct QueueCheck {
     /// The highest place that has had the lock, and its client.
     newest: Option<(u64, NodeId)>,
     /// By key that was deleted: the index of its sample, and the clients that this woke.
-    woken: BTreeMap<String, (usize, BTreeSet<NodeId>)>,
+    woken: BTreeMap<String, (usize, Vec<NodeId>)>,
+    /// Uses the wording of the recipes. The fingerprint of a stored failure depends on its text.
+    for_recipes: bool,
 }
 
 impl QueueCheck {
+    pub fn for_recipes() -> Self {
+        QueueCheck { for_recipes: true, ..Self::default() }
+    }
+
     /// A client has the lock, at this place of the queue.
     pub fn enter(&mut self, client: NodeId, token: u64, report: &mut Report) {
-        let why = self.newest.filter(|(newest, _)| token < *newest).map(|(newest, other)| {
-            format!(
+        let why = |(newest, other)| match self.for_recipes {
+            true => format!("{client} got the lock after {other}, but had asked first"),
+            false => format!(
                 "{client} got the lock after {other}, although {client} was before it in the queue: at place {token}, \
                  and {other} at place {newest}"
-            )
-        });
-        report.judge("first-come", why);
+            ),
+        };
+        report.judge("first-come", self.newest.filter(|(newest, _)| token < *newest).map(why));
         self.newest = self.newest.max(Some((token, client)));
     }
 
@@ -31,26 +38,35 @@ impl QueueCheck {
         let samples = report.samples("wake-ups");
         let (sample, woken) = self.woken.entry(key.to_owned()).or_insert_with(|| {
             samples.push(0);
-            (samples.len() - 1, BTreeSet::new())
+            (samples.len() - 1, Vec::new())
         });
-        samples[*sample] += u64::from(woken.insert(client));
-        let why = (woken.len() > 1).then(|| {
-            let names: Vec<String> = woken.iter().map(NodeId::to_string).collect();
-            format!("the end of {key} woke {}: all of them watched it", names.join(", "))
-        });
-        report.judge("no-herd", why);
+        // A semaphore can wake a client twice for the same key. A sequential node ends only once.
+        samples[*sample] += u64::from(self.for_recipes || !woken.contains(&client));
+        woken.push(client);
+        let (first, low, high) = (woken[0], woken[0].min(client), woken[0].max(client));
+        let why = || match self.for_recipes {
+            true => {
+                format!("the end of {key} woke {first} and {client}, but only one can continue")
+            }
+            false => format!("the end of {key} woke {low}, {high}: all of them watched it"),
+        };
+        report.judge("no-herd", (first != client).then(why));
     }
 
     /// A client has listed the queue: the session and the name of each place.
-    pub fn list<'a>(mut places: impl Iterator<Item = (u64, &'a String)>, report: &mut Report) {
+    pub fn list<'a>(&self, mut all: impl Iterator<Item = (u64, &'a String)>, report: &mut Report) {
         let mut sessions = BTreeMap::new();
-        let why = places.find_map(|(session, name)| {
-            let first = sessions.insert(session, name)?;
-            Some(format!(
+        let twice = all.find_map(|(id, name)| Some((id, sessions.insert(id, name)?, name)));
+        let why = |(session, first, name)| match self.for_recipes {
+            true => format!(
+                "one session has the places {first} and {name} in the queue: it waits for itself, and all later \
+                 clients wait with it"
+            ),
+            false => format!(
                 "session {session} has two places in the queue, {first} and {name}: no client after {first} \
                  gets the lock until the session ends"
-            ))
-        });
-        report.judge("no-orphans", why);
+            ),
+        };
+        report.judge("no-orphans", twice.map(why));
     }
 }

@@ -84,7 +84,7 @@ pub(super) struct Checks {
 impl Default for Checks {
     fn default() -> Self {
         let others: [Box<dyn Check>; 7] = [
-            Box::<QueueCheck>::default(),
+            Box::new(QueueCheck::for_recipes()),
             Box::<limits::Limits>::default(),
             Box::<once::Once>::default(),
             Box::<barrier::Barrier>::default(),

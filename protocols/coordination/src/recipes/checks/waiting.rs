@@ -13,7 +13,7 @@ impl Check for QueueCheck {
                 if folder == FOLDER =>
             {
                 let places = queue.iter().filter_map(|one| Some((session(&one.key)?, &one.key)));
-                QueueCheck::list(places, report);
+                self.list(places, report);
             }
             _ => {}
         }

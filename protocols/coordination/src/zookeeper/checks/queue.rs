@@ -23,7 +23,7 @@ impl ClientCheck<ZooKeeperService> for Queue {
             match &reply.result {
                 TreeResult::Children(names) => {
                     let places = names.iter().filter_map(|name| Some((place(name)?.0, name)));
-                    QueueCheck::list(places, report);
+                    check.list(places, report);
                 }
                 // A client ignores what it no longer waits for.
                 TreeResult::Event { path, .. } if !act.effects.is_empty() => {
