@@ -7,6 +7,7 @@
 #![allow(missing_docs, reason = "the methods are those of the standard collections")]
 
 use serde::{Serialize, Serializer};
+use std::borrow::Borrow;
 use std::cmp::Ordering;
 use std::fmt::{self, Debug, Formatter};
 use std::ops::{Bound, Index, RangeBounds};
@@ -75,14 +76,20 @@ impl<K, V> VecMap<K, V> {
 }
 
 impl<K: Ord, V> VecMap<K, V> {
-    pub fn get(&self, key: &K) -> Option<&V> {
+    pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
+    where
+        K: Borrow<Q>,
+    {
         Some(&self.0[self.find(key).ok()?].1)
     }
     pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
         let place = self.find(key).ok()?;
         Some(&mut self.0[place].1)
     }
-    pub fn contains_key(&self, key: &K) -> bool {
+    pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
+    where
+        K: Borrow<Q>,
+    {
         self.find(key).is_ok()
     }
     pub fn first_key_value(&self) -> Option<(&K, &V)> {
@@ -137,10 +144,13 @@ impl<K: Ord, V> VecMap<K, V> {
 
     /// A binary search that tries the last entry first, because most keys are recent slots or requests.
     #[inline(never)]
-    fn find(&self, key: &K) -> Result<usize, usize> {
+    fn find<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
+    where
+        K: Borrow<Q>,
+    {
         let (mut low, mut high, mut probe) = (0, self.len(), self.len().wrapping_sub(1));
         while low < high {
-            match self.0[probe].0.cmp(key) {
+            match self.0[probe].0.borrow().cmp(key) {
                 Ordering::Less => low = probe + 1,
                 Ordering::Greater => high = probe,
                 Ordering::Equal => return Ok(probe),
@@ -161,6 +171,10 @@ impl<'a, K: Ord, V> Entry<'a, K, V> {
             map.0.insert(place, (key, new()));
         }
         &mut map.0[place].1
+    }
+    pub fn and_modify(self, change: impl FnOnce(&mut V)) -> Self {
+        self.0.get_mut(&self.1).map(change);
+        self
     }
     pub fn or_insert(self, value: V) -> &'a mut V {
         self.or_insert_with(|| value)
@@ -189,7 +203,10 @@ impl<K: Ord> VecSet<K> {
     pub fn iter(&self) -> Keys<'_, K, ()> {
         self.0.keys()
     }
-    pub fn contains(&self, key: &K) -> bool {
+    pub fn contains<Q: Ord + ?Sized>(&self, key: &Q) -> bool
+    where
+        K: Borrow<Q>,
+    {
         self.0.contains_key(key)
     }
     pub fn last(&self) -> Option<&K> {

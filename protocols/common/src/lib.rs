@@ -5,12 +5,13 @@
 //! | [`protocol`] [`promise`] [`planted`] | what a protocol declares: its checks, promises and planted bugs |
 //! | [`mod@catalogue`] | protocols by name, without their own types |
 //! | [`run`] | runs one seed and judges it |
-//! | [`ballot`] [`quorum`] [`lease`] [`session`] [`piece`] [`front`] [`per_machine`] | building blocks |
+//! | [`ballot`] [`quorum`] [`lease`] [`session`] [`piece`] [`front`] [`per_machine`] [`vector_clock`] | building blocks |
 
 pub mod ballot;
 pub mod catalogue;
 pub mod front;
 pub mod lease;
+mod lock_measures;
 pub mod per_machine;
 pub mod piece;
 pub mod planted;
@@ -22,6 +23,7 @@ pub mod session;
 pub mod vector_clock;
 
 pub use catalogue::{Catalogue, Entry};
+pub use lock_measures::lock_measures;
 pub use promise::Promise;
 pub use protocol::{BugAbout, ClosedForm, Protocol};
 pub use run::{Job, Options, RunOutput, WrittenOut};

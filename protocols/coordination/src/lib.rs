@@ -15,6 +15,7 @@
 pub mod database;
 pub mod etcd;
 pub mod locks;
+mod measures;
 mod properties;
 pub mod recipes;
 #[doc(hidden)]

@@ -9,7 +9,7 @@ use crate::etcd::{EtcdReply, EtcdService, checks::Watches, copies::Copier, watch
 use crate::session::Input;
 use crate::session::watch::{FIRST_DIRECT, ReplicaWatch};
 use crate::zookeeper::{ZooKeeperReply, ZooKeeperService, editor::Editor, lock::Worker};
-use checkers::model::{ClientAct, ClientCheck, Found};
+use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use serde::Serialize;
 use sim_core::{Answer, ClientContext, NodeId, RequestId};
 
@@ -79,7 +79,7 @@ impl Watches {
     pub fn see(&mut self, act: &ClientAct<'_, EtcdService>) {
         ClientCheck::see(self, act);
     }
-    pub fn found(&self) -> &[Found] {
+    pub fn found(&self) -> &[TimedViolation] {
         &self.found
     }
 }

@@ -12,6 +12,7 @@ mod bits;
 pub mod crdt;
 pub mod database;
 pub mod epidemic;
+mod measures;
 pub mod node;
 mod protocol;
 mod spread;

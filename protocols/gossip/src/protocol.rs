@@ -30,6 +30,10 @@ macro_rules! gossips {
             Vec::from_iter(safety.0.lagging(nodes, before).map(|what| ("convergence", what)))
         }
 
+        fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+            crate::measures::all()
+        }
+
         fn roles() -> Vec<(&'static str, sim_core::fault::Target)> {
             Vec::new()
         }

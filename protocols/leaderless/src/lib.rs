@@ -11,6 +11,7 @@
 mod checks;
 mod clocks;
 mod dynamo;
+mod measures;
 mod snapshots;
 mod store;
 

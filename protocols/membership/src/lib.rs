@@ -2,6 +2,7 @@
 
 mod checking;
 pub mod consul;
+mod measures;
 pub mod swim;
 
 use common::{Catalogue, family};

@@ -6,7 +6,7 @@ use super::config::{Config, Deadlocks};
 use super::table::LockTable;
 use petgraph::algo::tarjan_scc;
 use petgraph::graph::DiGraph;
-use std::collections::BTreeMap;
+use sim_core::VecMap;
 
 /// Wait-die and wound-wait allow waits in only one direction of age, so that no cycle can form. The younger
 /// transaction aborts in both, and it keeps its age: in the end it is the oldest, and commits.
@@ -34,7 +34,7 @@ pub fn detect(edges: &[(Age, Age)], config: &Config) -> Vec<Age> {
 
 /// The transactions on cycles of a wait-for graph, after these were aborted.
 pub fn on_cycles(edges: &[(Age, Age)], aborted: &[Age]) -> Vec<Age> {
-    let (mut graph, mut nodes) = (DiGraph::new(), BTreeMap::new());
+    let (mut graph, mut nodes) = (DiGraph::new(), VecMap::new());
     for &(waiter, other) in edges.iter().filter(|(waiter, _)| !aborted.contains(waiter)) {
         let [from, to] =
             [waiter, other].map(|age| *nodes.entry(age).or_insert_with(|| graph.add_node(age)));

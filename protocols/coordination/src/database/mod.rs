@@ -28,8 +28,7 @@ use common::session::{self, Sessions};
 use config::{Config, Deadlocks};
 use rows::{ReadValues, Rows, Values};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Process, Request, RequestId, Span, Time};
-use std::collections::BTreeMap;
+use sim_core::{Context, Fact, NodeId, Process, Request, RequestId, Span, Time, VecMap};
 use table::LockTable;
 use transaction::{Next, Transaction};
 
@@ -46,7 +45,7 @@ pub struct Database {
     values: Values,
     sessions: Sessions<ReadValues>,
     locks: LockTable,
-    open: BTreeMap<Age, Transaction>,
+    open: VecMap<Age, Transaction>,
     /// The number of the last attempt. Its upper half counts the starts of the server.
     attempts: u64,
     /// The transactions that the detector aborted in its last run, in order.

@@ -68,6 +68,10 @@ impl Protocol for Database {
         let why = "statement, detect-every, lock-timeout and back-off must be at least 10us";
         (config.shortest() < Span::micros(10)).then(|| why.to_owned())
     }
+
+    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+        crate::measures::database()
+    }
 }
 
 impl Service for Rows {

@@ -67,8 +67,8 @@ impl Statement {
 pub struct Rows(pub(super) Values);
 
 impl Model for Rows {
-    fn judged() -> Judged<Rows> {
-        Judged::Transactions(|statements: &Vec<Statement>, seen: Option<&Seen>| {
+    const JUDGED: Judged<Rows> =
+        Judged::Transactions(|statements: &Vec<Statement>, seen: Option<&ReadValues>| {
             let (mut micros, mut seen) = (Vec::new(), seen.into_iter().flatten());
             let key = |row| format!("row {row}");
             for statement in statements {
@@ -81,6 +81,5 @@ impl Model for Rows {
                 );
             }
             micros
-        })
-    }
+        });
 }

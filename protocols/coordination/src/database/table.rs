@@ -3,7 +3,8 @@
 use super::Age;
 use super::rows::{PAGE, TABLE};
 use serde::{Serialize, Serializer};
-use std::collections::{BTreeMap, VecDeque};
+use sim_core::VecMap;
+use std::collections::VecDeque;
 use std::fmt;
 use std::ops::Range;
 
@@ -86,7 +87,7 @@ impl Mode {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 struct Lock {
-    holders: BTreeMap<Age, Mode>,
+    holders: VecMap<Age, Mode>,
     queue: VecDeque<(Age, Mode)>,
 }
 
@@ -99,7 +100,7 @@ impl Lock {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct LockTable {
-    locks: BTreeMap<Resource, Lock>,
+    locks: VecMap<Resource, Lock>,
     /// The number of locks that were granted since the server started.
     pub granted: u64,
     /// A planted bug.
@@ -108,7 +109,7 @@ pub struct LockTable {
 
 impl LockTable {
     pub fn new(upgrades_at_once: bool) -> LockTable {
-        LockTable { locks: BTreeMap::new(), granted: 0, upgrades_at_once }
+        LockTable { locks: VecMap::new(), granted: 0, upgrades_at_once }
     }
 
     /// Returns whether the transaction has the lock. Otherwise it is in the queue.

@@ -6,8 +6,7 @@ use super::config::{Config, Deadlocks, Granularity};
 use super::rows::{ReadValues, Rows, Statement, Values};
 use super::table::{LockTable, Mode, Resource};
 use serde::Serialize;
-use sim_core::{Request, Rng, Span, Time};
-use std::collections::BTreeMap;
+use sim_core::{Request, Rng, Span, Time, VecMap};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Transaction {
@@ -119,8 +118,8 @@ impl Transaction {
 }
 
 /// The locks for these statements, from the top of the hierarchy down.
-fn needed(statements: &[Statement], config: &Config) -> BTreeMap<Resource, Mode> {
-    let mut locks = BTreeMap::new();
+fn needed(statements: &[Statement], config: &Config) -> VecMap<Resource, Mode> {
+    let mut locks = VecMap::new();
     let mut add = |resource, mode: Mode| {
         locks.entry(resource).and_modify(|known| *known = mode.join(*known)).or_insert(mode);
     };

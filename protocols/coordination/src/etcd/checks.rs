@@ -6,10 +6,10 @@
 
 use super::service::{EtcdOp, EtcdReply, EtcdService};
 use super::store::{Change, Edit, Keys, StoreOp, StoreReply, StoreResult};
-use checkers::model::{ClientAct, ClientCheck, Found};
-use sim_core::{Answer, ClientCause};
-use sim_core::{ClientEffect, Ending, NodeId, RequestId, Violation};
-use std::collections::{BTreeMap, BTreeSet};
+use checkers::model::{ClientAct, ClientCheck, TimedViolation};
+use sim_core::{
+    Answer, ClientCause, ClientEffect, Ending, NodeId, RequestId, VecMap, VecSet, Violation,
+};
 
 /// A change of a key: its revision and the key.
 type Place = (u64, String);
@@ -21,19 +21,19 @@ struct WatchAnswer {
     keys: Keys,
     after: u64,
     until: u64,
-    places: BTreeSet<Place>,
+    places: VecSet<Place>,
 }
 
 /// What clients have learned about the changes of the store.
 #[derive(Clone, Debug, Default)]
 pub struct Watches {
-    calls: BTreeMap<RequestId, StoreOp>,
-    opened: BTreeMap<RequestId, Keys>,
-    changes: BTreeSet<Place>,
+    calls: VecMap<RequestId, StoreOp>,
+    opened: VecMap<RequestId, Keys>,
+    changes: VecSet<Place>,
     answers: Vec<WatchAnswer>,
     /// By client that copies keys: the revision up to which it has seen all changes.
-    seen: BTreeMap<NodeId, u64>,
-    pub(crate) found: Vec<Found>,
+    seen: VecMap<NodeId, u64>,
+    pub(crate) found: Vec<TimedViolation>,
 }
 
 impl ClientCheck<EtcdService> for Watches {
@@ -65,10 +65,10 @@ impl ClientCheck<EtcdService> for Watches {
         }
         if let Some(why) = wrong.filter(|_| self.found.is_empty()) {
             let violation = Violation { property: "gapless-watches", why };
-            self.found.push(Found { violation, at: act.at, step: act.number });
+            self.found.push(TimedViolation { violation, at: act.at, step: act.number });
         }
     }
-    fn found(&self) -> Vec<Found> {
+    fn found(&self) -> Vec<TimedViolation> {
         self.found.clone()
     }
 }
@@ -120,7 +120,7 @@ impl Watches {
             *seen = until.max(*seen);
         }
         let place = |change: &Change| (change.revision, change.key.clone());
-        let places: BTreeSet<Place> = changes.iter().map(place).collect();
+        let places: VecSet<Place> = changes.iter().map(place).collect();
         let is_sorted = changes.is_sorted_by_key(|change| change.revision);
         let is_within = |(revision, _): &Place| *revision > after && *revision <= until;
         if !is_sorted || places.len() != changes.len() || !places.iter().all(is_within) {

@@ -11,20 +11,19 @@ use super::store::{Compare, Edit, Entry, Keys, StoreOp, StoreReply, StoreResult}
 use super::watch::News;
 use crate::session::{Input, Session, SessionEvent, TIMERS, Timer};
 use serde::Serialize;
-use sim_core::ClientSettings;
-use std::collections::BTreeMap;
+use sim_core::{ClientSettings, VecMap};
 
 /// A client with a copy.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Copier {
     session: Session<EtcdService, Load>,
-    copy: BTreeMap<String, Entry>,
+    copy: VecMap<String, Entry>,
 }
 
 impl Copier {
     /// A client that has read nothing yet.
     pub fn new(settings: &ClientSettings<Load>) -> Copier {
-        Copier { session: Session::new(settings, TIMERS), copy: BTreeMap::new() }
+        Copier { session: Session::new(settings, TIMERS), copy: VecMap::new() }
     }
 
     /// Waits until the next turn, unless it was the last one.

@@ -86,4 +86,8 @@ impl Model for EtcdService {
     fn client_check() -> Option<Box<dyn ClientCheck<EtcdService>>> {
         Some(Box::new(Combined(vec![Box::new(Locks::default()), Box::new(Watches::default())])))
     }
+
+    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+        common::lock_measures()
+    }
 }

@@ -10,8 +10,8 @@
 
 use super::bugs::{Bug, Bugs};
 use serde::Serialize;
-use sim_core::Span;
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{Span, VecMap, VecSet};
+use std::collections::BTreeMap;
 
 /// The replicated state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -19,7 +19,7 @@ pub struct Store {
     revision: u64,
     /// The versions of each key, the oldest first.
     keys: BTreeMap<String, Vec<Version>>,
-    leases: BTreeMap<u64, Lease>,
+    leases: VecMap<u64, Lease>,
     granted: u64,
     compacted: u64,
     bugs: Bugs,
@@ -31,7 +31,7 @@ impl Default for Store {
         Store {
             revision: 1,
             keys: BTreeMap::new(),
-            leases: BTreeMap::new(),
+            leases: VecMap::new(),
             granted: 0,
             compacted: 0,
             bugs: Bugs::default(),
@@ -348,7 +348,7 @@ impl Store {
 
     /// Whether all changes are possible: each key occurs once, and its lease exists.
     fn can_do(&self, edits: &[Edit]) -> bool {
-        let mut keys = BTreeSet::new();
+        let mut keys = VecSet::new();
         edits.iter().all(|edit| {
             let has_lease = match edit {
                 Edit::Put { lease, .. } => *lease == 0 || self.leases.contains_key(lease),

@@ -71,9 +71,7 @@ impl<K: Kind> PaymentOps for Lock<K> {
 }
 
 impl<K: Kind> Model for Lock<K> {
-    fn judged() -> Judged<Self> {
-        if K::AGREE { Judged::Linearizable } else { Judged::Beliefs }
-    }
+    const JUDGED: Judged<Self> = if K::AGREE { Judged::Linearizable } else { Judged::Beliefs };
     fn promises() -> &'static [ServicePromise] {
         // Servers that do not agree name the faults themselves, in their own promises.
         const CHECKED: ServicePromise = ServicePromise { except: &[], ..MUTUAL_EXCLUSION };
@@ -84,5 +82,9 @@ impl<K: Kind> Model for Lock<K> {
     }
     fn client_check() -> Option<Box<dyn ClientCheck<Self>>> {
         Some(Box::new(Locks::default()))
+    }
+
+    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+        common::lock_measures()
     }
 }

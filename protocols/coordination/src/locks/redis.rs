@@ -13,8 +13,7 @@ use common::{Promise, Protocol};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::fault::FaultKind;
-use sim_core::{Context, Fact, NodeId, Process, Request, Settings, Span, Time};
-use std::collections::BTreeMap;
+use sim_core::{Context, Fact, NodeId, Process, Request, Settings, Span, Time, VecMap};
 use std::ops::RangeInclusive;
 
 /// One server is the primary.
@@ -70,7 +69,7 @@ pub struct Redis {
     heard: Time,
     /// It starts no failover before this time.
     waits_until: Time,
-    votes: BTreeMap<NodeId, u64>,
+    votes: VecMap<NodeId, u64>,
 }
 
 impl Process for Redis {

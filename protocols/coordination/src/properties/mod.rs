@@ -3,7 +3,7 @@
 pub mod queue;
 pub mod report;
 
-use checkers::model::{ClientAct, ClientCheck, Found, ServicePromise};
+use checkers::model::{ClientAct, ClientCheck, ServicePromise, TimedViolation};
 use sim_core::Service;
 use sim_core::fault::FaultKind;
 
@@ -37,7 +37,7 @@ impl<S: Service> ClientCheck<S> for Combined<S> {
     fn see(&mut self, act: &ClientAct<'_, S>) {
         self.0.iter_mut().for_each(|check| check.see(act));
     }
-    fn found(&self) -> Vec<Found> {
+    fn found(&self) -> Vec<TimedViolation> {
         self.0.iter().flat_map(|check| check.found()).collect()
     }
     fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {

@@ -1,8 +1,7 @@
 //! The checks of a lock with a queue: `first-come`, `no-herd` and `no-orphans`.
 
 use super::report::Report;
-use sim_core::NodeId;
-use std::collections::BTreeMap;
+use sim_core::{NodeId, VecMap};
 
 /// What clients have shown of the queue.
 #[derive(Clone, Debug, Default)]
@@ -10,7 +9,7 @@ pub struct QueueCheck {
     /// The highest place that has had the lock, and its client.
     newest: Option<(u64, NodeId)>,
     /// By key that was deleted: the index of its sample, and the clients that this woke.
-    woken: BTreeMap<String, (usize, Vec<NodeId>)>,
+    woken: VecMap<String, (usize, Vec<NodeId>)>,
     /// Uses the wording of the recipes. The fingerprint of a stored failure depends on its text.
     for_recipes: bool,
 }
@@ -55,7 +54,7 @@ impl QueueCheck {
 
     /// A client has listed the queue: the session and the name of each place.
     pub fn list<'a>(&self, mut all: impl Iterator<Item = (u64, &'a String)>, report: &mut Report) {
-        let mut sessions = BTreeMap::new();
+        let mut sessions = VecMap::new();
         let twice = all.find_map(|(id, name)| Some((id, sessions.insert(id, name)?, name)));
         let why = |(session, first, name)| match self.for_recipes {
             true => format!(

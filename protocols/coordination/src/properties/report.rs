@@ -1,17 +1,16 @@
 //! What checks have found and measured.
 
-use checkers::model::Found;
-use sim_core::{Time, Violation};
-use std::collections::BTreeMap;
+use checkers::model::TimedViolation;
+use sim_core::{Time, VecMap, Violation};
 
 #[derive(Clone, Debug, Default)]
 pub struct Report {
     pub now: Time,
     pub step: u64,
     /// The properties that were put to the test, each with its first violation.
-    pub verdicts: BTreeMap<&'static str, Option<Found>>,
-    pub counts: BTreeMap<&'static str, u64>,
-    pub samples: BTreeMap<&'static str, Vec<u64>>,
+    pub verdicts: VecMap<&'static str, Option<TimedViolation>>,
+    pub counts: VecMap<&'static str, u64>,
+    pub samples: VecMap<&'static str, Vec<u64>>,
 }
 
 impl Report {
@@ -19,12 +18,12 @@ impl Report {
         let verdict = self.verdicts.entry(property).or_default();
         if let Some(why) = wrong {
             let violation = Violation { property, why };
-            verdict.get_or_insert(Found { violation, at: self.now, step: self.step });
+            verdict.get_or_insert(TimedViolation { violation, at: self.now, step: self.step });
         }
     }
     /// The first violation of each property, the earliest first.
-    pub fn found(&self) -> Vec<Found> {
-        let mut found: Vec<Found> = self.verdicts.values().flatten().cloned().collect();
+    pub fn found(&self) -> Vec<TimedViolation> {
+        let mut found: Vec<TimedViolation> = self.verdicts.values().flatten().cloned().collect();
         found.sort_by_key(|one| one.step);
         found
     }

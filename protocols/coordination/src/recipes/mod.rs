@@ -99,4 +99,8 @@ impl<C: Coordinator> Model for Recipes<C> {
     fn client_check() -> Option<Box<dyn ClientCheck<Self>>> {
         Some(Box::new(checks::Checks::default()))
     }
+
+    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+        [common::lock_measures(), crate::measures::recipes()].concat()
+    }
 }

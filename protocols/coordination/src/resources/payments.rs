@@ -4,8 +4,7 @@
 
 use super::LOCK;
 use serde::Serialize;
-use sim_core::{ClientContext, Fact, NodeId, Request, RequestId, Service};
-use std::collections::BTreeMap;
+use sim_core::{ClientContext, Fact, NodeId, Request, RequestId, Service, VecMap};
 use std::fmt::{Display, Formatter, Result};
 
 /// The payments.
@@ -80,12 +79,12 @@ impl Payments {
 pub struct Database {
     payments: Payments,
     /// Clients repeat a request if its answer was lost.
-    answers: BTreeMap<RequestId, Paid>,
+    answers: VecMap<RequestId, Paid>,
     /// Planted bugs.
     pub(crate) ignores_tokens: bool,
     pub(crate) compares_per_client: bool,
     /// The newest token of each client. Only a planted bug uses this.
-    connections: BTreeMap<NodeId, u64>,
+    connections: VecMap<NodeId, u64>,
 }
 
 impl Database {

@@ -6,8 +6,7 @@ use super::tree::{Ask, Edit, Node, TreeOp, TreeReply, TreeResult};
 use crate::session::watch::{FIRST_DIRECT, send_direct};
 use crate::session::{Input, Session, SessionEvent, TIMERS, Timer};
 use serde::Serialize;
-use sim_core::{Answer, ClientSettings, NodeId};
-use std::collections::BTreeMap;
+use sim_core::{Answer, ClientSettings, NodeId, VecMap};
 
 const PATHS: [&str; 5] = ["/a", "/b", "/a/x", "/a/y", "/b/x"];
 
@@ -16,7 +15,7 @@ const PATHS: [&str; 5] = ["/a", "/b", "/a/x", "/a/y", "/b/x"];
 pub struct Editor {
     session: Session<ZooKeeperService, Load>,
     /// The last version of each node that it has read.
-    versions: BTreeMap<String, u32>,
+    versions: VecMap<String, u32>,
     /// The highest zxid that it has seen.
     seen: u64,
 }
@@ -24,7 +23,7 @@ pub struct Editor {
 impl Editor {
     /// A client that has no session yet.
     pub fn new(settings: &ClientSettings<Load>) -> Editor {
-        Editor { session: Session::new(settings, TIMERS), versions: BTreeMap::new(), seen: 0 }
+        Editor { session: Session::new(settings, TIMERS), versions: VecMap::new(), seen: 0 }
     }
 
     /// Waits until the next turn, unless it was the last one.

@@ -102,4 +102,8 @@ impl Model for ZooKeeperService {
             Box::new(Events::default()),
         ])))
     }
+
+    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+        [common::lock_measures(), crate::measures::zookeeper()].concat()
+    }
 }

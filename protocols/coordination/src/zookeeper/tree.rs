@@ -13,7 +13,7 @@ mod tests;
 
 use super::bugs::{Bug, Bugs};
 use serde::Serialize;
-use sim_core::Span;
+use sim_core::{Span, VecMap};
 use std::collections::BTreeMap;
 
 /// The replicated state.
@@ -22,7 +22,7 @@ pub struct Tree {
     zxid: u64,
     /// By path. The root is `/`.
     nodes: BTreeMap<String, Node>,
-    sessions: BTreeMap<u64, Session>,
+    sessions: VecMap<u64, Session>,
     /// The number of sessions that were ever opened.
     opened: u64,
     bugs: Bugs,
@@ -252,7 +252,7 @@ impl Tree {
     /// A tree with only the root, and with planted bugs.
     pub fn with_bugs(bugs: Bugs) -> Tree {
         let nodes = BTreeMap::from([("/".to_owned(), Node::default())]);
-        Tree { zxid: 0, nodes, sessions: BTreeMap::new(), opened: 0, bugs }
+        Tree { zxid: 0, nodes, sessions: VecMap::new(), opened: 0, bugs }
     }
 
     /// Executes one operation.

@@ -57,4 +57,8 @@ impl Protocol for Clocks {
     fn can_go_on(nodes: &Nodes<Self>) -> bool {
         nodes.live().count() == nodes.len()
     }
+
+    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+        crate::measures::clocks()
+    }
 }

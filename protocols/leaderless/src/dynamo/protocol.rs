@@ -112,4 +112,8 @@ impl Protocol for Dynamo {
     fn complaint(config: &Config) -> Option<String> {
         config.complaint()
     }
+
+    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+        crate::measures::dynamo()
+    }
 }

@@ -80,4 +80,8 @@ impl Protocol for ChandyLamport {
     fn complaint(config: &Config) -> Option<String> {
         config.complaint()
     }
+
+    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+        crate::measures::snapshots()
+    }
 }

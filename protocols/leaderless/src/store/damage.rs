@@ -1,7 +1,7 @@
 //! What a partition costs a business. Only the answers to clients count, so the measures fit any store.
 
 use super::{Action, Item, Key, Op, Reply, Store, Value};
-use checkers::model::{ClientAct, ClientCheck, Found};
+use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::{ClientEffect, Ending, RequestId, Span, Time, VecMap};
 
 /// A younger like may still be on its way to the replica that is read.
@@ -65,7 +65,7 @@ impl ClientCheck<Store> for Damage {
         }
     }
 
-    fn found(&self) -> Vec<Found> {
+    fn found(&self) -> Vec<TimedViolation> {
         Vec::new()
     }
 

@@ -139,6 +139,10 @@ impl Model for Store {
     fn inert(act: Act<'_, Store>) -> bool {
         Store::is_read(act.op) || act.reply == Some(&Reply::OverLimit)
     }
+
+    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+        crate::measures::store()
+    }
 }
 
 impl fmt::Debug for Op {

@@ -155,4 +155,8 @@ impl Protocol for Agent {
     fn complaint(config: &Config) -> Option<String> {
         config.complaint()
     }
+
+    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+        [common::lock_measures(), crate::measures::swim(), crate::measures::consul()].concat()
+    }
 }

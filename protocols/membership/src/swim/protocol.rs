@@ -111,4 +111,8 @@ impl Protocol for Swim {
     fn complaint(config: &Config) -> Option<String> {
         config.complaint()
     }
+
+    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+        crate::measures::swim()
+    }
 }

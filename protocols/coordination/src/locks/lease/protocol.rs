@@ -108,4 +108,8 @@ impl Protocol for Node {
     fn complaint(config: &Config) -> Option<String> {
         config.complaint()
     }
+
+    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
+        common::lock_measures()
+    }
 }

@@ -1,15 +1,14 @@
 //! `all-together`: no member passes a barrier too early.
 
 use super::{Check, Note, Observation, Report};
-use sim_core::NodeId;
-use std::collections::BTreeMap;
+use sim_core::{NodeId, VecMap};
 
 #[derive(Default)]
 pub struct Barrier {
     /// By member: the last round in which it has arrived.
-    arrived: BTreeMap<NodeId, u64>,
+    arrived: VecMap<NodeId, u64>,
     /// By member: the round in which it has neither finished nor lost its session.
-    busy: BTreeMap<NodeId, u64>,
+    busy: VecMap<NodeId, u64>,
 }
 
 impl Check for Barrier {

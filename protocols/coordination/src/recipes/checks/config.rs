@@ -3,18 +3,17 @@
 use super::{Call, CallResult, Check, Note, Observation, Report};
 use crate::recipes::coordinator::Edit;
 use crate::recipes::programs::config::{FOLDER, HARMFUL, INVALID};
-use sim_core::{NodeId, Time};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{NodeId, Time, VecMap, VecSet};
 
 #[derive(Default)]
 pub struct Config {
     /// The version that was published last.
     newest: String,
     /// By version: when its release or the last roll-back to it started.
-    published: BTreeMap<String, Time>,
+    published: VecMap<String, Time>,
     /// By client: the version that it has read last, and the one that it uses.
-    read: BTreeMap<NodeId, String>,
-    used: BTreeMap<NodeId, String>,
+    read: VecMap<NodeId, String>,
+    used: VecMap<NodeId, String>,
 }
 
 impl Config {
@@ -60,7 +59,7 @@ impl Check for Config {
                 }
                 report.complete(true);
                 report.count("harmed-clients", version.ends_with(HARMFUL));
-                report.peak("versions-together", BTreeSet::from_iter(self.used.values()).len());
+                report.peak("versions-together", VecSet::from_iter(self.used.values()).len());
                 if let Some(published) = self.published.get(version) {
                     report.time_since("rollout-time", *published);
                 }

@@ -2,15 +2,14 @@
 
 use super::{Check, Note, Observation, Report};
 use crate::recipes::programs::group::VIEW;
-use sim_core::NodeId;
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{NodeId, VecMap, VecSet};
 
 #[derive(Default)]
 pub struct Group {
     /// Each message or view, with the first member that delivered it.
     sequence: Vec<(String, NodeId)>,
-    messages: BTreeSet<String>,
-    delivered: BTreeMap<NodeId, usize>,
+    messages: VecSet<String>,
+    delivered: VecMap<NodeId, usize>,
 }
 
 impl Check for Group {

@@ -2,13 +2,12 @@
 
 use super::{Check, Note, Observation, Report};
 use sim_core::words::join;
-use sim_core::{Fact, NodeId};
-use std::collections::BTreeSet;
+use sim_core::{Fact, NodeId, VecSet};
 
 #[derive(Default)]
 pub struct Limits {
-    writers: BTreeSet<NodeId>,
-    sharers: BTreeSet<NodeId>,
+    writers: VecSet<NodeId>,
+    sharers: VecSet<NodeId>,
     /// The last window of a rate limit in which requests were admitted, and their number.
     admitted: (u64, u32),
 }

@@ -16,12 +16,13 @@ use crate::properties::report::Report;
 use crate::properties::{FENCED, MUTUAL_EXCLUSION, always, in_time};
 use crate::resources::payments::Paid;
 use crate::resources::tasks::Task;
-use checkers::model::{ClientAct, ClientCheck, Found, ServicePromise};
+use checkers::model::{ClientAct, ClientCheck, ServicePromise, TimedViolation};
 use checkers::safety::Locks;
 use sim_core::fault::FaultKind;
 use sim_core::observe::FaultPhase;
-use sim_core::{ClientCause, ClientEffect, Ending, Fact, FaultStep, NodeId, RequestId, Time};
-use std::collections::BTreeMap;
+use sim_core::{
+    ClientCause, ClientEffect, Ending, Fact, FaultStep, NodeId, RequestId, Time, VecMap,
+};
 
 pub(super) const PROMISES: &[ServicePromise] = &[
     MUTUAL_EXCLUSION,
@@ -77,7 +78,7 @@ trait Check {
 pub(super) struct Checks {
     locks: Locks,
     others: [Box<dyn Check>; 7],
-    open: BTreeMap<RequestId, (Call, Time)>,
+    open: VecMap<RequestId, (Call, Time)>,
     report: Report,
 }
 
@@ -93,7 +94,7 @@ impl Default for Checks {
             Box::<group::Group>::default(),
         ];
         let report = Report { counts: [("completed", 0)].into(), ..Report::default() };
-        Checks { locks: Locks::default(), others, open: BTreeMap::new(), report }
+        Checks { locks: Locks::default(), others, open: VecMap::new(), report }
     }
 }
 
@@ -147,7 +148,7 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
             step.hit.iter().for_each(|client| self.show(*client, seen));
         }
     }
-    fn found(&self) -> Vec<Found> {
+    fn found(&self) -> Vec<TimedViolation> {
         let mut found = ClientCheck::<Recipes<C>>::found(&self.locks);
         found.extend(self.report.found());
         found.sort_by_key(|one| one.step);

@@ -2,17 +2,16 @@
 
 use super::{Call, CallResult, Check, Note, Observation, Report};
 use crate::recipes::programs::registry::{FOLDER, instance, session};
-use sim_core::{NodeId, Time};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{NodeId, Time, VecMap, VecSet};
 
 #[derive(Default)]
 pub struct Registry {
     /// By session: a time at which it had certainly ended.
-    closed: BTreeMap<u64, Time>,
+    closed: VecMap<u64, Time>,
     /// The newest revision that a client has read, and its instances.
-    listed: (u64, BTreeSet<NodeId>),
+    listed: (u64, VecSet<NodeId>),
     /// The listed instances that are paused, and since when.
-    paused: BTreeMap<NodeId, Time>,
+    paused: VecMap<NodeId, Time>,
 }
 
 impl Check for Registry {

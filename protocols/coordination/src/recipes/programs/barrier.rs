@@ -7,7 +7,7 @@
 
 use super::{Api, Bug, Edit, Entry, Event, Note, Until};
 use serde::Serialize;
-use std::collections::BTreeSet;
+use sim_core::VecSet;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Member {
@@ -64,7 +64,7 @@ impl Member {
         let own = self.key(api);
         let [ready, last] = [0, 1].map(|ago| format!("{}/{READY}", folder(self.round - ago, api)));
         // A member can still have the key of an earlier session.
-        let members: BTreeSet<&String> = keys.iter().map(|entry| &entry.value).collect();
+        let members: VecSet<&String> = keys.iter().map(|entry| &entry.value).collect();
         if keys.iter().all(|entry| entry.key != own) {
             self.join(api);
         } else if keys.iter().any(|entry| entry.key == ready) {

@@ -5,7 +5,7 @@
 
 use super::{Api, Bug, Edit, Entry, Event, Note, Until};
 use serde::Serialize;
-use std::collections::BTreeSet;
+use sim_core::VecSet;
 
 const MEMBERS: &str = "members";
 /// The start of a message that is a view.
@@ -54,7 +54,7 @@ impl Member {
     }
 
     fn publish(&self, members: &[Entry], api: &mut Api<'_>) {
-        let names: BTreeSet<&str> = members.iter().map(|member| member.value.as_str()).collect();
+        let names: VecSet<&str> = members.iter().map(|member| member.value.as_str()).collect();
         if !names.contains(api.me.to_string().as_str()) {
             return join(api);
         }

@@ -6,8 +6,7 @@
 use super::{Api, Bug, Edit, Entry, Event, Load, Note, Until};
 use crate::recipes::load::{Discovery, Registration};
 use serde::Serialize;
-use sim_core::{NodeId, Time};
-use std::collections::BTreeMap;
+use sim_core::{NodeId, Time, VecMap};
 
 pub const FOLDER: &str = "instances";
 /// An instance is unhealthy when it has not answered this many health checks in a row.
@@ -70,7 +69,7 @@ impl Role {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Registrar {
     /// By instance: the health checks that were sent since its last answer.
-    unanswered: BTreeMap<u32, u32>,
+    unanswered: VecMap<u32, u32>,
     /// The instances that have a key in this session. None while a call is open.
     registered: Option<Vec<u32>>,
 }

@@ -3,19 +3,18 @@
 
 use crate::zookeeper::service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
 use crate::zookeeper::tree::{Event, TreeOp, TreeReply, TreeResult};
-use checkers::model::{ClientAct, ClientCheck, Found};
-use sim_core::{Answer, ClientCause, ClientEffect, RequestId, Violation};
-use std::collections::BTreeMap;
+use checkers::model::{ClientAct, ClientCheck, TimedViolation};
+use sim_core::{Answer, ClientCause, ClientEffect, RequestId, VecMap, Violation};
 
 /// The watches of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Events {
     /// By request: the zxid after which the watch starts.
-    watches: BTreeMap<RequestId, u64>,
+    watches: VecMap<RequestId, u64>,
     /// By name: the zxid at which a node was reported as deleted. Clients watch only sequential nodes, so no name is
     /// used again.
-    deleted: BTreeMap<String, u64>,
-    found: Option<Found>,
+    deleted: VecMap<String, u64>,
+    found: Option<TimedViolation>,
 }
 
 impl Events {
@@ -50,7 +49,7 @@ impl ClientCheck<ZooKeeperService> for Events {
             && let Some(why) = self.contradiction(id, reply)
         {
             let violation = Violation { property: "true-events", why };
-            self.found.get_or_insert(Found { violation, at: act.at, step: act.number });
+            self.found.get_or_insert(TimedViolation { violation, at: act.at, step: act.number });
         }
         for effect in act.effects {
             if let ClientEffect::Ask { request, .. } = effect
@@ -60,7 +59,7 @@ impl ClientCheck<ZooKeeperService> for Events {
             }
         }
     }
-    fn found(&self) -> Vec<Found> {
+    fn found(&self) -> Vec<TimedViolation> {
         self.found.iter().cloned().collect()
     }
 }

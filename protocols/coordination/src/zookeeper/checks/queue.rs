@@ -5,7 +5,7 @@ use crate::properties::report::Report;
 use crate::zookeeper::lock::place;
 use crate::zookeeper::service::{ZooKeeperReply, ZooKeeperService};
 use crate::zookeeper::tree::TreeResult;
-use checkers::model::{ClientAct, ClientCheck, Found};
+use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::{Answer, ClientCause, ClientEffect, Fact};
 
 /// Checks `first-come`, `no-herd` and `no-orphans`.
@@ -38,7 +38,7 @@ impl ClientCheck<ZooKeeperService> for Queue {
             }
         }
     }
-    fn found(&self) -> Vec<Found> {
+    fn found(&self) -> Vec<TimedViolation> {
         self.report.found()
     }
     fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {

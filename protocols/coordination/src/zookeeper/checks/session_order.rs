@@ -4,21 +4,20 @@
 
 use crate::zookeeper::service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
 use crate::zookeeper::tree::TreeOp;
-use checkers::model::{ClientAct, ClientCheck, Found};
-use sim_core::{Answer, ClientCause, ClientEffect, NodeId, RequestId, Time, Violation};
-use std::collections::BTreeMap;
+use checkers::model::{ClientAct, ClientCheck, TimedViolation};
+use sim_core::{Answer, ClientCause, ClientEffect, NodeId, RequestId, Time, VecMap, Violation};
 
 /// What the clients have seen.
 #[derive(Clone, Debug, Default)]
 pub struct SessionOrder {
     /// The highest zxid in any reply, by client.
-    seen: BTreeMap<NodeId, u64>,
+    seen: VecMap<NodeId, u64>,
     /// By request: what its client had seen when it sent the read, and when this was.
-    reads: BTreeMap<RequestId, (u64, Time)>,
+    reads: VecMap<RequestId, (u64, Time)>,
     /// Each zxid that was the highest in any reply, with the time of that reply.
     known: Vec<(u64, Time)>,
     lags: Vec<u64>,
-    found: Vec<Found>,
+    found: Vec<TimedViolation>,
 }
 
 impl ClientCheck<ZooKeeperService> for SessionOrder {
@@ -39,7 +38,7 @@ impl ClientCheck<ZooKeeperService> for SessionOrder {
                     act.client, reply.zxid
                 );
                 let violation = Violation { property: "session-order", why };
-                self.found.push(Found { violation, at: act.at, step: act.number });
+                self.found.push(TimedViolation { violation, at: act.at, step: act.number });
             }
             let seen = self.seen.entry(act.client).or_default();
             *seen = reply.zxid.max(*seen);
@@ -56,7 +55,7 @@ impl ClientCheck<ZooKeeperService> for SessionOrder {
     fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {
         vec![("read-lag", self.lags.clone())]
     }
-    fn found(&self) -> Vec<Found> {
+    fn found(&self) -> Vec<TimedViolation> {
         self.found.clone()
     }
 }

@@ -1,0 +1,48 @@
+//! The measures that the protocols of this crate declare.
+
+use sim_core::measure::OwnMeasure;
+use sim_core::own_measure;
+
+#[rustfmt::skip]
+pub(crate) fn zookeeper() -> Vec<OwnMeasure> {
+    vec![
+        own_measure!("read-lag", Time samples,
+            "for a read at a replica: how long a newer state had been known to a client"),
+        own_measure!("wake-ups", Count samples, "clients that woke up because another client left the queue of a lock"),
+    ]
+}
+
+#[rustfmt::skip]
+pub(crate) fn recipes() -> Vec<OwnMeasure> {
+    vec![
+        own_measure!("wake-ups", Count samples, "clients that woke up because another client left the queue of a lock"),
+        own_measure!("completed", Count,
+            "pieces of work that clients of a recipe completed, such as turns, tasks or items")
+            .first(),
+        own_measure!("last-completion", Time, "time from the start of the run until the last such piece of work"),
+        own_measure!("done-twice", Count, "tasks, orders or items that were done a second time"),
+        own_measure!("most-holders", Count, "the most clients that held a shared lock or a semaphore at the same time"),
+        own_measure!("throttled", Count, "requests that a rate limit refused"),
+        own_measure!("rollout-time", Time samples,
+            "time from the request to publish a configuration until a client uses it"),
+        own_measure!("versions-together", Count,
+            "the most versions of a configuration that were in use at the same time"),
+        own_measure!("harmed-clients", Count, "times that a client started to use a harmful configuration"),
+        own_measure!("removal-time", Time samples,
+            "time from the pause of a service's instance until discovery no longer lists it"),
+        own_measure!("call-time", Time samples, "time that a call to a discovered instance took"),
+        own_measure!("failed-calls", Count, "calls to a discovered instance that got no answer"),
+        own_measure!("view-changes", Count, "changes of a group's membership that its members delivered"),
+    ]
+}
+
+#[rustfmt::skip]
+pub(crate) fn database() -> Vec<OwnMeasure> {
+    vec![
+        own_measure!("deadlock-time", Time samples,
+            "time from the start of a deadlock in a database until no deadlock is left")
+            .first(),
+        own_measure!("locks-per-commit", Ratio, "locks that a database granted per committed transaction")
+            .first(),
+    ]
+}

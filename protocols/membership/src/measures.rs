@@ -1,0 +1,45 @@
+//! The measures that the protocols of this crate declare.
+
+use sim_core::measure::OwnMeasure;
+use sim_core::own_measure;
+
+#[rustfmt::skip]
+pub(crate) fn swim() -> Vec<OwnMeasure> {
+    vec![
+        own_measure!("false-deaths", Count,
+            "times that a running node was declared dead; each incarnation counts once")
+            .first(),
+        own_measure!("first-suspicion", Time samples,
+            "time from a crash until the first member suspects the node or declares it dead"),
+        own_measure!("first-detection", Time samples,
+            "time from a crash until the first member declares the node dead")
+            .first(),
+        own_measure!("full-detection", Time samples,
+            "time from a crash until all running members list the node as dead")
+            .labelled("from a crash until all nodes know"),
+        own_measure!("false-suspicions", Count,
+            "times that a running node was suspected; each incarnation counts once"),
+        own_measure!("healthy-deaths", Count, "false deaths of nodes that were never crashed, paused or slow"),
+        own_measure!("failed-probes", Ratio,
+            "share of the probes of running nodes that got no answer, directly or through a relay"),
+        own_measure!("messages-per-probe", Ratio, "pings, requests to relays and their answers, per probe"),
+        own_measure!("probe-gap", Count samples,
+            "protocol periods between two probes of the same member by the same node"),
+    ]
+}
+
+#[rustfmt::skip]
+pub(crate) fn consul() -> Vec<OwnMeasure> {
+    vec![
+        own_measure!("deregistration-time", Time samples,
+            "time from a fault at an instance or its node until the catalog stops listing it"),
+        own_measure!("unserved-calls", Ratio, "share of the calls to instances from the catalog that got no answer")
+            .first(),
+        own_measure!("remote-lookups", Count, "lookups that another data center answered"),
+        own_measure!("denied-requests", Count, "requests that the access rules refused"),
+        own_measure!("invalidated-sessions", Count,
+            "sessions that ended because a health check failed or their time ran out"),
+        own_measure!("lock-delay-wait", Time samples,
+            "time from the end of a session that held a lock until the next session acquires it"),
+    ]
+}
