@@ -8,7 +8,7 @@ use crate::words::{count, cut, width, wrap};
 use anstyle::{AnsiColor, Style};
 use results::fault::Role;
 use results::trace::{Trace, TraceCause, TraceStep};
-use results::{Fact, NodeId, Time};
+use results::{CompactSort, Fact, NodeId, Time};
 use std::fmt::Write;
 
 /// The position of the first column.
@@ -77,7 +77,7 @@ pub(crate) fn draw(
 fn elisions(rows: &[Row]) -> Vec<usize> {
     let mut gaps: Vec<usize> =
         (1..rows.len()).filter(|row| rows[*row].elided >= MIN_ELIDED).collect();
-    gaps.sort_by_key(|row| std::cmp::Reverse(rows[*row].elided));
+    gaps.compact_sort_by_key(|row| std::cmp::Reverse(rows[*row].elided));
     gaps.truncate(MAX_ELISIONS);
     gaps
 }

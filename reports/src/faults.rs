@@ -2,8 +2,8 @@
 
 use crate::lives::is_crash;
 use crate::words::{count, join};
-use results::NodeId;
 use results::fault::FaultKind;
+use results::{CompactSort, NodeId};
 
 /// What happens when a fault occurs. `text` is the description in the trace, such as `cut n1 n2 | n3`.
 pub(crate) fn occurs(kind: &str, hit: &[NodeId], text: &str) -> String {
@@ -72,7 +72,7 @@ pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
 /// `n1, n2 and n3` in the order of their numbers.
 fn nodes(hit: &[NodeId]) -> String {
     let mut hit = hit.to_vec();
-    hit.sort_unstable();
+    hit.compact_sort_by(Ord::cmp);
     briefly(&hit.iter().map(NodeId::to_string).collect::<Vec<_>>())
 }
 

@@ -3,9 +3,9 @@
 use crate::colour::{DIM, NAME};
 use crate::layout::Layout;
 use crate::words::{self, brief, count, cut, join, pad, width, wrap};
-use results::Span;
 use results::measure::Measure;
 use results::summary::{MeasureSummary, Summary};
+use results::{CompactSort, Span};
 
 /// The measures that every report shows, and what they mean in a few words.
 const SHOWN: [(&str, &str); 7] = [
@@ -37,7 +37,7 @@ pub(crate) fn table(summary: &Summary, verbose: bool, layout: Layout) -> String 
         measure.samples > 0 && (is_wanted || place(&measure.name).is_some())
     };
     let mut shown: Vec<&MeasureSummary> = summary.measures.iter().filter(is_shown).collect();
-    shown.sort_by_key(|measure| place(&measure.name).unwrap_or(labels.len()));
+    shown.compact_sort_by_key(|measure| place(&measure.name).unwrap_or(labels.len()));
     let numbers = 4 * NUMBER;
     let room = layout.width - numbers;
     if !shown.is_empty() {

@@ -6,6 +6,7 @@
 use crate::json::line;
 use crate::measured::quantity;
 use crate::words::{cell, count, join};
+use results::CompactSort;
 use results::compared::Compared;
 use results::json::measures as output;
 use results::measure::{Unit, with_own};
@@ -48,7 +49,7 @@ pub fn compared_csv(compared: &Compared) -> String {
                 .filter_map(|(name, value)| Measured::find(name, *value, own))
                 .collect();
             let place = |measure| all.iter().position(|known| *known == measure);
-            numbers.sort_by_key(|number| place(number.measure));
+            numbers.compact_sort_by_key(|number| place(number.measure));
             for number in &numbers {
                 let _ = table.write_record(whose.iter().chain(&row(*seed, number)));
             }

@@ -3,6 +3,7 @@
 use crate::colour::{BAD, DIM, GOOD, NAME};
 use crate::layout::Layout;
 use crate::words::{count, counted, cut, pad, width, wrap};
+use results::CompactSort;
 use std::fmt::Write;
 
 pub use results::json::mutants::Race;
@@ -110,7 +111,7 @@ fn gain(rows: &[MutantRow]) -> Option<(f64, usize)> {
     let hard = rows.iter().filter_map(|row| row.races).filter(|(uniform, _)| uniform.median > HARD);
     let mut factors: Vec<f64> =
         hard.map(|(uniform, guided)| guided.median as f64 / uniform.median as f64).collect();
-    factors.sort_by(f64::total_cmp);
+    factors.compact_sort_by(f64::total_cmp);
     Some((*factors.get(factors.len() / 2)?, factors.len()))
 }
 

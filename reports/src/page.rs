@@ -24,9 +24,9 @@ use self::replicas::Replicas;
 use crate::senders::Senders;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
-use results::Time;
 use results::outcome::{Finding, Outcome, Verdict};
 use results::trace::Trace;
+use results::{CompactSort, Time};
 use serde::Serialize;
 use std::ops::Range;
 
@@ -249,7 +249,7 @@ impl<'a> Run<'a> {
 /// Sorted: failures first, and promises before other properties.
 fn findings<'a>(outcome: &'a Outcome, about: &dyn Fn(&str) -> String) -> Vec<ShownFinding<'a>> {
     let mut found: Vec<&Finding> = outcome.findings.iter().collect();
-    found.sort_by_key(|finding| {
+    found.compact_sort_by_key(|finding| {
         (std::cmp::Reverse((finding.verdict, finding.promised)), finding.at, finding.step)
     });
     let found_of = |finding: &'a Finding| ShownFinding {

@@ -13,7 +13,7 @@ use crate::words;
 use relate::{contradict, is_of};
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
-use results::{Fact, NodeId, Time};
+use results::{CompactSort, Fact, NodeId, Time};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -384,7 +384,7 @@ impl<'a> Past<'a> {
     fn pick(self, named: &[NodeId]) -> Matters {
         let mut ranked: Vec<(Weight, Reverse<usize>)> =
             self.weights.iter().map(|(place, weight)| (*weight, Reverse(*place))).collect();
-        ranked.sort_unstable();
+        ranked.compact_sort_by(Ord::cmp);
         let columns = self.columns(named, &ranked);
         let has_column =
             |place: usize| self.step(place).node.is_none_or(|node| columns.contains(&node));
@@ -392,7 +392,7 @@ impl<'a> Past<'a> {
         let shown = |(weight, _): &&(Weight, Reverse<usize>)| *weight < Weight::Besides;
         let mut chosen: Vec<usize> =
             ranked.iter().filter(shown).take(MAX_ROWS).map(|(_, Reverse(place))| *place).collect();
-        chosen.sort_unstable();
+        chosen.compact_sort_by(Ord::cmp);
         let left_out: Vec<usize> =
             self.weights.keys().copied().filter(|p| has_column(*p)).collect();
         let mut rows = Vec::new();
@@ -421,7 +421,7 @@ impl<'a> Past<'a> {
                 columns.push(node);
             }
         }
-        columns.sort_unstable();
+        columns.compact_sort_by(Ord::cmp);
         columns
     }
 }

@@ -5,8 +5,8 @@
 //! another step or none has made. And a timer that was moved to a later time gets a new number when it is queued again.
 
 use crate::past::sends;
-use results::NodeId;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
+use results::{CompactSort, NodeId};
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
@@ -115,7 +115,7 @@ impl<'a> Senders<'a> {
                 said.extend(effects.filter_map(heard_as).map(|text| (*node, text, *place)));
             }
         }
-        said.sort_unstable();
+        said.compact_sort_by(Ord::cmp);
         said
     }
 }

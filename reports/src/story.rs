@@ -6,9 +6,9 @@ use crate::explain::Explainer;
 use crate::layout::Layout;
 use crate::past::{involved, matters};
 use crate::words::{self, count, counted, cut, width, wrap};
-use results::Time;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceEffect};
+use results::{CompactSort, Time};
 use std::fmt::Write;
 
 /// The maximum number of operations that are listed.
@@ -142,7 +142,7 @@ fn order(trace: &Trace, layout: Layout) -> String {
     let Some(blame) = &trace.blame else { return String::new() };
     let on_key = trace.operations.iter().filter(|one| one.key == blame.key);
     let mut ordered: Vec<_> = on_key.filter_map(|one| Some((one.point?, one))).collect();
-    ordered.sort_by_key(|(point, one)| (*point, one.invoked));
+    ordered.compact_sort_by_key(|(point, one)| (*point, one.invoked));
     let left_out = ordered.len().saturating_sub(MAX_ORDERED);
     let last = ordered[left_out..].iter().map(|(_, one)| match one.reply.as_str() {
         "" | "done" => format!("{} {}", one.id, one.op),

@@ -9,6 +9,7 @@ use crate::colour::{DIM, NAME};
 use crate::layout::Layout;
 use crate::words::{count, counted, wrap};
 use events::{Event, events};
+use results::CompactSort;
 use results::outcome::Outcome;
 use results::trace::Trace;
 use serde::Serialize;
@@ -62,7 +63,7 @@ pub fn choose(candidates: &[Candidate]) -> Option<u64> {
     let (kind, _) = frequent.into_iter().rev().max_by_key(|(_, runs)| *runs)?;
     let mut alike: Vec<&Candidate> =
         candidates.iter().filter(|one| (one.violations, one.elections) == kind).collect();
-    alike.sort_by_key(|one| (one.unavailable, one.seed));
+    alike.compact_sort_by_key(|one| (one.unavailable, one.seed));
     alike.get((alike.len() - 1) / 2).map(|one| one.seed)
 }
 
@@ -130,10 +131,10 @@ fn pick(mut events: Vec<Event>) -> (Vec<Event>, usize) {
             true => (centre - event.at).0,
             false => (event.at - centre).0.saturating_mul(AFTER),
         };
-        events.sort_by_key(|event| (event.rank(), distance(event)));
+        events.compact_sort_by_key(|event| (event.rank(), distance(event)));
         events.truncate(MOST);
     }
-    events.sort_by_key(|event| (event.at, event.place));
+    events.compact_sort_by_key(|event| (event.at, event.place));
     let left_out = all - events.len();
     (events, left_out)
 }

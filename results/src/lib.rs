@@ -36,6 +36,7 @@ pub mod measure;
 pub mod measured;
 pub mod outcome;
 pub mod reached;
+mod sort;
 pub mod summary;
 pub mod time;
 pub mod trace;
@@ -45,4 +46,6 @@ pub mod words;
 
 pub use fact::{Claim, Fact, ReadPath};
 pub use id::{NodeId, RequestId};
+#[doc(hidden)]
+pub use sort::CompactSort;
 pub use time::{Chance, Span, SpanRange, Time};

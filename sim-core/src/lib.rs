@@ -54,7 +54,7 @@ pub use nodes::Nodes;
 pub use observe::{Cause, ClientCause, ClientStep, FaultStep, Machine, Observer, Step};
 pub use process::{Config, Data, NoOptions, NodeId, Op, Process, Reply};
 pub use random::Rng;
-pub use results::own_measure;
+pub use results::{CompactSort, own_measure};
 pub use seal::{Authentication, Liar, Seal};
 pub use service::{
     Answer, Client, ClientContext, ClientEffect, ClientSettings, Ending, Matching, Request,

@@ -23,6 +23,7 @@ use crate::outcome::{Outcome, Samples};
 use crate::process::{NodeId, Process};
 use crate::service::{ClientEffect, Ending, Service};
 use crate::time::{Span, Time};
+use crate::{VecMap, VecSet};
 use away::Away;
 use clients::ClientSide;
 use handled::Handled;
@@ -30,7 +31,6 @@ use locks::Locks;
 use payments::Payments;
 use rhythm::Beats;
 use slots::Slots;
-use std::collections::{BTreeMap, BTreeSet};
 use transactions::Transactions;
 
 /// Computes all measures of one run.
@@ -46,7 +46,7 @@ pub struct Measures {
     campaigns_since: u64,
     last_campaign: u64,
     decided: u64,
-    leading: BTreeMap<NodeId, u64>,
+    leading: VecMap<NodeId, u64>,
     overlap_since: Option<Time>,
     /// Since when no live node believes that it leads.
     leaderless_since: Option<Time>,
@@ -76,7 +76,7 @@ struct Counts {
     installed: u64,
     compactions: u64,
     transfers: u64,
-    reconfigured: BTreeSet<u64>,
+    reconfigured: VecSet<u64>,
     overtakes: u64,
     reads: [u64; 5],
     deduplicated: u64,
@@ -112,7 +112,7 @@ impl Measures {
             campaigns_since: 0,
             last_campaign: 0,
             decided: 0,
-            leading: BTreeMap::new(),
+            leading: VecMap::new(),
             overlap_since: None,
             cut_off: None,
             stilled: None,

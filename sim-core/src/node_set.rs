@@ -47,12 +47,11 @@ impl NodeSet {
     }
     /// The nodes, in order.
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
-        self.0.into_iter().zip([0, 64]).flat_map(|(mut word, first)| {
-            std::iter::from_fn(move || {
-                let bit = word.trailing_zeros();
-                word &= word.wrapping_sub(1);
-                (bit < u64::BITS).then(|| NodeId(first + bit))
-            })
+        let mut left = u128::from(self.0[1]) << 64 | u128::from(self.0[0]);
+        std::iter::from_fn(move || {
+            let node = NodeId(left.trailing_zeros());
+            left &= left.checked_sub(1)?;
+            Some(node)
         })
     }
     /// The nodes that are in either set.

@@ -52,6 +52,7 @@ impl Edn {
 }
 
 /// Reads all values of a text, one after another.
+#[inline] // Only programs that call it compile it.
 pub fn read(text: &str) -> Result<Vec<Edn>, Error> {
     let mut parser = Parser::new(text);
     let mut values = Vec::new();

@@ -130,6 +130,7 @@ pub(super) fn history<S: Service>(
 /// A history of one register with `:read`, `:write N` and `:cas [N N]`. As in Knossos, a read that returned `nil` is
 /// not checked.
 #[deprecated(note = "use the crate `histories`, which reads this format for every model")]
+#[inline] // Only programs that call it compile it.
 pub fn cas_register(text: &str) -> Result<History<CasRegister>, Error> {
     history(events(text)?, register_op, register_reply)
 }

@@ -11,6 +11,7 @@ use sim_core::history::History;
 /// A `:cas` that failed has a known result here: the register held another value. A read that failed has timed out
 /// and is not checked.
 #[deprecated(note = "use the crate `histories`, which reads this format for every model")]
+#[inline] // Only programs that call it compile it.
 pub fn cas_register(text: &str) -> Result<History<CasRegister>, Error> {
     let mut recorder = Recorder::<CasRegister>::new();
     for (line, words) in (1..).zip(text.lines()) {

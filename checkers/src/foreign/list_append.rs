@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 
 /// Reads the transactions of a history, sorted by call.
 #[deprecated(note = "use the crate `histories`, which reads this format for every model")]
+#[inline] // Only programs that call it compile it.
 pub fn read(text: &str) -> Result<Vec<Transaction>, Error> {
     let mut transactions: Vec<Transaction> = Vec::new();
     let mut open = BTreeMap::<Option<u32>, usize>::new();

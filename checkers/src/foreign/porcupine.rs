@@ -9,6 +9,7 @@ use sim_core::history::History;
 
 /// Reads a history of texts by key.
 #[deprecated(note = "use the crate `histories`, which reads this format for every model")]
+#[inline] // Only programs that call it compile it.
 pub fn text_kv(text: &str) -> Result<History<TextKv>, Error> {
     history(events(text)?, op, reply)
 }

@@ -11,8 +11,8 @@
 use crate::linearizable::key_op::{Interval, KeyOp, intervals};
 use crate::model::{Act, Model};
 use rustc_hash::FxHashMap;
-use sim_core::Ending;
 use sim_core::history::Operation;
+use sim_core::{CompactSort, Ending};
 
 /// A conflict: the operations by their positions among those of the key, and what a client saw.
 pub(super) struct Conflict {
@@ -73,7 +73,7 @@ fn find(
         }
     }
     let mut over: Vec<usize> = (0..seen.len()).filter(|one| seen[*one].ret <= place).collect();
-    over.sort_unstable_by_key(|one| seen[*one].ret);
+    over.compact_sort_by_key(|one| seen[*one].ret);
     let mut born = FxHashMap::<u64, usize>::default();
     for position in &over {
         let act = &acts[*position];
@@ -401,7 +401,7 @@ impl Lists<'_> {
 
     fn found(&self, others: &[usize], sentence: String) -> Conflict {
         let mut operations: Vec<usize> = others.iter().copied().chain([self.read]).collect();
-        operations.sort_unstable();
+        operations.compact_sort_by(Ord::cmp);
         operations.dedup();
         Conflict { operations, sentence }
     }

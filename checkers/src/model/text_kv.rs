@@ -5,7 +5,7 @@ use crate::client::Silent;
 use crate::model::{Act, Model, Quotient};
 use rustc_hash::FxHasher;
 use serde::Serialize;
-use sim_core::Service;
+use sim_core::{CompactSort, Service};
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 
@@ -145,7 +145,7 @@ impl Model for TextKv {
         while read.values().flatten().any(|text| text.starts_with(&unseen)) {
             unseen.push('\u{0}');
         }
-        read.values_mut().for_each(|texts| texts.sort_unstable());
+        read.values_mut().for_each(|texts| texts.compact_sort_by(Ord::cmp));
         Some(Box::new(move |mut state| {
             for (key, text) in &mut state.0 {
                 let texts = read.get(key).map_or(&[][..], Vec::as_slice);

@@ -9,9 +9,8 @@ use crate::model::election::{Belief, Election};
 use sim_core::observe::FaultPhase;
 use sim_core::{
     Answer, Cause, Claim, Effect, Fact, FaultStep, Invariant, Machine, NodeId, Nodes, Process,
-    Span, Step, Time, Violation,
+    Span, Step, Time, VecSet, Violation,
 };
-use std::collections::BTreeSet;
 
 /// A process that knows which node leads.
 pub trait Elects: Process {
@@ -145,7 +144,7 @@ impl<P: Elects> Invariant<P> for NoLowerLeader {
 /// When a node tells a client who leads an epoch, that node has really led that epoch.
 #[derive(Clone, Debug, Default)]
 pub struct TruthfulAnswers {
-    led: BTreeSet<(u64, NodeId)>,
+    led: VecSet<(u64, NodeId)>,
 }
 
 /// How many leaders are remembered. An answer that names an older one is not checked.

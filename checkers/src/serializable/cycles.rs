@@ -6,6 +6,7 @@ use crate::serializable::graph::{Edge, Graph, Kind};
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, EdgeIndex, NodeIndex};
 use petgraph::visit::EdgeRef;
+use sim_core::CompactSort;
 use std::collections::VecDeque;
 
 /// A dependency between two transactions.
@@ -125,8 +126,10 @@ impl View {
             .filter(|component| component.len() > 1)
             .map(|component| component.into_iter().map(|node| node.index() as u32).collect())
             .collect();
-        components.iter_mut().for_each(|component: &mut Vec<u32>| component.sort_unstable());
-        components.sort_unstable();
+        components
+            .iter_mut()
+            .for_each(|component: &mut Vec<u32>| component.compact_sort_by(Ord::cmp));
+        components.compact_sort_by(Ord::cmp);
         components
     }
 

@@ -4,6 +4,7 @@
 use crate::serializable::anomaly::{Anomaly, Name};
 use crate::serializable::transaction::{Micro, Status, Transaction};
 use rustc_hash::FxHashMap;
+use sim_core::VecMap;
 use std::collections::BTreeMap;
 
 /// How many anomalies of one name are reported. More would add nothing new.
@@ -14,7 +15,7 @@ const MOST_PER_NAME: usize = 8;
 pub struct Findings {
     /// The first few anomalies of each name.
     pub reported: Vec<Anomaly>,
-    counts: BTreeMap<Name, usize>,
+    counts: VecMap<Name, usize>,
 }
 
 impl Findings {

@@ -41,6 +41,7 @@ pub use transaction::{Micro, Status, Transaction, from_history};
 
 use graph::Graph;
 use known::{Findings, Known};
+use sim_core::CompactSort;
 use sim_core::outcome::Verdict;
 
 /// The result for a history of transactions.
@@ -103,7 +104,7 @@ pub fn judge(history: &[Transaction], level: Level) -> Judgement {
         findings.add(name, &members, || prose::describe(&known, cycle));
     }
     let mut anomalies = findings.reported;
-    anomalies.sort_by_key(|one| (one.name, one.transactions.len()));
+    anomalies.compact_sort_by_key(|one| (one.name, one.transactions.len()));
     let broken = anomalies.iter().any(|one| one.name.rules_out(level));
     let serial = level >= Level::Serializable;
     let order = match !broken && cycles.is_empty() && (serial || !whole) {

@@ -5,6 +5,7 @@
 use crate::protocol::Protocol;
 use checkers::Model;
 use checkers::model::ServicePromise;
+use sim_core::CompactSort;
 use sim_core::fault::FaultKind;
 
 /// A property that a protocol guarantees as long as only these kinds of fault occur.
@@ -122,8 +123,8 @@ pub mod table {
         for (property, mut kinds) in rows {
             let promise = promised.iter().find(|promise| promise.property == property);
             let mut under = promise.expect("the code promises it").under.clone();
-            kinds.sort_unstable();
-            under.sort_unstable();
+            kinds.compact_sort_by(Ord::cmp);
+            under.compact_sort_by(Ord::cmp);
             assert_eq!(kinds, under, "{property}");
         }
     }

@@ -2,11 +2,11 @@
 
 use super::{differences, grows, main_value, sentence, shown};
 use crate::json::{expected, line, properties};
-use results::Span;
 use results::compared::{Compared, Contender, Difference, Growth, Line, Rhythms, own_measures};
 use results::json::compared as output;
 use results::measure::{Measure, OwnMeasure, with_own};
 use results::summary::{FiredSummary, MeasureSummary, SeedViolation};
+use results::{CompactSort, Span};
 
 /// The maximum number of seeds whose measures are listed.
 const SEEDS: usize = 1_000;
@@ -143,7 +143,7 @@ fn values(compared: &Compared) -> output::Values {
         let measure = name.split('.').next().unwrap_or_default();
         all.iter().position(|known| known.name == measure)
     };
-    named.sort_by_key(|(measure, _)| place(measure));
+    named.compact_sort_by_key(|(measure, _)| place(measure));
     let of = |measure: &str, one: &Contender| {
         let value = |seed: u64| one.measured.get(&seed)?.get(measure).copied();
         (from..to).take(seeds).map(value).collect()

@@ -23,6 +23,7 @@ pub use text::text;
 
 use crate::measured;
 use crate::words::{count, join};
+use results::CompactSort;
 use results::compared::{Between, Compared, Difference, Growth, Line, own_measures};
 use results::measure::{OwnMeasure, Unit};
 use results::outcome::Verdict;
@@ -71,7 +72,7 @@ fn differences(compared: &Compared, with: usize, all: bool) -> Vec<&Difference> 
     let mut found: Vec<&Difference> =
         compared.differences.iter().filter(|one| one.with == with).collect();
     found.retain(|one| all || place(one).is_some());
-    found.sort_by_key(|one| place(one).unwrap_or(shown.len()));
+    found.compact_sort_by_key(|one| place(one).unwrap_or(shown.len()));
     found
 }
 

@@ -6,6 +6,7 @@ use crate::colour::{BAD, GOOD, WARN};
 use crate::columns::Row;
 use crate::words::{count, counted, join};
 use anstyle::Style;
+use results::CompactSort;
 use results::summary::{Expectation, PropertyTally, Summary};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -80,7 +81,7 @@ fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally
         rows.push(Row { cells: [tally.property.clone(), about, result], style });
     }
     // What failed comes first, then what users of the protocol know.
-    rows.sort_by_key(|row| (row.style == GOOD, row.style == WARN));
+    rows.compact_sort_by_key(|row| (row.style == GOOD, row.style == WARN));
     for (run, names) in inner {
         let (name, about) = match names.as_slice() {
             [name] => ((*name).to_owned(), String::new()),

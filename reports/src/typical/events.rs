@@ -9,7 +9,7 @@ use crate::words::{brief, join};
 use results::fault::Role;
 use results::outcome::{Outcome, Verdict};
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
-use results::{Fact, NodeId, Span, Time};
+use results::{CompactSort, Fact, NodeId, Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Something that a reader wants to know of.
@@ -71,7 +71,7 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
     teller.no_leader();
     teller.violations(outcome);
     let mut events = teller.events;
-    events.sort_by_key(|event| (event.at, event.place));
+    events.compact_sort_by_key(|event| (event.at, event.place));
     events
 }
 

@@ -4,6 +4,7 @@ use super::no_effect::{TOO_LATE, UNFELT, changes_nothing};
 use super::schedule::{Active, Trigger};
 use super::targets::{Miss, kinds_named};
 use super::{Cluster, Hardware, Hit};
+use crate::CompactSort;
 use crate::environment::Environment;
 use crate::fault::{
     Disturbs, Fault, FaultId, FaultKind, Lasts, Links, Messages, PlannedFault, words,
@@ -40,7 +41,7 @@ impl dyn Cluster + '_ {
             Err(Miss::Immune(why)) => return self.cancel(index, why),
         };
         let mut all = hit.concat();
-        all.sort_unstable();
+        all.compact_sort_by(Ord::cmp);
         all.dedup();
         if let (Some(name), Some(first)) = (name, hit.first()) {
             // For a cut, the name means the first side.
@@ -286,7 +287,7 @@ impl dyn Cluster + '_ {
             true
         });
         // Observers learn of the losses node by node.
-        lost.sort_unstable();
+        lost.compact_sort_by(Ord::cmp);
         for (_, event, from, to) in lost {
             self.observe_loss(&Lost { at, event, from, to, why: LostTo::Crash });
         }

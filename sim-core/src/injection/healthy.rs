@@ -1,6 +1,7 @@
 //! Which nodes are well while some faults never heal: up, at their normal speed, and connected with each other.
 
 use super::View;
+use crate::CompactSort;
 use crate::fault::Disturbs;
 use crate::process::NodeId;
 
@@ -13,7 +14,7 @@ impl View<'_> {
         let all = (0..self.nodes.len() as u32).map(NodeId);
         let healthy: Vec<NodeId> = all.filter(|node| self.is_healthy(*node)).collect();
         let mut group = self.connected(&healthy, runs);
-        group.sort_unstable();
+        group.compact_sort_by(Ord::cmp);
         group
     }
 

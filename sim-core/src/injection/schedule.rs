@@ -13,7 +13,7 @@ use crate::observe::{Cause, Machine};
 use crate::process::{NodeId, Process};
 use crate::random::{Stream, key};
 use crate::time::{Span, Time};
-use std::collections::BTreeMap;
+use crate::{CompactSort, VecMap};
 
 /// The kind of event that a fault waits for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,9 +87,9 @@ pub(crate) struct Schedule {
     pub(super) untargeted: Vec<u32>,
     pub(super) active: Vec<Active>,
     pub(super) started: u64,
-    pub(super) names: BTreeMap<String, Vec<NodeId>>,
+    pub(super) names: VecMap<String, Vec<NodeId>>,
     /// The nodes that caused the events for which these faults waited.
-    pub(super) trigger_nodes: BTreeMap<u32, NodeId>,
+    pub(super) trigger_nodes: VecMap<u32, NodeId>,
     /// The node that caused the event for which the current fault waited.
     pub(super) trigger_node: Option<NodeId>,
     /// Whether a role has changed since the faults without a target last looked for one.
@@ -208,7 +208,7 @@ impl Schedule {
         for index in std::mem::take(&mut self.untargeted) {
             left.push((index, absent(&self.get(index).fault)));
         }
-        left.sort_by_cached_key(|(index, _)| u64::from(*index));
+        left.compact_sort_by(Ord::cmp);
         left
     }
 }

@@ -1,6 +1,7 @@
 //! Finds the targets of a fault at the moment when it occurs.
 
 use super::{Hit, View};
+use crate::CompactSort;
 use crate::fault::{Fault, Links, Role, Sides, Target, Targets};
 use crate::process::NodeId;
 use crate::random::Rng;
@@ -106,7 +107,7 @@ impl View<'_> {
             }
             let all = (0..self.nodes.len() as u32).map(NodeId);
             found.extend(all.filter(|node| !is_taken.has(node.index())));
-            found.sort_unstable();
+            found.compact_sort_by(Ord::cmp);
             found.dedup();
             hit[place] = found;
         }

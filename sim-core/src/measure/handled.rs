@@ -16,6 +16,14 @@ pub(super) struct Handled {
 impl Handled {
     /// Counts a message for its sender and its receivers.
     pub fn carry(&mut self, from: NodeId, to: Target, nodes: usize) {
+        match to {
+            Target::One(to) if self.counts.len() >= nodes => self.add(from, to),
+            _ => self.carry_slowly(from, to, nodes),
+        }
+    }
+
+    #[inline(never)]
+    fn carry_slowly(&mut self, from: NodeId, to: Target, nodes: usize) {
         if self.counts.len() < nodes {
             self.counts.resize(nodes, 0);
         }
@@ -41,6 +49,7 @@ impl Handled {
         }
     }
 
+    #[inline(never)]
     fn count(&mut self) {
         for node in self.waiting.as_flattened() {
             if let Some(count) = self.counts.get_mut(node.index()) {

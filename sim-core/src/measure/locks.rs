@@ -6,17 +6,17 @@ use crate::observe::{FaultPhase, FaultStep};
 use crate::outcome::{Outcome, Samples};
 use crate::process::NodeId;
 use crate::time::Time;
-use std::collections::{BTreeMap, BTreeSet};
+use crate::{VecMap, VecSet};
 
 /// The locks of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Locks {
     /// By lock: the clients that believe that they hold it.
-    holders: BTreeMap<u64, BTreeSet<NodeId>>,
+    holders: VecMap<u64, VecSet<NodeId>>,
     /// By lock: the newest fencing token of an accepted write.
-    newest: BTreeMap<u64, u64>,
+    newest: VecMap<u64, u64>,
     /// By lock: a holder that has crashed or is paused, and since when.
-    stopped: BTreeMap<u64, (NodeId, Time)>,
+    stopped: VecMap<u64, (NodeId, Time)>,
     takeovers: Vec<u64>,
     double_holders: u64,
     late_writes: u64,

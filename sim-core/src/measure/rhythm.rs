@@ -1,9 +1,9 @@
 //! The course of a run over time: successes and active faults, in bins of virtual time.
 
+use crate::VecMap;
 use crate::fault::{FaultId, FaultKind};
 use crate::outcome::Rhythm;
 use crate::time::{Span, Time};
-use std::collections::BTreeMap;
 
 /// Number of bins until all faults heal.
 const BINS: u64 = 100;
@@ -18,13 +18,13 @@ pub(super) struct Beats {
     ok: Vec<u32>,
     struck: Vec<bool>,
     /// Faults that have started and not healed.
-    open: BTreeMap<FaultId, (Time, FaultKind)>,
+    open: VecMap<FaultId, (Time, FaultKind)>,
 }
 
 impl Beats {
     pub fn new(heal: Time) -> Beats {
         let bin = Span(((heal.0) / BINS).max(1_000_000));
-        Beats { bin, heal, ok: Vec::new(), struck: Vec::new(), open: BTreeMap::new() }
+        Beats { bin, heal, ok: Vec::new(), struck: Vec::new(), open: VecMap::new() }
     }
 
     fn place(&self, at: Time) -> usize {

@@ -2,7 +2,7 @@
 
 use crate::process::NodeId;
 use crate::time::{Span, Time};
-use std::collections::BTreeMap;
+use rustc_hash::FxHashMap;
 
 /// Maximum number of slots that are stored. Later ones are not checked for conflicts.
 const SLOTS: usize = 1 << 20;
@@ -15,7 +15,7 @@ pub(super) struct Slots {
     /// The highest slot that each node has decided.
     reached: Vec<u64>,
     /// For each node that is catching up: when it returned, and the slot that it must reach.
-    returned: BTreeMap<NodeId, (Time, u64)>,
+    returned: FxHashMap<NodeId, (Time, u64)>,
 }
 
 impl Slots {

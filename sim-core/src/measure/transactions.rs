@@ -5,8 +5,8 @@ use crate::fact::Fact;
 use crate::outcome::{Outcome, Samples};
 use crate::process::NodeId;
 use crate::time::Time;
+use crate::{CompactSort, VecSet};
 use rustc_hash::FxHashMap;
-use std::collections::BTreeSet;
 
 /// The part of a transaction at one node.
 type Part = (NodeId, u64);
@@ -25,7 +25,7 @@ pub struct Transactions {
     lock_wait: Vec<u64>,
     dirty_reads: u64,
     /// By node, transaction and local transaction. A node may report the same one again after a restart.
-    dead_letters: BTreeSet<(NodeId, u64, u64)>,
+    dead_letters: VecSet<(NodeId, u64, u64)>,
 }
 
 impl Transactions {
@@ -70,7 +70,7 @@ impl Transactions {
     pub fn crash(&mut self, nodes: &[NodeId], at: Time) {
         let mut over: Vec<Part> =
             self.waits.keys().filter(|(node, _)| nodes.contains(node)).copied().collect();
-        over.sort_unstable();
+        over.compact_sort_by(Ord::cmp);
         over.into_iter().for_each(|part| self.stop_waiting(part, at));
     }
 
@@ -78,7 +78,7 @@ impl Transactions {
     pub fn finish(mut self, end: Time, outcome: &mut Outcome) {
         let open = |parts: FxHashMap<Part, Time>| {
             let mut open: Vec<u64> = parts.into_values().map(|since| (end - since).0).collect();
-            open.sort_unstable();
+            open.compact_sort_by(Ord::cmp);
             open
         };
         self.in_doubt.extend(open(self.doubts));

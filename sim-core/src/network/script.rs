@@ -4,11 +4,11 @@
 use crate::fault::{Disturbance, Trouble};
 use crate::process::NodeId;
 use crate::time::Time;
-use std::collections::BTreeMap;
+use rustc_hash::FxHashMap;
 
 /// Disturbances that still have to happen, by link.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Script(BTreeMap<(u32, u32), Vec<Due>>);
+pub(super) struct Script(FxHashMap<(u32, u32), Vec<Due>>);
 
 /// A disturbance that waits for its message.
 #[derive(Clone, Copy, Debug)]
@@ -56,7 +56,7 @@ impl Script {
 pub(super) struct Journal {
     written: Vec<Disturbance>,
     /// By link: the time of the last message, and the number of messages at this time.
-    counts: BTreeMap<(usize, usize), (Time, u32)>,
+    counts: FxHashMap<(usize, usize), (Time, u32)>,
     /// The number of the current message among those that its link carries at the same time.
     nth: u32,
 }

@@ -6,7 +6,9 @@ use super::{Algorithm, General, Message, Order};
 use checkers::safety::Agreement;
 use sim_core::context::{Kinds, Target};
 use sim_core::drive::replay::stable_hash;
-use sim_core::{Cause, Effect, Fact, Invariant, NodeId, Nodes, Step, VecMap, Violation};
+use sim_core::{
+    Cause, CompactSort, Effect, Fact, Invariant, NodeId, Nodes, Step, VecMap, Violation,
+};
 
 /// All checks of the generals.
 pub type Invariants = (Consistency, Obedience, Prescription, Choice);
@@ -146,8 +148,8 @@ impl Invariant<General> for Prescription {
             _ => Vec::new(),
         };
         let mut sent = Self::sent(step, everybody);
-        prescribed.sort_unstable();
-        sent.sort_unstable();
+        prescribed.compact_sort_by(Ord::cmp);
+        sent.compact_sort_by(Ord::cmp);
         let show = |(to, order, through): &Sent| format!("{order} with path {through:?} to {to}");
         let why = |what, word| {
             format!("in round {round} of battle {battle}, {} {what} {}", step.node, show(word))

@@ -6,7 +6,7 @@
 use super::bugs::{Bug, Bugs};
 use super::message::{Digest, Entry, Seq, StateDigest, ViewChange};
 use super::quorums::Quorums;
-use sim_core::{VecMap, VecSet};
+use sim_core::{CompactSort, VecMap, VecSet};
 
 /// The start of a new view.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,9 +69,9 @@ impl Rules {
     fn choose(&self, seq: Seq, changes: &[&ViewChange]) -> Option<Option<Digest>> {
         let mut candidates: Vec<Entry> =
             changes.iter().filter_map(|change| prepared_at(change, seq)).copied().collect();
-        candidates.sort_by_key(|entry| (std::cmp::Reverse(entry.view), entry.digest));
+        candidates.compact_sort_by_key(|entry| (std::cmp::Reverse(entry.view), entry.digest));
         if self.bugs.on(Bug::VcAnyPrepared) {
-            candidates.sort_by_key(|entry| entry.digest);
+            candidates.compact_sort_by_key(|entry| entry.digest);
         }
         let null = || self.nothing_at(seq, changes).then_some(None);
         let proven = |entry: &&Entry| {

@@ -15,7 +15,7 @@ use super::quorums::Quorums;
 use common::session::Sessions;
 use sim_core::drive::replay::stable_hash;
 use sim_core::seal::Liar;
-use sim_core::{NodeId, Service};
+use sim_core::{CompactSort, NodeId, Service};
 use std::sync::Arc;
 
 /// The kinds of Byzantine behaviour, with their descriptions.
@@ -247,7 +247,7 @@ fn misread(new: &NewView, liar: &mut Liar<'_>) -> NewView {
     let short = draw == 1;
     let bugs = if short { Bugs::of(&[Bug::VcOneShort]) } else { Bugs::default() };
     let mut changes = new.changes.clone();
-    changes.sort_by_key(|change| change.content.prepared.len());
+    changes.compact_sort_by_key(|change| change.content.prepared.len());
     changes.truncate(quorums.quorum - usize::from(short));
     let said: Vec<&ViewChange> = changes.iter().map(|change| &change.content).collect();
     let rules = Rules { quorums, log_size: u64::MAX, bugs };

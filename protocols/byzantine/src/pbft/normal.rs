@@ -5,12 +5,12 @@ use super::message::{Batch, Digest, Message, PrePrepare, Record, SealedRequest, 
 use super::{Pbft, Timer};
 use common::session::Known;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Request, RequestId, Service};
+use sim_core::{Context, Fact, NodeId, Request, RequestId, Service, VecMap};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The last vote of each replica on a sequence number.
-pub(super) type Votes = BTreeMap<NodeId, (View, Digest)>;
+pub(super) type Votes = VecMap<NodeId, (View, Digest)>;
 
 /// A sequence number above the stable checkpoint.
 #[derive(Clone, PartialEq, Eq, Hash, Serialize, Debug)]

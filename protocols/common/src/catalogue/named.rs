@@ -12,8 +12,8 @@ use sim_core::fault::{FaultKind, Target};
 use sim_core::measure::OwnMeasure;
 use sim_core::trace::Trace;
 use sim_core::{
-    Client, ClientContext, ClientEffect, ClientSettings, Fact, NodeId, Process, Rng, Service,
-    Settings, Span, SpanRange, Time, World,
+    Client, ClientContext, ClientEffect, ClientSettings, CompactSort, Fact, NodeId, Process, Rng,
+    Service, Settings, Span, SpanRange, Time, World,
 };
 use std::marker::PhantomData;
 use std::ops::RangeInclusive;
@@ -370,9 +370,9 @@ fn examples<S: Service>(load: <S::Client as Client>::Load) -> Vec<String> {
 }
 
 fn shortest(mut shown: Vec<String>) -> Vec<String> {
-    shown.sort_by_key(String::len);
+    shown.compact_sort_by_key(String::len);
     shown.dedup_by_key(|op| op.split(' ').next().map(str::to_owned));
-    shown.sort_unstable();
+    shown.compact_sort_by(Ord::cmp);
     shown.dedup();
     shown.truncate(4);
     shown

@@ -152,9 +152,12 @@ impl<S: Service> Raft<S> {
     ) -> Option<u64> {
         let by = |group: NodeSet| {
             let counted = self.bugs.counted(group, self.peers);
-            let servers = (0..).map(sim_core::NodeId).zip(&self.progress);
-            let values = servers.filter(|(server, _)| counted.contains(*server));
-            agreed_beyond(known, values.map(|(_, progress)| reached(progress)), self.enough(group))
+            let value = |(server, progress)| match counted.contains(sim_core::NodeId(server as u32))
+            {
+                true => reached(progress),
+                false => 0,
+            };
+            agreed_beyond(known, self.progress.iter().enumerate().map(value), self.enough(group))
         };
         let membership = self.membership();
         if !membership.is_joint() {

@@ -54,7 +54,9 @@ use leader::Learner;
 use log::{Epoch, Index, Log, Txn, Zxid};
 use message::{Frame, Message, Packet, Record, Timer};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, NodeSet, Process, Request, RequestId, Service, Time};
+use sim_core::{
+    Context, Fact, NodeId, NodeSet, Process, Request, RequestId, Service, Time, VecSet,
+};
 use snapshot::Snapshot;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -138,7 +140,7 @@ pub struct Zab<S: Service> {
     learners: Vec<Option<Box<Learner<S>>>>,
     reads: reads::Pending<S>,
     /// Transactions that a planted bug leaves out when this server sends its history.
-    left_out: BTreeSet<Zxid>,
+    left_out: VecSet<Zxid>,
 }
 
 impl<S: Service> Process for Zab<S> {
@@ -281,7 +283,7 @@ impl<S: Service> Zab<S> {
             own_acked: None,
             learners: (0..ctx.nodes()).map(|_| None).collect(),
             reads: reads::Pending::default(),
-            left_out: BTreeSet::new(),
+            left_out: VecSet::new(),
         }
     }
 

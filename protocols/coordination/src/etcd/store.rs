@@ -10,7 +10,7 @@
 
 use super::bugs::{Bug, Bugs};
 use serde::Serialize;
-use sim_core::{Span, VecMap, VecSet};
+use sim_core::{CompactSort, Span, VecMap, VecSet};
 use std::collections::BTreeMap;
 
 /// The replicated state.
@@ -301,7 +301,7 @@ impl Store {
             })
         });
         let mut changes: Vec<Change> = changes.collect();
-        changes.sort_by_key(|change| change.revision);
+        changes.compact_sort_by_key(|change| change.revision);
         if self.bugs.on(Bug::WatchSplitsTransaction) {
             changes.dedup_by_key(|change| change.revision);
         }

@@ -1,7 +1,7 @@
 //! What checks have found and measured.
 
 use checkers::model::TimedViolation;
-use sim_core::{Time, VecMap, Violation};
+use sim_core::{CompactSort, Time, VecMap, Violation};
 
 #[derive(Clone, Debug, Default)]
 pub struct Report {
@@ -24,7 +24,7 @@ impl Report {
     /// The first violation of each property, the earliest first.
     pub fn found(&self) -> Vec<TimedViolation> {
         let mut found: Vec<TimedViolation> = self.verdicts.values().flatten().cloned().collect();
-        found.sort_by_key(|one| one.step);
+        found.compact_sort_by_key(|one| one.step);
         found
     }
     pub fn count(&mut self, measure: &'static str, occurred: bool) {

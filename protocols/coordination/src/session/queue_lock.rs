@@ -8,6 +8,7 @@
 //! This module decides the next [`Stage`]. The client sends the request of that stage in the operations of its service.
 
 use serde::Serialize;
+use sim_core::CompactSort;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub enum Stage {
@@ -65,7 +66,7 @@ impl Stage {
         };
         let rank = |number| if bugs.sorts_by_name { 0 } else { number };
         queue.retain(|place| (rank(place.number), place.name) < (rank(number), own));
-        queue.sort_by_key(|place| (rank(place.number), place.name));
+        queue.compact_sort_by_key(|place| (rank(place.number), place.name));
         let blocker = if bugs.watches_holder {
             queue.iter().find(|place| place.conflicts)
         } else if bugs.reader_checks_neighbour {

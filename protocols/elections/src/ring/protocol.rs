@@ -8,7 +8,7 @@ use common::ClosedForm;
 use common::plants;
 use common::promise::{Promise, SYNCHRONOUS};
 use common::protocol::Protocol;
-use sim_core::{Nodes, Settings, Span};
+use sim_core::{CompactSort, Nodes, Settings, Span};
 use std::ops::RangeInclusive;
 
 const PROMISES: &[(&str, &str)] = &[
@@ -93,7 +93,7 @@ impl Protocol for Ring {
     fn complaint(config: &Config) -> Option<String> {
         let least = |span: Span| span < Span::millis(1);
         let mut order = config.order.clone();
-        order.sort_unstable();
+        order.compact_sort_by(Ord::cmp);
         let is_odd = order.windows(2).any(|pair| pair[0] == pair[1]) || order.first() == Some(&0);
         let impossible = [
             (is_odd, "order must contain node numbers from 1, each at most once"),

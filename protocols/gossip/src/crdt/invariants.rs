@@ -6,7 +6,7 @@ use super::specification::History;
 use crate::node::Gossip;
 use crate::spread::brought;
 use common::vector_clock::VectorClock;
-use sim_core::{Cause, Invariant, Machine, NodeId, Nodes, Step, Violation};
+use sim_core::{Cause, Invariant, Machine, NodeId, Nodes, Step, VecMap, Violation};
 use std::collections::BTreeMap;
 
 type Node = Gossip<Objects>;
@@ -25,9 +25,9 @@ fn touched<'a>(
 /// Each object has the value that follows from all updates that have reached its node.
 #[derive(Default)]
 pub struct NoLostUpdate {
-    histories: BTreeMap<DataType, History>,
+    histories: VecMap<DataType, History>,
     /// The updates that have reached each node, and the value that they give.
-    reached: BTreeMap<(Machine, DataType), (VectorClock, Option<Value>)>,
+    reached: VecMap<(Machine, DataType), (VectorClock, Option<Value>)>,
 }
 
 impl Invariant<Node> for NoLostUpdate {

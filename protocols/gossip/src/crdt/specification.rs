@@ -3,8 +3,8 @@
 
 use super::service::{DataType, Op, Value};
 use common::vector_clock::{Dot, VectorClock};
-use sim_core::NodeId;
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{NodeId, VecSet};
+use std::collections::BTreeMap;
 
 /// All updates of one object.
 #[derive(Default)]
@@ -40,7 +40,7 @@ impl History {
         let values = self.elements(of, seen).into_iter().filter_map(|dot| number(self.0[&dot].op));
         let values = match of {
             DataType::Counter => vec![values.sum()],
-            DataType::Set | DataType::Register => Vec::from_iter(values.collect::<BTreeSet<_>>()),
+            DataType::Set | DataType::Register => Vec::from_iter(values.collect::<VecSet<_>>()),
             DataType::List => values.collect(),
         };
         Value(of, values)
@@ -49,7 +49,7 @@ impl History {
     /// The updates that were seen and added a value, which no update that was seen has removed.
     fn elements(&self, of: DataType, seen: &VectorClock) -> Vec<Dot> {
         let events = self.0.iter().filter(|(dot, _)| seen.contains(**dot));
-        let removed: BTreeSet<&Dot> = events.clone().flat_map(|(_, one)| &one.removes).collect();
+        let removed: VecSet<&Dot> = events.clone().flat_map(|(_, one)| &one.removes).collect();
         let added = events.filter(|(_, event)| number(event.op).is_some());
         let mut elements = match of {
             DataType::List => in_list_order(added),

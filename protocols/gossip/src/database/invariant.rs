@@ -5,8 +5,8 @@ use super::service::Key;
 use crate::node::Gossip;
 use crate::spread::{brought, own_update};
 use sim_core::outcome::Outcome;
-use sim_core::{Cause, Invariant, Machine, NodeId, Nodes, Step, Time, Violation};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::{Cause, Invariant, Machine, NodeId, Nodes, Step, Time, VecMap, VecSet, Violation};
+use std::collections::BTreeSet;
 
 /// A key, a timestamp and a value.
 type Write = (Key, (u64, NodeId), Option<u64>);
@@ -15,8 +15,8 @@ type Write = (Key, (u64, NodeId), Option<u64>);
 #[derive(Default)]
 pub struct Versions {
     written: BTreeSet<Write>,
-    newest: BTreeMap<Machine, Entries>,
-    resurrected: BTreeSet<(Machine, Write)>,
+    newest: VecMap<Machine, Entries>,
+    resurrected: VecSet<(Machine, Write)>,
 }
 
 fn write((key, entry): (&Key, &Entry)) -> Write {

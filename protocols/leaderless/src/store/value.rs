@@ -1,6 +1,7 @@
 //! Keys and values. A value is a set of items, so that concurrent values can be merged by union.
 
 use serde::Serialize;
+use sim_core::CompactSort;
 use std::fmt;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -71,7 +72,7 @@ impl Value {
 
     pub fn union<'a>(values: impl IntoIterator<Item = &'a Value>) -> Value {
         let mut items: Vec<Item> = values.into_iter().flat_map(Value::items).copied().collect();
-        items.sort();
+        items.compact_sort_by(Ord::cmp);
         items.dedup();
         Value(items)
     }

@@ -8,7 +8,7 @@ use super::show;
 use super::{Alarm, COORDINATOR, Ctx, Options, Timer};
 use checkers::model::bank::{Bank, Declined, Found, Item, Step};
 use serde::Serialize;
-use sim_core::{Fact, NodeId, Time, VecMap};
+use sim_core::{CompactSort, Fact, NodeId, Time, VecMap};
 use std::collections::BTreeMap;
 
 /// The stage of a transaction at this participant.
@@ -434,7 +434,7 @@ impl Participant {
 /// The new values of these items, for the log.
 fn writes(changed: Vec<Item>, before: &Bank, after: &Bank) -> Vec<Write> {
     let mut items = changed;
-    items.sort_unstable();
+    items.compact_sort_by(Ord::cmp);
     items.dedup();
     let write = |item: &Item| match *item {
         Item::Account(account) => Write::Balance { account, balance: after.balance(account) },

@@ -21,7 +21,8 @@ use checkers::safety::Locks;
 use sim_core::fault::FaultKind;
 use sim_core::observe::FaultPhase;
 use sim_core::{
-    ClientCause, ClientEffect, Ending, Fact, FaultStep, NodeId, RequestId, Time, VecMap,
+    ClientCause, ClientEffect, CompactSort, Ending, Fact, FaultStep, NodeId, RequestId, Time,
+    VecMap,
 };
 
 pub(super) const PROMISES: &[ServicePromise] = &[
@@ -151,7 +152,7 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
     fn found(&self) -> Vec<TimedViolation> {
         let mut found = ClientCheck::<Recipes<C>>::found(&self.locks);
         found.extend(self.report.found());
-        found.sort_by_key(|one| one.step);
+        found.compact_sort_by_key(|one| one.step);
         found
     }
     fn concerns(&self, property: &str) -> bool {

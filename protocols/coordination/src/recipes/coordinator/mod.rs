@@ -7,7 +7,7 @@ mod store;
 mod tree;
 
 use serde::Serialize;
-use sim_core::{Data, Span};
+use sim_core::{CompactSort, Data, Span};
 
 /// A coordination service.
 pub trait Coordinator: Data + Default {
@@ -113,7 +113,7 @@ pub use CallResult as Outcome;
 impl CallResult {
     fn found(revision: u64, entries: impl Iterator<Item = Entry>) -> CallResult {
         let mut entries: Vec<Entry> = entries.collect();
-        entries.sort_by_key(|entry| entry.created);
+        entries.compact_sort_by_key(|entry| entry.created);
         CallResult::Found(revision, entries)
     }
 }

@@ -10,7 +10,7 @@ use crate::consul::config::{Check, RuleChange};
 use crate::consul::layout::Dc;
 use checkers::client::Ended;
 use serde::Serialize;
-use sim_core::{Answer, Ending, NodeId, RequestId, Span, Time};
+use sim_core::{Answer, CompactSort, Ending, NodeId, RequestId, Span, Time};
 use std::collections::VecDeque;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -31,7 +31,7 @@ impl Application {
         }
         let mut rules =
             if ctx.id().index() == 0 { consul.config.rules.clone() } else { Vec::new() };
-        rules.sort_by_key(|rule| rule.at);
+        rules.compact_sort_by_key(|rule| rule.at);
         let mut application =
             Application { consul, worker: Worker::default(), rules: rules.into() };
         application.register(ctx);

@@ -5,7 +5,7 @@ use crate::checking::{add_count, add_samples};
 use crate::swim::message::Status;
 use sim_core::fault::Disturbs;
 use sim_core::outcome::Outcome;
-use sim_core::{Cause, FaultStep, Invariant, NodeId, Nodes, Step, Time, Violation};
+use sim_core::{Cause, FaultStep, Invariant, NodeId, Nodes, Step, Time, VecMap, VecSet, Violation};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The stages of the detection of a crash, in their order.
@@ -16,10 +16,10 @@ const STAGES: [&str; 3] = ["first-suspicion", "first-detection", "full-detection
 pub struct Detection {
     lists: Lists,
     /// The nodes that are down: since when, and how many stages their detection has reached.
-    down: BTreeMap<NodeId, (Time, usize)>,
+    down: VecMap<NodeId, (Time, usize)>,
     times: [Vec<u64>; STAGES.len()],
     /// The nodes that were ever crashed, paused or slow.
-    troubled: BTreeSet<NodeId>,
+    troubled: VecSet<NodeId>,
     /// Each accusation so far: member, incarnation and state.
     accusations: BTreeSet<(NodeId, u32, Status)>,
     false_suspicions: u64,

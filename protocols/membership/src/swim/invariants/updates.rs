@@ -4,7 +4,7 @@ use super::{Change, Lists, Member};
 use crate::checking::require;
 use crate::swim::Swim;
 use crate::swim::message::{Belief, Status, Update};
-use sim_core::{Cause, Invariant, NodeId, Nodes, Span, Step, Time, Violation};
+use sim_core::{Cause, Invariant, NodeId, Nodes, Span, Step, Time, VecMap, Violation};
 use std::collections::BTreeMap;
 
 /// The timers of a drifting clock are rounded.
@@ -15,7 +15,7 @@ const ROUNDING: Span = Span::micros(1);
 pub struct Updates {
     lists: Lists,
     /// The highest incarnation number that each member has given itself, also before restarts.
-    issued: BTreeMap<NodeId, u32>,
+    issued: VecMap<NodeId, u32>,
     /// By observer and member: the time of the entry's last change, on the observer's clock.
     since: BTreeMap<(NodeId, NodeId), Time>,
 }
