@@ -24,7 +24,7 @@ impl<P: Process> World<P> {
         leaves: Time,
         observer: &mut dyn Observer<P>,
     ) {
-        std::mem::swap(&mut ctx.rng, &mut self.env.node_streams[machine as usize]);
+        self.env.node_streams[machine as usize] = ctx.rng.clone();
         self.release(machine, event, cause, leaves, &mut ctx.effects, observer);
         self.context = Some(ctx);
     }
