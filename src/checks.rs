@@ -2,7 +2,7 @@
 //!
 //! An [`Invariant`] must hold after every step. It compares the [`Fact`]s that nodes claim, or looks into their state
 //! ([`Nodes`]). [`linearizable`] and [`serializable`] check what clients have seen, also for histories that other
-//! tools have recorded ([`foreign`]).
+//! tools have recorded ([`recorded`](crate::recorded)).
 
 #[doc(inline)]
 pub use checkers::safety::{

@@ -32,7 +32,12 @@ pub fn sources(app: &App, named: &[String], protocols: &[String]) -> Result<Vec<
     let entries = app.catalogue.iter().filter(|entry| wanted(entry.name()));
     let swarms = entries.filter_map(|entry| {
         let name = format!("{}/swarm", entry.name());
-        match library::named(&name) {
+        // A user's protocol may have the name of a shipped one, but other options.
+        let fits = |text: &str| {
+            entry.is_shipped()
+                || sources::read(app.catalogue, &name, text.as_bytes(), false).is_ok()
+        };
+        match library::named(&name).filter(|shipped| fits(shipped.text)) {
             Some(shipped) => Some((name, shipped.text.to_owned())),
             // The swarm test of a protocol also draws its other forms.
             None if protocols.is_empty() && is_form(app.catalogue, entry.name()) => None,

@@ -53,6 +53,9 @@ pub fn is_known(what: &str) -> bool {
     what.ends_with(".toml") && Path::new(what).is_file() || shipped(file).is_some()
 }
 
+/// Released command lines can name these scenarios without their directory, although others now have the same name.
+const SHORT_NAMES: [&str; 2] = ["pbft/message-cost", "raft/stale-reads"];
+
 /// The shipped scenario with this name: in any spelling, and without its directory if no other one is called so.
 pub fn shipped(what: &str) -> Option<&'static Shipped> {
     let name = what.strip_suffix(".toml").unwrap_or(what);
@@ -64,7 +67,8 @@ pub fn shipped(what: &str) -> Option<&'static Shipped> {
     let only = || {
         let mut found = LIBRARY.iter().filter(last);
         let first = found.next();
-        if found.next().is_none() { first } else { None }
+        let kept = || SHORT_NAMES.into_iter().filter_map(library::named).find(last);
+        if found.next().is_none() { first } else { kept() }
     };
     library::named(name).or_else(same).or_else(only)
 }

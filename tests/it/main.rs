@@ -19,6 +19,7 @@
 //! | [`released`] | files that released versions wrote |
 //! | [`in_tests`] | a search inside `cargo test` |
 //! | [`library_example`] | a small program with its own protocol |
+//! | [`own_protocol`] | a protocol with its own measures, beside the shipped ones |
 //! | [`tidy`] | dependency rules and file rules |
 //! | [`wording`] | plain words in documents and output |
 //! | [`room`] | runs the program in a temporary directory |
@@ -37,6 +38,7 @@ mod library_example;
 mod locks;
 mod measures;
 mod outputs;
+mod own_protocol;
 mod play;
 mod released;
 mod room;
