@@ -179,7 +179,8 @@ pub fn run_into<P: Protocol>(
 
 fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
     let rules = &sim.rules();
-    let mut settle = job.settle.unwrap_or_else(|| sim.settle() + clients::search(job, rules));
+    let mut settle =
+        job.settle.unwrap_or_else(|| sim.settle() + clients::search(job, rules.tolerating));
     let mut ended = Ended::default();
     let panicked = catch_unwind(AssertUnwindSafe(|| {
         sim.start();

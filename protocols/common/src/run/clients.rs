@@ -1,7 +1,6 @@
 //! The clients of a run, and what they ask.
 
 use super::Job;
-use super::simulation::Rules;
 use crate::protocol::Protocol;
 use sim_core::{Client, ClientSettings, Service, Span};
 
@@ -46,18 +45,17 @@ pub(super) fn guests(job: &Job<'_>) -> u32 {
 }
 
 /// The number of operations that are written for the clients of the run. None if the clients draw their operations.
-pub(super) fn asked(job: &Job<'_>, rules: &Rules) -> Option<u64> {
+pub(super) fn asked(job: &Job<'_>, is_op: fn(&str) -> bool) -> Option<u64> {
     let written = job.clients.as_ref()?.written.as_ref()?;
-    let own =
-        written.iter().filter(|one| one.client < job.settings.clients && (rules.is_op)(&one.op));
+    let own = written.iter().filter(|one| one.client < job.settings.clients && is_op(&one.op));
     Some(own.count() as u64)
 }
 
 /// How long a client may need to find a live node if the maximum number of tolerated nodes is down forever. The
 /// client tries one node after the other, and each crashed node costs one timeout.
-pub(super) fn search(job: &Job<'_>, rules: &Rules) -> Span {
+pub(super) fn search(job: &Job<'_>, tolerating: fn(u32) -> u32) -> Span {
     let Some(clients) = &job.clients else { return Span::ZERO };
     let nodes = job.settings.nodes;
-    let down = (0..nodes).rev().find(|down| (rules.tolerating)(*down) <= nodes).unwrap_or(0);
+    let down = (0..nodes).rev().find(|down| tolerating(*down) <= nodes).unwrap_or(0);
     clients.timeout * u64::from(down)
 }

@@ -33,7 +33,7 @@ pub(super) fn until_recovered(
         let left = job.limit.saturating_sub(sim.environment().steps());
         go_on(sim.environment().now()) && sim.advance(until, left) != Stopped::AtLimit
     };
-    let asked = clients::asked(job, rules).filter(|_| job.brief);
+    let asked = clients::asked(job, rules.is_op).filter(|_| job.brief);
     let mut at = Time::ZERO;
     loop {
         at = (at + POLL_INTERVAL).min(job.plan.heal);
