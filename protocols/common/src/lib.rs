@@ -10,6 +10,8 @@
 pub mod ballot;
 pub mod catalogue;
 pub mod front;
+#[doc(hidden)]
+pub mod kinds;
 pub mod lease;
 mod lock_measures;
 pub mod per_machine;

@@ -228,25 +228,6 @@ pub enum Record<S: Service> {
     Vouched(Vote),
 }
 
-/// The names of all kinds of message, in the order of [`Message`].
-pub(super) const KINDS: &[&str] = &[
-    "request",
-    "pre-prepare",
-    "prepare",
-    "commit",
-    "committed",
-    "checkpoint",
-    "view-change",
-    "view-change-ack",
-    "ack-query",
-    "new-view",
-    "status",
-    "fetch-batch",
-    "batch",
-    "fetch-state",
-    "state",
-];
-
 /// Sizes in bytes on the wire. They are the same on every platform and independent of the size in memory.
 const REQUEST_SIZE: usize = 96;
 const ENTRY_SIZE: usize = 32;
@@ -259,25 +240,22 @@ impl ViewChange {
 }
 
 impl<S: Service> Message<S> {
-    #[inline]
-    pub(super) fn kind(&self) -> usize {
-        match self {
-            Message::Request(_) => 0,
-            Message::PrePrepare(_) => 1,
-            Message::Prepare(_) => 2,
-            Message::Commit(_) => 3,
-            Message::Committed(_) => 4,
-            Message::Checkpoint { .. } => 5,
-            Message::ViewChange(_) => 6,
-            Message::ViewChangeAck(_) => 7,
-            Message::AckQuery(_) => 8,
-            Message::NewView(_) => 9,
-            Message::Status(_) => 10,
-            Message::FetchBatch(_) => 11,
-            Message::Batch(_) => 12,
-            Message::FetchState(_) => 13,
-            Message::State(_) => 14,
-        }
+    common::message_kinds! {
+        Message::Request(_) => "request",
+        Message::PrePrepare(_) => "pre-prepare",
+        Message::Prepare(_) => "prepare",
+        Message::Commit(_) => "commit",
+        Message::Committed(_) => "committed",
+        Message::Checkpoint { .. } => "checkpoint",
+        Message::ViewChange(_) => "view-change",
+        Message::ViewChangeAck(_) => "view-change-ack",
+        Message::AckQuery(_) => "ack-query",
+        Message::NewView(_) => "new-view",
+        Message::Status(_) => "status",
+        Message::FetchBatch(_) => "fetch-batch",
+        Message::Batch(_) => "batch",
+        Message::FetchState(_) => "fetch-state",
+        Message::State(_) => "state",
     }
 
     /// Approximate size in bytes: a header of 64 bytes, which includes the authentication, and the content.

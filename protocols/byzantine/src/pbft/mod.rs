@@ -140,7 +140,7 @@ impl<S: Service> Process for Pbft<S> {
     type Service = S;
     type Config = Config;
 
-    const KINDS: &'static [&'static str] = message::KINDS;
+    const KINDS: &'static [&'static str] = Message::<S>::KINDS;
     const SEALED_REQUESTS: bool = true;
     const HURT_DISKS_LIE: bool = true;
     const LIES: &'static [(&'static str, &'static str)] = lies::LIES;

@@ -106,7 +106,7 @@ impl<S: Service> Debug for Snapshot<S> {
 
 impl<S: Service> Debug for Message<S> {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        write!(f, "{}: ", super::message::KINDS[self.kind()])?;
+        write!(f, "{}: ", Self::KINDS[self.kind()])?;
         match self {
             Message::Request(sealed) => write!(f, "{sealed:?}"),
             Message::PrePrepare(pre_prepare) => write!(f, "{pre_prepare:?}"),

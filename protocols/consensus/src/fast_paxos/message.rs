@@ -87,24 +87,17 @@ pub enum Message {
     },
 }
 
-/// The kinds of messages, in the order of [`Message`].
-pub(super) const KINDS: &[&str] =
-    &["propose", "prepare", "promise", "nack", "any", "accept", "accepted", "learn", "lacks"];
-
 impl Message {
-    #[inline]
-    pub(super) fn kind(&self) -> usize {
-        match self {
-            Message::Propose { .. } => 0,
-            Message::Prepare { .. } => 1,
-            Message::Promise { .. } => 2,
-            Message::Nack { .. } => 3,
-            Message::Any { .. } => 4,
-            Message::Accept { .. } => 5,
-            Message::Accepted { .. } => 6,
-            Message::Learn { .. } => 7,
-            Message::Lacks { .. } => 8,
-        }
+    common::message_kinds! {
+        Message::Propose { .. } => "propose",
+        Message::Prepare { .. } => "prepare",
+        Message::Promise { .. } => "promise",
+        Message::Nack { .. } => "nack",
+        Message::Any { .. } => "any",
+        Message::Accept { .. } => "accept",
+        Message::Accepted { .. } => "accepted",
+        Message::Learn { .. } => "learn",
+        Message::Lacks { .. } => "lacks",
     }
 
     /// The size in bytes: a header of 40 bytes and the content.

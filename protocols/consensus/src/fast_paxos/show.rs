@@ -1,13 +1,13 @@
 //! How messages are printed: in one line each. `7@2.n1f` is a vote for value 7 in the fast round
 //! of ballot 2.n1.
 
-use super::message::{KINDS, Message};
+use super::message::Message;
 use crate::single_decree::show_vote;
 use std::fmt::{Debug, Formatter, Result};
 
 impl Debug for Message {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        write!(f, "{}: ", KINDS[self.kind()])?;
+        write!(f, "{}: ", Self::KINDS[self.kind()])?;
         match self {
             Message::Propose { key, value } => write!(f, "{key}: {value}"),
             Message::Prepare { key, ballot } | Message::Any { key, ballot } => {

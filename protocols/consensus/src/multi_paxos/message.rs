@@ -156,41 +156,21 @@ pub enum Record<S: Service> {
     Snapshot(Arc<Snapshot<S>>),
 }
 
-/// The kinds of messages, in the order of [`Message`].
-pub(super) const KINDS: &[&str] = &[
-    "prepare",
-    "promise",
-    "nack",
-    "accept",
-    "accepted",
-    "heartbeat",
-    "alive",
-    "catch-up",
-    "learn",
-    "install",
-    "next",
-    "query",
-    "voted",
-];
-
 impl<S: Service> Message<S> {
-    #[inline]
-    pub(super) fn kind(&self) -> usize {
-        match self {
-            Message::Prepare { .. } => 0,
-            Message::Promise { .. } => 1,
-            Message::Nack { .. } => 2,
-            Message::Accept { .. } => 3,
-            Message::Accepted { .. } => 4,
-            Message::Heartbeat { .. } => 5,
-            Message::Alive { .. } => 6,
-            Message::CatchUp { .. } => 7,
-            Message::Learn { .. } => 8,
-            Message::Install { .. } => 9,
-            Message::Next { .. } => 10,
-            Message::Query { .. } => 11,
-            Message::Voted { .. } => 12,
-        }
+    common::message_kinds! {
+        Message::Prepare { .. } => "prepare",
+        Message::Promise { .. } => "promise",
+        Message::Nack { .. } => "nack",
+        Message::Accept { .. } => "accept",
+        Message::Accepted { .. } => "accepted",
+        Message::Heartbeat { .. } => "heartbeat",
+        Message::Alive { .. } => "alive",
+        Message::CatchUp { .. } => "catch-up",
+        Message::Learn { .. } => "learn",
+        Message::Install { .. } => "install",
+        Message::Next { .. } => "next",
+        Message::Query { .. } => "query",
+        Message::Voted { .. } => "voted",
     }
 
     /// The size in bytes: a header of 40 bytes and the content.

@@ -52,7 +52,7 @@ impl<T: Debug> Debug for At<T> {
 
 impl<S: Service> Debug for Message<S> {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        write!(f, "{}: ", super::message::KINDS[self.kind()])?;
+        write!(f, "{}: ", Self::KINDS[self.kind()])?;
         match self {
             Message::Prepare { ballot, first } => write!(f, "{ballot} from {first}"),
             Message::Promise { ballot, first, votes, base, executed } => {

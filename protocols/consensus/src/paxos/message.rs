@@ -69,22 +69,15 @@ pub enum Message {
     },
 }
 
-/// The kinds of messages, in the order of [`Message`].
-pub(super) const KINDS: &[&str] =
-    &["prepare", "promise", "nack", "accept", "accepted", "learn", "lacks"];
-
 impl Message {
-    #[inline]
-    pub(super) fn kind(&self) -> usize {
-        match self {
-            Message::Prepare { .. } => 0,
-            Message::Promise { .. } => 1,
-            Message::Nack { .. } => 2,
-            Message::Accept { .. } => 3,
-            Message::Accepted { .. } => 4,
-            Message::Learn { .. } => 5,
-            Message::Lacks { .. } => 6,
-        }
+    common::message_kinds! {
+        Message::Prepare { .. } => "prepare",
+        Message::Promise { .. } => "promise",
+        Message::Nack { .. } => "nack",
+        Message::Accept { .. } => "accept",
+        Message::Accepted { .. } => "accepted",
+        Message::Learn { .. } => "learn",
+        Message::Lacks { .. } => "lacks",
     }
 
     /// The size in bytes: a header of 40 bytes and the content.

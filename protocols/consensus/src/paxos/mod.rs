@@ -70,7 +70,7 @@ impl Process for Paxos {
     type Service = Decisions;
     type Config = Config;
 
-    const KINDS: &'static [&'static str] = message::KINDS;
+    const KINDS: &'static [&'static str] = Message::KINDS;
 
     fn boot(config: &Config, disk: &[Record], ctx: &mut Context<Self>) -> Self {
         Paxos {

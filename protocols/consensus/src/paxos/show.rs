@@ -1,13 +1,13 @@
 //! How messages are printed: in one line each, in whiteboard notation. `7@2.n1` is a vote for
 //! value 7 in round 2 of n1. `3: 7` is the decision of value 7 for key 3.
 
-use super::message::{KINDS, Message};
+use super::message::Message;
 use crate::single_decree::show_vote;
 use std::fmt::{Debug, Formatter, Result};
 
 impl Debug for Message {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        write!(f, "{}: ", KINDS[self.kind()])?;
+        write!(f, "{}: ", Self::KINDS[self.kind()])?;
         match self {
             Message::Prepare { key, ballot } => write!(f, "{key}: {ballot}"),
             Message::Promise { key, ballot, vote } => {

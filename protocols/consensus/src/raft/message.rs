@@ -185,39 +185,20 @@ pub enum Record<S: Service> {
     Snapshot(Arc<Snapshot<S>>),
 }
 
-/// The kinds of messages, in the order of [`Message`].
-pub(super) const KINDS: &[&str] = &[
-    "pre-vote",
-    "pre-vote-reply",
-    "request-vote",
-    "vote",
-    "append-entries",
-    "append-reply",
-    "install-snapshot",
-    "install-reply",
-    "timeout-now",
-    "read-index",
-    "read-index-reply",
-    "own-sync",
-];
-
 impl<S: Service> Message<S> {
-    #[inline]
-    pub(super) fn kind(&self) -> usize {
-        match self {
-            Message::PreVote(_) => 0,
-            Message::PreVoteReply { .. } => 1,
-            Message::RequestVote(_) => 2,
-            Message::Vote { .. } => 3,
-            Message::AppendEntries(_) => 4,
-            Message::Appended { .. } => 5,
-            Message::InstallSnapshot { .. } => 6,
-            Message::Installed { .. } => 7,
-            Message::TimeoutNow { .. } => 8,
-            Message::ReadIndex { .. } => 9,
-            Message::ReadIndexReply { .. } => 10,
-            Message::OwnSync { .. } => 11,
-        }
+    common::message_kinds! {
+        Message::PreVote(_) => "pre-vote",
+        Message::PreVoteReply { .. } => "pre-vote-reply",
+        Message::RequestVote(_) => "request-vote",
+        Message::Vote { .. } => "vote",
+        Message::AppendEntries(_) => "append-entries",
+        Message::Appended { .. } => "append-reply",
+        Message::InstallSnapshot { .. } => "install-snapshot",
+        Message::Installed { .. } => "install-reply",
+        Message::TimeoutNow { .. } => "timeout-now",
+        Message::ReadIndex { .. } => "read-index",
+        Message::ReadIndexReply { .. } => "read-index-reply",
+        Message::OwnSync { .. } => "own-sync",
     }
 
     /// The size in bytes: a header of 40 bytes and the content.

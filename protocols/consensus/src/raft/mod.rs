@@ -124,7 +124,7 @@ impl<S: Service> Process for Raft<S> {
     type Service = S;
     type Config = Config;
 
-    const KINDS: &'static [&'static str] = message::KINDS;
+    const KINDS: &'static [&'static str] = Message::<S>::KINDS;
     const CHANGES_MEMBERS: bool = true;
     const HANDS_OVER: bool = true;
 

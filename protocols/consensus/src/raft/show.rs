@@ -63,7 +63,7 @@ impl<S: Service> Debug for Snapshot<S> {
 
 impl<S: Service> Debug for Message<S> {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        write!(f, "{}: ", super::message::KINDS[self.kind()])?;
+        write!(f, "{}: ", Self::KINDS[self.kind()])?;
         let vote = |granted: &bool| if *granted { "granted" } else { "refused" };
         match self {
             Message::PreVote(ask) | Message::RequestVote(ask) => write!(f, "{ask:?}"),

@@ -58,30 +58,17 @@ pub enum Ask {
 }
 
 impl Message {
-    /// The names of all kinds of message.
-    pub const KINDS: &'static [&'static str] = &[
-        "election",
-        "ok",
-        "coordinator",
-        "heartbeat",
-        "are-you-there",
-        "are-you-normal",
-        "halt",
-        "new-coordinator",
-        "ready",
-        "answer",
-    ];
-
-    /// The position of this message's kind in `KINDS`.
-    pub fn kind(&self) -> usize {
-        match self {
-            Message::Election => 0,
-            Message::Ok => 1,
-            Message::Coordinator { .. } => 2,
-            Message::Heartbeat { .. } => 3,
-            Message::Ask { what, .. } => 4 + *what as usize,
-            Message::Answer { .. } => 9,
-        }
+    common::message_kinds! {
+        Message::Election => "election",
+        Message::Ok => "ok",
+        Message::Coordinator { .. } => "coordinator",
+        Message::Heartbeat { .. } => "heartbeat",
+        Message::Ask { what: Ask::AreYouThere, .. } => "are-you-there",
+        Message::Ask { what: Ask::AreYouNormal, .. } => "are-you-normal",
+        Message::Ask { what: Ask::Halt, .. } => "halt",
+        Message::Ask { what: Ask::NewCoordinator, .. } => "new-coordinator",
+        Message::Ask { what: Ask::Ready, .. } => "ready",
+        Message::Answer { .. } => "answer",
     }
 }
 

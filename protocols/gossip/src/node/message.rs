@@ -22,21 +22,15 @@ pub enum Message<R: Replica> {
     Stored,
 }
 
-/// The kinds of message, in the order of [`Message::kind`].
-pub(super) const KINDS: &[&str] =
-    &["mail", "digest", "repair", "any-rumours", "rumour", "known", "stored"];
-
 impl<R: Replica> Message<R> {
-    pub(super) fn kind(&self) -> usize {
-        match self {
-            Message::Mail(_) => 0,
-            Message::Digest(..) => 1,
-            Message::Repair(_) => 2,
-            Message::AnyRumours => 3,
-            Message::Rumour(_) => 4,
-            Message::Known(_) => 5,
-            Message::Stored => 6,
-        }
+    common::message_kinds! {
+        Message::Mail(_) => "mail",
+        Message::Digest(..) => "digest",
+        Message::Repair(_) => "repair",
+        Message::AnyRumours => "any-rumours",
+        Message::Rumour(_) => "rumour",
+        Message::Known(_) => "known",
+        Message::Stored => "stored",
     }
 
     /// The updates that it carries.

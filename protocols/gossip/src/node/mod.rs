@@ -49,7 +49,7 @@ impl<R: Replica> Process for Gossip<R> {
     type Service = R::Service;
     type Config = R::Config;
 
-    const KINDS: &'static [&'static str] = message::KINDS;
+    const KINDS: &'static [&'static str] = Message::<R>::KINDS;
 
     fn boot(config: &R::Config, disk: &[Record<R>], ctx: &mut Context<Self>) -> Self {
         let (rules, policy) = R::rules(config);

@@ -56,37 +56,20 @@ pub enum Message {
     Alive,
 }
 
-pub const KINDS: &[&str] = &[
-    "forward",
-    "read",
-    "read-reply",
-    "write",
-    "write-ack",
-    "repair",
-    "handoff",
-    "handoff-ack",
-    "hashes",
-    "leaves",
-    "probe",
-    "alive",
-];
-
 impl Message {
-    pub fn kind(&self) -> usize {
-        match self {
-            Message::Forward(_) => 0,
-            Message::Read { .. } => 1,
-            Message::ReadReply { .. } => 2,
-            Message::Write { .. } => 3,
-            Message::WriteAck { .. } => 4,
-            Message::Repair(_) => 5,
-            Message::Handoff { .. } => 6,
-            Message::HandoffAck { .. } => 7,
-            Message::Hashes(_) => 8,
-            Message::Leaves { .. } => 9,
-            Message::Probe => 10,
-            Message::Alive => 11,
-        }
+    common::message_kinds! {
+        Message::Forward(_) => "forward",
+        Message::Read { .. } => "read",
+        Message::ReadReply { .. } => "read-reply",
+        Message::Write { .. } => "write",
+        Message::WriteAck { .. } => "write-ack",
+        Message::Repair(_) => "repair",
+        Message::Handoff { .. } => "handoff",
+        Message::HandoffAck { .. } => "handoff-ack",
+        Message::Hashes(_) => "hashes",
+        Message::Leaves { .. } => "leaves",
+        Message::Probe => "probe",
+        Message::Alive => "alive",
     }
 
     pub fn bytes(&self) -> u32 {
@@ -112,7 +95,7 @@ pub fn show<'a>(copies: impl IntoIterator<Item = (&'a Key, &'a Siblings)>) -> St
 
 impl fmt::Debug for Message {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(KINDS[self.kind()])?;
+        f.write_str(Self::KINDS[self.kind()])?;
         match self {
             Message::Forward(request) => write!(f, " {} {:?}", request.id, request.op),
             Message::Read { key, .. } | Message::HandoffAck { key, .. } => write!(f, " {key:?}"),

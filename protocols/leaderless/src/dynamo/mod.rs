@@ -99,7 +99,7 @@ impl Process for Dynamo {
     type Service = Store;
     type Config = Config;
 
-    const KINDS: &'static [&'static str] = message::KINDS;
+    const KINDS: &'static [&'static str] = Message::KINDS;
 
     fn boot(config: &Config, disk: &[(Key, Stored)], ctx: &mut Ctx) -> Dynamo {
         let mut node = Dynamo {

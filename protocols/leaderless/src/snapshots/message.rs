@@ -35,18 +35,14 @@ pub struct Snapshot {
     pub deadlocked: NodeSet,
 }
 
-pub const KINDS: &[&str] = &["transfer", "request", "grant", "marker", "part", "ack"];
-
 impl Packet {
-    pub fn kind(&self) -> usize {
-        match self {
-            Packet::Data(_, Payload::Note(Note::Transfer(_))) => 0,
-            Packet::Data(_, Payload::Note(Note::Request)) => 1,
-            Packet::Data(_, Payload::Note(Note::Grant)) => 2,
-            Packet::Data(_, Payload::Marker(_)) => 3,
-            Packet::Data(_, Payload::Part(..)) => 4,
-            Packet::Ack(_) => 5,
-        }
+    common::message_kinds! {
+        Packet::Data(_, Payload::Note(Note::Transfer(_))) => "transfer",
+        Packet::Data(_, Payload::Note(Note::Request)) => "request",
+        Packet::Data(_, Payload::Note(Note::Grant)) => "grant",
+        Packet::Data(_, Payload::Marker(_)) => "marker",
+        Packet::Data(_, Payload::Part(..)) => "part",
+        Packet::Ack(_) => "ack",
     }
 }
 
@@ -59,7 +55,7 @@ impl fmt::Debug for SnapshotId {
 impl fmt::Debug for Packet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (Packet::Data(number, _) | Packet::Ack(number)) = self;
-        write!(f, "{} #{number}", KINDS[self.kind()])?;
+        write!(f, "{} #{number}", Self::KINDS[self.kind()])?;
         match self {
             Packet::Data(_, Payload::Note(Note::Transfer(amount))) => write!(f, ": {amount}"),
             Packet::Data(_, Payload::Marker(id) | Payload::Part(id, _)) => write!(f, ": {id:?}"),

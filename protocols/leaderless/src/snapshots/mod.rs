@@ -90,7 +90,7 @@ impl Process for ChandyLamport {
     type Service = Parley;
     type Config = Config;
 
-    const KINDS: &'static [&'static str] = message::KINDS;
+    const KINDS: &'static [&'static str] = Packet::KINDS;
 
     fn boot(config: &Config, _: &[Snapshot], ctx: &mut Ctx) -> Self {
         let pause = config.think.draw(ctx.rng());

@@ -166,48 +166,24 @@ pub enum Verdict {
 }
 
 impl<S: Service> Message<S> {
-    /// The names of all kinds of message.
-    pub const KINDS: &'static [&'static str] = &[
-        "command",
-        "reply",
-        "compensate",
-        "compensated",
-        "release",
-        "released",
-        "event",
-        "ack",
-        "inquiry",
-        "query",
-        "part",
-        "heartbeat",
-        "acquire",
-        "acquired",
-        "append",
-        "appended",
-        "fenced",
-    ];
-
-    /// The position of this message's kind in `KINDS`.
-    pub fn kind(&self) -> usize {
-        match self {
-            Message::Command(_) => 0,
-            Message::Reply { .. } => 1,
-            Message::Compensate(_) => 2,
-            Message::Compensated { .. } => 3,
-            Message::Release { .. } => 4,
-            Message::Released { .. } => 5,
-            Message::Event(_) => 6,
-            Message::Ack { .. } => 7,
-            Message::Inquiry(_) => 8,
-            Message::Query { .. } => 9,
-            Message::Part { .. } => 10,
-            Message::Heartbeat { .. } => 11,
-            Message::Acquire { .. } => 12,
-            Message::Acquired { .. } => 13,
-            Message::Append { .. } => 14,
-            Message::Appended { .. } => 15,
-            Message::Fenced { .. } => 16,
-        }
+    common::message_kinds! {
+        Message::Command(_) => "command",
+        Message::Reply { .. } => "reply",
+        Message::Compensate(_) => "compensate",
+        Message::Compensated { .. } => "compensated",
+        Message::Release { .. } => "release",
+        Message::Released { .. } => "released",
+        Message::Event(_) => "event",
+        Message::Ack { .. } => "ack",
+        Message::Inquiry(_) => "inquiry",
+        Message::Query { .. } => "query",
+        Message::Part { .. } => "part",
+        Message::Heartbeat { .. } => "heartbeat",
+        Message::Acquire { .. } => "acquire",
+        Message::Acquired { .. } => "acquired",
+        Message::Append { .. } => "append",
+        Message::Appended { .. } => "appended",
+        Message::Fenced { .. } => "fenced",
     }
 }
 

@@ -115,36 +115,18 @@ pub enum Vote {
 }
 
 impl Message {
-    /// The names of all kinds of message, in the order of [`Message::kind`].
-    pub const KINDS: &'static [&'static str] = &[
-        "work",
-        "done",
-        "failed",
-        "rollback",
-        "prepare",
-        "vote",
-        "decision",
-        "ack",
-        "inquiry",
-        "peer-inquiry",
-        "peer-answer",
-    ];
-
-    /// The position of this message's kind in `KINDS`.
-    pub fn kind(&self) -> usize {
-        match self {
-            Message::Work { .. } => 0,
-            Message::Done { .. } => 1,
-            Message::Failed { .. } => 2,
-            Message::Rollback { .. } => 3,
-            Message::Prepare { .. } => 4,
-            Message::Vote { .. } => 5,
-            Message::Decision { .. } => 6,
-            Message::Ack { .. } => 7,
-            Message::Inquiry { .. } => 8,
-            Message::PeerInquiry { .. } => 9,
-            Message::PeerAnswer { .. } => 10,
-        }
+    common::message_kinds! {
+        Message::Work { .. } => "work",
+        Message::Done { .. } => "done",
+        Message::Failed { .. } => "failed",
+        Message::Rollback { .. } => "rollback",
+        Message::Prepare { .. } => "prepare",
+        Message::Vote { .. } => "vote",
+        Message::Decision { .. } => "decision",
+        Message::Ack { .. } => "ack",
+        Message::Inquiry { .. } => "inquiry",
+        Message::PeerInquiry { .. } => "peer-inquiry",
+        Message::PeerAnswer { .. } => "peer-answer",
     }
 
     /// Approximate size in bytes: a header and the content.

@@ -1,7 +1,7 @@
 //! Terms, votes and indices: they never decrease, old messages change nothing, and neither does a Pre-Vote.
 
 use super::super::log::{Index, Term};
-use super::super::message::{self, AppendResult, Message};
+use super::super::message::{AppendResult, Message};
 use super::super::{Raft, Role};
 use super::PerMachine;
 use sim_core::context::{Kinds, Target};
@@ -267,7 +267,7 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
             return Err(Violation { property: "monotonicity", why });
         }
         let Some((message, what)) = stale else { return Ok(()) };
-        let (kind, old) = (message::KINDS[message.kind()], message.term());
+        let (kind, old) = (Message::<S>::KINDS[message.kind()], message.term());
         let why =
             format!("{} received {kind} of old term {old} in term {term}, and {what}", step.node);
         Err(Violation { property: "stale-rejection", why })

@@ -45,31 +45,17 @@ pub enum Message {
     Rules(Rules),
 }
 
-pub(super) const KINDS: &[&str] = &[
-    "lan-gossip",
-    "wan-gossip",
-    "raft",
-    "call",
-    "report",
-    "answer",
-    "listed",
-    "fetch-rules",
-    "rules",
-];
-
 impl Message {
-    pub(super) fn kind(&self) -> usize {
-        match self {
-            Message::Swim(Pool::Lan, _) => 0,
-            Message::Swim(Pool::Wan, _) => 1,
-            Message::Raft(_) => 2,
-            Message::Rpc(Rpc::Call(_), _) => 3,
-            Message::Rpc(Rpc::Report(..), _) => 4,
-            Message::Answer(..) => 5,
-            Message::Listed(_) => 6,
-            Message::FetchRules(_) => 7,
-            Message::Rules(_) => 8,
-        }
+    common::message_kinds! {
+        Message::Swim(Pool::Lan, _) => "lan-gossip",
+        Message::Swim(Pool::Wan, _) => "wan-gossip",
+        Message::Raft(_) => "raft",
+        Message::Rpc(Rpc::Call(_), _) => "call",
+        Message::Rpc(Rpc::Report(..), _) => "report",
+        Message::Answer(..) => "answer",
+        Message::Listed(_) => "listed",
+        Message::FetchRules(_) => "fetch-rules",
+        Message::Rules(_) => "rules",
     }
 
     pub(super) fn size(&self) -> u32 {

@@ -62,7 +62,7 @@ impl Process for Agent {
     type Service = Catalog;
     type Config = Config;
 
-    const KINDS: &'static [&'static str] = message::KINDS;
+    const KINDS: &'static [&'static str] = Message::KINDS;
 
     fn boot(config: &Config, disk: &[Record<Catalog>], ctx: &mut Context<Self>) -> Self {
         let layout = Layout::new(config, ctx.nodes());
