@@ -15,8 +15,3 @@ pub fn all() -> Catalogue {
         "consul" => consul::Agent,
     }
 }
-
-/// The text of the first condition that is true.
-fn first_complaint(conditions: &[(bool, &str)]) -> Option<String> {
-    conditions.iter().find(|(is_so, _)| *is_so).map(|(_, why)| (*why).to_owned())
-}

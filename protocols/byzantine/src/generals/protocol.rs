@@ -102,7 +102,7 @@ impl Protocol for General {
     }
 
     fn complaint(config: &Config) -> Option<String> {
-        let impossible = [
+        common::first_complaint(&[
             (config.round == Span::ZERO, "round must be longer than 0s"),
             (
                 config.traitors == 0,
@@ -112,8 +112,7 @@ impl Protocol for General {
                 config.traitors > 4,
                 "traitors must be at most 4: the number of messages grows as n to this power",
             ),
-        ];
-        impossible.into_iter().find(|(is_so, _)| *is_so).map(|(_, why)| why.to_owned())
+        ])
     }
 }
 

@@ -67,7 +67,7 @@ impl Config {
     /// The first invalid option and how to correct it, if there is one.
     pub fn complaint(&self) -> Option<String> {
         let (every, size) = (self.checkpoint_every, self.log_size);
-        let impossible = [
+        common::first_complaint(&[
             (self.timeout == Span::ZERO, "timeout must be longer than 0s"),
             (self.status == Span::ZERO, "status must be longer than 0s"),
             (self.longest_timeout < self.timeout, "longest-timeout must be at least timeout"),
@@ -85,8 +85,7 @@ impl Config {
             ),
             (size > 100_000, "log-size must be at most 100000"),
             (self.sessions == 0, "sessions must be at least 1"),
-        ];
-        impossible.into_iter().find(|(is_so, _)| *is_so).map(|(_, why)| why.to_string())
+        ])
     }
 
     /// Maximum number of checkpoints of a replica: the stable one, and those up to the high water mark.

@@ -97,7 +97,7 @@ impl Default for Config {
 impl Config {
     /// Why a cluster cannot run with these options, if it cannot. Unwise values are allowed.
     pub fn complaint(&self) -> Option<String> {
-        let impossible = [
+        common::first_complaint(&[
             (self.election_timeout.from == Span::ZERO, "election-timeout must be longer than 0s"),
             (
                 self.election_timeout.from > self.election_timeout.to,
@@ -114,8 +114,7 @@ impl Config {
                 self.replace_every == Some(Span::ZERO),
                 "replace-every must be longer than 0s; leave it out for no replacements",
             ),
-        ];
-        impossible.into_iter().find(|(is_so, _)| *is_so).map(|(_, why)| why.to_string())
+        ])
     }
 
     /// The length of a lease. It follows from the time for which acceptors ignore other proposers: the shortest

@@ -170,7 +170,7 @@ impl Config {
     /// Why a cluster cannot run with these options, if it cannot. Unwise values are allowed: a scenario may show what a
     /// heartbeat longer than the election timeout causes.
     pub fn complaint(&self) -> Option<String> {
-        let impossible = [
+        common::first_complaint(&[
             (self.election_timeout.from == Span::ZERO, "election-timeout must be longer than 0s"),
             (
                 self.election_timeout.from > self.election_timeout.to,
@@ -186,8 +186,7 @@ impl Config {
                 self.transfer_every == Some(Span::ZERO),
                 "transfer-every must be longer than 0s; leave it out for no transfers",
             ),
-        ];
-        impossible.into_iter().find(|(is_so, _)| *is_so).map(|(_, why)| why.to_string())
+        ])
     }
 
     /// The servers that vote at the start, in a cluster of `servers`.

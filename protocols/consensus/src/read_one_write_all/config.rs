@@ -29,11 +29,10 @@ impl Default for Config {
 impl Config {
     /// The first invalid option and how to correct it, if there is one.
     pub fn complaint(&self) -> Option<String> {
-        let impossible = [
+        common::first_complaint(&[
             (self.retry == Span::ZERO, "retry must be longer than 0s"),
             (self.batch == 0, "batch must be at least 1"),
             (self.sessions == 0, "sessions must be at least 1"),
-        ];
-        impossible.into_iter().find(|(is_so, _)| *is_so).map(|(_, why)| why.to_string())
+        ])
     }
 }

@@ -29,7 +29,7 @@ impl Default for Pace {
 impl Pace {
     /// Why a cluster cannot run with these options, if it cannot. Unwise values are allowed.
     pub fn complaint(&self) -> Option<String> {
-        let impossible = [
+        common::first_complaint(&[
             (self.retry == Span::ZERO, "retry must be longer than 0s"),
             (self.pause == Span::ZERO, "pause must be longer than 0s"),
             (self.catch_up.from == Span::ZERO, "catch-up must be longer than 0s"),
@@ -38,8 +38,7 @@ impl Pace {
                 "catch-up must not end before it starts: write the shorter time first",
             ),
             (self.batch == 0, "batch must be at least 1"),
-        ];
-        impossible.into_iter().find(|(is_so, _)| *is_so).map(|(_, why)| why.to_string())
+        ])
     }
 
     pub fn shortest_timer(&self) -> Span {

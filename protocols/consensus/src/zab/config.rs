@@ -95,7 +95,7 @@ impl Default for Config {
 impl Config {
     /// Why a cluster cannot run with these options, if it cannot.
     pub fn complaint(&self) -> Option<String> {
-        let impossible = [
+        common::first_complaint(&[
             (self.tick < Span::micros(2), "tick must be at least 2us"),
             (self.finalize_wait == Span::ZERO, "finalize-wait must be longer than 0s"),
             (self.init_limit == 0, "init-limit must be at least 1"),
@@ -103,8 +103,7 @@ impl Config {
             (self.outstanding == 0, "outstanding must be at least 1"),
             (self.epoch_length == 0, "epoch-length must be at least 1"),
             (self.sessions == 0, "sessions must be at least 1"),
-        ];
-        impossible.into_iter().find(|(is_so, _)| *is_so).map(|(_, why)| why.to_string())
+        ])
     }
 
     /// The servers with a vote, in a cluster of `servers`. At least one server votes.

@@ -140,12 +140,10 @@ impl Load {
     }
 
     pub(super) fn complaint(&self) -> Option<String> {
-        if self.permits == 0 {
-            return Some("permits must be at least 1".to_owned());
-        }
-        if self.period < Span::millis(1) {
-            return Some("period must be at least 1ms".to_owned());
-        }
-        crate::session::short_expiry(self.expiry)
+        common::first_complaint(&[
+            (self.permits == 0, "permits must be at least 1"),
+            (self.period < Span::millis(1), "period must be at least 1ms"),
+        ])
+        .or_else(|| crate::session::short_expiry(self.expiry))
     }
 }

@@ -105,7 +105,7 @@ impl Protocol for Bully {
     fn complaint(config: &Config) -> Option<String> {
         let least = |span: Span| span < Span::millis(1);
         let delay = Span(config.answer.0 / 2);
-        let impossible = [
+        common::first_complaint(&[
             (least(config.answer), "answer must be at least 1ms"),
             (least(config.heartbeat), "heartbeat must be at least 1ms"),
             (
@@ -118,8 +118,7 @@ impl Protocol for Bully {
                 "silence must be at least heartbeat plus half of answer, the longest time that a \
                  message may take; otherwise every leader counts as dead",
             ),
-        ];
-        impossible.into_iter().find(|(is_so, _)| *is_so).map(|(_, why)| why.to_owned())
+        ])
     }
 }
 

@@ -95,7 +95,7 @@ impl Protocol for Ring {
         let mut order = config.order.clone();
         order.compact_sort_by(Ord::cmp);
         let is_odd = order.windows(2).any(|pair| pair[0] == pair[1]) || order.first() == Some(&0);
-        let impossible = [
+        common::first_complaint(&[
             (is_odd, "order must contain node numbers from 1, each at most once"),
             (least(config.answer), "answer must be at least 1ms"),
             (least(config.heartbeat), "heartbeat must be at least 1ms"),
@@ -104,8 +104,7 @@ impl Protocol for Ring {
                 "silence must be at least heartbeat plus half of answer, the longest time that a \
                  message may take; otherwise every leader counts as dead",
             ),
-        ];
-        impossible.into_iter().find(|(is_so, _)| *is_so).map(|(_, why)| why.to_owned())
+        ])
     }
 }
 

@@ -62,14 +62,13 @@ impl Rules {
         let is_silent =
             !self.direct_mail && [self.anti_entropy, self.rumours] == [Exchange::Off; 2];
         let rounds = Span::millis(1)..=Span::secs(60);
-        let impossible = [
+        common::first_complaint(&[
             (!rounds.contains(&self.round), "round must be between 1ms and 1m"),
             (self.fanout == 0, "fanout must be at least 1"),
             (self.anti_entropy_every == 0, "anti-entropy-every must be at least 1"),
             (self.k == 0, "k must be at least 1"),
             (is_silent, "no update can spread; switch on anti-entropy, rumours or direct-mail"),
-        ];
-        impossible.into_iter().find_map(|(is_so, why)| is_so.then(|| why.to_owned()))
+        ])
     }
 
     /// The time in which all nodes must have all updates. Push is slowest, with 1.7 log2 n exchanges on average. Each

@@ -124,7 +124,7 @@ impl Config {
     pub fn complaint(&self) -> Option<String> {
         let is_short = |span| span < Span::millis(10);
         let is_no_client = |rule: &RuleChange| !(1..=10_000).contains(&rule.client);
-        let own = crate::first_complaint(&[
+        let own = common::first_complaint(&[
             (!(1..=2).contains(&self.datacenters), "datacenters must be 1 or 2"),
             (self.servers == 0, "servers must be at least 1"),
             (is_short(self.check_interval), "check-interval must be at least 10ms"),

@@ -76,7 +76,7 @@ impl Config {
     /// Why members cannot run with these options, if they cannot.
     pub fn complaint(&self) -> Option<String> {
         let is_odd = |span| !(Span::millis(1)..=Span::secs(3_600)).contains(&span);
-        crate::first_complaint(&[
+        common::first_complaint(&[
             (is_odd(self.period), "period must be between 1ms and 1h"),
             (is_odd(self.push_pull), "push-pull must be between 1ms and 1h"),
             (self.timeout == Span::ZERO, "timeout must be longer than 0s"),

@@ -97,7 +97,7 @@ impl Config {
     /// The first invalid option and how to correct it, if there is one.
     pub(super) fn complaint(&self) -> Option<String> {
         let least = |span: Span| span < Span::millis(1);
-        let impossible = [
+        common::first_complaint(&[
             (least(self.resend), "resend must be at least 1ms"),
             (least(self.redelivery), "redelivery must be at least 1ms"),
             (least(self.watchdog), "watchdog must be at least 1ms"),
@@ -119,7 +119,6 @@ impl Config {
                 self.hiccups > Chance::percent(50),
                 "hiccups must be at most 50%; otherwise sagas hardly make progress",
             ),
-        ];
-        impossible.into_iter().find(|(is_so, _)| *is_so).map(|(_, why)| why.to_owned())
+        ])
     }
 }

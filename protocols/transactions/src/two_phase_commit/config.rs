@@ -94,7 +94,7 @@ impl Config {
     /// The first invalid option and how to correct it, if there is one.
     pub fn complaint(&self) -> Option<String> {
         let zero = |span: Span| span == Span::ZERO;
-        let impossible = [
+        common::first_complaint(&[
             (zero(self.retry), "retry must be longer than 0s"),
             (zero(self.give_up), "give-up must be longer than 0s"),
             (zero(self.idle), "idle must be longer than 0s"),
@@ -102,7 +102,6 @@ impl Config {
             (zero(self.inquire), "inquire must be longer than 0s"),
             (self.checkpoint == 0, "checkpoint must be at least 1"),
             (self.sessions == 0, "sessions must be at least 1"),
-        ];
-        impossible.into_iter().find(|(is_so, _)| *is_so).map(|(_, why)| why.to_string())
+        ])
     }
 }

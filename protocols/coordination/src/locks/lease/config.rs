@@ -67,10 +67,9 @@ impl Config {
     }
 
     pub(super) fn complaint(&self) -> Option<String> {
-        if self.drift_ppm > 250_000 {
-            return Some("drift-ppm must be at most 250 000".to_owned());
-        }
-        (self.shortest() < Span::millis(1))
-            .then(|| "lease, retry and work must be at least 1ms".to_owned())
+        common::first_complaint(&[
+            (self.drift_ppm > 250_000, "drift-ppm must be at most 250 000"),
+            (self.shortest() < Span::millis(1), "lease, retry and work must be at least 1ms"),
+        ])
     }
 }
