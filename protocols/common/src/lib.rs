@@ -14,6 +14,7 @@ pub mod front;
 pub mod kinds;
 pub mod lease;
 mod lock_measures;
+mod measured;
 mod options;
 pub mod per_machine;
 pub mod piece;
@@ -27,6 +28,7 @@ pub mod vector_clock;
 
 pub use catalogue::{Catalogue, Entry};
 pub use lock_measures::lock_measures;
+pub use measured::Measured;
 pub use options::first_complaint;
 pub use promise::Promise;
 pub use protocol::{BugAbout, ClosedForm, Protocol};

@@ -2,7 +2,8 @@
 
 use super::service::Command;
 use super::{Clocks, Event};
-use crate::checks::{Measured, appended};
+use crate::checks::appended;
+use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{Cause, Effect, Invariant, NodeId, Nodes, Step, Time, Violation};
 use std::collections::VecDeque;

@@ -2,10 +2,10 @@
 
 use super::copies::{AllCopies, Change};
 use super::lineage::Lineage;
-use crate::checks::Measured;
 use crate::dynamo::Dynamo;
 use crate::dynamo::version::Siblings;
 use crate::store::{Key, Reply, VersionId};
+use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
     ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Step, Time, VecMap,

@@ -1,10 +1,10 @@
 //! What a read must reflect: all acknowledged writes, the writes of its client, or the reads of its client.
 
 use super::lineage::Lineage;
-use crate::checks::Measured;
 use crate::dynamo::Dynamo;
 use crate::dynamo::config::Conflicts;
 use crate::store::{Key, Reply, VersionId};
+use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
     ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Span, Step, Time,

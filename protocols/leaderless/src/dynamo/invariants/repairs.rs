@@ -1,10 +1,10 @@
 //! Every version reaches its replicas. Clients go on writing, so copies may never be equal: the check follows versions.
 
 use super::copies::{AllCopies, Change};
-use crate::checks::Measured;
 use crate::dynamo::Dynamo;
 use crate::dynamo::version::Version;
 use crate::store::{Key, VersionId};
+use common::Measured;
 use sim_core::observe::FaultPhase;
 use sim_core::outcome::Outcome;
 use sim_core::{

@@ -1,10 +1,11 @@
 //! Compares the answers that clients get with the catalog and with the layout of the cluster.
 
 use super::Newest;
-use crate::checking::{add_count, require};
+use crate::checking::require;
 use crate::consul::Agent;
 use crate::consul::api::{Call, Op, Reply};
 use crate::consul::layout::{Dc, Layout, host};
+use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
     ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Step, Time, VecMap,
@@ -103,7 +104,7 @@ impl Invariant<Agent> for Answers {
     }
 
     fn add_measures(&self, _: &Nodes<Agent>, _: Time, outcome: &mut Outcome) {
-        add_count(outcome, "denied-requests", self.denied);
-        add_count(outcome, "remote-lookups", self.remote);
+        outcome.count("denied-requests", self.denied);
+        outcome.count("remote-lookups", self.remote);
     }
 }

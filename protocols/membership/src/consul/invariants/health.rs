@@ -1,12 +1,13 @@
 //! Compares health checks with what instances really did, and measures how well discovery avoids failed ones.
 
 use super::Newest;
-use crate::checking::{add_ratio, add_samples, require};
+use crate::checking::require;
 use crate::consul::Agent;
 use crate::consul::agent::message::Timer;
 use crate::consul::api::{Asker, Direct, Op, Reply};
 use crate::consul::config::Check;
 use crate::consul::layout::host;
+use common::Measured;
 use sim_core::fault::FaultId;
 use sim_core::observe::FaultPhase;
 use sim_core::outcome::Outcome;
@@ -117,7 +118,7 @@ impl Invariant<Agent> for Health {
     fn add_measures(&self, _: &Nodes<Agent>, end: Time, outcome: &mut Outcome) {
         let decided = self.calls.values().filter(|(sent, _)| *sent + CALL_TIMEOUT <= end);
         let failed = decided.clone().filter(|(_, is_served)| !is_served).count();
-        add_ratio(outcome, "unserved-calls", failed as u64, decided.count() as u64);
-        add_samples(outcome, "deregistration-time", &self.deregistrations);
+        outcome.ratio("unserved-calls", failed as u64, decided.count() as u64);
+        outcome.distribution("deregistration-time", &self.deregistrations);
     }
 }

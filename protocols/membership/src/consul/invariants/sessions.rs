@@ -1,7 +1,7 @@
 //! The contract of sessions and locks, in true time.
 
 use super::Newest;
-use crate::checking::{add_count, add_samples, require};
+use crate::checking::require;
 use crate::consul::Agent;
 use crate::consul::api::{Call, Op, Reply, SessionId, Terms};
 use crate::consul::catalog::{Catalog, Lock};
@@ -9,6 +9,7 @@ use crate::consul::config::{SessionChecks, drift_during};
 use crate::consul::layout::Dc;
 use checkers::model::ClientCheck;
 use checkers::safety::Locks;
+use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
     ClientEffect, ClientStep, Ending, Invariant, Nodes, RequestId, Span, Step, Time, VecMap,
@@ -145,8 +146,8 @@ impl Invariant<Agent> for Sessions {
     }
 
     fn add_measures(&self, _: &Nodes<Agent>, _: Time, outcome: &mut Outcome) {
-        add_count(outcome, "invalidated-sessions", self.invalidated);
-        add_samples(outcome, "lock-delay-wait", &self.waits);
+        outcome.count("invalidated-sessions", self.invalidated);
+        outcome.distribution("lock-delay-wait", &self.waits);
     }
 }
 

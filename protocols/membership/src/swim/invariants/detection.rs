@@ -1,8 +1,8 @@
 //! Compares the lists with the truth: how fast crashes are detected, and how often running nodes are accused.
 
 use super::{Change, Lists, Member};
-use crate::checking::{add_count, add_samples};
 use crate::swim::message::Status;
+use common::Measured;
 use sim_core::fault::Disturbs;
 use sim_core::outcome::Outcome;
 use sim_core::{Cause, FaultStep, Invariant, NodeId, Nodes, Step, Time, VecMap, VecSet, Violation};
@@ -112,10 +112,10 @@ impl<P: Member> Invariant<P> for Detection {
 
     fn add_measures(&self, _: &Nodes<P>, _: Time, outcome: &mut Outcome) {
         for (stage, times) in STAGES.iter().zip(&self.times) {
-            add_samples(outcome, stage, times);
+            outcome.distribution(stage, times);
         }
-        add_count(outcome, "false-suspicions", self.false_suspicions);
-        add_count(outcome, "false-deaths", self.false_deaths);
-        add_count(outcome, "healthy-deaths", self.healthy_deaths);
+        outcome.count("false-suspicions", self.false_suspicions);
+        outcome.count("false-deaths", self.false_deaths);
+        outcome.count("healthy-deaths", self.healthy_deaths);
     }
 }

@@ -1,9 +1,10 @@
 //! The rules and the costs of probes.
 
 use super::{Change, Lists};
-use crate::checking::{add_ratio, add_samples, require};
+use crate::checking::require;
 use crate::swim::Swim;
 use crate::swim::message::{Body, Probe, Status, Timer};
+use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{Cause, Effect, Invariant, NodeId, Nodes, Step, Time, VecMap, Violation};
 
@@ -135,8 +136,8 @@ impl Invariant<Swim> for Probes {
     }
 
     fn add_measures(&self, _: &Nodes<Swim>, _: Time, outcome: &mut Outcome) {
-        add_ratio(outcome, "messages-per-probe", self.messages, self.ended);
-        add_ratio(outcome, "failed-probes", self.failed, self.of_running);
-        add_samples(outcome, "probe-gap", &self.gaps);
+        outcome.ratio("messages-per-probe", self.messages, self.ended);
+        outcome.ratio("failed-probes", self.failed, self.of_running);
+        outcome.distribution("probe-gap", &self.gaps);
     }
 }
