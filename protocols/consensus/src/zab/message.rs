@@ -147,58 +147,30 @@ pub enum Record<S: Service> {
     Snapshot(Arc<Snapshot<S>>),
 }
 
-/// The kinds of messages, in the order of [`Message::kind`].
-pub(super) const KINDS: &[&str] = &[
-    "notification",
-    "follower-info",
-    "leader-info",
-    "ack-epoch",
-    "diff",
-    "trunc",
-    "snap",
-    "new-leader",
-    "up-to-date",
-    "proposal",
-    "ack",
-    "commit",
-    "inform",
-    "request",
-    "sync",
-    "synced",
-    "ping",
-    "closed",
-    "own-ack",
-];
-
 /// Size of a transaction on the network in bytes. It is the same on every platform.
 const TXN_SIZE: usize = 64;
 
 impl<S: Service> Message<S> {
-    #[inline]
-    pub(super) fn kind(&self) -> usize {
-        match self {
-            Message::Notification(_) => 0,
-            Message::Packet(frame) => match frame.packet {
-                Packet::FollowerInfo { .. } => 1,
-                Packet::LeaderInfo { .. } => 2,
-                Packet::AckEpoch { .. } => 3,
-                Packet::Diff => 4,
-                Packet::Trunc { .. } => 5,
-                Packet::Snap(_) => 6,
-                Packet::NewLeader { .. } => 7,
-                Packet::UpToDate => 8,
-                Packet::Proposal(_) => 9,
-                Packet::Ack { .. } => 10,
-                Packet::Commit { .. } => 11,
-                Packet::Inform(_) => 12,
-                Packet::Request(_) => 13,
-                Packet::Sync { .. } => 14,
-                Packet::Synced { .. } => 15,
-            },
-            Message::Ping { .. } => 16,
-            Message::Closed { .. } => 17,
-            Message::Logged { .. } => 18,
-        }
+    common::message_kinds! {
+        Message::Notification(_) => "notification",
+        Message::Packet(Frame { packet: Packet::FollowerInfo { .. }, .. }) => "follower-info",
+        Message::Packet(Frame { packet: Packet::LeaderInfo { .. }, .. }) => "leader-info",
+        Message::Packet(Frame { packet: Packet::AckEpoch { .. }, .. }) => "ack-epoch",
+        Message::Packet(Frame { packet: Packet::Diff, .. }) => "diff",
+        Message::Packet(Frame { packet: Packet::Trunc { .. }, .. }) => "trunc",
+        Message::Packet(Frame { packet: Packet::Snap(_), .. }) => "snap",
+        Message::Packet(Frame { packet: Packet::NewLeader { .. }, .. }) => "new-leader",
+        Message::Packet(Frame { packet: Packet::UpToDate, .. }) => "up-to-date",
+        Message::Packet(Frame { packet: Packet::Proposal(_), .. }) => "proposal",
+        Message::Packet(Frame { packet: Packet::Ack { .. }, .. }) => "ack",
+        Message::Packet(Frame { packet: Packet::Commit { .. }, .. }) => "commit",
+        Message::Packet(Frame { packet: Packet::Inform(_), .. }) => "inform",
+        Message::Packet(Frame { packet: Packet::Request(_), .. }) => "request",
+        Message::Packet(Frame { packet: Packet::Sync { .. }, .. }) => "sync",
+        Message::Packet(Frame { packet: Packet::Synced { .. }, .. }) => "synced",
+        Message::Ping { .. } => "ping",
+        Message::Closed { .. } => "closed",
+        Message::Logged { .. } => "own-ack",
     }
 
     /// The size in bytes: a header of 40 bytes and the content.

@@ -150,7 +150,7 @@ impl<S: Service> Process for Zab<S> {
     type Service = S;
     type Config = Config;
 
-    const KINDS: &'static [&'static str] = message::KINDS;
+    const KINDS: &'static [&'static str] = Message::<S>::KINDS;
 
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
         let mut zab = Zab::new(config, ctx);

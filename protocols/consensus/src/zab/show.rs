@@ -82,7 +82,7 @@ impl<S: Service> Debug for Frame<S> {
 
 impl<S: Service> Debug for Message<S> {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        f.write_str(super::message::KINDS[self.kind()])?;
+        f.write_str(Self::KINDS[self.kind()])?;
         match self {
             Message::Notification(notification) => write!(f, ": {notification:?}"),
             Message::Packet(Frame { packet: Packet::Diff | Packet::UpToDate, .. }) => Ok(()),
