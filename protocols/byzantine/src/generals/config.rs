@@ -27,33 +27,23 @@ pub enum Commander {
     First,
 }
 
+common::with_defaults! {
 /// The options of the generals.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// `oral`: a general cannot prove what another one said, OM(m). `signed`: messages are signed and cannot
     /// be altered, SM(m).
-    pub algorithm: Algorithm,
+    pub algorithm: Algorithm = Algorithm::Oral,
     /// Number of traitors that the algorithm tolerates (the paper's m), from 1 to 4.
-    pub traitors: u32,
+    pub traitors: u32 = 1,
     /// Who gives the order. `rotates`: each general in turn. `first`: always the first one.
-    pub commander: Commander,
+    pub commander: Commander = Commander::Rotates,
     /// Length of a round. It must be longer than any message takes.
-    pub round: Span,
+    pub round: Span = Span::millis(50),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
 }
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            algorithm: Algorithm::Oral,
-            traitors: 1,
-            commander: Commander::Rotates,
-            round: Span::millis(50),
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

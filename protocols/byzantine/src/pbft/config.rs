@@ -5,62 +5,45 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Authentication, Span};
 
+common::with_defaults! {
 /// The options of PBFT.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// How messages are authenticated. `signatures`: every replica can check them. `macs`: one message
     /// authentication code (MAC) per receiver, which no other replica can check (TOCS 2002, section 3).
-    pub authentication: Authentication,
+    pub authentication: Authentication = Authentication::Signatures,
     /// Time that a backup waits for the execution of a request, and a replica for the start of a new view,
     /// before it moves to the next view.
-    pub timeout: Span,
+    pub timeout: Span = Span::millis(250),
     /// `timeout` doubles with each failed view, up to this limit. The limit must be longer than the slowest
     /// message takes.
-    pub longest_timeout: Span,
+    pub longest_timeout: Span = Span::secs(2),
     /// Time between two checks whether a replica is stuck. If it is, it sends its progress to the others, and
     /// they send what it lacks.
-    pub status: Span,
+    pub status: Span = Span::millis(100),
     /// Maximum number of requests in a batch.
-    pub batch: u32,
+    pub batch: u32 = 1,
     /// Maximum number of batches that are agreed on at the same time.
-    pub in_flight: u64,
+    pub in_flight: u64 = 8,
     /// Number of sequence numbers between two checkpoints (the paper's K).
-    pub checkpoint_every: u64,
+    pub checkpoint_every: u64 = 64,
     /// Number of sequence numbers above the last stable checkpoint that a replica accepts (the paper's L). A
     /// multiple of `checkpoint-every`, at least twice as large.
-    pub log_size: u64,
+    pub log_size: u64 = 128,
     /// If true, replicas execute and answer requests when they are prepared, before they are committed (TOCS
     /// 2002, section 5.1).
-    pub tentative: bool,
+    pub tentative: bool = false,
     /// If true, replicas answer reads at once, without ordering them (TOCS 2002, section 5.1). Clients then
     /// need a quorum of equal answers for every request (Berger, Reiser and Bessani, "Making Reads in BFT
     /// State Machine Replication Fast, Linearizable, and Live", SRDS 2021).
-    pub read_only: bool,
+    pub read_only: bool = false,
     /// Maximum number of clients whose last answer a replica keeps. If there are more, the least recent
     /// answer is forgotten.
-    pub sessions: u32,
+    pub sessions: u32 = 1_000,
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
 }
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            authentication: Authentication::Signatures,
-            timeout: Span::millis(250),
-            longest_timeout: Span::secs(2),
-            status: Span::millis(100),
-            batch: 1,
-            in_flight: 8,
-            checkpoint_every: 64,
-            log_size: 128,
-            tentative: false,
-            read_only: false,
-            sessions: 1_000,
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

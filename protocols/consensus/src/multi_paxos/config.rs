@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Span, SpanRange};
 
+common::with_defaults! {
 /// Multi-Paxos's options.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
@@ -13,37 +14,38 @@ pub struct Config {
     /// Time without a message from the leader after which a server starts a ballot of its own. Each wait is drawn at
     /// random from this range. With lease reads, an acceptor that heard from a leader ignores other proposers for the
     /// lower limit of this range.
-    pub election_timeout: SpanRange,
+    pub election_timeout: SpanRange = SpanRange::millis(150, 300),
     /// Time between two heartbeats of the leader.
-    pub heartbeat: Span,
+    pub heartbeat: Span = Span::millis(50),
     /// Longest wait before a proposer that was overtaken tries again. It doubles after each further failure, up to
     /// the longest election timeout.
-    pub back_off: Span,
+    pub back_off: Span = Span::millis(50),
     /// How reads are served. `log`: in slots of their own, like writes. `quorum`: by any server, after it has
     /// executed everything that a majority has voted for. `lease`: by the leader alone while its lease lasts,
     /// otherwise as `quorum`. `local`: by any server from its own state, which is fast but not linearizable.
-    pub reads: Reads,
+    pub reads: Reads = Reads::Quorum,
     /// Largest clock drift that leases tolerate, in parts per million. If clocks drift more, two nodes may hold a
     /// lease at the same time. 0: clocks must run exactly.
-    pub lease_drift: u32,
+    pub lease_drift: u32 = 10_000,
     /// Maximum number of open slots after the last executed one (the paper's alpha). A change of acceptors takes
     /// effect this many slots later.
-    pub window: u64,
+    pub window: u64 = 32,
     /// Maximum number of slots in one message to a server that is behind.
-    pub batch: u64,
+    pub batch: u64 = 256,
     /// Number of executed slots after which a server takes a snapshot. 0: never.
-    pub snapshot_after: u64,
+    pub snapshot_after: u64 = 500,
     /// Number of pieces in which a snapshot is sent.
-    pub snapshot_chunk: u32,
+    pub snapshot_chunk: u32 = 4,
     /// Maximum number of client sessions that a node keeps. If there are more, the least recently used session expires.
-    pub sessions: u32,
+    pub sessions: u32 = 1_000,
     /// Number of servers that are acceptors at the start: the first N. 0: all. The other servers learn decisions and
     /// may lead.
-    pub acceptors: u32,
+    pub acceptors: u32 = 0,
     /// Time between two replacements of an acceptor by another server. Not set: no replacements.
-    pub replace_every: Option<Span>,
+    pub replace_every: Option<Span> = None,
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
+}
 }
 
 /// How reads are served.
@@ -72,26 +74,6 @@ pub enum Reads {
     Lease,
     /// By any server from its own state, which is fast but not linearizable.
     Local,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            election_timeout: SpanRange::millis(150, 300),
-            heartbeat: Span::millis(50),
-            back_off: Span::millis(50),
-            reads: Reads::Quorum,
-            lease_drift: 10_000,
-            window: 32,
-            batch: 256,
-            snapshot_after: 500,
-            snapshot_chunk: 4,
-            sessions: 1_000,
-            acceptors: 0,
-            replace_every: None,
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{NodeSet, Span, SpanRange};
 
+common::with_defaults! {
 /// Raft's options.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
@@ -13,52 +14,53 @@ pub struct Config {
     /// Time without a message from the leader after which a follower starts an election. Each wait is drawn at random
     /// from this range. With `check-quorum` or lease reads, a voter that heard from a leader ignores candidates for the
     /// lower limit of this range.
-    pub election_timeout: SpanRange,
+    pub election_timeout: SpanRange = SpanRange::millis(150, 300),
     /// Time between two heartbeats of the leader.
-    pub heartbeat: Span,
+    pub heartbeat: Span = Span::millis(50),
     /// If true, heartbeats wait until everything that the leader wrote before is on disk. A leader with a hanging disk
     /// then falls silent, and another server is elected. If false, its heartbeats go on: it stays the leader,
     /// and writes fail until the disk answers again.
-    pub heartbeats_wait_for_disk: bool,
+    pub heartbeats_wait_for_disk: bool = true,
     /// How reads are served. `log`: as log entries, like writes. `read-index`: by any server, after the leader has
     /// confirmed that it still leads. `follower-read-index`: the same, but the leader sends clients to a follower.
     /// `lease`: by the leader alone while its lease lasts, otherwise as `read-index`. `local`: by any server from its
     /// own state, which is fast but not linearizable.
-    pub reads: Reads,
+    pub reads: Reads = Reads::ReadIndex,
     /// If true, a server asks whether it could win an election before it raises its term (thesis, section 9.6).
-    pub pre_vote: bool,
+    pub pre_vote: bool = true,
     /// If true, a leader steps down after the longest election timeout without answers from a majority. Voters then
     /// also ignore candidates while they hear from a leader (thesis, sections 4.2.3 and 6.2).
-    pub check_quorum: bool,
+    pub check_quorum: bool = true,
     /// Largest clock drift that leases tolerate, in parts per million. If clocks drift more, two nodes may hold a lease
     /// at the same time. 0: clocks must run exactly.
-    pub lease_drift: u32,
+    pub lease_drift: u32 = 10_000,
     /// Maximum number of entries in one AppendEntries message.
-    pub batch: u64,
+    pub batch: u64 = 256,
     /// Maximum number of AppendEntries messages with entries on the way to one follower (pipelining).
-    pub window: u32,
+    pub window: u32 = 4,
     /// Number of new log entries after which a server takes a snapshot. 0: never.
-    pub snapshot_after: u64,
+    pub snapshot_after: u64 = 500,
     /// Number of pieces in which a snapshot is sent.
-    pub snapshot_chunk: u32,
+    pub snapshot_chunk: u32 = 4,
     /// Maximum number of client sessions that a node keeps. If there are more, the least recently used session expires.
-    pub sessions: u32,
+    pub sessions: u32 = 1_000,
     /// Time between two leadership transfers to the most up-to-date follower. Not set: no transfers.
-    pub transfer_every: Option<Span>,
+    pub transfer_every: Option<Span> = None,
     /// Number of servers that vote at the start: the first N. 0: all. The other servers join only when a client asks
     /// for them.
-    pub voters: u32,
+    pub voters: u32 = 0,
     /// How members are changed. `joint`: to any new set of voters in one change, by joint consensus (section 6).
     /// `single`: one voter at a time (thesis, section 4.2).
-    pub changes: Changes,
+    pub changes: Changes = Changes::Joint,
     /// Which servers receive the log without a vote. `no`: none; a new voter counts before it has caught up.
     /// `joining`: new voters, until they have caught up (thesis, section 4.2.1). `always`: every server that has no
     /// vote.
-    pub learners: Learners,
+    pub learners: Learners = Learners::Joining,
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
     /// Planted bugs of the service and its clients. `splitbrain list bugs --protocol etcd` shows those of etcd.
-    pub service_bugs: Vec<String>,
+    pub service_bugs: Vec<String> = Vec::new(),
+}
 }
 
 /// How reads are served (thesis, section 6.4).
@@ -139,31 +141,6 @@ pub enum Learners {
     Joining,
     /// Every server that has no vote.
     Always,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            election_timeout: SpanRange::millis(150, 300),
-            heartbeat: Span::millis(50),
-            heartbeats_wait_for_disk: true,
-            reads: Reads::ReadIndex,
-            pre_vote: true,
-            check_quorum: true,
-            lease_drift: 10_000,
-            batch: 256,
-            window: 4,
-            snapshot_after: 500,
-            snapshot_chunk: 4,
-            sessions: 1_000,
-            transfer_every: None,
-            voters: 0,
-            changes: Changes::Joint,
-            learners: Learners::Joining,
-            bugs: Vec::new(),
-            service_bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

@@ -5,25 +5,21 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::Span;
 
+common::with_defaults! {
 /// The options of read-one-write-all.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// Time that a node waits for an answer before it sends the message again.
-    pub retry: Span,
+    pub retry: Span = Span::millis(100),
     /// Maximum number of writes in one message when writes are sent again.
-    pub batch: u64,
+    pub batch: u64 = 64,
     /// Maximum number of client sessions that a node keeps. If there are more, the least recently used
     /// session expires.
-    pub sessions: u32,
+    pub sessions: u32 = 1_000,
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
 }
-
-impl Default for Config {
-    fn default() -> Self {
-        Config { retry: Span::millis(100), batch: 64, sessions: 1_000, bugs: Vec::new() }
-    }
 }
 
 impl Config {

@@ -3,28 +3,19 @@
 use serde::Serialize;
 use sim_core::{Settings, Span, SpanRange};
 
+common::with_defaults! {
 /// These options have the same names in scenario files, which describe them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Pace {
-    pub retry: Span,
-    pub pause: Span,
-    pub catch_up: SpanRange,
-    pub batch: usize,
+    pub retry: Span = Span::millis(100),
+    pub pause: Span = Span::millis(20),
+    pub catch_up: SpanRange = SpanRange::millis(100, 200),
+    pub batch: usize = 64,
+}
 }
 
 /// The longest wait of a proposer that was overtaken, as a multiple of its longest first wait.
 pub const LONGEST: u64 = 16;
-
-impl Default for Pace {
-    fn default() -> Self {
-        Pace {
-            retry: Span::millis(100),
-            pause: Span::millis(20),
-            catch_up: SpanRange::millis(100, 200),
-            batch: 64,
-        }
-    }
-}
 
 impl Pace {
     /// Why a cluster cannot run with these options, if it cannot. Unwise values are allowed.

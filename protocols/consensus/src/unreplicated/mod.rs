@@ -22,19 +22,15 @@ use sim_core::fact::ReadPath;
 use sim_core::fault::Target;
 use sim_core::{Context, Fact, NodeId, Nodes, Process, Request, Service, Settings, Span};
 
+common::with_defaults! {
 /// The options of independent copies.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// Maximum number of client sessions that a node keeps. If there are more, the least recently used
     /// session expires.
-    pub sessions: u32,
+    pub sessions: u32 = 1_000,
 }
-
-impl Default for Config {
-    fn default() -> Self {
-        Config { sessions: 1_000 }
-    }
 }
 
 /// A node and its copy of the data.

@@ -5,44 +5,46 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{NodeSet, Span};
 
+common::with_defaults! {
 /// Zab's options. Where ZooKeeper has the same option, it has the same name.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// The unit in which servers measure silence (`tickTime`). A leader sends a ping to each learner twice per tick.
-    pub tick: Span,
+    pub tick: Span = Span::millis(100),
     /// Number of ticks that a new leader may take until a quorum has its history (`initLimit`).
-    pub init_limit: u32,
+    pub init_limit: u32 = 10,
     /// Number of ticks without a message after which a server gives up its leader or its learner (`syncLimit`).
-    pub sync_limit: u32,
+    pub sync_limit: u32 = 3,
     /// How long a server waits for better votes when a quorum supports its own (`finalizeWait`).
-    pub finalize_wait: Span,
+    pub finalize_wait: Span = Span::millis(20),
     /// If true, pings wait until everything that the server wrote before is on disk. A leader with a hanging disk then
     /// falls silent, and another server is elected. If false, as in ZooKeeper, it stays the leader.
-    pub pings_wait_for_disk: bool,
+    pub pings_wait_for_disk: bool = true,
     /// How reads are served. `sync`: by any server, after a transaction that the leader proposed later than the read
     /// has been committed. `log`: as transactions, like writes. `local`: by any server from its own state, as in
     /// ZooKeeper without `sync`: fast, but not linearizable.
-    pub reads: Reads,
+    pub reads: Reads = Reads::Sync,
     /// If true, learners pass writes on to the leader and answer the client themselves, as in ZooKeeper. If false, they
     /// name the leader, and the client asks it.
-    pub forward: bool,
+    pub forward: bool = false,
     /// Number of observers: the last N nodes. They receive all transactions but have no vote.
-    pub observers: u32,
+    pub observers: u32 = 0,
     /// Maximum number of proposals that are not committed yet; a leader with more refuses requests
     /// (`globalOutstandingLimit`).
-    pub outstanding: u32,
+    pub outstanding: u32 = 1_000,
     /// Maximum number of transactions in an epoch. A leader that has reached it gives up, so that a new epoch starts.
     /// In ZooKeeper this is the largest 32-bit number.
-    pub epoch_length: u32,
+    pub epoch_length: u32 = u32::MAX,
     /// Number of transactions after which a server takes a snapshot (`snapCount`). 0: never.
-    pub snapshot_after: u64,
+    pub snapshot_after: u64 = 500,
     /// Maximum number of client sessions that a node keeps. If there are more, the least recently used session expires.
-    pub sessions: u32,
+    pub sessions: u32 = 1_000,
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
     /// Planted bugs of the service and its clients. You can also write them in `bugs`.
-    pub service_bugs: Vec<String>,
+    pub service_bugs: Vec<String> = Vec::new(),
+}
 }
 
 /// How reads are served.
@@ -69,27 +71,6 @@ pub enum Reads {
     Log,
     /// By any server from its own state: fast, but not linearizable.
     Local,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            tick: Span::millis(100),
-            init_limit: 10,
-            sync_limit: 3,
-            finalize_wait: Span::millis(20),
-            pings_wait_for_disk: true,
-            reads: Reads::Sync,
-            forward: false,
-            observers: 0,
-            outstanding: 1_000,
-            epoch_length: u32::MAX,
-            snapshot_after: 500,
-            sessions: 1_000,
-            bugs: Vec::new(),
-            service_bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

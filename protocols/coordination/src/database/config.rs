@@ -5,30 +5,32 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Span, SpanRange};
 
+common::with_defaults! {
 /// The options of the database.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// If true, transactions take no locks, and check at their end that the rows they read are unchanged.
-    pub optimistic: bool,
+    pub optimistic: bool = false,
     /// What the database does about deadlocks.
-    pub deadlocks: Deadlocks,
+    pub deadlocks: Deadlocks = Deadlocks::Detection,
     /// The smallest thing that has a lock.
-    pub granularity: Granularity,
+    pub granularity: Granularity = Granularity::Row,
     /// If true, a scan locks its whole table, and other statements announce their locks on the levels above them.
-    pub intention_locks: bool,
+    pub intention_locks: bool = true,
     /// The time that a statement takes.
-    pub statement: SpanRange,
+    pub statement: SpanRange = SpanRange::millis(2, 6),
     /// The time that it takes to get a free lock.
-    pub lock_cost: Span,
+    pub lock_cost: Span = Span::micros(100),
     /// With `detection`: the time between two searches for deadlocks.
-    pub detect_every: Span,
+    pub detect_every: Span = Span::millis(20),
     /// With `timeout`: how long a transaction waits for a lock.
-    pub lock_timeout: Span,
+    pub lock_timeout: Span = Span::millis(100),
     /// The longest pause after the first abort. It doubles with each further one, up to 64 times as long.
-    pub back_off: Span,
+    pub back_off: Span = Span::millis(10),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
+}
 }
 
 /// What the database does about deadlocks.
@@ -61,23 +63,6 @@ pub enum Granularity {
     Page,
     /// A row.
     Row,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            optimistic: false,
-            deadlocks: Deadlocks::Detection,
-            granularity: Granularity::Row,
-            intention_locks: true,
-            statement: SpanRange::millis(2, 6),
-            lock_cost: Span::micros(100),
-            detect_every: Span::millis(20),
-            lock_timeout: Span::millis(100),
-            back_off: Span::millis(10),
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

@@ -7,29 +7,20 @@ use serde::{Deserialize, Serialize};
 use sim_core::{Chance, ClientContext, NodeId};
 use std::num::{NonZeroU8, NonZeroU16};
 
+common::with_defaults! {
 /// The options of the clients.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Load {
     /// The number of rows in use. Fewer rows mean more conflicts.
-    pub rows: NonZeroU16,
+    pub rows: NonZeroU16 = const { NonZeroU16::new(64).unwrap() },
     /// The number of statements in a transaction.
-    pub statements: NonZeroU8,
+    pub statements: NonZeroU8 = const { NonZeroU8::new(3).unwrap() },
     /// The share of statements that read a whole table.
-    pub scans: Chance,
+    pub scans: Chance = Chance::percent(0),
     /// The share of the other statements that change their row.
-    pub updates: Chance,
+    pub updates: Chance = Chance::percent(50),
 }
-
-impl Default for Load {
-    fn default() -> Self {
-        Load {
-            rows: const { NonZeroU16::new(64).unwrap() },
-            statements: const { NonZeroU8::new(3).unwrap() },
-            scans: Chance::percent(0),
-            updates: Chance::percent(50),
-        }
-    }
 }
 
 /// The transactions of one client.

@@ -5,23 +5,25 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Span, SpanRange};
 
+common::with_defaults! {
 /// The options of the clients.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Load {
     /// What the clients do.
-    pub recipe: Recipe,
+    pub recipe: Recipe = Recipe::Lock,
     /// The time after which the lock is free if its holder does not renew it.
-    pub expiry: Span,
+    pub expiry: Span = Span::secs(30),
     /// How long a worker holds the lock before it pays.
-    pub work: SpanRange,
+    pub work: SpanRange = SpanRange::millis(200, 500),
     /// Whether the database refuses payments with old fencing tokens.
-    pub fenced: bool,
+    pub fenced: bool = true,
     /// The number of keys that clients copy.
-    pub keys: u32,
+    pub keys: u32 = 3,
     /// The planted bugs, from the options of the protocol.
     #[serde(skip)]
-    pub bugs: Bugs,
+    pub bugs: Bugs = Bugs::default(),
+}
 }
 
 /// What the clients do.
@@ -33,17 +35,4 @@ pub enum Recipe {
     Lock,
     /// They keep copies of keys, and change the keys.
     Copies,
-}
-
-impl Default for Load {
-    fn default() -> Self {
-        Load {
-            recipe: Recipe::Lock,
-            expiry: Span::secs(30),
-            work: SpanRange::millis(200, 500),
-            fenced: true,
-            keys: 3,
-            bugs: Bugs::default(),
-        }
-    }
 }

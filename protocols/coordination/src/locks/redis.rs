@@ -22,18 +22,14 @@ pub struct Primary;
 
 impl Kind for Primary {}
 
+common::with_defaults! {
 /// The options of the servers.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// The time after which a silent primary counts as down (`down-after-milliseconds`).
-    pub down_after: Span,
+    pub down_after: Span = Span::secs(1),
 }
-
-impl Default for Config {
-    fn default() -> Self {
-        Config { down_after: Span::secs(1) }
-    }
 }
 
 /// Who the primary is. A higher epoch replaces a lower one.

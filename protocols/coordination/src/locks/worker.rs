@@ -13,30 +13,21 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Answer, Client, ClientContext, ClientSettings, Ending, NodeId, Span, SpanRange};
 
+common::with_defaults! {
 /// The options of the clients.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Load {
     /// The time after which the lock is free if its holder does not extend it.
-    pub expiry: Span,
+    pub expiry: Span = Span::secs(30),
     /// How long a worker holds the lock before it pays.
-    pub work: SpanRange,
+    pub work: SpanRange = SpanRange::millis(200, 500),
     /// Whether the database refuses payments with old fencing tokens. Redis and Redlock have no such tokens.
-    pub fenced: bool,
+    pub fenced: bool = true,
     /// The planted bugs, from the options of the protocol.
     #[serde(skip)]
-    pub bugs: Bugs,
+    pub bugs: Bugs = Bugs::default(),
 }
-
-impl Default for Load {
-    fn default() -> Self {
-        Load {
-            expiry: Span::secs(30),
-            work: SpanRange::millis(200, 500),
-            fenced: true,
-            bugs: Bugs::default(),
-        }
-    }
 }
 
 const TIMERS: TimerOrder = [Timer::Turn, Timer::Work, Timer::Renew, Timer::Lapse, Timer::Silence];

@@ -5,35 +5,37 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Chance, Span, SpanRange};
 
+common::with_defaults! {
 /// The options of the clients.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Load {
     /// What the clients do. `load` sets this.
-    pub recipe: Recipe,
+    pub recipe: Recipe = Recipe::Lock,
     /// The time after which a session ends if its client does not renew it.
-    pub expiry: Span,
+    pub expiry: Span = Span::secs(30),
     /// How long a piece of work takes, for example under a lock.
-    pub work: SpanRange,
+    pub work: SpanRange = SpanRange::millis(200, 500),
     /// Whether the outside system refuses payments and tasks with old fencing tokens.
-    pub fenced: bool,
+    pub fenced: bool = true,
     /// `shared-lock`: the share of turns in which a client only reads.
-    pub readers: Chance,
+    pub readers: Chance = Chance::percent(70),
     /// `semaphore`: the most holders at a time. `rate-limit`: the most requests in a period.
-    pub permits: u32,
+    pub permits: u32 = 2,
     /// `rate-limit`: the length of a window. `config`: the time between polls. `registry`: between health checks.
-    pub period: Span,
+    pub period: Span = Span::secs(1),
     /// `config`: how clients learn of a new version.
-    pub updates: Updates,
+    pub updates: Updates = Updates::Push,
     /// `config`: whether one client tries each version before the others get it.
-    pub staged: bool,
+    pub staged: bool = false,
     /// `registry`: who registers an instance.
-    pub registration: Registration,
+    pub registration: Registration = Registration::Itself,
     /// `registry`: who chooses the instance for a call.
-    pub discovery: Discovery,
+    pub discovery: Discovery = Discovery::ClientSide,
     /// The planted bugs, from the options of the protocol.
     #[serde(skip)]
-    pub bugs: Bugs,
+    pub bugs: Bugs = Bugs::default(),
+}
 }
 
 /// What the clients do.
@@ -99,25 +101,6 @@ pub enum Discovery {
     ClientSide,
     /// A load balancer.
     ServerSide,
-}
-
-impl Default for Load {
-    fn default() -> Self {
-        Load {
-            recipe: Recipe::Lock,
-            expiry: Span::secs(30),
-            work: SpanRange::millis(200, 500),
-            fenced: true,
-            readers: Chance::percent(70),
-            permits: 2,
-            period: Span::secs(1),
-            updates: Updates::Push,
-            staged: false,
-            registration: Registration::Itself,
-            discovery: Discovery::ClientSide,
-            bugs: Bugs::default(),
-        }
-    }
 }
 
 impl Load {

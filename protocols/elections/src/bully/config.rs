@@ -16,40 +16,29 @@ pub enum Variant {
     Original,
 }
 
+common::with_defaults! {
 /// The options of Bully.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// `textbook`: with ELECTION, OK and COORDINATOR messages. `original`: Garcia-Molina's algorithm, which
     /// halts all nodes before it appoints a leader.
-    pub variant: Variant,
+    pub variant: Variant = Variant::Textbook,
     /// Time limit for an answer (the paper's T): at least two message delays plus the time to handle a
     /// message.
-    pub answer: Span,
+    pub answer: Span = Span::millis(25),
     /// Time that a node waits for the new leader after a higher node has answered (the paper's T'). At least
     /// 1.5 times `answer`: the higher node first waits for answers itself, and its announcement takes one
     /// message delay. The `original` variant waits twice as long, because it has more rounds.
-    pub coordinator: Span,
+    pub coordinator: Span = Span::millis(50),
     /// Time between two heartbeats of the leader.
-    pub heartbeat: Span,
+    pub heartbeat: Span = Span::millis(50),
     /// Time without a heartbeat after which a leader counts as dead. At least `heartbeat` plus one message
     /// delay.
-    pub silence: Span,
+    pub silence: Span = Span::millis(100),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
 }
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            variant: Variant::Textbook,
-            answer: Span::millis(25),
-            coordinator: Span::millis(50),
-            heartbeat: Span::millis(50),
-            silence: Span::millis(100),
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

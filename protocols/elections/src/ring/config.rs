@@ -16,39 +16,28 @@ pub enum Algorithm {
     ChangRoberts,
 }
 
+common::with_defaults! {
 /// The options of ring elections.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// `list`: the message collects all live nodes (Tanenbaum and van Steen). `chang-roberts`: the message
     /// carries the highest name so far.
-    pub algorithm: Algorithm,
+    pub algorithm: Algorithm = Algorithm::List,
     /// Order of the nodes on the ring, by number from 1, for example `[3, 1, 2]`. Nodes that are not named
     /// follow in numerical order.
-    pub order: Vec<u32>,
+    pub order: Vec<u32> = Vec::new(),
     /// Time limit for a neighbour's acknowledgement. After it, the neighbour is skipped. At least two message
     /// delays plus the time to handle a message.
-    pub answer: Span,
+    pub answer: Span = Span::millis(25),
     /// Time between two heartbeats of the leader.
-    pub heartbeat: Span,
+    pub heartbeat: Span = Span::millis(50),
     /// Time without a heartbeat after which a leader counts as dead. At least `heartbeat` plus one message
     /// delay.
-    pub silence: Span,
+    pub silence: Span = Span::millis(100),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
 }
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            algorithm: Algorithm::List,
-            order: Vec::new(),
-            answer: Span::millis(25),
-            heartbeat: Span::millis(50),
-            silence: Span::millis(100),
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

@@ -126,20 +126,16 @@ impl Model for Objects {
     const JUDGED: Judged<Objects> = Judged::Beliefs;
 }
 
+common::with_defaults! {
 /// The options of the load `objects`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Collaborator {
     /// The only object that clients use. Default: all four.
-    pub object: Option<DataType>,
+    pub object: Option<DataType> = None,
     /// Probability that a request writes.
-    pub writing: Chance,
+    pub writing: Chance = Chance::percent(80),
 }
-
-impl Default for Collaborator {
-    fn default() -> Self {
-        Collaborator { object: None, writing: Chance::percent(80) }
-    }
 }
 
 /// Few elements and indexes, so that updates often conflict.

@@ -78,23 +78,18 @@ impl Model for Directory {
     const JUDGED: Judged<Directory> = Judged::Beliefs;
 }
 
+common::with_defaults! {
 /// The options of the load `entries`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Editor {
     /// Number of keys.
-    pub keys: NonZeroU16,
+    pub keys: NonZeroU16 = NonZeroU16::new(8).expect("not zero"),
     /// Probability that a request writes.
-    pub writing: Chance,
+    pub writing: Chance = Chance::percent(70),
     /// Probability that a write deletes its key.
-    pub deleting: Chance,
+    pub deleting: Chance = Chance::percent(25),
 }
-
-impl Default for Editor {
-    fn default() -> Self {
-        let keys = NonZeroU16::new(8).expect("not zero");
-        Editor { keys, writing: Chance::percent(70), deleting: Chance::percent(25) }
-    }
 }
 
 impl Workload for Editor {

@@ -5,38 +5,40 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::Span;
 
+common::with_defaults! {
 /// The options of the Dynamo-style store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// The number of replicas of each key. In a smaller cluster, n, r and w are lowered to the number of nodes.
-    pub n: u32,
+    pub n: u32 = 3,
     /// The number of answers that a read waits for.
-    pub r: u32,
+    pub r: u32 = 2,
     /// The number of acknowledgements that a write waits for.
-    pub w: u32,
+    pub w: u32 = 2,
     /// The number of positions of each node on the ring.
-    pub virtual_nodes: u32,
+    pub virtual_nodes: u32 = 16,
     /// Whether the next nodes on the ring substitute for silent replicas, and hand the writes off later.
-    pub sloppy: bool,
+    pub sloppy: bool = false,
     /// What happens to concurrent writes.
-    pub conflicts: Conflicts,
+    pub conflicts: Conflicts = Conflicts::Siblings,
     /// Which replicas a coordinator asks.
-    pub fan_out: FanOut,
+    pub fan_out: FanOut = FanOut::All,
     /// Whether reads update outdated replicas.
-    pub read_repair: ReadRepair,
+    pub read_repair: ReadRepair = ReadRepair::Background,
     /// Whether a read waits until it has found everything that its client has read or written before.
-    pub sessions: bool,
+    pub sessions: bool = false,
     /// Whether replicas compare their Merkle trees and exchange the keys that differ.
-    pub anti_entropy: bool,
+    pub anti_entropy: bool = true,
     /// The number of levels below the root of a Merkle tree.
-    pub merkle_depth: u32,
+    pub merkle_depth: u32 = 4,
     /// How often a node hands off its hints, probes silent nodes and starts anti-entropy with one peer.
-    pub repair_interval: Span,
+    pub repair_interval: Span = Span::millis(500),
     /// The time after which a silent node is suspected. A coordinator gives up after ten timeouts.
-    pub timeout: Span,
+    pub timeout: Span = Span::millis(200),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
+}
 }
 
 /// What happens to concurrent writes.
@@ -69,27 +71,6 @@ pub enum ReadRepair {
     Background,
     /// The reply waits until w nodes have what it returns.
     Blocking,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            n: 3,
-            r: 2,
-            w: 2,
-            virtual_nodes: 16,
-            sloppy: false,
-            conflicts: Conflicts::Siblings,
-            fan_out: FanOut::All,
-            read_repair: ReadRepair::Background,
-            sessions: false,
-            anti_entropy: true,
-            merkle_depth: 4,
-            repair_interval: Span::millis(500),
-            timeout: Span::millis(200),
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

@@ -5,24 +5,26 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Span, SpanRange};
 
+common::with_defaults! {
 /// The options of the snapshot algorithm and of the application that it observes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// What the nodes do.
-    pub application: Application,
+    pub application: Application = Application::Money,
     /// The time between two steps of the application at one node.
-    pub think: SpanRange,
+    pub think: SpanRange = SpanRange::millis(5, 50),
     /// How many nodes start snapshots, counted from n1.
-    pub initiators: u32,
+    pub initiators: u32 = 1,
     /// The time from the end of a snapshot until its initiator starts the next.
-    pub interval: Span,
+    pub interval: Span = Span::millis(200),
     /// Whether channels deliver in the order of sending, as the algorithm requires.
-    pub fifo: bool,
+    pub fifo: bool = true,
     /// How often a channel sends unacknowledged messages again.
-    pub retry: Span,
+    pub retry: Span = Span::millis(200),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
+}
 }
 
 /// What the nodes do.
@@ -35,20 +37,6 @@ pub enum Application {
     Locks,
     /// The same, but only for nodes with a higher number, which prevents deadlocks.
     OrderedLocks,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            application: Application::Money,
-            think: SpanRange::millis(5, 50),
-            initiators: 1,
-            interval: Span::millis(200),
-            fifo: true,
-            retry: Span::millis(200),
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

@@ -30,38 +30,26 @@ pub enum Business {
     Shop,
 }
 
+common::with_defaults! {
 /// The options of the store's clients.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct StoreLoad {
     /// What clients use the store for. Each load sets this to its own name.
-    business: Business,
+    business: Business = Business::Objects,
     /// The number of objects or carts.
-    keys: NonZeroU16,
+    keys: NonZeroU16 = NonZeroU16::new(3).expect("not zero"),
     /// The probability that an operation is a write.
-    writes: Chance,
+    writes: Chance = Chance::percent(50),
     /// The probability that a write of an object deletes it.
-    deletes: Chance,
+    deletes: Chance = Chance::percent(0),
     /// The opening balance of the account. A withdrawal takes 1 to 100.
-    balance: u32,
+    balance: u32 = 1_000,
     /// The number of seats.
-    seats: u32,
+    seats: u32 = 20,
     /// Whether c1 always asks n1, c2 asks n2, and so on. Otherwise clients ask a random node.
-    sticky: bool,
+    sticky: bool = false,
 }
-
-impl Default for StoreLoad {
-    fn default() -> Self {
-        StoreLoad {
-            business: Business::Objects,
-            keys: NonZeroU16::new(3).expect("not zero"),
-            writes: Chance::percent(50),
-            deletes: Chance::percent(0),
-            balance: 1_000,
-            seats: 20,
-            sticky: false,
-        }
-    }
 }
 
 /// What a client remembers of one key.

@@ -61,62 +61,43 @@ pub struct RuleChange {
     pub access: Access,
 }
 
+common::with_defaults! {
 /// The options of Consul. Applications read those of checks and sessions from their agent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// Number of data centers: 1 or 2. With 2, the nodes with odd numbers form the first one.
-    pub datacenters: u32,
+    pub datacenters: u32 = 1,
     /// Number of servers in each data center: its last nodes, or all if it has fewer.
-    pub servers: u32,
+    pub servers: u32 = 3,
     /// How lookups are served. `default`: by the leader under its lease. `consistent`: by the leader after a majority
     /// has confirmed it. `stale`: by any server, which is not linearizable.
-    pub reads: Reads,
+    pub reads: Reads = Reads::Default,
     /// How agents check instances. `active`: they ask. `passive`: they wait for heartbeats. `synthetic`: they send a
     /// real request, which needs the database.
-    pub check: Check,
+    pub check: Check = Check::Active,
     /// A check fails if it does not succeed during one such interval.
-    pub check_interval: Span,
+    pub check_interval: Span = Span::secs(2),
     /// Time after which an agent compares its instances with the catalog, even if none has changed.
-    pub anti_entropy: Span,
+    pub anti_entropy: Span = Span::secs(60),
     /// The checks whose failure ends a session. `none`. `node`: SWIM's verdict on the client's node. `service`: also
     /// the check of the client's instance.
-    pub session_checks: SessionChecks,
+    pub session_checks: SessionChecks = SessionChecks::Node,
     /// A session without renewals lasts at least this long, and ends after twice this time. Not set: no limit.
-    pub session_ttl: Option<Span>,
+    pub session_ttl: Option<Span> = None,
     /// Time for which no session can acquire a lock after the session that held it has ended. At most 60s.
-    pub lock_delay: Span,
+    pub lock_delay: Span = Span::secs(15),
     /// Time between two renewals of a session, and between two attempts to acquire the lock.
-    pub renew: Span,
+    pub renew: Span = Span::secs(1),
     /// A holder stops using the lock this long after it sent the last renewal that succeeded.
-    pub holder_timeout: Span,
+    pub holder_timeout: Span = Span::secs(10),
     /// Changes of the access rules, such as `{ at = "5s", client = 2, resource = "key", access = "read" }`.
-    pub rules: Vec<RuleChange>,
+    pub rules: Vec<RuleChange> = Vec::new(),
     /// The options of the failure detector; `splitbrain explain swim` lists them.
-    pub swim: swim::Config,
+    pub swim: swim::Config = swim::Config::default(),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
 }
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            datacenters: 1,
-            servers: 3,
-            reads: Reads::Default,
-            check: Check::Active,
-            check_interval: Span::secs(2),
-            anti_entropy: Span::secs(60),
-            session_checks: SessionChecks::Node,
-            session_ttl: None,
-            lock_delay: Span::secs(15),
-            renew: Span::secs(1),
-            holder_timeout: Span::secs(10),
-            rules: Vec::new(),
-            swim: swim::Config::default(),
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

@@ -22,54 +22,37 @@ pub enum Targets {
     Random,
 }
 
+common::with_defaults! {
 /// The options of SWIM. The default times and factors are those of HashiCorp's memberlist for a local network.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// The protocol period: each member starts one probe in this time.
-    pub period: Span,
+    pub period: Span = Span::secs(1),
     /// Time that a member waits for an answer to its ping before it asks relays. Shorter than `period`.
-    pub timeout: Span,
+    pub timeout: Span = Span::millis(500),
     /// Number of members that are asked to ping a silent target (the paper's k).
-    pub relays: u32,
+    pub relays: u32 = 3,
     /// `round-robin`: probe all members in turn. `random`: draw each target.
-    pub targets: Targets,
+    pub targets: Targets = Targets::RoundRobin,
     /// A suspect has this many periods, times log10(n) above 10 members, to refute. 0: no suspicion; one failed probe
     /// declares a member dead.
-    pub suspicion: u32,
+    pub suspicion: u32 = 4,
     /// If true, members use Lifeguard: local health, longer suspicions without confirmations, and the buddy system.
-    pub lifeguard: bool,
+    pub lifeguard: bool = true,
     /// A member sends each update this many times, multiplied by log10(n + 1) rounded up.
-    pub retransmit: u32,
+    pub retransmit: u32 = 4,
     /// Maximum number of updates in one message.
-    pub piggyback: u32,
+    pub piggyback: u32 = 6,
     /// Number of members that receive new updates five times per period. 0: only probes carry updates, as in the paper.
-    pub fanout: u32,
+    pub fanout: u32 = 3,
     /// Time between two exchanges of the whole list, with one live and one dead member.
-    pub push_pull: Span,
+    pub push_pull: Span = Span::secs(30),
     /// If true, all members start their periods at the same time, as the paper's analysis assumes.
-    pub in_step: bool,
+    pub in_step: bool = false,
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
 }
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            period: Span::secs(1),
-            timeout: Span::millis(500),
-            relays: 3,
-            targets: Targets::RoundRobin,
-            suspicion: 4,
-            lifeguard: true,
-            retransmit: 4,
-            piggyback: 6,
-            fanout: 3,
-            push_pull: Span::secs(30),
-            in_step: false,
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

@@ -29,58 +29,41 @@ pub enum Locks {
     Wait,
 }
 
+common::with_defaults! {
 /// The options of sagas.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// `orchestrated`: an orchestrator calls one service after another. `choreographed`: each service starts
     /// when it receives the event of the previous step.
-    pub style: Style,
+    pub style: Style = Style::Orchestrated,
     /// If true, the second node is a standby for the orchestrator, and the last node stores the log of both.
-    pub fail_over: bool,
+    pub fail_over: bool = false,
     /// What happens when a saga needs data that an open saga has changed. `none`: it changes the data; there
     /// are no semantic locks. `refuse`: its step is refused and the saga is undone; after the pivot step, it
     /// waits. `wait`: its step waits for the end of the other saga, at most for `step-timeout`.
-    pub locks: Locks,
+    pub locks: Locks = Locks::None,
     /// Time that an orchestrator waits for an answer before it asks again.
-    pub resend: Span,
+    pub resend: Span = Span::millis(50),
     /// Time limit for each step up to the pivot step. If a step takes longer, the saga is undone.
-    pub step_timeout: Span,
+    pub step_timeout: Span = Span::millis(400),
     /// Time that a service waits for the acknowledgement of an event before it sends the event again.
-    pub redelivery: Span,
+    pub redelivery: Span = Span::millis(50),
     /// Number of times that an event is sent before it becomes a dead letter. 0: no limit.
-    pub deliveries: u32,
+    pub deliveries: u32 = 20,
     /// Time after which the first service asks what became of a choreographed saga that has not ended. It
     /// asks again after the same time.
-    pub watchdog: Span,
+    pub watchdog: Span = Span::millis(800),
     /// Time between two heartbeats from the orchestrator to its standby.
-    pub heartbeat: Span,
+    pub heartbeat: Span = Span::millis(50),
     /// Time without a heartbeat after which the standby takes over.
-    pub takeover: Span,
+    pub takeover: Span = Span::millis(250),
     /// Probability that a service cannot run a local transaction and must be asked again, at most `"50%"`.
     /// `"0%"`: never.
-    pub hiccups: Chance,
+    pub hiccups: Chance = Chance::default(),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
 }
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            style: Style::Orchestrated,
-            fail_over: false,
-            locks: Locks::None,
-            resend: Span::millis(50),
-            step_timeout: Span::millis(400),
-            redelivery: Span::millis(50),
-            deliveries: 20,
-            watchdog: Span::millis(800),
-            heartbeat: Span::millis(50),
-            takeover: Span::millis(250),
-            hiccups: Chance::default(),
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

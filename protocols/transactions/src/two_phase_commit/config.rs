@@ -5,6 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::Span;
 
+common::with_defaults! {
 /// The options of two-phase commit.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
@@ -13,34 +14,35 @@ pub struct Config {
     /// are logged and acknowledged. `presumed-abort`: aborted; aborts are neither logged nor acknowledged.
     /// `presumed-commit`: committed; commits are not acknowledged, but the participants are logged before the
     /// vote.
-    pub variant: Variant,
+    pub variant: Variant = Variant::default(),
     /// If true, a participant that only read data ends with its vote and writes nothing to disk.
-    pub read_only: bool,
+    pub read_only: bool = true,
     /// If true, a participant that is in doubt also asks the other participants (cooperative termination). If
     /// false, it asks only the coordinator.
-    pub cooperative: bool,
+    pub cooperative: bool = true,
     /// How deadlocks are resolved. `wait-die`: an older transaction waits for a lock, a younger one aborts.
     /// `wound-wait`: an older transaction aborts the younger one that holds the lock, unless that one is in
     /// doubt; a younger one waits. `time-out`: every transaction waits for at most `lock-wait`.
-    pub deadlock: Deadlock,
+    pub deadlock: Deadlock = Deadlock::default(),
     /// Time that the coordinator waits for an answer before it sends the message again.
-    pub retry: Span,
+    pub retry: Span = Span::millis(100),
     /// Time limit for the work of a transaction, and the same limit again for its votes. If one is exceeded,
     /// the coordinator aborts the transaction.
-    pub give_up: Span,
+    pub give_up: Span = Span::secs(1),
     /// Time that a participant waits for PREPARE before it aborts its part of the transaction.
-    pub idle: Span,
+    pub idle: Span = Span::secs(1),
     /// Maximum time that a transaction waits for a lock.
-    pub lock_wait: Span,
+    pub lock_wait: Span = Span::millis(500),
     /// Time that a participant is in doubt before it asks for the outcome. It asks again after the same time.
-    pub inquire: Span,
+    pub inquire: Span = Span::millis(200),
     /// Number of log records after which a node replaces them by a checkpoint.
-    pub checkpoint: u32,
+    pub checkpoint: u32 = 64,
     /// Maximum number of client sessions that a node keeps. If there are more, the least recently used
     /// session expires.
-    pub sessions: u32,
+    pub sessions: u32 = 1_000,
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
+}
 }
 
 /// The outcome of a transaction that is not in the coordinator's log (Mohan, Lindsay and Obermarck, 1986).
@@ -69,25 +71,6 @@ pub enum Deadlock {
     WoundWait,
     /// Every transaction waits, and aborts after a time limit.
     TimeOut,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            variant: Variant::default(),
-            read_only: true,
-            cooperative: true,
-            deadlock: Deadlock::default(),
-            retry: Span::millis(100),
-            give_up: Span::secs(1),
-            idle: Span::secs(1),
-            lock_wait: Span::millis(500),
-            inquire: Span::millis(200),
-            checkpoint: 64,
-            sessions: 1_000,
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

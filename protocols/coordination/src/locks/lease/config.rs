@@ -5,24 +5,26 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{Span, SpanRange};
 
+common::with_defaults! {
 /// The options of lease leadership.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
     /// The length of the lease. The leader renews it three times in this time.
-    pub lease: Span,
+    pub lease: Span = Span::secs(3),
     /// The largest clock drift that the leader allows for, in parts per million.
-    pub drift_ppm: u32,
+    pub drift_ppm: u32 = 10_000,
     /// How often the other candidates ask for the lease.
-    pub retry: Span,
+    pub retry: Span = Span::millis(100),
     /// How long the leader prepares each write.
-    pub work: SpanRange,
+    pub work: SpanRange = SpanRange::millis(200, 500),
     /// What stops the writes of a deposed leader.
-    pub fencing: Fencing,
+    pub fencing: Fencing = Fencing::Token,
     /// With `stonith`: how long the grantor waits for the power switch.
-    pub power_off: Span,
+    pub power_off: Span = Span::secs(1),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
-    pub bugs: Vec<Bug>,
+    pub bugs: Vec<Bug> = Vec::new(),
+}
 }
 
 /// What stops the writes of a deposed leader.
@@ -35,20 +37,6 @@ pub enum Fencing {
     Token,
     /// The old leader is powered off first.
     Stonith,
-}
-
-impl Default for Config {
-    fn default() -> Self {
-        Config {
-            lease: Span::secs(3),
-            drift_ppm: 10_000,
-            retry: Span::millis(100),
-            work: SpanRange::millis(200, 500),
-            fencing: Fencing::Token,
-            power_off: Span::secs(1),
-            bugs: Vec::new(),
-        }
-    }
 }
 
 impl Config {

@@ -35,33 +35,23 @@ mod timer {
     pub const STOP: u32 = u32::MAX - 6;
 }
 
+common::with_defaults! {
 /// What the applications do.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[schemars(rename = "ConsulLoad")]
 pub struct Load {
     /// Whether they look up the healthy instances, and call one of them.
-    pub lookups: bool,
+    pub lookups: bool = true,
     /// The share of the lookups that ask the other data center.
-    pub remote: Chance,
+    pub remote: Chance = Chance::NEVER,
     /// Whether they ask the other data center if their own has no healthy instance.
-    pub failover: bool,
+    pub failover: bool = false,
     /// Whether they take the lock, and write to the database while they hold it.
-    pub locks: bool,
+    pub locks: bool = false,
     /// How long they hold the lock before they write.
-    pub work: SpanRange,
+    pub work: SpanRange = SpanRange::millis(200, 500),
 }
-
-impl Default for Load {
-    fn default() -> Self {
-        Load {
-            lookups: true,
-            remote: Chance::NEVER,
-            failover: false,
-            locks: false,
-            work: SpanRange::millis(200, 500),
-        }
-    }
 }
 
 /// A client.
