@@ -3,9 +3,10 @@
 use super::super::MultiPaxos;
 use super::super::log::Slot;
 use super::super::message::Message;
+use super::{Nodes, Step};
 use checkers::safety::Ring;
 use common::ballot::Ballot;
-use sim_core::{Cause, Effect, Invariant, Nodes, Service, Step, Violation};
+use sim_core::{Cause, Effect, Invariant, Service, Violation};
 
 /// An acceptor is bound by what it has sent, even after a restart. It promises no lower ballot and votes in none.
 /// Each promise reports its highest vote for every slot, except for slots that it reports as compacted.
@@ -71,11 +72,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for PromiseIntegrity {
     const PROPERTIES: &'static [&'static str] = &["promise-integrity"];
 
     #[inline]
-    fn check(
-        &mut self,
-        nodes: &Nodes<MultiPaxos<S>>,
-        step: &Step<'_, MultiPaxos<S>>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes<S>, step: &Step<'_, S>) -> Result<(), Violation> {
         if self.0.len() < nodes.len() {
             self.0.resize(nodes.len(), Said::default());
         }

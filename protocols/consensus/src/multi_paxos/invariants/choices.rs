@@ -3,13 +3,13 @@
 use super::super::log::{Command, Slot, Value};
 use super::super::message::Message;
 use super::super::{MultiPaxos, Role};
+use super::{Nodes, Step};
 use checkers::safety::{Ring, named};
 use common::ballot::{Ballot, Begun};
 use common::quorum::majority;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{
-    Cause, Effect, Fact, Invariant, Machine, NodeId, NodeSet, Nodes, RequestId, Service, Step,
-    VecMap, Violation,
+    Cause, Effect, Fact, Invariant, Machine, NodeId, NodeSet, RequestId, Service, VecMap, Violation,
 };
 use smallvec::SmallVec;
 use std::collections::VecDeque;
@@ -81,7 +81,7 @@ impl Place {
 type BrokenRule = Option<(&'static str, String)>;
 
 impl Choices {
-    fn begin<S: Service>(&mut self, nodes: &Nodes<MultiPaxos<S>>, machine: u32) {
+    fn begin<S: Service>(&mut self, nodes: &Nodes<S>, machine: u32) {
         if let Some(server) = nodes.process(machine).filter(|_| self.acceptors.is_empty()) {
             let first = server.config().first_acceptors(nodes.len() as u32);
             self.acceptors.push((1, (0..first).map(NodeId).collect()));
@@ -311,8 +311,8 @@ impl Choices {
 
     fn hear<S: Service>(
         &mut self,
-        nodes: &Nodes<MultiPaxos<S>>,
-        step: &Step<'_, MultiPaxos<S>>,
+        nodes: &Nodes<S>,
+        step: &Step<'_, S>,
         message: &Message<S>,
     ) -> BrokenRule {
         let node = step.node;
@@ -360,11 +360,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for Choices {
     ];
 
     #[inline]
-    fn check(
-        &mut self,
-        nodes: &Nodes<MultiPaxos<S>>,
-        step: &Step<'_, MultiPaxos<S>>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes<S>, step: &Step<'_, S>) -> Result<(), Violation> {
         self.begin(nodes, step.machine);
         if matches!(step.cause, Cause::Boot) {
             self.begun.resize(nodes.len(), Default::default());

@@ -2,9 +2,10 @@
 
 use super::super::MultiPaxos;
 use super::super::log::Slot;
+use super::{Nodes, Step};
 use checkers::safety::Agreement;
 use sim_core::context::Kinds;
-use sim_core::{Cause, Fact, Invariant, Nodes, Service, Step, Violation};
+use sim_core::{Cause, Fact, Invariant, Service, Violation};
 
 /// Servers execute one slot after another. Only a snapshot may replace slots.
 #[derive(Clone, Debug, Default)]
@@ -14,11 +15,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for PrefixExecution {
     const PROPERTIES: &'static [&'static str] = &["prefix-execution"];
 
     #[inline]
-    fn check(
-        &mut self,
-        nodes: &Nodes<MultiPaxos<S>>,
-        step: &Step<'_, MultiPaxos<S>>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes<S>, step: &Step<'_, S>) -> Result<(), Violation> {
         if self.0.len() < nodes.len() {
             self.0.resize(nodes.len(), 0);
         }
@@ -57,11 +54,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for StateEquality {
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     #[inline]
-    fn check(
-        &mut self,
-        _: &Nodes<MultiPaxos<S>>,
-        step: &Step<'_, MultiPaxos<S>>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, _: &Nodes<S>, step: &Step<'_, S>) -> Result<(), Violation> {
         for fact in step.facts() {
             if let Fact::Decides { slot, state, .. } | Fact::Installs { slot, state } = *fact
                 && state != 0

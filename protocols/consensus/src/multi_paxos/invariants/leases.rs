@@ -2,10 +2,10 @@
 
 use super::super::MultiPaxos;
 use super::super::message::{Message, Record};
-use super::LeaseDisjointness;
+use super::{LeaseDisjointness, Nodes, Step};
 use common::lease::let_down;
 use sim_core::context::Kinds;
-use sim_core::{Cause, Effect, Invariant, Nodes, Service, Step, Violation};
+use sim_core::{Cause, Effect, Invariant, Service, Violation};
 
 /// Two servers never hold a lease at the same time. Acceptors guarantee this: while a lease that they granted is valid,
 /// they answer no other proposer ("Paxos Made Live", section 5.2). An early promise often does no visible harm, because
@@ -18,11 +18,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for Leases {
     const CONCERNS: Option<Kinds> = Some(Kinds::WRITES.and(Kinds::CLAIMS));
 
     #[inline]
-    fn check(
-        &mut self,
-        nodes: &Nodes<MultiPaxos<S>>,
-        step: &Step<'_, MultiPaxos<S>>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes<S>, step: &Step<'_, S>) -> Result<(), Violation> {
         if matches!(step.cause, Cause::Message { message: Message::Prepare { .. }, .. }) {
             for effect in step.effects {
                 let Effect::Append { record: Record::Promised(ballot), .. } = effect else {

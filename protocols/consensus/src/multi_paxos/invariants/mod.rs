@@ -17,6 +17,9 @@ use checkers::safety::ExactlyOnce;
 pub use common::lease::LeaseDisjointness;
 pub use leases::Leases;
 
+type Nodes<S> = sim_core::Nodes<super::MultiPaxos<S>>;
+type Step<'a, S> = sim_core::Step<'a, super::MultiPaxos<S>>;
+
 /// Every safety property of Multi-Paxos except linearizability, which is checked against the history of the clients.
 pub type Invariants =
     (Choices, PromiseIntegrity, PrefixExecution, StateEquality, ExactlyOnce, Leases);

@@ -4,12 +4,11 @@
 use super::super::message::{Message, Record, Tx};
 use super::super::show::outcome;
 use super::super::{COORDINATOR, TwoPhaseCommit};
-use super::Past;
+use super::{Nodes, Past, Step};
 use checkers::model::bank::{BankReply, Step as Work};
 use sim_core::context::{Kinds, Target};
 use sim_core::{
-    Answer, Cause, Effect, Fact, Invariant, NodeId, Nodes, RequestId, Step, VecMap, VecSet,
-    Violation,
+    Answer, Cause, Effect, Fact, Invariant, NodeId, RequestId, VecMap, VecSet, Violation,
 };
 
 /// All participants that are in doubt about a transaction get the same answer, from the coordinator or from
@@ -39,11 +38,7 @@ impl Presumption {
 impl Invariant<TwoPhaseCommit> for Presumption {
     const PROPERTIES: &'static [&'static str] = &["presumption"];
 
-    fn check(
-        &mut self,
-        _: &Nodes<TwoPhaseCommit>,
-        step: &Step<'_, TwoPhaseCommit>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, _: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         for fact in step.facts() {
             match *fact {
                 Fact::Votes { transaction, yes: true } => {
@@ -198,11 +193,7 @@ impl ToldTheTruth {
 impl Invariant<TwoPhaseCommit> for ToldTheTruth {
     const PROPERTIES: &'static [&'static str] = &["told-the-truth", "runs-once"];
 
-    fn check(
-        &mut self,
-        _: &Nodes<TwoPhaseCommit>,
-        step: &Step<'_, TwoPhaseCommit>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, _: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         if step.node != COORDINATOR {
             for fact in step.facts() {
                 if let Fact::Concludes { transaction, commits } = *fact {
@@ -272,11 +263,7 @@ impl NeverAlone {
 impl Invariant<TwoPhaseCommit> for NeverAlone {
     const PROPERTIES: &'static [&'static str] = &["never-alone"];
 
-    fn check(
-        &mut self,
-        _: &Nodes<TwoPhaseCommit>,
-        step: &Step<'_, TwoPhaseCommit>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, _: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         if step.node == COORDINATOR {
             return Ok(());
         }

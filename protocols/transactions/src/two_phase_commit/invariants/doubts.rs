@@ -4,9 +4,10 @@
 use super::super::TwoPhaseCommit;
 use super::super::message::{Record, Tx, Write};
 use super::super::participant::locked_by;
+use super::{Nodes, Step};
 use checkers::model::bank::Item;
 use sim_core::context::Kinds;
-use sim_core::{Fact, Invariant, Machine, Nodes, Step, VecMap, VecSet, Violation};
+use sim_core::{Fact, Invariant, Machine, VecMap, VecSet, Violation};
 
 /// The items of each transaction in doubt, by machine, as its log has them. Crashes do not change them.
 #[derive(Clone, Debug, Default)]
@@ -53,11 +54,7 @@ impl Invariant<TwoPhaseCommit> for InDoubtLocks {
     const PROPERTIES: &'static [&'static str] = &["in-doubt-locks"];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
-    fn check(
-        &mut self,
-        nodes: &Nodes<TwoPhaseCommit>,
-        step: &Step<'_, TwoPhaseCommit>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let machine = step.machine;
         let Some(TwoPhaseCommit::Participant(node)) = nodes.process(machine) else { return Ok(()) };
         for fact in step.facts() {

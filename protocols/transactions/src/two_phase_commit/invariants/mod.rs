@@ -26,6 +26,9 @@ use std::collections::BTreeMap;
 use votes::Votes;
 use write_ahead::{ForgottenWhenAllKnow, WriteAhead};
 
+type Nodes = sim_core::Nodes<TwoPhaseCommit>;
+type Step<'a> = sim_core::Step<'a, TwoPhaseCommit>;
+
 /// All checks of two-phase commit.
 pub type Invariants = (
     AtomicCommitment,

@@ -3,9 +3,9 @@
 
 use super::super::message::{Message, Tx, Vote};
 use super::super::{COORDINATOR, TwoPhaseCommit};
-use super::Past;
+use super::{Nodes, Past, Step};
 use sim_core::context::Target;
-use sim_core::{Cause, Effect, Fact, Invariant, NodeSet, Nodes, Step, VecSet, Violation};
+use sim_core::{Cause, Effect, Fact, Invariant, NodeSet, VecSet, Violation};
 
 /// The participants of a transaction and their votes.
 #[derive(Clone, Debug, Default)]
@@ -54,11 +54,7 @@ impl Votes {
 impl Invariant<TwoPhaseCommit> for Votes {
     const PROPERTIES: &'static [&'static str] = &["commit-needs-every-yes", "yes-of-all-commits"];
 
-    fn check(
-        &mut self,
-        nodes: &Nodes<TwoPhaseCommit>,
-        step: &Step<'_, TwoPhaseCommit>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let node = step.node;
         match step.cause {
             // A restart deletes the votes that the coordinator had only in memory.

@@ -4,9 +4,9 @@
 use super::super::config::Variant;
 use super::super::message::{Message, Record, Tx, Vote};
 use super::super::{COORDINATOR, Coordinator, TwoPhaseCommit};
-use super::{Past, TRANSACTIONS};
+use super::{Nodes, Past, Step, TRANSACTIONS};
 use sim_core::context::Kinds;
-use sim_core::{Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, VecMap, VecSet, Violation};
+use sim_core::{Claim, Effect, Fact, Invariant, NodeId, VecMap, VecSet, Violation};
 
 /// PREPARED is on disk before a yes vote, COMMIT before the decision is sent, the outcome before ACK, and
 /// INITIATION before PREPARE.
@@ -146,11 +146,7 @@ fn rests(message: &Message) -> bool {
 impl Invariant<TwoPhaseCommit> for WriteAhead {
     const PROPERTIES: &'static [&'static str] = &["write-ahead"];
 
-    fn check(
-        &mut self,
-        nodes: &Nodes<TwoPhaseCommit>,
-        step: &Step<'_, TwoPhaseCommit>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let log = nodes.durable(step.machine);
         let coordinator = match nodes.process(step.machine) {
             Some(TwoPhaseCommit::Coordinator(node)) => Some(node),
@@ -207,11 +203,7 @@ impl Invariant<TwoPhaseCommit> for ForgottenWhenAllKnow {
     const PROPERTIES: &'static [&'static str] = &["forgotten-when-all-know"];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
-    fn check(
-        &mut self,
-        nodes: &Nodes<TwoPhaseCommit>,
-        step: &Step<'_, TwoPhaseCommit>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         for fact in step.facts() {
             match *fact {
                 Fact::Votes { transaction, yes: true } => {
