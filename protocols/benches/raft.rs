@@ -5,6 +5,9 @@
 
 #[path = "../../sim-core/benches/bare/mod.rs"]
 mod bare;
+#[path = "../tests/it/setup.rs"]
+#[allow(dead_code, reason = "the benchmark has no faults")]
+mod setup;
 
 use checkers::model::kv::Kv;
 use cpu_time::ProcessTime;
@@ -26,18 +29,8 @@ fn load() -> Load {
 }
 
 fn client_settings<L>(load: L) -> ClientSettings<L> {
-    ClientSettings {
-        written: None,
-        think: SpanRange::exactly(Span::ZERO),
-        interval: None,
-        timeout: Span::secs(1),
-        patience: Span::secs(10),
-        persists_from: Time::NEVER,
-        operations: 0,
-        until: Time::NEVER,
-        matching: Default::default(),
-        load,
-    }
+    let think = SpanRange::exactly(Span::ZERO);
+    ClientSettings { patience: Span::secs(10), ..setup::client_settings(think, load) }
 }
 
 fn settings(clients: u32) -> Settings {
@@ -68,21 +61,13 @@ fn checked(entry: &dyn Entry, clients: u32, digest: bool) -> Rates {
     let options = entry.default_options();
     let load: Options = Arc::new(load());
     let job = Job {
-        write_out: false,
-        brief: false,
-        seed: 1,
-        settings: settings(clients),
-        options: &options,
         clients: Some(client_settings(load)),
         plan: Plan { strikes: Vec::new(), messages: Vec::new(), heal: Time::ZERO + VIRTUAL },
         settle: Some(Span::secs(1)),
         budget: 2_000_000,
         limit: u64::MAX,
-        trace: false,
-        show: false,
         digest,
-        record: false,
-        reach: false,
+        ..setup::calm(&options, settings(clients), 1)
     };
     let begun = ProcessTime::now();
     let outcome = entry.run(&job).outcome;

@@ -1,12 +1,13 @@
 //! Runs without faults, and what they cost in messages and syncs.
 
 use crate::counter::{Asker, Call, Counter, Load, judge};
+use crate::setup::client_settings;
 use sim_core::context::Target;
 use sim_core::drive::timed;
 use sim_core::fault::Plan;
 use sim_core::{
-    Client, ClientEffect, ClientSettings, ClientStep, Effect, Ending, Nodes, Observer, Process,
-    Safety, Settings, Span, SpanRange, Step, Time, World,
+    Client, ClientEffect, ClientStep, Effect, Ending, Nodes, Observer, Process, Safety, Settings,
+    Span, SpanRange, Step, Time, World,
 };
 use std::collections::BTreeMap;
 
@@ -73,22 +74,6 @@ impl<P: Process<Service = Counter>> Observer<P> for Calls {
                 _ => {}
             }
         }
-    }
-}
-
-/// Clients that never stop, and wait this long between operations.
-pub fn client_settings<L>(think: SpanRange, load: L) -> ClientSettings<L> {
-    ClientSettings {
-        written: None,
-        think,
-        interval: None,
-        timeout: Span::secs(1),
-        patience: Span::secs(3),
-        persists_from: Time::NEVER,
-        operations: 0,
-        until: Time::NEVER,
-        matching: Default::default(),
-        load,
     }
 }
 

@@ -1,10 +1,9 @@
 //! Bully and ring elections: the exact message counts of the papers.
 
-use crate::costs;
+use crate::setup::{calm, client_settings, crash, entry, planned};
 use protocols::bully::Config;
 use protocols::run::{Job, Options};
-use protocols::{Entry, all};
-use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, PlannedFault, Target};
+use sim_core::fault::{Lasts, Plan, Target};
 use sim_core::outcome::Verdict;
 use sim_core::process::NoOptions;
 use sim_core::{ClientSettings, NodeId, Settings, Span, SpanRange, Time};
@@ -16,10 +15,6 @@ fn sent(happened: &str, kind: &str) -> u64 {
     let is_sent = |line: &&str| line.starts_with("      n") && line.contains(" -> ");
     let said = |line: &str| line.split("  ").nth(4).is_some_and(|said| said.starts_with(kind));
     happened.lines().filter(is_sent).filter(|line| said(line)).count() as u64
-}
-
-fn entry(name: &str) -> &'static dyn Entry {
-    all().get(name).expect("the protocol exists")
 }
 
 fn run(name: &str, script: &str) -> String {
@@ -164,35 +159,18 @@ fn names_take_n_times_the_harmonic_number_of_hops_on_average() {
 /// Crashes the highest of three nodes forever and checks whether the others serve their clients again.
 fn serves_without_the_highest(config: Config) -> Verdict {
     let (options, load): (Options, Options) = (Arc::new(config), Arc::new(NoOptions {}));
-    let crash = Fault::Crash { nodes: vec![Target::Node(NodeId(2))], disk: DiskLoss::Synced };
-    let strike = PlannedFault {
-        id: FaultId { fault: 1, nth: 1 },
-        at: Time(1_000_000_000),
-        on: None,
-        fault: crash,
-        lasts: Lasts::Forever,
-        name: None,
-    };
+    let strike = planned(1, Time(1_000_000_000), crash(Target::Node(NodeId(2))), Lasts::Forever);
     let job = Job {
-        seed: 1,
-        settings: Settings { nodes: 3, clients: 1, ..Settings::default() },
-        options: &options,
         clients: Some(ClientSettings {
             timeout: Span::millis(300),
             patience: Span::secs(4),
-            ..costs::client_settings(SpanRange::millis(20, 80), load)
+            ..client_settings(SpanRange::millis(20, 80), load)
         }),
         plan: Plan { strikes: vec![strike], heal: Time(6_000_000_000), ..Plan::default() },
         settle: Some(Span::secs(4)),
         budget: 1_000,
         limit: 1_000_000,
-        trace: false,
-        show: false,
-        digest: false,
-        record: false,
-        reach: false,
-        write_out: false,
-        brief: false,
+        ..calm(&options, Settings { nodes: 3, clients: 1, ..Settings::default() }, 1)
     };
     let findings = entry("bully").run(&job).outcome.findings;
     let live = findings.iter().find(|finding| finding.property == "live-again");

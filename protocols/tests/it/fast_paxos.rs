@@ -1,6 +1,7 @@
 //! Fast Paxos in the simulator: how many message delays and messages a decision takes.
 
 use crate::costs;
+use crate::setup::client_settings;
 use checkers::model::decisions::{DecisionClient, DecisionLoad};
 use protocols::fast_paxos::FastPaxos;
 use protocols::fast_paxos::config::{Config, First};
@@ -39,10 +40,8 @@ impl Observer<FastPaxos> for Delays {
 /// Runs one client. Every message takes ten milliseconds, and nothing else takes time.
 fn alone(first: First, nodes: u32) -> (Delays, costs::Costs) {
     let load = DecisionLoad { reads: 0, ..DecisionLoad::default() };
-    let settings = ClientSettings {
-        operations: 50,
-        ..costs::client_settings(SpanRange::millis(100, 100), load)
-    };
+    let settings =
+        ClientSettings { operations: 50, ..client_settings(SpanRange::millis(100, 100), load) };
     let clients = vec![DecisionClient::new(&settings, 0, 1)];
     let network = NetworkSettings {
         delay: Delay::Uniform(SpanRange { from: DELAY, to: DELAY }),

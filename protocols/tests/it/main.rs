@@ -1,10 +1,14 @@
 //! Whole runs of protocols in the world, and golden scripts.
 
+mod coordination;
 mod costs;
 mod counter;
 mod elections;
 mod fast_paxos;
 mod generals;
+mod gossip;
+mod leaderless;
+mod membership;
 mod multi_paxos;
 mod paxos;
 mod pbft;
@@ -13,5 +17,6 @@ mod raft;
 mod rules;
 mod saga;
 mod scripts;
+mod setup;
 mod two_phase_commit;
 mod zab;

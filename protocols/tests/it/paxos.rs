@@ -1,6 +1,7 @@
 //! Paxos in the simulator: the cost of a decision without faults.
 
 use crate::costs::{self, Costs, MustHold};
+use crate::setup::client_settings;
 use checkers::model::decisions::{DecisionClient, DecisionLoad};
 use protocols::paxos::Paxos;
 use protocols::paxos::config::{Config, Learning};
@@ -11,10 +12,8 @@ use sim_core::{Client, ClientSettings, Settings, Span, SpanRange, World};
 /// Runs one client that proposes, without faults. Returns the number of decisions and what they cost.
 fn undisturbed(learning: Learning, nodes: u32) -> (u64, Costs) {
     let load = DecisionLoad { reads: 0, ..DecisionLoad::default() };
-    let settings = ClientSettings {
-        operations: 40,
-        ..costs::client_settings(SpanRange::millis(50, 60), load)
-    };
+    let settings =
+        ClientSettings { operations: 40, ..client_settings(SpanRange::millis(50, 60), load) };
     let clients = vec![DecisionClient::new(&settings, 0, 1)];
     let config = Config { learning, ..Config::default() };
     let world = Settings { nodes, ..Settings::default() };

@@ -1,12 +1,11 @@
 //! PBFT in the simulator: its message costs, and its promises under faults.
 
 use crate::costs::{self, Costs};
+use crate::setup::{calm, client_settings, entry, planned};
 use checkers::model::kv::{Kv, KvClient};
 use protocols::pbft::{Config, Pbft};
 use protocols::{Job, Options, Protocol};
-use sim_core::fault::{
-    DiskLoss, Fault, FaultId, Lasts, Links, Plan, PlannedFault, Role, Sides, Target,
-};
+use sim_core::fault::{DiskLoss, Fault, Lasts, Links, Plan, Role, Sides, Target};
 use sim_core::outcome::Verdict;
 use sim_core::settings::Delay;
 use sim_core::{
@@ -22,7 +21,7 @@ fn undisturbed(config: &Config, nodes: u32, operations: u32) -> Costs {
         patience: Span::secs(10),
         operations,
         matching: Replica::matching(config, nodes),
-        ..costs::client_settings(SpanRange::millis(1, 1), KvClient::loads()[0].1.clone())
+        ..client_settings(SpanRange::millis(1, 1), KvClient::loads()[0].1.clone())
     };
     let clients = vec![KvClient::new(&settings, 0, 1)];
     let mut world = Settings { nodes, ..Settings::default() };
@@ -73,8 +72,7 @@ fn random_faults(seed: u64) -> Plan {
     while Time(at.0) < HEAL {
         let fault = random_fault(&mut rng);
         let lasts = Lasts::For(Span::millis(20 + rng.below(1_200)));
-        let id = FaultId { fault: strikes.len() as u32 + 1, nth: 1 };
-        strikes.push(PlannedFault { id, at: Time(at.0), on: None, fault, lasts, name: None });
+        strikes.push(planned(strikes.len() as u32 + 1, Time(at.0), fault, lasts));
         at += Span::millis(20 + rng.below(500));
     }
     Plan { strikes, messages: Vec::new(), heal: HEAL }
@@ -108,28 +106,17 @@ fn run(config: &Config, nodes: u32, seed: u64) -> Vec<String> {
     let options: Options = Arc::new(config.clone());
     let load: Options = Arc::new(KvClient::loads()[0].1.clone());
     let job = Job {
-        write_out: false,
-        brief: false,
-        seed,
-        settings: Settings { nodes, clients: 3, ..Settings::default() },
-        options: &options,
         clients: Some(ClientSettings {
             timeout: Span::millis(300),
             patience: Span::secs(4),
-            ..costs::client_settings(SpanRange::millis(1, 40), load)
+            ..client_settings(SpanRange::millis(1, 40), load)
         }),
         plan: random_faults(seed),
-        settle: None,
         budget: 10_000_000,
         limit: 20_000_000,
-        trace: false,
-        show: false,
-        digest: false,
-        record: false,
-        reach: false,
+        ..calm(&options, Settings { nodes, clients: 3, ..Settings::default() }, seed)
     };
-    let entry = protocols::all().get("pbft").expect("the protocol exists");
-    let outcome = entry.run(&job).outcome;
+    let outcome = entry("pbft").run(&job).outcome;
     let broken = outcome.findings.iter().filter(|finding| finding.verdict != Verdict::Holds);
     broken.map(|finding| format!("{}: {}", finding.property, finding.why)).collect()
 }

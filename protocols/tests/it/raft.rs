@@ -1,7 +1,8 @@
 //! Raft in the simulator: with and without faults, correct and with planted bugs.
 
-use crate::costs::{self, Calls};
+use crate::costs::Calls;
 use crate::counter::{Asker, Counter, Load, judge};
+use crate::setup::{client_settings, crash, planned};
 use protocols::raft::bugs::Bug;
 use protocols::raft::config::{Config, Reads};
 use protocols::raft::invariants::Invariants;
@@ -10,7 +11,7 @@ use protocols::raft::{Raft, promises};
 use sim_core::context;
 use sim_core::drive::timed;
 use sim_core::fault::{
-    DiskLoss, Fault, FaultId, Lasts, Links, Moment, Plan, PlannedFault, Role, Sides, Target,
+    DiskLoss, Fault, Lasts, Links, Moment, Plan, PlannedFault, Role, Sides, Target,
 };
 use sim_core::{
     Chance, Client, ClientSettings, ClientStep, Effect, Fact, FaultStep, NodeId, Nodes, Observer,
@@ -70,7 +71,7 @@ fn clients(count: u32) -> Vec<Asker> {
         timeout: Span::millis(150),
         patience: Span::secs(2),
         until: JUST_BEFORE,
-        ..costs::client_settings(SpanRange::millis(1, 60), Load::default())
+        ..client_settings(SpanRange::millis(1, 60), Load::default())
     };
     (0..count).map(|index| Asker::new(&settings, index, count)).collect()
 }
@@ -83,15 +84,13 @@ fn trouble(seed: u64, nodes: u32) -> Plan {
     while Time(at.0) < HEAL {
         let fault = draw(&mut rng, nodes);
         let lasts = Lasts::For(Span::millis(20 + rng.below(900)));
-        let id = FaultId { fault: strikes.len() as u32 + 1, nth: 1 };
-        strikes.push(PlannedFault { id, at: Time(at.0), on: None, fault, lasts, name: None });
+        strikes.push(planned(strikes.len() as u32 + 1, Time(at.0), fault, lasts));
         at += Span::millis(20 + rng.below(350));
     }
     if nodes >= 3 && rng.below(3) == 0 {
-        let fault = Fault::Crash { nodes: vec![Target::The(Role::Leader)], disk: DiskLoss::Synced };
-        let id = FaultId { fault: strikes.len() as u32 + 1, nth: 1 };
+        let fault = crash(Target::The(Role::Leader));
         let at = Time(HEAL.0 - 1 - rng.below(1_000_000_000));
-        strikes.push(PlannedFault { id, at, on: None, fault, lasts: Lasts::Forever, name: None });
+        strikes.push(planned(strikes.len() as u32 + 1, at, fault, Lasts::Forever));
     }
     Plan { strikes, messages: Vec::new(), heal: HEAL }
 }
@@ -211,15 +210,20 @@ fn raft_keeps_its_promises_under_faults() {
     }
 }
 
-#[test]
-fn an_undisturbed_cluster_elects_once_and_loses_nothing() {
-    let settings = Settings { nodes: 5, ..Settings::default() };
-    let config = Config::default();
-    let mut world = World::<Process>::new(settings, config, clients(3), Plan::default(), 1);
+/// Runs a cluster without faults. All invariants must hold.
+fn undisturbed(config: Config, nodes: u32, askers: u32) -> (World<Process>, Watch) {
+    let settings = Settings { nodes, ..Settings::default() };
+    let mut world = World::new(settings, config, clients(askers), Plan::default(), 1);
     let mut watch = Watch::default();
     world.start(&mut watch);
     timed::run(&mut world, END, 5_000_000, &mut watch);
     assert_eq!(watch.violations, []);
+    (world, watch)
+}
+
+#[test]
+fn an_undisturbed_cluster_elects_once_and_loses_nothing() {
+    let (world, watch) = undisturbed(Config::default(), 5, 3);
     assert_eq!(watch.facts[&1], 1, "one leader");
     assert!(watch.calls.0.iter().all(|call| call.returned.is_some()));
     judge(&watch.calls.0).unwrap();
@@ -230,13 +234,8 @@ fn an_undisturbed_cluster_elects_once_and_loses_nothing() {
 #[test]
 fn an_entry_costs_a_round_trip_to_each_follower_and_nothing_else() {
     for nodes in [1, 2, 3, 5, 7] {
-        let settings = Settings { nodes, ..Settings::default() };
         let config = Config { reads: Reads::Log, ..Config::default() };
-        let mut world = World::<Process>::new(settings, config, clients(1), Plan::default(), 1);
-        let mut watch = Watch::default();
-        world.start(&mut watch);
-        timed::run(&mut world, END, 5_000_000, &mut watch);
-        assert_eq!(watch.violations, []);
+        let (world, watch) = undisturbed(config, nodes, 1);
         let entries = world.nodes().live().map(|(_, raft)| raft.commit_index()).max().unwrap_or(0);
         assert!(entries > 200, "{entries} entries");
         let [carried, heartbeats, answers] = watch.appends;
@@ -311,9 +310,7 @@ struct Story(Vec<PlannedFault>);
 
 impl Story {
     fn then(mut self, at: u64, fault: Fault, lasts: Lasts) -> Self {
-        let id = FaultId { fault: self.0.len() as u32 + 1, nth: 1 };
-        let at = Time(at * 1_000_000);
-        self.0.push(PlannedFault { id, at, on: None, fault, lasts, name: None });
+        self.0.push(planned(self.0.len() as u32 + 1, Time(at * 1_000_000), fault, lasts));
         self
     }
     /// Lets the last fault wait for the first such event after its start time.
@@ -335,10 +332,6 @@ fn ms(ms: u64) -> Lasts {
 
 fn cut(from: Target, to: Target, one_way: bool) -> Fault {
     Fault::Cut { sides: Sides { groups: vec![vec![from], vec![to]], one_way } }
-}
-
-fn crash(node: Target) -> Fault {
-    Fault::Crash { nodes: vec![node], disk: DiskLoss::Synced }
 }
 
 /// Bugs that random faults rarely reveal, with the number of servers and the events under which they do harm.

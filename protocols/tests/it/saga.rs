@@ -1,6 +1,6 @@
 //! Sagas: the exact numbers of their messages, events, transactions and log entries.
 
-use protocols::{Entry, all};
+use crate::setup::entry;
 
 const ORDER: [&str; 5] = [
     "place 1 by 1 for 0 of 1 to 1",
@@ -10,10 +10,6 @@ const ORDER: [&str; 5] = [
     "place 1 by 1 for 1 of 1 to 1",
 ];
 const STEPS: usize = 5;
-
-fn entry(name: &str) -> &'static dyn Entry {
-    all().get(name).expect("the protocol exists")
-}
 
 /// The output of a script from a client's request on.
 fn asked(name: &str, cluster: &str, node: &str, op: &str) -> String {

@@ -1,13 +1,14 @@
 //! Runs of the store of etcd on Raft: a lock whose holder pauses, and copies of keys.
 
-use common::{Entry, Job, Options};
-use sim_core::fault::{Fault, FaultId, Lasts, Moment, Plan, PlannedFault, Sides, Target};
+use crate::setup::{calm, client_settings, entry, isolate, planned, section};
+use protocols::{Entry, Job, Options};
+use sim_core::fault::{Fault, Lasts, Moment, Plan, PlannedFault, Target};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::settings::{Delay, NetworkSettings};
 use sim_core::{ClientSettings, NodeId, Settings, Span, SpanRange, Time};
 
 fn etcd() -> &'static dyn Entry {
-    coordination::all().get("etcd").expect("it ships")
+    entry("etcd")
 }
 
 /// The default options with a planted bug.
@@ -17,9 +18,7 @@ fn with_bug(bug: &str) -> Options {
 
 /// One run with three nodes and three clients.
 fn run(options: &Options, load: &str, seconds: u64, strike: PlannedFault) -> Outcome {
-    let table = toml::de::DeTable::parse("").expect("an empty section");
-    let section = toml::Spanned::new(0..0, toml::de::DeValue::Table(table.into_inner()));
-    let load = etcd().read_load(load, section).expect("the default options");
+    let load = etcd().read_load(load, section("")).expect("the default options");
     let delay = Delay::Uniform(SpanRange::millis(1, 5));
     let settings = Settings {
         nodes: 3,
@@ -29,35 +28,13 @@ fn run(options: &Options, load: &str, seconds: u64, strike: PlannedFault) -> Out
     };
     let heal = Time(seconds * 1_000_000_000);
     let clients = ClientSettings {
-        think: SpanRange::millis(20, 200),
-        interval: None,
         timeout: Span::millis(500),
         patience: Span::secs(5),
         persists_from: heal,
-        operations: 0,
-        until: Time::NEVER,
-        matching: Default::default(),
-        load,
-        written: None,
+        ..client_settings(SpanRange::millis(20, 200), load)
     };
-    let job = Job {
-        seed: 1,
-        settings,
-        options,
-        clients: Some(clients),
-        plan: Plan { strikes: vec![strike], heal, ..Plan::default() },
-        settle: None,
-        budget: 100_000,
-        limit: 10_000_000,
-        trace: false,
-        show: false,
-        digest: false,
-        record: false,
-        reach: false,
-        write_out: false,
-        brief: false,
-    };
-    etcd().run(&job).outcome
+    let plan = Plan { strikes: vec![strike], heal, ..Plan::default() };
+    etcd().run(&Job { clients: Some(clients), plan, ..calm(options, settings, 1) }).outcome
 }
 
 fn finding<'a>(outcome: &'a Outcome, property: &str) -> &'a Finding {
@@ -69,16 +46,14 @@ fn pause() -> PlannedFault {
     let on =
         Moment { event: "enters".into(), by: Vec::new(), nth: 1, after: Span::ZERO, before: false };
     let fault = Fault::Pause { nodes: vec![Target::Doer] };
-    let (id, lasts) = (FaultId { fault: 1, nth: 1 }, Lasts::For(Span::secs(35)));
-    PlannedFault { id, at: Time(5_000_000_000), on: Some(on), fault, lasts, name: None }
+    let lasts = Lasts::For(Span::secs(35));
+    PlannedFault { on: Some(on), ..planned(1, Time(5_000_000_000), fault, lasts) }
 }
 
 /// A client loses its connection to all nodes for a while.
 fn cut() -> PlannedFault {
-    let groups = vec![vec![Target::Node(NodeId::client(0))], vec![Target::Rest]];
-    let fault = Fault::Cut { sides: Sides { groups, one_way: false } };
-    let (id, lasts) = (FaultId { fault: 1, nth: 1 }, Lasts::For(Span::secs(2)));
-    PlannedFault { id, at: Time(2_000_000_000), on: None, fault, lasts, name: None }
+    let fault = isolate(Target::Node(NodeId::client(0)));
+    planned(1, Time(2_000_000_000), fault, Lasts::For(Span::secs(2)))
 }
 
 #[test]

@@ -1,37 +1,26 @@
 //! Runs the protocols with and without their planted bugs, and with invalid options.
 
-use common::{Entry, Job, Options};
-use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, PlannedFault, Sides, Target};
+use crate::setup::{calm, client_settings, crash, entry, isolate, planned, section};
+use protocols::{Entry, Job, Options};
+use sim_core::fault::{Lasts, Plan, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::settings::Delay;
 use sim_core::{ClientSettings, NodeId, Settings, Span, SpanRange, Time};
-use toml::Spanned;
-use toml::de::{DeTable, DeValue};
 
 const NODES: u32 = 5;
 const SECONDS: u32 = 4;
 
-fn section(keys: &str) -> Spanned<DeValue<'_>> {
-    Spanned::new(0..0, DeValue::Table(DeTable::parse(keys).expect("TOML").into_inner()))
-}
-
-fn entry(name: &str) -> &'static dyn Entry {
-    leaderless::all().get(name).expect("it ships")
-}
-
 /// A node is cut off in each second. In the last one, it crashes instead if the protocol tolerates that.
 fn plan(entry: &dyn Entry, seed: u64) -> Plan {
     let strike = |second: u32| {
-        let nodes = vec![Target::Node(NodeId(seed as u32 % NODES))];
-        let groups = vec![nodes.clone(), vec![Target::Rest]];
-        let mut fault = Fault::Crash { nodes, disk: DiskLoss::Synced };
+        let node = Target::Node(NodeId(seed as u32 % NODES));
+        let mut fault = crash(node.clone());
         if second + 1 < SECONDS || !entry.survives(&entry.default_options()).contains(&fault.kind())
         {
-            fault = Fault::Cut { sides: Sides { groups, one_way: false } };
+            fault = isolate(node);
         }
         let at = Time::ZERO + Span::secs(second.into()) + Span::millis(300);
-        let (id, lasts) = (FaultId { fault: second + 1, nth: 1 }, Lasts::For(Span::millis(600)));
-        PlannedFault { id, at, on: None, fault, lasts, name: None }
+        planned(second + 1, at, fault, Lasts::For(Span::millis(600)))
     };
     let heal = Time::ZERO + Span::secs(SECONDS.into());
     Plan { strikes: (0..SECONDS).map(strike).collect(), heal, ..Plan::default() }
@@ -49,37 +38,16 @@ fn run(
     let plan = plan(entry, seed);
     let mut settings = Settings { nodes: NODES, clients, ..Settings::default() };
     settings.network.delay = Delay::Uniform(SpanRange::millis(1, 15));
-    let clients = entry.loads().first().map(|name| ClientSettings {
-        load: entry.read_load(name, section(load)).expect("a valid load"),
+    let load = entry.loads().first().map(|name| entry.read_load(name, section(load)));
+    let clients = load.map(|load| ClientSettings {
         operations,
-        think: SpanRange::millis(1, 10),
         timeout: Span::millis(150),
         patience: Span::secs(1),
         persists_from: plan.heal,
-        until: Time::NEVER,
-        interval: None,
-        written: None,
-        matching: Default::default(),
+        ..client_settings(SpanRange::millis(1, 10), load.expect("a valid load"))
     });
-    let [trace, show, digest, record, reach, write_out, brief] = [false; 7];
-    let (settle, budget, limit) = (None, 1_000, 1_000_000);
-    let job = Job {
-        seed,
-        settings,
-        options,
-        clients,
-        plan,
-        settle,
-        budget,
-        limit,
-        trace,
-        show,
-        digest,
-        record,
-        reach,
-        write_out,
-        brief,
-    };
+    let job =
+        Job { clients, plan, budget: 1_000, limit: 1_000_000, ..calm(options, settings, seed) };
     entry.run(&job).outcome
 }
 

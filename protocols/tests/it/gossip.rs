@@ -1,46 +1,18 @@
 //! Runs of the three protocols: rounds against a plain loop, examples of each data type, and planted bugs.
 
-use common::{Entry, Job, Options};
-use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, PlannedFault, Sides, Target};
+use crate::setup::{calm, client_settings, crash, entry, planned, section};
+use protocols::{Entry, Job, Options};
+use sim_core::fault::{Fault, Lasts, Plan, Sides, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{ClientSettings, NodeId, Rng, Settings, Span, SpanRange, Time, Written};
-use toml::Spanned;
-use toml::de::{DeTable, DeValue};
-
-fn entry(name: &str) -> &'static dyn Entry {
-    gossip::all().get(name).expect("it ships")
-}
-
-fn section(text: &str) -> Spanned<DeValue<'_>> {
-    Spanned::new(0..0, DeValue::Table(DeTable::parse(text).expect("TOML").into_inner()))
-}
 
 fn at(millis: u64) -> Time {
     Time::ZERO + Span::millis(millis)
 }
 
 /// A run without clients and faults.
-fn calm(options: &Options, nodes: u32, seed: u64) -> Job<'_> {
-    let (settings, plan) = (Settings { nodes, clients: 0, ..Settings::default() }, Plan::default());
-    let [trace, show, digest, record, reach, write_out, brief] = [false; 7];
-    let (clients, settle, budget, limit) = (None, None, 0, 10_000_000);
-    Job {
-        seed,
-        settings,
-        options,
-        clients,
-        plan,
-        settle,
-        budget,
-        limit,
-        trace,
-        show,
-        digest,
-        record,
-        reach,
-        write_out,
-        brief,
-    }
+fn cluster(options: &Options, nodes: u32, seed: u64) -> Job<'_> {
+    Job { budget: 0, ..calm(options, Settings { nodes, clients: 0, ..Settings::default() }, seed) }
 }
 
 /// Five nodes and two clients. From 1 s to 5 s, n1 and c1 are cut off. At 4 s, n1 crashes for a moment.
@@ -51,29 +23,25 @@ fn partitioned<'a>(
     written: Option<Vec<Written>>,
 ) -> Job<'a> {
     let [n1, c1, c2] = [NodeId(0), NodeId::client(0), NodeId::client(1)].map(Target::Node);
-    let crash = Fault::Crash { nodes: vec![n1.clone()], disk: DiskLoss::Synced };
+    let crash = crash(n1.clone());
     let sides = Sides { groups: vec![vec![n1, c1], vec![Target::Rest, c2]], one_way: false };
     let faults = [(1, 1_000, 4_000, Fault::Cut { sides }), (2, 4_000, 100, crash)];
     let strikes = faults.map(|(number, from, lasts, fault)| {
-        let (id, lasts) = (FaultId { fault: number, nth: 1 }, Lasts::For(Span::millis(lasts)));
-        PlannedFault { id, at: at(from), on: None, fault, lasts, name: None }
+        planned(number, at(from), fault, Lasts::For(Span::millis(lasts)))
     });
-    let mut job = calm(options, 5, seed);
+    let mut job = cluster(options, 5, seed);
     job.plan = Plan { strikes: strikes.into(), heal: at(10_000), ..Plan::default() };
     job.settings.clients = 2;
     // Random writes after the cut would replace those that failed to spread.
     let until = if written.is_some() { Time::NEVER } else { at(4_500) };
+    let load = entry.read_load(entry.loads()[0], section("")).expect("the default load");
     job.clients = Some(ClientSettings {
-        load: entry.read_load(entry.loads()[0], section("")).expect("the default load"),
         written,
-        think: SpanRange::millis(20, 200),
         timeout: Span::millis(50),
         patience: Span::secs(5),
-        interval: None,
         persists_from: job.plan.heal,
-        operations: 0,
         until,
-        matching: Default::default(),
+        ..client_settings(SpanRange::millis(20, 200), load)
     });
     job
 }
@@ -126,7 +94,7 @@ fn a_delete_lasts_only_with_a_certificate() {
 
 #[test]
 fn each_planted_bug_is_caught_where_the_correct_protocol_passes() {
-    for entry in gossip::all().iter() {
+    for entry in protocols::gossip::all().iter() {
         let run =
             |options: &Options, seed| entry.run(&partitioned(entry, options, seed, None)).outcome;
         for bug in entry.bugs() {
@@ -163,7 +131,7 @@ fn rounds_of_a_plain_loop(nodes: usize, direction: &str, rng: &mut Rng) -> u64 {
 /// The mean of a measure of `epidemic` over 400 seeds, and its prediction.
 fn measured(options: &str, nodes: u32, measure: &str) -> (f64, f64) {
     let options = entry("epidemic").read_options(section(options)).expect("valid options");
-    let run = |seed| entry("epidemic").run(&calm(&options, nodes, seed)).outcome;
+    let run = |seed| entry("epidemic").run(&cluster(&options, nodes, seed)).outcome;
     let predicted = run(0).predictions.into_iter().find(|one| one.measure == measure);
     let sum: u64 = (0..400).map(|seed| run(seed).counts[measure]).sum();
     (sum as f64 / 400e3, predicted.expect("there is a formula").millionths as f64 / 1e6)
@@ -198,7 +166,7 @@ fn residues_are_the_fixed_points_of_the_formulas() {
 fn pulled_rumours_spread_and_die_out() {
     let options = entry("epidemic").read_options(section("anti-entropy = 'off'\nrumours = 'pull'"));
     let counts =
-        entry("epidemic").run(&calm(&options.expect("valid options"), 5_000, 1)).outcome.counts;
+        entry("epidemic").run(&cluster(&options.expect("valid options"), 5_000, 1)).outcome.counts;
     assert!(counts["residue"] < 100 && counts["traffic"] < 4_000, "{counts:?}");
 }
 

@@ -1,10 +1,10 @@
 //! Each planted bug violates its property in a run that the correct protocol passes, and bad options are refused.
 
-use common::{Entry, Job, Options};
-use sim_core::fault::{DiskLoss, Fault, FaultId, Lasts, Plan, PlannedFault, Sides, Target};
+use crate::setup::{calm, client_settings, crash, entry, isolate, planned, section};
+use protocols::{Entry, Job, Options};
+use sim_core::fault::{Fault, Lasts, Plan, Target};
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::{Chance, ClientSettings, Matching, NodeId, Settings, Span, SpanRange, Time};
-use toml::de::{DeTable, DeValue};
+use sim_core::{Chance, ClientSettings, NodeId, Settings, Span, SpanRange, Time};
 
 const SWIM: &str = r#"
 period = "200ms"
@@ -28,36 +28,19 @@ rules = [
 ]
 "#;
 
-fn entry(name: &str) -> &'static dyn Entry {
-    membership::all().get(name).expect("it ships")
-}
-
-fn section(text: &str) -> toml::Spanned<DeValue<'_>> {
-    toml::Spanned::new(0..0, DeValue::Table(DeTable::parse(text).expect("TOML").into_inner()))
-}
-
 fn plan() -> Plan {
-    let one = |node| vec![Target::Node(node)];
-    let cut = |node| Fault::Cut {
-        sides: Sides { groups: vec![one(node), vec![Target::Rest]], one_way: false },
-    };
-    let crash = |node| Fault::Crash { nodes: one(node), disk: DiskLoss::Synced };
+    let node = |index| Target::Node(NodeId(index));
     let (second, brief) = (|n| Time::ZERO + Span::secs(n), Lasts::For(Span::secs(5)));
     let faults = [
-        (1, cut(NodeId(0)), brief),
-        (3, Fault::Pause { nodes: one(NodeId::client(1)) }, brief),
-        (10, crash(NodeId(0)), brief),
-        (17, cut(NodeId(1)), Lasts::For(Span::secs(3))),
-        (25, crash(NodeId(9)), Lasts::Forever),
+        (1, isolate(node(0)), brief),
+        (3, Fault::Pause { nodes: vec![Target::Node(NodeId::client(1))] }, brief),
+        (10, crash(node(0)), brief),
+        (17, isolate(node(1)), Lasts::For(Span::secs(3))),
+        (25, crash(node(9)), Lasts::Forever),
     ];
-    let strikes = faults.into_iter().zip(1..).map(|((at, what, lasts), fault)| PlannedFault {
-        id: FaultId { fault, nth: 1 },
-        at: second(at),
-        on: None,
-        fault: what,
-        lasts,
-        name: None,
-    });
+    let strikes = (1..)
+        .zip(faults)
+        .map(|(number, (at, fault, lasts))| planned(number, second(at), fault, lasts));
     Plan { strikes: strikes.collect(), heal: second(26), ..Plan::default() }
 }
 
@@ -66,16 +49,10 @@ fn run(entry: &dyn Entry, options: &Options, loss: u32, seed: u64) -> Outcome {
     let mut plan = plan();
     let load = entry.read_load("lookups", section("locks = true\nremote = 0.3\nwork = '1s..4s'"));
     let clients = load.ok().map(|load| ClientSettings {
-        load,
-        think: SpanRange::millis(100, 500),
         timeout: Span::millis(200),
         patience: Span::secs(2),
         persists_from: plan.heal,
-        until: Time::NEVER,
-        matching: Matching::default(),
-        operations: 0,
-        interval: None,
-        written: None,
+        ..client_settings(SpanRange::millis(100, 500), load)
     });
     plan.strikes.retain(|one| clients.is_some() || !matches!(one.fault, Fault::Pause { .. }));
     let mut settings = Settings {
@@ -84,26 +61,7 @@ fn run(entry: &dyn Entry, options: &Options, loss: u32, seed: u64) -> Outcome {
         ..Settings::default()
     };
     settings.network.loss = Chance::percent(loss);
-    let (settle, budget, limit) = (None, 100_000, 10_000_000);
-    let [trace, show, digest, record, reach, write_out, brief] = [false; 7];
-    let job = Job {
-        seed,
-        settings,
-        options,
-        clients,
-        plan,
-        settle,
-        budget,
-        limit,
-        trace,
-        show,
-        digest,
-        record,
-        reach,
-        write_out,
-        brief,
-    };
-    entry.run(&job).outcome
+    entry.run(&Job { clients, plan, ..calm(options, settings, seed) }).outcome
 }
 
 /// The bugs that no run finds. Seeds take the setups in turn: options, and the loss in per cent.
