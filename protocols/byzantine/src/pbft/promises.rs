@@ -64,9 +64,7 @@ const LIES: &[FaultKind] = &[
 
 /// PBFT's promises. They are the same in every configuration.
 pub fn promises(_config: &Config) -> Vec<Promise> {
-    let under = [CRASH_RECOVERY, LIES].concat();
-    let promise = |(property, words)| Promise { property, under: under.clone(), words };
-    ALWAYS.iter().copied().map(promise).collect()
+    Promise::all_under(&[CRASH_RECOVERY, LIES].concat(), ALWAYS.iter().copied())
 }
 
 /// Maximum time after all faults have healed until a quorum of honest replicas executes a repeated request,

@@ -61,23 +61,21 @@ const ALWAYS: &[(&str, &str)] = &[
 /// With lease reads, `linearizable` and `lease-disjointness` hold only while clocks drift by at most
 /// [`Config::lease_drift`]. A scenario with more drift is outside the promise.
 pub fn promises(config: &Config) -> Vec<Promise> {
-    let under = CRASH_RECOVERY.to_vec();
-    let promise = |(property, words)| Promise { property, under: under.clone(), words };
-    let mut promises: Vec<Promise> = ALWAYS.iter().copied().map(promise).collect();
+    let mut promises = ALWAYS.to_vec();
     if config.pre_vote && config.check_quorum {
-        promises.push(promise((
+        promises.push((
             "leader-stickiness",
             "a leader that a majority hears from in time is replaced only if it asks for it, restarts or is removed",
-        )));
+        ));
     }
     match config.reads {
         Reads::Local => {}
-        Reads::Lease => promises.extend(log_promises::LEASE_READS.map(promise)),
+        Reads::Lease => promises.extend(log_promises::LEASE_READS),
         Reads::Log | Reads::ReadIndex | Reads::FollowerReadIndex => {
-            promises.push(promise(log_promises::LINEARIZABLE));
+            promises.push(log_promises::LINEARIZABLE);
         }
     }
-    promises
+    Promise::all_under(CRASH_RECOVERY, promises)
 }
 
 /// The largest clock drift under which a promise holds, in parts per million; none if the promise does not depend on

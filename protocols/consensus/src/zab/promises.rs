@@ -48,13 +48,11 @@ const ALWAYS: &[(&str, &str)] = &[
 
 /// Zab's promises with these options.
 pub fn promises(config: &Config) -> Vec<Promise> {
-    let under = CRASH_RECOVERY.to_vec();
-    let promise = |(property, words)| Promise { property, under: under.clone(), words };
-    let mut promises: Vec<Promise> = ALWAYS.iter().copied().map(promise).collect();
+    let mut promises = ALWAYS.to_vec();
     if config.reads != Reads::Local {
-        promises.push(promise(log_promises::LINEARIZABLE));
+        promises.push(log_promises::LINEARIZABLE);
     }
-    promises
+    Promise::all_under(CRASH_RECOVERY, promises)
 }
 
 /// The longest time that a live quorum needs to complete a retried request after all faults have healed, if a message

@@ -56,17 +56,12 @@ impl<S: Sagas> Protocol for Saga<S> {
     /// can become negative.
     fn promises(config: &Config) -> Vec<Promise> {
         let marks = config.locks != Locks::None;
-        let promise = |(property, words): &(&'static str, &'static str)| Promise {
-            property,
-            under: CRASH_RECOVERY.to_vec(),
-            words,
-        };
         let can_break = |(property, _): &&(&str, &str)| match *property {
             "marks-exclude" => marks,
             "never-negative" => S::can_run_short(),
             _ => true,
         };
-        PROMISES.iter().filter(can_break).map(promise).collect()
+        Promise::all_under(CRASH_RECOVERY, PROMISES.iter().filter(can_break).copied())
     }
 
     fn bugs() -> Vec<BugAbout> {

@@ -47,9 +47,7 @@ const PROMISES: &[(&str, &str)] = &[
 
 /// The promises. They are the same for all variants.
 pub(super) fn promises() -> Vec<Promise> {
-    let promise =
-        |(property, words): (_, _)| Promise { property, under: CRASH_RECOVERY.to_vec(), words };
-    PROMISES.iter().copied().map(promise).collect()
+    Promise::all_under(CRASH_RECOVERY, PROMISES.iter().copied())
 }
 
 /// The properties whose violation can cause a violation of this one.
