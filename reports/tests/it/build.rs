@@ -38,7 +38,7 @@ impl Story {
     pub fn step(
         &mut self,
         at: Time,
-        node: NodeId,
+        node: impl Into<Option<NodeId>>,
         event: u64,
         cause: TraceCause,
         effects: Vec<TraceEffect>,
@@ -51,7 +51,7 @@ impl Story {
         };
         self.made += effects.iter().map(makes).sum::<u64>();
         let number = self.trace.steps.len() as u64 + 1;
-        let node = Some(node);
+        let node = node.into();
         self.trace.steps.push(TraceStep {
             at,
             number,
@@ -92,7 +92,6 @@ impl Story {
         hit: &[NodeId],
         text: &str,
     ) {
-        let number = self.trace.steps.len() as u64 + 1;
         let cause = TraceCause::Fault {
             id: id.into(),
             kind: kind.name(),
@@ -100,18 +99,7 @@ impl Story {
             hit: hit.to_vec(),
             text: text.into(),
         };
-        let next_event = self.made + 1;
-        let (node, effects) = (None, Vec::new());
-        self.trace.steps.push(TraceStep {
-            at,
-            number,
-            event: 0,
-            next_event,
-            node,
-            cause,
-            effects,
-            state: None,
-        });
+        self.step(at, None, 0, cause, Vec::new());
     }
 
     /// `rounds` heartbeats of a leader to a follower, a millisecond apart, and their acknowledgements.
@@ -268,19 +256,7 @@ pub fn times(name: &str, [p50, p90, p99, max]: [u64; 4]) -> MeasureSummary {
 
 pub fn number(name: &str, unit: &str, total: u64) -> MeasureSummary {
     let each = total / 100;
-    MeasureSummary {
-        name: name.into(),
-        unit: unit.into(),
-        samples: 100,
-        total,
-        min: each,
-        p50: each,
-        p90: each,
-        p99: each,
-        p999: each,
-        max: each,
-        quantiles: Vec::new(),
-    }
+    MeasureSummary { unit: unit.into(), total, min: each, ..times(name, [each; 4]) }
 }
 
 pub fn expected(scope: &str, text: &str, measured: &str, met: Option<bool>) -> Expectation {

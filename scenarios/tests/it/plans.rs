@@ -10,9 +10,7 @@ use std::collections::BTreeSet;
 
 fn draw(scenario: &Scenario, seed: u64) -> Plan {
     let subject = &scenario.subjects[0];
-    let words = CATALOGUE.get(&subject.protocol).unwrap().name().to_string();
-    let catalogue = CATALOGUE;
-    let words = catalogue.get(&words).unwrap();
+    let words = CATALOGUE.get(&subject.protocol).unwrap();
     let nodes = plan::nodes(&scenario.nodes, words, &subject.options, seed);
     plan::draw(scenario, words, &subject.options, seed, nodes)
 }

@@ -4,7 +4,7 @@
 //! A table of the page is known by the head of its first column, and belongs to the section that the heading above it
 //! names: below `` ## `[network]` `` every row of a table with the head `Key` is a key of `[network]`.
 
-use protocols::Catalogue;
+use protocols::all;
 use scenarios::format::{Scenario, Statistic, read, schema, write};
 use scenarios::run::Runner;
 use serde_json::Value;
@@ -53,10 +53,6 @@ impl Row {
 /// The parts of a text between backticks.
 fn codes(text: &str) -> Vec<&str> {
     text.split('`').skip(1).step_by(2).collect()
-}
-
-fn words() -> Catalogue {
-    protocols::all()
 }
 
 /// Every row that names something. One whose first cell is empty goes on with the row above it.
@@ -178,7 +174,7 @@ fn only<T: Ord + Clone>(these: &BTreeSet<T>, others: &BTreeSet<T>) -> Vec<T> {
 
 #[test]
 fn the_page_has_every_key_of_the_schema_and_no_other() {
-    let (schema, rows) = (schema(&words()), rows());
+    let (schema, rows) = (schema(&all()), rows());
     let mut known = BTreeMap::new();
     gather(&schema, "", &schema, &mut known);
     let page = listed(&rows);
@@ -218,7 +214,7 @@ fn the_table_of_sections_lists_the_keys_of_each() {
 
 #[test]
 fn swarms_and_variants_vary_what_the_page_says() {
-    let (schema, rows, words) = (schema(&words()), rows(), words());
+    let (schema, rows, words) = (schema(&all()), rows(), all());
     let keys = |at: &Value| {
         let keys = at.as_object().expect("a section").keys().cloned();
         keys.filter(|key| words.get(key).is_none()).collect::<BTreeSet<String>>()
@@ -238,7 +234,7 @@ fn swarms_and_variants_vary_what_the_page_says() {
 
 /// A scenario with these lines in a section, and around them what it needs.
 fn around(section: &str, load: Option<&str>, lines: &str) -> String {
-    let words = words();
+    let words = all();
     let is_it = |name: &str| match load {
         Some(load) => words.get(name).is_some_and(|one| one.loads().contains(&load)),
         None => name == section,
@@ -285,13 +281,13 @@ fn around(section: &str, load: Option<&str>, lines: &str) -> String {
 }
 
 fn reads(text: &str) -> Scenario {
-    let scenario = read(text.as_bytes(), "docs/scenarios.md", &words());
+    let scenario = read(text.as_bytes(), "docs/scenarios.md", &all());
     scenario.unwrap_or_else(|problems| panic!("{}\n{text}", problems.render(false)))
 }
 
 /// What a scenario says, written anew: the same for two files that mean the same.
 fn meaning(text: &str) -> String {
-    write(&reads(text), &words(), &[]).expect("it was read")
+    write(&reads(text), &all(), &[]).expect("it was read")
 }
 
 /// A key with its default says the same as no key.
@@ -329,7 +325,7 @@ fn the_defaults_of_the_page_are_those_of_the_reader() {
 
 #[test]
 fn the_example_of_each_key_fits_the_schema() {
-    let (schema, rows) = (schema(&words()), rows());
+    let (schema, rows) = (schema(&all()), rows());
     let schema = jsonschema::validator_for(&schema).expect("a sound schema");
     let tables = ["Key", "Option", "Fault", "Varies"];
     for row in rows.iter().filter(|row| tables.contains(&row.table.as_str())) {
@@ -366,7 +362,7 @@ fn listed_measures() -> Vec<Vec<String>> {
 
 #[test]
 fn the_page_lists_what_protocols_and_runs_have() {
-    let (rows, words) = (rows(), words());
+    let (rows, words) = (rows(), all());
     let names = |table| of(&rows, table).flat_map(|row| codes(&row.cells[0])).collect::<Vec<_>>();
     let topologies: Vec<&str> = TOPOLOGIES.iter().map(|topology| topology.name).collect();
     assert_eq!(names("Topology"), topologies);
@@ -412,7 +408,7 @@ fn the_page_lists_what_protocols_and_runs_have() {
 
 #[test]
 fn clients_can_send_the_requests_of_the_page() {
-    let (rows, words) = (rows(), words());
+    let (rows, words) = (rows(), all());
     for row in of(&rows, "Load").filter(|row| row.sections == ["operations"]) {
         let serves = |load| words.iter().filter(move |it| it.loads().contains(&load));
         for request in codes(&row.cells[1]) {

@@ -8,10 +8,6 @@ use sim_core::Span;
 
 const HEAD: &str = "title = \"T\"\nprotocol = \"raft\"\nnodes = 5\nduration = \"20s\"\n";
 
-fn names(scenario: &Scenario) -> Vec<String> {
-    scenario.names()
-}
-
 fn heartbeat(scenario: &Scenario) -> Span {
     let options = &scenario.subjects[0].options;
     options.downcast_ref::<Raft>().expect("Raft's own type").heartbeat
@@ -26,7 +22,7 @@ fn a_variant_is_the_scenario_with_other_values() {
     );
     let scenario = good(&text);
     assert_eq!((scenario.title.as_str(), scenario.variants.len()), ("T", 2));
-    assert_eq!(names(&scenario), ["slow", "small"]);
+    assert_eq!(scenario.names(), ["slow", "small"]);
     let [slow, small] = scenario.each() else { panic!("two") };
     assert_eq!((slow.title.as_str(), small.title.as_str()), ("Slow", "T"));
     assert_eq!(heartbeat(slow), Span::millis(10));
@@ -47,7 +43,7 @@ fn a_sweep_takes_each_value_in_turn_and_every_variant_is_swept() {
     );
     let scenario = good(&text);
     let all = ["a-nodes-3-settle-5s", "a-nodes-3-settle-9s", "a-nodes-5-settle-5s"];
-    assert_eq!(names(&scenario)[..3], all);
+    assert_eq!(scenario.names()[..3], all);
     assert_eq!(scenario.variants.len(), 8);
     let (name, one) = scenario.called("here@b-nodes-5-settle-9s");
     let variant = one.variant.clone().expect("a variant");
@@ -60,12 +56,12 @@ fn several_protocols_are_told_apart_beside_variants_and_variants_may_differ_in_t
     let text = "title = \"T\"\nprotocols = [\"raft\", \"pbft\"]\nduration = \"20s\"\n\
                 [sweep]\nnodes = [4, 7]\n";
     let all = ["raft@nodes-4", "pbft@nodes-4", "raft@nodes-7", "pbft@nodes-7"];
-    assert_eq!(names(&good(text)), all);
+    assert_eq!(good(text).names(), all);
     let text = "title = \"T\"\nprotocol = \"raft\"\nnodes = 4\nduration = \"20s\"\n\
                 [variants.one]\nprotocols = [\"pbft\"]\n[variants.two]\nnodes = 5\n\
                 [expect.between]\nmessages-per-op = \"one > two\"\n";
     let scenario = good(text);
-    assert_eq!(names(&scenario), ["one", "two"]);
+    assert_eq!(scenario.names(), ["one", "two"]);
     let protocols: Vec<&str> =
         scenario.members().map(|(_, subject)| subject.protocol.as_str()).collect();
     assert_eq!(protocols, ["pbft", "raft"]);

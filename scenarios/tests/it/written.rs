@@ -1,7 +1,7 @@
 //! Scenarios that are written as files, and runs that are written as scenarios. Reading them gives the same again.
 
-use protocols::Catalogue;
 use protocols::RunOutput;
+use protocols::all;
 use scenarios::explicit::explicit;
 use scenarios::format::{Scenario, read, schema, write};
 use scenarios::library::{LIBRARY, Shipped};
@@ -10,22 +10,18 @@ use sim_core::Chance;
 use sim_core::outcome::Outcome;
 use sim_core::settings::NetworkSettings;
 
-fn words() -> Catalogue {
-    crate::all()
-}
-
 fn reads(text: &str, name: &str) -> Scenario {
-    let read = read(text.as_bytes(), name, &words());
+    let read = read(text.as_bytes(), name, &all());
     read.unwrap_or_else(|problems| panic!("{}\n{text}", problems.render(false)))
 }
 
 fn writes(scenario: &Scenario, comment: &[String]) -> String {
-    write(scenario, &words(), comment).unwrap_or_else(|why| panic!("{}: {why}", scenario.title))
+    write(scenario, &all(), comment).unwrap_or_else(|why| panic!("{}: {why}", scenario.title))
 }
 
 /// The options of a scenario's protocols and of their loads, as text.
 fn options(scenario: &Scenario) -> String {
-    let words = words();
+    let words = all();
     let of = |subject: &scenarios::format::Subject| {
         let words = words.get(&subject.protocol).expect("it was read");
         let load = scenario.clients.load.as_deref().unwrap_or_default();
@@ -57,7 +53,7 @@ fn every_shipped_scenario_is_read_again_as_the_same() {
         assert!(text.starts_with("# Written by a test\n#\ntitle "), "{text}");
         for (mine, other) in first.subjects.iter().zip(&again.subjects) {
             let runner =
-                |scenario, subject| Runner::new(crate::all(), shipped.name, scenario, subject, &[]);
+                |scenario, subject| Runner::new(all(), shipped.name, scenario, subject, &[]);
             let (mine, other) = (runner(&first, mine).unwrap(), runner(&again, other).unwrap());
             for seed in 0..3 {
                 let (mine, other) = (mine.case(seed), other.case(seed));
@@ -72,7 +68,7 @@ fn every_shipped_scenario_is_read_again_as_the_same() {
 /// The digest of a scenario's own seed, and of the scenario that its run was written as.
 fn digest(scenario: &Scenario) -> u64 {
     let subject = &scenario.subjects[0];
-    let runner = Runner::new(crate::all(), "", scenario, subject, &[]).unwrap();
+    let runner = Runner::new(all(), "", scenario, subject, &[]).unwrap();
     runner.run(scenario.own_seeds().start, Extras::default()).outcome.digest
 }
 
@@ -81,14 +77,14 @@ fn a_run_that_is_written_out_is_the_same_run() {
     for (place, shipped) in LIBRARY.iter().enumerate() {
         let scenario = reads(shipped.text, shipped.name);
         let subject = &scenario.subjects[place % scenario.subjects.len()];
-        let runner = Runner::new(crate::all(), shipped.name, &scenario, subject, &[]).unwrap();
+        let runner = Runner::new(all(), shipped.name, &scenario, subject, &[]).unwrap();
         let seed = 3 + place as u64 % 4;
         let case = runner.case(seed);
         let alone = explicit(&runner, &case);
         let text = writes(&alone, &[]);
         let again = reads(&text, shipped.name);
         assert_eq!(again.own_seeds(), seed..seed + 1);
-        let course_again = Runner::new(crate::all(), "", &again, &again.subjects[0], &[]).unwrap();
+        let course_again = Runner::new(all(), "", &again, &again.subjects[0], &[]).unwrap();
         assert_eq!(course_again.case(seed).plan, case.plan, "{}\n{text}", shipped.name);
         let ran = runner.run(seed, Extras { write_out: true, ..Extras::default() });
         assert_eq!(digest(&again), ran.outcome.digest, "{}\n{text}", shipped.name);
@@ -114,7 +110,7 @@ fn plays_back(mut told: Scenario, ran: &RunOutput, name: &str) {
         [loss, duplicate, reorder, corrupt].into_iter().for_each(|chance| *chance = Chance::NEVER);
         told.messages = written.messages;
     }
-    let runner = Runner::new(crate::all(), "", &told, &told.subjects[0], &[]).unwrap();
+    let runner = Runner::new(all(), "", &told, &told.subjects[0], &[]).unwrap();
     let again = runner.run(told.own_seeds().start, Extras::default());
     assert_eq!(came_to(&again.outcome), came_to(&ran.outcome), "{name}");
 }
@@ -122,7 +118,7 @@ fn plays_back(mut told: Scenario, ran: &RunOutput, name: &str) {
 /// The schema accepts the files that splitbrain writes, and those that people write.
 #[test]
 fn what_is_written_fits_the_schema() {
-    let schema = schema(&crate::all());
+    let schema = schema(&all());
     let schema = jsonschema::validator_for(&schema).expect("a sound schema");
     let fits = |text: &str, name: &str| {
         let file: serde_json::Value = toml::from_str(text).expect("it is TOML");
@@ -152,7 +148,7 @@ fn what_is_written_fits_the_schema() {
         fits(shipped.text, shipped.name);
         let scenario = reads(shipped.text, shipped.name);
         let subject = &scenario.subjects[place % scenario.subjects.len()];
-        let runner = Runner::new(crate::all(), shipped.name, &scenario, subject, &[]).unwrap();
+        let runner = Runner::new(all(), shipped.name, &scenario, subject, &[]).unwrap();
         let case = runner.case(3);
         let ran = runner.run(3, Extras { write_out: true, ..Extras::default() });
         let written = ran.written.expect("it was asked for");
@@ -175,7 +171,7 @@ fn chances_are_played_back_on_streams_and_without_a_pause() {
             if transport == "stream" { "" } else { "duplicate = \"2%\"\nreorder = \"5%\"\n" },
         );
         let scenario = reads(&text, transport);
-        let runner = Runner::new(crate::all(), "", &scenario, &scenario.subjects[0], &[]);
+        let runner = Runner::new(all(), "", &scenario, &scenario.subjects[0], &[]);
         let runner = runner.unwrap();
         let ran = runner.run(7, Extras { write_out: true, ..Extras::default() });
         let written = ran.written.as_ref().expect("it was asked for");
