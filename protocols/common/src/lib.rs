@@ -10,8 +10,12 @@
 pub mod ballot;
 pub mod catalogue;
 pub mod front;
+#[doc(hidden)]
+pub mod kinds;
 pub mod lease;
 mod lock_measures;
+mod measured;
+mod options;
 pub mod per_machine;
 pub mod piece;
 pub mod planted;
@@ -24,6 +28,8 @@ pub mod vector_clock;
 
 pub use catalogue::{Catalogue, Entry};
 pub use lock_measures::lock_measures;
+pub use measured::Measured;
+pub use options::first_complaint;
 pub use promise::Promise;
 pub use protocol::{BugAbout, ClosedForm, Protocol};
 pub use run::{Job, Options, RunOutput, WrittenOut};

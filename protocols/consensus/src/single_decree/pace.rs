@@ -3,33 +3,24 @@
 use serde::Serialize;
 use sim_core::{Settings, Span, SpanRange};
 
+common::with_defaults! {
 /// These options have the same names in scenario files, which describe them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Pace {
-    pub retry: Span,
-    pub pause: Span,
-    pub catch_up: SpanRange,
-    pub batch: usize,
+    pub retry: Span = Span::millis(100),
+    pub pause: Span = Span::millis(20),
+    pub catch_up: SpanRange = SpanRange::millis(100, 200),
+    pub batch: usize = 64,
+}
 }
 
 /// The longest wait of a proposer that was overtaken, as a multiple of its longest first wait.
 pub const LONGEST: u64 = 16;
 
-impl Default for Pace {
-    fn default() -> Self {
-        Pace {
-            retry: Span::millis(100),
-            pause: Span::millis(20),
-            catch_up: SpanRange::millis(100, 200),
-            batch: 64,
-        }
-    }
-}
-
 impl Pace {
     /// Why a cluster cannot run with these options, if it cannot. Unwise values are allowed.
     pub fn complaint(&self) -> Option<String> {
-        let impossible = [
+        common::first_complaint(&[
             (self.retry == Span::ZERO, "retry must be longer than 0s"),
             (self.pause == Span::ZERO, "pause must be longer than 0s"),
             (self.catch_up.from == Span::ZERO, "catch-up must be longer than 0s"),
@@ -38,8 +29,7 @@ impl Pace {
                 "catch-up must not end before it starts: write the shorter time first",
             ),
             (self.batch == 0, "batch must be at least 1"),
-        ];
-        impossible.into_iter().find(|(is_so, _)| *is_so).map(|(_, why)| why.to_string())
+        ])
     }
 
     pub fn shortest_timer(&self) -> Span {
