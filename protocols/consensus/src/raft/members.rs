@@ -152,10 +152,13 @@ impl<S: Service> Raft<S> {
     ) -> Option<u64> {
         let by = |group: NodeSet| {
             let counted = self.bugs.counted(group, self.peers);
-            let value = |(server, progress)| match counted.contains(sim_core::NodeId(server as u32))
-            {
-                true => reached(progress),
-                false => 0,
+            let value = |(server, progress)| {
+                let value = reached(progress);
+                if value > known && counted.contains(sim_core::NodeId(server as u32)) {
+                    value
+                } else {
+                    0
+                }
             };
             agreed_beyond(known, self.progress.iter().enumerate().map(value), self.enough(group))
         };

@@ -161,7 +161,9 @@ impl Worker {
             // The answer to `create` was lost. The names show whether it took effect.
             let sessions = [self.session.id, self.last_session];
             let own = places.clone().filter(|((session, _), _)| sessions.contains(&Some(*session)));
-            self.node = own.min_by_key(|((_, number), _)| *number).map(|(_, name)| name.clone());
+            let by_name = self.has(Bug::SortsWholeNames);
+            let first = own.min_by_key(|((_, number), name)| (by_name.then_some(*name), *number));
+            self.node = first.map(|(_, name)| name.clone());
         }
         let queue = places.map(|((_, number), name)| Place { name, number, conflicts: true });
         self.stage.on_queue(queue.collect(), self.node.as_deref().unwrap_or(""), self.lock_bugs());

@@ -64,8 +64,10 @@ impl Mutex {
             create_retried_blindly: api.has(Bug::CreateRetriedBlindly),
             release_not_repeated: false,
             watches_holder: api.has(Bug::WatchesHolder),
-            sorts_by_name: api.has(Bug::SortsByName),
-            reader_checks_neighbour: api.has(Bug::ReaderChecksNeighbour),
+            // Of the bugs that choose the watched key, only the first counts.
+            sorts_by_name: api.has(Bug::SortsByName) && !api.has(Bug::WatchesHolder),
+            reader_checks_neighbour: api.has(Bug::ReaderChecksNeighbour)
+                && !api.has(Bug::SortsByName),
             enters_without_check: api.has(Bug::EntersWithoutCheck),
             own_key_not_checked: api.has(Bug::OwnKeyNotChecked),
         };
