@@ -48,8 +48,7 @@ pub(crate) fn table(summary: &Summary, verbose: bool, layout: Layout) -> String 
     }
     for measure in shown {
         let MeasureSummary { name, unit, p50, p90, p99, max, .. } = measure;
-        let values =
-            [p50, p90, p99, max].map(|value| format!("{:>NUMBER$}", quantity(unit, *value)));
+        let values = [p50, p90, p99, max].map(|value| column(unit, *value));
         let about = place(name).map_or("", |place| labels[place].1);
         lines.extend(labelled(name, about, layout, &values.concat()));
     }
@@ -124,10 +123,15 @@ fn numbers_of_runs(summary: &Summary, layout: Layout) -> Vec<String> {
             lines.push(format!("{title}{}", layout.colour.paint(DIM, &head.concat())));
         }
         let values = [measure.min, measure.p50, measure.max];
-        let values = values.map(|value| format!("{:>NUMBER$}", quantity(&measure.unit, value)));
+        let values = values.map(|value| column(&measure.unit, value));
         lines.extend(labelled(&measure.name, "", layout, &values.concat()));
     }
     lines
+}
+
+/// A value in a table. Even a long one has a space before it.
+fn column(unit: &str, value: u64) -> String {
+    format!(" {:>1$}", quantity(unit, value), NUMBER - 1)
 }
 
 /// A value with its unit.

@@ -62,12 +62,14 @@ pub const MEASURES: &[Measure] = &{
     all
 };
 
-/// [`MEASURES`] and these declared ones, in the order of reports. A declared one replaces one with the same name.
+/// [`MEASURES`] and these declared ones, in the order of reports. A declared one replaces one with the same name,
+/// except for a common measure: the simulator computes its values.
 pub fn with_own(own: &[OwnMeasure]) -> Vec<&'static Measure> {
     let mut all: Vec<&Measure> = MEASURES.iter().collect();
     for OwnMeasure { measure, .. } in own {
-        match all.iter_mut().find(|known| known.name == measure.name) {
-            Some(known) => *known = measure,
+        match all.iter().position(|known| known.name == measure.name) {
+            Some(place) if place < common::LIST.len() => {}
+            Some(place) => all[place] = measure,
             None => all.push(measure),
         }
     }
@@ -78,7 +80,11 @@ impl Measure {
     /// The measure with this name: one of these declared ones, or one of [`MEASURES`].
     pub fn find(name: &str, own: &[OwnMeasure]) -> Option<&'static Measure> {
         let declared = own.iter().map(|one| one.measure).rfind(|measure| measure.name == name);
-        declared.or_else(|| Measure::named(name))
+        common::LIST
+            .iter()
+            .find(|measure| measure.name == name)
+            .or(declared)
+            .or_else(|| Measure::named(name))
     }
 
     /// The measure of [`MEASURES`] with this name.

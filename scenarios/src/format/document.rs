@@ -158,6 +158,9 @@ fn document<'t>(
     let clients = file.take("clients").map(|(_, clients)| clients);
     let (clients, loads) = clients::read(clients, &protocols, found);
     let own: Vec<_> = protocols.iter().flat_map(|entry| entry.own_measures()).collect();
+    // Hints list only the first names.
+    let mut measures = with_own(&own);
+    measures.sort_by_key(|measure| own.iter().all(|one| one.measure != *measure));
     let known = Known {
         properties: protocols.iter().map(|entry| (entry.name(), entry.properties())).collect(),
         variants: &called,
@@ -168,7 +171,7 @@ fn document<'t>(
                 (entry.name(), forms.map(|form| form.measure).collect())
             })
             .collect(),
-        measures: with_own(&own),
+        measures,
     };
     let faults = file.faults(text, &protocols, nodes.as_ref(), &clients, duration.clone(), found);
     let around = Around {

@@ -4,7 +4,6 @@
 //! A table of the page is known by the head of its first column, and belongs to the section that the heading above it
 //! names: below `` ## `[network]` `` every row of a table with the head `Key` is a key of `[network]`.
 
-use protocols::all;
 use scenarios::format::{Scenario, Statistic, read, schema, write};
 use scenarios::run::Runner;
 use serde_json::Value;
@@ -53,6 +52,15 @@ impl Row {
 /// The parts of a text between backticks.
 fn codes(text: &str) -> Vec<&str> {
     text.split('`').skip(1).step_by(2).collect()
+}
+
+/// The protocols that the page describes. The other families have their own pages.
+fn all() -> protocols::Catalogue {
+    use protocols::{coordination, gossip, leaderless, membership};
+    let others =
+        coordination::all().and(membership::all()).and(gossip::all()).and(leaderless::all());
+    let described = protocols::all().iter().filter(|entry| others.get(entry.name()).is_none());
+    protocols::Catalogue(Vec::leak(described.collect()))
 }
 
 /// Every row that names something. One whose first cell is empty goes on with the row above it.

@@ -2,6 +2,7 @@
 
 use super::report::Report;
 use sim_core::{NodeId, VecMap};
+use std::collections::BTreeMap;
 
 /// What clients have shown of the queue.
 #[derive(Clone, Debug, Default)]
@@ -9,7 +10,7 @@ pub struct QueueCheck {
     /// The highest place that has had the lock, and its client.
     newest: Option<(u64, NodeId)>,
     /// By key that was deleted: the index of its sample, and the clients that this woke.
-    woken: VecMap<String, (usize, Vec<NodeId>)>,
+    woken: BTreeMap<String, (usize, Vec<NodeId>)>,
     /// Uses the wording of the recipes. The fingerprint of a stored failure depends on its text.
     for_recipes: bool,
 }

@@ -10,7 +10,8 @@ use crate::resources::payments::Database;
 use crate::resources::tasks::{Task, Tasks};
 use crate::session::{Input, forward_inputs};
 use serde::Serialize;
-use sim_core::{Client, ClientContext, ClientSettings, Fact, RequestId, VecMap};
+use sim_core::{Client, ClientContext, ClientSettings, Fact, RequestId};
+use std::collections::BTreeMap;
 
 /// A client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -19,7 +20,7 @@ pub struct Participant<C: Coordinator>(Role<C>);
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 enum Role<C: Coordinator> {
     Worker(Box<Runner<C>>),
-    Outside { database: Database, tasks: Tasks, answers: VecMap<RequestId, Option<u64>> },
+    Outside { database: Database, tasks: Tasks, answers: BTreeMap<RequestId, Option<u64>> },
 }
 
 impl<C: Coordinator> Client for Participant<C> {
@@ -40,7 +41,7 @@ impl<C: Coordinator> Client for Participant<C> {
             return Participant(Role::Worker(Box::new(Runner::new(settings, index, count - 1))));
         }
         let database = Database::default();
-        Participant(Role::Outside { database, tasks: Tasks::default(), answers: VecMap::new() })
+        Participant(Role::Outside { database, tasks: Tasks::default(), answers: BTreeMap::new() })
     }
     forward_inputs!(ClientContext<Recipes<C>>, Reply);
 }

@@ -5,6 +5,7 @@
 use super::LOCK;
 use serde::Serialize;
 use sim_core::{ClientContext, Fact, NodeId, Request, RequestId, Service, VecMap};
+use std::collections::BTreeMap;
 use std::fmt::{Display, Formatter, Result};
 
 /// The payments.
@@ -79,7 +80,7 @@ impl Payments {
 pub struct Database {
     payments: Payments,
     /// Clients repeat a request if its answer was lost.
-    answers: VecMap<RequestId, Paid>,
+    answers: BTreeMap<RequestId, Paid>,
     /// Planted bugs.
     pub(crate) ignores_tokens: bool,
     pub(crate) compares_per_client: bool,

@@ -20,7 +20,8 @@ use super::record::{Act, Record, SagaEnding, What};
 use super::steps::{Sagas, Why, point_of_no_return};
 use super::{Saga, Timer, number};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Request, Time, VecMap, VecSet};
+use sim_core::{Context, Fact, NodeId, Request, Time, VecSet};
+use std::collections::BTreeMap;
 
 /// A saga whose first step was handled at this node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -34,7 +35,7 @@ pub(super) struct Begun<S: Sagas> {
 /// The sagas that started at a node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Origin<S: Sagas> {
-    pub sagas: VecMap<SagaId, Begun<S>>,
+    pub sagas: BTreeMap<SagaId, Begun<S>>,
     /// The sagas that have not ended.
     open: VecSet<SagaId>,
     is_armed: bool,
@@ -42,7 +43,7 @@ pub(super) struct Origin<S: Sagas> {
 
 impl<S: Sagas> Default for Origin<S> {
     fn default() -> Self {
-        Origin { sagas: VecMap::new(), open: VecSet::new(), is_armed: false }
+        Origin { sagas: BTreeMap::new(), open: VecSet::new(), is_armed: false }
     }
 }
 

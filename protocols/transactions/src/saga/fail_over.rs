@@ -15,7 +15,8 @@ use super::record::{Entry, Record};
 use super::steps::Sagas;
 use super::{Saga, Timer, number};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, VecMap};
+use sim_core::{Context, Fact, NodeId};
+use std::collections::BTreeMap;
 
 /// The data of the store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -23,12 +24,12 @@ pub(super) struct Store<S: Sagas> {
     /// The newest epoch, and the orchestrator that holds it with the number of its start.
     pub epoch: u64,
     pub holder: Option<(NodeId, u32)>,
-    pub log: VecMap<SagaId, Vec<Entry<S>>>,
+    pub log: BTreeMap<SagaId, Vec<Entry<S>>>,
 }
 
 impl<S: Sagas> Default for Store<S> {
     fn default() -> Self {
-        Store { epoch: 0, holder: None, log: VecMap::new() }
+        Store { epoch: 0, holder: None, log: BTreeMap::new() }
     }
 }
 

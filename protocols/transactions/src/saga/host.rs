@@ -16,6 +16,7 @@ use super::steps::{Kind, Sagas, Why, point_of_no_return};
 use super::{Saga, number};
 use serde::Serialize;
 use sim_core::{Context, Fact, VecMap, VecSet};
+use std::collections::BTreeMap;
 use std::collections::VecDeque;
 
 /// Maximum number of sagas that are remembered for each row that they changed.
@@ -40,7 +41,7 @@ type Place = (u32, u64);
 pub(super) struct Host<S: Sagas> {
     pub rows: S,
     /// The fence rows, by saga, step and idempotency key.
-    pub fence: VecMap<(SagaId, u32, u64), Row>,
+    pub fence: BTreeMap<(SagaId, u32, u64), Row>,
     /// Semantic locks: rows that an open saga has changed.
     pub locks: VecMap<Place, SagaId>,
     /// The last sagas that changed a row and did not undo the change.
@@ -57,7 +58,7 @@ impl<S: Sagas> Default for Host<S> {
     fn default() -> Self {
         Host {
             rows: S::default(),
-            fence: VecMap::new(),
+            fence: BTreeMap::new(),
             locks: VecMap::new(),
             writers: VecMap::new(),
             waiting: VecSet::new(),

@@ -17,7 +17,8 @@ use super::record::{Cause, Entry, Record, SagaEnding};
 use super::steps::{Sagas, Steps, Why, point_of_no_return};
 use super::{Saga, Timer, number};
 use serde::Serialize;
-use sim_core::{Context, Fact, Request, Time, VecMap, VecSet};
+use sim_core::{Context, Fact, Request, Time, VecSet};
+use std::collections::BTreeMap;
 
 /// The stage of a saga.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -61,7 +62,7 @@ pub(super) struct Orchestrator<S: Sagas> {
     pub epoch: u64,
     /// The epoch that it requested from the store.
     pub wanted: Option<u64>,
-    pub sagas: VecMap<SagaId, Progress<S>>,
+    pub sagas: BTreeMap<SagaId, Progress<S>>,
     /// The sagas that have not ended.
     pub open: VecSet<SagaId>,
     pub is_armed: bool,
@@ -147,7 +148,7 @@ impl<S: Sagas> Orchestrator<S> {
             is_active: false,
             epoch: 0,
             wanted: None,
-            sagas: VecMap::new(),
+            sagas: BTreeMap::new(),
             open: VecSet::new(),
             is_armed: false,
             life: 0,

@@ -3,7 +3,7 @@
 use super::orchestrator::Stage;
 use super::steps::Sagas;
 use super::{Saga, Style};
-use sim_core::VecMap;
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 impl<S: Sagas> Saga<S> {
@@ -49,7 +49,7 @@ impl<S: Sagas> Saga<S> {
 }
 
 /// The entries with the highest keys. `text` says how many others there are.
-fn newest<'m, K, V>(map: &'m VecMap<K, V>, text: &mut String) -> Vec<(&'m K, &'m V)> {
+fn newest<'m, K, V>(map: &'m BTreeMap<K, V>, text: &mut String) -> Vec<(&'m K, &'m V)> {
     const MOST: usize = 5;
     if map.len() > MOST {
         let _ = write!(text, ", {} more", map.len() - MOST);

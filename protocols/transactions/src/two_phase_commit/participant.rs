@@ -65,7 +65,7 @@ pub struct Participant {
     pub(super) locks: Locks,
     /// Transactions that have ended at this participant: all that have not ended at the coordinator, and the
     /// last ones that have.
-    pub(super) over: VecMap<Tx, Over>,
+    pub(super) over: BTreeMap<Tx, Over>,
     /// Number of records in the log.
     pub(super) logged: u32,
     alarms: [Alarm; 3],
@@ -86,7 +86,7 @@ impl Participant {
             bank: Bank::default(),
             branches: VecMap::new(),
             locks: Locks::default(),
-            over: VecMap::new(),
+            over: BTreeMap::new(),
             logged: 0,
             alarms: [Alarm::default(); 3],
         }

@@ -4,16 +4,17 @@
 use crate::zookeeper::service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
 use crate::zookeeper::tree::{Event, TreeOp, TreeReply, TreeResult};
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
-use sim_core::{Answer, ClientCause, ClientEffect, RequestId, VecMap, Violation};
+use sim_core::{Answer, ClientCause, ClientEffect, RequestId, Violation};
+use std::collections::BTreeMap;
 
 /// The watches of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Events {
     /// By request: the zxid after which the watch starts.
-    watches: VecMap<RequestId, u64>,
+    watches: BTreeMap<RequestId, u64>,
     /// By name: the zxid at which a node was reported as deleted. Clients watch only sequential nodes, so no name is
     /// used again.
-    deleted: VecMap<String, u64>,
+    deleted: BTreeMap<String, u64>,
     found: Option<TimedViolation>,
 }
 

@@ -3,7 +3,8 @@
 
 use crate::saga::{Saga, Sagas, Steps, number, steps};
 use sim_core::fact::Number;
-use sim_core::{Cause, Fact, NodeId, Nodes, Step, Time, VecMap, VecSet};
+use sim_core::{Cause, Fact, NodeId, Nodes, Step, Time, VecSet};
+use std::collections::BTreeMap;
 
 /// A local transaction: its node, and its number there.
 pub type Transaction = (NodeId, u64);
@@ -108,14 +109,14 @@ impl SagaHistory {
 /// The histories of all sagas of a run.
 #[derive(Clone, Debug)]
 pub struct SagaHistories<S: Sagas> {
-    asked: VecMap<u64, S::Op>,
-    by: VecMap<u64, SagaHistory>,
+    asked: BTreeMap<u64, S::Op>,
+    by: BTreeMap<u64, SagaHistory>,
     open: u64,
 }
 
 impl<S: Sagas> Default for SagaHistories<S> {
     fn default() -> Self {
-        SagaHistories { asked: VecMap::new(), by: VecMap::new(), open: 0 }
+        SagaHistories { asked: BTreeMap::new(), by: BTreeMap::new(), open: 0 }
     }
 }
 

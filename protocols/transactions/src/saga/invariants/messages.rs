@@ -7,6 +7,7 @@ use sim_core::context::Target;
 use sim_core::{
     Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, Time, VecMap, Violation,
 };
+use std::collections::BTreeMap;
 
 /// An event, identified by its sender and its number there.
 type Place = (NodeId, u64);
@@ -16,7 +17,7 @@ type Place = (NodeId, u64);
 pub struct MessageIffState<S: Sagas> {
     histories: SagaHistories<S>,
     /// Received events.
-    events: VecMap<Place, Event<S>>,
+    events: BTreeMap<Place, Event<S>>,
     /// Events of committed transactions that are not acknowledged yet, each with the true time of its
     /// transaction.
     open: VecMap<Place, Time>,
@@ -26,7 +27,7 @@ impl<S: Sagas> Default for MessageIffState<S> {
     fn default() -> Self {
         MessageIffState {
             histories: SagaHistories::default(),
-            events: VecMap::new(),
+            events: BTreeMap::new(),
             open: VecMap::new(),
         }
     }

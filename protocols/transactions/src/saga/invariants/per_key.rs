@@ -3,9 +3,9 @@
 
 use crate::saga::{Event, Message, Saga, Sagas};
 use sim_core::context::Target;
-use sim_core::{
-    Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, VecMap, VecSet, Violation,
-};
+use sim_core::{Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, VecMap, Violation};
+use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 /// An event, identified by its sender and its number there.
 type Place = (NodeId, u64);
@@ -13,9 +13,9 @@ type Place = (NodeId, u64);
 /// Checks the order of acknowledgements.
 #[derive(Clone, Debug)]
 pub struct OrderPerKey<S: Sagas> {
-    events: VecMap<Place, Event<S>>,
-    acknowledged: VecSet<Place>,
-    dead: VecSet<Place>,
+    events: BTreeMap<Place, Event<S>>,
+    acknowledged: BTreeSet<Place>,
+    dead: BTreeSet<Place>,
     /// By sender, receiver and item: the newest acknowledged event.
     newest: VecMap<(NodeId, NodeId, u64), u64>,
 }
@@ -23,9 +23,9 @@ pub struct OrderPerKey<S: Sagas> {
 impl<S: Sagas> Default for OrderPerKey<S> {
     fn default() -> Self {
         OrderPerKey {
-            events: VecMap::new(),
-            acknowledged: VecSet::new(),
-            dead: VecSet::new(),
+            events: BTreeMap::new(),
+            acknowledged: BTreeSet::new(),
+            dead: BTreeSet::new(),
             newest: VecMap::new(),
         }
     }

@@ -2,19 +2,20 @@
 
 use super::history::{SagaHistories, SagaHistory};
 use crate::saga::{Saga, Sagas, number};
-use sim_core::{Answer, Claim, Effect, Fact, Invariant, Nodes, Step, VecMap, Violation};
+use sim_core::{Answer, Claim, Effect, Fact, Invariant, Nodes, Step, Violation};
+use std::collections::BTreeMap;
 
 /// Stores the outcomes that clients received.
 #[derive(Clone, Debug)]
 pub struct TruthfulOutcomes<S: Sagas> {
     histories: SagaHistories<S>,
     /// By saga: whether the client received the outcome "completed".
-    reported: VecMap<u64, bool>,
+    reported: BTreeMap<u64, bool>,
 }
 
 impl<S: Sagas> Default for TruthfulOutcomes<S> {
     fn default() -> Self {
-        TruthfulOutcomes { histories: SagaHistories::default(), reported: VecMap::new() }
+        TruthfulOutcomes { histories: SagaHistories::default(), reported: BTreeMap::new() }
     }
 }
 

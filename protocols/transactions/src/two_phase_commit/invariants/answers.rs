@@ -7,9 +7,8 @@ use super::super::{COORDINATOR, TwoPhaseCommit};
 use super::{Nodes, Past, Step};
 use checkers::model::bank::{BankReply, Step as Work};
 use sim_core::context::{Kinds, Target};
-use sim_core::{
-    Answer, Cause, Effect, Fact, Invariant, NodeId, RequestId, VecMap, VecSet, Violation,
-};
+use sim_core::{Answer, Cause, Effect, Fact, Invariant, NodeId, RequestId, VecSet, Violation};
+use std::collections::BTreeMap;
 
 /// All participants that are in doubt about a transaction get the same answer, from the coordinator or from
 /// another participant. A presumed outcome counts like a decision. Answers to participants that already know
@@ -72,7 +71,7 @@ impl Invariant<TwoPhaseCommit> for Presumption {
 pub struct ToldTheTruth {
     /// The request of each transaction, and whether the transaction changes anything.
     works: Past<Option<(RequestId, bool)>>,
-    requests: VecMap<RequestId, Fate>,
+    requests: BTreeMap<RequestId, Fate>,
     /// Number of times that the coordinator has started.
     life: u32,
 }

@@ -6,7 +6,8 @@ use super::super::message::{Message, Record, Tx, Vote};
 use super::super::{COORDINATOR, Coordinator, TwoPhaseCommit};
 use super::{Nodes, Past, Step, TRANSACTIONS};
 use sim_core::context::Kinds;
-use sim_core::{Claim, Effect, Fact, Invariant, NodeId, VecMap, VecSet, Violation};
+use sim_core::{Claim, Effect, Fact, Invariant, NodeId, VecMap, Violation};
+use std::collections::BTreeSet;
 
 /// PREPARED is on disk before a yes vote, COMMIT before the decision is sent, the outcome before ACK, and
 /// INITIATION before PREPARE.
@@ -14,10 +15,10 @@ use sim_core::{Claim, Effect, Fact, Invariant, NodeId, VecMap, VecSet, Violation
 pub struct WriteAhead {
     /// Commits (`true`) and initiations (`false`) that are or were on the coordinator's disk. A checkpoint
     /// may have removed them.
-    logged: VecSet<(Tx, bool)>,
+    logged: BTreeSet<(Tx, bool)>,
     /// Transactions that the coordinator has ended. All participants that it still sends anything about them
     /// know the outcome.
-    ended: VecSet<Tx>,
+    ended: BTreeSet<Tx>,
 }
 
 /// Whether a participant is in doubt about a transaction, according to the last record about it.
