@@ -6,6 +6,7 @@ use crate::reached::Reached;
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 /// Whether a property holds. The order is from best to worst.
@@ -53,6 +54,46 @@ pub struct Finding {
     pub step: Option<u64>,
     /// The kinds of fault that had occurred by then and that the promise does not cover.
     pub beyond: Vec<FaultKind>,
+}
+
+/// How often a property was put to the test. With a count of 0, the property is not judged.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Evidence {
+    /// The number of cases that the check examined.
+    pub count: u64,
+    /// What these cases are, in the plural: `grants of the lock`. Reports say "there were no grants of the lock".
+    pub of: Cow<'static, str>,
+}
+
+impl Evidence {
+    /// `Evidence::new(12, "grants of the lock")`.
+    pub fn new(count: u64, of: &'static str) -> Evidence {
+        Evidence { count, of: Cow::Borrowed(of) }
+    }
+}
+
+/// A setting that a run does not use as it is written.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+pub struct SettingWarning {
+    /// The key with its section, such as `clients.permits`. A protocol may omit the name of its own section.
+    pub key: String,
+    /// The value that the run uses instead. None if the setting has no effect.
+    pub used: Option<String>,
+    /// The reason, as the part of a sentence after "because".
+    pub why: String,
+}
+
+impl SettingWarning {
+    /// The run uses another value: `changed("r", 1, "the cluster has only 1 node")`.
+    pub fn changed(key: &str, used: impl ToString, why: &str) -> SettingWarning {
+        SettingWarning { key: key.to_owned(), used: Some(used.to_string()), why: why.to_owned() }
+    }
+
+    /// No value of this key has an effect: `ignored("clients.permits", "only semaphores have permits")`. Reports
+    /// show this only if the scenario sets the key.
+    pub fn ignored(key: &str, why: &str) -> SettingWarning {
+        SettingWarning { key: key.to_owned(), used: None, why: why.to_owned() }
+    }
 }
 
 /// A fault that had no effect in a run.
@@ -113,6 +154,15 @@ pub struct Outcome {
     pub counts: BTreeMap<String, u64>,
     /// Measures with many samples, by name. Times are in nanoseconds.
     pub samples: BTreeMap<String, Samples>,
+    /// By measure: those of its samples that are waits which had not ended when the run did.
+    #[serde(default)]
+    pub open_waits: BTreeMap<String, Samples>,
+    /// By property: how often it was put to the test, if its check counts this.
+    #[serde(default)]
+    pub evidence: Vec<(String, Evidence)>,
+    /// The settings that the run did not use as they are written.
+    #[serde(default)]
+    pub warnings: Vec<SettingWarning>,
     /// The course of the run over time.
     pub rhythm: Rhythm,
     /// The number of operations that were checked.
@@ -150,6 +200,12 @@ impl Outcome {
         let promised = self.findings.iter().filter(|finding| finding.promised);
         let judged = promised.filter(|finding| finding.verdict != Verdict::NotJudged);
         judged.map(|finding| finding.verdict).max().unwrap_or_default()
+    }
+    /// Adds a wait that had not ended when the run did to the samples of a measure. Add the other samples first.
+    pub fn add_open_wait(&mut self, measure: &str, waited: Span) {
+        for all in [&mut self.samples, &mut self.open_waits] {
+            all.entry(measure.to_owned()).or_default().0.push(waited.0);
+        }
     }
     /// The result for one property.
     pub fn finding(&self, property: &str) -> Option<&Finding> {

@@ -19,12 +19,26 @@ pub struct Trace {
     pub operations: Vec<TraceOperation>,
     /// Why no order explains these operations. None if an order does.
     pub blame: Option<TraceBlame>,
+    /// The main events of the run that its checks report, in the order of their times.
+    #[serde(skip)]
+    pub highlights: Vec<Highlight>,
     /// The latest state of each machine. None if the trace should not show states.
     #[serde(skip)]
     shown: Option<Shown>,
     /// In an outline: how many messages of each kind have their text.
     #[serde(skip)]
     quoted: Option<Vec<u8>>,
+}
+
+/// An event that the story of a run should show.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Highlight {
+    /// When it occurred.
+    pub at: Time,
+    /// What happened, in the present tense: `n2 declares n1 dead, although n1 is up`.
+    pub text: String,
+    /// Events of the same kind, in the plural: `false deaths`. A story shows a few of each kind and counts the others.
+    pub kind: &'static str,
 }
 
 /// One operation, as its client saw it.

@@ -1,12 +1,12 @@
 //! The part of a world that does not depend on the protocol. It has no type parameter, so it is compiled only once.
 
 use crate::clock::Clock;
-use crate::fault::{Disturbance, FaultKind, Fired, Plan};
+use crate::fault::{Disturbance, Fault, FaultKind, Fired, Plan};
 use crate::injection::{Liars, Schedule};
 use crate::network::Network;
 use crate::random::{Rng, Stream, key};
 use crate::settings::Settings;
-use crate::time::Time;
+use crate::time::{Span, Time};
 
 /// The time, the network, the faults and the random numbers of a world.
 #[derive(Clone, Debug)]
@@ -20,12 +20,24 @@ pub struct Environment {
     pub(crate) liars: Liars,
     pub(crate) drift: u64,
     pub(crate) now: Time,
+    /// What a correct wall clock shows at the start.
+    pub(crate) epoch: Span,
     pub(crate) steps: u64,
     /// The number of the event that was created last.
     pub(crate) event_id: u64,
     pub(crate) node_streams: Vec<Rng>,
     pub(crate) client_streams: Vec<Rng>,
     pub(crate) disk_streams: Vec<Rng>,
+}
+
+/// A time cannot be negative. So all wall clocks start late enough that the one which is furthest behind still runs.
+fn epoch(settings: &Settings, plan: &Plan) -> Span {
+    let behind = plan.strikes.iter().fold(settings.clocks.skew.0, |sum, one| match one.fault {
+        Fault::ClockJump { by, back: true, .. } => sum.saturating_add(by.0),
+        _ => sum,
+    });
+    // Whole seconds keep the rounding of timestamps as it is.
+    Span(behind.min(u64::MAX / 4).next_multiple_of(Span::secs(1).0))
 }
 
 impl Environment {
@@ -40,6 +52,7 @@ impl Environment {
             let key = key(seed, stream);
             (0..u64::from(count)).map(|i| Rng::named(key, i)).collect()
         };
+        let epoch = epoch(&settings, &plan);
         let faults = Schedule::new(plan, seed, kinds);
         Environment {
             network: Network::new(&settings, seed)
@@ -52,6 +65,7 @@ impl Environment {
             liars: Liars::default(),
             drift: 0,
             now: Time::ZERO,
+            epoch,
             steps: 0,
             event_id: 0,
             faults,

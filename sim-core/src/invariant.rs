@@ -1,11 +1,13 @@
 //! Invariants: properties that must hold in every state of a run.
 
 use crate::context::Kinds;
+use crate::fault::FaultKind;
 use crate::nodes::Nodes;
 use crate::observe::{ClientStep, FaultStep, Step};
-use crate::outcome::Outcome;
+use crate::outcome::{Evidence, Outcome};
 use crate::process::Process;
 use crate::time::Time;
+use results::trace::Highlight;
 
 /// A violation of a property. Its text names the facts that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -39,6 +41,22 @@ pub trait Invariant<P: Process>: Default {
 
     /// Adds the measures that only this protocol has, when the run ends.
     fn add_measures(&self, _nodes: &Nodes<P>, _end: Time, _outcome: &mut Outcome) {}
+
+    /// How often the run put a property to the test. With a count of 0, it is not judged. None: this is not counted.
+    fn evidence(&self, _property: &str) -> Option<Evidence> {
+        None
+    }
+
+    /// Whether the faults of this kind, which the promise does not cover, can have caused a violation of the property.
+    /// If not, the property is still promised: the pause of a server does not excuse two holders of a lock.
+    fn excuses(&self, _property: &str, _kind: FaultKind) -> bool {
+        true
+    }
+
+    /// The events that the story of the run should show. It is called only for runs with a trace.
+    fn highlights(&self) -> Vec<Highlight> {
+        Vec::new()
+    }
 }
 
 /// Several invariants that are checked together, as a tuple.
@@ -54,6 +72,18 @@ pub trait Safety<P: Process>: Default {
     fn check_client(&mut self, _step: &ClientStep<'_, P>, _report: &mut impl FnMut(Violation)) {}
     /// Adds the measures of each invariant.
     fn add_measures(&self, _nodes: &Nodes<P>, _end: Time, _outcome: &mut Outcome) {}
+    /// The evidence of the first invariant that counts it for this property.
+    fn evidence(&self, _property: &str) -> Option<Evidence> {
+        None
+    }
+    /// Whether each invariant accepts this kind of fault as the cause of a violation.
+    fn excuses(&self, _property: &str, _kind: FaultKind) -> bool {
+        true
+    }
+    /// The events of all invariants for the story of the run.
+    fn highlights(&self) -> Vec<Highlight> {
+        Vec::new()
+    }
 }
 
 impl<P: Process> Safety<P> for () {
@@ -95,6 +125,20 @@ macro_rules! check_together {
             }
             fn add_measures(&self, nodes: &Nodes<P>, end: Time, outcome: &mut Outcome) {
                 $(self.$place.add_measures(nodes, end, outcome);)+
+            }
+            fn evidence(&self, property: &str) -> Option<Evidence> {
+                $(if let Some(evidence) = self.$place.evidence(property) {
+                    return Some(evidence);
+                })+
+                None
+            }
+            fn excuses(&self, property: &str, kind: FaultKind) -> bool {
+                $(self.$place.excuses(property, kind))&&+
+            }
+            fn highlights(&self) -> Vec<Highlight> {
+                let mut all = Vec::new();
+                $(all.append(&mut self.$place.highlights());)+
+                all
             }
         }
     };

@@ -54,6 +54,8 @@ pub use nodes::Nodes;
 pub use observe::{Cause, ClientCause, ClientStep, FaultStep, Machine, Observer, Step};
 pub use process::{Config, Data, NoOptions, NodeId, Op, Process, Reply};
 pub use random::Rng;
+pub use results::outcome::{Evidence, SettingWarning};
+pub use results::trace::Highlight;
 pub use results::{CompactSort, own_measure};
 pub use seal::{Authentication, Liar, Seal};
 pub use service::{

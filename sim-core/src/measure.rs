@@ -21,7 +21,7 @@ use crate::nodes::{Nodes, Roster};
 use crate::observe::{Cause, ClientStep, FaultPhase, FaultStep, Observer, Step};
 use crate::outcome::{Outcome, Samples};
 use crate::process::{NodeId, Process};
-use crate::service::{ClientEffect, Ending, Service};
+use crate::service::{ClientEffect, Ending, RequestId, Service};
 use crate::time::{Span, Time};
 use crate::{VecMap, VecSet};
 use away::Away;
@@ -435,6 +435,10 @@ impl Measures {
     }
 }
 
+fn asks_a_client<S: Service>(effects: &[ClientEffect<S>], id: RequestId) -> bool {
+    effects.iter().any(|one| matches!(one, ClientEffect::Ask { to, request } if to.is_client() && request.id == id))
+}
+
 /// Events per second, in thousandths.
 fn rate(things: u64, time: Time) -> u64 {
     (u128::from(things) * 1_000_000_000_000 / u128::from(time.0.max(1))) as u64
@@ -474,6 +478,8 @@ impl<P: Process> Observer<P> for Measures {
     fn client(&mut self, step: &ClientStep<'_, P>) {
         for effect in step.effects {
             match effect {
+                // A request to a system outside the cluster, such as a database, is no service of the cluster.
+                ClientEffect::Invoke { id, .. } if asks_a_client(step.effects, *id) => {}
                 ClientEffect::Invoke { id, op } => {
                     self.clients.invokes(*id, step.at, P::Service::is_read(op))
                 }

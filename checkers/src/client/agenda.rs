@@ -12,6 +12,8 @@ use sim_core::{ClientContext, ClientSettings, Rng, Service, Span, Time, Written}
 #[serde(bound = "")]
 pub struct Agenda<S: Service> {
     key: u64,
+    /// The time of the latest operation, and how many before it had the same time.
+    last: Option<(Time, u64)>,
     /// The remaining operations, the next one last.
     rest: Vec<Item<S::Op>>,
 }
@@ -41,7 +43,7 @@ impl<S: Service> Agenda<S> {
                 rest.push(Item { at: *at, op, draws: *draws });
             }
         }
-        Some(Agenda { key: 0, rest })
+        Some(Agenda { key: 0, last: None, rest })
     }
 
     /// Starts the run.
@@ -57,7 +59,10 @@ impl<S: Service> Agenda<S> {
     /// The next operation. From here on, the client uses the random numbers that belong to it.
     pub fn take(&mut self, ctx: &mut ClientContext<S>) -> Option<S::Op> {
         let Item { at, op, draws } = self.rest.pop()?;
-        *ctx.rng() = draws.map_or_else(|| Rng::named(self.key, at.0), Rng::at);
+        let before = self.last.filter(|(last, _)| *last == at).map_or(0, |(_, before)| before + 1);
+        self.last = Some((at, before));
+        let key = if before == 0 { self.key } else { Rng::named(!self.key, before).bits() };
+        *ctx.rng() = draws.map_or_else(|| Rng::named(key, at.0), Rng::at);
         Some(op)
     }
 }

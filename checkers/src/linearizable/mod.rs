@@ -32,6 +32,7 @@ mod key_op;
 pub mod lists;
 mod necessary;
 mod space;
+mod specified;
 mod sweep;
 mod timeline;
 pub mod watched;
@@ -93,15 +94,16 @@ pub fn check<S: Model>(history: &[Operation<S>], budget: u64) -> Judgement {
 }
 
 /// Like [`check`], for a system that exposes the order in which it executed the operations that change its state. The
-/// order is checked, not trusted. If it explains all replies, no search is needed.
+/// order is checked, not trusted. If it explains all replies, no search is needed. The service itself is checked
+/// against its [specification](Model::specification).
 pub fn check_told<S: Model>(
     history: &[Operation<S>],
     order: &[RequestId],
     budget: u64,
 ) -> Judgement {
-    let mut judgement = judge_told(history, order, budget);
+    let (mut judgement, wrong) = judge_specified(history, order, budget);
     if judgement.verdict == Verdict::Broken {
-        judgement.explanation = check(history, budget).explanation;
+        judgement.explanation = wrong.or_else(|| check(history, budget).explanation);
     }
     judgement
 }
@@ -112,23 +114,44 @@ pub fn judge_told<S: Model>(
     order: &[RequestId],
     budget: u64,
 ) -> Judgement {
-    let initial = S::default();
-    let witness = Witness::of(order);
-    let explained = |seen: &[KeyOp<'_, S>]| witness.explains(&initial, history, seen);
-    judge_keys(&initial, &key_op::by_key(history), budget, &explained).0
+    judge_specified(history, order, budget).0
+}
+
+/// Also returns the first reply of the service that its specification forbids.
+fn judge_specified<S: Model>(
+    history: &[Operation<S>],
+    order: &[RequestId],
+    budget: u64,
+) -> (Judgement, Option<Explanation>) {
+    let (initial, witness) = (S::default(), Witness::of(order));
+    let mut wrong: Option<Explanation> = None;
+    let mut explained = |seen: &[KeyOp<'_, S>]| {
+        let order = witness.linearization(&initial, history, seen);
+        if let Some(found) = specified::violation(history, seen, order.as_deref(), &witness)
+            && wrong.as_ref().is_none_or(|known| found.at < known.at)
+        {
+            wrong = Some(found);
+        }
+        order.is_some()
+    };
+    let mut judgement = judge_keys(&initial, &key_op::by_key(history), budget, &mut explained).0;
+    if wrong.is_some() {
+        judgement.verdict = Verdict::Broken;
+    }
+    (judgement, wrong)
 }
 
 /// Checks a history that started in the state `initial`, and explains a violation.
 pub fn check_from<S: Model>(initial: &S, history: &[Operation<S>], budget: u64) -> Judgement {
     let keys = key_op::by_key(history);
-    let (mut judgement, broken) = judge_keys(initial, &keys, budget, &|_| false);
+    let (mut judgement, broken) = judge_keys(initial, &keys, budget, &mut |_| false);
     judgement.explanation = explain::first(initial, history, &broken);
     judgement
 }
 
 /// Checks a history that started in the state `initial`, without an explanation, which is faster.
 pub fn judge_from<S: Model>(initial: &S, history: &[Operation<S>], budget: u64) -> Judgement {
-    judge_keys(initial, &key_op::by_key(history), budget, &|_| false).0
+    judge_keys(initial, &key_op::by_key(history), budget, &mut |_| false).0
 }
 
 /// The earliest time at which each operation can have taken effect, in an order that explains all replies: at its
@@ -151,7 +174,7 @@ fn judge_keys<'k, 'a: 'k, S: Model>(
     initial: &S,
     keys: &'k [Vec<KeyOp<'a, S>>],
     budget: u64,
-    explained: &dyn Fn(&[KeyOp<'a, S>]) -> bool,
+    explained: &mut dyn FnMut(&[KeyOp<'a, S>]) -> bool,
 ) -> (Judgement, Vec<&'k [KeyOp<'a, S>]>) {
     let mut judgement = Judgement {
         verdict: Verdict::Holds,

@@ -29,27 +29,31 @@ impl Witness {
         Witness(places)
     }
 
-    /// Whether the order explains the operations on one key.
-    pub fn explains<S: Model>(
+    /// The place of a request in the order.
+    pub fn place(&self, id: RequestId) -> Option<u64> {
+        self.0.get(&id).copied()
+    }
+
+    /// If the order explains the operations on one key: their positions in `seen` in this order, with the reads.
+    pub fn linearization<S: Model>(
         &self,
         initial: &S,
         history: &[Operation<S>],
         seen: &[KeyOp<'_, S>],
-    ) -> bool {
+    ) -> Option<Vec<usize>> {
         // The states before, between and after the operations of the order.
         let mut states = vec![initial.clone()];
         let request = |one: usize| (history[seen[one].index].id, S::is_read(seen[one].act.op));
-        let Some((placed, reads)) = self.order(&intervals(seen), &request) else { return false };
+        let (placed, reads) = self.order(&intervals(seen), &request)?;
         let apply = |state: &S, one: usize| {
             let mut state = state.clone();
             let reply = state.apply(seen[one].act.op);
             seen[one].act.reply.is_none_or(|expected| *expected == reply).then_some(state)
         };
         for (one, _) in &placed {
-            let Some(state) = apply(&states[states.len() - 1], *one) else { return false };
-            states.push(state);
+            states.push(apply(&states[states.len() - 1], *one)?);
         }
-        every_read_fits(&placed, &reads, &|read, place| apply(&states[place], read).is_some())
+        with_reads(&placed, &reads, &|read, place| apply(&states[place], read).is_some())
     }
 
     /// The operations of the order, and the reads that it lacks. None if it lacks a required write or contradicts real
@@ -121,11 +125,14 @@ impl Bounds {
     }
 }
 
-fn every_read_fits(
+fn with_reads(
     placed: &[Numbered],
     reads: &[Numbered],
     explains: &dyn Fn(usize, usize) -> bool,
-) -> bool {
+) -> Option<Vec<usize>> {
+    // Reads get even ranks, between the odd ones of the other operations.
+    let mut ranked: Vec<(u64, usize)> =
+        (1..).step_by(2).zip(placed.iter().map(|one| one.0)).collect();
     let bounds = Bounds::of(placed);
     let mut open: BinaryHeap<Reverse<(u64, usize)>> = BinaryHeap::new();
     let mut reached = 0;
@@ -139,8 +146,10 @@ fn every_read_fits(
             reached = place.max(reached);
         }
         let mut places = bounds.earliest(read.call).max(reached)..=bounds.latest(read.ret);
-        let Some(place) = places.find(|place| explains(*one, *place)) else { return false };
+        let place = places.find(|place| explains(*one, *place))?;
+        ranked.push((2 * place as u64, *one));
         open.push(Reverse((read.ret, place)));
     }
-    true
+    ranked.sort_unstable();
+    Some(ranked.into_iter().map(|(_, one)| one).collect())
 }

@@ -1,8 +1,13 @@
 //! What a service can add to its model: promises of its own, checks of its clients, and planted bugs.
 
 use sim_core::fault::FaultKind;
+use sim_core::history::Operation;
 use sim_core::observe::ClientCause;
-use sim_core::{ClientEffect, FaultStep, NodeId, RequestId, Service, Time, Violation};
+use sim_core::outcome::Outcome;
+use sim_core::{
+    Client, ClientEffect, ClientSettings, Evidence, FaultStep, Highlight, NodeId, RequestId,
+    Service, Settings, Span, Time, Violation,
+};
 
 /// A bug that can be planted, with its source and the properties that it violates.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -61,20 +66,71 @@ pub struct TimedViolation {
     pub step: u64,
 }
 
+/// The settings of a service's clients, with the options of their load.
+pub type ClientsOf<S> = ClientSettings<<<S as Service>::Client as Client>::Load>;
+
+/// What a service must answer, written without any of its code.
+///
+/// The check of linearizability executes the operations with the service's own `apply`, so it cannot find a mistake
+/// there. The specification then sees these operations in the order that was found, and judges each reply.
+pub trait Specification<S: Service> {
+    /// Executes the next operation. Each key starts with a new specification.
+    ///
+    /// # Errors
+    ///
+    /// If the reply is wrong: what it should be, as the end of "…, but the specification requires".
+    fn check(&mut self, op: &S::Op, reply: &S::Reply) -> Result<(), String>;
+}
+
 /// Checks what clients claim and what they are answered.
 pub trait ClientCheck<S: Service> {
+    /// Called before the first step, if there are clients. All faults heal at `clients.persists_from`.
+    fn start(&mut self, _clients: &ClientsOf<S>, _settings: &Settings) {}
+
     /// Looks at a step of a client.
     fn see(&mut self, act: &ClientAct<'_, S>);
 
     /// Looks at a fault that starts or heals.
     fn fault(&mut self, _step: &FaultStep<'_>) {}
 
+    /// Called after the last step, with the operations in the order in which the log executed them. This includes
+    /// timeouts, but not reads that bypass the log.
+    fn see_order(&mut self, _order: &[&Operation<S>]) {}
+
     /// The first violation of each property so far.
     fn found(&self) -> Vec<TimedViolation>;
 
-    /// Whether clients did anything that this property is about. If not, the run has no verdict on it.
+    /// Whether a promise of the service applies to the load of these clients. If not, reports do not list it.
     fn concerns(&self, _property: &str) -> bool {
         true
+    }
+
+    /// How often the run put a property to the test. With a count of 0, it is not judged. None: this is not counted.
+    fn evidence(&self, _property: &str) -> Option<Evidence> {
+        None
+    }
+
+    /// Whether the faults of this kind, which the promise does not cover, can have caused a violation of the property.
+    /// If not, the property is still promised: the pause of a server does not excuse two holders of a lock.
+    fn excuses(&self, _property: &str, _kind: FaultKind) -> bool {
+        true
+    }
+
+    /// The events that the story of the run should show. It is called only for runs with a trace.
+    fn highlights(&self) -> Vec<Highlight> {
+        Vec::new()
+    }
+
+    /// What must happen after all faults healed at `healed`, and has not happened yet. Each entry has a property from
+    /// [`Model::ENDINGS`](super::Model::ENDINGS) and a description, to which reports append "within 5s after all
+    /// faults had healed". The run goes on until the list is empty. A client that is paused forever owes nothing.
+    fn unfinished(&self, _healed: Time) -> Vec<(&'static str, String)> {
+        Vec::new()
+    }
+
+    /// The time that this may take in addition to the recovery time of the cluster, such as the expiry of a lock.
+    fn extra_time(&self) -> Span {
+        Span::ZERO
     }
 
     /// Its measures that are one number in each run.
@@ -86,4 +142,7 @@ pub trait ClientCheck<S: Service> {
     fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {
         Vec::new()
     }
+
+    /// Adds the measures that depend on the end of the run, such as [open waits](Outcome::add_open_wait).
+    fn add_measures(&self, _end: Time, _outcome: &mut Outcome) {}
 }

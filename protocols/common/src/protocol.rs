@@ -3,9 +3,10 @@
 use crate::promise::Promise;
 use checkers::Model;
 pub use checkers::model::BugAbout;
+use checkers::model::ClientsOf;
 use sim_core::fault::{Role, Target};
 use sim_core::measure::OwnMeasure;
-use sim_core::{Matching, NodeSet, Nodes, Process, Safety, Settings, Span, Time};
+use sim_core::{Matching, NodeSet, Nodes, Process, Safety, SettingWarning, Settings, Span, Time};
 use std::ops::RangeInclusive;
 
 /// A formula for the cost of an operation without faults.
@@ -19,6 +20,17 @@ pub struct ClosedForm {
     pub of: fn(u64) -> u64,
     /// The assumptions of the formula and its source.
     pub about: &'static str,
+}
+
+/// All settings of a run.
+#[non_exhaustive]
+pub struct Setup<'a, P: Process> {
+    /// The options of the protocol.
+    pub config: &'a P::Config,
+    /// The network, the costs, the clocks and the numbers of nodes and clients.
+    pub settings: &'a Settings,
+    /// The settings of the clients, if there are any.
+    pub clients: Option<&'a ClientsOf<P::Service>>,
 }
 
 /// A protocol: a process, its promises, and the checks of these promises.
@@ -41,6 +53,16 @@ pub trait Protocol: Process<Service: Model> {
     /// The promises with these options, and the faults under which they hold. Other properties are checked too. If
     /// one of them fails, reports say "not promised".
     fn promises(config: &Self::Config) -> Vec<Promise>;
+
+    /// Whether a property can apply to any run with these settings. If not, reports list it only if it fails.
+    fn applies(_setup: &Setup<'_, Self>, _property: &str) -> bool {
+        true
+    }
+
+    /// The settings that the protocol changes or ignores. Reports warn about them, and `--strict` fails.
+    fn warnings(_setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        Vec::new()
+    }
 
     /// The measures that its invariants add to a run, and how reports show them; see [`OwnMeasure`].
     fn own_measures() -> Vec<OwnMeasure> {

@@ -29,7 +29,7 @@ use sim_core::measure::OwnMeasure;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::reach::Reach;
 use sim_core::trace::Trace;
-use sim_core::{ClientSettings, Safety, Settings, Span, Time, Written};
+use sim_core::{ClientSettings, CompactSort, Safety, Settings, Span, Time, Written};
 use simulation::{Simulation, Typed};
 use std::any::Any;
 use std::collections::BTreeSet;
@@ -186,7 +186,9 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         sim.start();
         ended = until_recovered(sim, (job, rules), go_on, &mut settle);
     }));
-    let mut findings = Findings { job, rules, sim, list: Vec::new() };
+    ended.panicked = panicked.is_err();
+    sim.show_order();
+    let mut findings = Findings { job, rules, sim, list: Vec::new(), evidence: Vec::new() };
     findings.safety();
     findings.panic(panicked.err());
     let judged = sim.judge_history(job.budget);
@@ -210,6 +212,8 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         steps: env.steps(),
         lasted: env.now() - Time::ZERO,
         findings: findings.list,
+        evidence: findings.evidence,
+        warnings: sim.warnings(),
         fired: env.fired().clone(),
         idle: no_effect.iter().map(|fault| fault.id.to_string()).collect(),
         no_effect,
@@ -225,6 +229,10 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     });
     let (mut trace, recording, reach) = sim.finish(&mut outcome).records.take().unwrap_or_default();
     outcome.reached = reach.as_ref().map(Reach::reached);
+    if let Some(trace) = &mut trace {
+        trace.highlights = sim.highlights();
+        trace.highlights.compact_sort_by_key(|one| one.at);
+    }
     if let Some(trace) = trace.as_mut().filter(|_| job.show) {
         trace.operations = sim.show_history();
         trace.blame = judged.blame;

@@ -158,6 +158,7 @@ pub fn draw(nemesis: &Nemesis, field: &Field<'_>, seed: u64, first: u32) -> Vec<
         patterns.clocks_at_the_bound(&mut rng(7));
         patterns.chains(nemesis, &mut rng(16));
         patterns.outcasts(&mut rng(17));
+        patterns.power_failures(nemesis, &mut rng(18));
     }
     // A fault that comes and goes may continue after the end.
     strikes.retain(|strike| strike.at.0 < field.duration.0);

@@ -7,6 +7,7 @@
 //!   it is back, the leader fails. What the first node has lost is then missing in the next election.
 //! - **Outcasts**: one server is cut off again and again for longer than others wait for a leader, and then returns. It
 //!   may be unable to receive but still able to send.
+//! - **Power failures**: all nodes crash at once. No other copy can then hide that a write was not synced.
 
 use super::{Field, NAMED, UNBOUNDED, between, moments};
 use crate::format::Nemesis;
@@ -125,6 +126,18 @@ impl Patterns<'_> {
             let fault = cut(vec![outcast.clone()], rng.below(2) == 0);
             self.add(at, None, fault, Lasts::For(lasts));
             at = at + lasts;
+        }
+    }
+
+    /// In one of six seeds, up to three times. Never if only one node may be down at once.
+    pub(super) fn power_failures(&mut self, nemesis: &Nemesis, rng: &mut Rng) {
+        if !self.allowed.contains(&FaultKind::Crash) || nemesis.at_once < 2 || rng.below(6) > 0 {
+            return;
+        }
+        for _ in 0..between(1, 3, rng) {
+            let at = Time::ZERO + rng.within(Span(self.field.duration.0 / 10), self.field.duration);
+            let fault = Fault::Crash { nodes: vec![Target::All], disk: DiskLoss::Synced };
+            self.add(at, None, fault, Lasts::For(rng.within(Span::millis(5), Span::millis(500))));
         }
     }
 }

@@ -139,6 +139,7 @@ where
     fn endings(&self) -> Vec<&'static str> {
         let mut endings = vec!["live-again", "catch-up", ALL_END, CHANGE_OVER];
         endings.extend(P::ENDINGS);
+        endings.extend(P::Service::ENDINGS);
         endings
     }
     fn promises(&self, options: &Options) -> Vec<Promise> {

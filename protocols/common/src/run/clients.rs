@@ -2,22 +2,23 @@
 
 use super::Job;
 use crate::protocol::Protocol;
+use checkers::model::ClientsOf;
 use sim_core::{Client, ClientSettings, Service, Span};
 
-/// Creates the clients of a run.
-pub(super) fn all<P: Protocol>(
+/// The settings of the clients, with the planted bugs. None if there are no clients.
+pub(super) fn settings<P: Protocol>(
     job: &Job<'_>,
     config: &mut P::Config,
-) -> Vec<<P::Service as Service>::Client> {
+) -> Option<ClientsOf<P::Service>> {
     type ClientOf<P> = <<P as sim_core::Process>::Service as Service>::Client;
     type Load<P> = <ClientOf<P> as Client>::Load;
-    let Some(settings) = &job.clients else { return Vec::new() };
+    let settings = job.clients.as_ref()?;
     let load = settings.load.downcast_ref::<Load<P>>().expect("the load's own options");
     let mut load = load.clone();
     if let Some(bugs) = P::service_bugs(config) {
         <ClientOf<P> as Client>::plant(&mut load, bugs);
     }
-    let settings = ClientSettings {
+    Some(ClientSettings {
         think: settings.think,
         interval: settings.interval,
         timeout: settings.timeout,
@@ -28,12 +29,17 @@ pub(super) fn all<P: Protocol>(
         matching: P::matching(config, job.settings.nodes),
         load,
         written: settings.written.clone(),
-    };
+    })
+}
+
+/// Creates the clients of a run.
+pub(super) fn all<S: Service>(job: &Job<'_>, settings: Option<&ClientsOf<S>>) -> Vec<S::Client> {
+    let Some(settings) = settings else { return Vec::new() };
     // Clients share keys and values among them, but not with guests.
     let count = job.settings.clients - guests(job);
     let mut clients = Vec::new();
     for index in 0..job.settings.clients {
-        clients.push(Client::new(&settings, index, count.max(index + 1)));
+        clients.push(Client::new(settings, index, count.max(index + 1)));
     }
     clients
 }

@@ -19,6 +19,12 @@ pub(super) struct Ended {
     pub recovered: bool,
     /// A membership change that was open at every check.
     pub open_change: Option<String>,
+    /// The code of the protocol panicked.
+    pub panicked: bool,
+    /// What the protocol had not finished in its time. None if the run ended before.
+    pub unfinished: Option<Vec<(&'static str, String)>>,
+    /// What the clients owed at every check. None if the run ended before their time was over.
+    pub owed: Option<Vec<(&'static str, String)>>,
 }
 
 /// Runs the world until the cluster has recovered after the faults, or until the limit of time or steps is reached.
@@ -52,10 +58,11 @@ pub(super) fn until_recovered(
     // New membership changes may start all the time, but each of them must end.
     let mut open_change = sim.open_change();
     let every = rules.check_every.unwrap_or(POLL_INTERVAL).clamp(Span::millis(1), POLL_INTERVAL);
+    let (mut recovered, mut goes_on) = (false, true);
     while at < end {
         at = (at + every).min(end);
         if !advance(sim, at) {
-            return Ended { at_limit: true, recovered: false, open_change };
+            return Ended { at_limit: true, open_change, ..Ended::default() };
         }
         let General { measures, catch_up, all_end, .. } = sim.observers();
         let over = asked.is_some_and(|asked| measures.all_over(asked));
@@ -66,9 +73,31 @@ pub(super) fn until_recovered(
         let lingers = || !sim.unfinished(job.plan.heal).is_empty();
         let all_ended = || all_end.as_ref().is_none_or(|end| end.open().is_none());
         if served && caught_up() && open_change.is_none() && all_ended() && !lingers() {
-            let at_limit = !advance(sim, (at + rules.afterglow).min(end));
-            return Ended { at_limit, recovered: true, open_change };
+            at = (at + rules.afterglow).min(end);
+            (recovered, goes_on) = (true, advance(sim, at));
+            break;
         }
     }
-    Ended { open_change, ..Ended::default() }
+    // The applications get their additional time only if it cannot hide that the cluster was late.
+    let General { measures, catch_up, .. } = sim.observers();
+    let is_idle = measures.wanting(at) == Span::ZERO
+        && catch_up.lagging_among(&sim.live(false).members()).is_none();
+    let (mut owed, end) = (sim.unfinished_by_clients(job.plan.heal), end + rules.extra_time);
+    let unfinished = sim.unfinished(job.plan.heal);
+    while (recovered || is_idle) && goes_on && !owed.is_empty() && at < end {
+        at = (at + every).min(end);
+        goes_on = advance(sim, at);
+        let mut still = sim.unfinished_by_clients(job.plan.heal);
+        still.retain(|(property, _)| owed.iter().any(|(before, _)| before == property));
+        owed = still;
+    }
+    let owed = (at >= end || owed.is_empty()).then_some(owed);
+    Ended {
+        at_limit: !goes_on,
+        recovered,
+        open_change,
+        panicked: false,
+        unfinished: Some(unfinished),
+        owed,
+    }
 }

@@ -5,7 +5,7 @@ use super::simulation::{Rules, Simulation};
 use checkers::model::TimedViolation;
 use sim_core::Time;
 use sim_core::fault::FaultKind;
-use sim_core::outcome::{Finding, Verdict};
+use sim_core::outcome::{Evidence, Finding, Verdict};
 use std::any::Any;
 
 /// The verdicts of a run.
@@ -14,17 +14,27 @@ pub(super) struct Findings<'a> {
     pub rules: &'a Rules,
     pub sim: &'a dyn Simulation,
     pub list: Vec<Finding>,
+    pub evidence: Vec<(String, Evidence)>,
 }
 
 impl Findings<'_> {
     pub fn add(
         &mut self,
         property: &str,
-        verdict: Verdict,
-        why: String,
+        mut verdict: Verdict,
+        mut why: String,
         at: Option<Time>,
         step: Option<u64>,
     ) {
+        if verdict != Verdict::Broken && !self.sim.applies(property) {
+            return;
+        }
+        if let Some(evidence) = self.sim.evidence(property) {
+            if evidence.count == 0 && verdict == Verdict::Holds {
+                (verdict, why) = (Verdict::NotJudged, format!("there were no {}", evidence.of));
+            }
+            self.evidence.push((property.to_owned(), evidence));
+        }
         let (env, rules, by) = (self.sim.environment(), self.rules, at.unwrap_or(Time::NEVER));
         let promise = rules.promises.iter().find(|promise| promise.property == property);
         let liars = env.became_liars(by).count() > rules.liars as usize;
@@ -54,6 +64,7 @@ impl Findings<'_> {
         if is_slow && !beyond.contains(&FaultKind::Delay) {
             beyond.push(FaultKind::Delay);
         }
+        beyond.retain(|kind| self.sim.excuses(property, *kind));
         self.list.push(Finding {
             property: property.to_owned(),
             verdict,
@@ -67,7 +78,8 @@ impl Findings<'_> {
 
     pub fn safety(&mut self) {
         let (sim, by_clients) = (self.sim, self.sim.client_violations());
-        for property in self.rules.safety.iter().copied().filter(|one| !sim.is_unused(one)) {
+        let Rules { safety, client_endings, .. } = self.rules;
+        for property in safety.iter().copied().filter(|one| !client_endings.contains(one)) {
             let mut found = sim.observers().violations.iter().chain(&by_clients);
             match found.find(|found| found.violation.property == property) {
                 None => self.add(property, Verdict::Holds, String::new(), None, None),

@@ -7,7 +7,7 @@ use sim_core::history::{History, Operation};
 use sim_core::outcome::Verdict;
 use sim_core::trace::{TraceBlame, TraceOperation};
 use sim_core::{Ending, RequestId, Time};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The result of checking a history.
 #[derive(Default)]
@@ -39,6 +39,21 @@ pub(super) fn judge<S: Model>(history: &History<S>, order: &[RequestId], budget:
         Judged::Beliefs => Verdicts::default(),
     };
     Verdicts { property: judged.property(), ..verdicts }
+}
+
+/// The operations of these requests. A request that occurs twice counts at its first place.
+pub(super) fn in_order<'a, S: Model>(
+    history: &'a History<S>,
+    order: &[RequestId],
+) -> Vec<&'a Operation<S>> {
+    let all = &history.operations;
+    indices(order, all.len(), &|index| all[index].id).iter().map(|index| &all[*index]).collect()
+}
+
+fn indices(order: &[RequestId], count: usize, id: &dyn Fn(usize) -> RequestId) -> Vec<usize> {
+    let mut by_id: BTreeMap<RequestId, usize> =
+        (0..count).map(|index| (id(index), index)).collect();
+    order.iter().filter_map(|request| by_id.remove(request)).collect()
 }
 
 const fn is_ordered<S: Model>() -> bool {

@@ -76,13 +76,29 @@ impl Findings<'_> {
         if let Some(end) = &sim.observers().all_end {
             checks.push((ALL_END, ends(end.open())));
         }
-        let unfinished = sim.unfinished(heal);
+        let unfinished = ended.unfinished.unwrap_or_else(|| sim.unfinished(heal));
         for property in self.rules.endings {
             let found = unfinished.iter().find(|(broken, _)| broken == property);
             checks.push((property, ends(found.map(|(_, what)| what.clone()))));
         }
-        for (property, found) in checks {
+        let is_early = ended.owed.is_none() && !ended.at_limit && !matches!(due, Due::None(_));
+        let owed = ended.owed.unwrap_or_else(|| sim.unfinished_by_clients(heal));
+        for property in self.rules.client_endings {
+            checks.push((
+                property,
+                match owed.iter().find(|(broken, _)| broken == property) {
+                    Some(_) if is_early => Recovery::Open("the cluster did not recover".to_owned()),
+                    found => ends(found.map(|(_, what)| what.clone())),
+                },
+            ));
+        }
+        for (property, found) in checks.into_iter().filter(|(property, _)| sim.applies(property)) {
+            let is_of_clients = self.rules.client_endings.contains(&property);
+            let settle = if is_of_clients { settle + self.rules.extra_time } else { settle };
+            let due =
+                if is_of_clients && self.only_clients_stay_paused(due) { &Due::All } else { due };
             let (verdict, why) = match (found, due) {
+                _ if ended.panicked => (Verdict::NotJudged, "a panic ended the run".to_owned()),
                 (Recovery::Held, _) => (Verdict::Holds, String::new()),
                 (Recovery::Open(why), _) => (Verdict::NotJudged, why),
                 (Recovery::Late(_), Due::None(why)) => (Verdict::NotJudged, why.clone()),
@@ -115,6 +131,14 @@ impl Findings<'_> {
             let at = (verdict == Verdict::Broken).then(|| heal + settle);
             self.add(property, verdict, why, at, None);
         }
+    }
+
+    /// Whether the faults that never heal leave the nodes and the network alone.
+    fn only_clients_stay_paused(&self, due: &Due) -> bool {
+        let mut forever = self.job.plan.strikes.iter().filter(|one| one.lasts == Lasts::Forever);
+        matches!(due, Due::Some(well) if well.all == self.sim.live(false).all)
+            && forever
+                .all(|one| one.fault.kind() == FaultKind::Pause || one.fault.kind().is_crash())
     }
 }
 

@@ -4,22 +4,28 @@ use super::judged::{self, Verdicts};
 use super::observers::{General, Observers};
 use super::{Job, clients};
 use crate::promise::{self, Promise};
-use crate::protocol::Protocol;
+use crate::protocol::{Protocol, Setup};
 use checkers::liveness::live;
-use checkers::model::{Model, TimedViolation};
+use checkers::model::{ClientsOf, Model, TimedViolation};
 use sim_core::drive::timed::{self, Stopped};
 use sim_core::environment::Environment;
 use sim_core::fault::FaultKind;
 use sim_core::measure::OwnMeasure;
 use sim_core::outcome::Outcome;
 use sim_core::trace::{Trace, TraceOperation};
-use sim_core::{NodeId, NodeSet, Safety, Service, Span, Time, World, Written};
+use sim_core::{
+    Evidence, Highlight, NodeId, NodeSet, Safety, Service, SettingWarning, Span, Time, World,
+    Written,
+};
 
 /// What a protocol declares for the options of a run. The fields are explained in [`Protocol`].
 pub(super) struct Rules {
     pub promises: Vec<Promise>,
     pub safety: Vec<&'static str>,
     pub endings: &'static [&'static str],
+    /// The endings of the service, and their time in addition to the recovery time.
+    pub client_endings: &'static [&'static str],
+    pub extra_time: Span,
     pub measures: Vec<OwnMeasure>,
     pub liars: u32,
     pub delay_bound: Option<Span>,
@@ -65,8 +71,15 @@ pub(super) trait Simulation {
     fn unfinished(&self, before: Time) -> Vec<(&'static str, String)>;
     /// The violations of the service's promises.
     fn client_violations(&self) -> Vec<TimedViolation>;
-    /// Whether this is a promise of the service that the clients of this run did not put to the test.
-    fn is_unused(&self, property: &str) -> bool;
+    /// What the clients still owe.
+    fn unfinished_by_clients(&self, healed: Time) -> Vec<(&'static str, String)>;
+    /// Shows the order of the log to the check of the clients.
+    fn show_order(&mut self);
+    fn applies(&self, property: &str) -> bool;
+    fn evidence(&self, property: &str) -> Option<Evidence>;
+    fn excuses(&self, property: &str, kind: FaultKind) -> bool;
+    fn highlights(&self) -> Vec<Highlight>;
+    fn warnings(&self) -> Vec<SettingWarning>;
     fn judge_history(&self, budget: u64) -> Verdicts;
     fn show_history(&self) -> Vec<TraceOperation>;
     /// Adds the measures to the outcome, and gives access to the records of the run.
@@ -75,6 +88,7 @@ pub(super) trait Simulation {
 
 pub(super) struct Typed<'a, P: Protocol> {
     config: &'a P::Config,
+    clients: Option<ClientsOf<P::Service>>,
     world: World<P>,
     observers: Observers<P>,
 }
@@ -82,16 +96,28 @@ pub(super) struct Typed<'a, P: Protocol> {
 impl<'a, P: Protocol> Typed<'a, P> {
     pub fn new(job: &Job<'a>, trace: Option<Trace>) -> Self {
         let config = job.options.downcast_ref::<P::Config>().expect("the protocol's own options");
-        let observers = Observers::new(job, trace);
+        let mut observers = Observers::<P>::new(job, trace);
         let mut own = config.clone();
-        let clients = clients::all::<P>(job, &mut own);
+        let clients = clients::settings::<P>(job, &mut own);
+        if let (Some(check), Some(clients)) = (&mut observers.client_check, &clients) {
+            check.start(clients, &job.settings);
+        }
+        let all = clients::all::<P::Service>(job, clients.as_ref());
         let (settings, plan) = job.settings_and_plan();
         let mut world =
-            World::new(settings, own, clients, plan, job.seed).with_guests(clients::guests(job));
+            World::new(settings, own, all, plan, job.seed).with_guests(clients::guests(job));
         if job.write_out {
             world.write_out();
         }
-        Typed { config, world, observers }
+        Typed { config, clients, world, observers }
+    }
+
+    fn setup(&self) -> Setup<'_, P> {
+        Setup {
+            config: self.config,
+            settings: self.world.settings(),
+            clients: self.clients.as_ref(),
+        }
     }
 }
 
@@ -107,6 +133,12 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
             safety: super::safety::<P>(),
             measures: super::measures::<P>(),
             endings: P::ENDINGS,
+            client_endings: P::Service::ENDINGS,
+            extra_time: self
+                .observers
+                .client_check
+                .as_ref()
+                .map_or(Span::ZERO, |check| check.extra_time()),
             makes_liars: World::<P>::makes_liars,
             tolerating: P::tolerating,
             is_op: |text| P::Service::read_op(text).is_some(),
@@ -156,9 +188,42 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
     fn client_violations(&self) -> Vec<TimedViolation> {
         self.observers.client_check.as_ref().map_or(Vec::new(), |check| check.found())
     }
-    fn is_unused(&self, property: &str) -> bool {
-        P::Service::promises().iter().any(|promise| promise.property == property)
-            && self.observers.client_check.as_ref().is_some_and(|check| !check.concerns(property))
+    fn unfinished_by_clients(&self, healed: Time) -> Vec<(&'static str, String)> {
+        self.observers.client_check.as_ref().map_or(Vec::new(), |check| check.unfinished(healed))
+    }
+    fn show_order(&mut self) {
+        let Observers { general, history, client_check, .. } = &mut self.observers;
+        if let Some(check) = client_check {
+            check.see_order(&judged::in_order(history, &general.order.requests));
+        }
+    }
+    fn applies(&self, property: &str) -> bool {
+        let is_of_other_load = P::Service::promises().iter().any(|one| one.property == property)
+            && self.observers.client_check.as_ref().is_some_and(|check| !check.concerns(property));
+        !is_of_other_load && P::applies(&self.setup(), property)
+    }
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let Observers { safety, client_check, .. } = &self.observers;
+        safety.evidence(property).or_else(|| client_check.as_ref()?.evidence(property))
+    }
+    fn excuses(&self, property: &str, kind: FaultKind) -> bool {
+        let Observers { safety, client_check, .. } = &self.observers;
+        safety.excuses(property, kind)
+            && client_check.as_ref().is_none_or(|check| check.excuses(property, kind))
+    }
+    fn highlights(&self) -> Vec<Highlight> {
+        let mut all = self.observers.safety.highlights();
+        if let Some(check) = &self.observers.client_check {
+            all.append(&mut check.highlights());
+        }
+        all
+    }
+    fn warnings(&self) -> Vec<SettingWarning> {
+        let mut all = P::warnings(&self.setup());
+        if let Some(clients) = &self.clients {
+            all.append(&mut P::Service::warnings(clients, self.world.settings()));
+        }
+        all
     }
     fn judge_history(&self, budget: u64) -> Verdicts {
         judged::judge(&self.observers.history, &self.observers.general.order.requests, budget)
@@ -170,6 +235,9 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         let Observers { general, safety, client_check, .. } = &mut self.observers;
         let of_clients = client_check.as_ref().map(|check| (check.samples(), check.counts()));
         general.finish(self.world.now(), of_clients, outcome);
+        if let Some(check) = client_check {
+            check.add_measures(self.world.now(), outcome);
+        }
         safety.add_measures(self.world.nodes(), self.world.now(), outcome);
         general
     }

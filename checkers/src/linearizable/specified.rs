@@ -1,0 +1,63 @@
+//! Compares a service with its specification, on the operations of a history.
+//!
+//! Both execute the same operations in the same order. A difference is a mistake of the service whatever the order is.
+//! If they agree on an order that explains the history, the history is linearizable by the specification too.
+
+use super::explain::{self, Explanation};
+use super::key_op::KeyOp;
+use super::witness::Witness;
+use crate::model::Model;
+use sim_core::Ending;
+use sim_core::history::Operation;
+
+/// The first reply on one key that the specification forbids. `witnessed` is a linearization, as positions in `seen`.
+pub(super) fn violation<S: Model>(
+    history: &[Operation<S>],
+    seen: &[KeyOp<'_, S>],
+    witnessed: Option<&[usize]>,
+    witness: &Witness,
+) -> Option<Explanation> {
+    let mut specification = S::specification()?;
+    let mut service = S::default();
+    let order: Vec<usize> = match witnessed {
+        Some(order) => order.iter().map(|one| seen[*one].index).collect(),
+        None => {
+            let place = |one: &KeyOp<'_, S>| (witness.place(history[one.index].id), one.index);
+            completed(explain::order(&service, seen), seen.iter().map(place).collect())
+        }
+    };
+    for (place, index) in order.iter().enumerate() {
+        let operation = &history[*index];
+        let reply = service.apply(&operation.op);
+        let Err(required) = specification.check(&operation.op, &reply) else { continue };
+        let (at, returned) = match &operation.returned {
+            Some((at, Ending::Ok(received))) if *received == reply => (*at, "returned"),
+            _ => (operation.invoked, "makes the service return"),
+        };
+        let (who, reply) = (S::cite(operation), S::show_reply(&reply));
+        return Some(Explanation {
+            key: S::key(&operation.op),
+            operations: vec![operation.id],
+            prefix: order[..place].iter().map(|index| history[*index].id).collect(),
+            at,
+            sentence: format!(
+                "{who} {returned} {reply}, but the specification requires {required}"
+            ),
+        });
+    }
+    None
+}
+
+/// An order that a search found, followed by the operations that it lacks. `all` has the place of each operation in
+/// the witness. One without a place stays behind the operation that was called before it.
+fn completed(mut found: Vec<usize>, all: Vec<(Option<u64>, usize)>) -> Vec<usize> {
+    let known: rustc_hash::FxHashSet<usize> = found.iter().copied().collect();
+    let (mut rest, mut last) = (Vec::new(), 0);
+    for (place, index) in all {
+        last = place.unwrap_or(last);
+        rest.extend((!known.contains(&index)).then_some((last, index)));
+    }
+    rest.sort_unstable();
+    found.extend(rest.into_iter().map(|(_, index)| index));
+    found
+}
