@@ -89,28 +89,43 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
     let first = groups.first()?[0];
     let seeds_of = |property: &str| seeds_of(summary, property);
     let known = seeds_of(&first.property);
-    let (mut whole, mut run, mut parts) = (0, 0, Vec::new());
+    let (mut whole, mut parts, mut open) = (0, Vec::new(), Vec::new());
+    let mut runs_of_all = in_runs(summary.seeds.run, summary.seeds.run);
     for tally in summary.properties.iter().filter(|tally| tally.promised) {
         let runs = Runs::of(summary, tally);
         if tally.property == first.property {
             continue;
         }
-        if runs.is_sound() {
-            (whole, run) = (whole + 1, runs.all.max(run));
+        if runs.is_open() {
+            open.push(tally.property.clone());
+            continue;
+        }
+        if runs.held + runs.not_judged == runs.all {
+            whole += 1;
+            if runs.held < summary.seeds.run {
+                runs_of_all = "all runs with a verdict on them".to_owned();
+            }
             continue;
         }
         let seeds = seeds_of(&tally.property);
         let shared = match seeds.intersection(&known).count() {
             0 => String::new(),
-            n if n == seeds.len() => " (it failed in the same seeds)".to_owned(),
-            n => format!(" (it failed in {n} of the same seeds)"),
+            n if n == seeds.len() => " (the same seeds)".to_owned(),
+            n => format!(" ({n} of the same seeds)"),
         };
-        parts.push(format!("{} held in {}{shared}.", tally.property, of_runs(runs.held, runs.all)));
+        let (verb, some) = match runs.broken + runs.unpromised {
+            0 => ("is undecided", runs.unknown),
+            failed => ("failed", failed),
+        };
+        parts.push(format!("{} {verb} in {}{shared}.", tally.property, of_runs(some, runs.all)));
     }
     match whole {
         0 => {}
-        1 => parts.insert(0, format!("1 other promise held in {}.", in_runs(run, run))),
-        _ => parts.insert(0, format!("The other {whole} promises held in {}.", in_runs(run, run))),
+        1 => parts.insert(0, format!("1 other promise held in {runs_of_all}.")),
+        _ => parts.insert(0, format!("The other {whole} promises held in {runs_of_all}.")),
+    }
+    if !open.is_empty() {
+        parts.push(format!("Not judged: {}.", join(&open)));
     }
     (!parts.is_empty()).then(|| parts.join(" "))
 }

@@ -6,11 +6,12 @@
 mod one;
 
 use crate::mutants::MutantRow;
+use crate::verdict;
 use results::json::mutants::{Bug, Mutants};
 use results::json::{Between, Broken, Expected, Known, Measured, Property, Run};
 use results::json::{compared, matrix, measures, outcome, trace};
-use results::outcome::{Outcome, Verdict};
-use results::summary::{Expectation, Summary};
+use results::outcome::Outcome;
+use results::summary::{Expectation, SeedViolation, Summary};
 use schemars::Schema;
 use schemars::generate::SchemaSettings;
 use serde::Serialize;
@@ -47,12 +48,11 @@ pub fn run(summary: &Summary) -> String {
 
 /// The result of the expectations that compare protocols or variants, as one line without the end of the line.
 pub fn between(scenario: &str, contenders: &[String], expectations: &[Expectation]) -> String {
-    let missed = expectations.iter().any(|expectation| expectation.met == Some(false));
     line(&Between {
         schema: "splitbrain.between/1".into(),
         scenario: scenario.to_owned(),
         contenders: contenders.to_vec(),
-        verdict: if missed { Verdict::Broken } else { Verdict::Holds },
+        verdict: verdict::between(expectations),
         expectations: expected(expectations),
     })
 }
@@ -86,6 +86,7 @@ fn whole(summary: &Summary) -> Run {
         protocol: summary.protocol.clone(),
         planted: summary.bugs(),
         verdict: summary.verdict(),
+        headline: verdict::headline(summary),
         seeds: summary.seeds,
         first_seed: summary.first_seed,
         nodes: summary.nodes.clone(),
@@ -98,7 +99,10 @@ fn whole(summary: &Summary) -> Run {
         keys: summary.keys,
         virtual_time: summary.virtual_time,
         properties: properties(summary),
-        broken: broken(summary),
+        broken: broken(&summary.broken),
+        undecided: broken(&summary.undecided),
+        warnings: summary.warnings.clone(),
+        never: summary.never.clone(),
         expectations: expected(&summary.expectations),
         measures: measured(summary),
         fired: summary
@@ -125,13 +129,13 @@ pub(crate) fn properties(summary: &Summary) -> Vec<Property> {
             unknown: tally.unknown,
             not_judged: tally.not_judged,
             why_not: Some(tally.why_not.clone()).filter(|why| !why.is_empty()),
+            evidence: tally.evidence.clone(),
         })
         .collect()
 }
 
-fn broken(summary: &Summary) -> Vec<Broken> {
-    let breaches = summary.broken.iter();
-    breaches
+fn broken(all: &[SeedViolation]) -> Vec<Broken> {
+    all.iter()
         .map(|breach| Broken {
             seed: breach.seed,
             property: breach.property.clone(),
@@ -176,6 +180,7 @@ fn measured(summary: &Summary) -> BTreeMap<String, Measured> {
                 p99: measure.p99,
                 p999: measure.p999,
                 max: measure.max,
+                never_ended: measure.never_ended,
             };
             (measure.name.clone(), measured)
         })

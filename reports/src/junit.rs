@@ -6,7 +6,7 @@
 
 use crate::breaches::is_meant;
 use crate::known::{Fate, Known};
-use crate::text::{Runs, of_runs};
+use crate::text::{Runs, of_runs, warnings, what_was_measured};
 use crate::words::{WIDTH, join};
 use crate::xml::escaped;
 use crate::{Colour, checked};
@@ -97,7 +97,9 @@ fn regressions(out: &mut String, known: &[Known]) {
 
 fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String)]) {
     // Violations that the scenario is meant to show are cases of their own, among the expectations.
-    let counts = |tally: &&PropertyTally| tally.promised && !is_meant(summary, &tally.property);
+    let counts = |tally: &&PropertyTally| {
+        (tally.promised || tally.unpromised > 0) && !is_meant(summary, &tally.property)
+    };
     let cases: Vec<&PropertyTally> = summary.properties.iter().filter(counts).collect();
     let missed: Vec<_> =
         summary.expectations.iter().filter(|expectation| expectation.met.is_some()).collect();
@@ -127,7 +129,7 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
         let _ = write!(out, "    <testcase classname=\"{name}\" name=\"{what}\" time=\"{share}\"");
         match expectation.met {
             Some(false) => {
-                let measured = escaped(&format!("not met: measured {}", expectation.measured));
+                let measured = escaped(&format!("not met: {}", what_was_measured(expectation)));
                 let _ = writeln!(
                     out,
                     "><failure message=\"{measured}\">{what}: {measured}</failure></testcase>"
@@ -136,6 +138,9 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
             _ => out.push_str("/>\n"),
         }
     }
+    let warnings = warnings(summary, false).into_iter().map(|text| format!("\nWarning: {text}."));
+    let text = crate::verdict::headline(summary) + &warnings.collect::<String>();
+    let _ = writeln!(out, "    <system-out>{}</system-out>", escaped(&text));
     out.push_str("  </testsuite>\n");
 }
 
@@ -146,7 +151,7 @@ fn expectation_name(expectation: &Expectation) -> String {
 
 fn verdict(summary: &Summary, tally: &PropertyTally) -> Verdict {
     match (tally.broken, tally.unknown) {
-        (0, 0) if Runs::of(summary, tally).is_open() => Verdict::NotJudged,
+        (0, 0) if Runs::of(summary, tally).is_open() || tally.unpromised > 0 => Verdict::NotJudged,
         (0, 0) => Verdict::Holds,
         (0, _) => Verdict::Unknown,
         _ => Verdict::Broken,
@@ -172,13 +177,21 @@ fn case(
     match verdict(summary, tally) {
         Verdict::Holds => out.push_str("/>\n"),
         Verdict::NotJudged => {
-            let why = escaped(&format!("not judged: {}", tally.why_not));
+            let why = match runs.unpromised {
+                0 => escaped(&format!("not judged: {}", tally.why_not)),
+                some => format!(
+                    "failed in {}, but is not promised under these faults",
+                    of_runs(some, runs.all)
+                ),
+            };
             let _ = writeln!(out, "><skipped message=\"{why}\"/></testcase>");
         }
         Verdict::Unknown => {
+            let first = summary.undecided.iter().find(|one| one.property == tally.property);
+            let seed = first.map_or(String::new(), |one| format!(", first in seed {}", one.seed));
             let _ = writeln!(
                 out,
-                "><skipped message=\"undecided in {}: a checker reached its limit\"/></testcase>",
+                "><skipped message=\"undecided in {}: a checker reached its limit{seed}\"/></testcase>",
                 of_runs(runs.unknown, runs.all)
             );
         }

@@ -7,6 +7,7 @@
 //! | module | content |
 //! |---|---|
 //! | [`text`] | the report of many runs of one scenario |
+//! | [`verdict`] | the verdict in words, for all formats |
 //! | [`typical`] | what happened in a typical run |
 //! | [`story`] | how a failure happened: words, and a space-time diagram in characters |
 //! | [`compared`] | several protocols or variants with the same seeds, and their differences |
@@ -40,6 +41,7 @@ pub mod story;
 pub mod text;
 pub mod trace;
 pub mod typical;
+pub mod verdict;
 pub mod words;
 
 mod breaches;

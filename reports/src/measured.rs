@@ -1,10 +1,10 @@
 //! The measures of many runs, as tables.
 
-use crate::colour::{DIM, NAME};
+use crate::colour::{DIM, NAME, WARN};
 use crate::layout::Layout;
 use crate::words::{self, brief, count, cut, join, pad, width, wrap};
 use results::measure::Measure;
-use results::summary::{MeasureSummary, Summary};
+use results::summary::{MeasureSummary, OpenWaits, Summary};
 use results::{CompactSort, Span};
 
 /// The measures that every report shows, and what they mean in a few words.
@@ -33,8 +33,9 @@ pub(crate) fn table(summary: &Summary, verbose: bool, layout: Layout) -> String 
     let labels: Vec<_> = own.chain(SHOWN).collect();
     let place = |name: &str| labels.iter().position(|(shown, _)| *shown == name);
     let is_shown = |measure: &&MeasureSummary| {
-        let is_wanted = verbose && is_distribution(measure, summary);
-        measure.samples > 0 && (is_wanted || place(&measure.name).is_some())
+        let is_wanted = verbose || place(&measure.name).is_some();
+        let needs_clients = measure.name == "unavailable" && measure.max == 0;
+        measure.samples > 0 && !needs_clients && is_wanted && is_distribution(measure, summary)
     };
     let mut shown: Vec<&MeasureSummary> = summary.measures.iter().filter(is_shown).collect();
     shown.compact_sort_by_key(|measure| place(&measure.name).unwrap_or(labels.len()));
@@ -47,21 +48,32 @@ pub(crate) fn table(summary: &Summary, verbose: bool, layout: Layout) -> String 
         lines.push(format!("{title}{}", layout.colour.paint(DIM, &heads)));
     }
     for measure in shown {
-        let MeasureSummary { name, unit, p50, p90, p99, max, .. } = measure;
-        let values = [p50, p90, p99, max].map(|value| column(unit, *value));
+        let MeasureSummary { name, p50, p90, p99, max, .. } = measure;
+        let values = [p50, p90, p99, max].map(|value| aligned(&bound(measure, *value)));
         let about = place(name).map_or("", |place| labels[place].1);
         lines.extend(labelled(name, about, layout, &values.concat()));
+        if let Some(OpenWaits { count: waits, max, .. }) = measure.never_ended {
+            let (longest, waits) =
+                (quantity(&measure.unit, max), words::of(waits, measure.samples));
+            lines.push(
+                layout
+                    .colour
+                    .paint(WARN, &format!("    at least {longest}, never ended ({waits} waits)")),
+            );
+        }
     }
     let per_operation = per_operation(summary);
     if !per_operation.is_empty() {
         let text = format!("Cost of each successful operation: {per_operation}.");
         lines.extend(wrap(&text, layout.width - 2).iter().map(|line| format!("  {line}")));
     }
-    if verbose {
-        lines.extend(numbers_of_runs(summary, layout));
-        if !summary.measures.is_empty() {
-            lines.push("  `splitbrain explain NAME` describes a measure.".to_owned());
-        }
+    let numbers = numbers_of_runs(summary, verbose, layout);
+    if !lines.is_empty() && !numbers.is_empty() {
+        lines.push(String::new());
+    }
+    lines.extend(numbers);
+    if verbose && !summary.measures.is_empty() {
+        lines.push("  `splitbrain explain NAME` describes a measure.".to_owned());
     }
     lines.iter().map(|line| format!("{}\n", line.trim_end())).collect()
 }
@@ -109,9 +121,18 @@ fn per_operation(summary: &Summary) -> String {
 }
 
 /// What has one number in each run: the smallest, the median and the largest of all runs.
-fn numbers_of_runs(summary: &Summary, layout: Layout) -> Vec<String> {
-    let is_number =
-        |measure: &&MeasureSummary| !is_distribution(measure, summary) && measure.samples > 0;
+fn numbers_of_runs(summary: &Summary, verbose: bool, layout: Layout) -> Vec<String> {
+    let own = |measure: &MeasureSummary| {
+        summary.own_measures.iter().find(|one| one.measure.name == measure.name)
+    };
+    // A common measure that is 0 in every run is about something that the protocol does not do.
+    let is_number = |measure: &&MeasureSummary| {
+        let is_wanted = match own(measure) {
+            Some(own) => verbose || own.label.is_some() || own.is_first && measure.max > 0,
+            None => verbose && measure.max > 0,
+        };
+        is_wanted && !is_distribution(measure, summary) && measure.samples > 0
+    };
     let room = layout.width - 3 * NUMBER;
     let mut lines: Vec<String> = Vec::new();
     for measure in summary.measures.iter().filter(is_number) {
@@ -119,19 +140,28 @@ fn numbers_of_runs(summary: &Summary, layout: Layout) -> Vec<String> {
             let head = ["smallest", "median", "largest"].map(|head| format!("{head:>NUMBER$}"));
             let title =
                 layout.colour.paint(NAME, &pad(&cut("Measured in each run", room - 1), room));
-            lines.push(String::new());
             lines.push(format!("{title}{}", layout.colour.paint(DIM, &head.concat())));
         }
         let values = [measure.min, measure.p50, measure.max];
-        let values = values.map(|value| column(&measure.unit, value));
-        lines.extend(labelled(&measure.name, "", layout, &values.concat()));
+        let values = values.map(|value| aligned(&quantity(&measure.unit, value)));
+        lines.extend(labelled(
+            &measure.name,
+            own(measure).and_then(|own| own.label).unwrap_or_default(),
+            layout,
+            &values.concat(),
+        ));
     }
     lines
 }
 
 /// A value in a table. Even a long one has a space before it.
-fn column(unit: &str, value: u64) -> String {
-    format!(" {:>1$}", quantity(unit, value), NUMBER - 1)
+fn aligned(value: &str) -> String {
+    format!(" {value:>0$}", NUMBER - 1)
+}
+
+/// A quantile of a measure, with `≥` if it lies among waits that never ended.
+pub(crate) fn bound(measure: &MeasureSummary, value: u64) -> String {
+    format!("{}{}", if measure.is_open(value) { "≥" } else { "" }, quantity(&measure.unit, value))
 }
 
 /// A value with its unit.

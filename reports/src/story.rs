@@ -13,6 +13,7 @@ use std::fmt::Write;
 
 /// The maximum number of operations that are listed.
 const MAX_OPERATIONS: usize = 12;
+const MAX_HIGHLIGHTS: usize = 4;
 
 /// The story of a violation, and the command that replays it. `about_property` says in one line what the property
 /// means.
@@ -67,7 +68,28 @@ pub fn tale(
         }
     };
     out.push_str(&draw(trace, &matters, explain, layout));
-    out
+    out + &highlights(breach, trace, layout)
+}
+
+/// The last main events before the violation. If it names nodes or clients, only those about them.
+fn highlights(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+    let named = words::named(&breach.why);
+    let concerns =
+        |text: &str| named.is_empty() || words::named(text).iter().any(|node| named.contains(node));
+    let before =
+        trace.highlights.iter().rev().filter(|one| breach.at.is_none_or(|at| one.at <= at));
+    let mut out = String::new();
+    for one in before
+        .filter(|one| concerns(&one.text) && !breach.why.contains(&one.text))
+        .take(MAX_HIGHLIGHTS)
+    {
+        out.insert_str(0, &crate::typical::line(one.at, &one.text, layout));
+    }
+    if out.is_empty() {
+        out
+    } else {
+        format!("\n{}\n{out}", layout.colour.paint(NAME, "Earlier in this run"))
+    }
 }
 
 /// The property that failed, where, why, and what the property means.

@@ -4,6 +4,7 @@ mod checked;
 mod headline;
 mod runs;
 
+pub(crate) use checked::measured as what_was_measured;
 pub(crate) use runs::{Runs, in_runs, of_runs};
 
 use crate::colour::{DIM, NAME, WARN};
@@ -11,7 +12,7 @@ use crate::columns::{Columns, Row};
 use crate::layout::Layout;
 use crate::words::{self, count, counted, wrap};
 use crate::{breaches, measured};
-use results::summary::{Expectation, Hunt, Summary};
+use results::summary::{Expectation, Hunt, Summary, WarningSummary};
 
 /// What a report shows beside the summary.
 #[derive(Clone, Copy)]
@@ -49,6 +50,7 @@ pub fn run(
 pub fn report(summary: &Summary, details: &Details<'_>, layout: impl Into<Layout>) -> String {
     let mut report = Report { summary, details, layout: layout.into(), out: String::new() };
     report.out += &headline::text(summary, details.planted, report.layout);
+    report.warnings();
     for part in details.stories.iter().map(String::as_str).chain([details.typical]) {
         if !part.is_empty() {
             report.out.push('\n');
@@ -65,6 +67,7 @@ pub fn report(summary: &Summary, details: &Details<'_>, layout: impl Into<Layout
         report.measured();
         report.others(has_story);
     }
+    report.undecided();
     report.replay();
     report.closing();
     report.out
@@ -79,11 +82,23 @@ pub fn between(
 ) -> String {
     let layout = layout.into();
     let mut out = headline::between(scenario, contenders, expectations, layout);
+    if expectations.iter().all(|one| one.met.is_none()) {
+        return out;
+    }
     let rows: Vec<Row> = expectations.iter().map(|one| checked::expected(one, 0)).collect();
     let columns = Columns::of(rows.iter(), layout);
     out.push('\n');
     rows.iter().for_each(|row| columns.write(&mut out, row, layout));
     out
+}
+
+/// The warnings about settings. `all` includes the values of a swarm that only fit some of its other values.
+pub fn warnings(summary: &Summary, all: bool) -> Vec<String> {
+    let text = |one: &WarningSummary| match one.seeds == summary.seeds.run {
+        true => one.to_string(),
+        false => format!("{one} ({})", of_runs(one.seeds, summary.seeds.run)),
+    };
+    summary.warnings.iter().filter(|one| all || one.strict).map(text).collect()
 }
 
 struct Report<'a> {
@@ -111,6 +126,31 @@ impl Report<'_> {
     fn heading(&mut self, text: &str) {
         self.out.push('\n');
         self.paragraph(text, NAME);
+    }
+
+    /// The settings that the runs did not use as they are written.
+    fn warnings(&mut self) {
+        let all = warnings(self.summary, self.details.verbose);
+        if !all.is_empty() {
+            self.out.push('\n');
+        }
+        for text in all {
+            self.paragraph(&format!("Warning: {text}."), WARN);
+        }
+    }
+
+    /// The seeds in which a checker reached its limit.
+    fn undecided(&mut self) {
+        let Some(first) = self.summary.undecided.first() else { return };
+        let mut seeds: Vec<u64> = self.summary.undecided.iter().map(|one| one.seed).collect();
+        seeds.dedup();
+        self.out.push('\n');
+        let (seeds, property, why) = (words::seeds(&seeds), &first.property, &first.why);
+        self.paragraph(&format!("Undecided in {seeds}. {property}: {why}"), WARN);
+        if !first.replay.is_empty() {
+            let command = self.layout.colour.paint(NAME, &first.replay);
+            self.line(&format!("  Replay it:  {command}"));
+        }
     }
 
     /// The properties and the expectations that were checked, in common columns.
@@ -166,7 +206,11 @@ impl Report<'_> {
             false => format!("Faults: {}.", fired.join(", ")),
         };
         let written = summary.no_effect.iter().filter(|one| one.fault.is_some());
-        if written.clone().next().is_none() && !fired.is_empty() && summary.hunt.is_none() {
+        if written.clone().next().is_none()
+            && !fired.is_empty()
+            && summary.hunt.is_none()
+            && summary.never.is_empty()
+        {
             text += " Each fault of the scenario had an effect in each run.";
         }
         self.paragraph(&text, anstyle::Style::new());
@@ -179,6 +223,14 @@ impl Report<'_> {
             self.paragraph(&text, if is_always { WARN } else { anstyle::Style::new() });
         }
         self.random_without_effect();
+        let never = summary.hunt.as_ref().map_or(&summary.never, |hunt| &hunt.never);
+        if !never.is_empty() {
+            let never: Vec<String> = never.iter().map(ToString::to_string).collect();
+            self.paragraph(
+                &format!("Possible, but did not occur in any run: {}.", never.join(", ")),
+                WARN,
+            );
+        }
         if let Some(hunt) = &summary.hunt {
             self.hunted(hunt);
         }
@@ -197,13 +249,8 @@ impl Report<'_> {
         }
     }
 
-    /// What a search did not try, and how much it reached.
+    /// How much a search reached.
     fn hunted(&mut self, hunt: &Hunt) {
-        if !hunt.never.is_empty() {
-            let never: Vec<String> = hunt.never.iter().map(ToString::to_string).collect();
-            let never = format!("Possible, but did not occur in any run: {}.", never.join(", "));
-            self.paragraph(&never, WARN);
-        }
         let text = format!(
             "Coverage ({} search): {} and {}. Seed {} was the last to reach a new state.",
             hunt.search,

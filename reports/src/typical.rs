@@ -9,9 +9,9 @@ use crate::colour::{DIM, NAME};
 use crate::layout::Layout;
 use crate::words::{count, counted, wrap};
 use events::{Event, events};
-use results::CompactSort;
 use results::outcome::Outcome;
 use results::trace::Trace;
+use results::{CompactSort, Time};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -77,7 +77,9 @@ pub fn text(
 ) -> String {
     let layout: Layout = layout.into();
     let colour = layout.colour;
-    let (shown, left_out) = pick(events(trace, outcome, false));
+    let events = events(trace, outcome, false);
+    let in_all = in_all(outcome, &events);
+    let (shown, left_out) = pick(events);
     let seed = outcome.seed;
     let mut heading = match runs {
         1 => format!("What happened (seed {seed})"),
@@ -87,20 +89,25 @@ pub fn text(
         heading += &format!(": {} of {} events", shown.len(), shown.len() + left_out);
     }
     let mut out = format!("{}\n", colour.paint(NAME, &heading));
-    for event in &shown {
-        let time = format!("{:>LABEL$}  ", event.at.short(), LABEL = LEFT - 2);
-        for (place, line) in wrap(&event.words, layout.width - LEFT).iter().enumerate() {
-            let before = if place == 0 { colour.paint(DIM, &time) } else { " ".repeat(LEFT) };
-            out.push_str(format!("{before}{line}").trim_end());
-            out.push('\n');
-        }
-    }
-    for line in wrap(&in_all(outcome), layout.width - 2) {
+    shown.iter().for_each(|event| out += &line(event.at, &event.words, layout));
+    for line in wrap(&in_all, layout.width - 2) {
         out.push_str(&format!("  {line}\n"));
     }
     if !replay.is_empty() {
         let command = colour.paint(NAME, &format!("{replay} --report run.html"));
         out.push_str(&format!("  All steps on a page:  {command}\n"));
+    }
+    out
+}
+
+/// A time, and what happened then.
+pub(crate) fn line(at: Time, words: &str, layout: Layout) -> String {
+    let time = format!("{:>LABEL$}  ", at.short(), LABEL = LEFT - 2);
+    let mut out = String::new();
+    for (place, line) in wrap(words, layout.width - LEFT).iter().enumerate() {
+        let before = if place == 0 { layout.colour.paint(DIM, &time) } else { " ".repeat(LEFT) };
+        out.push_str(format!("{before}{line}").trim_end());
+        out.push('\n');
     }
     out
 }
@@ -121,10 +128,13 @@ pub(crate) fn sentences(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<
 
 /// The events to show in the order of time, and the number of all others. Of many events, the violations and the
 /// longest outage are shown, and then the events next to the first of these. Events before it count more: they may be
-/// the cause.
-fn pick(mut events: Vec<Event>) -> (Vec<Event>, usize) {
+/// the cause. Events about the subject of the protocol get at least half of the lines.
+fn pick(events: Vec<Event>) -> (Vec<Event>, usize) {
     let all = events.len();
-    if all > MOST {
+    let (subjects, mut events): (Vec<_>, Vec<_>) =
+        events.into_iter().partition(|event| event.subject.is_some());
+    let most = MOST - subjects.len().min(MOST / 2);
+    if events.len() > most {
         let first = events.iter().min_by_key(|event| (event.weight, event.at));
         let centre = first.map(|event| event.at).unwrap_or_default();
         let distance = |event: &Event| match event.at <= centre {
@@ -132,15 +142,35 @@ fn pick(mut events: Vec<Event>) -> (Vec<Event>, usize) {
             false => (event.at - centre).0.saturating_mul(AFTER),
         };
         events.compact_sort_by_key(|event| (event.rank(), distance(event)));
-        events.truncate(MOST);
+        events.truncate(most);
     }
+    let cause = events
+        .iter()
+        .filter(|event| event.is_trouble())
+        .min_by_key(|event| (event.weight, event.at));
+    let centre = cause.map(|event| event.at).unwrap_or_default();
+    events.extend(around(subjects, centre, MOST - events.len()));
     events.compact_sort_by_key(|event| (event.at, event.place));
     let left_out = all - events.len();
     (events, left_out)
 }
 
+/// Of each kind in turn: the first event from `centre` on, the last one before it, and then later ones.
+fn around(events: Vec<Event>, centre: Time, most: usize) -> Vec<Event> {
+    let mut kinds = BTreeMap::<_, Vec<Event>>::new();
+    events.into_iter().for_each(|event| kinds.entry(event.subject).or_default().push(event));
+    let mut ranked = Vec::new();
+    for events in kinds.into_values() {
+        let next = events.partition_point(|event| event.at < centre);
+        let rank = |place: usize| if place < next { 3 * (next - place) - 2 } else { place - next };
+        ranked.extend(events.into_iter().enumerate().map(|(place, event)| (rank(place), event)));
+    }
+    ranked.compact_sort_by_key(|(rank, event)| (*rank, event.at));
+    ranked.into_iter().take(most).map(|(_, event)| event).collect()
+}
+
 /// The run in numbers.
-fn in_all(outcome: &Outcome) -> String {
+fn in_all(outcome: &Outcome, events: &[Event]) -> String {
     let number = |name: &str| outcome.counts.get(name).copied().unwrap_or_default();
     let mut parts = vec![counted(number("faults-struck"), "fault")];
     let (elections, campaigns) = (number("elections"), number("campaigns"));
@@ -158,6 +188,19 @@ fn in_all(outcome: &Outcome) -> String {
         if number(name) > 0 {
             parts.push(format!("{} {what}", counted(number(name), "transaction")));
         }
+    }
+    let mut subjects = BTreeMap::<&str, u64>::new();
+    events
+        .iter()
+        .filter_map(|event| event.subject)
+        .for_each(|kind| *subjects.entry(kind).or_default() += 1);
+    for (kind, times) in subjects.into_iter().filter(|(_, times)| *times > 1) {
+        // Checks keep only the first events of a long run.
+        parts.push(if times < 1_000 {
+            format!("{times} {kind}")
+        } else {
+            format!("at least 1 000 {kind}")
+        });
     }
     format!("In the whole run: {}.", parts.join(", "))
 }

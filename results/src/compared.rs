@@ -1,5 +1,7 @@
 //! The result of a comparison: several protocols or variants with the same seeds, as plain data for reports.
 
+pub mod median;
+
 use crate::measure::{OwnMeasure, Unit};
 use crate::summary::{Expectation, Summary};
 use crate::time::{Span, Time};

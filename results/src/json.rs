@@ -36,8 +36,8 @@ pub use known::Known;
 pub use output::Output;
 
 use crate::fault::FaultKind;
-use crate::outcome::Verdict;
-use crate::summary::{Hunt, NoEffectSummary, Tally};
+use crate::outcome::{Evidence, Verdict};
+use crate::summary::{Hunt, NoEffectSummary, OpenWaits, Tally, WarningSummary};
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -59,6 +59,10 @@ pub struct Run {
     pub planted: Vec<String>,
     /// Whether all promises and expectations held.
     pub verdict: Verdict,
+    /// The result as a sentence, as in the first lines of the text report.
+    #[serde(default)]
+    #[schemars(!default)]
+    pub headline: String,
     /// How many seeds ran, and their results.
     pub seeds: Tally,
     /// The first seed.
@@ -85,6 +89,18 @@ pub struct Run {
     pub properties: Vec<Property>,
     /// The violations, by seed.
     pub broken: Vec<Broken>,
+    /// The checks that reached their limit, for the lowest seeds.
+    #[serde(default)]
+    #[schemars(!default)]
+    pub undecided: Vec<Broken>,
+    /// The settings that the runs did not use as they are written.
+    #[serde(default)]
+    #[schemars(!default)]
+    pub warnings: Vec<WarningSummary>,
+    /// The kinds of random fault that could have occurred but never did.
+    #[serde(default)]
+    #[schemars(!default)]
+    pub never: Vec<FaultKind>,
     /// What the scenario expects.
     pub expectations: Vec<Expected>,
     /// The measures, by name.
@@ -114,7 +130,7 @@ pub struct Between {
     pub scenario: String,
     /// The protocols or variants, in the order of the file.
     pub contenders: Vec<String>,
-    /// Whether all expectations were met.
+    /// Whether all expectations were met. `not-judged` if all of them need more seeds.
     pub verdict: Verdict,
     /// The expectations.
     pub expectations: Vec<Expected>,
@@ -141,6 +157,9 @@ pub struct Property {
     /// Why it was not judged in the first of these runs.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why_not: Option<String>,
+    /// How often all runs together put it to the test, if its check counts this.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub evidence: Option<Evidence>,
 }
 
 /// One property that failed in one seed.
@@ -197,4 +216,7 @@ pub struct Measured {
     pub p99: u64,
     pub p999: u64,
     pub max: u64,
+    /// The samples that are waits which never ended.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub never_ended: Option<OpenWaits>,
 }

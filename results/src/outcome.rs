@@ -89,6 +89,27 @@ impl SettingWarning {
         SettingWarning { key: key.to_owned(), used: Some(used.to_string()), why: why.to_owned() }
     }
 
+    /// A number of nodes that the run lowers to `most`, in a cluster of `nodes`. None if it is small enough.
+    pub fn lowered(key: &str, value: u32, most: u32, nodes: u32) -> Option<SettingWarning> {
+        let why =
+            || format!("the cluster has only {nodes} node{}", if nodes == 1 { "" } else { "s" });
+        (value > most).then(|| SettingWarning::changed(key, most, &why()))
+    }
+
+    /// A number that the run raises to `least`. None if it is large enough.
+    pub fn raised(key: &str, value: u64, least: u64) -> Option<SettingWarning> {
+        (value < least).then(|| SettingWarning::changed(key, least, "this is the minimum"))
+    }
+
+    /// A table of keys without an effect. Each row has a condition, keys with spaces between them, and the reason.
+    pub fn all_ignored(rows: &[(bool, &str, &str)]) -> Vec<SettingWarning> {
+        let mut all = Vec::new();
+        for (_, keys, why) in rows.iter().filter(|(applies, ..)| *applies) {
+            all.extend(keys.split(' ').map(|key| SettingWarning::ignored(key, why)));
+        }
+        all
+    }
+
     /// No value of this key has an effect: `ignored("clients.permits", "only semaphores have permits")`. Reports
     /// show this only if the scenario sets the key.
     pub fn ignored(key: &str, why: &str) -> SettingWarning {
@@ -205,6 +226,14 @@ impl Outcome {
     pub fn add_open_wait(&mut self, measure: &str, waited: Span) {
         for all in [&mut self.samples, &mut self.open_waits] {
             all.entry(measure.to_owned()).or_default().0.push(waited.0);
+        }
+    }
+    /// The same for a measure whose waits start all the time, so that every run ends during some of them. Only
+    /// those count that are longer than all others.
+    pub fn add_overdue_waits(&mut self, measure: &str, waits: &[u64]) {
+        let ended = self.samples.get(measure).and_then(|all| all.0.iter().max()).copied();
+        for waited in waits.iter().filter(|waited| **waited > ended.unwrap_or(0)) {
+            self.add_open_wait(measure, Span(*waited));
         }
     }
     /// The result for one property.

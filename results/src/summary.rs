@@ -2,7 +2,7 @@
 
 use crate::fault::FaultKind;
 use crate::measure::OwnMeasure;
-use crate::outcome::Verdict;
+use crate::outcome::{Evidence, SettingWarning, Verdict};
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -42,6 +42,15 @@ pub struct Summary {
     pub properties: Vec<PropertyTally>,
     /// The violations, by seed; at most [`MAX_BREACHES`](Summary::MAX_BREACHES).
     pub broken: Vec<SeedViolation>,
+    /// The checks that reached their limit, for the lowest seeds.
+    #[serde(default)]
+    pub undecided: Vec<SeedViolation>,
+    /// The settings that the runs did not use as they are written.
+    #[serde(default)]
+    pub warnings: Vec<WarningSummary>,
+    /// The kinds of random fault that could have occurred but never did.
+    #[serde(default)]
+    pub never: Vec<FaultKind>,
     /// The expectations of the scenario, in the order of the file.
     pub expectations: Vec<Expectation>,
     /// The measures over all seeds.
@@ -113,7 +122,78 @@ impl Summary {
         if missed || self.seeds.broken > 0 {
             return Verdict::Broken;
         }
-        if self.seeds.unknown > 0 { Verdict::Unknown } else { Verdict::Holds }
+        match self.seeds {
+            Tally { unknown: 1.., .. } => Verdict::Unknown,
+            Tally { run: 0, .. } => Verdict::NotJudged,
+            _ => Verdict::Holds,
+        }
+    }
+
+    /// The measure with this name, if the runs have it.
+    pub fn measure(&self, name: &str) -> Option<&MeasureSummary> {
+        self.measures.iter().find(|measure| measure.name == name)
+    }
+}
+
+/// A setting that some runs did not use as it is written.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct WarningSummary {
+    /// The key, the value that was used, and the reason.
+    #[serde(flatten)]
+    pub warning: SettingWarning,
+    /// The value in the scenario. None if it is the default, or if the seeds draw it.
+    pub written: Option<String>,
+    /// The number of these runs.
+    pub seeds: u64,
+    /// Whether `--strict` fails. It accepts a value of `[swarm]` that only fits some of the other drawn values.
+    pub strict: bool,
+}
+
+/// `dynamo.r = 2 was changed to 1, because the cluster has only 1 node`.
+impl std::fmt::Display for WarningSummary {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let SettingWarning { key, used, why } = &self.warning;
+        let written = self.written.as_ref().map_or(String::new(), |value| format!(" = {value}"));
+        match used {
+            Some(used) => write!(f, "{key}{written} was changed to {used}, because {why}"),
+            None => write!(f, "{key}{written} has no effect, because {why}"),
+        }
+    }
+}
+
+/// Those samples of a measure that are waits which never ended. Each counts with its length at the end of its run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct OpenWaits {
+    /// Their number.
+    pub count: u64,
+    /// The shortest.
+    pub min: u64,
+    /// The longest.
+    pub max: u64,
+}
+
+impl OpenWaits {
+    /// None if there are no waits.
+    pub fn of(waits: &[u64]) -> Option<OpenWaits> {
+        Some(OpenWaits {
+            count: waits.len() as u64,
+            min: *waits.iter().min()?,
+            max: *waits.iter().max()?,
+        })
+    }
+
+    /// Both together.
+    pub fn and(self, other: OpenWaits) -> OpenWaits {
+        OpenWaits {
+            count: self.count + other.count,
+            min: self.min.min(other.min),
+            max: self.max.max(other.max),
+        }
+    }
+
+    /// Whether a quantile lies among these waits. Quantiles are exact to three digits.
+    pub fn include(&self, value: u64) -> bool {
+        (self.min - self.min / 1_000..=self.max.saturating_add(self.max / 1_000)).contains(&value)
     }
 }
 
@@ -153,6 +233,12 @@ pub struct PropertyTally {
     pub why_not: String,
     /// More numbers as text for people: "98 214 operations on 412 keys".
     pub detail: String,
+    /// How often all seeds together put it to the test, if its check counts this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub evidence: Option<Evidence>,
+    /// Whether it is a rule inside the protocol. Short reports only count such rules, unless they fail.
+    #[serde(skip)]
+    pub is_internal: bool,
 }
 
 /// A violation: a property that failed in one seed.
@@ -229,6 +315,16 @@ pub struct MeasureSummary {
     /// The quantiles at the positions in [`QUANTILES`]. Empty if a run has only one value of the measure.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub quantiles: Vec<u64>,
+    /// The samples that are waits which never ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub never_ended: Option<OpenWaits>,
+}
+
+impl MeasureSummary {
+    /// Whether a quantile is only a lower bound, because it lies among the waits that never ended.
+    pub fn is_open(&self, value: u64) -> bool {
+        self.never_ended.is_some_and(|waits| waits.include(value))
+    }
 }
 
 /// The quantiles of a distribution that reports draw, in thousandths.

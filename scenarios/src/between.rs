@@ -1,7 +1,7 @@
 //! Judges `[expect.between]`: comparisons between the protocols or variants of a scenario.
 
 use crate::format::{Comparison, Statistic};
-use crate::tally::{show, unit};
+use crate::tally::{mark_open, show, unit};
 use sim_core::measure::Unit;
 use sim_core::summary::{Expectation, Summary};
 
@@ -60,6 +60,7 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
                 judged.text = format!("{} ({rest})", judged.text);
             }
             judged.met = judged.met.filter(|_| enough);
+            judged.needs = (!enough).then_some(seeds);
             judged
         };
         pairs.into_iter().map(one).collect::<Vec<_>>()
@@ -70,18 +71,21 @@ pub fn judge(comparisons: &[Comparison], sides: &[Side<'_>], seeds: u64) -> Vec<
 fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expectation {
     let unit = unit(&comparison.measure, &left.own_measures);
     let of = |summary| value(summary, &comparison.measure, comparison.statistic);
+    let open = [left, right].map(|side| side.measure(&comparison.measure)?.never_ended);
     let (left, right) = (of(left), of(right));
     let met = left.zip(right).is_some_and(|(left, right)| {
         comparison.op.holds(left as f64, comparison.factor * right as f64)
     });
-    let show = |value: Option<u64>| match value {
-        Some(value) => show(unit, comparison.statistic, value),
+    let show = |value: Option<u64>, open| match value {
+        Some(value) => {
+            mark_open(show(unit, comparison.statistic, value), value, comparison.statistic, open)
+        }
         None => "nothing measured".into(),
     };
     Expectation {
         scope: "between".into(),
         text: comparison.to_string(),
-        measured: format!("{} and {}", show(left), show(right)),
+        measured: format!("{} and {}", show(left, open[0]), show(right, open[1])),
         met: Some(met),
         ..Expectation::default()
     }
@@ -89,7 +93,7 @@ fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expect
 
 /// The measured value over all seeds: the sum, or the mean for ratios.
 fn value(summary: &Summary, measure: &str, statistic: Option<Statistic>) -> Option<u64> {
-    let values = summary.measures.iter().find(|known| known.name == measure)?;
+    let values = summary.measure(measure)?;
     let mean = || values.total.checked_div(values.samples);
     match statistic {
         Some(Statistic::Min) => Some(values.min),

@@ -1,7 +1,9 @@
 //! The shipped scenarios: the files under `library/`, which are part of the binary.
 
+mod family;
 mod topics;
 
+pub use family::{family_scenario, have_same_service};
 pub use topics::{TOPICS, Topic, topic};
 
 /// A shipped scenario.

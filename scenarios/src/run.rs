@@ -15,6 +15,7 @@ use sim_core::outcome::Outcome;
 use sim_core::summary::Summary;
 use sim_core::{ClientSettings, Settings, Time, Written};
 use std::borrow::Cow;
+use std::cell::Cell;
 use std::ops::Range;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -170,10 +171,7 @@ fn written(clients: &Clients, listed: Option<&[Written]>) -> Option<Vec<Written>
     if listed.is_none() && guests.is_empty() {
         return None;
     }
-    let has_own = |client| listed.unwrap_or_default().iter().any(|one| one.client == client);
-    let others = 0..guests.start;
-    let are_random = clients.others_random || listed.is_none();
-    let random = others.filter(|client| are_random && !has_own(*client)).map(Written::random);
+    let random = clients.random(listed).map(Written::random);
     let listed = listed.unwrap_or_default().iter().cloned();
     Some(listed.chain(random).chain(guests.map(Written::guest)).collect())
 }
@@ -379,9 +377,24 @@ impl<'a> Runner<'a> {
         self.entry.run(&case.job(extras))
     }
 
+    /// The same, but the run is given up as soon as `is_stopped` returns true.
+    pub fn run_unless(
+        &self,
+        case: &Case<'_>,
+        extras: Extras,
+        is_stopped: &dyn Fn() -> bool,
+    ) -> Option<RunOutput> {
+        let was_stopped = Cell::new(false);
+        let output = self.entry.run_while(&case.job(extras), &|_| {
+            was_stopped.set(was_stopped.get() || is_stopped());
+            !was_stopped.get()
+        });
+        (!was_stopped.get()).then_some(output)
+    }
+
     /// Runs every seed of a range on all cores and makes a summary.
     ///
-    /// `seen` is called after each run, from any thread and in any order. If `stop` is set, runs that have not started
+    /// `seen` is called after each run, from any thread and in any order. If `stop` is set, runs that have not ended
     /// are left out.
     pub fn run_all(
         &self,
@@ -390,12 +403,15 @@ impl<'a> Runner<'a> {
         seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
     ) -> Summary {
         let first = seeds.start;
+        let is_stopped = || stop.load(Ordering::Relaxed);
         let collected = seeds
             .into_par_iter()
+            .take_any_while(|_| !is_stopped())
             .fold(Collector::default, |mut collector, seed| {
-                if !stop.load(Ordering::Relaxed) {
-                    let case = self.case(seed);
-                    let outcome = self.run_case(&case, Extras::default()).outcome;
+                let case = self.case(seed);
+                if let Some(RunOutput { outcome, .. }) =
+                    self.run_unless(&case, Extras::default(), &is_stopped)
+                {
                     seen(&case, &outcome);
                     let expect = self.expect(outcome.nodes);
                     collector.add(outcome, &expect);
@@ -412,12 +428,16 @@ impl<'a> Runner<'a> {
             let digest = || self.run(*seed, Extras::default()).outcome.digest;
             !stop.load(Ordering::Relaxed) && digest() != digest()
         };
-        let seed = seeds.into_par_iter().find_first(differs)?;
+        seeds.into_par_iter().find_first(differs).map(|seed| self.unsteady(seed))
+    }
+
+    /// Finds where the runs of a seed differ that is known to be not deterministic.
+    pub fn unsteady(&self, seed: u64) -> Unsteady {
         let record = || self.run(seed, Extras { record: true, ..Extras::default() }).recording;
         let step = match (record(), record()) {
             (Some(first), Some(second)) => first.first_difference(&second),
             _ => None,
         };
-        Some(Unsteady { seed, step })
+        Unsteady { seed, step }
     }
 }

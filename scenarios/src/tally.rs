@@ -3,8 +3,9 @@
 mod expected;
 mod no_effect;
 mod values;
+mod warnings;
 
-pub(crate) use expected::{show, unit};
+pub(crate) use expected::{mark_open, show, unit};
 
 use crate::fingerprint::fingerprint;
 use crate::format::Expect;
@@ -14,15 +15,18 @@ use serde::{Deserialize, Serialize};
 use sim_core::drive::replay::stable_hash;
 use sim_core::fault::FaultKind;
 use sim_core::measure::with_own;
-use sim_core::outcome::{Finding, Outcome, Samples, Verdict};
+use sim_core::outcome::{Evidence, Finding, Outcome, Samples, Verdict};
 use sim_core::reach::event_name;
-use sim_core::summary::{FiredSummary, Hunt, PropertyTally, SeedViolation, Summary, Tally};
+use sim_core::summary::{
+    FiredSummary, Hunt, OpenWaits, PropertyTally, SeedViolation, Summary, Tally,
+};
 use sim_core::words::count;
 use sim_core::{Span, Time};
 use std::borrow::Cow;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 use values::{Values, summary_of};
+use warnings::Warnings;
 
 /// The results of some seeds. They can be written to a file and merged with others later.
 #[derive(Default, Serialize, Deserialize)]
@@ -34,6 +38,13 @@ pub struct Collector {
     settle: Span,
     properties: BTreeMap<String, PropertyTally>,
     broken: Vec<SeedViolation>,
+    #[serde(default)]
+    undecided: Vec<SeedViolation>,
+    #[serde(default)]
+    warnings: Warnings,
+    /// By measure.
+    #[serde(default)]
+    never_ended: BTreeMap<String, OpenWaits>,
     each: Vec<Kept>,
     held: BTreeMap<String, Kept>,
     measures: BTreeMap<String, Values>,
@@ -105,6 +116,13 @@ impl Collector {
         }
         self.add_findings(&outcome, expect);
         self.add_expected(&outcome, expect);
+        self.warnings.add(&outcome.warnings);
+        for (property, evidence) in &outcome.evidence {
+            self.add_evidence(property, evidence);
+        }
+        for (name, Samples(waits)) in &outcome.open_waits {
+            OpenWaits::of(waits).into_iter().for_each(|waits| self.add_open_waits(name, waits));
+        }
         no_effect::add(&mut self.no_effect, outcome.no_effect);
         for (name, count) in &outcome.counts {
             self.measures.entry(name.clone()).or_default().add(*count);
@@ -135,6 +153,7 @@ impl Collector {
             }
             match finding.verdict {
                 Verdict::Broken => self.keep_breach(breach(outcome, finding)),
+                Verdict::Unknown if counts => self.keep_undecided(vec![breach(outcome, finding)]),
                 Verdict::NotJudged => {
                     self.keep_reason(&finding.property, outcome.seed, &finding.why)
                 }
@@ -146,6 +165,30 @@ impl Collector {
             Verdict::Unknown => self.tally.unknown += 1,
             Verdict::Broken => self.tally.broken += 1,
         }
+    }
+
+    fn add_evidence(&mut self, property: &str, more: &Evidence) {
+        let Some(tally) = self.properties.get_mut(property) else { return };
+        let known =
+            tally.evidence.get_or_insert_with(|| Evidence { count: 0, of: more.of.clone() });
+        known.count = known.count.saturating_add(more.count);
+        // The loads of a swarm may have different words for it. The order of the runs must not matter.
+        if more.of < known.of {
+            known.of.clone_from(&more.of);
+        }
+    }
+
+    fn add_open_waits(&mut self, measure: &str, more: OpenWaits) {
+        self.never_ended
+            .entry(measure.to_owned())
+            .and_modify(|known| *known = known.and(more))
+            .or_insert(more);
+    }
+
+    fn keep_undecided(&mut self, more: Vec<SeedViolation>) {
+        self.undecided.extend(more);
+        self.undecided.sort_by(in_order);
+        self.undecided.truncate(MOST_UNDECIDED);
     }
 
     /// Keeps why a property was not judged, for the lowest seed.
@@ -185,7 +228,7 @@ impl Collector {
         self.clients.extend(other.clients);
         self.settle = self.settle.max(other.settle);
         for (name, theirs) in other.properties {
-            let mine = self.properties.entry(name).or_default();
+            let mine = self.properties.entry(name.clone()).or_default();
             mine.property = theirs.property;
             mine.promised |= theirs.promised;
             mine.held += theirs.held;
@@ -193,6 +236,12 @@ impl Collector {
             mine.unpromised += theirs.unpromised;
             mine.unknown += theirs.unknown;
             mine.not_judged += theirs.not_judged;
+            theirs.evidence.iter().for_each(|evidence| self.add_evidence(&name, evidence));
+        }
+        self.keep_undecided(other.undecided);
+        self.warnings.merge(&other.warnings);
+        for (name, theirs) in other.never_ended {
+            self.add_open_waits(&name, theirs);
         }
         for (property, (seed, why)) in other.reasons {
             self.keep_reason(&property, seed, &why);
@@ -245,6 +294,7 @@ impl Collector {
         let mut broken = self.broken.clone();
         trim(&mut broken);
         for tally in &mut properties {
+            tally.is_internal = runner.entry().is_internal(&tally.property);
             if let Some((_, why)) = self.reasons.get(&tally.property) {
                 tally.why_not.clone_from(why);
             }
@@ -255,7 +305,9 @@ impl Collector {
         }
         properties.sort_by_key(|tally| !tally.promised);
         let measures = with_own(&own_measures).into_iter().filter_map(|measure| {
-            self.measures.get(measure.name).map(|values| summary_of(measure, values))
+            self.measures.get(measure.name).map(|values| {
+                summary_of(measure, values, self.never_ended.get(measure.name).copied())
+            })
         });
         Summary {
             scenario: runner.name.to_owned(),
@@ -273,6 +325,9 @@ impl Collector {
             seeds: self.tally,
             properties,
             broken,
+            undecided: self.undecided.clone(),
+            warnings: self.warnings.sum_up(runner, run),
+            never: Vec::new(),
             expectations,
             measures: measures.collect(),
             fired: self
@@ -311,6 +366,9 @@ impl Collector {
         }
     }
 }
+
+/// The maximum number of undecided checks that are listed.
+const MOST_UNDECIDED: usize = 100;
 
 /// The maximum number of different violations that are always reported.
 const SHAPES: usize = 200;

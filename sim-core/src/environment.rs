@@ -4,6 +4,7 @@ use crate::clock::Clock;
 use crate::fault::{Disturbance, Fault, FaultKind, Fired, Plan};
 use crate::injection::{Liars, Schedule};
 use crate::network::Network;
+use crate::process::NodeId;
 use crate::random::{Rng, Stream, key};
 use crate::settings::Settings;
 use crate::time::{Span, Time};
@@ -23,11 +24,25 @@ pub struct Environment {
     /// What a correct wall clock shows at the start.
     pub(crate) epoch: Span,
     pub(crate) steps: u64,
+    backlog: Option<Backlog>,
     /// The number of the event that was created last.
     pub(crate) event_id: u64,
     pub(crate) node_streams: Vec<Rng>,
     pub(crate) client_streams: Vec<Rng>,
     pub(crate) disk_streams: Vec<Rng>,
+}
+
+/// The queue of a node that is too busy for its messages, requests and timers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Backlog {
+    /// The node.
+    pub node: NodeId,
+    /// When the queue had this length.
+    pub at: Time,
+    /// The number of events in it.
+    pub events: u64,
+    /// The time that the node needs for them.
+    pub work: Span,
 }
 
 /// A time cannot be negative. So all wall clocks start late enough that the one which is furthest behind still runs.
@@ -66,6 +81,7 @@ impl Environment {
             drift: 0,
             now: Time::ZERO,
             epoch,
+            backlog: None,
             steps: 0,
             event_id: 0,
             faults,
@@ -90,6 +106,18 @@ impl Environment {
         }
     }
 
+    /// Records that an event joined the queue of a busy node, which is `slow` times slower than usual.
+    pub(crate) fn queues(&mut self, node: NodeId, events: usize, slow: u32) {
+        let work = self.settings.costs.message * (events as u64 * u64::from(slow.max(1)));
+        if self.backlog.is_none_or(|worst| worst.work < work) {
+            self.backlog = Some(Backlog { node, at: self.now, events: events as u64, work });
+        }
+    }
+
+    /// The queue with the most work that any running node has had.
+    pub fn worst_backlog(&self) -> Option<Backlog> {
+        self.backlog
+    }
     /// The current time, in true time.
     pub fn now(&self) -> Time {
         self.now

@@ -85,6 +85,8 @@ struct Counts {
     handled: Handled,
     bytes: u64,
     syncs: u64,
+    /// By [`Fact::event`].
+    facts: [u64; Fact::EVENTS.len()],
     overlap: Span,
     leaderless: Span,
 }
@@ -145,7 +147,23 @@ impl Measures {
         self.clients.invoked >= operations && self.clients.open.is_empty()
     }
 
+    /// How often nodes have claimed the fact with this name from [`Fact::EVENTS`].
+    pub fn claimed(&self, event: &str) -> Option<u64> {
+        Some(self.counts.facts[Fact::EVENTS.iter().position(|name| *name == event)?])
+    }
+
+    /// How often clients have sent a request again.
+    pub fn retries(&self) -> u64 {
+        self.clients.retries
+    }
+
+    /// Only these nodes must still catch up: the others are down, or are no members.
+    pub fn expect_to_catch_up(&mut self, nodes: &[NodeId]) {
+        self.slots.keep_only(nodes);
+    }
+
     fn note(&mut self, me: NodeId, at: Time, fact: &Fact) {
+        self.counts.facts[fact.event()] += 1;
         match fact {
             Fact::Campaigns { epoch } => {
                 self.counts.campaigns += 1;
@@ -191,7 +209,7 @@ impl Measures {
     }
 
     fn note_fault(&mut self, nodes: &dyn Roster, step: &FaultStep<'_>) {
-        self.locks.fault(step);
+        self.locks.fault(step, self.healed);
         match step.phase {
             FaultPhase::Strikes => {
                 self.counts.struck += 1;
@@ -330,12 +348,27 @@ impl Measures {
         self.vacant.get_or_insert((at, epoch));
     }
 
-    /// A leader that was lost and not replaced until the end of the run has been missing until then. Commits count
-    /// only in protocols that decide anything.
-    fn never_led(&mut self, end: Time) {
-        self.samples.election.extend(self.vacant.take().map(|(since, _)| (end - since).0));
-        let lost = self.lost.take().filter(|_| self.decided > 0);
-        self.samples.failover.extend(lost.map(|(since, _)| (end - since).0));
+    /// The waits that have not ended: the measure of each, and its start.
+    fn open_waits(&mut self, end: Time) -> Vec<(&'static str, Time)> {
+        let paused = self.stilled.filter(Away::lasts).map(|away| away.node);
+        self.lose_away(end, |away| Some(away.node) == paused);
+        let is_replaced = |away: &Away| self.leader.is_some_and(|(_, leader)| leader != away.node);
+        let deposed =
+            self.cut_off.filter(is_replaced).filter(|away| self.leading.contains_key(&away.node));
+        // A short wait proves nothing: the last written operation may be a transaction that aborts.
+        let is_unserved =
+            !self.recovered() && self.wanting(end) > Span(end.since(self.healed).0 / 2);
+        let single = [
+            ("election-time", self.vacant.map(|(since, _)| since)),
+            // Some protocols have leaders and decide nothing.
+            ("failover", self.lost.filter(|_| self.decided > 0).map(|(since, _)| since)),
+            ("step-down", deposed.map(|away| away.since)),
+            ("recovery", is_unserved.then_some(self.healed)),
+        ];
+        let mut open: Vec<_> =
+            single.into_iter().filter_map(|(name, since)| Some((name, since?))).collect();
+        open.extend(self.slots.lagging_since().into_iter().map(|since| ("catch-up", since)));
+        open
     }
 
     /// Adds up the times during which two nodes lead or none does.
@@ -360,8 +393,9 @@ impl Measures {
 
     /// Writes the measures into an outcome. `end` is the end of the run.
     pub fn finish(mut self, end: Time, outcome: &mut Outcome) {
-        self.clients.pauses(end);
-        self.never_led(end);
+        let open = self.open_waits(end);
+        let unanswered = self.clients.unanswered(end);
+        let last_wait = self.clients.last_wait(end);
         self.clients.longest_idle = self.clients.longest_idle.max(end - self.clients.last_ok);
         if let Some(since) = self.leaderless_since {
             self.counts.leaderless += end - since;
@@ -422,15 +456,23 @@ impl Measures {
             ("failover", times.failover),
             ("election-time", times.election),
             ("rounds", times.rounds),
-            ("unavailable", vec![self.clients.longest_wait.0]),
+            (
+                "unavailable",
+                if last_wait.is_some() { Vec::new() } else { vec![self.clients.longest_wait.0] },
+            ),
             ("step-down", times.step_down),
             ("recovery", self.clients.recovery),
             ("catch-up", times.catch_up),
         ];
         outcome.samples.extend(samples.map(|(name, list)| (name.to_owned(), Samples(list))));
+        for (name, since) in open {
+            outcome.add_open_wait(name, end - since);
+        }
+        last_wait.into_iter().for_each(|waited| outcome.add_open_wait("unavailable", waited));
+        outcome.add_overdue_waits("latency", &unanswered);
         self.transactions.finish(end, outcome);
         self.payments.finish(outcome);
-        self.locks.finish(outcome);
+        self.locks.finish(end, outcome);
         outcome.rhythm = self.beats.finish(end);
     }
 }

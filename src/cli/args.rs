@@ -130,7 +130,7 @@ pub struct Run {
     /// Run every seed twice and fail if the two runs differ
     #[arg(long, alias = "check-determinism")]
     pub twice: bool,
-    /// Fail also if a fault never had an effect, or if a promise was never judged
+    /// Fail also if a fault never had an effect, a promise was never judged, or a setting was changed or ignored
     #[arg(long)]
     pub strict: bool,
     /// Print the planned faults of the first seed without running it
@@ -245,7 +245,7 @@ pub struct Fuzz {
     /// Run part I of N, for example `1/4`; `merge` combines the results of all parts
     #[arg(long, value_name = "I/N")]
     pub shard: Option<Shard>,
-    /// Fail also if a fault never had an effect, or if a promise was never judged
+    /// Fail also if a fault never had an effect, a promise was never judged, or a setting was changed or ignored
     #[arg(long)]
     pub strict: bool,
     /// Number of worker threads [default: all cores]
@@ -280,7 +280,7 @@ pub struct Merge {
     /// Directory for failure files
     #[arg(long, value_name = "DIR", env = "SPLITBRAIN_FAILURES", default_value = "failures")]
     pub failures: PathBuf,
-    /// Fail also if a fault never had an effect, or if a promise was never judged
+    /// Fail also if a fault never had an effect, a promise was never judged, or a setting was changed or ignored
     #[arg(long)]
     pub strict: bool,
     /// Write a JUnit report for continuous integration (CI)
@@ -468,8 +468,8 @@ pub struct Completions {
 /// Arguments of `compare`.
 #[derive(Debug, Args)]
 pub struct Compare {
-    /// A scenario with several protocols or variants, several scenarios, or a family: `consensus`, `elections` or
-    /// `transactions`. The first one is the baseline
+    /// Protocols with the same service (`raft pbft`), a scenario with several protocols or variants, several scenarios,
+    /// or a family: `consensus`, `elections`, `locks` or `transactions`. The first one is the baseline
     #[arg(required_unless_present = "matrix", value_name = "SCENARIO")]
     pub scenarios: Vec<String>,
     /// Show which kinds of fault each protocol tolerates, as a table. Each variant of the scenario is one kind of fault

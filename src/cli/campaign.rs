@@ -13,6 +13,7 @@ use scenarios::library;
 use scenarios::run::Runner;
 use sim_core::fault::FaultKind;
 use sim_core::summary::{Hunt, Summary};
+use std::ops::Range;
 use std::path::Path;
 
 /// The scenarios to search: those that are named, or the swarm test of each protocol.
@@ -71,8 +72,8 @@ fn swarm_of(entry: &dyn protocols::Entry) -> String {
 }
 
 /// The kinds of fault that can occur in a search. Drawn settings can exclude a kind, so this asks several seeds.
-pub fn might(runner: &Runner<'_>) -> Vec<FaultKind> {
-    let drawn = (0..32).flat_map(|seed| runner.allowed(&runner.case(seed)));
+pub fn might(runner: &Runner<'_>, seeds: Range<u64>) -> Vec<FaultKind> {
+    let drawn = seeds.take(32).flat_map(|seed| runner.allowed(&runner.case(seed)));
     let mut kinds: Vec<FaultKind> = drawn.collect();
     kinds.sort_unstable();
     kinds.dedup();
@@ -106,9 +107,9 @@ pub fn tell(
         ..hunted.collected.hunted(&hunted.might)
     };
     let is_empty = summary.seeds.run == 0 && hunt.cut.is_none();
-    let never = hunt.never.clone();
+    summary.never.clone_from(&hunt.never);
     if is_strict {
-        strict::require(&mut summary, &never);
+        strict::require(&mut summary);
     }
     summary.hunt = Some(hunt);
     let summary = store.tell(app, summary);

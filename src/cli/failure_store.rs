@@ -11,7 +11,7 @@ use crate::cli::program;
 use crate::cli::report::{self, layout};
 use reports::typical::{self, Candidate};
 use reports::words::join;
-use reports::{Layout, json, story, text};
+use reports::{json, story, text};
 use scenarios::failure::{Failure, LARGEST, Replayed, file_stem};
 use scenarios::run::{Case, Extras, Runner};
 use sim_core::outcome::{Outcome, Verdict};
@@ -26,6 +26,9 @@ const MOST_SHAPES: usize = 50;
 
 /// The typical run is chosen from at most this many runs: those with the lowest seeds.
 const MOST_CANDIDATES: usize = 1_000;
+
+/// After an interruption, only a run with at most this many steps still gets its story.
+const QUICK_STORY: u64 = 50_000;
 
 /// A kind of failure: the property, and the fingerprint of the failure.
 pub type Shape = (String, String);
@@ -111,10 +114,20 @@ impl<'a> FailureStore<'a> {
                 candidates.pop_last();
             }
         }
+        self.keep_all(case, outcome, Verdict::Broken);
+    }
+
+    /// The same for the checks that reached their limit.
+    pub fn see_undecided(&self, case: &Case<'_>, outcome: &Outcome) {
+        self.keep_all(case, outcome, Verdict::Unknown);
+    }
+
+    fn keep_all(&self, case: &Case<'_>, outcome: &Outcome, verdict: Verdict) {
+        let expect = &self.runner.scenario.expect;
         for finding in &outcome.findings {
             let counts = finding.promised || expect.holds.contains(&finding.property);
             let expected = expect.breaks.contains(&finding.property);
-            if finding.verdict == Verdict::Broken && counts && !expected {
+            if finding.verdict == verdict && counts && !expected {
                 let failure = Failure::of(self.runner, case, self.text, outcome, finding);
                 self.keep(Find { seed: outcome.seed, failure });
             }
@@ -207,7 +220,7 @@ impl<'a> FailureStore<'a> {
     pub fn tell(&self, app: &App, mut summary: Summary) -> Summary {
         let failures = self.all();
         summary.own_bugs = self.runner.own_bugs();
-        for breach in &mut summary.broken {
+        for breach in summary.broken.iter_mut().chain(&mut summary.undecided) {
             breach.replay = self.replay_line(breach, &failures);
         }
         if app.is_json() {
@@ -217,7 +230,7 @@ impl<'a> FailureStore<'a> {
         let stories = self.stories(app, &summary, &failures);
         if !app.manner.quiet || summary.verdict() != Verdict::Holds {
             let typical = match stories.is_empty() && !app.manner.quiet {
-                true => self.typical(&summary, layout(app)).unwrap_or_default(),
+                true => self.typical(app, &summary).unwrap_or_default(),
                 false => String::new(),
             };
             let details = text::Details {
@@ -228,13 +241,17 @@ impl<'a> FailureStore<'a> {
                 verbose: app.manner.verbose,
             };
             app.say(&text::report(&summary, &details, layout(app)));
+        } else {
+            for warning in text::warnings(&summary, false) {
+                app.warn(&format!("{}: {warning}", summary.scenario));
+            }
         }
         summary
     }
 
     /// What happened in a typical run. None when the runs are not determined by their seeds, or when there are none.
-    fn typical(&self, summary: &Summary, layout: Layout) -> Option<String> {
-        if !self.by_seed || summary.hunt.is_some() {
+    fn typical(&self, app: &App, summary: &Summary) -> Option<String> {
+        if !self.by_seed || summary.hunt.is_some() || app.is_stopped() {
             return None;
         }
         let candidates = self.candidates.lock().ok()?;
@@ -243,9 +260,13 @@ impl<'a> FailureStore<'a> {
         if report::is_huge(&case) {
             return None;
         }
-        let ran = self.runner.entry().run_outlined(&case.job(Extras::default()));
+        let ran =
+            self.runner.entry().run_outlined(&case.job(Extras::default()), &|_| !app.is_stopped());
+        if app.is_stopped() {
+            return None;
+        }
         let (trace, replay) = (ran.trace.unwrap_or_default(), report::by_seed(self.runner, seed));
-        Some(typical::text(&ran.outcome, &trace, (summary.seeds.run, &replay), layout))
+        Some(typical::text(&ran.outcome, &trace, (summary.seeds.run, &replay), layout(app)))
     }
 
     /// The story of a failure, for files and for other formats.
@@ -285,6 +306,10 @@ impl<'a> FailureStore<'a> {
             let Some(find) = failures.get(&shape).filter(|find| find.seed == breach.seed) else {
                 continue;
             };
+            // A story needs the whole run again.
+            if app.is_stopped() && (!stories.is_empty() || find.failure.steps > QUICK_STORY) {
+                break;
+            }
             let trace = self.trace(find);
             let about = about_property(self.runner, &breach.property);
             let path = self.path(&shape).with_extension("txt");

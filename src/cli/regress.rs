@@ -65,6 +65,9 @@ impl Regressions<'_> {
             let seeds = scenario.own_seeds();
             let run = || runner.run_all(seeds.clone(), &app.stop, &|_, _| ());
             let summary = on_cores(self.jobs, |_| run())?;
+            if summary.seeds.run == 0 {
+                break;
+            }
             let mut known = of_scenario(scenario, &summary);
             if plants_others(runner.entry(), subject, self.bugs) {
                 excuse(&mut known);
@@ -158,8 +161,11 @@ fn replay_one(app: &App, path: PathBuf) -> Result<Known, String> {
     let outcome = runner.run_case(&kept.case(&runner)?, Extras::default()).outcome;
     let (failure, verdict) = (&kept.failure, &kept.failure.verdict);
     let broken = outcome.finding(&verdict.property);
-    let broken = broken.filter(|finding| finding.verdict == Verdict::Broken);
+    let broken = broken.filter(|finding| finding.verdict >= Verdict::Unknown);
     let (fate, why) = match (broken, failure.compare(&outcome)) {
+        (Some(finding), _) if finding.verdict == Verdict::Unknown => {
+            (Fate::Unknown, finding.why.clone())
+        }
         (Some(finding), _) => {
             let again = fingerprint(&finding.property, &finding.why);
             let how = if again == verdict.fingerprint { "" } else { "fails in another way: " };

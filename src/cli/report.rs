@@ -124,8 +124,17 @@ impl One<'_> {
             story: &story,
             property: &|property| about_property(runner, property).to_owned(),
         };
-        page(&about, outcome, trace)
+        page(&about, &as_required(runner, outcome), trace)
     }
+}
+
+/// The outcome in which the properties that the scenario requires count like promises, as they do in `run`.
+pub fn as_required(runner: &Runner<'_>, outcome: &Outcome) -> Outcome {
+    let mut outcome = outcome.clone();
+    for finding in &mut outcome.findings {
+        finding.promised |= runner.scenario.expect.holds.contains(&finding.property);
+    }
+    outcome
 }
 
 /// The first violation; of a promise, if there is one. None when nothing failed.

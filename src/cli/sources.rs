@@ -1,7 +1,7 @@
 //! Finds scenarios: files, shipped ones, and standard input.
 
 use crate::cli::{files, program};
-use protocols::Catalogue;
+use protocols::{Catalogue, Entry};
 use scenarios::format::{self, Scenario, limits};
 use scenarios::library::{self, LIBRARY, Shipped};
 use scenarios::near;
@@ -17,7 +17,8 @@ pub struct Source {
     pub scenario: Scenario,
 }
 
-/// Reads the scenario with this path, or the shipped one with this name. `-` is standard input.
+/// Reads the scenario with this path, or the shipped one with this name. `-` is standard input. `raft,pbft` is the
+/// scenario of their family with these protocols.
 ///
 /// # Errors
 ///
@@ -44,7 +45,53 @@ pub fn find(catalogue: Catalogue, what: &str, colour: bool) -> Result<Source, St
     if Path::new(&with_ending).is_file() {
         return read_file(catalogue, &with_ending, colour);
     }
+    if let Some(protocols) = protocols(catalogue, what).filter(|all| all.len() > 1) {
+        let names: Vec<&str> = protocols.iter().map(|entry| entry.name()).collect();
+        comparable(catalogue, &protocols)?;
+        let text = library::family_scenario(catalogue, &protocols);
+        return read(catalogue, &names.join(","), text.as_bytes(), colour);
+    }
     Err(unknown(catalogue, what))
+}
+
+/// The protocols of a list such as `raft,pbft`, each once. None if it has another name.
+pub fn protocols(catalogue: Catalogue, list: &str) -> Option<Vec<&'static dyn Entry>> {
+    let mut all: Vec<&dyn Entry> = Vec::new();
+    for name in list.split(',').filter(|name| !name.is_empty()) {
+        let entry = catalogue.iter().find(|entry| near::is_same(entry.name(), name))?;
+        if all.iter().all(|known| known.name() != entry.name()) {
+            all.push(entry);
+        }
+    }
+    Some(all)
+}
+
+/// Checks that there are several protocols, and that they have the same service.
+///
+/// # Errors
+///
+/// With which protocols each of them can be compared.
+pub fn comparable(catalogue: Catalogue, protocols: &[&dyn Entry]) -> Result<(), String> {
+    let problem = match protocols {
+        [] | [_] => "a comparison needs at least two protocols".to_owned(),
+        [first, others @ ..] => {
+            match others.iter().find(|other| !library::have_same_service(*first, **other)) {
+                Some(other) => {
+                    format!("{} and {} offer different services", first.name(), other.name())
+                }
+                None => return Ok(()),
+            }
+        }
+    };
+    let peers = protocols.iter().map(|entry| {
+        let (name, program) = (entry.name(), program::typed());
+        let peers = catalogue.iter().filter(|other| other.name() != name && library::have_same_service(*entry, *other));
+        match peers.map(|other| other.name().to_owned()).collect::<Vec<_>>().as_slice() {
+            [] => format!("\n  {name} can be compared only with its own variants: {program} list scenarios --protocol {name}"),
+            peers => format!("\n  {name} can be compared with {}", reports::words::join(peers)),
+        }
+    });
+    Err(problem + &peers.collect::<String>())
 }
 
 /// Whether a file or a shipped scenario has this name.

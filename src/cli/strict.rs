@@ -1,31 +1,31 @@
 //! `--strict`: what must have been tried and judged before a result counts as passed.
 
-use sim_core::fault::FaultKind;
 use sim_core::summary::{Expectation, Summary};
 use sim_core::words::join;
 use std::collections::BTreeMap;
 
-/// Adds what `--strict` requires to the expectations of a summary, so that every format shows it. `never` are kinds of
-/// fault that were possible and did not occur.
-pub fn require(summary: &mut Summary, never: &[FaultKind]) {
+/// Adds what `--strict` requires to the expectations of a summary, so that every format shows it.
+pub fn require(summary: &mut Summary) {
     if summary.seeds.run == 0 {
         return;
     }
-    let found = [
-        ("every fault has an effect", idle(summary, never)),
-        ("every promise is judged", open(summary)),
-    ];
-    summary.expectations.extend(found.map(|(text, missing)| Expectation {
-        scope: "strict".into(),
-        text: text.into(),
-        met: Some(missing.is_empty()),
-        measured: missing,
-        ..Expectation::default()
+    let found =
+        [("every fault has an effect", idle(summary)), ("every promise is judged", open(summary))];
+    let warnings = reports::text::warnings(summary, false).join("; ");
+    let settings = (!warnings.is_empty()).then_some(("every setting is used", warnings));
+    summary.expectations.extend(found.into_iter().chain(settings).map(|(text, missing)| {
+        Expectation {
+            scope: "strict".into(),
+            text: text.into(),
+            met: Some(missing.is_empty()),
+            measured: missing,
+            ..Expectation::default()
+        }
     }));
 }
 
 /// The faults of the scenario that had no effect in any run, and the kinds that never occurred.
-fn idle(summary: &Summary, never: &[FaultKind]) -> String {
+fn idle(summary: &Summary) -> String {
     let mut faults = BTreeMap::new();
     for one in &summary.no_effect {
         if let Some(number) = one.fault {
@@ -37,8 +37,8 @@ fn idle(summary: &Summary, never: &[FaultKind]) -> String {
     let mut told: Vec<String> = in_no_run
         .map(|(number, (_, one))| format!("fault {number} ({}) had none: {}", one.kind, one.why))
         .collect();
-    if !never.is_empty() {
-        let never: Vec<String> = never.iter().map(ToString::to_string).collect();
+    if !summary.never.is_empty() {
+        let never: Vec<String> = summary.never.iter().map(ToString::to_string).collect();
         told.push(format!("never occurred: {}", join(&never)));
     }
     told.join("; ")

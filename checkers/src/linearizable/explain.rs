@@ -93,7 +93,7 @@ pub(super) fn plain_conflict<'a, S: Model>(
 }
 
 pub(super) fn is_broken<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> bool {
-    decide(initial, seen, ATTEMPT).0 == Verdict::Broken
+    decide(initial, seen, ATTEMPT.into()).0 == Verdict::Broken
 }
 
 /// The position of the earliest return that no order explains, as far as a few attempts can find it.
@@ -148,7 +148,7 @@ fn shrink<'a, S: Model>(initial: &S, mut seen: Vec<KeyOp<'a, S>>) -> Vec<KeyOp<'
                 continue;
             }
             let attempt = relax(&seen, &|position| chunk.contains(&position));
-            let (verdict, spent) = decide(initial, &attempt, ATTEMPT);
+            let (verdict, spent) = decide(initial, &attempt, ATTEMPT.into());
             effort += (1 + spent) * attempt.len() as u64;
             if verdict == Verdict::Broken {
                 // Relaxed operations that limit nothing are missing from the attempt, so positions have moved.
@@ -246,7 +246,18 @@ impl<S: Model> Describer<'_, '_, S> {
         let (who, text) = (self.name(read), S::show_reply(value));
         let initial = self.initial.clone().apply(read.act.op) == *value;
         let write = self.fewest.iter().find(|one| self.value_written(one).as_ref() == Some(value));
-        if !only {
+        // With several sources of the value, it is not known which of them the read saw.
+        let writes_it = |one: &&Operation<S>| {
+            S::key(&one.op) == S::key(read.act.op)
+                && one.call < read.ret
+                && !matches!(one.returned, Some((_, Ending::Fail)))
+                && matches!(S::access(&one.op), Access::Write(own) | Access::MayWrite(own) if own == *value)
+        };
+        let is_later = write.is_some_and(|write| read.ret < write.call);
+        let sources = self.history.iter().filter(writes_it).count()
+            + usize::from(initial)
+            + usize::from(is_later);
+        if !only || sources > 1 {
             return None;
         }
         let Some(write) = write else {

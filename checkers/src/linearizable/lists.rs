@@ -254,7 +254,7 @@ impl Lists<'_> {
                 && list.len() > self.saw.len()
                 && list.starts_with(self.saw)
         };
-        self.saw.first()?;
+        self.writer(*self.saw.first()?)?;
         let longer = self.over.iter().copied().find(is_longer)?;
         let (text, other) = (self.text(self.saw), self.name(longer));
         let sentence = format!(

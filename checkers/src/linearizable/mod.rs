@@ -86,6 +86,20 @@ impl Judgement {
     }
 }
 
+/// When the search for an order gives up.
+#[derive(Clone, Copy)]
+struct Budget<'a> {
+    /// The number of configurations.
+    most: u64,
+    go_on: &'a dyn Fn() -> bool,
+}
+
+impl From<u64> for Budget<'_> {
+    fn from(most: u64) -> Self {
+        Budget { most, go_on: &|| true }
+    }
+}
+
 /// Checks a history that started with the default state of the service, and explains a violation.
 ///
 /// The searches visit at most `budget` configurations for each key. One million take about a second.
@@ -101,8 +115,18 @@ pub fn check_told<S: Model>(
     order: &[RequestId],
     budget: u64,
 ) -> Judgement {
-    let (mut judgement, wrong) = judge_specified(history, order, budget);
-    if judgement.verdict == Verdict::Broken {
+    check_told_while(history, order, budget, &|| true)
+}
+
+/// Like [`check_told`], but searches end undecided as soon as `go_on` returns false.
+pub fn check_told_while<S: Model>(
+    history: &[Operation<S>],
+    order: &[RequestId],
+    budget: u64,
+    go_on: &dyn Fn() -> bool,
+) -> Judgement {
+    let (mut judgement, wrong) = judge_specified(history, order, Budget { most: budget, go_on });
+    if judgement.verdict == Verdict::Broken && go_on() {
         judgement.explanation = wrong.or_else(|| check(history, budget).explanation);
     }
     judgement
@@ -114,14 +138,14 @@ pub fn judge_told<S: Model>(
     order: &[RequestId],
     budget: u64,
 ) -> Judgement {
-    judge_specified(history, order, budget).0
+    judge_specified(history, order, budget.into()).0
 }
 
 /// Also returns the first reply of the service that its specification forbids.
 fn judge_specified<S: Model>(
     history: &[Operation<S>],
     order: &[RequestId],
-    budget: u64,
+    budget: Budget<'_>,
 ) -> (Judgement, Option<Explanation>) {
     let (initial, witness) = (S::default(), Witness::of(order));
     let mut wrong: Option<Explanation> = None;
@@ -144,14 +168,14 @@ fn judge_specified<S: Model>(
 /// Checks a history that started in the state `initial`, and explains a violation.
 pub fn check_from<S: Model>(initial: &S, history: &[Operation<S>], budget: u64) -> Judgement {
     let keys = key_op::by_key(history);
-    let (mut judgement, broken) = judge_keys(initial, &keys, budget, &mut |_| false);
+    let (mut judgement, broken) = judge_keys(initial, &keys, budget.into(), &mut |_| false);
     judgement.explanation = explain::first(initial, history, &broken);
     judgement
 }
 
 /// Checks a history that started in the state `initial`, without an explanation, which is faster.
 pub fn judge_from<S: Model>(initial: &S, history: &[Operation<S>], budget: u64) -> Judgement {
-    judge_keys(initial, &key_op::by_key(history), budget, &mut |_| false).0
+    judge_keys(initial, &key_op::by_key(history), budget.into(), &mut |_| false).0
 }
 
 /// The earliest time at which each operation can have taken effect, in an order that explains all replies: at its
@@ -173,7 +197,7 @@ pub fn points<S: Model>(history: &[Operation<S>]) -> Vec<Option<Time>> {
 fn judge_keys<'k, 'a: 'k, S: Model>(
     initial: &S,
     keys: &'k [Vec<KeyOp<'a, S>>],
-    budget: u64,
+    budget: Budget<'_>,
     explained: &mut dyn FnMut(&[KeyOp<'a, S>]) -> bool,
 ) -> (Judgement, Vec<&'k [KeyOp<'a, S>]>) {
     let mut judgement = Judgement {
@@ -182,7 +206,7 @@ fn judge_keys<'k, 'a: 'k, S: Model>(
         operations: 0,
         spent: 0,
         undecided: 0,
-        budget,
+        budget: budget.most,
         explanation: None,
     };
     let mut broken = Vec::new();
@@ -205,7 +229,7 @@ fn judge_keys<'k, 'a: 'k, S: Model>(
 
 /// Decides one key with the cheapest technique that can. Returns the verdict and the number of configurations
 /// visited.
-fn decide<S: Model>(initial: &S, seen: &[KeyOp<'_, S>], budget: u64) -> (Verdict, u64) {
+fn decide<S: Model>(initial: &S, seen: &[KeyOp<'_, S>], budget: Budget<'_>) -> (Verdict, u64) {
     without_search(initial, seen)
         .map_or_else(|| search(Space::new(initial, seen), budget), |found| (found, 0))
 }
@@ -219,9 +243,11 @@ fn without_search<S: Model>(initial: &S, seen: &[KeyOp<'_, S>]) -> Option<Verdic
     }
 }
 
-/// Runs both searches in turns. Each turn is twice as long as the one before.
-fn search((mut space, timeline): (Space<'_>, Timeline), budget: u64) -> (Verdict, u64) {
+/// Runs both searches in turns. The first turns double in length.
+fn search((mut space, timeline): (Space<'_>, Timeline), budget: Budget<'_>) -> (Verdict, u64) {
     const FIRST_TURN: u64 = 64;
+    const LONGEST_TURN: u64 = 1 << 14;
+    let Budget { most: budget, go_on } = budget;
     let mut dfs = Dfs::new(&timeline, &mut space);
     let mut sweep = Sweep::new(&timeline);
     let mut turn = FIRST_TURN;
@@ -234,10 +260,10 @@ fn search((mut space, timeline): (Space<'_>, Timeline), budget: u64) -> (Verdict
         if let Some(found) = sweep.run(&mut space, limit) {
             return (verdict(found), dfs.spent + sweep.spent);
         }
-        if dfs.spent + sweep.spent >= budget {
+        if dfs.spent + sweep.spent >= budget || !go_on() {
             return (Verdict::Unknown, dfs.spent + sweep.spent);
         }
-        turn = turn.saturating_mul(2);
+        turn = turn.saturating_add(turn.min(LONGEST_TURN));
     }
 }
 

@@ -3,11 +3,13 @@
 //! Each key is a separate decision. Every client that proposes a value receives the decided value, which is the one
 //! that was proposed first.
 
+use super::{ClientsOf, Specification};
 use crate::client::{Paced, Sends, Workload};
 use crate::model::{Act, Model};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::{ClientContext, Rng, Service};
+use sim_core::{SettingWarning, Settings};
 use std::collections::BTreeMap;
 
 /// The decided values.
@@ -114,6 +116,17 @@ impl Service for Decisions {
 }
 
 impl Model for Decisions {
+    fn specification() -> Option<Box<dyn Specification<Self>>> {
+        Some(Box::new(super::specifications::OneDecision::default()))
+    }
+
+    fn warnings(clients: &ClientsOf<Self>, settings: &Settings) -> Vec<SettingWarning> {
+        let lowered = || {
+            SettingWarning::changed("clients.rivals", settings.clients, "there are no more clients")
+        };
+        (clients.load.rivals > settings.clients).then(lowered).into_iter().collect()
+    }
+
     /// If a proposal returned a different value, that value was already decided, so the proposal changed nothing.
     fn inert(act: Act<'_, Self>) -> bool {
         match (act.op, act.reply) {

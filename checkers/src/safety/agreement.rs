@@ -2,7 +2,7 @@
 
 use super::Ring;
 use sim_core::context::Kinds;
-use sim_core::{Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
+use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
 
 /// How many slots are remembered. A conflict in an older slot is not detected.
 const SLOTS: usize = 1 << 14;
@@ -18,6 +18,7 @@ struct Slot {
 #[derive(Clone, Debug, Default)]
 pub struct Agreement {
     slots: Ring<Slot, SLOTS>,
+    checked: u64,
 }
 
 impl Agreement {
@@ -31,6 +32,7 @@ impl Agreement {
         epoch: u64,
         value: u64,
     ) -> Result<(), String> {
+        self.checked += 1;
         let Some(known) = self.slots.at(slot) else { return Ok(()) };
         match known.value {
             None => known.value = Some((node, epoch, value)),
@@ -88,6 +90,10 @@ impl<P: Process> Invariant<P> for Agreement {
     #[inline]
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         self.see(step).map_err(|why| Violation { property: "agreement", why })
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == "agreement").then(|| Evidence::new(self.checked, "decisions"))
     }
 }
 

@@ -3,7 +3,7 @@
 
 use sim_core::context::Kinds;
 use sim_core::fact::Number;
-use sim_core::{Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
+use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
 use std::collections::BTreeMap;
 
 /// How many outcomes are remembered. Outcomes of older transactions are not checked.
@@ -14,6 +14,7 @@ const CONCLUSIONS: usize = 1 << 16;
 pub struct AtomicCommitment {
     /// By transaction and node: whether the node committed it. The first outcome of a node is kept.
     concluded: BTreeMap<(u64, NodeId), bool>,
+    checked: u64,
 }
 
 fn outcome(commits: bool) -> &'static str {
@@ -24,6 +25,7 @@ impl AtomicCommitment {
     /// A node commits or aborts a transaction. Returns a violation if this node or another one has decided the
     /// opposite, even before a restart.
     pub fn conclude(&mut self, node: NodeId, transaction: u64, commits: bool) -> Option<Violation> {
+        self.checked += 1;
         let all = (transaction, NodeId(0))..=(transaction, NodeId(u32::MAX));
         let other = self.concluded.range(all).find(|(_, other)| **other != commits);
         let found = other.map(|((_, other), _)| {
@@ -59,6 +61,12 @@ impl<P: Process> Invariant<P> for AtomicCommitment {
             }
         }
         found.map_or(Ok(()), Err)
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        <Self as Invariant<P>>::PROPERTIES
+            .contains(&property)
+            .then(|| Evidence::new(self.checked, "outcomes of transactions"))
     }
 }
 

@@ -8,8 +8,8 @@
 use crate::model::election::{Belief, Election};
 use sim_core::observe::FaultPhase;
 use sim_core::{
-    Answer, Cause, Claim, Effect, Fact, FaultStep, Invariant, Machine, NodeId, Nodes, Process,
-    Span, Step, Time, VecSet, Violation,
+    Answer, Cause, Claim, Effect, Evidence, Fact, FaultStep, Invariant, Machine, NodeId, Nodes,
+    Process, Span, Step, Time, VecSet, Violation,
 };
 
 /// A process that knows which node leads.
@@ -25,6 +25,7 @@ pub trait Elects: Process {
 #[derive(Clone, Debug, Default)]
 struct Calm {
     disturbed: Time,
+    steps: u64,
 }
 
 impl Calm {
@@ -40,7 +41,13 @@ impl Calm {
             self.disturbed = step.at;
         }
         let quiet = step.at.since(self.disturbed);
-        nodes.process(step.machine).is_some_and(|process| quiet > process.settling())
+        let lasts = nodes.process(step.machine).is_some_and(|process| quiet > process.settling());
+        self.steps += u64::from(lasts);
+        lasts
+    }
+
+    fn evidence(&self) -> Evidence {
+        Evidence::new(self.steps, "steps long after the last fault")
     }
 }
 
@@ -75,6 +82,10 @@ impl<P: Elects> Invariant<P> for LeadersAgree {
 
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
         self.0.on_fault(step);
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == "leaders-agree").then(|| self.0.evidence())
     }
 }
 
@@ -118,6 +129,10 @@ impl<P: Elects> Invariant<P> for HighestLeads {
 
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
         self.0.on_fault(step);
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == "highest-leads").then(|| self.0.evidence())
     }
 }
 

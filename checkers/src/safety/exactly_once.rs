@@ -2,7 +2,7 @@
 
 use super::Ring;
 use sim_core::context::Kinds;
-use sim_core::{Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
+use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
 
 /// How many requests of each client are remembered. A second execution of an older request is not detected.
 const REQUESTS: usize = 4_096;
@@ -12,12 +12,14 @@ const REQUESTS: usize = 4_096;
 pub struct ExactlyOnce {
     /// By client: the slots at which its requests were executed, 0 if a request was not.
     clients: Vec<Ring<u64, REQUESTS>>,
+    checked: u64,
 }
 
 impl ExactlyOnce {
     /// A request of a client is executed at a slot. Returns an error if it was executed at a different slot before.
     #[inline]
     pub fn execute(&mut self, client: u32, number: u32, slot: u64) -> Result<(), String> {
+        self.checked += 1;
         if self.clients.len() <= client as usize {
             self.clients.resize(client as usize + 1, Ring::default());
         }
@@ -56,6 +58,10 @@ impl<P: Process> Invariant<P> for ExactlyOnce {
     #[inline]
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         self.see(step).map_err(|why| Violation { property: "exactly-once", why })
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == "exactly-once").then(|| Evidence::new(self.checked, "executed requests"))
     }
 }
 

@@ -7,7 +7,7 @@
 //! then.
 
 use crate::model::{ClientAct, ClientCheck, TimedViolation};
-use sim_core::{ClientEffect, Fact, NodeId, Service, Time, VecMap, Violation};
+use sim_core::{ClientEffect, Evidence, Fact, NodeId, Service, Time, VecMap, Violation};
 
 /// What clients and protected systems have claimed about locks.
 #[derive(Clone, Debug, Default)]
@@ -21,6 +21,8 @@ pub struct Locks {
     /// The lock and the older token of the first violation of `mutual-exclusion`, until the older holder writes.
     overlap: Option<(u64, u64)>,
     found: Vec<TimedViolation>,
+    grants: u64,
+    writes: u64,
 }
 
 impl Locks {
@@ -36,6 +38,7 @@ impl Locks {
     }
 
     fn enter(&mut self, client: NodeId, lock: u64, token: u64, at: Time, step: u64) {
+        self.grants += 1;
         let all = (lock, NodeId(0))..=(lock, NodeId(u32::MAX));
         let mut others = self.holders.range(all).map(|((_, other), taken)| (*other, *taken));
         if let Some((other, (old, since))) = others.find(|(other, _)| *other != client) {
@@ -52,6 +55,7 @@ impl Locks {
     }
 
     fn write(&mut self, lock: u64, token: u64, accepted: bool, at: Time, step: u64) {
+        self.writes += 1;
         let writer = self.takers.get(&(lock, token)).map_or("a client".into(), NodeId::to_string);
         let newest = self.newest.get(&lock).copied().unwrap_or(0);
         if token < newest && self.overlap == Some((lock, token)) {
@@ -96,6 +100,14 @@ impl<S: Service> ClientCheck<S> for Locks {
     }
     fn found(&self) -> Vec<TimedViolation> {
         self.found.clone()
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        match property {
+            "mutual-exclusion" => Some(Evidence::new(self.grants, "grants of the lock")),
+            "fenced" => Some(Evidence::new(self.writes, "writes under the lock")),
+            _ => None,
+        }
     }
 }
 

@@ -4,7 +4,7 @@
 use crate::model::bank::{Bank, BankReply, OPENING};
 use sim_core::context::Kinds;
 use sim_core::{
-    Answer, Cause, Effect, Invariant, NodeId, Nodes, Process, RequestId, Step, Violation,
+    Answer, Cause, Effect, Evidence, Invariant, NodeId, Nodes, Process, RequestId, Step, Violation,
 };
 
 /// Every audit returns the total with which its accounts opened. Any other total means that it saw half a transfer.
@@ -14,6 +14,7 @@ use sim_core::{
 pub struct AuditsAddUp {
     /// The highest account of any transfer that clients have requested.
     highest: u32,
+    audits: u64,
 }
 
 impl AuditsAddUp {
@@ -41,11 +42,16 @@ impl<P: Process<Service = Bank>> Invariant<P> for AuditsAddUp {
             if let Effect::Reply { id, answer: Answer::Done(BankReply::Balances(balances)) } =
                 effect
             {
+                self.audits += 1;
                 let judged = self.judge(step.node, *id, balances);
                 judged.map_err(|why| Violation { property: "audits-add-up", why })?;
             }
         }
         Ok(())
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == "audits-add-up").then(|| Evidence::new(self.audits, "answered audits"))
     }
 }
 

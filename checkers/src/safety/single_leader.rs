@@ -1,7 +1,7 @@
 //! An epoch has at most one leader.
 
 use sim_core::context::Kinds;
-use sim_core::{Fact, Invariant, NodeId, Nodes, Process, Step, VecMap, Violation};
+use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, VecMap, Violation};
 
 /// How many epochs are remembered. A second leader of an older epoch is not detected.
 const EPOCHS: usize = 4_096;
@@ -10,11 +10,13 @@ const EPOCHS: usize = 4_096;
 #[derive(Clone, Debug, Default)]
 pub struct SingleLeader {
     leaders: VecMap<u64, NodeId>,
+    checked: u64,
 }
 
 impl SingleLeader {
     /// A node leads an epoch. Returns an error if another node has led it.
     pub fn lead(&mut self, node: NodeId, epoch: u64) -> Result<(), String> {
+        self.checked += 1;
         match self.leaders.get(&epoch) {
             Some(first) if *first != node => {
                 return Err(format!("{node} leads epoch {epoch}, but {first} has already led it"));
@@ -49,6 +51,10 @@ impl<P: Process> Invariant<P> for SingleLeader {
     #[inline]
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         self.see(step).map_err(|why| Violation { property: "single-leader", why })
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == "single-leader").then(|| Evidence::new(self.checked, "leaders"))
     }
 }
 

@@ -46,6 +46,14 @@ pub trait Entry: Send + Sync {
     fn properties(&self) -> Vec<&'static str>;
     /// The properties that require something to end or recover. All others must hold in every state.
     fn endings(&self) -> Vec<&'static str>;
+    /// Whether a property is a rule inside the protocol, which its users need not know.
+    fn is_internal(&self, _property: &str) -> bool {
+        false
+    }
+    /// Identifies the service. Protocols with the same one can have the same clients.
+    fn service(&self) -> Option<std::any::TypeId> {
+        None
+    }
     /// The promises with these options.
     fn promises(&self, options: &Options) -> Vec<Promise>;
     /// The kinds of fault under which all promises hold.
@@ -136,8 +144,8 @@ pub trait Entry: Send + Sync {
         self.run(job)
     }
     /// Runs the protocol, and records at least an [outline](sim_core::trace::Trace::outline).
-    fn run_outlined(&self, job: &Job<'_>) -> RunOutput {
-        self.run(&Job { trace: true, ..job.clone() })
+    fn run_outlined(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
+        self.run_while(&Job { trace: true, ..job.clone() }, go_on)
     }
     /// Runs a golden script; see [`sim_core::drive::scripted`].
     ///

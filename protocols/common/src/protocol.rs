@@ -5,6 +5,7 @@ use checkers::Model;
 pub use checkers::model::BugAbout;
 use checkers::model::ClientsOf;
 use sim_core::fault::{Role, Target};
+use sim_core::history::History;
 use sim_core::measure::OwnMeasure;
 use sim_core::{Matching, NodeSet, Nodes, Process, Safety, SettingWarning, Settings, Span, Time};
 use std::ops::RangeInclusive;
@@ -23,7 +24,6 @@ pub struct ClosedForm {
 }
 
 /// All settings of a run.
-#[non_exhaustive]
 pub struct Setup<'a, P: Process> {
     /// The options of the protocol.
     pub config: &'a P::Config,
@@ -31,6 +31,14 @@ pub struct Setup<'a, P: Process> {
     pub settings: &'a Settings,
     /// The settings of the clients, if there are any.
     pub clients: Option<&'a ClientsOf<P::Service>>,
+    pub(crate) history: &'a History<P::Service>,
+}
+
+impl<P: Process> Setup<'_, P> {
+    /// Whether the clients called such an operation in this run.
+    pub fn calls(&self, is_it: fn(&sim_core::Op<P>) -> bool) -> bool {
+        self.history.operations.iter().any(|one| is_it(&one.op))
+    }
 }
 
 /// A protocol: a process, its promises, and the checks of these promises.
@@ -43,6 +51,11 @@ pub trait Protocol: Process<Service: Model> {
 
     /// The properties that require something to end. [`unfinished`](Protocol::unfinished) reports their violations.
     const ENDINGS: &'static [&'static str] = &[];
+
+    /// The rules inside the protocol, by the fact that puts them to the test: `("leads", &["election-safety"])`. The
+    /// names are those of [`Fact::EVENTS`](sim_core::Fact::EVENTS). A run without the fact does not judge these rules.
+    /// An invariant can also count its own [evidence](sim_core::Invariant::evidence).
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[];
 
     /// Formulas for the cost of operations without faults.
     const CLOSED_FORMS: &'static [ClosedForm] = &[];
@@ -142,6 +155,11 @@ pub trait Protocol: Process<Service: Model> {
     /// must catch up and make progress. None if every node is a member.
     fn members(_nodes: &Nodes<Self>) -> Option<NodeSet> {
         None
+    }
+
+    /// The members with a vote. The story of a run shows how they change with each fact `Reconfigures`.
+    fn voters(nodes: &Nodes<Self>) -> Option<NodeSet> {
+        Self::members(nodes)
     }
 
     /// Describes a membership change that has not ended. Used only if `change-over` is promised.

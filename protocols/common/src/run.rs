@@ -9,14 +9,17 @@
 //! | `judged` | the check of the clients' history |
 //! | `liveness` | the checks of the time after the faults |
 //! | `findings` | which properties hold, and which of them are promised under the faults that occurred |
+//! | `highlights` `warnings` | events for the story of the run; settings without an effect |
 
 mod clients;
 mod ending;
 mod findings;
+mod highlights;
 mod judged;
 mod liveness;
 mod observers;
 mod simulation;
+mod warnings;
 
 use crate::protocol::Protocol;
 use checkers::model::{Judged, Model, ServicePromise};
@@ -29,7 +32,7 @@ use sim_core::measure::OwnMeasure;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::reach::Reach;
 use sim_core::trace::Trace;
-use sim_core::{ClientSettings, CompactSort, Safety, Settings, Span, Time, Written};
+use sim_core::{ClientSettings, Safety, Settings, Span, Time, Written};
 use simulation::{Simulation, Typed};
 use std::any::Any;
 use std::collections::BTreeSet;
@@ -138,6 +141,13 @@ fn unique(mut properties: Vec<&'static str>, of_service: &[ServicePromise]) -> V
     properties
 }
 
+type TestedBy = &'static [(&'static str, &'static [&'static str])];
+
+/// The fact that puts a property to the test; see [`Protocol::TESTED_BY`].
+pub(crate) fn tested_by(table: TestedBy, property: &str) -> Option<&'static str> {
+    table.iter().find(|(_, properties)| properties.contains(&property)).map(|(fact, _)| *fact)
+}
+
 /// The measures that a protocol and its service declare.
 pub(crate) fn measures<P: Protocol>() -> Vec<OwnMeasure> {
     [P::Service::own_measures(), P::own_measures()].concat()
@@ -157,8 +167,8 @@ pub fn run<P: Protocol>(job: &Job<'_>) -> RunOutput {
     run_while::<P>(job, &|_| true)
 }
 
-/// The same, but the run stops as soon as `go_on` returns false. It is called with the virtual time every 50 ms of this
-/// time. A run that was stopped ends with the result "unknown".
+/// The same, but the run stops as soon as `go_on` returns false. It is called with the virtual time, at least every 50 ms
+/// of this time, and while the history is checked. A run that was stopped ends with the result "unknown".
 ///
 /// # Panics
 ///
@@ -191,8 +201,9 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     let mut findings = Findings { job, rules, sim, list: Vec::new(), evidence: Vec::new() };
     findings.safety();
     findings.panic(panicked.err());
-    let judged = sim.judge_history(job.budget);
-    if let Some(property) = judged.property {
+    // A caller that wants the trace of a stopped run also wants the verdict on it.
+    let judged = sim.judge_history(job.budget, &|| job.trace || go_on(sim.environment().now()));
+    if let Some(property) = judged.property.filter(|_| rules.can_have_clients) {
         let (verdict, why) = match judged.verdict {
             Verdict::Holds if !job.has_clients() => (Verdict::NotJudged, NO_CLIENTS.to_owned()),
             Verdict::Holds if judged.operations == 0 => {
@@ -213,7 +224,7 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         lasted: env.now() - Time::ZERO,
         findings: findings.list,
         evidence: findings.evidence,
-        warnings: sim.warnings(),
+        warnings: warnings::with_common(sim.warnings(), job),
         fired: env.fired().clone(),
         idle: no_effect.iter().map(|fault| fault.id.to_string()).collect(),
         no_effect,
@@ -230,8 +241,7 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     let (mut trace, recording, reach) = sim.finish(&mut outcome).records.take().unwrap_or_default();
     outcome.reached = reach.as_ref().map(Reach::reached);
     if let Some(trace) = &mut trace {
-        trace.highlights = sim.highlights();
-        trace.highlights.compact_sort_by_key(|one| one.at);
+        trace.highlights = highlights::all(sim);
     }
     if let Some(trace) = trace.as_mut().filter(|_| job.show) {
         trace.operations = sim.show_history();

@@ -1,6 +1,6 @@
 //! A comparison for machines, and for the page. `web/src/compared/format.ts` describes the format.
 
-use super::{differences, grows, main_value, sentence, shown};
+use super::{answer, differences, grows, main_value, ranking, sentence, shown};
 use crate::json::{expected, line, properties};
 use results::compared::{Compared, Contender, Difference, Growth, Line, Rhythms, own_measures};
 use results::json::compared as output;
@@ -30,8 +30,15 @@ pub(super) fn whole(compared: &Compared) -> output::Compared {
         headline: one.headline.clone(),
     };
     let apart = |one: &Difference| difference(one, &names, &own, &shown);
-    let all = (1..compared.contenders.len()).flat_map(|with| differences(compared, with, true));
+    let all = (1..compared.contenders.len()).flat_map(|with| differences(compared, with));
+    let values = values(compared);
     output::Compared {
+        answer: answer::phrases(compared),
+        rankings: values
+            .measures
+            .iter()
+            .map(|one| ranking::of_all(compared, &one.measure))
+            .collect(),
         schema: "splitbrain.compared/1".into(),
         engine: env!("CARGO_PKG_VERSION").into(),
         scenarios: compared
@@ -44,7 +51,7 @@ pub(super) fn whole(compared: &Compared) -> output::Compared {
         count: to - from,
         contenders: compared.contenders.iter().map(contender).collect(),
         differences: all.map(apart).collect(),
-        values: values(compared),
+        values,
         expected: expected(&compared.expected),
         growth: compared.growth.iter().map(grown).collect(),
         declared: own.iter().map(declared).collect(),
@@ -60,6 +67,8 @@ fn contender(one: &Contender) -> output::Contender {
         variant: one.variant.clone(),
         laid: one.laid.clone(),
         verdict: summary.verdict(),
+        standing: crate::verdict::standing(summary),
+        warnings: crate::text::warnings(summary, false),
         held: summary.seeds.held,
         broken: summary.seeds.broken,
         unknown: summary.seeds.unknown,
@@ -94,8 +103,9 @@ fn violation(breach: &SeedViolation) -> output::Violation {
 }
 
 fn measured(measure: &MeasureSummary) -> output::Measured {
-    let MeasureSummary { name, unit, samples, total, min, max, quantiles, .. } = measure.clone();
-    output::Measured { name, unit, samples, total, min, max, curve: quantiles }
+    let MeasureSummary { name, unit, samples, total, min, max, quantiles, never_ended, .. } =
+        measure.clone();
+    output::Measured { name, unit, samples, total, min, max, curve: quantiles, never_ended }
 }
 
 fn rhythm(rhythms: &Rhythms) -> output::Rhythm {

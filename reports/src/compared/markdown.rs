@@ -1,17 +1,18 @@
 //! A comparison as Markdown tables.
 
-use super::{differences, grows, quantity, shown, signed, theory, verdict};
+use super::{answer, differences, grows, quantity, shown, signed, state, theory};
+use crate::verdict::standing;
 use crate::words::{cell, of};
 use results::compared::Compared;
 use std::fmt::Write;
 
 /// The comparison as Markdown.
 pub fn markdown(compared: &Compared) -> String {
-    let mut out = String::new();
+    let mut out = format!("{}\n\n", cell(&answer::text(compared)));
     let (from, to) = compared.seeds;
-    let _ = writeln!(out, "| | verdict | runs that passed |\n|---|---|---|");
+    let _ = writeln!(out, "| | verdict | runs that kept their promises |\n|---|---|---|");
     for contender in &compared.contenders {
-        let verdict = verdict(contender.summary.verdict());
+        let verdict = state(standing(&contender.summary).state);
         let seeds = &contender.summary.seeds;
         let held = of(seeds.held, seeds.run);
         let _ = writeln!(out, "| {} | {verdict} | {held} |", cell(&contender.name));
@@ -33,7 +34,7 @@ pub fn markdown(compared: &Compared) -> String {
             cell(first),
             cell(&other.name)
         );
-        for one in differences(compared, place, true) {
+        for one in differences(compared, place) {
             let (less, equal, more) = one.split;
             let _ = writeln!(
                 out,

@@ -3,15 +3,19 @@
 //!
 //! | module | content |
 //! |---|---|
-//! | `text` | for a terminal |
+//! | `answer` `ranking` | the answer in a sentence, and who is clearly better, for all formats |
+//! | `text` `table` | for a terminal |
 //! | `markdown` | tables for documents |
 //! | `json` | for machines, and for the page |
 //! | `page` | an HTML page |
 //! | `theory` | formulas beside what was measured, for `text` and `markdown` |
 
+mod answer;
 mod json;
 mod markdown;
 mod page;
+mod ranking;
+mod table;
 mod text;
 mod theory;
 
@@ -25,8 +29,8 @@ use crate::measured;
 use crate::words::{count, join};
 use results::CompactSort;
 use results::compared::{Between, Compared, Difference, Growth, Line, own_measures};
+use results::json::compared::State;
 use results::measure::{OwnMeasure, Unit};
-use results::outcome::Verdict;
 
 /// The common measures that a short report shows, in this order.
 const SHOWN: [&str; 13] = [
@@ -56,22 +60,23 @@ fn main_value(OwnMeasure { measure, .. }: &OwnMeasure) -> String {
     format!("{}{}", measure.name, if measure.distribution { ".p50" } else { "" })
 }
 
-fn verdict(verdict: Verdict) -> &'static str {
-    match verdict {
-        Verdict::Holds => "holds",
-        Verdict::NotJudged => "not judged",
-        Verdict::Unknown => "undecided",
-        Verdict::Broken => "fails",
+fn state(state: State) -> &'static str {
+    match state {
+        State::Passed => "holds",
+        State::NotJudged => "not all judged",
+        State::Unknown => "undecided",
+        State::Unserved => "no service",
+        State::Failed => "fails",
+        State::Broken => "broken",
     }
 }
 
 /// How another contender differs from the first. The measures of the short report come first.
-fn differences(compared: &Compared, with: usize, all: bool) -> Vec<&Difference> {
+fn differences(compared: &Compared, with: usize) -> Vec<&Difference> {
     let shown = shown(compared);
     let place = |one: &&Difference| shown.iter().position(|shown| *shown == one.measure);
     let mut found: Vec<&Difference> =
         compared.differences.iter().filter(|one| one.with == with).collect();
-    found.retain(|one| all || place(one).is_some());
     found.compact_sort_by_key(|one| place(one).unwrap_or(shown.len()));
     found
 }

@@ -1,78 +1,44 @@
 //! A comparison for a terminal.
 
-use super::{differences, grows, sentence, shown, theory, verdict};
-use crate::colour::{BAD, DIM, GOOD, NAME};
+use super::{answer, differences, grows, sentence, table, theory};
+use crate::colour::NAME;
 use crate::layout::Layout;
-use crate::text::{in_runs, of_runs};
+use crate::text::{Runs, in_runs, warnings};
+use crate::verdict::standing;
 use crate::words::{counted, join, pad, width, wrap};
-use results::compared::{Compared, Contender, Growth};
-use results::outcome::Verdict;
+use results::compared::{Compared, Contender};
+use results::json::compared::State;
 
-/// The differences from the first contender are shown at once for at most this many contenders, where a setting varies.
-const FEW: usize = 3;
-const MORE: &str = "\n--verbose shows how each one differs from the first.\n\n";
-
-/// The comparison for people. With `all`, it shows every measure.
+/// The comparison for people. With `all`, it shows how each contender differs from the first, in every measure.
 pub fn text(compared: &Compared, all: bool, layout: impl Into<Layout>) -> String {
     let mut report = Report { layout: layout.into(), out: String::new() };
-    let names: Vec<String> = compared.contenders.iter().map(|one| one.name.clone()).collect();
-    let (from, to) = compared.seeds;
-    let runs = counted(to.saturating_sub(from), "run");
-    let heading = format!("{} compared: {runs} of each, with the same seeds", join(&names));
-    report.heading(&heading);
+    report.heading(&answer::text(compared));
     report.out.push('\n');
-    let wide = names.iter().map(|name| width(name)).max().unwrap_or(0).clamp(8, 30);
-    for contender in &compared.contenders {
-        let style = match contender.summary.verdict() {
-            Verdict::Holds => GOOD,
-            Verdict::Unknown | Verdict::NotJudged => DIM,
-            Verdict::Broken => BAD,
-        };
-        let word = pad(verdict(contender.summary.verdict()), 11);
-        let word = report.layout.colour.paint(style, &word);
-        let before = format!("  {}{word}", pad(&contender.name, wide + 2));
-        report.hanging(&before, wide.max(width(&contender.name)) + 15, &kept(contender));
+    report.out += &table::text(compared, report.layout);
+    report.notes(compared);
+    report.theory(&theory::tables(compared));
+    report.growth(compared, all);
+    if all {
+        report.pairs(compared);
     }
-    let tables = theory::tables(compared);
-    report.theory(&tables);
-    if !tables.is_empty() && compared.contenders.len() > FEW && !all {
-        return report.out + MORE;
-    }
-    let shown: Vec<&Growth> = compared
-        .growth
-        .iter()
-        .filter(|one| all || shown(compared).contains(&one.measure))
-        .collect();
-    if !shown.is_empty() {
-        report.out.push('\n');
-        report.heading("How the measures grow");
-    }
-    for growth in shown {
-        for line in &growth.lines {
-            report.hanging("  ", 4, &grows(growth, line));
-        }
-    }
-    if !compared.growth.is_empty() && compared.contenders.len() > FEW && !all {
-        return report.out + MORE;
-    }
-    for (place, other) in compared.contenders.iter().enumerate().skip(1) {
-        let first = &names[0];
-        report.out.push('\n');
-        report.heading(&format!("{} compared with {first}", other.name));
-        let shown = differences(compared, place, all);
-        if shown.is_empty() {
-            report.out.push_str("  not compared: at least 6 seeds are needed\n");
-        }
-        for one in shown {
-            report.hanging(
-                &format!("  {}", pad(&one.measure, 24)),
-                26,
-                &sentence(one, first, &other.name),
-            );
-        }
-    }
+    let scenarios: Vec<String> = compared.scenarios.iter().map(|(name, _)| name.clone()).collect();
+    let runs = counted(
+        compared.contenders.iter().map(|one| one.summary.seeds.run).min().unwrap_or(0),
+        "run",
+    );
+    let title = match compared.scenarios.as_slice() {
+        [(_, title)] => format!(" ({title})"),
+        _ => String::new(),
+    };
+    let more =
+        if all { "" } else { " --verbose compares each one with the first, in all measures." };
     report.out.push('\n');
-    report.out
+    report.hanging(
+        "",
+        0,
+        &format!("{runs} of each, with the same seeds, in {}{title}.{more}", join(&scenarios)),
+    );
+    report.out + "\n"
 }
 
 struct Report {
@@ -85,6 +51,70 @@ impl Report {
         for line in wrap(text, self.layout.width) {
             self.out.push_str(&self.layout.colour.paint(NAME, &line));
             self.out.push('\n');
+        }
+    }
+
+    /// What went wrong, once for all contenders that it concerns.
+    fn notes(&mut self, compared: &Compared) {
+        let mut all: Vec<(String, Vec<String>)> = Vec::new();
+        for contender in &compared.contenders {
+            for note in notes(contender) {
+                match all.iter_mut().find(|(known, _)| *known == note) {
+                    Some((_, names)) => names.push(contender.name.clone()),
+                    None => all.push((note, vec![contender.name.clone()])),
+                }
+            }
+        }
+        if !all.is_empty() {
+            self.out.push('\n');
+        }
+        for (note, names) in all {
+            self.hanging("  ", 4, &format!("{}: {note}", join(&names)));
+        }
+        for Contender { summary, .. } in
+            compared.contenders.iter().filter(|one| one.summary.seeds.broken > 0)
+        {
+            let first = summary.broken.iter().find(|one| one.promised).or(summary.broken.first());
+            self.out.extend(first.map(|first| format!("  Replay it:  {}\n", first.replay)));
+        }
+    }
+
+    /// How measures grow with the swept setting: those of the answer, and those with a formula.
+    fn growth(&mut self, compared: &Compared, all: bool) {
+        let named: Vec<String> =
+            answer::phrases(compared).into_iter().filter_map(|phrase| phrase.basis).collect();
+        let lines = compared
+            .growth
+            .iter()
+            .flat_map(|growth| growth.lines.iter().map(move |line| (growth, line)));
+        let shown = lines.filter(|(growth, line)| {
+            all || line.closed.is_some() || named.contains(&growth.measure)
+        });
+        for (place, (growth, line)) in shown.enumerate() {
+            if place == 0 {
+                self.out.push('\n');
+                self.heading("How the measures grow");
+            }
+            self.hanging("  ", 4, &grows(growth, line));
+        }
+    }
+
+    fn pairs(&mut self, compared: &Compared) {
+        for (place, other) in compared.contenders.iter().enumerate().skip(1) {
+            let first = &compared.contenders[0].name;
+            self.out.push('\n');
+            self.heading(&format!("{} compared with {first}", other.name));
+            let shown = differences(compared, place);
+            if shown.is_empty() {
+                self.out.push_str("  not compared: at least 6 seeds are needed\n");
+            }
+            for one in shown {
+                self.hanging(
+                    &format!("  {}", pad(&one.measure, 24)),
+                    26,
+                    &sentence(one, first, &other.name),
+                );
+            }
         }
     }
 
@@ -118,22 +148,34 @@ impl Report {
     }
 }
 
-/// How many runs passed, what failed, and how to replay the first failure.
-fn kept(contender: &Contender) -> String {
-    let seeds = &contender.summary.seeds;
-    let mut text = format!("{} passed", in_runs(seeds.held, seeds.run));
-    let broken = contender.summary.properties.iter().filter(|one| one.broken > 0);
-    let broken: Vec<String> = broken.map(|one| one.property.clone()).collect();
-    if !broken.is_empty() {
-        text += &format!("; failed: {}", join(&broken));
+/// What failed or was not judged, and the settings that were not used as they are written.
+fn notes(Contender { summary, .. }: &Contender) -> Vec<String> {
+    let (mut all, found) = (Vec::new(), standing(summary));
+    let runs = |some| in_runs(some, summary.seeds.run);
+    for tally in &summary.properties {
+        let (Runs { broken, unpromised, unknown, .. }, name) =
+            (Runs::of(summary, tally), &tally.property);
+        all.extend((broken > 0).then(|| format!("{name} failed in {}", runs(broken))));
+        all.extend(
+            (unpromised > 0)
+                .then(|| format!("{name} failed in {}, but is not promised", runs(unpromised))),
+        );
+        all.extend((unknown > 0).then(|| format!("{name} is undecided in {}", runs(unknown))));
+        if found.state == State::NotJudged && found.properties.contains(name) {
+            all.push(format!("{name} was not judged: {}", tally.why_not));
+        }
     }
-    let mut breaches = contender.summary.broken.iter();
-    if let Some(first) = breaches.find(|one| one.promised && !one.replay.is_empty()) {
-        text += &format!("; replay it: {}", first.replay);
-    }
-    for one in contender.summary.properties.iter().filter(|one| one.unpromised > 0) {
-        let failed = of_runs(one.unpromised.min(seeds.run), seeds.run);
-        text += &format!("; {} failed in {failed}, but is not promised", one.property);
-    }
-    text
+    let unserved = summary.measure("recovery").and_then(|measure| measure.never_ended);
+    all.extend(
+        unserved.map(|waits| format!("the cluster never served again in {}", runs(waits.count))),
+    );
+    let missed = summary
+        .expectations
+        .iter()
+        .filter(|one| one.met == Some(false) && !one.measured.is_empty());
+    all.extend(missed.map(|one| {
+        format!("the requirement {} {} was not met: {}", one.scope, one.text, one.measured)
+    }));
+    all.extend(warnings(summary, false).iter().map(|text| format!("warning: {text}")));
+    all
 }

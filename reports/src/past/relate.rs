@@ -48,16 +48,25 @@ pub(super) fn contradict(one: &Fact, other: &Fact, by_two: bool) -> bool {
             Fact::Executes { slot: b, client: d, number: m },
         ) => (c, n) == (d, m) && a != b,
         (Fact::Pays { account: a, .. }, Fact::Pays { account: b, .. }) => a == b,
+        (Fact::Enters { lock: a, .. }, Fact::Enters { lock: b, .. }) => by_two && a == b,
+        (
+            Fact::Undoes { transaction: a, step: s, .. },
+            Fact::Does { transaction: b, step: t, .. },
+        ) => a == b && *s + 1 >= *t,
         (Fact::Leases { .. }, Fact::Leases { .. }) => by_two,
         _ => false,
     }
 }
 
-/// The requests that a violation names, as `c1#5` or as `c1's put x 2`. The latter means the last such request before
-/// the violation.
+/// The requests that a violation names, as `c1#5` or as `c1's put x 2`. The latter means those that the checker blames,
+/// or else the last such request before the violation.
 pub(crate) fn involved(trace: &Trace, breach: &SeedViolation) -> Vec<String> {
     let mut found = words::requests(&breach.why);
     let until = breach.at.unwrap_or(Time::NEVER);
+    let blame = trace.blame.iter().filter(|blame| blame.sentence == breach.why);
+    let blamed: Vec<String> =
+        blame.flat_map(|blame| &blame.operations).map(ToString::to_string).collect();
+    let is_blamed = |request: &str| blamed.iter().any(|one| one == request);
     let mut named: Vec<(String, &str)> = Vec::new();
     for step in trace.steps.iter().take_while(|step| step.at <= until) {
         for effect in &step.effects {
@@ -70,8 +79,9 @@ pub(crate) fn involved(trace: &Trace, breach: &SeedViolation) -> Vec<String> {
                 continue;
             }
             match named.iter_mut().find(|(known, _)| *known == phrase) {
-                Some((_, last)) => *last = request,
-                None => named.push((phrase, request)),
+                Some((_, last)) if !is_blamed(last) => *last = request,
+                Some(_) if !is_blamed(request) => {}
+                _ => named.push((phrase, request)),
             }
         }
     }

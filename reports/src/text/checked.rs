@@ -8,10 +8,13 @@ use crate::words::{count, counted, join};
 use anstyle::Style;
 use results::CompactSort;
 use results::summary::{Expectation, PropertyTally, Summary};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The maximum number of examples for properties that are not promised.
 const EXAMPLES: usize = 3;
+
+/// Users of a lock want to know these results even if they are not promised.
+const ALWAYS: [&str; 2] = ["mutual-exclusion", "fenced"];
 
 /// Rows under one heading.
 pub(super) struct Section {
@@ -59,46 +62,67 @@ pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section>
         notes: notes(&summary.expectations),
         examples: Vec::new(),
     });
-    sections.retain(|section| !section.rows.is_empty() || !section.notes.is_empty());
+    sections.retain(|section| {
+        !section.rows.is_empty() || !section.notes.is_empty() || !section.examples.is_empty()
+    });
     sections
 }
 
 /// One row for each property that a user of the protocol knows or that failed; one for all others.
 fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally]) -> Vec<Row> {
-    let (mut rows, mut inner) = (Vec::new(), BTreeMap::<u64, Vec<&str>>::new());
+    let (mut rows, mut held, mut open) = (Vec::new(), Vec::new(), Vec::new());
     for tally in promised {
         let (runs, about) = (Runs::of(summary, tally), meaning(tally, summary, details));
-        let is_inner = general(&tally.property).is_none() && tally.detail.is_empty();
-        if is_inner && runs.is_sound() && !details.verbose {
-            inner.entry(runs.all).or_default().push(&tally.property);
+        let is_inner = general(&tally.property).is_none()
+            && (tally.is_internal || tally.detail.is_empty() && tally.evidence.is_none());
+        if is_inner && runs.held + runs.not_judged == runs.all && !details.verbose {
+            if runs.is_open() { &mut open } else { &mut held }.push((*tally, runs));
             continue;
         }
         let (result, style) = result(&runs);
         let about = match runs.not_judged {
+            _ if runs.unpromised > 0 && runs.broken == 0 => {
+                format!(
+                    "failed in {}, under faults that the promise does not cover",
+                    counted(runs.unpromised, "run")
+                )
+            }
             0 => about,
-            _ => format!("not judged: {}", tally.why_not),
+            _ if runs.is_open() => format!("not judged: {}", tally.why_not),
+            some => format!("not judged in {}: {}", counted(some, "run"), tally.why_not),
         };
         rows.push(Row { cells: [tally.property.clone(), about, result], style });
     }
     // What failed comes first, then what users of the protocol know.
     rows.compact_sort_by_key(|row| (row.style == GOOD, row.style == WARN));
-    for (run, names) in inner {
-        let (name, about) = match names.as_slice() {
-            [name] => ((*name).to_owned(), String::new()),
-            [first, ..] => {
-                let rules = format!("{} other rules", count(names.len() as u64));
-                (rules, format!("inside the protocol, such as {first}; --verbose lists them"))
-            }
-            [] => continue,
-        };
-        rows.push(Row { cells: [name, about, of_runs(run, run)], style: GOOD });
-    }
+    rows.extend([open, held].iter().filter_map(|rules| together(rules)));
     rows
+}
+
+/// One row for several rules inside the protocol, which all held or were all not judged.
+fn together(rules: &[(&PropertyTally, Runs)]) -> Option<Row> {
+    let ((first, runs), others) = rules.split_first()?;
+    let (mut result, style) = result(runs);
+    if !runs.is_open() && others.iter().any(|(_, other)| other != runs) {
+        result = "held where judged".to_owned();
+    }
+    let (name, about) = match others {
+        [] if runs.not_judged > 0 => {
+            (first.property.clone(), format!("not judged: {}", first.why_not))
+        }
+        [] => (first.property.clone(), String::new()),
+        _ => (
+            format!("{} other rules", count(rules.len() as u64)),
+            format!("inside the protocol, such as {}; --verbose lists them", first.property),
+        ),
+    };
+    Some(Row { cells: [name, about, result], style })
 }
 
 fn result(runs: &Runs) -> (String, Style) {
     match (runs.broken, runs.unknown) {
         (0, 0) if runs.is_open() => ("not judged".to_owned(), WARN),
+        (0, 0) if runs.unpromised > 0 => (of_runs(runs.held, runs.all), WARN),
         (0, 0) => (of_runs(runs.held, runs.all), GOOD),
         (0, unknown) => (format!("undecided in {}", of_runs(unknown, runs.all)), WARN),
         (broken, _) => (format!("failed in {}", of_runs(broken, runs.all)), BAD),
@@ -110,7 +134,7 @@ fn beyond(summary: &Summary, details: &Details<'_>, tally: &PropertyTally) -> Op
     let runs = Runs::of(summary, tally);
     let failed = runs.unpromised + runs.broken;
     let (result, style) = match failed {
-        0 if !details.verbose => return None,
+        0 if !details.verbose && !ALWAYS.contains(&tally.property.as_str()) => return None,
         0 if runs.is_open() => ("not judged".to_owned(), Style::new()),
         0 => (of_runs(runs.held, runs.all), Style::new()),
         _ => (format!("failed in {}", of_runs(failed, runs.all)), WARN),
@@ -165,7 +189,12 @@ fn meaning(tally: &PropertyTally, summary: &Summary, details: &Details<'_>) -> S
             let (operations, keys) = (summary.operations, summary.keys);
             format!("{} on {}", counted(operations, "operation"), counted(keys, "key"))
         }
-        false => tally.detail.clone(),
+        false => match &tally.evidence {
+            Some(evidence) if tally.detail.is_empty() => {
+                format!("{}: {}", evidence.of, count(evidence.count))
+            }
+            _ => tally.detail.clone(),
+        },
     };
     match (about.is_empty(), detail.is_empty()) {
         (_, true) => about.to_owned(),
@@ -174,12 +203,17 @@ fn meaning(tally: &PropertyTally, summary: &Summary, details: &Details<'_>) -> S
     }
 }
 
+/// `measured 612ms`.
+pub(crate) fn measured(one: &Expectation) -> String {
+    match one.measured.is_empty() || one.measured.starts_with("nothing") || one.scope == "strict" {
+        true => one.measured.clone(),
+        false => format!("measured {}", one.measured),
+    }
+}
+
 /// A requirement, what was measured, and whether it was met. `run` is the number of runs.
 pub(super) fn expected(one: &Expectation, run: u64) -> Row {
-    let measured = match one.measured.is_empty() {
-        true => String::new(),
-        false => format!("measured {}", one.measured),
-    };
+    let measured = measured(one);
     let not = one.missed_by.map(|seed| format!(" (not seed {seed})")).unwrap_or_default();
     let more = one.needs.map_or_else(
         || "needs more seeds".to_owned(),
@@ -205,6 +239,9 @@ pub(super) fn expected(one: &Expectation, run: u64) -> Row {
             format!("{}{not}", of_runs(one.seeds.min(run), run)),
         ),
         (_, None) => (measured, more),
+        ("each" | "all", Some(met)) if measured.ends_with("never ended") => {
+            (measured, if met { "yes, until then".to_owned() } else { format!("no{not}") })
+        }
         ("each", _) => (
             format!("{measured} in each run"),
             format!("{}{not}", of_runs(one.seeds.min(run), run)),

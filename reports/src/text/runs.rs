@@ -46,11 +46,6 @@ impl Runs {
         Runs { all: run, held, broken, unpromised, unknown, not_judged }
     }
 
-    /// Whether it held in every run.
-    pub(crate) fn is_sound(&self) -> bool {
-        self.held == self.all
-    }
-
     /// Whether no run could show whether it holds.
     pub(crate) fn is_open(&self) -> bool {
         self.not_judged == self.all && self.all > 0

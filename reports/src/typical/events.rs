@@ -21,9 +21,16 @@ pub(super) struct Event {
     /// Its place among all events, for events of the same time.
     pub(super) place: usize,
     pub(super) words: String,
+    /// For an event about the subject of the protocol, such as a lock: its kind, in the plural.
+    pub(super) subject: Option<&'static str>,
 }
 
 impl Event {
+    /// Whether it is a fault or a violation.
+    pub(super) fn is_trouble(&self) -> bool {
+        matches!(self.weight, VIOLATION | FAULT)
+    }
+
     /// The group of an event when there are too many events. A group with a smaller number is shown first.
     pub(super) fn rank(&self) -> u8 {
         match self.weight {
@@ -58,6 +65,7 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
         lives: Lives::default(),
         events: Vec::new(),
         changed: BTreeSet::new(),
+        has_members: trace.highlights.iter().any(|one| one.kind == "changes of the members"),
         waits: Waits::default(),
         details,
         heard: BTreeMap::new(),
@@ -66,6 +74,7 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
     for place in 0..trace.steps.len() {
         teller.step(place);
     }
+    trace.highlights.iter().for_each(|one| teller.add_subject(one.at, one.kind, one.text.clone()));
     teller.outage();
     teller.decisions();
     teller.no_leader();
@@ -83,6 +92,8 @@ struct Teller<'a> {
     events: Vec<Event>,
     /// Slots from which on the members changed.
     changed: BTreeSet<u64>,
+    /// Whether the highlights name the members.
+    has_members: bool,
     waits: Waits,
     details: bool,
     /// When each node last received a message from a leader.
@@ -94,7 +105,12 @@ struct Teller<'a> {
 impl Teller<'_> {
     fn add(&mut self, at: Time, weight: u8, words: String) {
         let place = self.events.len();
-        self.events.push(Event { at, weight, place, words });
+        self.events.push(Event { at, weight, place, words, subject: None });
+    }
+
+    fn add_subject(&mut self, at: Time, kind: &'static str, words: String) {
+        let place = self.events.len();
+        self.events.push(Event { at, weight: DETAIL, place, words, subject: Some(kind) });
     }
 
     fn step(&mut self, place: usize) {
@@ -105,9 +121,10 @@ impl Teller<'_> {
         }
         if let Some(node) = step.node {
             match node.is_client() {
-                true => self.client(node, step),
+                true => self.waits.step(step),
                 false => self.node(node, place, step),
             }
+            self.subjects(node, step);
         }
         self.lives.advance(step);
     }
@@ -133,6 +150,7 @@ impl Teller<'_> {
                     words +=
                         &format!("; it holds the lock with token {token} since {}", since.short());
                 }
+                self.holders.retain(|holder, _| !(is_crash(kind) && hit.contains(holder)));
                 self.add(step.at, FAULT, words);
             }
             // Skip the end of a crash: the restart is already reported.
@@ -144,26 +162,26 @@ impl Teller<'_> {
         }
     }
 
-    fn client(&mut self, client: NodeId, step: &TraceStep) {
-        self.waits.step(step);
+    /// Who takes and loses a lock, and what is undone.
+    fn subjects(&mut self, who: NodeId, step: &TraceStep) {
         for fact in facts(step) {
-            let (weight, words) = match *fact {
+            let (kind, words) = match *fact {
                 Fact::Enters { token, .. } => {
-                    self.holders.insert(client, (step.at, token));
-                    (DETAIL, format!("takes the lock with token {token}"))
+                    self.holders.insert(who, (step.at, token));
+                    ("grants of the lock", format!("takes the lock with token {token}"))
                 }
                 Fact::Leaves { .. } => {
-                    self.holders.remove(&client);
-                    (DETAIL, "gives up the lock".to_owned())
+                    let since = self.holders.remove(&who).map(|(since, _)| brief(step.at - since));
+                    let after = since.map_or(String::new(), |held| format!(", after {held}"));
+                    ("releases", format!("no longer holds the lock{after}"))
                 }
                 Fact::Rejects { token, .. } => {
-                    (CONSEQUENCE, format!("refuses a write with the old token {token}"))
+                    ("refused writes", format!("refuses a write with the old token {token}"))
                 }
+                Fact::Undoes { .. } => ("undone steps", transaction(fact).unwrap_or_default()),
                 _ => continue,
             };
-            if self.details || weight != DETAIL {
-                self.add(step.at, weight, format!("{client} {words}"));
-            }
+            self.add_subject(step.at, kind, format!("{who} {words}"));
         }
     }
 
@@ -193,7 +211,6 @@ impl Teller<'_> {
                 | Fact::Votes { .. }
                 | Fact::Concludes { .. }
                 | Fact::Does { .. }
-                | Fact::Undoes { .. }
                 | Fact::Declines { .. }
                 | Fact::Ends { .. }
                     if self.details =>
@@ -215,7 +232,9 @@ impl Teller<'_> {
                 Fact::Installs { slot, .. } => {
                     Some((DETAIL, format!("installs a snapshot of slots up to {slot}")))
                 }
-                Fact::Reconfigures { slot, members } if self.changed.insert(*slot) => {
+                Fact::Reconfigures { slot, members }
+                    if !self.has_members && self.changed.insert(*slot) =>
+                {
                     Some((CONSEQUENCE, format!("knows a new configuration with {members} members")))
                 }
                 _ => None,
@@ -336,13 +355,21 @@ struct Waits {
 
 impl Waits {
     fn step(&mut self, step: &TraceStep) {
+        // What a system outside the cluster answers, such as a database, is no service of the cluster.
+        let goes_outside = |text: &str| {
+            step.effects.iter().any(|effect| {
+                matches!(effect, TraceEffect::Ask { to, text: asked } if to.is_client() && asked == text)
+            })
+        };
+        let is_from_outside =
+            matches!(&step.cause, TraceCause::Answer { from, .. } if from.is_client());
         for effect in &step.effects {
             match effect {
-                TraceEffect::Invoke { .. } => {
+                TraceEffect::Invoke { text } if !goes_outside(text) => {
                     self.open += 1;
                     self.since.get_or_insert(step.at);
                 }
-                TraceEffect::Return { ok, .. } => {
+                TraceEffect::Return { ok, .. } if !is_from_outside => {
                     self.open = self.open.saturating_sub(1);
                     if !ok {
                         continue;

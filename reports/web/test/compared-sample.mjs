@@ -49,8 +49,18 @@ export function compared({
     }),
   );
   for (const table of tables) table.of = table.of.map((row) => row.slice(0, values));
+  for (const one of contenders) Object.assign(one, { standing: standing(one), warnings: [] });
   return {
     schema: "splitbrain.compared/1",
+    answer: [
+      { text: names[0], contender: 0 },
+      { text: " answers " },
+      { text: "faster", basis: "latency.p50" },
+      { text: " and sends " },
+      { text: "fewer messages", basis: "messages-per-op" },
+      { text: "." },
+    ],
+    rankings: tables.map(ranking),
     engine: "splitbrain 0.1.0",
     scenarios: [
       {
@@ -195,6 +205,24 @@ function rhythm(name, place, seeds, random) {
       i >= 15 && i < 25 ? seeds : i >= 35 && i < 40 ? Math.round(seeds * 0.96) : 0,
     ),
   };
+}
+
+function standing({ broken, unknown, properties }) {
+  const failed = Math.max(0, ...properties.map(({ unpromised }) => unpromised));
+  const states = [["broken", broken, "broken"], ["failed", failed, "unpromised"], ["unknown", unknown, "unknown"]];
+  const [state, seeds, key] = states.find(([, seeds]) => seeds > 0) ?? ["passed", 0, "broken"];
+  return { state, seeds, properties: properties.filter((one) => one[key] > 0).map((one) => one.property), headline: "" };
+}
+
+/** A rough ranking: those within a fifth of the lowest median are the best. */
+function ranking({ measure, of }) {
+  const medians = of.map((row) => between(row.filter((value) => value !== null))[0] ?? 0);
+  const [least, most, pairs] = [Math.min(...medians), Math.max(...medians), of[0].length];
+  const none = { measure, among: of.length, best: [], worst: [], apart: null };
+  if (pairs < 6 || least === 0 || most < least * 1.2) return none;
+  const best = medians.flatMap((median, place) => (median < least * 1.2 ? [place] : []));
+  const to = medians.indexOf(most);
+  return { ...none, best, worst: [to], apart: { from: best[0], to, pairs, less: 0, greater: pairs, times: most / least } };
 }
 
 /** A difference as the simulator works it out; none where there are fewer than six pairs, or nothing was measured. */

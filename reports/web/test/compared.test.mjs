@@ -31,15 +31,12 @@ describe("the answer", () => {
     return { ...data, expected: data.expected.filter(({ met }) => met !== false) };
   };
 
-  test("names who is best, what that costs, and the other side", () => {
+  test("is that of the simulator, and warnings follow it", () => {
     const data = clean(["raft", "pbft"]);
-    const times = (measure) => data.differences.find((one) => one.measure === measure).times[0] / 1000;
-    const messages = times("messages-per-op").toFixed(1);
+    data.contenders[0].warnings = ["raft.voters = 9 was changed to 3"];
     return look(data, async (page) => {
-      const words = await title(page);
-      assert.match(words, /^Raft answers faster, but has outages \d+(\.\d)? times as long\. PBFT sends /);
-      assert.ok(words.endsWith(`PBFT sends ${messages} times as many messages.`), `${words} ${messages}`);
-      assert.match(await page.textContent("header"), /✓ Promises kept/);
+      assert.equal(await title(page), "Raft answers faster and sends fewer messages.");
+      assert.match(await page.textContent("header"), /✓ Promises kept.*Warning for raft: raft.voters = 9/s);
     });
   });
 
@@ -57,32 +54,28 @@ describe("the answer", () => {
       assert.match(await page.evaluate(() => document.activeElement.textContent), /^How soon is a client answered/);
     }));
 
-  test("those that do not differ clearly are named together", () =>
+  test("those that do not differ clearly are marked together", () =>
     look(clean(["raft", "multi-paxos", "pbft"]), async (page) => {
-      const words = /^Raft and Multi-Paxos answer fastest.*\. PBFT sends 5\S* times as many messages\.$/;
-      assert.match(await title(page), words);
       const best = page.locator("#measure-latency-p50 .row.best .who");
       assert.deepEqual(await best.allTextContents(), ["Raft", "Multi-Paxos"]);
     }));
 
-  test("locks are compared by the late writes that they accept", () => {
+  test("a cluster that never served again does not pass", () => {
     const data = clean(["raft", "pbft"]);
-    for (const one of data.contenders) one.properties[1].property = "fenced";
-    const headline = { kind: "harm", noun: "late writes", property: "fenced" };
-    data.declared = [{ measure: "late-writes", first: true, question: null, headline }];
-    Object.assign(data.contenders[1].properties[1], { promised: false, held: 8, unpromised: 12 });
-    return look(data, async (page) => assert.match(await title(page), /^PBFT lets late writes through\. Raft stops them/));
+    data.contenders[1].standing = { state: "unserved", seeds: 20, properties: [], headline: "" };
+    return look(data, async (page) => {
+      assert.match(await page.textContent("header"), /Not all judged/);
+      assert.equal((await texts(page, "#checks .told"))[1], "✗never serves again on 20 of 20 seeds");
+    });
   });
 
   test("who alone survives the faults is named, though nothing was promised", () => {
     const data = clean(["raft", "multi-paxos", "pbft"]);
     for (const one of data.contenders) {
       one.fired.push({ kind: "twins", times: 20, seeds: 20 });
-      if (one.name !== "pbft") Object.assign(one.properties[1], { promised: false, held: 8, unpromised: 12 });
+      if (one.name !== "pbft") Object.assign(one.standing, { state: "failed", seeds: 12, properties: ["linearizable"] });
     }
     return look(data, async (page) => {
-      const words = /^Only PBFT survives a Byzantine node, but sends 5\S* times as many messages\. Raft and/;
-      assert.match(await title(page), words);
       assert.deepEqual(await texts(page, "#checks .told"), [
         "✗fails on 12 of 20 seeds",
         "✗fails on 12 of 20 seeds",
@@ -95,7 +88,6 @@ describe("the answer", () => {
   test("a broken promise comes first, with the command that repeats it", () => {
     const data = compared();
     return look(data, async (page) => {
-      assert.match(await title(page), /^PBFT breaks a promise on 3 of 100 seeds\. Raft answers faster/);
       assert.match(await page.textContent("header"), /✗ Promise broken.*1 expectation of the scenario was missed/s);
       assert.equal(await page.textContent("#checks code"), data.contenders[1].breaches[0].replay);
       await page.getByRole("button", { name: "Show what failed" }).click();
@@ -106,10 +98,6 @@ describe("the answer", () => {
 
   test("sizes are compared from the smallest to the largest", () =>
     look(sized(), async (page) => {
-      assert.match(
-        await title(page),
-        /^15 nodes answer about as fast as 3 nodes, but send \S+ times as many messages and need \S+ times/,
-      );
       assert.deepEqual(await texts(page, "#measure-messages-per-op .who"), ["3 nodes", "7 nodes", "15 nodes"]);
       assert.match(await page.textContent("#measure-messages-per-op .so"), /formula of the protocol is 2\(n − 1\)\.$/);
       await page.locator("h1 a").first().click();
@@ -119,10 +107,8 @@ describe("the answer", () => {
 
   test("where nothing differs clearly, it says so", () => {
     const data = { ...clean(["raft", "pbft"], { measures: MEASURES.slice(0, 4) }), expected: [] };
-    // One more on each seed: chance would hardly make it, and still it is too little to matter.
-    for (const { of } of data.values.measures) of[1] = of[0].map((value) => value + 1);
+    for (const one of data.rankings) Object.assign(one, { best: [], worst: [], apart: null });
     return look(data, async (page) => {
-      assert.equal(await title(page), "Raft and PBFT do not differ clearly.");
       assert.equal(await page.locator("#alike .quiet").first().textContent(), "4 measures");
     });
   });
@@ -360,7 +346,6 @@ describe("what is missing is said", () => {
     const data = compared({ seeds: 5 });
     const without = { ...data, differences: [], values: { seeds: 5, measures: [] } };
     return look(without, async (page) => {
-      assert.equal(await title(page), "PBFT breaks a promise on 1 of 5 seeds.");
       assert.match(await page.textContent("#measure-latency-p50"), /Raft\d.*ms.*PBFT\d.*ms/);
       assert.match(await page.textContent("#more > summary"), /More measures/);
       await open(page, "differences");
@@ -372,7 +357,6 @@ describe("what is missing is said", () => {
   test("nobody else", () => {
     const data = compared({ names: ["raft"], seeds: 1, beyond: false });
     return look(data, async (page) => {
-      assert.equal(await title(page), "Raft passes all checks on 1 seed.");
       assert.equal(await page.locator("#differences, #seeds").count(), 0);
       await open(page, "method");
       assert.match(await page.textContent("#method"), /Seed\s*0/);

@@ -5,6 +5,7 @@ use crate::compared::Theory;
 use crate::fault::FaultKind;
 use crate::measure::{Better, Headline};
 use crate::outcome::Verdict;
+use crate::summary::OpenWaits;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -25,6 +26,14 @@ pub struct Compared {
     pub first: String,
     /// The number of seeds, from the first on.
     pub count: u64,
+    /// The answer in one or two sentences.
+    #[serde(default)]
+    #[schemars(!default)]
+    pub answer: Vec<Phrase>,
+    /// For each measure in `values`: which contenders are clearly better or worse.
+    #[serde(default)]
+    #[schemars(!default)]
+    pub rankings: Vec<Ranking>,
     /// All others are compared with the first.
     pub contenders: Vec<Contender>,
     /// The differences of all others from the first, for each measure.
@@ -38,6 +47,74 @@ pub struct Compared {
     /// How the protocols describe their own measures.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub declared: Vec<Declared>,
+}
+
+/// A part of the answer. The texts of all parts together are its sentences.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Phrase {
+    pub text: String,
+    /// The contender whose name this is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub contender: Option<usize>,
+    /// What supports these words: a measure, `checks`, or `alike` for the measures that do not differ clearly.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub basis: Option<String>,
+}
+
+/// The result of a contender.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Standing {
+    pub state: State,
+    /// The number of seeds with this state, and their properties.
+    pub seeds: u64,
+    pub properties: Vec<String>,
+    /// The same sentence as in the report of `run`.
+    pub headline: String,
+}
+
+/// From the worst to the best.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum State {
+    /// A property failed that is promised or required.
+    Broken,
+    /// Another property failed.
+    Failed,
+    /// The cluster never served again.
+    Unserved,
+    /// A checker reached its limit.
+    Unknown,
+    /// Nothing failed, but a promise was never put to the test.
+    #[default]
+    NotJudged,
+    /// All checks passed.
+    Passed,
+}
+
+/// A difference is clear if it is more than a tenth, and its 95 % interval does not contain 0.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Ranking {
+    pub measure: String,
+    /// The number of contenders that have a value.
+    pub among: usize,
+    /// The best, and the worst of those that are clearly worse. Both are empty without a clear difference.
+    pub best: Vec<usize>,
+    pub worst: Vec<usize>,
+    /// The difference between one of each.
+    pub apart: Option<Gap>,
+}
+
+/// The contender `to` compared with `from`, seed by seed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Gap {
+    pub from: usize,
+    pub to: usize,
+    /// The seeds in which both have a value, and those in which `to` is lower and higher.
+    pub pairs: usize,
+    pub less: usize,
+    pub greater: usize,
+    /// The median of the factors. Null if it is 0, or if `from` has 0 in some seed.
+    pub times: Option<f64>,
 }
 
 /// A measure that a protocol declares.
@@ -71,6 +148,14 @@ pub struct Contender {
     /// What the variant lays over the scenario, a line each.
     pub laid: Vec<String>,
     pub verdict: Verdict,
+    /// The worst thing that happened to it, promised or not.
+    #[serde(default)]
+    #[schemars(!default)]
+    pub standing: Standing,
+    /// The settings that the runs did not use as they are written, as sentences.
+    #[serde(default)]
+    #[schemars(!default)]
+    pub warnings: Vec<String>,
     /// On how many seeds all that was promised held, broke, or stayed undecided.
     pub held: u64,
     pub broken: u64,
@@ -127,6 +212,9 @@ pub struct Measured {
     /// What 1, 5, 10, 20, 30, 40, 50, 60, 70, 80, 90, 95, 98, 99, 99.5, 99.8, 99.9 and 100 % of all samples are at
     /// most; nothing for what a run has one value of.
     pub curve: Vec<u64>,
+    /// The samples that are waits which never ended.
+    #[serde(rename = "never-ended", skip_serializing_if = "Option::is_none")]
+    pub never_ended: Option<OpenWaits>,
 }
 
 /// What happened in each interval of time, over all seeds together.

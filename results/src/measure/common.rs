@@ -1,7 +1,7 @@
 //! The measures of clients, leaders, logs, transactions and locks.
 
 measures! {
-    "latency" Time true "time from a client's call to its success";
+    "latency" Time true "time from a client's call to its success, or to the end of the run";
     "failover" Time true "time from the loss of a leader to the first commit under a new one, or to the end of the run";
     "election-time" Time true "time from the loss of a leader to the election of a new one, or to the end of the run";
     "rounds" Count true "epochs with a candidate, per election that was won";

@@ -102,7 +102,7 @@ pub trait Watch: Sync {
     fn goes_on(&self) -> bool {
         true
     }
-    /// Whether runs that have not started are left out, so that the campaign stops at once.
+    /// Whether runs that have not ended are left out, so that the campaign stops at once.
     fn is_stopped(&self) -> bool {
         false
     }
@@ -238,7 +238,8 @@ impl Hunt<'_> {
             Search::Guided => self.corpus.next(self.runner, number),
         };
         let extras = Extras { reach: true, ..Extras::default() };
-        let mut outcome = self.runner.run_case(&case, extras).outcome;
+        let mut outcome =
+            self.runner.run_unless(&case, extras, &|| self.watch.is_stopped())?.outcome;
         outcome.seed = number;
         self.watch.seen(&Run { target: self.place, number, case: &case, outcome: &outcome });
         Some((Input::of(case), outcome))

@@ -13,7 +13,8 @@ pub use matrix::matrix;
 
 use crate::measured;
 use crate::run::Runner;
-use sim_core::compared::{Between, Compared, Contender, Difference, Rhythms, own_measures};
+use sim_core::compared::median::{FEWEST, between};
+use sim_core::compared::{Compared, Contender, Difference, Rhythms, own_measures};
 use sim_core::measure::{Measure, Unit, with_own};
 use sim_core::measured::Measured as Number;
 use sim_core::outcome::{Outcome, Prediction, Rhythm};
@@ -171,58 +172,10 @@ fn difference(
     })
 }
 
-/// Fewer pairs have no 95 % interval: even if all of them agree, this happens by chance in more than one of 20 cases.
-const FEWEST: usize = 6;
-
-/// The median, and the order statistics that contain the true median with a confidence of at least 95 %.
-fn between<T: Copy + Ord>(mut values: Vec<T>) -> Between<T> {
-    values.sort_unstable();
-    let outside = outside(values.len());
-    Between {
-        median: values[(values.len() - 1) / 2],
-        from: values[outside],
-        to: values[values.len() - 1 - outside],
-    }
-}
-
-/// The number of values outside the interval on each side: the largest number for which a fair coin shows no more heads
-/// in at most 2.5 % of all series.
-fn outside(count: usize) -> usize {
-    if count > EXACT {
-        // The binomial distribution is then close to a normal one. Whole numbers give the same result on every machine.
-        let width = (count as u64 * 1_960 * 1_960).isqrt() / 1_000;
-        return (count as u64).saturating_sub(width + 2) as usize / 2;
-    }
-    // The number of the 2^count series with up to `heads` heads.
-    let (mut heads, mut ways, mut throws) = (0, 1u128, 1u128);
-    while throws * 40 <= 1u128 << count {
-        heads += 1;
-        ways = ways * (count - heads + 1) as u128 / heads as u128;
-        throws += ways;
-    }
-    heads.saturating_sub(1)
-}
-
-/// Up to this number of values, the result is exact.
-const EXACT: usize = 100;
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn intervals_are_those_of_the_tables() {
-        // Conover, "Practical Nonparametric Statistics": the k-th smallest and the k-th largest, k counted from 1.
-        for (count, k) in [(6, 1), (8, 1), (9, 2), (15, 4), (20, 6), (30, 10), (50, 18), (100, 40)]
-        {
-            assert_eq!(outside(count) + 1, k, "{count} values");
-        }
-        for count in [101, 400, 10_000] {
-            let half = count / 2 - outside(count);
-            let sigma = (count as f64).sqrt() / 2.0;
-            assert!((1.9..2.3).contains(&(half as f64 / sigma)), "{count}: {half}");
-        }
-    }
+    use sim_core::compared::Between;
 
     fn seeds(values: &[u64]) -> BTreeMap<u64, Measured> {
         let one = |value: &u64| Measured::from([("messages".to_owned(), *value)]);

@@ -194,6 +194,8 @@ pub(super) struct Run<'a> {
     pub(super) duration: &'a Option<(Span, Range<usize>)>,
     pub(super) settle: &'a Option<(Span, Range<usize>)>,
     pub(super) clients: &'a Clients,
+    /// The number of clients that draw their operations.
+    pub(super) random_clients: u32,
     pub(super) nodes: u32,
 }
 
@@ -245,14 +247,14 @@ impl Run<'_> {
         places: &BTreeMap<String, Range<usize>>,
         found: &mut Drafts,
     ) {
-        let Clients { count, think, interval, operations, .. } = self.clients;
+        let Clients { think, interval, operations, .. } = self.clients;
         let step = interval.unwrap_or(think.from + round);
         let each = match operations {
             0 => steps(length, step),
             limit => steps(length, step).min(u64::from(*limit)),
         };
-        let all = each.saturating_mul(u64::from(*count));
-        if *count == 0 || all <= limits::OPERATIONS {
+        let all = each.saturating_mul(u64::from(self.random_clients));
+        if all <= limits::OPERATIONS {
             return;
         }
         let message = if step == Span::ZERO {

@@ -7,7 +7,8 @@ use super::value::{TOP, Value, nothing, parse, section, suggestion, unknown};
 use common::{Entry, Options};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use sim_core::{Span, SpanRange};
+use sim_core::{Span, SpanRange, Written};
+use std::collections::BTreeSet;
 use std::ops::Range;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -163,6 +164,17 @@ fn load_options(
         loads.push(options);
     }
     loads
+}
+
+impl Clients {
+    /// The clients that draw their operations, in a scenario with these written ones.
+    pub(crate) fn random(&self, listed: Option<&[Written]>) -> impl Iterator<Item = u32> {
+        let are_random = self.others_random || listed.is_none();
+        let with_own: BTreeSet<u32> =
+            listed.unwrap_or_default().iter().map(|one| one.client).collect();
+        let others = 0..self.count.min(limits::CLIENTS).saturating_sub(self.guests);
+        others.filter(move |client| are_random && !with_own.contains(client))
+    }
 }
 
 impl Section {

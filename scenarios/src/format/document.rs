@@ -5,6 +5,7 @@ use super::clients;
 use super::encoding;
 use super::expect::{self, Known};
 use super::file::{Chosen, File};
+use super::keys::Keys;
 use super::problem::{Drafts, Problems};
 use super::scenario::{Scenario, Subject};
 use super::slips;
@@ -139,6 +140,7 @@ fn document<'t>(
     let variants = Variants::take(&mut table, text, &names, found);
     let called: Vec<String> = variants.list().into_iter().map(|one| one.name).collect();
     let variant = which.and_then(|which| variants.lay(which, &mut table));
+    let keys = if choices.is_empty() { Keys::of(&table, text) } else { Keys::default() };
     let laid = Laid::take(&mut table, &names, found);
     let swarm = if choices.is_empty() { laid.swarm(text, which) } else { Swarm::default() };
     laid.lay(choices, &mut table);
@@ -189,6 +191,7 @@ fn document<'t>(
         duration: &duration,
         settle: &settle,
         clients: &clients,
+        random_clients: clients.random(operations.as_deref()).count() as u32,
         nodes: nodes.as_ref().map_or(1, |nodes| nodes.most),
     };
     run.check(&network, &costs, &file.places, found);
@@ -213,6 +216,7 @@ fn document<'t>(
         expect: expect.unwrap_or_default(),
         variant,
         variants: Vec::new(),
+        keys,
     })
 }
 

@@ -30,6 +30,7 @@ mod encoding;
 mod expect;
 mod fault;
 mod file;
+mod keys;
 mod lay;
 mod line;
 mod problem;
@@ -51,6 +52,7 @@ pub use document::{drawn, read};
 pub use encoding::text_of;
 pub use expect::{Expect, Statistic, Wanted};
 pub use fault::{FaultLine, Leap, LineLasts, Repeat, Wait, What};
+pub use keys::Keys;
 pub use problem::{Mark, Problem, Problems};
 #[doc(hidden)]
 #[allow(deprecated)]

@@ -55,6 +55,8 @@ pub struct Scenario {
     /// `[variants]` and `[sweep]`: complete scenarios that run on the same seeds. If there are any, they run instead of
     /// this one, whose other fields are those of the first variant.
     pub variants: Vec<Scenario>,
+    /// The keys that the file sets.
+    pub keys: super::Keys,
 }
 
 impl Scenario {

@@ -6,7 +6,7 @@ use crate::format::{Expect, Quantity, Statistic, Wanted};
 use sim_core::Span;
 use sim_core::measure::{Measure, OwnMeasure, Unit};
 use sim_core::outcome::{Outcome, Samples, Verdict};
-use sim_core::summary::Expectation;
+use sim_core::summary::{Expectation, OpenWaits};
 use sim_core::words::count;
 
 impl Kept {
@@ -62,13 +62,16 @@ impl Collector {
         let run = self.tally.run;
         let enough = run >= needs;
         let needs = (!enough).then_some(needs);
+        let open = |wanted: &Wanted| self.never_ended.get(&wanted.measure).copied();
         let mut list = Vec::new();
         for property in &expect.holds {
             let kept = self.held.get(property).cloned().unwrap_or_default();
             let why_not = self
                 .reasons
                 .get(property)
-                .map_or("the clients did nothing that this check covers", |(_, why)| why.as_str());
+                .map_or("it does not apply to these settings and operations", |(_, why)| {
+                    why.as_str()
+                });
             let measured = match (kept.seeds, kept.not_judged) {
                 (_, 0) => String::new(),
                 (0, _) if kept.missed_by.is_none() => format!("never judged: {why_not}"),
@@ -103,7 +106,13 @@ impl Collector {
             list.push(Expectation {
                 scope: "each".into(),
                 text: wanted.to_string(),
-                measured: span_of(wanted, unit(&wanted.measure, own), kept.least, kept.most),
+                measured: span_of(
+                    wanted,
+                    unit(&wanted.measure, own),
+                    open(wanted),
+                    kept.least,
+                    kept.most,
+                ),
                 met: Some(kept.seeds == run),
                 seeds: kept.seeds,
                 missed_by: kept.missed_by,
@@ -123,7 +132,7 @@ impl Collector {
             list.push(Expectation {
                 scope: "all".into(),
                 text: wanted.to_string(),
-                measured: span_of(wanted, unit, measured, measured),
+                measured: span_of(wanted, unit, open(wanted), measured, measured),
                 met: enough.then_some(met),
                 seeds: run,
                 missed_by: None,
@@ -177,11 +186,35 @@ fn show_beside_limit(wanted: &Wanted, unit: Unit, value: u64) -> String {
     }
 }
 
+/// Adds to the text of a value that it is only a lower bound, if it depends on waits that never ended.
+pub(crate) fn mark_open(
+    text: String,
+    value: u64,
+    statistic: Option<Statistic>,
+    open: Option<OpenWaits>,
+) -> String {
+    match (statistic, open) {
+        (Some(Statistic::Count), _) => text,
+        (Some(Statistic::Mean), Some(_)) => format!("at least {text}"),
+        (_, Some(waits)) if waits.include(value) => format!("at least {text}, never ended"),
+        _ => text,
+    }
+}
+
 /// The measured values as text: `612ms`, or `2 to 5`.
-fn span_of(wanted: &Wanted, unit: Unit, least: Option<u64>, most: Option<u64>) -> String {
-    let show = |value| show_beside_limit(wanted, unit, value);
+fn span_of(
+    wanted: &Wanted,
+    unit: Unit,
+    open: Option<OpenWaits>,
+    least: Option<u64>,
+    most: Option<u64>,
+) -> String {
+    let show =
+        |value| mark_open(show_beside_limit(wanted, unit, value), value, wanted.statistic, open);
     match (least, most) {
-        (Some(least), Some(most)) if least != most => format!("{} to {}", show(least), show(most)),
+        (Some(least), Some(most)) if least != most => {
+            format!("{} to {}", show_beside_limit(wanted, unit, least), show(most))
+        }
         (Some(one), _) | (_, Some(one)) => show(one),
         (None, None) => "nothing measured".into(),
     }

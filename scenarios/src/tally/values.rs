@@ -3,7 +3,7 @@
 use crate::format::Statistic;
 use serde::{Deserialize, Serialize};
 use sim_core::measure::{Histogram, Measure};
-use sim_core::summary::{MeasureSummary, QUANTILES};
+use sim_core::summary::{MeasureSummary, OpenWaits, QUANTILES};
 
 /// The values of one measure: a histogram with three digits, and the numbers that must be exact.
 #[derive(Clone, Serialize, Deserialize)]
@@ -87,7 +87,11 @@ impl Values {
     }
 }
 
-pub(super) fn summary_of(measure: &Measure, values: &Values) -> MeasureSummary {
+pub(super) fn summary_of(
+    measure: &Measure,
+    values: &Values,
+    never_ended: Option<OpenWaits>,
+) -> MeasureSummary {
     let at = |statistic| values.statistic(statistic).unwrap_or(0);
     let quantiles = match measure.distribution && values.histogram.count() > 0 {
         true => values.quantiles(QUANTILES.map(|part| part as f64 / 1_000.0)).to_vec(),
@@ -106,5 +110,6 @@ pub(super) fn summary_of(measure: &Measure, values: &Values) -> MeasureSummary {
         p999,
         max: at(Statistic::Max),
         quantiles,
+        never_ended,
     }
 }

@@ -30,6 +30,8 @@ pub(super) struct ClientSide {
     /// waits; the time between both does not count.
     pub waited: Span,
     pub longest_wait: Span,
+    /// Whether a client has given up an operation since the last success.
+    pub has_given_up: bool,
     pub last_ok: Time,
     pub longest_idle: Span,
 }
@@ -75,15 +77,29 @@ impl ClientSide {
                 }
             }
             Ending::Fail => self.failed += 1,
-            Ending::Unknown => self.unknown += 1,
+            Ending::Unknown => (self.unknown, self.has_given_up) = (self.unknown + 1, true),
         }
         if self.open.is_empty() {
             self.pauses(at);
         }
     }
 
+    /// For how long each open operation has waited, in order.
+    pub fn unanswered(&self, end: Time) -> Vec<u64> {
+        let mut all: Vec<u64> = self.open.values().map(|(since, ..)| (end - *since).0).collect();
+        all.sort_unstable();
+        all
+    }
+
+    /// Ends the run. Returns the longest time without a success, if no success followed it.
+    pub fn last_wait(&mut self, end: Time) -> Option<Span> {
+        self.pauses(end);
+        let is_open = self.has_given_up || !self.open.is_empty();
+        (is_open && self.waited == self.longest_wait).then_some(self.waited)
+    }
+
     /// No client waits any more, or the run ends.
-    pub fn pauses(&mut self, at: Time) {
+    fn pauses(&mut self, at: Time) {
         if let Some(since) = self.waiting_since.take() {
             self.waited += at - since;
             self.longest_wait = self.longest_wait.max(self.waited);
@@ -93,7 +109,7 @@ impl ClientSide {
     /// An operation has succeeded. Others may still be open.
     fn served(&mut self, at: Time) {
         self.pauses(at);
-        self.waited = Span::ZERO;
+        (self.waited, self.has_given_up) = (Span::ZERO, false);
         self.waiting_since = (!self.open.is_empty()).then_some(at);
     }
 }

@@ -18,6 +18,8 @@ pub struct Locks {
     /// By lock: a holder that has crashed or is paused, and since when.
     stopped: VecMap<u64, (NodeId, Time)>,
     takeovers: Vec<u64>,
+    /// The pauses of holders that lasted until all faults healed, without a takeover.
+    missed: Vec<u64>,
     double_holders: u64,
     late_writes: u64,
     refused_writes: u64,
@@ -47,7 +49,7 @@ impl Locks {
         }
     }
 
-    pub fn fault(&mut self, step: &FaultStep<'_>) {
+    pub fn fault(&mut self, step: &FaultStep<'_>, healed: Time) {
         let (crashes, pauses) = (step.kind.is_crash(), step.kind == FaultKind::Pause);
         match step.phase {
             FaultPhase::Strikes if crashes || pauses => {
@@ -59,6 +61,11 @@ impl Locks {
                 }
             }
             FaultPhase::Heals if pauses => {
+                let woken = self
+                    .stopped
+                    .values()
+                    .filter(|(holder, _)| step.at >= healed && step.hit.contains(holder));
+                self.missed.extend(woken.map(|(_, since)| (step.at - *since).0));
                 self.stopped.retain(|_, (holder, _)| !step.hit.contains(holder))
             }
             _ => {}
@@ -66,7 +73,7 @@ impl Locks {
     }
 
     /// Runs without locks do not have these measures.
-    pub fn finish(self, outcome: &mut Outcome) {
+    pub fn finish(self, end: Time, outcome: &mut Outcome) {
         if self.holders.is_empty() {
             return;
         }
@@ -77,5 +84,9 @@ impl Locks {
         ];
         outcome.counts.extend(numbers.map(|(name, n)| (name.to_owned(), n)));
         outcome.samples.insert("takeover-time".to_owned(), Samples(self.takeovers));
+        outcome.add_overdue_waits("takeover-time", &self.missed);
+        for (_, since) in self.stopped.values() {
+            outcome.add_open_wait("takeover-time", end - *since);
+        }
     }
 }

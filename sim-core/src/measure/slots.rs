@@ -1,5 +1,6 @@
 //! The decided values of all slots, and how long nodes that were away take to catch up.
 
+use crate::CompactSort;
 use crate::process::NodeId;
 use crate::time::{Span, Time};
 use rustc_hash::FxHashMap;
@@ -55,6 +56,17 @@ impl Slots {
         let (since, _) = *self.returned.get(&node).filter(|(_, goal)| reached >= *goal)?;
         self.returned.remove(&node);
         Some(at - since)
+    }
+
+    pub fn keep_only(&mut self, nodes: &[NodeId]) {
+        self.returned.retain(|node, _| nodes.contains(node));
+    }
+
+    /// When each node returned that has not caught up, in order.
+    pub fn lagging_since(&self) -> Vec<Time> {
+        let mut all: Vec<Time> = self.returned.values().map(|(since, _)| *since).collect();
+        all.compact_sort_by(Ord::cmp);
+        all
     }
 
     /// A node is back, and must catch up to the slot `goal`.

@@ -75,14 +75,12 @@ impl Transactions {
     }
 
     /// Writes the measures into an outcome. Waits and doubts that have not ended count until `end`.
-    pub fn finish(mut self, end: Time, outcome: &mut Outcome) {
+    pub fn finish(self, end: Time, outcome: &mut Outcome) {
         let open = |parts: FxHashMap<Part, Time>| {
             let mut open: Vec<u64> = parts.into_values().map(|since| (end - since).0).collect();
             open.compact_sort_by(Ord::cmp);
             open
         };
-        self.in_doubt.extend(open(self.doubts));
-        self.lock_wait.extend(open(self.waits));
         let ended = |how| self.seen.values().filter(|ended| **ended == Some(how)).count() as u64;
         let numbers = [
             ("transactions", self.seen.len() as u64),
@@ -92,8 +90,14 @@ impl Transactions {
             ("dead-letters", self.dead_letters.len() as u64),
         ];
         outcome.counts.extend(numbers.map(|(name, n)| (name.to_owned(), n)));
-        let samples = [("in-doubt", self.in_doubt), ("lock-wait", self.lock_wait)];
-        outcome.samples.extend(samples.map(|(name, list)| (name.to_owned(), Samples(list))));
+        let waits =
+            [("in-doubt", self.in_doubt, self.doubts), ("lock-wait", self.lock_wait, self.waits)];
+        for (name, mut samples, parts) in waits {
+            let (open, longest) = (open(parts), samples.iter().copied().max().unwrap_or(0));
+            samples.extend(open.iter().filter(|waited| **waited <= longest));
+            outcome.samples.insert(name.to_owned(), Samples(samples));
+            outcome.add_overdue_waits(name, &open);
+        }
     }
 }
 

@@ -4,7 +4,7 @@ use super::run::{between, judged};
 use super::{App, Exit, matrix, on_cores};
 use crate::cli::args::Compare;
 use crate::cli::files::{is_standard, write_whole};
-use crate::cli::names::bugs_of;
+use crate::cli::names::{self, bugs_of};
 use crate::cli::program;
 use crate::cli::progress::Progress;
 use crate::cli::report;
@@ -32,7 +32,8 @@ pub fn run(app: &App, args: &Compare) -> Exit {
 fn compared(app: &App, args: &Compare) -> Result<Exit, String> {
     let form = args.output.as_deref().map(form).transpose()?;
     let read = |what: &String| sources::find(app.catalogue, family(what), app.colours_errors());
-    let sources: Vec<Source> = args.scenarios.iter().map(read).collect::<Result<_, String>>()?;
+    let sources: Vec<Source> =
+        scenarios(app, args)?.iter().map(read).collect::<Result<_, String>>()?;
     let runners = runners(app, args, &sources)?;
     let seeds = seeds(args, &sources);
     let runs = (seeds.end - seeds.start) * runners.len() as u64;
@@ -66,6 +67,28 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, String> {
     Ok(if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit })
 }
 
+/// The scenarios of the command line. Names of protocols together are one scenario.
+fn scenarios(app: &App, args: &Compare) -> Result<Vec<String>, String> {
+    let (all, list) = (&args.scenarios, args.scenarios.join(","));
+    let is_scenario = |what: &String| sources::find(app.catalogue, family(what), false).is_ok();
+    let is_file = |what: &String| Path::new(what).is_file();
+    let is_protocol =
+        |what: &String| sources::protocols(app.catalogue, what).is_some() && !is_scenario(what);
+    if !all.iter().any(is_protocol) || all.iter().any(is_file) {
+        return Ok(all.clone());
+    }
+    match sources::protocols(app.catalogue, &list) {
+        Some(protocols) => sources::comparable(app.catalogue, &protocols).map(|()| vec![list]),
+        None => {
+            // Beside a protocol, an unknown name is probably a misspelt protocol.
+            for what in all.iter().filter(|what| !is_protocol(what) && !is_scenario(what)) {
+                names::protocol(app.catalogue, what)?;
+            }
+            Ok(all.clone())
+        }
+    }
+}
+
 /// Adds the command that replays each contender and each violation.
 fn add_replays(compared: &mut Compared, runners: &[(String, Runner<'_>)]) {
     for ((_, runner), contender) in runners.iter().zip(&mut compared.contenders) {
@@ -78,7 +101,7 @@ fn add_replays(compared: &mut Compared, runners: &[(String, Runner<'_>)]) {
 
 /// The scenario that a family compares: `elections` means `elections/compared`.
 fn family(what: &str) -> &str {
-    let is_known = Path::new(what).exists() || library::named(what).is_some();
+    let is_known = Path::new(what).is_file() || library::named(what).is_some();
     let compared = LIBRARY.iter().map(|shipped| shipped.name);
     let mut compared = compared.filter(|name| name.strip_suffix("/compared") == Some(what));
     if is_known { what } else { compared.next().unwrap_or(what) }
@@ -162,7 +185,7 @@ fn runners<'a>(
     }
     match found.len() {
         0 | 1 => Err(format!(
-            "there is nothing to compare; name several scenarios, or one with several protocols or \
+            "there is nothing to compare; name several protocols or scenarios, or a scenario with \
              variants, for example: {} compare consensus",
             program::typed()
         )),

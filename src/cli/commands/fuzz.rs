@@ -70,6 +70,11 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, String> {
     let junit = junit.map(|path| campaign::write_junit(path, &known, summaries, &store));
     let json = args.json.as_ref().map(|path| campaign::write_share(path, Share::new(all)));
     let exit = told.iter().map(|told| told.exit).fold(exit, Exit::and);
+    let is_too_short = ran == 0 && watching.is_stopped() && !app.is_stopped();
+    if is_too_short {
+        app.warn("no run was completed within --max-time; allow more time");
+    }
+    let exit = if is_too_short { exit.and(Exit::Undecided) } else { exit };
     let exit = campaign::complain(
         app,
         exit,
@@ -138,7 +143,7 @@ fn hunted(args: &Fuzz, target: &Target<'_>, store: &FailureStore<'_>, harvest: H
         cut: harvest.cut,
         after_cut: harvest.after_cut,
         corpus: String::new(),
-        might: might(runner),
+        might: might(runner, 0..u64::MAX),
         collected: harvest.collected,
         failures: failures.collect(),
     }
@@ -177,6 +182,7 @@ impl Watch for Watching<'_> {
     fn seen(&self, run: &Run<'_>) {
         self.progress.step(run.outcome.verdict() != Verdict::Holds);
         self.store[run.target].see(run.case, run.outcome);
+        self.store[run.target].see_undecided(run.case, run.outcome);
     }
     fn is_stopped(&self) -> bool {
         self.app.is_stopped() || self.most.is_some_and(|most| self.progress.elapsed() >= most)

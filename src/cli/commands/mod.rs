@@ -198,9 +198,10 @@ pub fn run(catalogue: Catalogue, cli: Cli) -> ExitCode {
         return ExitCode::from(app.complain(&why).code());
     }
     warn_of_report(&app, &command);
-    // The second Ctrl-C ends the process at once, in case the first one takes long.
+    // The second Ctrl-C ends the process at once, in case the first one takes long. A replay has nothing to keep.
+    let is_replay = matches!(command, Command::Replay(_));
     let _ = ctrlc::set_handler(move || {
-        if stop.swap(true, Ordering::Relaxed) {
+        if stop.swap(true, Ordering::Relaxed) || is_replay {
             std::process::exit(130);
         }
     });

@@ -249,7 +249,7 @@ fn show(
     } else {
         app.say(&findings(app, runner, &outcome, &trace, kept));
     }
-    Ok(outcome.verdict().into())
+    Ok(report::as_required(runner, &outcome).verdict().into())
 }
 
 /// Whether a run differs from the recorded one although the same version recorded it. If so, prints where. What a seed
@@ -307,14 +307,26 @@ fn findings(
         outcome.steps,
         scenarios::failure::hex(outcome.digest)
     );
+    let caveats = reports::verdict::caveats(outcome);
+    if !caveats.is_empty() {
+        let _ = writeln!(text, "{caveats}");
+    }
     if broken.is_empty() {
-        let operations = outcome.operations;
-        let _ = writeln!(text, "all checks passed: {passed} properties, {operations} operations");
+        let (operations, other) =
+            (outcome.operations, if caveats.is_empty() { "" } else { " other" });
+        let _ = writeln!(
+            text,
+            "all{other} checks passed: {passed} properties, {operations} operations"
+        );
     }
     for finding in open.iter().filter(|finding| finding.promised) {
         let _ = writeln!(text, "{} was not judged: {}", finding.property, finding.why);
     }
     for finding in broken {
+        if finding.verdict == Verdict::Unknown {
+            let _ = writeln!(text, "{} is undecided: {}", finding.property, finding.why);
+            continue;
+        }
         let replay = kept.map(Kept::replay_line).unwrap_or_default();
         let breach = SeedViolation { replay, ..tally::breach(outcome, finding) };
         let about = about_property(runner, &finding.property);

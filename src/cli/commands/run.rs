@@ -11,15 +11,18 @@ use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
 use crate::cli::report::{self, One, Wanted, layout};
 use crate::cli::sources::{self, Source};
-use crate::cli::{strict, terminal};
+use crate::cli::{campaign, strict, terminal};
 use reports::{json, text};
 use scenarios::between::Side;
 use scenarios::format::Variant;
 use scenarios::run::{Case, Extras, Runner};
+use sim_core::fault::FaultKind;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::{Expectation, Summary};
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
+use std::sync::Mutex;
 
 /// Runs all scenarios of the command line. It reads all of them before it runs the first one.
 pub fn run(app: &App, args: &Run) -> Exit {
@@ -152,10 +155,19 @@ fn run_one(
     let count = seeds.end - seeds.start;
     let store = FailureStore::new(runner, &source.text, &args.failures);
     let progress = Progress::new(&source.name, count, app.manner.quiet || app.is_json());
+    let unsteady = Mutex::new(BTreeSet::new());
     let seen = |case: &Case<'_>, outcome: &Outcome| {
         let failed = outcome.verdict() != Verdict::Holds;
         progress.step(failed);
         store.see(case, outcome);
+        store.see_undecided(case, outcome);
+        if args.twice
+            && let Some(again) = runner.run_unless(case, Extras::default(), &|| app.is_stopped())
+            && again.outcome.digest != outcome.digest
+            && let Ok(mut unsteady) = unsteady.lock()
+        {
+            unsteady.insert(case.seed);
+        }
         if let Some(measures) = &measures {
             measures.see(outcome);
         }
@@ -163,20 +175,30 @@ fn run_one(
     let (mut summary, jobs) =
         on_cores(args.jobs, |jobs| (runner.run_all(seeds.clone(), &app.stop, &seen), jobs))?;
     progress.clear();
+    if app.is_stopped() {
+        terminal::note(&format!("Interrupted after {} of {count} runs", summary.seeds.run));
+    } else {
+        summary.never = never_occurred(runner, &seeds, &summary);
+    }
     if args.strict {
-        strict::require(&mut summary, &[]);
+        strict::require(&mut summary);
     }
     let summary = store.tell(app, summary);
     if let Some(measures) = measures {
         measures.sum_up(&summary);
     }
     progress.tell_speed(summary.seeds.run, jobs, summary.virtual_time);
-    if let Some(path) = &args.trace {
+    if let Some(path) = args.trace.as_ref().filter(|_| !app.is_stopped()) {
         write_trace(runner, seeds.start, path)?;
     }
     let wanted = Wanted { page: args.report.as_deref(), exports: &args.export };
-    if !wanted.is_empty() {
-        let seed = summary.broken.first().map_or(seeds.start, |breach| breach.seed);
+    if !wanted.is_empty() && !app.is_stopped() {
+        let seed = summary
+            .broken
+            .iter()
+            .chain(&summary.undecided)
+            .next()
+            .map_or(seeds.start, |breach| breach.seed);
         let case = &runner.case(seed);
         let ran = runner.run_case(case, wanted.extras());
         let (outcome, trace) = (&ran.outcome, &ran.trace.unwrap_or_default());
@@ -186,7 +208,7 @@ fn run_one(
     }
     let mut exit = Exit::from(summary.verdict());
     if args.twice {
-        exit = exit.max(twice(app, args, runner, seeds)?);
+        exit = exit.max(twice(app, runner, unsteady.into_inner().unwrap_or_default().first()));
     }
     if let Some(problem) = store.problem() {
         app.complain(&problem);
@@ -195,18 +217,33 @@ fn run_one(
     Ok((exit, Some(summary)))
 }
 
-fn twice(app: &App, args: &Run, runner: &Runner<'_>, seeds: Range<u64>) -> Result<Exit, String> {
-    let unsteady = on_cores(args.jobs, |_| runner.run_twice(seeds.clone(), &app.stop))?;
-    let Some(unsteady) = unsteady else {
-        terminal::note("Both runs of every seed were identical");
-        return Ok(Exit::Held);
+/// The kinds of random fault that were possible and occurred in no run. Written faults are reported one by one.
+fn never_occurred(runner: &Runner<'_>, seeds: &Range<u64>, summary: &Summary) -> Vec<FaultKind> {
+    let scenario = runner.scenario;
+    if scenario.nemesis.is_none() {
+        return Vec::new();
+    }
+    let end =
+        if scenario.swarm.draws.is_empty() { seeds.start.saturating_add(1) } else { seeds.end };
+    let mut kinds = campaign::might(runner, seeds.start..end);
+    kinds.retain(|kind| summary.fired.iter().all(|fired| fired.kind != *kind));
+    kinds
+}
+
+/// Reports the first seed whose two runs differed.
+fn twice(app: &App, runner: &Runner<'_>, seed: Option<&u64>) -> Exit {
+    let Some(unsteady) = seed.map(|seed| runner.unsteady(*seed)) else {
+        if !app.is_stopped() {
+            terminal::note("Both runs of every seed were identical");
+        }
+        return Exit::Held;
     };
     let place = unsteady.step.map_or("at the end".into(), |step| format!("at step {step}"));
     app.say(&format!(
         "NOT DETERMINISTIC {}: two runs of seed {} differ {place}",
         runner.name, unsteady.seed
     ));
-    Ok(Exit::Unsteady)
+    Exit::Unsteady
 }
 
 /// The path of a file for one run: the path of the command line, with the name of the scenario, the variant or the

@@ -2,7 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::Chance;
+use sim_core::{Chance, SettingWarning};
 
 /// The options of clients of a bank.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -43,6 +43,32 @@ impl Default for BankLoad {
 }
 
 impl BankLoad {
+    pub(super) fn warnings(&self) -> Vec<SettingWarning> {
+        let BankLoad { transfers, audits, lists, accounts, amount, keys, steps, .. } = *self;
+        let mut all = SettingWarning::all_ignored(&[
+            (transfers == 0, "clients.amount", "there are no transfers"),
+            (
+                transfers == 0 && audits == 0 && lists > 0,
+                "clients.accounts",
+                "clients only use lists",
+            ),
+            (lists == 0, "clients.keys clients.steps", "`clients.lists` is 0"),
+        ]);
+        let minimums = [
+            ("clients.accounts", accounts.into(), if transfers > 0 { 2 } else { 1 }),
+            ("clients.amount", amount, 1),
+            ("clients.keys", keys.into(), 1),
+            ("clients.steps", steps.into(), 1),
+        ];
+        for (key, value, least) in minimums {
+            all.extend(SettingWarning::raised(key, value, least));
+        }
+        if [transfers, audits, lists] == [0; 3] {
+            all.push(SettingWarning::changed("clients.audits", 1, "all weights are 0"));
+        }
+        all
+    }
+
     /// The loads that a scenario can name.
     pub(super) fn named() -> Vec<(&'static str, BankLoad)> {
         let bank = BankLoad::default;

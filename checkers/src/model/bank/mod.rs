@@ -12,10 +12,12 @@ mod load;
 pub use client::BankClient;
 pub use load::BankLoad;
 
+use super::ClientsOf;
 use crate::model::{Judged, Model};
 use crate::serializable::Micro;
 use serde::Serialize;
 use sim_core::{Rng, Service};
+use sim_core::{SettingWarning, Settings};
 use std::collections::BTreeMap;
 use std::fmt;
 
@@ -380,6 +382,10 @@ fn read_list_step(text: &str) -> Option<Step> {
 
 impl Model for Bank {
     const JUDGED: Judged<Bank> = Judged::Transactions(micros);
+
+    fn warnings(clients: &ClientsOf<Self>, _: &Settings) -> Vec<SettingWarning> {
+        clients.load.warnings()
+    }
 }
 
 /// The steps of a transaction on lists. Transfers and audits have none, because they use no lists.

@@ -3,7 +3,7 @@
 use crate::client::Sends;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::Chance;
+use sim_core::{Chance, SettingWarning};
 
 /// The options of clients of a key-value store.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -93,6 +93,30 @@ impl Default for KvLoad {
 }
 
 impl KvLoad {
+    pub(super) fn warnings(&self, nodes: u32) -> Vec<SettingWarning> {
+        let (withdraws, reconfigures) =
+            (self.recipe == Recipe::Debits, self.reconfigure != Chance::NEVER);
+        let mixed = "clients.keys clients.gets clients.puts clients.appends clients.cas clients.reconfigure";
+        let mut all = SettingWarning::all_ignored(&[
+            (withdraws, mixed, "these clients only withdraw money"),
+            (
+                !withdraws,
+                "clients.account clients.opening clients.debits",
+                "only the load `debits` uses it",
+            ),
+            (!reconfigures, "clients.members", "`clients.reconfigure` is 0"),
+        ]);
+        all.extend(
+            SettingWarning::lowered("clients.members", self.members, nodes, nodes)
+                .filter(|_| reconfigures),
+        );
+        all.extend(SettingWarning::raised("clients.keys", self.keys.into(), 1));
+        if [self.gets, self.puts, self.appends, self.cas] == [0; 4] && !withdraws {
+            all.push(SettingWarning::changed("clients.gets", 1, "all weights are 0"));
+        }
+        all
+    }
+
     /// The loads that a scenario can name.
     pub(super) fn named() -> Vec<(&'static str, KvLoad)> {
         let kv = KvLoad::default;

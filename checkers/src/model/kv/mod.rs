@@ -9,9 +9,11 @@ mod workload;
 pub use load::{KvLoad, Reads, Recipe};
 pub use workload::KvClient;
 
+use super::{ClientsOf, Specification};
 use crate::model::{Access, Act, ListAct, Model, Quotient};
 use serde::Serialize;
 use sim_core::{NodeId, NodeSet, Rng, Service};
+use sim_core::{SettingWarning, Settings};
 use smallvec::{SmallVec, smallvec};
 use std::collections::BTreeMap;
 use std::collections::BTreeSet;
@@ -219,6 +221,14 @@ impl Service for Kv {
 }
 
 impl Model for Kv {
+    fn specification() -> Option<Box<dyn Specification<Self>>> {
+        Some(Box::new(super::specifications::OneKey::default()))
+    }
+
+    fn warnings(clients: &ClientsOf<Self>, settings: &Settings) -> Vec<SettingWarning> {
+        clients.load.warnings(settings.nodes)
+    }
+
     fn access(op: &KvOp) -> Access<KvReply> {
         match *op {
             KvOp::Get { .. } => Access::Read,

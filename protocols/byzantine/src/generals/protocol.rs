@@ -43,6 +43,11 @@ const PROMISES: &[(&str, &str)] = &[
 impl Protocol for General {
     type Safety = Invariants;
 
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("commits", &["ic1", "ic2", "prescribed-paths", "prescribed-choice"]),
+    ];
+
     fn about() -> &'static str {
         "the Byzantine generals, with oral or signed messages (Lamport, Shostak and Pease, 1982)"
     }

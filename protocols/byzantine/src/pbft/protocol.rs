@@ -6,6 +6,7 @@ use super::quorums::Quorums;
 use super::{Pbft, promises};
 use checkers::Model;
 use common::ClosedForm;
+use common::Setup;
 use common::plants;
 use common::promise::Promise;
 use common::protocol::Protocol;
@@ -15,6 +16,13 @@ use std::ops::RangeInclusive;
 
 impl<S: Model> Protocol for Pbft<S> {
     type Safety = super::invariants::Invariants;
+
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("commits", &["agreement", "validity", "prepared-uniqueness", "view-change-preservation", "execution-order"]),
+        ("commits", &["stable-checkpoints", "water-marks", "one-vote", "certificates"]),
+        ("executes", &["exactly-once"]),
+    ];
 
     const CLOSED_FORMS: &'static [ClosedForm] = &[ClosedForm {
         measure: "messages-per-op",
@@ -31,6 +39,10 @@ impl<S: Model> Protocol for Pbft<S> {
 
     fn promises(config: &Config) -> Vec<Promise> {
         promises::promises(config)
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        property != "exactly-once" || setup.calls(|op| !S::is_read(op))
     }
 
     plants!(Bug, unmasked);

@@ -142,6 +142,12 @@ where
         endings.extend(P::Service::ENDINGS);
         endings
     }
+    fn is_internal(&self, property: &str) -> bool {
+        run::tested_by(P::TESTED_BY, property).is_some()
+    }
+    fn service(&self) -> Option<std::any::TypeId> {
+        Some(std::any::TypeId::of::<P::Service>())
+    }
     fn promises(&self, options: &Options) -> Vec<Promise> {
         promise::all::<P>(Self::config(options))
     }
@@ -290,8 +296,8 @@ where
     fn run_while(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
         self.run_into(job, job.empty_trace(), go_on)
     }
-    fn run_outlined(&self, job: &Job<'_>) -> RunOutput {
-        self.run_into(job, Some(Trace::outline()), &|_| true)
+    fn run_outlined(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
+        self.run_into(job, Some(Trace::outline()), go_on)
     }
     fn script(&self, script: &str) -> Result<String, String> {
         sim_core::drive::scripted::run::<P>(script, |options| {

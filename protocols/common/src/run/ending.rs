@@ -3,11 +3,13 @@
 use super::observers::General;
 use super::simulation::{Rules, Simulation};
 use super::{Job, clients};
-use sim_core::drive::timed::Stopped;
+use sim_core::drive::timed::{Stopped, most_pending};
 use sim_core::{Span, Time};
 
 /// How often a run checks whether the cluster has recovered, and whether its caller still wants it.
 const POLL_INTERVAL: Span = Span::millis(50);
+/// A large cluster has millions of events in this time, so the caller is also asked after this many.
+const POLL_EVENTS: u64 = 2_000;
 
 /// How a run ended.
 #[derive(Debug, Default)]
@@ -36,8 +38,16 @@ pub(super) fn until_recovered(
     settle: &mut Span,
 ) -> Ended {
     let advance = |sim: &mut dyn Simulation, until: Time| {
-        let left = job.limit.saturating_sub(sim.environment().steps());
-        go_on(sim.environment().now()) && sim.advance(until, left) != Stopped::AtLimit
+        let mut left = job.limit.saturating_sub(sim.environment().steps());
+        while left > 0 && go_on(sim.environment().now()) {
+            let events = left.min(POLL_EVENTS);
+            if sim.advance(until, events) != Stopped::AtLimit {
+                return true;
+            }
+            let is_flooded = sim.count_pending() > most_pending(job.settings.nodes as usize);
+            left = if is_flooded { 0 } else { left - events };
+        }
+        false
     };
     let asked = clients::asked(job, rules.is_op).filter(|_| job.brief);
     let mut at = Time::ZERO;

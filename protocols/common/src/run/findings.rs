@@ -29,7 +29,7 @@ impl Findings<'_> {
         if verdict != Verdict::Broken && !self.sim.applies(property) {
             return;
         }
-        if let Some(evidence) = self.sim.evidence(property) {
+        if let Some(evidence) = self.evidence_of(property) {
             if evidence.count == 0 && verdict == Verdict::Holds {
                 (verdict, why) = (Verdict::NotJudged, format!("there were no {}", evidence.of));
             }
@@ -74,6 +74,24 @@ impl Findings<'_> {
             step,
             beyond,
         });
+    }
+
+    fn evidence_of(&self, property: &str) -> Option<Evidence> {
+        self.sim.evidence(property).or_else(|| {
+            let fact = super::tested_by(self.rules.tested_by, property)?;
+            let of = match fact {
+                "campaigns" => "elections",
+                "leads" => "leaders",
+                "commits" => "decisions",
+                "executes" => "executed requests",
+                "reconfigures" => "changes of the members",
+                "begins" => "transactions",
+                "concludes" => "outcomes of transactions",
+                "does" => "executed steps",
+                other => other,
+            };
+            Some(Evidence::new(self.sim.observers().measures.claimed(fact)?, of))
+        })
     }
 
     pub fn safety(&mut self) {

@@ -1,6 +1,6 @@
 //! Checks the history of the clients, with the checker that fits the service.
 
-use checkers::linearizable::{check_told, points};
+use checkers::linearizable::{check_told_while, points};
 use checkers::model::{Judged, Model};
 use checkers::serializable::{self, Level, Transaction};
 use sim_core::history::{History, Operation};
@@ -26,11 +26,21 @@ pub(super) struct Verdicts {
 
 /// Checks a history. `order` is a first guess for the order in which the requests took effect. `budget` limits the
 /// search for a valid order.
-pub(super) fn judge<S: Model>(history: &History<S>, order: &[RequestId], budget: u64) -> Verdicts {
+pub(super) fn judge<S: Model>(
+    history: &History<S>,
+    order: &[RequestId],
+    budget: u64,
+    go_on: &dyn Fn() -> bool,
+) -> Verdicts {
     let judged = S::judged();
     let verdicts = match judged {
+        _ if !go_on() => Verdicts {
+            verdict: Verdict::Unknown,
+            why: "the run was stopped".to_owned(),
+            ..Verdicts::default()
+        },
         Judged::Linearizable if const { is_ordered::<S>() } => {
-            as_operations(check_told(&history.operations, order, budget))
+            as_operations(check_told_while(&history.operations, order, budget, go_on))
         }
         Judged::Linearizable => panic!("`Model::judged` contradicts `Model::JUDGED`"),
         Judged::Transactions(micros) => {

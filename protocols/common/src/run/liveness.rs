@@ -4,7 +4,7 @@ use super::ending::Ended;
 use super::findings::Findings;
 use super::observers::General;
 use super::simulation::{LiveNodes, Simulation};
-use super::{ALL_END, CHANGE_OVER};
+use super::{ALL_END, CHANGE_OVER, highlights};
 use sim_core::fault::{Disturbs, FaultKind, Lasts};
 use sim_core::outcome::Verdict;
 use sim_core::words::join;
@@ -69,6 +69,8 @@ impl Findings<'_> {
             ("live-again", served(sim.observers(), self.job.has_clients(), settle)),
             ("catch-up", caught_up(sim, due, ended.recovered)),
         ];
+        checks.retain(|(property, _)| *property != "live-again" || self.rules.can_have_clients);
+        let is_dead = sim.live(false).all.is_empty();
         let ends = |late: Option<String>| late.map_or(Recovery::Held, Recovery::Late);
         if self.rules.promises.iter().any(|promise| promise.property == CHANGE_OVER) {
             checks.push((CHANGE_OVER, ends(ended.open_change)));
@@ -97,8 +99,9 @@ impl Findings<'_> {
             let settle = if is_of_clients { settle + self.rules.extra_time } else { settle };
             let due =
                 if is_of_clients && self.only_clients_stay_paused(due) { &Due::All } else { due };
-            let (verdict, why) = match (found, due) {
+            let (verdict, mut why) = match (found, due) {
                 _ if ended.panicked => (Verdict::NotJudged, "a panic ended the run".to_owned()),
+                (Recovery::Held, Due::None(why)) if is_dead => (Verdict::NotJudged, why.clone()),
                 (Recovery::Held, _) => (Verdict::Holds, String::new()),
                 (Recovery::Open(why), _) => (Verdict::NotJudged, why),
                 (Recovery::Late(_), Due::None(why)) => (Verdict::NotJudged, why.clone()),
@@ -129,6 +132,11 @@ impl Findings<'_> {
                 }
             };
             let at = (verdict == Verdict::Broken).then(|| heal + settle);
+            if at.is_some()
+                && let Some(overload) = highlights::overload(sim).filter(|one| one.at > heal)
+            {
+                why = format!("{why}; {}", overload.text);
+            }
             self.add(property, verdict, why, at, None);
         }
     }

@@ -1,5 +1,6 @@
 //! What observes a run.
 
+use super::highlights::Voters;
 use super::{Job, does_transactions};
 use crate::protocol::Protocol;
 use checkers::Model;
@@ -35,6 +36,7 @@ pub(super) struct General {
     pub violations: Vec<TimedViolation>,
     pub catch_up: CatchUp,
     pub order: Order,
+    pub voters: Voters,
     /// For protocols with transactions.
     pub all_end: Option<AllEnd>,
     /// What only some runs record.
@@ -59,6 +61,7 @@ impl General {
             violations: Vec::new(),
             catch_up: CatchUp::new(heal, in_order),
             order: Order::default(),
+            voters: Voters::default(),
             all_end: transactions.then(|| AllEnd::new(heal)),
             records: is_recorded.then_some(records),
         })
@@ -113,11 +116,17 @@ impl<P: Protocol> Observer<P> for Observers<P> {
                 general.catch_up.observe(nodes, step);
                 general.all_end.observe(nodes, step);
                 for effect in step.effects {
-                    if let Effect::Claim(Claim { group, fact }) = *effect
-                        && let Fact::Executes { slot, client, number } = fact
-                    {
-                        let id = RequestId { client: NodeId::client(client), number };
-                        general.order.executes(group, slot, id);
+                    let Effect::Claim(Claim { group, fact }) = effect else { continue };
+                    match *fact {
+                        Fact::Executes { slot, client, number } => {
+                            let id = RequestId { client: NodeId::client(client), number };
+                            general.order.executes(*group, slot, id);
+                        }
+                        Fact::Reconfigures { slot, .. } if slot > general.voters.slot => {
+                            general.voters.slot = slot;
+                            general.voters.see(step.at, P::voters(nodes));
+                        }
+                        _ => {}
                     }
                 }
                 general.order.end_step();

@@ -2,7 +2,7 @@
 
 use super::judged::{self, Verdicts};
 use super::observers::{General, Observers};
-use super::{Job, clients};
+use super::{Job, TestedBy, clients};
 use crate::promise::{self, Promise};
 use crate::protocol::{Protocol, Setup};
 use checkers::liveness::live;
@@ -14,8 +14,8 @@ use sim_core::measure::OwnMeasure;
 use sim_core::outcome::Outcome;
 use sim_core::trace::{Trace, TraceOperation};
 use sim_core::{
-    Evidence, Highlight, NodeId, NodeSet, Safety, Service, SettingWarning, Span, Time, World,
-    Written,
+    Client, Evidence, Highlight, NodeId, NodeSet, Safety, Service, SettingWarning, Span, Time,
+    World, Written,
 };
 
 /// What a protocol declares for the options of a run. The fields are explained in [`Protocol`].
@@ -26,6 +26,8 @@ pub(super) struct Rules {
     /// The endings of the service, and their time in addition to the recovery time.
     pub client_endings: &'static [&'static str],
     pub extra_time: Span,
+    pub tested_by: TestedBy,
+    pub can_have_clients: bool,
     pub measures: Vec<OwnMeasure>,
     pub liars: u32,
     pub delay_bound: Option<Span>,
@@ -80,7 +82,7 @@ pub(super) trait Simulation {
     fn excuses(&self, property: &str, kind: FaultKind) -> bool;
     fn highlights(&self) -> Vec<Highlight>;
     fn warnings(&self) -> Vec<SettingWarning>;
-    fn judge_history(&self, budget: u64) -> Verdicts;
+    fn judge_history(&self, budget: u64, go_on: &dyn Fn() -> bool) -> Verdicts;
     fn show_history(&self) -> Vec<TraceOperation>;
     /// Adds the measures to the outcome, and gives access to the records of the run.
     fn finish(&mut self, outcome: &mut Outcome) -> &mut General;
@@ -117,6 +119,7 @@ impl<'a, P: Protocol> Typed<'a, P> {
             config: self.config,
             settings: self.world.settings(),
             clients: self.clients.as_ref(),
+            history: &self.observers.history,
         }
     }
 }
@@ -133,6 +136,8 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
             safety: super::safety::<P>(),
             measures: super::measures::<P>(),
             endings: P::ENDINGS,
+            tested_by: P::TESTED_BY,
+            can_have_clients: !<P::Service as Service>::Client::loads().is_empty(),
             client_endings: P::Service::ENDINGS,
             extra_time: self
                 .observers
@@ -155,6 +160,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
     }
     fn start(&mut self) {
         self.world.start(&mut self.observers);
+        self.observers.general.voters.see(Time::ZERO, P::voters(self.world.nodes()));
     }
     fn advance(&mut self, until: Time, limit: u64) -> Stopped {
         timed::run(&mut self.world, until, limit, &mut self.observers)
@@ -225,13 +231,20 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         }
         all
     }
-    fn judge_history(&self, budget: u64) -> Verdicts {
-        judged::judge(&self.observers.history, &self.observers.general.order.requests, budget)
+    fn judge_history(&self, budget: u64, go_on: &dyn Fn() -> bool) -> Verdicts {
+        judged::judge(
+            &self.observers.history,
+            &self.observers.general.order.requests,
+            budget,
+            go_on,
+        )
     }
     fn show_history(&self) -> Vec<TraceOperation> {
         judged::shown(&self.observers.history)
     }
     fn finish(&mut self, outcome: &mut Outcome) -> &mut General {
+        let members = self.live(false).members();
+        self.observers.general.measures.expect_to_catch_up(&members);
         let Observers { general, safety, client_check, .. } = &mut self.observers;
         let of_clients = client_check.as_ref().map(|check| (check.samples(), check.counts()));
         general.finish(self.world.now(), of_clients, outcome);

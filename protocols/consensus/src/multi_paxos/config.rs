@@ -4,7 +4,7 @@ use super::bugs::Bug;
 use common::lease;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Span, SpanRange};
+use sim_core::{SettingWarning, Span, SpanRange};
 
 common::with_defaults! {
 /// Multi-Paxos's options.
@@ -77,6 +77,24 @@ pub enum Reads {
 }
 
 impl Config {
+    /// The options that a run changes or ignores.
+    pub(super) fn warnings(&self, nodes: u32) -> Vec<SettingWarning> {
+        let mut all = SettingWarning::all_ignored(&[
+            (self.reads != Reads::Lease, "lease-drift", "`reads` is not `lease`"),
+            (self.snapshot_after == 0, "snapshot-chunk", "`snapshot-after` is 0"),
+            (self.first_acceptors(nodes) == nodes, "replace-every", "all servers are acceptors"),
+        ]);
+        all.extend(SettingWarning::lowered("acceptors", self.acceptors, nodes, nodes));
+        if self.back_off > self.election_timeout.to {
+            all.push(SettingWarning::changed(
+                "back-off",
+                self.election_timeout.to,
+                "this is the longest election timeout",
+            ));
+        }
+        all
+    }
+
     /// Why a cluster cannot run with these options, if it cannot. Unwise values are allowed.
     pub fn complaint(&self) -> Option<String> {
         common::first_complaint(&[

@@ -2,17 +2,28 @@
 
 use super::bugs::Bug;
 use super::config::Config;
+use super::config::Reads;
 use super::{MultiPaxos, promises};
 use checkers::Model;
 use common::ClosedForm;
+use common::Setup;
 use common::plants;
 use common::promise::Promise;
 use common::protocol::Protocol;
-use sim_core::{NodeSet, Nodes, Settings, Span};
+use sim_core::{NodeSet, Nodes, SettingWarning, Settings, Span};
 use std::ops::RangeInclusive;
 
 impl<S: Model> Protocol for MultiPaxos<S> {
     type Safety = super::invariants::Invariants;
+
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("campaigns", &["ballot-uniqueness", "promise-integrity"]),
+        ("commits", &["agreement", "validity", "learner-consistency", "proposal-rule"]),
+        ("commits", &["prefix-execution", "state-equality", "reconfiguration-window"]),
+        ("executes", &["exactly-once"]),
+        ("leases", &["lease-disjointness"]),
+    ];
 
     const CLOSED_FORMS: &'static [ClosedForm] = &[ClosedForm {
         measure: "messages-per-op",
@@ -27,6 +38,23 @@ impl<S: Model> Protocol for MultiPaxos<S> {
 
     fn promises(config: &Config) -> Vec<Promise> {
         promises::promises(config)
+    }
+
+    fn voters(nodes: &Nodes<Self>) -> Option<NodeSet> {
+        let newest = nodes.live().map(|(_, server)| server.memberships.newest());
+        newest.max_by_key(|(slot, _)| *slot).map(|(_, acceptors)| *acceptors)
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        match property {
+            "exactly-once" => setup.calls(|op| !S::is_read(op)),
+            "lease-disjointness" => setup.config.reads == Reads::Lease,
+            _ => true,
+        }
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        setup.config.warnings(setup.settings.nodes)
     }
 
     plants!(Bug, unmasked);

@@ -3,15 +3,22 @@
 use super::bugs::Bug;
 use super::config::{BackOff, Config};
 use super::{Paxos, promises};
+use common::Setup;
 use common::plants;
 use common::promise::Promise;
 use common::protocol::Protocol;
 use sim_core::fault::{Role, Target};
-use sim_core::{Settings, Span};
+use sim_core::{SettingWarning, Settings, Span};
 use std::ops::RangeInclusive;
 
 impl Protocol for Paxos {
     type Safety = super::invariants::Invariants;
+
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("commits", &["agreement", "validity", "integrity", "learner-consistency"]),
+        ("commits", &["ballot-uniqueness", "promise-integrity", "proposal-rule"]),
+    ];
 
     fn about() -> &'static str {
         "single-decree Paxos: independent decisions, which any node may propose (Lamport, 1998 and 2001)"
@@ -19,6 +26,14 @@ impl Protocol for Paxos {
 
     fn promises(config: &Config) -> Vec<Promise> {
         promises::promises(config.back_off == BackOff::Random)
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        SettingWarning::all_ignored(&[(
+            setup.config.back_off == BackOff::None,
+            "pause",
+            "`back-off` is `none`",
+        )])
     }
 
     plants!(Bug);

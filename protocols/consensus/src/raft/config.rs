@@ -4,7 +4,7 @@ use super::bugs::Bug;
 use common::lease;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{NodeSet, Span, SpanRange};
+use sim_core::{NodeSet, SettingWarning, Span, SpanRange};
 
 common::with_defaults! {
 /// Raft's options.
@@ -144,6 +144,22 @@ pub enum Learners {
 }
 
 impl Config {
+    /// The options that a run changes or ignores.
+    pub(super) fn warnings(&self, nodes: u32, changes_members: bool) -> Vec<SettingWarning> {
+        let mut all = SettingWarning::all_ignored(&[
+            (self.reads != Reads::Lease, "lease-drift", "`reads` is not `lease`"),
+            (self.snapshot_after == 0, "snapshot-chunk", "`snapshot-after` is 0"),
+            (!changes_members, "changes", "no client changes the members"),
+            (
+                !changes_members && self.voters == 0,
+                "learners",
+                "all servers vote, and no client changes the members",
+            ),
+        ]);
+        all.extend(SettingWarning::lowered("voters", self.voters, nodes, nodes));
+        all
+    }
+
     /// Why a cluster cannot run with these options, if it cannot. Unwise values are allowed: a scenario may show what a
     /// heartbeat longer than the election timeout causes.
     pub fn complaint(&self) -> Option<String> {

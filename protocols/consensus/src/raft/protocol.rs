@@ -2,17 +2,30 @@
 
 use super::bugs::Bug;
 use super::config::Config;
+use super::config::Reads;
 use super::{Raft, promises};
 use checkers::Model;
 use common::ClosedForm;
+use common::Setup;
 use common::planted::{plants, unknown_bug};
 use common::promise::Promise;
 use common::protocol::Protocol;
-use sim_core::{NodeId, NodeSet, Nodes, Settings, Span};
+use sim_core::{NodeId, NodeSet, Nodes, SettingWarning, Settings, Span};
 use std::ops::RangeInclusive;
 
 impl<S: Model> Protocol for Raft<S> {
     type Safety = super::invariants::Invariants;
+
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("campaigns", &["monotonicity", "stale-rejection", "pre-vote-free", "bounded-wait"]),
+        ("leads", &["election-safety", "leader-append-only", "leader-stickiness", "log-matching", "configuration-safety"]),
+        ("commits", &["leader-completeness", "state-machine-safety", "commitment"]),
+        ("executes", &["exactly-once"]),
+        ("reads", &["read-confirmation"]),
+        ("leases", &["lease-disjointness"]),
+        ("reconfigures", &["change-over"]),
+    ];
 
     const CLOSED_FORMS: &'static [ClosedForm] = &[
         ClosedForm {
@@ -35,6 +48,24 @@ impl<S: Model> Protocol for Raft<S> {
 
     fn promises(config: &Config) -> Vec<Promise> {
         promises::promises(config)
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        let reads = setup.config.reads;
+        match property {
+            "exactly-once" => setup.calls(|op| !S::is_read(op)),
+            "read-confirmation" => {
+                !matches!(reads, Reads::Log | Reads::Local)
+                    && setup.calls(|op| S::is_read(op) && S::belief(op, None).is_none())
+            }
+            "lease-disjointness" => reads == Reads::Lease,
+            "change-over" => setup.calls(|op| S::members(op).is_some()),
+            _ => true,
+        }
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        setup.config.warnings(setup.settings.nodes, setup.calls(|op| S::members(op).is_some()))
     }
 
     plants!(Bug, unmasked);

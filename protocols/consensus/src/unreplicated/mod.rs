@@ -12,6 +12,7 @@
 //! promised, and scenarios with one node list it as an expectation.
 
 use checkers::Model;
+use common::Setup;
 use common::promise::{CRASH_RECOVERY, Promise};
 use common::protocol::Protocol;
 use common::session::{Known, Sessions};
@@ -121,6 +122,10 @@ impl<S: Model> Protocol for Unreplicated<S> {
         let words = "after all faults have healed, the cluster completes new requests within the \
                      time limit";
         vec![Promise { property: "live-again", under: CRASH_RECOVERY.to_vec(), words }]
+    }
+
+    fn applies(_: &Setup<'_, Self>, property: &str) -> bool {
+        property != "catch-up"
     }
 
     fn roles() -> Vec<(&'static str, Target)> {

@@ -2,17 +2,28 @@
 
 use super::bugs::Bug;
 use super::config::Config;
+use super::config::Reads;
 use super::{Zab, promises};
 use checkers::Model;
 use common::ClosedForm;
+use common::Setup;
 use common::planted::{plants, unknown_bug};
 use common::promise::Promise;
 use common::protocol::Protocol;
-use sim_core::{NodeSet, Nodes, Settings, Span};
+use sim_core::{NodeSet, Nodes, SettingWarning, Settings, Span};
 use std::ops::RangeInclusive;
 
 impl<S: Model> Protocol for Zab<S> {
     type Safety = super::invariants::Invariants;
+
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("leads", &["single-leader", "epoch-monotonicity", "synchronisation"]),
+        ("commits", &["integrity", "primary-order", "durability", "total-order", "primary-integrity"]),
+        ("commits", &["replay-determinism"]),
+        ("executes", &["exactly-once"]),
+        ("reads", &["read-confirmation"]),
+    ];
 
     const CLOSED_FORMS: &'static [ClosedForm] = &[
         ClosedForm {
@@ -35,6 +46,20 @@ impl<S: Model> Protocol for Zab<S> {
 
     fn promises(config: &Config) -> Vec<Promise> {
         promises::promises(config)
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        match property {
+            "exactly-once" => setup.calls(|op| !S::is_read(op)),
+            "read-confirmation" => setup.config.reads == Reads::Sync && setup.calls(S::is_read),
+            _ => true,
+        }
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        let most = setup.settings.nodes.saturating_sub(1);
+        let lowered = || SettingWarning::changed("observers", most, "at least one node must vote");
+        (setup.config.observers > most).then(lowered).into_iter().collect()
     }
 
     plants!(Bug, unmasked);

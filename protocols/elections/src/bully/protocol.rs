@@ -5,6 +5,7 @@ use super::bugs::Bug;
 use super::config::{Config, Variant};
 use super::invariants::Invariants;
 use common::ClosedForm;
+use common::Setup;
 use common::plants;
 use common::promise::{Promise, SYNCHRONOUS};
 use common::protocol::Protocol;
@@ -24,7 +25,6 @@ const PROMISES: &[(&str, &str)] = &[
         "live-again",
         "after all faults have healed, the cluster completes new requests within the time limit",
     ),
-    ("catch-up", "always holds: nodes have no common log"),
 ];
 
 /// Further promises of the textbook variant. The original variant has neither ELECTION nor OK messages.
@@ -46,6 +46,12 @@ const ASSERTIONS: &[(&str, &str)] = &[
 impl Protocol for Bully {
     type Safety = Invariants;
 
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("campaigns", &["bullies", "one-election-at-a-time", "bounded-wait"]),
+        ("leads", &["no-lower-leader", "truthful-answers", "same-coordinator", "same-task"]),
+    ];
+
     const CLOSED_FORMS: &'static [ClosedForm] = &[ClosedForm {
         measure: "messages-per-election",
         formula: "n² + n - 2",
@@ -66,6 +72,18 @@ impl Protocol for Bully {
             Variant::Original => ASSERTIONS,
         };
         Promise::all_under(SYNCHRONOUS, PROMISES.iter().chain(further).copied())
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        match property {
+            "catch-up" => false,
+            "bullies" | "one-election-at-a-time" | "bounded-wait" => {
+                setup.config.variant == Variant::Textbook
+            }
+            "same-coordinator" | "same-task" => setup.config.variant == Variant::Original,
+            "truthful-answers" => setup.clients.is_some(),
+            _ => true,
+        }
     }
 
     plants!(Bug);

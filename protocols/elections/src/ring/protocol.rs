@@ -2,13 +2,15 @@
 
 use super::Ring;
 use super::bugs::Bug;
+use super::config::Algorithm;
 use super::config::Config;
 use super::invariants::Invariants;
 use common::ClosedForm;
+use common::Setup;
 use common::plants;
 use common::promise::{Promise, SYNCHRONOUS};
 use common::protocol::Protocol;
-use sim_core::{CompactSort, Nodes, Settings, Span};
+use sim_core::{CompactSort, Nodes, SettingWarning, Settings, Span};
 use std::ops::RangeInclusive;
 
 const PROMISES: &[(&str, &str)] = &[
@@ -33,11 +35,16 @@ const PROMISES: &[(&str, &str)] = &[
         "live-again",
         "after all faults have healed, the cluster completes new requests within the time limit",
     ),
-    ("catch-up", "always holds: nodes have no common log"),
 ];
 
 impl Protocol for Ring {
     type Safety = Invariants;
+
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("campaigns", &["bounded-hops", "list-once", "smaller-swallowed", "own-name-once", "bounded-wait"]),
+        ("leads", &["no-lower-leader", "later-election-stands"]),
+    ];
 
     const CLOSED_FORMS: &'static [ClosedForm] = &[ClosedForm {
         measure: "messages-per-election",
@@ -54,6 +61,26 @@ impl Protocol for Ring {
 
     fn promises(_: &Config) -> Vec<Promise> {
         Promise::all_under(SYNCHRONOUS, PROMISES.iter().copied())
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        match property {
+            "catch-up" => false,
+            "list-once" => setup.config.algorithm == Algorithm::List,
+            "smaller-swallowed" | "own-name-once" => {
+                setup.config.algorithm == Algorithm::ChangRoberts
+            }
+            _ => true,
+        }
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        let mut used = setup.config.order.clone();
+        used.retain(|number| (1..=setup.settings.nodes).contains(number));
+        let changed = || {
+            SettingWarning::changed("order", format!("{used:?}"), "the other nodes do not exist")
+        };
+        (used != setup.config.order).then(changed).into_iter().collect()
     }
 
     plants!(Bug);

@@ -3,7 +3,7 @@
 use super::bugs::Bug;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Chance, Span};
+use sim_core::{Chance, SettingWarning, Span};
 
 /// How the steps of a saga are coordinated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -67,6 +67,21 @@ pub struct Config {
 }
 
 impl Config {
+    /// The options that a run changes or ignores.
+    pub(super) fn warnings(&self) -> Vec<SettingWarning> {
+        let is_orchestrated = self.style == Style::Orchestrated;
+        SettingWarning::all_ignored(&[
+            (is_orchestrated, "watchdog deliveries", "only choreographed sagas have events"),
+            (
+                is_orchestrated && self.locks == Locks::None,
+                "redelivery",
+                "only choreographed sagas have events",
+            ),
+            (!is_orchestrated, "resend step-timeout", "only an orchestrator uses it"),
+            (!self.fail_over, "heartbeat takeover", "`fail-over` is false"),
+        ])
+    }
+
     /// Selects sagas without an orchestrator.
     pub fn choreographed(&mut self) {
         self.style = Style::Choreographed;

@@ -4,10 +4,11 @@ use super::bugs::Bug;
 use super::config::{Config, Locks, Style};
 use super::invariants::{self, ENDINGS, Invariants};
 use super::{Saga, Sagas};
+use common::Setup;
 use common::promise::{CRASH_RECOVERY, Promise};
 use common::protocol::{BugAbout, Protocol};
 use sim_core::fault::{Role, Target};
-use sim_core::{Nodes, Settings, Span, Time};
+use sim_core::{Nodes, SettingWarning, Settings, Span, Time};
 use std::ops::RangeInclusive;
 
 const PROMISES: &[(&str, &str)] = &[
@@ -41,11 +42,18 @@ const PROMISES: &[(&str, &str)] = &[
         "live-again",
         "after all faults have healed, the cluster completes new requests within the time limit",
     ),
-    ("catch-up", "always holds: nodes have no common log"),
 ];
 
 impl<S: Sagas> Protocol for Saga<S> {
     type Safety = Invariants<S>;
+
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("begins", &["saga-atomicity", "truthful-outcomes", "message-iff-state", "conservation"]),
+        ("begins", &["sagas-end", "outbox-drains", "locks-released"]),
+        ("does", &["steps-once", "undo-what-was-done", "reverse-order", "no-return-past-pivot"]),
+        ("does", &["order-per-key", "never-negative", "marks-exclude"]),
+    ];
     const ENDINGS: &'static [&'static str] = ENDINGS;
 
     fn about() -> &'static str {
@@ -62,6 +70,19 @@ impl<S: Sagas> Protocol for Saga<S> {
             _ => true,
         };
         Promise::all_under(CRASH_RECOVERY, PROMISES.iter().filter(can_break).copied())
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        match property {
+            "catch-up" => false,
+            "marks-exclude" | "locks-released" => setup.config.locks != Locks::None,
+            "never-negative" => S::can_run_short(),
+            _ => true,
+        }
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        setup.config.warnings()
     }
 
     fn bugs() -> Vec<BugAbout> {

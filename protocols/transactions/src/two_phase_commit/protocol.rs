@@ -5,6 +5,8 @@ use super::bugs::Bug;
 use super::config::Config;
 use super::invariants::Invariants;
 use super::promises;
+use checkers::model::bank::BankOp;
+use common::Setup;
 use common::plants;
 use common::promise::Promise;
 use common::protocol::Protocol;
@@ -15,12 +17,27 @@ use std::ops::RangeInclusive;
 impl Protocol for TwoPhaseCommit {
     type Safety = Invariants;
 
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("begins", &["all-end", "write-ahead", "runs-once"]),
+        ("votes", &["commit-needs-every-yes", "yes-of-all-commits", "in-doubt-locks", "never-alone"]),
+        ("concludes", &["outcome-stands", "forgotten-when-all-know", "presumption", "told-the-truth", "conserves-money"]),
+    ];
+
     fn about() -> &'static str {
         "atomic commit at all sites or at none; blocks while the coordinator is down (Gray, 1978)"
     }
 
     fn promises(_: &Config) -> Vec<Promise> {
         promises::promises()
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        match property {
+            "catch-up" => false,
+            "audits-add-up" => setup.calls(|op| matches!(op, BankOp::Audit { .. })),
+            _ => true,
+        }
     }
 
     plants!(Bug, unmasked);

@@ -5,7 +5,7 @@ import type { Compared, Difference, Expected } from "./format";
 import { headline } from "./answer/headline";
 import { addDeclared } from "./answer/measures";
 import { Names } from "./answer/names";
-import { panels } from "./answer/panels";
+import { panelOf, panels } from "./answer/panels";
 import { select, type Selection } from "./answer/select";
 import { type Fold, fold, scrollTo, section } from "./folds";
 import { alike } from "./parts/alike";
@@ -56,11 +56,13 @@ export function comparison(data: Compared): void {
     panels(data, names, selection.more, act, false),
   );
   const all = selection.more.length > 0 ? [more, ...folds] : folds;
-  const go = (id: string) => {
+  const go = (id: string): void => {
     const found = all.find(({ element }) => element.id === id);
     if (found !== undefined) return found.show();
     const panel = document.getElementById(id);
-    if (panel === null) return;
+    // The panel of a measure may be in a closed part, and a measure without a clear difference has none.
+    if (selection.more.some(({ measure }) => panelOf(measure) === id)) return more.show();
+    if (panel === null) return id.startsWith("measure-") ? go("alike") : undefined;
     scrollTo(panel, "center");
     panel.focus({ preventScroll: true });
   };
@@ -69,7 +71,7 @@ export function comparison(data: Compared): void {
   const { element, help } = bar(about, KEYS, keys);
   page().replaceChildren(
     element,
-    headline(data, names, selection.open, go),
+    headline(data, names, go),
     section("decisive", "The measures that decide", panels(data, names, selection.open, act, true)),
     make("div", { class: "parts" }, ...all.map((one) => one.element)),
     help,

@@ -19,6 +19,9 @@ export interface Compared {
   first: string;
   /** The number of seeds. */
   count: number;
+  /** The answer in one or two sentences. */
+  answer: Phrase[];
+  rankings: Ranking[];
   contenders: Contender[];
   /** The differences of all other contenders from the first, measure by measure. */
   differences: Difference[];
@@ -30,6 +33,36 @@ export interface Compared {
   growth: Growth[];
   /** How the protocols describe their own measures. */
   declared?: Declared[];
+}
+
+export interface Phrase {
+  text: string;
+  /** The place of the contender whose name this is. */
+  contender?: number;
+  /** What supports these words: a measure, `checks` or `alike`. */
+  basis?: string;
+}
+
+/** Which contenders are clearly better or worse in a measure. */
+export interface Ranking {
+  measure: string;
+  /** The number of those that have a value. */
+  among: number;
+  /** The places of the best, and of the worst; both are empty without a clear difference. */
+  best: number[];
+  worst: number[];
+  /** One of the worst compared with one of the best. `times` is null if it is 0, or if the best has a 0. */
+  apart: { from: number; to: number; pairs: number; less: number; greater: number; times: number | null } | null;
+}
+
+/** The worst thing that happened to a contender. */
+export interface Standing {
+  /** `broken` is a broken promise, `failed` a failure of a property that is not promised. */
+  state: "broken" | "failed" | "unserved" | "unknown" | "not-judged" | "passed";
+  /** The number of seeds with this state, and their properties. */
+  seeds: number;
+  properties: string[];
+  headline: string;
 }
 
 export interface Declared {
@@ -51,6 +84,9 @@ export interface Contender {
   /** The keys that the variant changes, line by line: `raft.reads = "lease"`. */
   laid: string[];
   verdict: "holds" | "broken" | "unknown" | "not-judged";
+  standing: Standing;
+  /** The settings that the runs did not use as they are written. */
+  warnings: string[];
   /** The number of seeds on which all promises held, one was broken, or one is undecided. */
   held: number;
   broken: number;
@@ -117,6 +153,7 @@ export interface Measured {
   max: number;
   /** The values at `QUANTILES`; empty for a measure with one value per run. */
   curve: number[];
+  "never-ended"?: { count: number; min: number; max: number };
 }
 
 /** The percentiles in `curve`, in thousandths. */

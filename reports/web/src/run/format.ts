@@ -64,6 +64,8 @@ export interface Head {
   engine: string;
   digest: string;
   verdict: "holds" | "broken" | "unknown" | "not-judged";
+  /** What limits the worth of this verdict: the cluster never served again, or a promise was not judged. */
+  caveats?: string;
   /** When the last fault has healed. */
   heal: number;
   /** When the run ended. */

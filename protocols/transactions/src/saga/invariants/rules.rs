@@ -140,7 +140,14 @@ impl Rule for ReverseOrder {
         match *fact {
             Fact::Does { step, .. } if step > 1 && !history.is_effective(step - 1) => {
                 let before = step - 1;
-                Err(format!("{node} did step {step} of saga {name} before step {before} was done"))
+                Err(match history.was_undone(before) {
+                    true => format!(
+                        "{node} did step {step} of saga {name} after step {before} was undone"
+                    ),
+                    false => format!(
+                        "{node} did step {step} of saga {name} before step {before} was done"
+                    ),
+                })
             }
             Fact::Undoes { step, .. } => {
                 let later = history

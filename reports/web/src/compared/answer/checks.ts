@@ -1,27 +1,12 @@
-// Who passed all checks, and who failed some: the first question of a choice.
+// How the page asks who passed all checks.
 
-import type { Compared, Contender } from "../format";
+import type { Compared } from "../format";
+import { measureOf } from "./select";
 
-export type State = "passed" | "broken" | "failed" | "unknown";
-
-export interface Check {
-  /** `broken` is a broken promise, `failed` a failure of a property that is not promised. */
-  state: State;
-  /** The largest number of seeds with this state, and their properties. */
-  seeds: number;
-  properties: string[];
-}
-
-export function checkOf({ verdict, broken, unknown, properties }: Contender): Check {
-  const names = (is: (one: Contender["properties"][number]) => boolean) =>
-    properties.filter(is).map(({ property }) => property);
-  if (verdict === "broken" && broken > 0)
-    return { state: "broken", seeds: broken, properties: names((one) => one.broken > 0) };
-  const failed = properties.filter(({ unpromised }) => unpromised > 0).sort((a, b) => b.unpromised - a.unpromised);
-  if (failed.length > 0)
-    return { state: "failed", seeds: failed[0]!.unpromised, properties: failed.map(({ property }) => property) };
-  if (unknown > 0) return { state: "unknown", seeds: unknown, properties: names((one) => one.unknown > 0) };
-  return { state: "passed", seeds: 0, properties: [] };
+/** Where such a measure is compared, failing a check that is not promised can be a choice. */
+export function isTradeOff({ expected, declared = [] }: Compared): boolean {
+  const traded = declared.filter(({ headline }) => headline !== null && headline.kind !== "cost");
+  return traded.some(({ measure }) => expected.some((one) => measureOf(one) === measure));
 }
 
 /** What the kinds of faults are called in a sentence. Several kinds share a name. */

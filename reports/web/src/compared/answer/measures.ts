@@ -8,12 +8,8 @@ export interface Wording {
   /** What a value is, if the question leaves it open. */
   note?: string;
   better: "less" | "more";
-  /** A more important measure that shows nearly the same. The answer does not name both. */
-  like?: string;
   /** Whether a 0 means that there was nothing to measure. */
   isNever0?: true;
-  /** What the best of them do: the verb for one and for many, and the rest, among three or more and between two. */
-  best: [one: string, many: string, most: string, more: string];
   /** What those do that have N times as much; `{n}` is the number. */
   times: [one: string, many: string, rest: string];
 }
@@ -24,86 +20,71 @@ export const WORDINGS: Record<string, Wording> = {
     ask: "How soon is a client answered?",
     note: "Half of all answers take at most this long.",
     better: "less",
-    best: ["answers", "answer", "fastest", "faster"],
     times: ["takes", "take", "{n} times as long to answer"],
   },
   "messages-per-op": {
     ask: "How many messages does an operation take?",
     better: "less",
-    best: ["sends", "send", "the fewest messages", "fewer messages"],
     times: ["sends", "send", "{n} times as many messages"],
   },
   "unavailable.p50": {
     ask: "How long is the longest outage?",
     note: "During an outage clients wait, and no operation succeeds.",
     better: "less",
-    best: ["has", "have", "the shortest outages", "shorter outages"],
     times: ["has", "have", "outages {n} times as long"],
   },
   "failover.p50": {
     ask: "How long does it take to replace a lost leader?",
     note: "The time ends with the first commit under the new leader.",
     better: "less",
-    best: ["replaces", "replace", "a lost leader fastest", "a lost leader faster"],
     times: ["takes", "take", "{n} times as long to replace a lost leader"],
   },
   "latency.p99": {
     ask: "How long do the slowest answers take?",
     note: "99 % of all answers take at most this long.",
     better: "less",
-    best: ["has", "have", "the fastest slow answers", "faster slow answers"],
     times: ["takes", "take", "{n} times as long for the slowest answers"],
   },
   "syncs-per-op": {
     ask: "How many disk syncs does an operation take?",
     better: "less",
-    best: ["needs", "need", "the fewest disk syncs", "fewer disk syncs"],
     times: ["needs", "need", "{n} times as many disk syncs"],
   },
   "recovery.p50": {
     ask: "How soon are clients served after the last fault?",
     better: "less",
-    best: ["recovers", "recover", "fastest", "faster"],
     times: ["takes", "take", "{n} times as long to recover"],
   },
   "in-doubt.p50": {
     ask: "How long is a transaction in doubt?",
     note: "A node in doubt has voted yes and does not know the outcome.",
     better: "less",
-    best: ["resolves", "resolve", "transactions fastest", "transactions faster"],
     times: ["leaves", "leave", "transactions in doubt {n} times as long"],
   },
   "bytes-per-op": {
     ask: "How many bytes does an operation send?",
     better: "less",
-    like: "messages-per-op",
-    best: ["sends", "send", "the fewest bytes", "fewer bytes"],
     times: ["sends", "send", "{n} times as many bytes"],
   },
   ok: {
     ask: "How many operations succeed?",
     better: "more",
-    best: ["completes", "complete", "the most operations", "more operations"],
     times: ["completes", "complete", "{n} times as many operations"],
   },
   "election-time.p50": {
     ask: "How long does an election take?",
     better: "less",
-    like: "failover.p50",
-    best: ["elects", "elect", "a leader fastest", "a leader faster"],
     times: ["takes", "take", "{n} times as long to elect a leader"],
   },
   "messages-per-election": {
     ask: "How many messages does an election take?",
     better: "less",
     isNever0: true,
-    best: ["needs", "need", "the fewest messages to elect a leader", "fewer messages to elect a leader"],
     times: ["needs", "need", "{n} times as many messages to elect a leader"],
   },
   elections: {
     ask: "How many elections are there?",
     better: "less",
-    best: ["holds", "hold", "the fewest elections", "fewer elections"],
     times: ["holds", "hold", "{n} times as many elections"],
   },
 };
@@ -133,7 +114,6 @@ export function addDeclared(declared: Declared[]): void {
     WORDINGS[measure] = {
       ask: question[0],
       better: "less",
-      best: ["needs", "need", `the fewest ${noun}`, `fewer ${noun}`],
       times: ["needs", "need", `{n} times as many ${noun}`],
     };
   }

@@ -4,7 +4,6 @@ import type { Compared, Expected, Unit } from "../format";
 import { button, foreign, make } from "../../page/dom";
 import { count, counted, label } from "../../page/words";
 import { signOf } from "../parts/expectations";
-import { multiple, panelOf } from "./claims";
 import { betterOf, question, type Wording, wordingOf } from "./measures";
 import type { Names } from "./names";
 import type { Result } from "./results";
@@ -20,6 +19,15 @@ export interface Act {
   seeds: (measure: string, place: number) => void;
   /** Shows which checks failed. */
   checks: () => void;
+}
+
+export function panelOf(measure: string): string {
+  return `measure-${measure.replace(/[^a-z0-9]+/g, "-").slice(0, 60)}`;
+}
+
+/** A factor in words, with two digits: `5.5`, `16`. */
+function multiple(times: number): string {
+  return times >= 9.95 ? count(times) : String(Number(times.toFixed(1)));
 }
 
 /** `isFirst` adds the checks, if one of them failed. */
@@ -61,10 +69,10 @@ function difference(data: Compared, names: Names, result: Result): (Node | strin
   if (apart === null) return [...words, "There is no clear difference."];
   const { from, to, times, less, greater, pairs } = apart;
   const on = `on ${count(Math.max(less, greater))} of ${counted(pairs, "seed")}.`;
-  if (times === null || times[0] === 0) return [...words, `They differ ${on}`];
+  if (times === null) return [...words, `They differ ${on}`];
   const isMore = betterOf(measure) === "more";
   const [who, as] = isMore ? [from, to] : [to, from];
-  const much = multiple(isMore ? 1 / times[0] : times[0]);
+  const much = multiple(isMore ? 1 / times : times);
   const [one, many, rest] = told?.times ?? OTHERS[unit];
   const verb = names.isMany([who]) ? many : one;
   const formula = names.ends === null ? [] : formulaOf(data, measure);

@@ -1,49 +1,39 @@
 // What each measure says about the contenders: their medians, and which of them are clearly better or worse.
 
-import { type Compared, QUANTILES, type Unit } from "../format";
-import { betterOf, wordingOf } from "./measures";
-import { median, type Pair, pair, type Row } from "./pairs";
+import { type Compared, QUANTILES, type Ranking, type Unit } from "../format";
+import { wordingOf } from "./measures";
 
-export interface Result {
-  measure: string;
+export interface Result extends Ranking {
   unit: Unit;
   /** What the measure is, in words; empty if the page does not have it. */
   about: string;
   /** By contender: the median over its seeds, and its values; null if it has none. */
   medians: (number | null)[];
   seeds: number[][];
-  /** The number of those that have a value and are compared. */
-  among: number;
-  /** The places of the best, and of those that are clearly worse; the latter is empty if there are none. */
-  best: number[];
-  worst: number[];
-  /** The worst as a multiple of the best, or of the baseline if that is one of them. */
-  apart: (Pair & { from: number; to: number }) | null;
+  /** By contender: whether the median is a wait that never ended. */
+  open: boolean[];
 }
 
 export class Results {
   private readonly known = new Map<string, Result | null>();
 
-  /** `among` has the places of the contenders to compare. */
-  constructor(
-    readonly data: Compared,
-    private readonly among: number[] = data.contenders.map((_, place) => place),
-  ) {}
+  constructor(readonly data: Compared) {}
 
   /** Null if no contender has a value. */
   of(measure: string): Result | null {
     const known = this.known.get(measure);
     if (known !== undefined) return known;
     const found = this.find(measure);
+    if (found !== null) found.open = found.medians.map((value, place) => isOpen(this.data, place, measure, value));
     this.known.set(measure, found);
     return found;
   }
 
   private find(measure: string): Result | null {
-    const { data, among } = this;
+    const { data } = this;
     const table = data.values.measures.find((one) => one.measure === measure);
     const about = data.differences.find((one) => one.measure === measure)?.about ?? "";
-    const none = { measure, about, among: 0, best: [], worst: [], apart: null };
+    const none = { measure, about, among: 0, best: [], worst: [], apart: null, open: [] };
     if (table === undefined) {
       const summed = data.contenders.map((_, place) => summary(data, place, measure));
       const unit = summed.find((one) => one !== null)?.unit;
@@ -52,27 +42,23 @@ export class Results {
     }
     const isNever0 = wordingOf(measure)?.isNever0 === true;
     const valueOf = (value: number | null) => (isNever0 && value === 0 ? null : value);
-    const rows = data.contenders.map((_, place): Row => (table.of[place] ?? []).map(valueOf));
+    const rows = data.contenders.map((_, place) => (table.of[place] ?? []).map(valueOf));
     const seeds = rows.map((row) => row.filter((value) => value !== null));
     const medians = seeds.map((values) => (values.length === 0 ? null : median(values)));
     const result: Result = { ...none, unit: table.unit, medians, seeds };
-    return { ...result, ...groups(rows, medians, among, betterOf(measure) === "more") };
+    return { ...result, ...data.rankings.find((one) => one.measure === measure) };
   }
 }
 
-function groups(rows: Row[], medians: (number | null)[], among: number[], isMore: boolean): Partial<Result> {
-  const sorted = among
-    .filter((place) => medians[place] !== null)
-    .sort((a, b) => (medians[a]! - medians[b]!) * (isMore ? -1 : 1) || a - b);
-  const [first, last] = [sorted[0], sorted.at(-1)];
-  if (first === undefined || last === undefined) return {};
-  const alike = (place: number) => (other: number) => other === place || !pair(rows[place]!, rows[other]!).isClear;
-  const best = sorted.filter(alike(first)).sort((a, b) => a - b);
-  const many = sorted.length;
-  if (best.includes(last)) return { among: many };
-  const worst = sorted.filter((place) => !best.includes(place) && alike(last)(place)).sort((a, b) => a - b);
-  const [from, to] = [best.includes(0) ? 0 : first, worst.includes(0) ? 0 : last];
-  return { among: many, best, worst, apart: { ...pair(rows[from]!, rows[to]!), from, to } };
+function median(values: number[]): number {
+  return Float64Array.from(values).sort()[Math.floor((values.length - 1) / 2)]!;
+}
+
+/** Whether a value lies among the waits that never ended. */
+function isOpen(data: Compared, place: number, measure: string, value: number | null): boolean {
+  const [name, statistic] = measure.split(".");
+  const waits = data.contenders[place]!.measures.find((one) => one.name === name)?.["never-ended"];
+  return waits !== undefined && value !== null && statistic !== "count" && waits.min <= value && value <= waits.max;
 }
 
 /** The value over all samples of all seeds, for a measure whose values by seed are not in the page. */

@@ -30,7 +30,8 @@ export function rowsOf(result: Result, names: Names, all: string[]): HTMLElement
     const line = make("div", { class: isBest ? "row best" : "row", role: "listitem" });
     line.append(make("span", { class: "who", title: label(all[place]!, 80) }, names.of(place)));
     line.append(value == null ? make("span") : bar(value, seeds[place]!, top));
-    line.append(make("span", { class: "value" }, words));
+    const never = result.open[place] ? make("abbr", { title: `at least ${words}, never ended` }, "≥") : null;
+    line.append(make("span", { class: "value" }, never, words));
     table.append(line);
   }
   table.append(...more(medians.length - ROWS));

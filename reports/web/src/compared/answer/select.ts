@@ -1,7 +1,6 @@
 // Selects the measures that the page shows first: those with a missed expectation, and those that differ clearly.
 
 import type { Compared, Expected } from "../format";
-import { checkOf } from "./checks";
 import { WORDINGS } from "./measures";
 import { type Result, Results } from "./results";
 
@@ -31,10 +30,11 @@ export function select(data: Compared): Selection {
   const special = compared.filter((one) => !main.includes(one));
   const declared = (data.declared ?? []).filter(({ first }) => first).map(({ measure }) => measure);
   const own = found(declared).filter(({ worst }) => worst.length > 0);
-  const wanted = [...new Set([...missed, ...special, ...own, ...large, ...small, ...compared])];
+  const named = clear.filter(({ measure }) => data.answer.some(({ basis }) => basis === measure));
+  const wanted = [...new Set([...missed, ...special, ...own, ...named, ...large, ...small, ...compared])];
   // With nothing to compare, the values themselves are what there is to see.
   const shown = data.differences.length === 0 ? [...new Set([...wanted, ...main])] : wanted;
-  const open = data.contenders.some((one) => checkOf(one).state !== "passed") ? OPEN - 1 : OPEN;
+  const open = data.contenders.some((one) => one.standing.state !== "passed") ? OPEN - 1 : OPEN;
   const isAlike = (one: Result) => data.differences.length > 0 && main.includes(one) && !clear.includes(one);
   const more = shown.slice(open).filter((one) => !isAlike(one));
   const known = [...shown.slice(0, open), ...more];
@@ -46,7 +46,7 @@ export function select(data: Compared): Selection {
 }
 
 function isLarge({ apart }: Result): boolean {
-  const times = apart?.times?.[0] ?? 0;
+  const times = apart?.times ?? 0;
   return times === 0 || Math.max(times, 1 / times) >= LARGE;
 }
 

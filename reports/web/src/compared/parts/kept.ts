@@ -43,13 +43,19 @@ export function kept(data: Compared): HTMLElement {
 function row(data: Compared, one: Contender): HTMLElement {
   const name = make("th", { scope: "row" }, foreign(one.name, 60), ...origin(data, one));
   const cells = [
-    verdictSign(one.verdict),
+    make("div", {}, verdictSign(one.verdict), ...caveat(one)),
     seeds(one),
     one.nodes.map(String).join(", ") || "–",
     setting(one),
     fired(one),
   ];
   return make("tr", {}, name, ...cells.map((cell) => make("td", {}, cell)));
+}
+
+/** What went wrong although all promises held. */
+function caveat({ verdict, standing }: Contender): Node[] {
+  const isClear = verdict !== "holds" || standing.state === "passed";
+  return isClear ? [] : [make("div", { class: "under" }, foreign(standing.headline, 200))];
 }
 
 /** The scenario and the protocol, if the name does not say them, and the settings of the variant. */

@@ -37,6 +37,7 @@ export function header(cursor: Cursor, ...more: (HTMLElement | null)[]): HTMLEle
     {},
     make("div", { class: "verdictline" }, verdict(run), broken === undefined ? null : meaning(broken), theme),
     make("h1", {}, title),
+    head.verdict === "holds" && head.caveats ? make("p", { class: "lead" }, "But: ", foreign(head.caveats, 300), ".") : null,
     rest === "" ? null : make("p", { class: "lead" }, rest),
     command(head.reproduce, "repeats this run", "Repeat this run:"),
     ...more,

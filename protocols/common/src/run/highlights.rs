@@ -1,0 +1,61 @@
+//! Events for the story of a run that can occur with every protocol: changes of the members, and overload.
+
+use super::simulation::Simulation;
+use sim_core::environment::Backlog;
+use sim_core::words::{count, join};
+use sim_core::{CompactSort, Highlight, NodeSet, Span, Time};
+
+/// A node with this much work in its queue is overloaded.
+const OVERLOAD: Span = Span::millis(250);
+
+/// The members with a vote, over time.
+#[derive(Default)]
+pub(super) struct Voters {
+    /// The slot of the latest change.
+    pub slot: u64,
+    since: Vec<(Time, NodeSet)>,
+}
+
+impl Voters {
+    pub fn see(&mut self, at: Time, voters: Option<NodeSet>) {
+        let is_new = |voters: &NodeSet| self.since.last().is_none_or(|(_, last)| last != voters);
+        self.since.extend(voters.filter(is_new).map(|voters| (at, voters)));
+    }
+}
+
+/// These events and those of the protocol's checks, in the order of time.
+pub(super) fn all(sim: &dyn Simulation) -> Vec<Highlight> {
+    let mut all = sim.highlights();
+    all.extend(overload(sim));
+    let names =
+        |nodes: NodeSet| join(&nodes.iter().map(|node| node.to_string()).collect::<Vec<_>>());
+    for pair in sim.observers().voters.since.windows(2) {
+        let ((_, old), (at, new)) = (pair[0], pair[1]);
+        let changes = [("adds", new.without(old)), ("removes", old.without(new))];
+        let changes = changes.into_iter().filter(|(_, nodes)| !nodes.is_empty());
+        let changes: Vec<String> =
+            changes.map(|(verb, nodes)| format!("{verb} {}", names(nodes))).collect();
+        let text =
+            format!("the cluster {}; its members are now {}", changes.join(", and "), names(new));
+        all.push(Highlight { at, text, kind: "changes of the members" });
+    }
+    all.compact_sort_by_key(|one| one.at);
+    all
+}
+
+/// The worst overload of the run.
+pub(super) fn overload(sim: &dyn Simulation) -> Option<Highlight> {
+    let worst = sim
+        .environment()
+        .worst_backlog()
+        .filter(|worst| worst.work >= OVERLOAD && worst.events > 1);
+    let Backlog { node, at, events, work } = worst?;
+    let (events, work) = (count(events), work.short());
+    let mut text = format!(
+        "{node} is overloaded: its backlog of {events} messages and requests takes {work} to handle"
+    );
+    if let retries @ 2.. = sim.observers().measures.retries() {
+        text += &format!(", and the clients sent {} retries", count(retries));
+    }
+    Some(Highlight { at, text, kind: "overloads" })
+}

@@ -1,0 +1,28 @@
+//! The settings of clients and the network that have no effect, whatever the protocol is.
+
+use super::Job;
+use sim_core::settings::Transport;
+use sim_core::{SettingWarning, Written};
+
+/// These warnings, after those of the protocol and its service.
+pub(super) fn with_common(mut all: Vec<SettingWarning>, job: &Job<'_>) -> Vec<SettingWarning> {
+    let (network, clients) = (&job.settings.network, job.clients.as_ref());
+    let has_rate = clients.is_some_and(|clients| clients.interval.is_some())
+        && all.iter().all(|one| one.key != "clients.interval");
+    let written = clients.and_then(|clients| clients.written.as_deref());
+    let only_written = written.is_some_and(|written| !written.iter().any(Written::is_random))
+        && all.iter().all(|one| one.key != ".operations");
+    all.extend(SettingWarning::all_ignored(&[
+        (!job.has_clients(), "clients.*", "there are no clients"),
+        (has_rate, "clients.think", "`rate` or `interval` replaces it"),
+        (only_written, "clients.operations", "the clients send only the written operations"),
+        (written.is_none(), "clients.others-random", "there are no written operations"),
+        (network.topology.is_some(), "network.delay", "`topology` replaces it"),
+        (
+            network.transport == Transport::Stream,
+            "network.duplicate network.reorder",
+            "a stream delivers each message once and in order",
+        ),
+    ]));
+    all
+}

@@ -1,0 +1,108 @@
+//! Which contenders are clearly better or worse in a measure.
+
+use results::CompactSort;
+use results::compared::median::{FEWEST, between};
+use results::compared::{Compared, Contender, own_measures};
+use results::json::compared::{Gap, Ranking};
+use results::measure::Better;
+
+/// A difference of at most a tenth is not worth a sentence.
+const TENTH: f64 = 1.1;
+const MILLION: u128 = 1_000_000;
+
+/// The name of a measure without its statistic.
+pub(super) fn name(measure: &str) -> &str {
+    measure.split('.').next().unwrap_or_default()
+}
+
+/// Which values are better. None if the protocol that declares the measure does not say it.
+pub(super) fn better(compared: &Compared, measure: &str) -> Option<Better> {
+    match own_measures(&compared.contenders).iter().find(|one| one.measure.name == name(measure)) {
+        Some(own) => own.question.map(|(_, better)| better),
+        None if ["ok", "reads", "writes", "throughput"].contains(&measure) => Some(Better::More),
+        None => Some(Better::Less),
+    }
+}
+
+/// The value of a run. A cost per operation or election is 0 if there was none, which must not count as the best.
+pub(super) fn value(contender: &Contender, seed: u64, measure: &str) -> Option<u64> {
+    let run = contender.measured.get(&seed)?;
+    let basis = match measure {
+        "messages-per-op" | "bytes-per-op" | "syncs-per-op" => "ok",
+        "unavailable.p50" | "unavailable.p99" | "ok" => "operations",
+        "messages-per-election" | "elections" => measure,
+        _ => "",
+    };
+    run.get(measure).copied().filter(|_| run.get(basis) != Some(&0))
+}
+
+/// The median of all seeds that have a value.
+pub(super) fn median(contender: &Contender, measure: &str) -> Option<u64> {
+    let values: Vec<u64> =
+        contender.measured.keys().filter_map(|seed| value(contender, *seed, measure)).collect();
+    (!values.is_empty()).then(|| between(values).median)
+}
+
+/// Ranks all contenders.
+pub(super) fn of_all(compared: &Compared, measure: &str) -> Ranking {
+    of(compared, measure, &(0..compared.contenders.len()).collect::<Vec<_>>())
+}
+
+/// Ranks the contenders at these places.
+pub(super) fn of(compared: &Compared, measure: &str, places: &[usize]) -> Ranking {
+    let is_more = better(compared, measure) == Some(Better::More);
+    let medians = places
+        .iter()
+        .filter_map(|place| Some((median(&compared.contenders[*place], measure)?, *place)));
+    let mut sorted: Vec<(u64, usize)> = medians.collect();
+    sorted.compact_sort_by_key(|(median, place)| {
+        (if is_more { u64::MAX - median } else { *median }, *place)
+    });
+    let none = Ranking { measure: measure.to_owned(), among: sorted.len(), ..Ranking::default() };
+    let (Some(&(_, first)), Some(&(_, last))) = (sorted.first(), sorted.last()) else {
+        return none;
+    };
+    let gap = |from, to| clear_gap(compared, measure, from, to);
+    let Some(widest) = gap(first, last) else { return none };
+    let like = |place: usize| -> Vec<usize> {
+        let valued =
+            places.iter().copied().filter(|other| sorted.iter().any(|(_, known)| known == other));
+        valued.filter(|other| gap(place, *other).is_none()).collect()
+    };
+    let (best, mut worst) = (like(first), like(last));
+    worst.retain(|place| !best.contains(place));
+    // The first contender is the one that users compare with.
+    let [from, to] =
+        [(&best, first), (&worst, last)].map(|(all, end)| if all.contains(&0) { 0 } else { end });
+    Ranking { best, worst, apart: Some(gap(from, to).unwrap_or(widest)), ..none }
+}
+
+/// The difference between two contenders, if it is clear.
+fn clear_gap(compared: &Compared, measure: &str, from: usize, to: usize) -> Option<Gap> {
+    let [first, other] = [from, to].map(|place| &compared.contenders[place]);
+    let both = |seed: &u64| Some((value(first, *seed, measure)?, value(other, *seed, measure)?));
+    let pairs: Vec<(u64, u64)> = first.measured.keys().filter_map(both).collect();
+    if pairs.len() < FEWEST {
+        return None;
+    }
+    // 0, 1 and 2 stand for lower, equal and higher.
+    let signs: Vec<u64> =
+        pairs.iter().map(|(one, two)| u64::from(two > one) + u64::from(two >= one)).collect();
+    let [less, greater] = [0, 2].map(|wanted| signs.iter().filter(|sign| **sign == wanted).count());
+    let signs = between(signs);
+    let factor = |(one, two): &(u64, u64)| {
+        u64::try_from((u128::from(*two) * MILLION).checked_div((*one).into())?).ok()
+    };
+    let factors: Option<Vec<u64>> = pairs.iter().map(factor).collect();
+    let times =
+        factors.map(|all| between(all).median as f64 / MILLION as f64).filter(|times| *times > 0.0);
+    let is_large = times.is_none_or(|times| !(1.0 / TENTH..=TENTH).contains(&times));
+    ((signs.from == 2 || signs.to == 0) && is_large).then_some(Gap {
+        from,
+        to,
+        pairs: pairs.len(),
+        less,
+        greater,
+        times,
+    })
+}

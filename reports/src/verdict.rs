@@ -1,0 +1,193 @@
+//! The verdict in words. The terminal, the pages, JSON and JUnit all take it from here.
+
+use crate::breaches::is_meant;
+use crate::text::{Runs, in_runs, of_runs};
+use crate::words::{counted, join};
+use results::json::compared::{Standing, State};
+use results::outcome::{Finding, Outcome, Verdict};
+use results::summary::{Expectation, PropertyTally, Summary};
+
+/// The most properties that a headline names in one list.
+const NAMED: usize = 3;
+
+/// What happened in the runs of a summary. What limits the worth of a HOLDS comes first.
+pub(crate) fn headline(summary: &Summary) -> String {
+    let (seeds, meant) = (summary.seeds, meant(summary));
+    let runs = |some| in_runs(some, seeds.run);
+    let mut parts = Caveats::of(summary).phrases();
+    match summary.verdict() {
+        _ if seeds.run == 0 => parts.push("no run was completed".to_owned()),
+        Verdict::Broken if seeds.broken == 0 => parts.insert(0, missed(summary)),
+        Verdict::Broken => parts.insert(0, format!("{} failed", runs(seeds.broken))),
+        Verdict::Unknown => {
+            parts.insert(0, format!("in {}, a checker reached its limit", runs(seeds.unknown)))
+        }
+        _ if !meant.is_empty() => {
+            let names: Vec<String> = meant.iter().map(|one| one.text.clone()).collect();
+            parts.insert(0, format!("as expected, {} failed", listed(&names)));
+        }
+        _ => {
+            let is_open = summary.properties.iter().any(|one| one.promised && one.not_judged > 0);
+            let judged = if is_open { " that was judged" } else { "" };
+            parts.push(format!("{} kept every promise{judged}", runs(seeds.held)));
+        }
+    }
+    let planted = if meant.is_empty() { summary.bugs() } else { summary.planted.clone() };
+    let mut text =
+        parts.join("; ") + &requests(summary) + &faults(summary) + &bugs(summary, &planted);
+    let open = with(summary, |one| one.promised && Runs::of(summary, one).is_open());
+    if summary.verdict() == Verdict::Holds && !open.is_empty() {
+        text += &format!("; not judged: {}", listed(&open));
+    }
+    text
+}
+
+/// What limits the worth of one run that kept its promises. Empty if nothing does.
+pub fn caveats(outcome: &Outcome) -> String {
+    let with = |is_it: fn(&&Finding) -> bool| -> Vec<String> {
+        outcome.findings.iter().filter(is_it).map(|one| one.property.clone()).collect()
+    };
+    let unpromised = with(|one| one.verdict == Verdict::Broken && !one.promised);
+    let unserved = outcome.open_waits.contains_key("recovery").into();
+    let mut parts = Caveats { runs: 1, unserved, unpromised }.phrases();
+    let open = with(|one| one.verdict == Verdict::NotJudged && one.promised);
+    parts.extend((!open.is_empty()).then(|| format!("not judged: {}", listed(&open))));
+    parts.join("; ")
+}
+
+/// The verdict on the expectations that compare protocols or variants.
+pub(crate) fn between(expectations: &[Expectation]) -> Verdict {
+    match expectations.iter().filter_map(|one| one.met).min() {
+        Some(false) => Verdict::Broken,
+        Some(true) => Verdict::Holds,
+        None => Verdict::NotJudged,
+    }
+}
+
+/// The result of a protocol in a comparison: the worst thing that happened to it, promised or not.
+pub(crate) fn standing(summary: &Summary) -> Standing {
+    let (seeds, unserved) = (summary.seeds, Caveats::of(summary).unserved);
+    let failed = summary.properties.iter().map(|one| Runs::of(summary, one));
+    let failed = failed.map(|runs| runs.unpromised + runs.broken).max().unwrap_or(0);
+    let is_required = |one: &PropertyTally| {
+        summary.expectations.iter().any(|wish| wish.scope == "holds" && wish.text == one.property)
+    };
+    let open =
+        with(summary, |one| one.promised && !one.is_internal && Runs::of(summary, one).is_open());
+    let (state, seeds, properties) = match () {
+        () if seeds.broken > 0 => (
+            State::Broken,
+            seeds.broken,
+            with(summary, |one| one.broken > 0 || one.unpromised > 0 && is_required(one)),
+        ),
+        () if failed > 0 => {
+            (State::Failed, failed, with(summary, |one| one.unpromised + one.broken > 0))
+        }
+        () if unserved > 0 => (State::Unserved, unserved, Vec::new()),
+        () if seeds.unknown > 0 => {
+            (State::Unknown, seeds.unknown, with(summary, |one| one.unknown > 0))
+        }
+        () if seeds.run == 0 || !open.is_empty() => (State::NotJudged, seeds.run, open),
+        () => (State::Passed, 0, Vec::new()),
+    };
+    Standing { state, seeds, properties, headline: headline(summary) }
+}
+
+/// What went wrong although it violates no promise.
+struct Caveats {
+    runs: u64,
+    /// The runs in which clients waited in vain after the faults.
+    unserved: u64,
+    unpromised: Vec<String>,
+}
+
+impl Caveats {
+    fn of(summary: &Summary) -> Caveats {
+        let waits = summary.measure("recovery").and_then(|measure| measure.never_ended);
+        let unpromised = with(summary, |one| {
+            one.unpromised > 0 && one.broken == 0 && !is_meant(summary, &one.property)
+        });
+        Caveats {
+            runs: summary.seeds.run,
+            unserved: waits.map_or(0, |waits| waits.count),
+            unpromised,
+        }
+    }
+
+    fn phrases(&self) -> Vec<String> {
+        let mut all = Vec::new();
+        match self.unserved {
+            0 => {}
+            some if some == self.runs => all.push("the cluster never served again".to_owned()),
+            some => {
+                all.push(format!("the cluster never served again in {}", of_runs(some, self.runs)))
+            }
+        }
+        if !self.unpromised.is_empty() {
+            all.push(format!("{} failed (not promised)", listed(&self.unpromised)));
+        }
+        all
+    }
+}
+
+/// The names of such properties.
+fn with(summary: &Summary, is_it: impl Fn(&PropertyTally) -> bool) -> Vec<String> {
+    summary.properties.iter().filter(|one| is_it(one)).map(|one| one.property.clone()).collect()
+}
+
+fn listed(names: &[String]) -> String {
+    match names.len() {
+        ..=NAMED => join(names),
+        all => format!("{} and {} others", names[..NAMED - 1].join(", "), all + 1 - NAMED),
+    }
+}
+
+fn missed(summary: &Summary) -> String {
+    let mut missed = summary.expectations.iter().filter(|one| one.met == Some(false));
+    let whose = if missed.all(|one| one.scope == "strict") { "--strict" } else { "the scenario" };
+    format!("a requirement of {whose} was not met")
+}
+
+/// That the clients did not ask for anything: nothing that they see was checked then.
+fn requests(summary: &Summary) -> String {
+    let invoked = summary.measure("operations");
+    let invoked = invoked.map_or(summary.operations, |measure| measure.total);
+    match summary.most_clients() {
+        _ if summary.seeds.run == 0 => String::new(),
+        _ if invoked > 0 => match summary.listed {
+            Some(listed) => {
+                format!("; clients ask only for the {}", counted(listed, "written operation"))
+            }
+            None => String::new(),
+        },
+        0 => ", without clients".to_owned(),
+        _ => ", but the clients sent no requests".to_owned(),
+    }
+}
+
+/// That no fault had an effect: the run then shows little.
+fn faults(summary: &Summary) -> String {
+    let has_struck = summary.fired.iter().any(|fired| fired.times > 0);
+    match summary.seeds.run {
+        0 => String::new(),
+        _ if has_struck => String::new(),
+        _ if summary.no_effect.is_empty() => ", without faults".to_owned(),
+        _ => ", but no fault had an effect".to_owned(),
+    }
+}
+
+/// The planted bugs.
+fn bugs(summary: &Summary, planted: &[String]) -> String {
+    if planted.is_empty() {
+        return String::new();
+    }
+    let word = if planted.len() == 1 { "bug" } else { "bugs" };
+    let with = if summary.verdict() == Verdict::Holds { "in spite of" } else { "with" };
+    format!(", {with} the planted {word} {}", join(planted))
+}
+
+/// The expectations that a property fails, as far as it did.
+pub(crate) fn meant(summary: &Summary) -> Vec<&Expectation> {
+    let expectations = summary.expectations.iter();
+    expectations.filter(|one| one.scope == "breaks" && one.met == Some(true)).collect()
+}

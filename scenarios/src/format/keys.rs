@@ -1,0 +1,65 @@
+//! The keys that a scenario file sets. Reports warn if one of them has no effect.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use toml::de::{DeTable, DeValue};
+
+/// Values that are longer are not quoted.
+const LONGEST: usize = 40;
+
+/// Keys with their sections, such as `raft.voters`.
+#[derive(Clone, Default)]
+pub struct Keys {
+    /// With the value as the file has it, if it is short.
+    pub(crate) set: BTreeMap<String, Option<String>>,
+    /// Those that `[swarm]` draws.
+    pub(crate) drawn: BTreeSet<String>,
+}
+
+impl fmt::Debug for Keys {
+    /// Shows nothing: two files with different keys may mean the same.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Keys").finish_non_exhaustive()
+    }
+}
+
+impl Keys {
+    pub(super) fn of(table: &DeTable<'_>, text: &str) -> Keys {
+        let mut keys = Keys::default();
+        for (section, value) in table {
+            match (section.get_ref().as_ref(), value.get_ref()) {
+                ("swarm", DeValue::Table(swarm)) => {
+                    swarm
+                        .iter()
+                        .for_each(|(section, value)| keys.draw(section.get_ref(), value.get_ref()));
+                }
+                (section, DeValue::Table(table)) => {
+                    for (key, value) in table {
+                        let is_short =
+                            |value: &&str| value.len() <= LONGEST && !value.contains('\n');
+                        let value = text
+                            .get(value.span())
+                            .filter(|_| !value.get_ref().is_table())
+                            .filter(is_short);
+                        keys.set.insert(format!("{section}.{key}"), value.map(str::to_owned));
+                    }
+                }
+                (key, _) => drop(keys.set.insert(key.to_owned(), None)),
+            }
+        }
+        keys
+    }
+
+    /// `[swarm]` has a list for each key of a section, or a list of tables for the whole section.
+    fn draw(&mut self, section: &str, value: &DeValue<'_>) {
+        match value {
+            DeValue::Table(table) => {
+                self.drawn.extend(table.keys().map(|key| format!("{section}.{key}")))
+            }
+            DeValue::Array(values) => {
+                values.iter().for_each(|one| self.draw(section, one.get_ref()))
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! The settings that runs changed or ignored.
+
+use crate::run::Runner;
+use serde::{Deserialize, Serialize};
+use sim_core::SettingWarning;
+use sim_core::summary::WarningSummary;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// After this many runs, a swarm has probably drawn the settings under which a key has an effect.
+const ENOUGH_DRAWS: u64 = 100;
+
+/// By key: the number of runs that warned about it, and one of their warnings. A change comes before no effect.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct Warnings {
+    changed: BTreeMap<String, (u64, SettingWarning)>,
+    ignored: BTreeMap<String, (u64, SettingWarning)>,
+}
+
+impl Warnings {
+    /// Adds the warnings of one run.
+    pub fn add(&mut self, of_run: &[SettingWarning]) {
+        let mut seen = BTreeSet::new();
+        of_run.iter().filter(|one| seen.insert(&one.key)).for_each(|one| self.count(1, one));
+    }
+
+    pub fn merge(&mut self, other: &Warnings) {
+        other
+            .changed
+            .values()
+            .chain(other.ignored.values())
+            .for_each(|(runs, one)| self.count(*runs, one));
+    }
+
+    /// Keeps the smallest warning, so that the order of the runs does not matter.
+    fn count(&mut self, runs: u64, warning: &SettingWarning) {
+        let all = if warning.used.is_some() { &mut self.changed } else { &mut self.ignored };
+        let (known_runs, known) =
+            all.entry(warning.key.clone()).or_insert_with(|| (0, warning.clone()));
+        *known_runs += runs;
+        if warning < known {
+            known.clone_from(warning);
+        }
+    }
+
+    /// Every change, and the keys of the scenario that had no effect in any of `runs` runs.
+    pub fn sum_up(&self, runner: &Runner<'_>, runs: u64) -> Vec<WarningSummary> {
+        let (scenario, keys) = (runner.scenario, &runner.scenario.keys);
+        let has_draws = !scenario.swarm.draws.is_empty();
+        let is_always =
+            |seeds| seeds == runs && (!has_draws || runs >= scenario.seeds.min(ENOUGH_DRAWS));
+        let mut all: BTreeMap<String, WarningSummary> = BTreeMap::new();
+        let mut add = |key: &String, seeds: u64, warning: &SettingWarning| {
+            let fixed = keys.set.get(key).filter(|_| !keys.drawn.contains(key));
+            all.entry(key.clone()).or_insert(WarningSummary {
+                warning: SettingWarning { key: key.clone(), ..warning.clone() },
+                written: fixed.cloned().flatten(),
+                seeds,
+                strict: fixed.is_some() || !has_draws || is_always(seeds),
+            });
+        };
+        let written = || keys.set.keys().chain(&keys.drawn);
+        for (seeds, warning) in self.changed.values() {
+            add(&full_key(&warning.key, runner), *seeds, warning);
+        }
+        for warning in
+            for_bugs(runner).iter().filter(|one| runs > 0 && keys.set.contains_key(&one.key))
+        {
+            add(&warning.key, runs, warning);
+        }
+        for (seeds, warning) in self.ignored.values().filter(|(seeds, _)| is_always(*seeds)) {
+            let pattern = full_key(&warning.key, runner);
+            written().filter(|key| means(&pattern, key)).for_each(|key| add(key, *seeds, warning));
+        }
+        all.into_values().collect()
+    }
+}
+
+/// A key without a section is an option of the protocol. One that starts with a dot is at the top of the file.
+fn full_key(key: &str, runner: &Runner<'_>) -> String {
+    match key.split_once('.') {
+        None => format!("{}.{key}", runner.entry().name()),
+        Some(("", top)) => top.to_owned(),
+        Some(_) => key.to_owned(),
+    }
+}
+
+fn means(pattern: &str, key: &str) -> bool {
+    match (pattern, key) {
+        ("clients.interval", "clients.rate") => true,
+        ("clients.*", _) => key.starts_with("clients.") && key != "clients.count",
+        _ => pattern == key,
+    }
+}
+
+/// The options that `--bug` changes, because they would hide the bug.
+fn for_bugs(runner: &Runner<'_>) -> Vec<SettingWarning> {
+    let (entry, defaults) = (runner.entry(), runner.entry().defaults());
+    let [written, used] =
+        [&runner.subject.options, runner.options()].map(|one| entry.write_options(one));
+    let changed = defaults
+        .iter()
+        .filter(|(key, _)| !key.ends_with("bugs") && written.get(*key) != used.get(*key));
+    let why = "it would hide the planted bug";
+    changed
+        .map(|(key, default)| {
+            SettingWarning::changed(&full_key(key, runner), used.get(key).unwrap_or(default), why)
+        })
+        .collect()
+}
