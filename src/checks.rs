@@ -12,6 +12,8 @@ pub use checkers::safety::{
 #[doc(inline)]
 pub use checkers::{foreign, linearizable, serializable};
 #[doc(inline)]
+pub use protocols::protocol::Setup;
+#[doc(inline)]
 pub use sim_core::context::Kinds;
 #[doc(inline)]
 pub use sim_core::drive::replay::hash_of;
@@ -23,5 +25,6 @@ pub use sim_core::measure::{Better, Headline, OwnMeasure};
 pub use sim_core::own_measure;
 #[doc(inline)]
 pub use sim_core::{
-    Cause, Effect, Fact, Invariant, Machine, NodeSet, Nodes, Safety, Step, Violation,
+    Cause, Effect, Evidence, Fact, Highlight, Invariant, Machine, NodeSet, Nodes, Safety,
+    SettingWarning, Step, Violation,
 };

@@ -53,12 +53,14 @@ pub(crate) fn table(summary: &Summary, verbose: bool, layout: Layout) -> String 
         let about = place(name).map_or("", |place| labels[place].1);
         lines.extend(labelled(name, about, layout, &values.concat()));
         if let Some(OpenWaits { count: waits, max, .. }) = measure.never_ended {
-            let (longest, waits) =
-                (quantity(&measure.unit, max), words::of(waits, measure.samples));
+            let (longest, waits) = (
+                quantity(&measure.unit, max),
+                format!("{} of {}", count(waits), words::counted(measure.samples, "wait")),
+            );
             lines.push(
                 layout
                     .colour
-                    .paint(WARN, &format!("    at least {longest}, never ended ({waits} waits)")),
+                    .paint(WARN, &format!("    at least {longest}, never ended ({waits})")),
             );
         }
     }

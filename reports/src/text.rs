@@ -92,7 +92,7 @@ pub fn between(
     out
 }
 
-/// The warnings about settings. `all` includes the values of a swarm that only fit some of its other values.
+/// The warnings about settings. `all` includes those that `--strict` accepts.
 pub fn warnings(summary: &Summary, all: bool) -> Vec<String> {
     let text = |one: &WarningSummary| match one.seeds == summary.seeds.run {
         true => one.to_string(),

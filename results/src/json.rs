@@ -195,7 +195,7 @@ pub struct Expected {
     /// The expectation, as in the scenario file.
     pub text: String,
     pub measured: String,
-    /// Null when more seeds are needed to decide.
+    /// Null when it was not judged, usually because more seeds are needed.
     pub met: Option<bool>,
     /// In how many seeds it was met.
     pub seeds: u64,

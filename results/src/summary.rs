@@ -145,7 +145,7 @@ pub struct WarningSummary {
     pub written: Option<String>,
     /// The number of these runs.
     pub seeds: u64,
-    /// Whether `--strict` fails. It accepts a value of `[swarm]` that only fits some of the other drawn values.
+    /// Whether `--strict` fails. It accepts a changed default, and a value of `[swarm]` that fits only some draws.
     pub strict: bool,
 }
 

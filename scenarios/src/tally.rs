@@ -289,7 +289,7 @@ impl Collector {
         let run = self.tally.run;
         let written = runner.scenario.faults.iter().map(|line| line.id).collect();
         let own_measures = runner.entry().own_measures();
-        let expectations = self.expectations(expect, &own_measures, runner.scenario.seeds);
+        let expectations = self.expectations(expect, runner.entry(), runner.scenario.seeds);
         let mut properties: Vec<PropertyTally> = self.properties.values().cloned().collect();
         let mut broken = self.broken.clone();
         trim(&mut broken);

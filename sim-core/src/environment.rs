@@ -47,10 +47,21 @@ pub struct Backlog {
 
 /// A time cannot be negative. So all wall clocks start late enough that the one which is furthest behind still runs.
 fn epoch(settings: &Settings, plan: &Plan) -> Span {
-    let behind = plan.strikes.iter().fold(settings.clocks.skew.0, |sum, one| match one.fault {
-        Fault::ClockJump { by, back: true, .. } => sum.saturating_add(by.0),
-        _ => sum,
-    });
+    let (mut jumps, mut drifts) = (Vec::new(), settings.clocks.drift_ppm > 0);
+    for planned in &plan.strikes {
+        match planned.fault {
+            Fault::ClockJump { by, back: true, .. } => jumps.push((planned.at.0, by.0)),
+            Fault::ClockDrift { .. } => drifts = true,
+            _ => {}
+        }
+    }
+    jumps.sort_unstable();
+    let (mut behind, mut sum) = (settings.clocks.skew.0, settings.clocks.skew.0);
+    for (at, by) in jumps {
+        sum = sum.saturating_add(by);
+        // The slowest clock has a tenth of the correct speed.
+        behind = behind.max(sum.saturating_sub(if drifts { at / 10 } else { at }));
+    }
     // Whole seconds keep the rounding of timestamps as it is.
     Span(behind.min(u64::MAX / 4).next_multiple_of(Span::secs(1).0))
 }

@@ -136,8 +136,9 @@ impl Measures {
     /// that is called after that, or at once if an earlier one is still open and does not succeed. It ends now if an
     /// operation is open, and otherwise when the last one ended.
     pub fn wanting(&self, now: Time) -> Span {
-        let ClientSide { open, asked_since, answered_last, .. } = &self.clients;
-        let oldest = open.values().map(|(at, ..)| (*at).max(self.healed)).min();
+        let ClientSide { open, paused, asked_since, answered_last, .. } = &self.clients;
+        let waiting = open.iter().filter(|(id, _)| !paused.contains(&id.client));
+        let oldest = waiting.map(|(_, (at, ..))| (*at).max(self.healed)).min();
         let until = if oldest.is_some() { now } else { *answered_last };
         asked_since.iter().copied().chain(oldest).min().map_or(Span::ZERO, |from| until.since(from))
     }
@@ -210,6 +211,7 @@ impl Measures {
 
     fn note_fault(&mut self, nodes: &dyn Roster, step: &FaultStep<'_>) {
         self.locks.fault(step, self.healed);
+        self.clients.fault(step);
         match step.phase {
             FaultPhase::Strikes => {
                 self.counts.struck += 1;

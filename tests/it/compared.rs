@@ -2,6 +2,7 @@
 
 use crate::cli::{fits, validator};
 use crate::room::{Room, reads};
+use crate::verdicts::flat;
 use results::json::Output;
 use serde_json::Value;
 
@@ -93,8 +94,70 @@ fn what_was_swept_grows_as_it_should() {
 #[test]
 fn a_family_is_compared_by_its_name() {
     let room = Room::new();
-    let said = room.run("compare elections --seeds 6").ended(0).out;
+    let said = room.run("compare elections --seeds 6 -v").ended(0).out;
     assert!(said.contains("ring compared with bully"), "{said}");
+}
+
+#[test]
+fn protocols_with_the_same_service_are_compared_by_their_names() {
+    let room = Room::new();
+    let said = flat(&room.run("compare raft PBFT multi-paxos --seeds 6").ended(0).out);
+    assert!(said.starts_with("Raft and Multi-Paxos answer fastest. PBFT sends 5."), "{said}");
+    for names in [
+        "zab unreplicated",
+        "paxos fast-paxos",
+        "ring bully",
+        "redlock keeper",
+        "dynamo raft-store",
+    ] {
+        let compared =
+            room.run(&format!("compare {names} --seeds 1 --format json")).ended(0).json();
+        let replay = compared["contenders"][1]["replay"].as_str().expect("a command");
+        room.run(&format!("{} 0", replay.strip_prefix("splitbrain ").expect("a command"))).ended(0);
+    }
+    for names in ["raft swim", "raft"] {
+        let error = room.run(&format!("compare {names}")).refused().err;
+        assert!(error.contains("raft can be compared with multi-paxos, pbft,"), "{error}");
+    }
+    assert!(room.run("compare raft pbtf").refused().err.contains("`pbft`"));
+}
+
+#[test]
+fn the_terminal_has_the_answer_of_the_page_and_one_table() {
+    let room = Room::new();
+    let said = room.run("compare locks/which-lock --seeds 6 -o all.json").ended(0).out;
+    let page: results::json::compared::Compared =
+        serde_json::from_str(&room.read("all.json")).expect("JSON");
+    let answer: String = page.answer.into_iter().map(|phrase| phrase.text).collect();
+    assert!(answer.starts_with("one-redis and redlock-on-5 let late writes through"), "{answer}");
+    assert!(flat(&said).starts_with(&answer) && said.lines().count() < 30, "{said}");
+    for part in ["one-redis fails", "lease-with-stonith holds 0*", "NOT JUDGED locks/which-lock"] {
+        assert!(flat(&said).contains(part), "{part}: {said}");
+    }
+}
+
+#[test]
+fn the_answer_names_failures_before_costs() {
+    let room = Room::new();
+    room.write("sizes.toml", SIZES);
+    for (command, code, answer) in [
+        (
+            "sizes.toml",
+            0,
+            "5 nodes answer about as fast as 3 nodes, but send 2 times as many messages",
+        ),
+        (
+            "sizes.toml --seeds 5",
+            0,
+            "5 seeds are too few to compare 3 nodes and 5 nodes. Run at least 6.",
+        ),
+        ("sizes.toml@nodes-3 sizes.toml@nodes-3", 0, "do not differ clearly."),
+        ("raft unreplicated --seeds 1", 0, "Only Raft survives crashes and partitions."),
+        ("raft zab --seeds 3 --bug vote-not-persisted", 1, "Raft breaks a promise on"),
+    ] {
+        let said = flat(&room.run(&format!("compare {command}")).ended(code).out);
+        assert!(said.contains(answer), "{command}: {said}");
+    }
 }
 
 #[test]

@@ -8,6 +8,9 @@
 //! | [`fuzz`] | searches: uniform, guided, with a time limit, in parts, killed |
 //! | [`failures`] | failure files: written, replayed, damaged |
 //! | [`findings`] | small scenarios that were once answered wrongly |
+//! | [`verdicts`] | what a report says beside HOLDS: evidence, open waits, warnings, the subject of a run |
+//! | [`interrupts`] | signals and time limits during a long run |
+//! | [`own_service`] | a service with its own specification; undecided checks, panics |
 //! | [`shrinking`] | failures reduced to scenarios |
 //! | [`measures`] | files with measurements |
 //! | [`outputs`] | links, pipes, full disks and closed streams |
@@ -33,16 +36,19 @@ mod failures;
 mod findings;
 mod fuzz;
 mod in_tests;
+mod interrupts;
 mod keeper;
 mod library_example;
 mod locks;
 mod measures;
 mod outputs;
 mod own_protocol;
+mod own_service;
 mod play;
 mod released;
 mod room;
 mod shrinking;
 mod slips;
 mod tidy;
+mod verdicts;
 mod wording;

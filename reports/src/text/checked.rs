@@ -225,6 +225,7 @@ pub(super) fn expected(one: &Expectation, run: u64) -> Row {
         ("holds", Some(false)) if one.seeds == 0 && one.missed_by.is_none() => {
             (one.measured.clone(), "no".to_owned())
         }
+        ("holds", None) => (one.measured.clone(), "not judged".to_owned()),
         ("breaks", Some(true)) => (
             "is meant to fail".to_owned(),
             format!("failed in {}", of_runs(one.seeds.min(run), run)),

@@ -48,6 +48,9 @@ const FAULT: u8 = 3;
 const CONSEQUENCE: u8 = 4;
 const DETAIL: u8 = 5;
 
+/// They are one kind, so that a story shows them without gaps.
+const LOCK: &str = "grants and releases of the lock";
+
 /// Decisions are events only where there are at most this many: in a protocol that decides once.
 const FEW_DECISIONS: usize = 7;
 /// The shortest outage that is an event.
@@ -168,12 +171,12 @@ impl Teller<'_> {
             let (kind, words) = match *fact {
                 Fact::Enters { token, .. } => {
                     self.holders.insert(who, (step.at, token));
-                    ("grants of the lock", format!("takes the lock with token {token}"))
+                    (LOCK, format!("takes the lock with token {token}"))
                 }
                 Fact::Leaves { .. } => {
                     let since = self.holders.remove(&who).map(|(since, _)| brief(step.at - since));
                     let after = since.map_or(String::new(), |held| format!(", after {held}"));
-                    ("releases", format!("no longer holds the lock{after}"))
+                    (LOCK, format!("no longer holds the lock{after}"))
                 }
                 Fact::Rejects { token, .. } => {
                     ("refused writes", format!("refuses a write with the old token {token}"))

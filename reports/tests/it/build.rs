@@ -240,6 +240,7 @@ pub fn times(name: &str, [p50, p90, p99, max]: [u64; 4]) -> MeasureSummary {
     let (samples, min, p999) = (100, p50 / 2, max);
     let total = p50 * samples;
     MeasureSummary {
+        never_ended: None,
         name: name.into(),
         unit,
         samples,

@@ -3,6 +3,7 @@
 use super::values::Values;
 use super::{Collector, Kept};
 use crate::format::{Expect, Quantity, Statistic, Wanted};
+use common::Entry;
 use sim_core::Span;
 use sim_core::measure::{Measure, OwnMeasure, Unit};
 use sim_core::outcome::{Outcome, Samples, Verdict};
@@ -53,13 +54,16 @@ impl Collector {
     }
 
     /// The expectations with their results. Those about all runs together are judged only after `needs` runs.
+    ///
+    /// A required property that was never judged is missed. A rule inside the protocol stays open instead: stored
+    /// scenarios require such rules of runs that decide nothing.
     pub(super) fn expectations(
         &self,
         expect: &Expect,
-        own: &[OwnMeasure],
+        entry: &dyn Entry,
         needs: u64,
     ) -> Vec<Expectation> {
-        let run = self.tally.run;
+        let (run, own) = (self.tally.run, &entry.own_measures());
         let enough = run >= needs;
         let needs = (!enough).then_some(needs);
         let open = |wanted: &Wanted| self.never_ended.get(&wanted.measure).copied();
@@ -81,7 +85,10 @@ impl Collector {
                 scope: "holds".into(),
                 text: property.clone(),
                 measured,
-                met: Some(kept.missed_by.is_none() && kept.seeds > 0 || run == 0),
+                met: match (kept.missed_by, kept.seeds) {
+                    (None, 0) if run == 0 || entry.is_internal(property) => None,
+                    (missed_by, seeds) => Some(missed_by.is_none() && seeds > 0),
+                },
                 seeds: kept.seeds,
                 missed_by: kept.missed_by,
                 needs: None,
@@ -113,7 +120,7 @@ impl Collector {
                     kept.least,
                     kept.most,
                 ),
-                met: Some(kept.seeds == run),
+                met: (run > 0).then_some(kept.seeds == run),
                 seeds: kept.seeds,
                 missed_by: kept.missed_by,
                 needs: None,

@@ -55,7 +55,7 @@ impl Warnings {
                 warning: SettingWarning { key: key.clone(), ..warning.clone() },
                 written: fixed.cloned().flatten(),
                 seeds,
-                strict: fixed.is_some() || !has_draws || is_always(seeds),
+                strict: fixed.is_some() || keys.drawn.contains(key) && is_always(seeds),
             });
         };
         let written = || keys.set.keys().chain(&keys.drawn);

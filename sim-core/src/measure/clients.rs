@@ -1,6 +1,9 @@
 //! What the clients experience: latencies, retries, and times without an answer.
 
 use super::rhythm::Beats;
+use crate::fault::FaultKind;
+use crate::observe::{FaultPhase, FaultStep};
+use crate::process::NodeId;
 use crate::service::{Ending, RequestId};
 use crate::time::{Span, Time};
 use rustc_hash::FxHashMap;
@@ -13,6 +16,8 @@ pub(super) struct ClientSide {
     pub recovery: Vec<u64>,
     /// For each open operation: when it was called, how often it was sent, and whether it only reads.
     pub open: FxHashMap<RequestId, (Time, u32, bool)>,
+    /// A client is listed once for each pause. It cannot receive answers, which is no failure of the cluster.
+    pub paused: Vec<NodeId>,
     pub invoked: u64,
     /// The time since which clients have asked after all faults had healed, and the last time at which one of these
     /// operations ended.
@@ -44,6 +49,18 @@ impl ClientSide {
         }
         self.open.insert(id, (at, 0, is_read));
         self.waiting_since.get_or_insert(at);
+    }
+
+    pub fn fault(&mut self, step: &FaultStep<'_>) {
+        for client in
+            step.hit.iter().filter(|node| node.is_client() && step.kind == FaultKind::Pause)
+        {
+            match (step.phase, self.paused.iter().position(|one| one == client)) {
+                (FaultPhase::Strikes, _) => self.paused.push(*client),
+                (FaultPhase::Heals, Some(place)) => _ = self.paused.swap_remove(place),
+                _ => {}
+            }
+        }
     }
 
     pub fn asks(&mut self, id: RequestId) {
@@ -86,7 +103,8 @@ impl ClientSide {
 
     /// For how long each open operation has waited, in order.
     pub fn unanswered(&self, end: Time) -> Vec<u64> {
-        let mut all: Vec<u64> = self.open.values().map(|(since, ..)| (end - *since).0).collect();
+        let waiting = self.open.iter().filter(|(id, _)| !self.paused.contains(&id.client));
+        let mut all: Vec<u64> = waiting.map(|(_, (since, ..))| (end - *since).0).collect();
         all.sort_unstable();
         all
     }
@@ -94,7 +112,7 @@ impl ClientSide {
     /// Ends the run. Returns the longest time without a success, if no success followed it.
     pub fn last_wait(&mut self, end: Time) -> Option<Span> {
         self.pauses(end);
-        let is_open = self.has_given_up || !self.open.is_empty();
+        let is_open = self.has_given_up || !self.unanswered(end).is_empty();
         (is_open && self.waited == self.longest_wait).then_some(self.waited)
     }
 

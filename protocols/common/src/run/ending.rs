@@ -94,7 +94,8 @@ pub(super) fn until_recovered(
         && catch_up.lagging_among(&sim.live(false).members()).is_none();
     let (mut owed, end) = (sim.unfinished_by_clients(job.plan.heal), end + rules.extra_time);
     let unfinished = sim.unfinished(job.plan.heal);
-    while (recovered || is_idle) && goes_on && !owed.is_empty() && at < end {
+    let is_due = (recovered || is_idle) && !owed.is_empty() && sim.live(false).can_go_on;
+    while is_due && goes_on && !owed.is_empty() && at < end {
         at = (at + every).min(end);
         goes_on = advance(sim, at);
         let mut still = sim.unfinished_by_clients(job.plan.heal);

@@ -124,8 +124,8 @@ impl<S: Model> Protocol for Unreplicated<S> {
         vec![Promise { property: "live-again", under: CRASH_RECOVERY.to_vec(), words }]
     }
 
-    fn applies(_: &Setup<'_, Self>, property: &str) -> bool {
-        property != "catch-up"
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        property != "catch-up" || setup.settings.nodes == 1
     }
 
     fn roles() -> Vec<(&'static str, Target)> {

@@ -19,7 +19,7 @@ impl Protocol for TwoPhaseCommit {
 
     #[rustfmt::skip]
     const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
-        ("begins", &["all-end", "write-ahead", "runs-once"]),
+        ("begins", &["all-end", "write-ahead", "runs-once", "audits-add-up"]),
         ("votes", &["commit-needs-every-yes", "yes-of-all-commits", "in-doubt-locks", "never-alone"]),
         ("concludes", &["outcome-stands", "forgotten-when-all-know", "presumption", "told-the-truth", "conserves-money"]),
     ];
@@ -36,6 +36,7 @@ impl Protocol for TwoPhaseCommit {
         match property {
             "catch-up" => false,
             "audits-add-up" => setup.calls(|op| matches!(op, BankOp::Audit { .. })),
+            "serializable" => setup.calls(|op| matches!(op, BankOp::Lists(_))),
             _ => true,
         }
     }

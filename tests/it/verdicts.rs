@@ -1,0 +1,196 @@
+//! A report says what happened, also where no promise failed. The folder `verdicts` has the scenarios.
+
+use crate::room::{Room, Said};
+use serde_json::Value;
+
+/// Runs a command in a room with the scenario `s.toml`: a file of the folder, or these lines.
+#[track_caller]
+fn run(scenario: &str, command: &str, code: i32) -> Said {
+    let path = format!("{}/tests/it/verdicts/{scenario}.toml", env!("CARGO_MANIFEST_DIR"));
+    let lines = || format!("title = 'T'\nnodes = 3\nduration = '3s'\nseeds = 2\n{scenario}");
+    let room = Room::new();
+    room.write(
+        "s.toml",
+        if scenario.contains('=') {
+            lines()
+        } else {
+            std::fs::read_to_string(path).expect("a file")
+        },
+    );
+    room.run(command).ended(code)
+}
+
+/// A text without its line breaks and columns.
+pub fn flat(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Checks that the report of `run` has these parts, and returns it.
+#[track_caller]
+fn says(scenario: &str, code: i32, parts: &[&str]) -> String {
+    let text = flat(&run(scenario, "run s.toml", code).out);
+    parts.iter().for_each(|part| assert!(text.contains(part), "`{part}` is missing: {text}"));
+    text
+}
+
+/// Checks that no run judged these promises, and that `--strict` fails.
+#[track_caller]
+fn not_judged(scenario: &str, names: &[&str]) -> Value {
+    let summary = run(scenario, "run s.toml --strict --format json", 1).json();
+    for name in names {
+        let all = summary["properties"].as_array().expect("a list");
+        let found = all
+            .iter()
+            .find(|one| one["property"] == *name)
+            .unwrap_or_else(|| panic!("{name} is not listed"));
+        assert_eq!(found["not-judged"], summary["seeds"]["run"], "{found}");
+    }
+    summary
+}
+
+#[test]
+fn a_dead_cluster_is_not_live_in_any_format() {
+    const DEAD: &str = "the cluster never served again";
+    let summary = not_judged("dead-cluster-is-live", &["live-again", "catch-up"]);
+    assert!(summary["headline"].as_str().is_some_and(|text| text.contains(DEAD)));
+    for measure in ["unavailable", "recovery", "failover", "election-time"] {
+        assert_eq!(summary["measures"][measure]["never-ended"]["count"], 3, "{measure}");
+    }
+    for command in ["run s.toml", "fuzz s.toml", "replay s.toml --seed 0"] {
+        let said = run("dead-cluster-is-live", command, 0).out;
+        assert!(said.lines().take(2).any(|line| line.contains(DEAD)), "{said}");
+    }
+    assert!(run("dead-cluster-is-live", "fuzz s.toml --junit -", 0).out.contains(DEAD));
+    assert!(run("dead-cluster-is-live", "compare s.toml s.toml", 0).out.contains("no service"));
+}
+
+#[test]
+fn a_failure_without_a_promise_is_in_the_headline_and_in_junit() {
+    let scenario = "protocol = 'unreplicated'";
+    says(scenario, 0, &["HOLDS s.toml: linearizable failed (not promised);"]);
+    assert!(
+        run(scenario, "fuzz s.toml --junit -", 0)
+            .out
+            .contains("failed in 2 of 2 runs, but is not promised")
+    );
+    run("protocol = 'unreplicated'\nexpect.holds = ['linearizable']", "replay s.toml --seed 0", 1);
+}
+
+#[test]
+fn a_promise_without_evidence_is_not_judged() {
+    not_judged("lock-never-held", &["mutual-exclusion", "live-again"]);
+    not_judged("protocol = 'dynamo'\ndynamo = { sloppy = true, n = 2 }", &["hints-delivered"]);
+    let apart = "faults = [{ at = '0s', cut = 'n1 | n2 | n3', for = 'forever' }]";
+    not_judged(
+        &format!("protocol = 'raft'\n{apart}"),
+        &["election-safety", "state-machine-safety"],
+    );
+    not_judged(&format!("protocol = 'paxos'\n{apart}"), &["agreement"]);
+    not_judged(&format!("protocol = 'etcd'\n{apart}"), &["mutual-exclusion", "fenced"]);
+}
+
+#[test]
+fn a_promise_that_cannot_apply_is_not_listed() {
+    for protocol in ["ring", "bully", "saga", "saga-choreographed"] {
+        let said = run(&format!("protocol = '{protocol}'"), "run s.toml --strict -v", 0).out;
+        assert!(!said.contains("catch-up"), "{said}");
+    }
+    let said = run("protocol = 'raft'", "run s.toml --strict -v", 0).out;
+    assert!(!said.contains("change-over") && !said.contains("lease-disjointness"), "{said}");
+}
+
+#[test]
+fn a_wait_that_never_ended_fails_its_limit() {
+    let paused = "protocol = 'raft'\nfaults = [{ at = '1s', pause = 'all', for = 'forever' }]";
+    for measure in ["latency", "unavailable", "recovery", "failover", "election-time"] {
+        let scenario = format!("{paused}\nexpect.all.{measure}.max = '< 2s'");
+        says(&scenario, 1, &["< 2s measured at least", "s, never ended no"]);
+    }
+    let scenario = "protocol = 'etcd'\nsettle = '1s'\nclients.expiry = '10s'\nexpect.all.takeover-time.max = '< 1s'
+                    faults = [{ at = '1s', on = { event = 'enters' }, pause = 'doer' }]";
+    says(scenario, 1, &["s, never ended no"]);
+    says("takeover-never-happens", 1, &["takeover-time.max < 11s measured"]);
+}
+
+#[test]
+fn a_setting_that_is_changed_or_ignored_is_named() {
+    for (scenario, warning) in [
+        ("quorum-lowered", "dynamo.r = 2 was changed to 1"),
+        ("setting-ignored", "clients.rate = 1 has no effect"),
+        ("setting-ignored", "clients.permits = 3 has no effect"),
+        ("protocol = 'raft'\nraft.voters = 9", "raft.voters = 9 was changed to 3"),
+        ("protocol = 'zab'\nzab.observers = 3", "zab.observers = 3 was changed to 2"),
+        (
+            "protocol = 'multi-paxos'\nmulti-paxos.acceptors = 4",
+            "multi-paxos.acceptors = 4 was changed to 3",
+        ),
+        ("protocol = 'ring'\nring.order = [7, 2]", "ring.order = [7, 2] was changed to [2]"),
+        ("protocol = 'raft'\nraft.lease-drift = 10000", "raft.lease-drift = 10000 has no effect"),
+        (
+            "protocol = 'raft'\nclients = { rate = 5, think = '1s' }",
+            "clients.think = '1s' has no effect",
+        ),
+        ("protocol = 'raft'\nclients = { count = 0, keys = 2 }", "clients.keys = 2 has no effect"),
+        ("protocol = 'raft'\nswarm.raft.voters = [8, 9]", "raft.voters was changed to 3"),
+    ] {
+        says(scenario, 0, &[&format!("Warning: {warning}, because")]);
+        assert!(run(scenario, "run s.toml --strict", 1).out.contains("every setting is used"));
+    }
+    assert!(
+        run("quorum-lowered", "run s.toml --quiet", 0)
+            .err
+            .contains("dynamo.n = 3 was changed to 1")
+    );
+    assert!(!says("protocol = 'raft'\nraft.voters = 3", 0, &[]).contains("Warning"));
+}
+
+#[test]
+fn a_report_shows_its_subject() {
+    let text = says("story-without-the-subject", 0, &["declares n1 dead", "false-deaths"]);
+    assert!(!text.contains("unavailable"), "{text}");
+    says(
+        "protocol = 'redis'",
+        0,
+        &["takes the lock", "no longer holds the lock", "mutual-exclusion"],
+    );
+    says("protocol = 'saga'\nclients.load = 'unshippable-orders'", 0, &["compensates step"]);
+    let added = "protocol = 'raft'\nraft.voters = 2\noperations = [{ at = '1s', client = 'c1', do = 'members n1 n2 n3' }]";
+    says(added, 0, &["the cluster adds n3; its members are now n1, n2 and n3"]);
+    says("overload-not-named", 1, &["n1 is overloaded: its backlog of", "retries"]);
+    let text = says("undone-is-not-done", 1, &["after step 2 was undone", "n3 compensates step 2"]);
+    assert!(!text.contains("catch-up"), "{text}");
+}
+
+#[test]
+fn run_lists_the_faults_that_never_occurred() {
+    let scenario =
+        "protocol = 'raft'\nnemesis = { kinds = ['crash', 'pause', 'cut'], every = '2s' }";
+    says(scenario, 0, &["Possible, but did not occur in any run:"]);
+}
+
+#[test]
+fn the_wait_of_a_paused_client_is_no_failure_of_the_cluster() {
+    let scenario = "protocol = 'raft'\nclients = { count = 1, think = '0s' }
+                    faults = [{ at = '1s', pause = 'c1', for = 'forever' }]";
+    assert!(!says(scenario, 0, &["not judged: live-again"]).contains("never"));
+}
+
+#[test]
+fn harmless_scenarios_hold() {
+    for scenario in
+        ["slow-clock-stands-still", "overwritten-is-lost", "written-operations-too-many"]
+    {
+        run(scenario, "run s.toml --quiet", 0);
+    }
+}
+
+#[test]
+fn operations_with_the_same_time_ask_different_nodes() {
+    let scenario = "protocol = 'dynamo'\ndynamo = { r = 1, w = 1 }\nclients.count = 1
+        faults = [{ at = '0s', delay = { links = 'all', by = '75ms', kinds = ['write'] } }]
+        operations = [{ at = '1s', client = 'c1', do = 'put x 1' }, { at = '1s', client = 'c1', do = 'get x' }]";
+    let summary = run(scenario, "run s.toml --seeds 300 --format json", 0).json();
+    let failed = summary["broken"].as_array().expect("a list").iter();
+    let failed = failed.filter(|one| one["property"] == "read-your-writes").count();
+    assert!((170..230).contains(&failed), "{failed} of 300");
+}
