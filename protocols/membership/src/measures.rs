@@ -1,6 +1,6 @@
 //! The measures that the protocols of this crate declare.
 
-use sim_core::measure::OwnMeasure;
+use sim_core::measure::{Better, OwnMeasure};
 use sim_core::own_measure;
 
 #[rustfmt::skip]
@@ -8,7 +8,9 @@ pub(crate) fn swim() -> Vec<OwnMeasure> {
     vec![
         own_measure!("false-deaths", Count,
             "times that a running node was declared dead; each incarnation counts once")
-            .first(),
+            .first()
+            .labelled("running nodes declared dead in a run")
+            .asks("How often is a running node declared dead?", Better::Less),
         own_measure!("first-suspicion", Time samples,
             "time from a crash until the first member suspects the node or declares it dead"),
         own_measure!("first-detection", Time samples,
@@ -32,7 +34,8 @@ pub(crate) fn swim() -> Vec<OwnMeasure> {
 pub(crate) fn consul() -> Vec<OwnMeasure> {
     vec![
         own_measure!("deregistration-time", Time samples,
-            "time from a fault at an instance or its node until the catalog stops listing it"),
+            "time from a fault at an instance or its node until the catalog stops listing it")
+            .labelled("until a failed instance is unlisted"),
         own_measure!("unserved-calls", Ratio, "share of the calls to instances from the catalog that got no answer")
             .first(),
         own_measure!("remote-lookups", Count, "lookups that another data center answered"),

@@ -4,9 +4,11 @@ use super::api::{Call, Op, Registry, Reply, SessionId, Terms, Update};
 use super::bugs::{Bug, Bugs};
 use super::clients::Participant;
 use super::config::SessionChecks;
+use super::invariants::{CLIENT_PROMISES, Clients};
 use super::layout::Dc;
 use super::rules::{Access, Rules, Token};
-use checkers::Model;
+use super::specification::CatalogSpecification;
+use checkers::model::{ClientCheck, Model, ServicePromise, Specification};
 use serde::Serialize;
 use sim_core::{NodeId, Service, Span, VecMap, VecSet};
 
@@ -15,7 +17,7 @@ use sim_core::{NodeId, Service, Span, VecMap, VecSet};
 pub struct Catalog {
     /// The nodes that SWIM has declared dead.
     pub(super) failed: VecSet<NodeId>,
-    registries: VecMap<NodeId, Registry>,
+    pub(super) registries: VecMap<NodeId, Registry>,
     pub(super) sessions: VecMap<SessionId, Session>,
     last_session: SessionId,
     pub(super) lock: Lock,
@@ -29,7 +31,7 @@ pub struct Catalog {
 pub(super) struct Session {
     dc: Dc,
     pub terms: Terms,
-    renewals: u64,
+    pub renewals: u64,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -56,7 +58,7 @@ impl Catalog {
     }
 
     /// Whether all checks of a session pass.
-    pub(super) fn supports(&self, terms: &Terms) -> bool {
+    fn supports(&self, terms: &Terms) -> bool {
         let is_alive = !self.failed.contains(&terms.node);
         match terms.checks {
             SessionChecks::None => true,
@@ -214,7 +216,21 @@ impl Service for Catalog {
     }
 }
 
-impl Model for Catalog {}
+impl Model for Catalog {
+    const ENDINGS: &'static [&'static str] = &["calls-answered", "lock-progress"];
+
+    fn specification() -> Option<Box<dyn Specification<Catalog>>> {
+        Some(Box::<CatalogSpecification>::default())
+    }
+
+    fn promises() -> &'static [ServicePromise] {
+        CLIENT_PROMISES
+    }
+
+    fn client_check() -> Option<Box<dyn ClientCheck<Catalog>>> {
+        Some(Box::<Clients>::default())
+    }
+}
 
 #[cfg(test)]
 mod tests {

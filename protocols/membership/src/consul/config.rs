@@ -159,6 +159,6 @@ impl Config {
 }
 
 /// The most that one clock may gain or lose in this time.
-pub(super) fn drift_during(span: Span) -> Span {
+fn drift_during(span: Span) -> Span {
     Span(span.0.div_ceil(1_000_000) * u64::from(DRIFT))
 }

@@ -23,6 +23,8 @@ pub mod invariants;
 pub mod layout;
 mod protocol;
 pub mod rules;
+mod specification;
+mod warnings;
 
 pub use agent::Agent;
 pub use config::Config;

@@ -2,20 +2,39 @@
 
 use super::bugs::Bug;
 use super::catalog::Catalog;
-use super::config::{DRIFT, Reads};
-use super::invariants::{Answers, Health, Holders, Sessions, diverged};
+use super::config::{DRIFT, Reads, SessionChecks};
+use super::invariants::{
+    Answers, CLIENT_PROMISES, Causes, Convergence, Health, Holders, Leaders, Pools, Reports,
+    Routes, Sessions, diverged,
+};
 use super::layout::Dc;
 use super::{Agent, Config};
 use crate::swim::invariants::{Detection, Updates};
 use crate::swim::{LIST_PROMISES, Swim};
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol};
+use common::{Promise, Protocol, Setup};
 use consensus::raft::Raft;
 use sim_core::fault::{FaultKind, Role, Target};
-use sim_core::{NodeSet, Nodes, Settings, Span, Time};
+use sim_core::{NodeSet, Nodes, SettingWarning, Settings, Span, Time};
 use std::ops::RangeInclusive;
 
-const ALWAYS: [(&str, &str); 9] = [
+const ALWAYS: [(&str, &str); 13] = [
+    (
+        "swim-rules",
+        "each agent follows the rules of SWIM, in its data center and among the servers",
+    ),
+    (
+        "checks-reported",
+        "an agent checks each instance in each interval, and reports changes until the catalog has them",
+    ),
+    (
+        "requests-routed",
+        "an agent forwards each request towards a server that can answer it, or refuses it",
+    ),
+    (
+        "timely-updates",
+        "a leader records dead and returned nodes, expired sessions and ended lock-delays when due",
+    ),
     (
         "truthful-checks",
         "an agent keeps an instance as passing only if its check succeeded in the last interval",
@@ -58,7 +77,20 @@ const UNLESS_STALE: [(&str, &str); 3] = [
 ];
 
 impl Protocol for Agent {
-    type Safety = (Detection, Updates, Health, Sessions, Holders, Answers);
+    type Safety = (
+        Detection,
+        Updates,
+        Health,
+        Sessions,
+        Holders,
+        Answers,
+        Pools,
+        Reports,
+        Routes,
+        Leaders,
+        Convergence,
+        Causes,
+    );
 
     const ENDINGS: &'static [&'static str] =
         &["crashes-detected", "members-rejoin", "catalog-converges", "rules-replicate"];
@@ -71,6 +103,9 @@ impl Protocol for Agent {
         let mut own = [&LIST_PROMISES[..], &ALWAYS].concat();
         if config.reads != Reads::Stale {
             own.extend(UNLESS_STALE);
+        } else {
+            // The promises of a service usually come with `linearizable`.
+            own.extend(CLIENT_PROMISES.iter().map(|one| (one.property, one.words)));
         }
         let mut promises = Raft::<Catalog>::promises(&config.raft());
         promises.retain(|one| matches!(one.property, "live-again" | "catch-up"));
@@ -84,6 +119,31 @@ impl Protocol for Agent {
             });
         }
         promises
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        let (config, load) = (setup.config, setup.clients.map(|clients| &clients.load));
+        let (locks, lookups) = load.map_or((false, false), |load| (load.locks, load.lookups));
+        let has_rules = load.is_some() && !config.rules.is_empty();
+        match property {
+            "time-to-refute" => config.swim.suspicion > 0,
+            "truthful-checks" | "checks-reported" | "application-rules" => load.is_some(),
+            "session-health" | "growing-sequencer" | "mutual-exclusion" | "lock-recipe"
+            | "lock-progress" => locks,
+            "session-ttl" => locks && config.session_checks == SessionChecks::None,
+            "lock-delay" => locks && config.lock_delay > Span::ZERO,
+            "fenced" => locks && setup.settings.clients > 1,
+            "healthy-lookups" => lookups,
+            "separate-catalogs" => lookups && config.datacenters > 1,
+            "calls-answered" => locks || lookups,
+            "access-rules" => has_rules && (locks || lookups),
+            "rules-replicate" => has_rules && config.datacenters > 1,
+            _ => true,
+        }
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        super::warnings::all(setup)
     }
 
     common::plants!(Bug);

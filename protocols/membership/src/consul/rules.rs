@@ -46,7 +46,7 @@ pub enum Access {
 pub struct Rules {
     /// The number of changes so far.
     pub version: u64,
-    by_client: VecMap<NodeId, VecMap<Resource, Access>>,
+    pub(super) by_client: VecMap<NodeId, VecMap<Resource, Access>>,
 }
 
 impl Rules {

@@ -3,7 +3,7 @@
 use super::bugs::Bug;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::Span;
+use sim_core::{SettingWarning, Span};
 
 /// With Lifeguard, a suspicion that no other member confirms lasts this many times as long as the shortest one.
 const UNCONFIRMED: u64 = 6;
@@ -71,6 +71,19 @@ impl Config {
             (!(1..=1_000).contains(&self.retransmit), "retransmit must be between 1 and 1000"),
             (self.piggyback == 0, "piggyback must be at least 1"),
         ])
+    }
+
+    /// The options that a group of this size cannot use as they are written in this section.
+    pub(crate) fn warnings(&self, section: &str, members: u32) -> Vec<SettingWarning> {
+        let mut all = Vec::new();
+        for (key, wanted, excluded) in [("relays", self.relays, 2), ("fanout", self.fanout, 1)] {
+            let most = members.saturating_sub(excluded);
+            if wanted > most {
+                let why = format!("a group of {members} has no more members for this");
+                all.push(SettingWarning::changed(&format!("{section}.{key}"), most, &why));
+            }
+        }
+        all
     }
 
     /// The time between two rounds of gossip.

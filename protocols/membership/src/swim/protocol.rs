@@ -2,12 +2,12 @@
 
 use super::bugs::Bug;
 use super::config::Targets;
-use super::invariants::{Detection, Probes, Updates};
+use super::invariants::{Conduct, Detection, Probes, Updates};
 use super::{Config, Swim};
 use common::promise::CRASH_RECOVERY;
-use common::{ClosedForm, Promise, Protocol};
+use common::{ClosedForm, Promise, Protocol, Setup};
 use sim_core::fault::{FaultKind, Target};
-use sim_core::{Nodes, Settings, Span, Time};
+use sim_core::{Nodes, SettingWarning, Settings, Span, Time};
 use std::ops::RangeInclusive;
 
 /// The promises about member lists. They also hold for SWIM inside another protocol.
@@ -31,8 +31,31 @@ pub(crate) const LIST_PROMISES: [(&str, &str); 5] = [
     ),
 ];
 
+const CONDUCT: [(&str, &str); 5] = [
+    (
+        "timely-verdicts",
+        "a member accuses, refutes and declares dead exactly when its probes and messages require it",
+    ),
+    (
+        "probe-pace",
+        "a member probes one peer in each period, and only Lifeguard changes the period",
+    ),
+    (
+        "probes-answered",
+        "a member answers each ping, and as a relay passes on probes and their results",
+    ),
+    (
+        "updates-spread",
+        "a member sends each update as often as its options require, on probes and by gossip",
+    ),
+    (
+        "lists-exchanged",
+        "a member regularly exchanges its list with a live member, and with the dead ones in turn",
+    ),
+];
+
 impl Protocol for Swim {
-    type Safety = (Detection, Updates, Probes);
+    type Safety = (Detection, Updates, Probes, Conduct);
 
     const ENDINGS: &'static [&'static str] = &["crashes-detected", "members-rejoin"];
 
@@ -48,7 +71,7 @@ impl Protocol for Swim {
     }
 
     fn promises(config: &Config) -> Vec<Promise> {
-        let mut all = LIST_PROMISES.to_vec();
+        let mut all = [LIST_PROMISES, CONDUCT].concat();
         all.push((
             "indirect-probes",
             "a member asks relays when the target of its probe is silent",
@@ -67,6 +90,19 @@ impl Protocol for Swim {
         let mut faults = FaultKind::ALL.to_vec();
         faults.retain(|kind| CRASH_RECOVERY.contains(kind) || kind.hurts_disks());
         Promise::all_under(&faults, all)
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        match property {
+            "live-again" | "catch-up" | "linearizable" => false,
+            "indirect-probes" => setup.config.relays > 0 && setup.settings.nodes > 2,
+            "time-to-refute" => setup.config.suspicion > 0,
+            _ => true,
+        }
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        setup.config.warnings("swim", setup.settings.nodes)
     }
 
     common::plants!(Bug);

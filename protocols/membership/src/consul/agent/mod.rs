@@ -34,9 +34,9 @@ pub struct Agent {
     pub(super) config: Config,
     pub(super) layout: Layout,
     pub(super) dc: Dc,
-    lan: Swim,
+    pub(super) lan: Swim,
     /// Only on servers, and only with several data centers.
-    wan: Option<Swim>,
+    pub(super) wan: Option<Swim>,
     server: Option<Server>,
     /// The agent is the authority on this; the catalog has a copy.
     pub(super) registry: Registry,

@@ -1,32 +1,36 @@
 //! Compares the answers that clients get with the catalog and with the layout of the cluster.
 
-use super::Newest;
-use crate::checking::require;
+use super::{Newest, Places, passes};
+use crate::checking::{evidence_of, require};
 use crate::consul::Agent;
 use crate::consul::api::{Call, Op, Reply};
-use crate::consul::layout::{Dc, Layout, host};
+use crate::consul::layout::Dc;
+use crate::consul::specification::permission;
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
-    ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Step, Time, VecMap,
-    Violation,
+    ClientEffect, ClientStep, Ending, Evidence, Invariant, NodeId, Nodes, RequestId, Step, Time,
+    VecMap, Violation,
 };
 
 /// Checks `access-rules`, `healthy-lookups` and `separate-catalogs`.
 #[derive(Default)]
 pub struct Answers {
     newest: Newest,
-    /// The layout, with the number of nodes.
-    layout: Option<(Layout, u32)>,
+    places: Option<Places>,
+    /// By data center: the log index up to which the health of instances may have changed.
+    changed: VecMap<Dc, u64>,
     /// The open calls, each with the log index and the version of the rules at its start.
     open: VecMap<RequestId, (Dc, Call, u64, u64)>,
     denied: u64,
     remote: u64,
+    instances: u64,
+    decisions: u64,
 }
 
 impl Answers {
     fn dc(&self, client: NodeId) -> Option<Dc> {
-        self.layout.map(|(layout, nodes)| layout.dc(host(client, nodes)))
+        self.places.map(|places| places.dc(client))
     }
 
     /// Linearizability alone would accept a failed instance: it may place an update without a client arbitrarily late.
@@ -37,14 +41,13 @@ impl Answers {
         dc: Dc,
         start: u64,
     ) -> Result<(), Violation> {
-        let Some((layout, nodes)) = self.layout else { return Ok(()) };
-        let (node, (index, catalog)) = (host(instance, nodes), &self.newest.0[&dc]);
-        require(layout.dc(node) == dc, "separate-catalogs", || {
+        let Some(places) = self.places else { return Ok(()) };
+        let (node, (_, catalog)) = (places.host(instance), &self.newest.0[&dc]);
+        require(places.dc(node) == dc, "separate-catalogs", || {
             format!("{client} asked {dc:?}, but got {instance} of another data center")
         })?;
-        let passes = catalog.registry(node).get(&instance) == Some(&true);
-        let is_healthy = passes && !catalog.failed.contains(&node);
-        require(is_healthy || *index != start, "healthy-lookups", || {
+        let is_healthy = passes(catalog, node, instance) && !catalog.failed.contains(&node);
+        require(is_healthy || self.changed.get(&dc) > Some(&start), "healthy-lookups", || {
             format!("{client} got {instance}, although the catalog had recorded its failure")
         })
     }
@@ -57,16 +60,19 @@ impl Answers {
         let (client, is_denied) = (id.client, *reply == Reply::Denied);
         self.denied += u64::from(is_denied);
         if let Reply::Instances(instances) = reply {
+            self.instances += instances.len() as u64;
             self.remote += u64::from(self.dc(client) != Some(dc));
             instances.iter().try_for_each(|one| self.check_instance(client, *one, dc, index))?;
         }
         // If the rules changed during the call, only the check of linearizability can judge the answer.
         let rules = &self.newest.0[&dc].1.rules;
-        let Some((resource, needed)) = call.needs().filter(|_| rules.version == version) else {
+        let Some((resource, access, is_allowed)) =
+            permission(&rules.by_client, client, call).filter(|_| rules.version == version)
+        else {
             return Ok(());
         };
-        let access = rules.access(client, resource);
-        require(is_denied == (access < needed), "access-rules", || {
+        self.decisions += u64::from(!rules.by_client.is_empty());
+        require(is_denied != is_allowed, "access-rules", || {
             format!(
                 "{client} has access {access:?} to {resource:?} in {dc:?}, but {call:?} returned {reply:?}"
             )
@@ -79,10 +85,16 @@ impl Invariant<Agent> for Answers {
         &["access-rules", "healthy-lookups", "separate-catalogs"];
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
-        if let Some(agent) = nodes.process(step.machine) {
-            self.layout = Some((agent.layout, nodes.len() as u32));
+        let Some(agent) = nodes.process(step.machine) else { return Ok(()) };
+        self.places = Some(Places::new(&agent.config, nodes.len()));
+        let before = self.newest.0.get(&agent.dc).map_or(0, |(index, _)| *index);
+        if let Some((dc, old, new)) = self.newest.advance(nodes, step) {
+            // Several entries in one step can undo each other.
+            let index = self.newest.0[&dc].0;
+            if index > before + 1 || old.failed != new.failed || old.registries != new.registries {
+                self.changed.insert(dc, index);
+            }
         }
-        self.newest.advance(nodes, step);
         Ok(())
     }
 
@@ -101,6 +113,15 @@ impl Invariant<Agent> for Answers {
             }
         }
         result
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let rows = [
+            ("access-rules", self.decisions, "answers under access rules"),
+            ("healthy-lookups", self.instances, "instances in the answers to lookups"),
+            ("separate-catalogs", self.instances, "instances in the answers to lookups"),
+        ];
+        evidence_of(property, &rows)
     }
 
     fn add_measures(&self, _: &Nodes<Agent>, _: Time, outcome: &mut Outcome) {

@@ -1,8 +1,50 @@
 //! What must agree again after all faults have healed.
 
+use super::{Places, has_registry};
+use crate::checking::evidence_of;
 use crate::consul::Agent;
 use crate::consul::catalog::Catalog;
-use sim_core::{NodeId, Nodes};
+use crate::consul::layout::Dc;
+use sim_core::{Evidence, FaultStep, Invariant, Machine, NodeId, Nodes, Step, VecMap, Violation};
+
+/// Counts what [`diverged`] compares. Without running servers, nothing can differ.
+#[derive(Default)]
+pub struct Convergence {
+    /// The running servers that have a catalog, each with its data center and whether it has access rules.
+    servers: VecMap<Machine, (Dc, bool)>,
+}
+
+impl Invariant<Agent> for Convergence {
+    const PROPERTIES: &'static [&'static str] = &[];
+
+    fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
+        if let Some(agent) = nodes.process(step.machine)
+            && let Some(raft) = agent.raft().filter(|raft| raft.last_applied() > 0)
+        {
+            self.servers
+                .insert(step.machine, (agent.dc, !raft.service().rules.by_client.is_empty()));
+        }
+        Ok(())
+    }
+
+    fn fault(&mut self, nodes: &Nodes<Agent>, _: &FaultStep<'_>) {
+        self.servers.retain(|machine, _| nodes.process(*machine).is_some());
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let with_rules =
+            |dc| self.servers.values().filter(|one| **one == (Dc(dc), true)).count() as u64;
+        let rows = [
+            ("catalog-converges", self.servers.len() as u64, "catalogs on running servers"),
+            (
+                "rules-replicate",
+                with_rules(0).min(with_rules(1)),
+                "copies of access rules in both data centers",
+            ),
+        ];
+        evidence_of(property, &rows)
+    }
+}
 
 /// The violations of `catalog-converges` and `rules-replicate`, if the run ended now. Every running server counts.
 pub fn diverged(nodes: &Nodes<Agent>) -> Vec<(&'static str, String)> {
@@ -12,11 +54,9 @@ pub fn diverged(nodes: &Nodes<Agent>) -> Vec<(&'static str, String)> {
         })
     };
     let wrong = servers().find_map(|(server, agent, catalog)| {
-        let what = agent
-            .layout
-            .agents(agent.dc)
-            .into_iter()
-            .find_map(|node| missed(catalog, node, nodes))?;
+        let places = Places::new(&agent.config, nodes.len());
+        let what =
+            places.agents(places.dc(server)).find_map(|node| missed(catalog, node, nodes))?;
         Some(("catalog-converges", format!("the catalog of {server} had not recorded {what}")))
     });
     let newest = servers().map(|(.., catalog)| &catalog.rules).max_by_key(|rules| rules.version);
@@ -32,7 +72,7 @@ fn missed(catalog: &Catalog, node: NodeId, nodes: &Nodes<Agent>) -> Option<Strin
     match (nodes.process(node.0), catalog.failed.contains(&node)) {
         (None, false) => Some(format!("the crash of {node}")),
         (Some(_), true) => Some(format!("the return of {node}")),
-        (Some(agent), _) if agent.registry != *catalog.registry(node) => {
+        (Some(agent), _) if !has_registry(catalog, node, &agent.registry) => {
             Some(format!("the current checks of {node}"))
         }
         _ => None,

@@ -1,19 +1,18 @@
 //! Compares health checks with what instances really did, and measures how well discovery avoids failed ones.
 
-use super::Newest;
-use crate::checking::require;
+use super::{Newest, Outages, listed};
+use crate::checking::{MOST_HIGHLIGHTS, evidence_of, require};
 use crate::consul::Agent;
 use crate::consul::agent::message::Timer;
 use crate::consul::api::{Asker, Direct, Op, Reply};
 use crate::consul::config::Check;
-use crate::consul::layout::host;
 use common::Measured;
 use sim_core::fault::FaultId;
 use sim_core::observe::FaultPhase;
 use sim_core::outcome::Outcome;
 use sim_core::{
-    Answer, Cause, ClientCause, ClientEffect, ClientStep, FaultStep, Invariant, NodeId, Nodes,
-    Request, RequestId, Span, Step, Time, VecMap, Violation,
+    Answer, Cause, ClientCause, ClientEffect, ClientStep, Evidence, FaultStep, Highlight,
+    Invariant, NodeId, Nodes, Request, RequestId, Span, Step, Time, VecMap, Violation,
 };
 
 /// A call to an instance has failed if it takes longer than this.
@@ -21,7 +20,7 @@ const CALL_TIMEOUT: Span = Span::secs(1);
 
 /// What an instance did in the current interval of its agent.
 #[derive(Default)]
-struct Evidence {
+struct Signs {
     heartbeat: bool,
     was_asked: bool,
     reached_database: bool,
@@ -31,25 +30,30 @@ struct Evidence {
 #[derive(Default)]
 pub struct Health {
     newest: Newest,
-    evidence: VecMap<NodeId, Evidence>,
+    signs: VecMap<NodeId, Signs>,
     has_database: bool,
     /// The faults that have not healed, with their starts and targets.
     faults: Vec<(FaultId, Time, Vec<NodeId>)>,
     deregistrations: Vec<u64>,
     /// The calls to instances: when each was sent, and whether it was served in time.
     calls: VecMap<RequestId, (Time, bool)>,
+    outages: Outages,
+    passed: u64,
+    /// The instances that the catalog stopped listing: when, and their node if that was the reason.
+    story: Vec<(Time, NodeId, Option<NodeId>)>,
 }
 
 impl Health {
     fn end_interval(&mut self, node: NodeId, agent: &Agent) -> Result<(), Violation> {
         agent.registry.iter().try_for_each(|(instance, passes)| {
-            let evidence = self.evidence.remove(instance).unwrap_or_default();
+            let signs = self.signs.remove(instance).unwrap_or_default();
+            self.passed += u64::from(*passes);
             let (has_succeeded, lack) = match agent.config.check {
-                Check::Passive => (evidence.heartbeat, "delivered no heartbeat"),
+                Check::Passive => (signs.heartbeat, "delivered no heartbeat"),
                 Check::Synthetic if self.has_database => {
-                    (evidence.reached_database, "did not reach its database")
+                    (signs.reached_database, "did not reach its database")
                 }
-                Check::Active | Check::Synthetic => (evidence.was_asked, "answered no check"),
+                Check::Active | Check::Synthetic => (signs.was_asked, "answered no check"),
             };
             require(has_succeeded || !passes, "truthful-checks", || {
                 format!(
@@ -71,14 +75,21 @@ impl Invariant<Agent> for Health {
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         if let Some((_, old, new)) = self.newest.advance(nodes, step) {
-            let healthy = new.healthy();
-            for instance in old.healthy().into_iter().filter(|one| !healthy.contains(one)) {
-                self.note_deregistration(instance, host(instance, nodes.len() as u32), step.at);
+            let healthy = listed(new);
+            for (node, instance) in listed(&old).into_iter().filter(|one| !healthy.contains(one)) {
+                self.note_deregistration(instance, node, step.at);
+                if self.story.len() < MOST_HIGHLIGHTS {
+                    self.story.push((
+                        step.at,
+                        instance,
+                        new.failed.contains(&node).then_some(node),
+                    ));
+                }
             }
         }
         match (&step.cause, nodes.process(step.machine)) {
             (Cause::Request(Request { id, op: Op::Direct(Direct::Register), .. }), _) => {
-                self.evidence.entry(id.client).or_default().heartbeat = true;
+                self.signs.entry(id.client).or_default().heartbeat = true;
             }
             (Cause::Timer(Timer::Check), Some(agent)) => self.end_interval(step.node, agent)?,
             _ => {}
@@ -91,9 +102,9 @@ impl Invariant<Agent> for Health {
         if let (ClientCause::Answer(Answer::Done(reply)), Some((_, id))) =
             (step.cause, step.answered)
         {
-            let evidence = self.evidence.entry(step.client).or_default();
-            evidence.was_asked |= matches!(reply, Reply::Check(_));
-            evidence.reached_database |= matches!(reply, Reply::Row(Asker::Check(_)));
+            let signs = self.signs.entry(step.client).or_default();
+            signs.was_asked |= matches!(reply, Reply::Check(_));
+            signs.reached_database |= matches!(reply, Reply::Row(Asker::Check(_)));
             if let (Reply::Served, Some((sent, is_served))) = (reply, self.calls.get_mut(&id)) {
                 *is_served |= step.at <= *sent + CALL_TIMEOUT;
             }
@@ -109,10 +120,29 @@ impl Invariant<Agent> for Health {
     }
 
     fn fault(&mut self, _: &Nodes<Agent>, step: &FaultStep<'_>) {
+        self.outages.see(step);
         self.faults.retain(|(id, ..)| *id != step.id);
         if step.phase == FaultPhase::Strikes && step.kind.lasts() {
             self.faults.push((step.id, step.at, step.hit.to_vec()));
         }
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        evidence_of(property, &[("truthful-checks", self.passed, "passing checks")])
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let show = |&(at, instance, node): &(Time, NodeId, Option<NodeId>)| {
+            let why = node.map_or("its check does not pass".to_owned(), |node| {
+                format!("{node} counts as dead")
+            });
+            Highlight {
+                at,
+                text: format!("the catalog stops listing {instance}, because {why}"),
+                kind: "deregistrations",
+            }
+        };
+        self.story.iter().map(show).collect()
     }
 
     fn add_measures(&self, _: &Nodes<Agent>, end: Time, outcome: &mut Outcome) {
@@ -120,5 +150,10 @@ impl Invariant<Agent> for Health {
         let failed = decided.clone().filter(|(_, is_served)| !is_served).count();
         outcome.ratio("unserved-calls", failed as u64, decided.count() as u64);
         outcome.distribution("deregistration-time", &self.deregistrations);
+        for (node, instance) in self.newest.0.values().flat_map(|(_, catalog)| listed(catalog)) {
+            if let Some(since) = self.outages.since(instance).or(self.outages.since(node)) {
+                outcome.add_open_wait("deregistration-time", end - since);
+            }
+        }
     }
 }

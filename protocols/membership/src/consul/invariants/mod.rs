@@ -1,19 +1,43 @@
 //! The checks and measures of Consul. The member lists have the [checks of SWIM](crate::swim::invariants).
 
 mod answers;
+mod causes;
+mod clients;
 mod convergence;
 mod health;
+mod holders;
+mod leaders;
+mod outages;
+mod places;
+mod pools;
+mod reports;
+mod routes;
 mod sessions;
 
 pub use answers::Answers;
-pub(super) use convergence::diverged;
+pub(super) use causes::Causes;
+pub(super) use clients::{CLIENT_PROMISES, Clients};
+pub(super) use convergence::{Convergence, diverged};
 pub use health::Health;
-pub use sessions::{Holders, Sessions};
+pub use holders::Holders;
+pub(super) use leaders::Leaders;
+pub(super) use pools::Pools;
+pub(super) use reports::Reports;
+pub(super) use routes::Routes;
+pub use sessions::Sessions;
 
 use super::Agent;
+use super::agent::message::{Message, Timer};
+use super::api::{Op, Registry, Reply, Update};
 use super::catalog::Catalog;
 use super::layout::Dc;
-use sim_core::{Nodes, Step, VecMap};
+use crate::swim::Swim;
+use crate::swim::message::Status;
+use consensus::raft::Role;
+use outages::Outages;
+use places::Places;
+use sim_core::context::Target;
+use sim_core::{Answer, Effect, NodeId, Nodes, RequestId, Span, Step, VecMap};
 
 /// For each data center: the newest state that any of its servers has reached, with its log index.
 #[derive(Default)]
@@ -33,4 +57,70 @@ impl Newest {
             (agent.dc, old, raft.service())
         })
     }
+}
+
+/// Agents and leaders try this often to bring the catalog up to date.
+const SOON: Span = Span::millis(200);
+
+fn passes(catalog: &Catalog, node: NodeId, instance: NodeId) -> bool {
+    catalog.registries.get(&node).is_some_and(|all| all.get(&instance) == Some(&true))
+}
+
+fn has_registry(catalog: &Catalog, node: NodeId, registry: &Registry) -> bool {
+    catalog.registries.get(&node).map_or(registry.is_empty(), |listed| listed == registry)
+}
+
+/// The instances that a catalog has recorded as healthy, each after its node.
+fn listed(catalog: &Catalog) -> Vec<(NodeId, NodeId)> {
+    let mut all = Vec::new();
+    for (node, registry) in
+        catalog.registries.iter().filter(|(node, _)| !catalog.failed.contains(node))
+    {
+        all.extend(registry.iter().filter_map(|(one, passes)| passes.then_some((*node, *one))));
+    }
+    all
+}
+
+/// The catalog of an agent, if it is a leader.
+fn leads(agent: &Agent) -> Option<&Catalog> {
+    agent.raft().filter(|raft| raft.role() == Role::Leader).map(|raft| raft.service())
+}
+
+/// The servers of a data center that this member does not list as dead.
+fn live_servers(member: Option<&Swim>, places: Places, dc: Dc) -> Vec<NodeId> {
+    let status = |node: &NodeId| Some(member?.list().get(node)?.status);
+    places.servers(dc).filter(|node| status(node).is_some_and(|one| one != Status::Dead)).collect()
+}
+
+fn sent<'a>(step: &Step<'a, Agent>) -> impl Iterator<Item = (NodeId, &'a Message)> {
+    step.effects.iter().filter_map(|effect| match effect {
+        Effect::Send { to: Target::One(to), message } => Some((*to, message)),
+        _ => None,
+    })
+}
+
+fn replies<'a>(step: &Step<'a, Agent>) -> impl Iterator<Item = (RequestId, &'a Answer<Reply>)> {
+    step.effects.iter().filter_map(|effect| match effect {
+        Effect::Reply { id, answer } => Some((*id, answer)),
+        _ => None,
+    })
+}
+
+fn proposals<'a>(step: &Step<'a, Agent>) -> impl Iterator<Item = &'a Update> {
+    step.effects.iter().filter_map(|effect| match effect {
+        Effect::Propose { op: Op::Update(_, update), .. } => Some(update),
+        _ => None,
+    })
+}
+
+fn proposes(step: &Step<'_, Agent>, update: &Update) -> bool {
+    proposals(step).any(|one| one == update)
+}
+
+/// The time to which a step sets a timer.
+fn timer(step: &Step<'_, Agent>, name: Timer) -> Option<Span> {
+    step.effects.iter().rev().find_map(|effect| match effect {
+        Effect::SetTimer { timer, after } if *timer == name => Some(*after),
+        _ => None,
+    })
 }

@@ -1,19 +1,18 @@
 //! The contract of sessions and locks, in true time.
 
-use super::Newest;
-use crate::checking::require;
+use super::{Newest, passes};
+use crate::checking::{MOST_HIGHLIGHTS, evidence_of, require};
 use crate::consul::Agent;
 use crate::consul::api::{Call, Op, Reply, SessionId, Terms};
 use crate::consul::catalog::{Catalog, Lock};
-use crate::consul::config::{SessionChecks, drift_during};
+use crate::consul::config::SessionChecks;
 use crate::consul::layout::Dc;
-use checkers::model::ClientCheck;
-use checkers::safety::Locks;
+use crate::consul::specification::may_exist;
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
-    ClientEffect, ClientStep, Ending, Invariant, Nodes, RequestId, Span, Step, Time, VecMap,
-    VecSet, Violation,
+    ClientEffect, ClientStep, Ending, Evidence, Highlight, Invariant, NodeId, Nodes, RequestId,
+    Span, Step, Time, VecMap, VecSet, Violation,
 };
 
 /// Checks `session-health`, `session-ttl`, `lock-delay` and `growing-sequencer`.
@@ -31,6 +30,11 @@ pub struct Sessions {
     taken: VecMap<Dc, (Time, Span)>,
     invalidated: u64,
     waits: Vec<u64>,
+    renewals: u64,
+    created: u64,
+    grants: u64,
+    /// The sessions that ended while they held the lock: when, and their owners.
+    story: Vec<(Time, NodeId)>,
 }
 
 impl Sessions {
@@ -43,7 +47,8 @@ impl Sessions {
     ) -> Result<(), Violation> {
         let (dc, id) = key;
         // One step can apply a release and the end of the session. No lock-delay is due then.
-        if !self.released.remove(&key) && held {
+        let is_taken = !self.released.remove(&key) && held;
+        if is_taken {
             self.taken.insert(dc, (at, terms.lock_delay));
         }
         let renewed = self.renewed.remove(&key);
@@ -51,6 +56,9 @@ impl Sessions {
             return Ok(());
         }
         self.invalidated += 1;
+        if is_taken && self.story.len() < MOST_HIGHLIGHTS {
+            self.story.push((at, terms.owner));
+        }
         let (SessionChecks::None, Some(renewed)) = (terms.checks, renewed) else { return Ok(()) };
         require(terms.ttl.is_some_and(|ttl| at >= renewed + ttl), "session-ttl", || {
             let (owner, lived) = (terms.owner, (at - renewed).short());
@@ -68,6 +76,7 @@ impl Sessions {
         at: Time,
     ) -> Result<(), Violation> {
         let is_acquired = matches!(new.lock, Lock::Held(_)) && new.lock != old.lock;
+        self.grants += u64::from(is_acquired);
         let (before, after) = (old.lock_index, new.lock_index);
         require(after >= before + u64::from(is_acquired), "growing-sequencer", || {
             format!(
@@ -79,7 +88,7 @@ impl Sessions {
         {
             let waited = at - since;
             self.waits.push(waited.0);
-            require(waited + drift_during(delay) >= delay, "lock-delay", || {
+            require(waited + Span(delay.0.div_ceil(100)) >= delay, "lock-delay", || {
                 let waited = waited.short();
                 format!(
                     "the lock of {dc:?} was acquired {waited} after a session lost it, but the delay is {delay}"
@@ -92,7 +101,10 @@ impl Sessions {
 
 fn check_state(dc: Dc, catalog: &Catalog) -> Result<(), Violation> {
     for (id, session) in &catalog.sessions {
-        require(catalog.supports(&session.terms), "session-health", || {
+        let Terms { node, owner, .. } = session.terms;
+        let is_healthy =
+            may_exist(&session.terms, catalog.failed.contains(&node), passes(catalog, node, owner));
+        require(is_healthy, "session-health", || {
             format!(
                 "session {id} of {} continues, although one of its checks has failed",
                 session.terms.owner
@@ -136,8 +148,11 @@ impl Invariant<Agent> for Sessions {
                     _ => {}
                 },
                 ClientEffect::Return { id, ending } => {
-                    let renewal = self.renewing.remove(id);
-                    self.renewed.extend(renewal.filter(|_| *ending == Ending::Ok(Reply::Done)));
+                    let renewal =
+                        self.renewing.remove(id).filter(|_| *ending == Ending::Ok(Reply::Done));
+                    self.renewals += u64::from(renewal.is_some());
+                    self.renewed.extend(renewal);
+                    self.created += u64::from(matches!(ending, Ending::Ok(Reply::Session(_))));
                 }
                 _ => {}
             }
@@ -145,35 +160,37 @@ impl Invariant<Agent> for Sessions {
         Ok(())
     }
 
-    fn add_measures(&self, _: &Nodes<Agent>, _: Time, outcome: &mut Outcome) {
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let rows = [
+            ("session-health", self.created, "sessions"),
+            ("session-ttl", self.renewals, "renewals of sessions"),
+            (
+                "lock-delay",
+                (self.waits.len() + self.taken.len()) as u64,
+                "sessions that ended while they held the lock",
+            ),
+            ("growing-sequencer", self.grants, "grants of the lock"),
+        ];
+        evidence_of(property, &rows)
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let show = |&(at, owner): &(Time, NodeId)| Highlight {
+            at,
+            text: format!("the catalog ends the session of {owner} and takes the lock from it"),
+            kind: "ended sessions",
+        };
+        self.story.iter().map(show).collect()
+    }
+
+    fn add_measures(&self, _: &Nodes<Agent>, end: Time, outcome: &mut Outcome) {
         outcome.count("invalidated-sessions", self.invalidated);
         outcome.distribution("lock-delay-wait", &self.waits);
-    }
-}
-
-/// Checks `mutual-exclusion` and `fenced`, from the claims of the clients.
-#[derive(Default)]
-pub struct Holders {
-    locks: Locks,
-    reported: usize,
-}
-
-impl Invariant<Agent> for Holders {
-    const PROPERTIES: &'static [&'static str] = &["mutual-exclusion", "fenced"];
-
-    fn check(&mut self, _: &Nodes<Agent>, _: &Step<'_, Agent>) -> Result<(), Violation> {
-        Ok(())
-    }
-
-    fn check_client(&mut self, step: &ClientStep<'_, Agent>) -> Result<(), Violation> {
-        for effect in step.effects {
-            let ClientEffect::Claim(fact) = effect else { continue };
-            self.locks.claim(step.client, step.at, step.number, fact);
-            if let Some(found) = ClientCheck::<Catalog>::found(&self.locks).get(self.reported) {
-                self.reported += 1;
-                return Err(found.violation.clone());
-            }
+        // Without a session, no worker waits.
+        for (_, (since, _)) in
+            self.taken.iter().filter(|(dc, _)| !self.newest.0[dc].1.sessions.is_empty())
+        {
+            outcome.add_open_wait("lock-delay-wait", end - *since);
         }
-        Ok(())
     }
 }

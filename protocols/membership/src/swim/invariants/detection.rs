@@ -1,11 +1,15 @@
 //! Compares the lists with the truth: how fast crashes are detected, and how often running nodes are accused.
 
 use super::{Change, Lists, Member};
+use crate::checking::{MOST_HIGHLIGHTS, evidence_of};
 use crate::swim::message::Status;
 use common::Measured;
 use sim_core::fault::Disturbs;
 use sim_core::outcome::Outcome;
-use sim_core::{Cause, FaultStep, Invariant, NodeId, Nodes, Step, Time, VecMap, VecSet, Violation};
+use sim_core::{
+    Cause, Evidence, FaultStep, Highlight, Invariant, NodeId, Nodes, Span, Step, Time, VecMap,
+    VecSet, Violation,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The stages of the detection of a crash, in their order.
@@ -27,12 +31,35 @@ pub struct Detection {
     healthy_deaths: u64,
     /// By observer and member: when the observer last started to list the member as dead.
     buried: BTreeMap<(NodeId, NodeId), Time>,
+    returns: u64,
+    are_all_down: bool,
+    /// The members whose last event in the story is a death, with its incarnation.
+    absent: VecMap<NodeId, u32>,
+    /// Each with its time, the observer and the member.
+    story: Vec<(Time, NodeId, NodeId, News)>,
+}
+
+/// A member is declared dead in one of three states, or it returns.
+#[derive(Clone, Copy)]
+enum News {
+    Up,
+    Paused,
+    Down(Span),
+    Returns,
+}
+
+/// How a process lists a member. None if the member belongs to another group.
+fn status<P: Member>(process: &P, member: NodeId) -> Option<Status> {
+    process.swim().list.get(&member).map(|belief| belief.status)
 }
 
 /// A running member of the same group that does not list this one as dead.
 fn unaware<P: Member>(nodes: &Nodes<P>, member: NodeId) -> Option<NodeId> {
-    let mut all = nodes.live().map(|(_, process)| process.swim());
-    all.find(|swim| swim.list.contains_key(&member) && !swim.is_dead(member)).map(|swim| swim.id)
+    let is_unaware = |process| status::<P>(process, member).is_some_and(|one| one != Status::Dead);
+    nodes
+        .live()
+        .find(|(_, process)| is_unaware(process))
+        .map(|(machine, _)| nodes.identity(machine))
 }
 
 impl Detection {
@@ -50,7 +77,7 @@ impl Detection {
             ))
         });
         let excluded = self.buried.iter().find_map(|((observer, member), since)| {
-            let is_listed = nodes.process(observer.0)?.swim().is_dead(*member);
+            let is_listed = status(nodes.process(observer.0)?, *member) == Some(Status::Dead);
             (is_listed && *since <= before && nodes.process(member.0).is_some()).then(|| {
                 (
                     "members-rejoin",
@@ -59,6 +86,33 @@ impl Detection {
             })
         });
         missed.into_iter().chain(excluded).collect()
+    }
+
+    /// The story has only the first member that declares an incarnation dead, and the first that sees it return.
+    fn note_story(&mut self, observer: NodeId, change: &Change, is_paused: bool, at: Time) {
+        let Change { member, old, new } = *change;
+        let is_later = self.absent.get(&member).is_some_and(|dead| new.incarnation > *dead);
+        let news = match (new.status, self.down.get(&member)) {
+            (Status::Dead, Some((since, reached))) if *reached < 2 => News::Down(at - *since),
+            (Status::Dead, None)
+                if !self.accusations.contains(&(member, new.incarnation, new.status)) =>
+            {
+                if is_paused {
+                    News::Paused
+                } else {
+                    News::Up
+                }
+            }
+            (Status::Alive, _) if old.status == Status::Dead && is_later => News::Returns,
+            _ => return,
+        };
+        match news {
+            News::Returns => self.absent.remove(&member),
+            _ => self.absent.insert(member, new.incarnation),
+        };
+        if self.story.len() < MOST_HIGHLIGHTS {
+            self.story.push((at, observer, member, news));
+        }
     }
 
     fn note_accusation<P: Member>(&mut self, nodes: &Nodes<P>, change: &Change, at: Time) {
@@ -87,8 +141,12 @@ impl<P: Member> Invariant<P> for Detection {
         let Some(process) = nodes.process(step.machine) else { return Ok(()) };
         if matches!(step.cause, Cause::Boot) {
             self.down.remove(&step.node);
+            self.are_all_down = false;
         }
         for change in self.lists.changes(process.swim(), step) {
+            self.note_story(step.node, &change, nodes.is_paused(change.member.0), step.at);
+            self.returns +=
+                u64::from(change.old.status == Status::Dead && change.new.status != Status::Dead);
             if change.new.status != Status::Alive {
                 self.note_accusation(nodes, &change, step.at);
             }
@@ -100,6 +158,7 @@ impl<P: Member> Invariant<P> for Detection {
     }
 
     fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
+        self.are_all_down = nodes.live().next().is_none();
         for node in step.hit.iter().filter(|node| !node.is_client()) {
             if step.kind.is_crash() || step.kind.disturbs() == Disturbs::Process {
                 self.troubled.insert(*node);
@@ -110,9 +169,53 @@ impl<P: Member> Invariant<P> for Detection {
         }
     }
 
-    fn add_measures(&self, _: &Nodes<P>, _: Time, outcome: &mut Outcome) {
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let crashes = if self.are_all_down { 0 } else { self.down.len() as u64 };
+        let rows = [
+            ("crashes-detected", crashes, "lasting crashes for a running member to detect"),
+            ("members-rejoin", self.returns, "returns of members that were listed as dead"),
+        ];
+        evidence_of(property, &rows)
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let show = |&(at, observer, member, news): &(Time, NodeId, NodeId, News)| {
+            let death = format!("{observer} declares {member} dead");
+            let (kind, text) = match news {
+                News::Up => ("false deaths", format!("{death}, although {member} is up")),
+                News::Paused => {
+                    ("false deaths", format!("{death}, although {member} is only paused"))
+                }
+                News::Down(time) => {
+                    ("detected crashes", format!("{death}, {} after its crash", time.short()))
+                }
+                News::Returns => {
+                    ("returns of members", format!("{observer} lists {member} as alive again"))
+                }
+            };
+            Highlight { at, text, kind }
+        };
+        self.story.iter().map(show).collect()
+    }
+
+    fn add_measures(&self, nodes: &Nodes<P>, end: Time, outcome: &mut Outcome) {
         for (stage, times) in STAGES.iter().zip(&self.times) {
             outcome.distribution(stage, times);
+        }
+        for (member, (since, reached)) in &self.down {
+            // The others may have accused it before its crash. Then there was nothing to wait for.
+            let views: Vec<Status> =
+                nodes.live().filter_map(|(_, one)| status(one, *member)).collect();
+            let is_open = [
+                views.iter().all(|one| *one == Status::Alive),
+                !views.contains(&Status::Dead),
+                unaware(nodes, *member).is_some(),
+            ];
+            for stage in
+                (*reached..STAGES.len()).filter(|stage| is_open[*stage] || views.is_empty())
+            {
+                outcome.add_open_wait(STAGES[stage], end - *since);
+            }
         }
         outcome.count("false-suspicions", self.false_suspicions);
         outcome.count("false-deaths", self.false_deaths);

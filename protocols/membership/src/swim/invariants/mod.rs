@@ -1,16 +1,35 @@
 //! The checks and measures of SWIM. They compare each member's list with its past and with what really happened.
 
+mod conduct;
 mod detection;
 mod probes;
 mod updates;
 
+pub(crate) use conduct::{Act, Conduct, Event};
 pub use detection::Detection;
 pub use probes::Probes;
 pub use updates::Updates;
 
-use super::Swim;
-use super::message::{Belief, Message};
-use sim_core::{Cause, NodeId, Process, Step, VecMap};
+use super::message::{Belief, Message, Status};
+use super::{Config, Swim};
+use sim_core::{Cause, NodeId, Process, Span, Step, VecMap};
+
+/// The timers of a drifting clock are rounded.
+const ROUNDING: Span = Span::micros(1);
+
+/// Lists up to this size are compared without trust in the member's count of changes. Larger ones would be too slow.
+const SMALL: usize = 12;
+
+/// The override rule of section 4.2: the higher rank wins.
+fn rank(belief: Belief) -> (u32, bool, bool) {
+    (belief.incarnation, belief.status == Status::Dead, belief.status == Status::Suspect)
+}
+
+/// The time that a suspect must get.
+fn least_suspicion(config: &Config, members: usize) -> Span {
+    let periods = f64::from(config.suspicion) * libm::log10(members.max(10) as f64);
+    Span((config.period.0 as f64 * periods) as u64)
+}
 
 /// A process that is or contains a member of SWIM.
 pub trait Member: Process {
@@ -42,13 +61,16 @@ struct Lists(VecMap<NodeId, (u64, Vec<Belief>)>);
 
 impl Lists {
     /// The entries that this step has changed.
-    fn changes<P: Process>(&mut self, swim: &Swim, step: &Step<'_, P>) -> Vec<Change> {
+    fn changes<P: Member>(&mut self, swim: &Swim, step: &Step<'_, P>) -> Vec<Change> {
         if matches!(step.cause, Cause::Boot) {
             self.0.remove(&step.node);
         }
         let first = || (0, vec![Belief::default(); swim.list.len()]);
         let (seen, copy) = self.0.entry(step.node).or_insert_with(first);
-        if std::mem::replace(seen, swim.changes) == swim.changes {
+        let has_updates = matches!(step.cause, Cause::Message { message, .. }
+ if P::swim_message(message).is_some_and(|one| !one.updates.is_empty()));
+        let looks = copy.len() <= SMALL && (has_updates || matches!(step.cause, Cause::Timer(_)));
+        if std::mem::replace(seen, swim.changes) == swim.changes && !looks {
             return Vec::new();
         }
         let changed = swim.list.iter().zip(copy).filter(|((_, new), old)| **new != **old);

@@ -1,12 +1,14 @@
 //! The rules and the costs of probes.
 
 use super::{Change, Lists};
-use crate::checking::require;
+use crate::checking::{evidence_of, require};
 use crate::swim::Swim;
 use crate::swim::message::{Body, Probe, Status, Timer};
 use common::Measured;
 use sim_core::outcome::Outcome;
-use sim_core::{Cause, Effect, Invariant, NodeId, Nodes, Step, Time, VecMap, Violation};
+use sim_core::{
+    Cause, Effect, Evidence, Invariant, NodeId, Nodes, Step, Time, VecMap, VecSet, Violation,
+};
 
 /// Checks `indirect-probes`, `justified-suspicion` and `bounded-probe-gap`, and measures the probes.
 #[derive(Default)]
@@ -16,11 +18,17 @@ pub struct Probes {
     open: VecMap<NodeId, Open>,
     /// By origin and target: the period of the last probe, unless the target was dead since then.
     last: VecMap<NodeId, VecMap<NodeId, u64>>,
+    /// By origin: the live members that it must still probe in these two rounds.
+    unprobed: VecMap<NodeId, VecSet<NodeId>>,
     gaps: Vec<u64>,
     ended: u64,
     messages: u64,
     of_running: u64,
     failed: u64,
+    timeouts: u64,
+    accusations: u64,
+    /// By member: its periods so far.
+    periods: VecMap<NodeId, u64>,
 }
 
 struct Open {
@@ -45,8 +53,10 @@ impl Probes {
     }
 
     fn start(&mut self, swim: &Swim, probe: Probe) -> Result<(), Violation> {
-        let Probe { origin, period, target } = probe;
+        let Probe { origin, target, .. } = probe;
+        let period = self.periods.get(&origin).copied().unwrap_or(0);
         self.open.insert(origin, Open { probe, messages: 1, is_answered: false });
+        self.unprobed.entry(origin).or_default().remove(&target);
         let Some(last) = self.last.entry(origin).or_default().insert(target, period) else {
             return Ok(());
         };
@@ -59,6 +69,23 @@ impl Probes {
         })
     }
 
+    /// A member that is never probed again ends no gap. So all gaps are examined once in every two rounds.
+    fn check_forgotten(&mut self, swim: &Swim) -> Result<(), Violation> {
+        let (origin, rounds) = (swim.id, 2 * swim.list.len() as u64);
+        let period = self.periods[&origin];
+        if !period.is_multiple_of(rounds) {
+            return Ok(());
+        }
+        let living = swim
+            .list
+            .iter()
+            .filter(|(member, belief)| **member != origin && belief.status != Status::Dead);
+        let forgotten = self.unprobed.insert(origin, living.map(|(member, _)| *member).collect());
+        let Some(target) = forgotten.as_ref().and_then(VecSet::first) else { return Ok(()) };
+        let why = format!("{origin} did not probe {target} in the last {rounds} periods");
+        Err(Violation { property: "bounded-probe-gap", why })
+    }
+
     fn check_accusation(&self, node: NodeId, change: &Change) -> Result<(), Violation> {
         let Change { member, new, .. } = change;
         let has_failed = |open: &Open| open.probe.target == *member && !open.is_answered;
@@ -67,12 +94,16 @@ impl Probes {
         })
     }
 
-    fn check_relays(&self, swim: &Swim, step: &Step<'_, Swim>) -> Result<(), Violation> {
-        let Some(open) = self.open.get(&step.node) else { return Ok(()) };
+    fn check_relays(&mut self, swim: &Swim, step: &Step<'_, Swim>) -> Result<(), Violation> {
+        let Some(open) = self.open.get(&step.node).filter(|open| !open.is_answered) else {
+            return Ok(());
+        };
         let Probe { origin, target, .. } = open.probe;
         let asked = sent(step).filter(|body| **body == Body::PingReq(open.probe)).count();
-        let available = swim.peers().into_iter().filter(|member| *member != target).count();
+        let others = swim.list.iter().filter(|(member, _)| ![origin, target].contains(member));
+        let available = others.filter(|(_, belief)| belief.status != Status::Dead).count();
         let due = available.min(swim.config.relays as usize);
+        self.timeouts += u64::from(due > 0);
         require(asked == due, "indirect-probes", || {
             format!(
                 "{origin} got no answer from {target}, and asked {asked} relays instead of {due}"
@@ -98,6 +129,7 @@ impl Invariant<Swim> for Probes {
         for change in &changes {
             if change.new.status == Status::Dead {
                 self.last.entry(step.node).or_default().remove(&change.member);
+                self.unprobed.entry(step.node).or_default().remove(&change.member);
             }
         }
         for body in sent(step) {
@@ -112,6 +144,7 @@ impl Invariant<Swim> for Probes {
             Cause::Boot => {
                 self.open.remove(&step.node);
                 self.last.remove(&step.node);
+                self.unprobed.remove(&step.node);
             }
             Cause::Message { message, .. } => {
                 if let Body::Ack(probe) = &message.body
@@ -122,17 +155,29 @@ impl Invariant<Swim> for Probes {
             }
             Cause::Timer(Timer::Ping) => self.check_relays(swim, step)?,
             Cause::Timer(Timer::Period) => {
+                self.accusations += changes.len() as u64;
+                *self.periods.entry(step.node).or_default() += 1;
                 let accused =
                     changes.iter().try_for_each(|one| self.check_accusation(step.node, one));
                 self.end_period(step.node, nodes);
-                if let Some(Body::Ping(probe)) = sent(step).next() {
-                    self.start(swim, *probe)?;
-                }
-                accused?;
+                let started = match sent(step).next() {
+                    Some(Body::Ping(probe)) => self.start(swim, *probe),
+                    _ => Ok(()),
+                };
+                accused.and(started).and(self.check_forgotten(swim))?;
             }
             _ => {}
         }
         Ok(())
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let rows = [
+            ("indirect-probes", self.timeouts, "probes that needed a relay"),
+            ("justified-suspicion", self.accusations, "accusations"),
+            ("bounded-probe-gap", self.gaps.len() as u64, "repeated probes of a member"),
+        ];
+        evidence_of(property, &rows)
     }
 
     fn add_measures(&self, _: &Nodes<Swim>, _: Time, outcome: &mut Outcome) {

@@ -1,14 +1,11 @@
 //! The rules by which an entry of a list may change.
 
-use super::{Change, Lists, Member};
-use crate::checking::require;
+use super::{Change, Lists, Member, ROUNDING, least_suspicion, rank};
+use crate::checking::{evidence_of, require};
 use crate::swim::Swim;
 use crate::swim::message::{Belief, Status, Update};
-use sim_core::{Cause, Invariant, NodeId, Nodes, Span, Step, Time, VecMap, Violation};
+use sim_core::{Cause, Evidence, Invariant, NodeId, Nodes, Span, Step, Time, VecMap, Violation};
 use std::collections::BTreeMap;
-
-/// The timers of a drifting clock are rounded.
-const ROUNDING: Span = Span::micros(1);
 
 /// Checks `update-order`, `own-incarnation` and `time-to-refute`.
 #[derive(Default)]
@@ -18,6 +15,9 @@ pub struct Updates {
     issued: VecMap<NodeId, u32>,
     /// By observer and member: the time of the entry's last change, on the observer's clock.
     since: BTreeMap<(NodeId, NodeId), Time>,
+    changes: u64,
+    raised: u64,
+    verdicts: u64,
 }
 
 impl Updates {
@@ -34,7 +34,9 @@ impl Updates {
         if *member == node {
             *issued = new.incarnation.max(*issued);
         }
-        require(new > old, "update-order", || {
+        self.changes += 1;
+        self.raised += u64::from(new.incarnation > old.incarnation);
+        require(rank(*new) > rank(*old), "update-order", || {
             format!("{node} changed {member} from {old:?} back to {new:?}")
         })?;
         require(new.incarnation <= *issued, "own-incarnation", || {
@@ -46,9 +48,10 @@ impl Updates {
         if new.status != Status::Dead || is_received {
             return Ok(());
         }
+        self.verdicts += 1;
         let was_suspect = *old == Belief { status: Status::Suspect, ..*new };
         let waited = if was_suspect { now.since(since) } else { Span::ZERO };
-        let least = swim.config.shortest_suspicion(swim.list.len());
+        let least = least_suspicion(&swim.config, swim.list.len());
         require(waited + ROUNDING >= least, "time-to-refute", || {
             let (waited, least) = (waited.short(), least.short());
             format!(
@@ -77,10 +80,19 @@ impl<P: Member> Invariant<P> for Updates {
         }
         for Update { member, belief, .. } in received.iter().filter(|one| one.member != node) {
             let kept = swim.list[member];
-            result = result.and(require(kept >= *belief, "update-order", || {
+            result = result.and(require(rank(kept) >= rank(*belief), "update-order", || {
                 format!("{node} received {belief:?} about {member}, but lists it as {kept:?}")
             }));
         }
         result
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let rows = [
+            ("update-order", self.changes, "changes of member lists"),
+            ("own-incarnation", self.raised, "raised incarnation numbers"),
+            ("time-to-refute", self.verdicts, "members declared dead"),
+        ];
+        evidence_of(property, &rows)
     }
 }

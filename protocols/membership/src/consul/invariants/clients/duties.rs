@@ -1,0 +1,92 @@
+//! What a client must do next, and when.
+
+use super::Act;
+use crate::checking::require;
+use sim_core::{NodeId, Span, SpanRange, Time, VecMap, Violation};
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Duty {
+    Greet,
+    Register,
+    ChangeRule,
+    LookUp,
+    FailOver,
+    Call,
+    Finish,
+    Stop,
+}
+
+impl Duty {
+    /// Its property, and what the client must do.
+    fn about(self) -> (&'static str, &'static str) {
+        match self {
+            Duty::Greet => ("application-rules", "ask its agent for the options"),
+            Duty::Register => ("application-rules", "register with its agent"),
+            Duty::ChangeRule => ("application-rules", "change the next access rule"),
+            Duty::LookUp => ("application-rules", "look up instances"),
+            Duty::FailOver => ("application-rules", "ask the other data center"),
+            Duty::Call => ("lock-recipe", "make its next call for the lock"),
+            Duty::Finish => ("lock-recipe", "finish its work"),
+            Duty::Stop => ("lock-recipe", "give up the lock"),
+        }
+    }
+}
+
+#[derive(Default)]
+pub struct Duties {
+    /// Each with its earliest and its latest time.
+    open: VecMap<Duty, (Time, Time)>,
+    turns: u32,
+}
+
+impl Duties {
+    pub fn expect(&mut self, duty: Duty, at: Time) {
+        self.open.insert(duty, (at, at));
+    }
+
+    pub fn expect_within(&mut self, duty: Duty, now: Time, range: SpanRange) {
+        self.open.insert(duty, (now + range.from, now + range.to));
+    }
+
+    /// Expects the next lookup or turn at the lock, if the client has any left.
+    pub fn expect_turn(&mut self, duty: Duty, act: &Act<'_>) {
+        let (settings, now) = (act.settings, act.step.at);
+        let pause = settings.interval.map_or(settings.think, SpanRange::exactly);
+        let latest = now + pause.to + Span::micros(1);
+        if latest > settings.until {
+            self.open.insert(duty, (now + pause.from, Time::NEVER));
+        } else if settings.operations == 0 || self.turns < settings.operations {
+            self.turns += 1;
+            self.open.insert(duty, (now + pause.from, latest));
+        }
+    }
+
+    pub fn has(&self, duty: Duty) -> bool {
+        self.open.get(&duty).is_some_and(|(_, latest)| *latest != Time::NEVER)
+    }
+
+    /// Ends a duty. Returns whether its time had come.
+    pub fn take(&mut self, duty: Duty, now: Time) -> bool {
+        self.open.remove(&duty).is_some_and(|(earliest, _)| earliest <= now)
+    }
+
+    /// The client does this now.
+    pub fn check_done(&mut self, duty: Duty, act: &Act<'_>) -> Result<(), Violation> {
+        let (property, what) = duty.about();
+        require(self.take(duty, act.step.at), property, || {
+            format!("{} decided to {what}, which was not due", act.step.client)
+        })
+    }
+
+    pub fn check_overdue(&self, client: NodeId, now: Time) -> Result<(), Violation> {
+        let Some((duty, (_, latest))) = self.open.iter().find(|(_, (_, latest))| *latest < now)
+        else {
+            return Ok(());
+        };
+        let (property, what) = duty.about();
+        Err(Violation {
+            property,
+            why: format!("{client} did not {what}, which was due at {}", latest.short()),
+        })
+    }
+}

@@ -1,0 +1,241 @@
+//! The checks that see only what clients send and receive, in true time.
+
+mod application;
+mod database;
+mod duties;
+mod progress;
+mod recipe;
+
+use super::{Outages, Places};
+use crate::checking::evidence_of;
+use crate::consul::Config;
+use crate::consul::api::{Call, Direct, Op, Reply};
+use crate::consul::catalog::Catalog;
+use crate::consul::layout::Dc;
+use checkers::model::{ClientAct, ClientCheck, ClientsOf, ServicePromise, TimedViolation};
+use duties::{Duties, Duty};
+use sim_core::{
+    Answer, ClientCause, ClientEffect, Ending, Evidence, Fact, FaultStep, NodeId, RequestId,
+    Settings, Span, Time, VecMap, Violation,
+};
+
+const fn promise(property: &'static str, words: &'static str) -> ServicePromise {
+    ServicePromise { property, except: &[], drift: None, words }
+}
+
+pub const CLIENT_PROMISES: &[ServicePromise] = &[
+    promise(
+        "application-rules",
+        "an application registers, answers, looks up and calls instances as its settings require",
+    ),
+    promise(
+        "lock-recipe",
+        "a worker uses the lock only after a grant, and renews, writes and releases in time",
+    ),
+    promise(
+        "calls-answered",
+        "after all faults have healed, the servers answer each application whose agent runs",
+    ),
+    promise(
+        "lock-progress",
+        "after all faults have healed, a lock that a worker wants has a running holder again",
+    ),
+];
+
+/// How often all clients are examined for something that they should have done.
+const SWEEP: Span = Span::millis(100);
+
+/// One step of a client that has its options.
+struct Act<'a> {
+    step: &'a ClientAct<'a, Catalog>,
+    config: &'a Config,
+    settings: &'a ClientsOf<Catalog>,
+    agent: NodeId,
+    dc: Dc,
+    database: Option<NodeId>,
+    /// The call that ends in this step, with its reply if it succeeded.
+    ended: Option<(Open, Option<&'a Reply>)>,
+}
+
+/// A call to the servers.
+#[derive(Clone, Copy)]
+struct Open {
+    id: RequestId,
+    dc: Dc,
+    call: Call,
+    at: Time,
+}
+
+impl Act<'_> {
+    fn calls(&self) -> impl Iterator<Item = Open> {
+        self.step.effects.iter().filter_map(|effect| match *effect {
+            ClientEffect::Invoke { id, op: Op::Call(dc, _, call) } => {
+                Some(Open { id, dc, call, at: self.step.at })
+            }
+            _ => None,
+        })
+    }
+
+    fn sent(&self) -> impl Iterator<Item = (NodeId, Direct)> {
+        self.step.effects.iter().filter_map(|effect| match effect {
+            ClientEffect::Ask { to, request } => match request.op {
+                Op::Direct(direct) => Some((*to, direct)),
+                _ => None,
+            },
+            _ => None,
+        })
+    }
+
+    fn sends(&self, to: NodeId, direct: Direct) -> bool {
+        self.sent().any(|one| one == (to, direct))
+    }
+
+    fn replies(&self, id: RequestId, reply: Reply) -> bool {
+        self.step.effects.contains(&ClientEffect::Reply { id, reply })
+    }
+
+    fn claims(&self, fact: Fact) -> bool {
+        self.step.effects.contains(&ClientEffect::Claim(fact))
+    }
+}
+
+#[derive(Default)]
+struct Record {
+    has_options: bool,
+    open: VecMap<RequestId, Open>,
+    duties: Duties,
+    application: application::Application,
+    recipe: recipe::Recipe,
+    progress: progress::Progress,
+}
+
+/// Checks [`CLIENT_PROMISES`].
+#[derive(Default)]
+pub struct Clients {
+    settings: Option<ClientsOf<Catalog>>,
+    config: Option<Config>,
+    nodes: usize,
+    records: Vec<Record>,
+    database: database::Database,
+    outages: Outages,
+    swept: Time,
+    /// Only the first violation: after it, the records no longer describe the clients.
+    found: Option<TimedViolation>,
+}
+
+impl Clients {
+    fn judge(&mut self, step: &ClientAct<'_, Catalog>) -> Result<(), Violation> {
+        let (client, count) = (step.client, self.records.len() as u32);
+        let (Some(settings), Some(record)) = (&self.settings, self.records.get_mut(client.index()))
+        else {
+            return Ok(());
+        };
+        let starts = !record.has_options;
+        if starts {
+            let ClientCause::Answer(Answer::Done(Reply::Options(config))) = step.cause else {
+                if step.effects.iter().any(|one| matches!(one, ClientEffect::Ask { .. })) {
+                    record.duties.expect(Duty::Greet, step.at + settings.timeout);
+                }
+                return Ok(());
+            };
+            self.config.get_or_insert_with(|| (**config).clone());
+            *record = Record { has_options: true, ..Record::default() };
+        }
+        let Some(config) = &self.config else { return Ok(()) };
+        let ended = step.effects.iter().find_map(|effect| match effect {
+            ClientEffect::Return { id, ending: Ending::Ok(reply) } => {
+                Some((record.open.remove(id)?, Some(reply)))
+            }
+            ClientEffect::Return { id, .. } => Some((record.open.remove(id)?, None)),
+            _ => None,
+        });
+        let (places, database) =
+            (Places::new(config, self.nodes), (count > 1).then(|| NodeId::client(count - 1)));
+        let act = &Act {
+            step,
+            config,
+            settings,
+            agent: places.host(client),
+            dc: places.dc(client),
+            database,
+            ended,
+        };
+        if database == Some(client) {
+            return self.database.check(act);
+        }
+        let Record { open, duties, application, recipe, progress, .. } = record;
+        open.extend(act.calls().map(|call| (call.id, call)));
+        progress.see(act);
+        if starts {
+            application.start(act, duties);
+            recipe.start(act, duties);
+        }
+        if !self.outages.hinder(client, step.at) {
+            duties.check_overdue(client, step.at)?;
+        }
+        application.check(act, duties).and(recipe.check(act, duties))
+    }
+
+    fn sweep(&mut self, now: Time) -> Result<(), Violation> {
+        if now < self.swept + SWEEP {
+            return Ok(());
+        }
+        self.swept = now;
+        self.all()
+            .filter(|(one, _)| !self.outages.hinder(*one, now))
+            .try_for_each(|(one, record)| record.duties.check_overdue(one, now))
+    }
+
+    fn all(&self) -> impl Iterator<Item = (NodeId, &Record)> {
+        (0..).map(NodeId::client).zip(&self.records)
+    }
+}
+
+impl ClientCheck<Catalog> for Clients {
+    fn start(&mut self, clients: &ClientsOf<Catalog>, settings: &Settings) {
+        (self.settings, self.nodes) = (Some(clients.alone()), settings.nodes as usize);
+        self.records.resize_with(settings.clients as usize, Record::default);
+        self.records.iter_mut().for_each(|one| one.duties.expect(Duty::Greet, Time::ZERO));
+    }
+
+    fn see(&mut self, act: &ClientAct<'_, Catalog>) {
+        if let Err(violation) = self.judge(act).and(self.sweep(act.at)) {
+            self.found.get_or_insert(TimedViolation { violation, at: act.at, step: act.number });
+        }
+    }
+
+    fn fault(&mut self, step: &FaultStep<'_>) {
+        self.outages.see(step);
+    }
+
+    fn found(&self) -> Vec<TimedViolation> {
+        Vec::from_iter(self.found.clone())
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let sum = |count: fn(&Record) -> u64| self.records.iter().map(count).sum();
+        let rows = [
+            ("application-rules", sum(|one| one.application.steps), "steps of applications"),
+            ("lock-recipe", sum(|one| one.recipe.grants), "grants of the lock"),
+            (
+                "calls-answered",
+                sum(|one| one.progress.answers),
+                "answers after all faults had healed",
+            ),
+            (
+                "lock-progress",
+                sum(|one| one.progress.uses),
+                "uses of the lock after all faults had healed",
+            ),
+        ];
+        evidence_of(property, &rows)
+    }
+
+    fn unfinished(&self, _: Time) -> Vec<(&'static str, String)> {
+        progress::unfinished(self)
+    }
+
+    fn extra_time(&self) -> Span {
+        self.settings.as_ref().map_or(Span::ZERO, progress::extra_time)
+    }
+}

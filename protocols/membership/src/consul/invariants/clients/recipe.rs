@@ -1,0 +1,129 @@
+//! `lock-recipe`: a worker uses the lock only after a grant, and renews, writes and releases in time.
+//!
+//! The end of a session frees the lock in any case, and would hide a missing renewal or release.
+
+use super::{Act, Duties, Duty, Open};
+use crate::checking::require;
+use crate::consul::api::{Call, Direct, Reply, SessionId, Terms};
+use sim_core::{ClientEffect, Fact, RequestId, Span, Violation};
+
+#[derive(Default)]
+pub struct Recipe {
+    /// The call that must follow. None: it must create a session.
+    next: Option<Call>,
+    /// The only call whose reply counts.
+    newest: Option<RequestId>,
+    /// The session that holds the lock, with the lock index from the reply.
+    held: Option<(SessionId, u64)>,
+    pub grants: u64,
+}
+
+impl Recipe {
+    pub fn start(&self, act: &Act<'_>, duties: &mut Duties) {
+        if act.settings.load.locks {
+            duties.expect_turn(Duty::Call, act);
+        }
+    }
+
+    pub fn check(&mut self, act: &Act<'_>, duties: &mut Duties) -> Result<(), Violation> {
+        let (client, lock, before) = (act.step.client, u64::from(act.dc.0) + 1, self.held);
+        if let Some((open, reply)) = act.ended.filter(|(open, _)| Some(open.id) == self.newest) {
+            self.see_reply(act, open, reply, duties);
+        }
+        let granted = self.held.filter(|_| before.is_none()).map(|(_, token)| (lock, token));
+        let entered = act.step.effects.iter().find_map(|effect| match *effect {
+            ClientEffect::Claim(Fact::Enters { lock, token }) => Some((lock, token)),
+            _ => None,
+        });
+        require(entered == granted, "lock-recipe", || match granted {
+            Some((_, token)) => {
+                format!("{client} got lock {lock} with token {token}, but did not start to use it")
+            }
+            None => format!("{client} used the lock without a grant that was still valid"),
+        })?;
+        self.check_leaving(act, lock, duties)?;
+        for open in act.calls().filter(|one| !matches!(one.call, Call::Lookup | Call::SetRule(..)))
+        {
+            self.newest = Some(open.id);
+            duties.check_done(Duty::Call, act)?;
+            let due = self.next.unwrap_or(Call::Create(Terms {
+                owner: client,
+                node: act.agent,
+                checks: act.config.session_checks,
+                ttl: act.config.session_ttl,
+                lock_delay: act.config.lock_delay,
+            }));
+            require((open.dc, open.call) == (act.dc, due), "lock-recipe", || {
+                match (open.call, due) {
+                    (Call::Create(_), Call::Create(_)) => {
+                        format!("{client} created a session that differs from its options")
+                    }
+                    (call, _) => format!(
+                        "{client} called {call:?} in {:?} instead of {due:?} in {:?}",
+                        open.dc, act.dc
+                    ),
+                }
+            })?;
+        }
+        Ok(())
+    }
+
+    fn see_reply(&mut self, act: &Act<'_>, open: Open, reply: Option<&Reply>, duties: &mut Duties) {
+        let (now, valid_until) = (act.step.at, open.at + act.config.holder_timeout);
+        let (at_once, later) = (Span::ZERO, act.config.renew);
+        let (next, pause) = match (open.call, reply) {
+            (Call::Create(_), Some(Reply::Session(id))) => (Some(Call::Acquire(*id)), at_once),
+            (_, Some(Reply::NoSession)) if self.held.is_some() => {
+                return duties.expect(Duty::Stop, now);
+            }
+            (_, Some(Reply::NoSession)) => (None, later),
+            (Call::Acquire(id), Some(Reply::Acquired(token))) if now < valid_until => {
+                self.held = Some((id, *token));
+                self.grants += 1;
+                duties.expect_within(Duty::Finish, now, act.settings.load.work);
+                duties.expect(Duty::Stop, valid_until);
+                (Some(Call::Renew(id)), later)
+            }
+            (Call::Acquire(id), _) => (Some(Call::Renew(id)), later),
+            (Call::Renew(_), Some(Reply::Done)) if self.held.is_some() => {
+                duties.expect(Duty::Stop, valid_until.max(now));
+                (self.next, later)
+            }
+            (Call::Renew(id), Some(Reply::Done)) => (Some(Call::Acquire(id)), at_once),
+            (Call::Release(id), Some(_)) => (Some(Call::Destroy(id)), at_once),
+            (Call::Destroy(_), Some(Reply::Done)) => {
+                self.next = None;
+                return duties.expect_turn(Duty::Call, act);
+            }
+            _ => (self.next, later),
+        };
+        self.next = next;
+        duties.expect(Duty::Call, now + pause);
+    }
+
+    fn check_leaving(
+        &mut self,
+        act: &Act<'_>,
+        lock: u64,
+        duties: &mut Duties,
+    ) -> Result<(), Violation> {
+        let (client, now) = (act.step.client, act.step.at);
+        let write = act.sent().find(|(_, direct)| matches!(direct, Direct::Write(..)));
+        let Some((session, token)) =
+            self.held.take_if(|(_, token)| act.claims(Fact::Leaves { lock, token: *token }))
+        else {
+            return require(write.is_none(), "lock-recipe", || {
+                format!("{client} wrote, but not at the end of its turn at the lock")
+            });
+        };
+        let (is_done, must_stop) = (duties.take(Duty::Finish, now), duties.take(Duty::Stop, now));
+        self.next = Some(Call::Release(session));
+        duties.expect(Duty::Call, now);
+        let due = act.database.map(|database| (database, Direct::Write(act.dc, token)));
+        require(is_done && write == due || must_stop && write.is_none(), "lock-recipe", || {
+            format!(
+                "{client} left the lock without finishing its work and writing with token {token}"
+            )
+        })
+    }
+}

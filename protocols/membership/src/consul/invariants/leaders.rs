@@ -1,0 +1,142 @@
+//! A leader writes the verdicts of SWIM, expired sessions and the ends of lock-delays to the catalog, each at its time.
+
+use super::{Places, SOON, leads, live_servers, proposals, proposes, sent, timer};
+use crate::checking::{evidence_of, require};
+use crate::consul::Agent;
+use crate::consul::agent::message::{Message, Timer};
+use crate::consul::api::Update;
+use crate::consul::catalog::{Catalog, Lock};
+use crate::consul::layout::Dc;
+use crate::swim::message::Status;
+use consensus::raft::message::Timer::Heartbeat;
+use sim_core::{Cause, Evidence, Invariant, Machine, Nodes, Step, Time, VecMap, Violation};
+
+/// Checks `timely-updates`.
+#[derive(Default)]
+pub struct Leaders {
+    /// By leader: the timeouts that run, each with its start on the leader's clock.
+    timeouts: VecMap<Machine, Vec<(Update, Time)>>,
+    rounds: u64,
+}
+
+fn check_proposals(step: &Step<'_, Agent>, due: &[Update]) -> Result<(), Violation> {
+    let why = if let Some(missing) = due.iter().find(|one| !proposes(step, one)) {
+        format!("the leader {} did not propose {missing:?} when it was due", step.node)
+    } else if let Some(extra) = proposals(step).find(|one| !due.contains(one)) {
+        format!("the leader {} proposed {extra:?}, which was not due", step.node)
+    } else {
+        return Ok(());
+    };
+    Err(Violation { property: "timely-updates", why })
+}
+
+fn due_verdicts(agent: &Agent, catalog: &Catalog) -> Vec<Update> {
+    let list = agent.lan.list();
+    let returned = catalog
+        .failed
+        .iter()
+        .filter(|node| list.get(node).is_some_and(|one| one.status == Status::Alive));
+    let dead = list
+        .iter()
+        .filter(|(node, one)| one.status == Status::Dead && !catalog.failed.contains(node));
+    returned
+        .copied()
+        .map(Update::NodeAlive)
+        .chain(dead.map(|(node, _)| Update::NodeFailed(*node)))
+        .collect()
+}
+
+fn check_fetch(
+    agent: &Agent,
+    catalog: &Catalog,
+    places: Places,
+    step: &Step<'_, Agent>,
+) -> Result<(), Violation> {
+    let (servers, fetch) = (
+        live_servers(agent.wan.as_ref(), places, Dc(0)),
+        Message::FetchRules(catalog.rules.version),
+    );
+    let asks = sent(step).any(|(to, message)| servers.contains(&to) && *message == fetch);
+    require(asks || servers.is_empty() || places.dc(step.node) == Dc(0), "timely-updates", || {
+        format!("the leader {} did not ask dc1 for new access rules", step.node)
+    })
+}
+
+impl Leaders {
+    /// A leader examines its timeouts at each heartbeat.
+    fn due_timeouts(
+        &mut self,
+        machine: Machine,
+        agent: &Agent,
+        catalog: &Catalog,
+        now: Time,
+    ) -> Vec<Update> {
+        let mut running = Vec::new();
+        if let Some(ttl) = agent.config.session_ttl {
+            running.extend(
+                catalog
+                    .sessions
+                    .iter()
+                    .map(|(id, one)| (Update::Expire(*id, one.renewals), ttl + ttl)),
+            );
+        }
+        if let Lock::Delayed(id, _) = catalog.lock {
+            running.push((Update::EndDelay(id), agent.config.lock_delay));
+        }
+        let known = self.timeouts.entry(machine).or_default();
+        let (before, mut due) = (std::mem::take(known), Vec::new());
+        for (update, wait) in running {
+            let since =
+                before.iter().find(|(one, _)| *one == update).map_or(now, |(_, since)| *since);
+            let is_due = now - since >= wait;
+            due.extend(is_due.then(|| update.clone()));
+            known.push((update, if is_due { now } else { since }));
+        }
+        due
+    }
+}
+
+impl Invariant<Agent> for Leaders {
+    const PROPERTIES: &'static [&'static str] = &["timely-updates"];
+
+    fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
+        let Some(agent) = nodes.process(step.machine).filter(|agent| agent.raft().is_some()) else {
+            return Ok(());
+        };
+        if matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Reconcile)) {
+            require(timer(step, Timer::Reconcile) == Some(SOON), "timely-updates", || {
+                format!(
+                    "{} does not compare its member list with the catalog every {SOON}",
+                    step.node
+                )
+            })?;
+        }
+        match (leads(agent), &step.cause) {
+            (None, _) | (_, Cause::Boot) => _ = self.timeouts.remove(&step.machine),
+            (Some(catalog), Cause::Timer(Timer::Raft(Heartbeat))) => {
+                let now = nodes.clock(step.machine, step.at);
+                check_proposals(step, &self.due_timeouts(step.machine, agent, catalog, now))?;
+            }
+            (Some(catalog), Cause::Timer(Timer::Reconcile)) => {
+                self.rounds += 1;
+                check_proposals(step, &due_verdicts(agent, catalog))?;
+                if !nodes.waits_for_disk(step.machine) {
+                    check_fetch(agent, catalog, Places::new(&agent.config, nodes.len()), step)?;
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        evidence_of(
+            property,
+            &[(
+                "timely-updates",
+                self.rounds,
+                "comparisons of a leader's member list with the catalog",
+            )],
+        )
+    }
+}

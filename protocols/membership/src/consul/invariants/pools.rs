@@ -1,0 +1,92 @@
+//! Each agent is a member of the right groups of SWIM, and follows the rules of SWIM in each of them.
+
+use super::Places;
+use crate::checking::require;
+use crate::consul::Agent;
+use crate::consul::agent::message::{Message, Pool, Timer};
+use crate::swim::Config;
+use crate::swim::invariants::{Act, Conduct, Event};
+use sim_core::context::Target;
+use sim_core::{Cause, Effect, Evidence, Invariant, NodeId, Nodes, Step, Time, Violation};
+
+/// Checks `swim-rules`.
+#[derive(Default)]
+pub struct Pools {
+    lan: Conduct,
+    wan: Conduct,
+}
+
+fn check_groups(node: NodeId, agent: &Agent, places: Places) -> Result<(), Violation> {
+    let is_in_wan = places.is_server(node) && agent.config.datacenters > 1;
+    let wan = agent.wan.iter().flat_map(|wan| wan.list().keys().copied());
+    let is_right = agent.lan.list().keys().copied().eq(places.agents(places.dc(node)))
+        && wan.eq(places.nodes().filter(|one| is_in_wan && places.is_server(*one)))
+        && agent.raft().is_some() == places.is_server(node);
+    require(is_right, "swim-rules", || {
+        format!("{node} joined other groups than its place in the cluster requires")
+    })
+}
+
+impl Pools {
+    fn see(
+        &mut self,
+        pool: Pool,
+        event: Event<'_>,
+        agent: &Agent,
+        now: Time,
+        step: &Step<'_, Agent>,
+    ) -> Result<(), Violation> {
+        let (conduct, swim, factor) = match (pool, &agent.wan) {
+            (Pool::Lan, _) => (&mut self.lan, &agent.lan, 1),
+            (Pool::Wan, Some(wan)) => (&mut self.wan, wan, 5),
+            (Pool::Wan, None) => return Ok(()),
+        };
+        let lan = agent.config.swim.clone();
+        let config = Config { period: lan.period * factor, timeout: lan.timeout * factor, ..lan };
+        let mut act = Act::new(swim, &config, now, event);
+        for effect in step.effects {
+            match effect {
+                Effect::Send { to: Target::One(to), message: Message::Swim(of, message) }
+                    if *of == pool =>
+                {
+                    act.sent.push((*to, message));
+                }
+                Effect::SetTimer { timer: Timer::Swim(of, timer), after } if *of == pool => {
+                    act.timers.push((*timer, Some(*after)));
+                }
+                Effect::CancelTimer { timer: Timer::Swim(of, timer) } if *of == pool => {
+                    act.timers.push((*timer, None))
+                }
+                _ => {}
+            }
+        }
+        conduct
+            .see(step.machine, &act)
+            .map_err(|found| Violation { property: "swim-rules", ..found })
+    }
+}
+
+impl Invariant<Agent> for Pools {
+    const PROPERTIES: &'static [&'static str] = &["swim-rules"];
+
+    fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
+        let Some(agent) = nodes.process(step.machine) else { return Ok(()) };
+        let mut see =
+            |pool, event| self.see(pool, event, agent, nodes.clock(step.machine, step.at), step);
+        match step.cause {
+            Cause::Boot => {
+                check_groups(step.node, agent, Places::new(&agent.config, nodes.len()))?;
+                see(Pool::Lan, Event::Start).and(see(Pool::Wan, Event::Start))
+            }
+            Cause::Message { from, message: Message::Swim(pool, message) } => {
+                see(*pool, Event::Message(from, message))
+            }
+            Cause::Timer(Timer::Swim(pool, timer)) => see(pool, Event::Timer(timer)),
+            _ => Ok(()),
+        }
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        self.lan.evidence("probe-pace").filter(|_| property == "swim-rules")
+    }
+}

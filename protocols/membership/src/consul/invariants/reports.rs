@@ -1,0 +1,124 @@
+//! An agent checks each instance in each interval, and reports each change at once and until the catalog has it.
+
+use super::{SOON, replies, timer};
+use crate::checking::{evidence_of, require, when};
+use crate::consul::Agent;
+use crate::consul::agent::message::{Message, Timer};
+use crate::consul::api::{Direct, Op, Registry, Reply};
+use crate::consul::config::Check;
+use sim_core::{
+    Answer, Cause, Evidence, Invariant, Machine, NodeId, Nodes, Request, Step, Time, VecMap,
+    VecSet, Violation,
+};
+
+/// Checks `checks-reported`.
+#[derive(Default)]
+pub struct Reports {
+    agents: VecMap<Machine, Record>,
+    changes: u64,
+}
+
+/// What follows from the requests that an agent has received since its start.
+#[derive(Default)]
+struct Record {
+    health: Registry,
+    /// The start of the current interval, and the instances that have passed in it.
+    since: Time,
+    passed: VecSet<NodeId>,
+    is_unconfirmed: bool,
+}
+
+impl Record {
+    /// Returns the instances whose check starts in this step. None if the step is not about checks.
+    fn see(&mut self, step: &Step<'_, Agent>, is_passive: bool, now: Time) -> Option<Vec<NodeId>> {
+        match step.cause {
+            Cause::Boot => *self = Record { since: now, ..Record::default() },
+            Cause::Timer(Timer::Check) => {
+                self.since = now;
+                self.health.iter_mut().for_each(|(one, passes)| *passes = self.passed.remove(one));
+                return Some(self.health.keys().copied().filter(|_| !is_passive).collect());
+            }
+            Cause::Request(Request { id, op: Op::Direct(direct), .. }) => {
+                if *direct == Direct::Pass(self.since) || *direct == Direct::Register && is_passive
+                {
+                    self.health.insert(id.client, true);
+                    self.passed.insert(id.client);
+                } else if *direct == Direct::Register && !self.health.contains_key(&id.client) {
+                    self.health.insert(id.client, false);
+                    return Some(vec![id.client]);
+                }
+            }
+            Cause::Timer(Timer::Report) | Cause::Message { message: Message::Listed(_), .. } => {}
+            _ => return None,
+        }
+        Some(Vec::new())
+    }
+
+    /// One step cannot change instances in both directions, so each change shows in these numbers.
+    fn counts(&self) -> (usize, usize) {
+        (self.health.len(), self.health.values().filter(|passes| **passes).count())
+    }
+
+    fn check_timers(
+        &mut self,
+        agent: &Agent,
+        step: &Step<'_, Agent>,
+        has_changed: bool,
+    ) -> Result<(), Violation> {
+        let is_report = has_changed && !self.is_unconfirmed
+            || matches!(step.cause, Cause::Timer(Timer::Report));
+        self.is_unconfirmed |= is_report;
+        let report = match step.cause {
+            Cause::Message { message: Message::Listed(listed), .. } if *listed == self.health => {
+                self.is_unconfirmed = false;
+                Some(agent.config.anti_entropy)
+            }
+            Cause::Boot => Some(SOON),
+            _ => is_report.then_some(SOON),
+        };
+        let check = matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Check))
+            .then_some(agent.config.check_interval);
+        for (name, due) in [(Timer::Report, report), (Timer::Check, check)] {
+            let (node, set) = (step.node, timer(step, name));
+            require(set == due, "checks-reported", || match due {
+                Some(_) => format!("{node} did not set its timer {name:?} to expire {}", when(due)),
+                None => format!("{node} moved its timer {name:?} without a reason"),
+            })?;
+        }
+        Ok(())
+    }
+}
+
+impl Invariant<Agent> for Reports {
+    const PROPERTIES: &'static [&'static str] = &["checks-reported"];
+
+    fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
+        let Some(agent) = nodes.process(step.machine) else { return Ok(()) };
+        let (node, record) = (step.node, self.agents.entry(step.machine).or_default());
+        let (before, now) = (record.counts(), nodes.clock(step.machine, step.at));
+        let Some(checked) = record.see(step, agent.config.check == Check::Passive, now) else {
+            return Ok(());
+        };
+        let has_changed = record.counts() != before && !matches!(step.cause, Cause::Boot);
+        self.changes += u64::from(has_changed);
+        require(agent.registry == record.health, "checks-reported", || {
+            format!(
+                "{node} has the checks {:?}, but their true results are {:?}",
+                agent.registry, record.health
+            )
+        })?;
+        let check = Answer::Done(Reply::Check(record.since));
+        for instance in checked {
+            let is_sent =
+                replies(step).any(|(id, answer)| id.client == instance && *answer == check);
+            require(is_sent || nodes.waits_for_disk(step.machine), "checks-reported", || {
+                format!("{node} did not start the check of {instance}")
+            })?;
+        }
+        record.check_timers(agent, step, has_changed)
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        evidence_of(property, &[("checks-reported", self.changes, "changes of health checks")])
+    }
+}

@@ -1,0 +1,152 @@
+//! Each request takes its next step towards a server that can answer it. Retries would hide a wrong step.
+
+use super::{Places, leads, live_servers, proposes, replies, sent};
+use crate::checking::{evidence_of, require};
+use crate::consul::Agent;
+use crate::consul::agent::message::{Message, Rpc, Timer};
+use crate::consul::api::{Call, Direct, Op, Reply, Update};
+use crate::consul::config::Reads;
+use sim_core::{
+    Answer, Cause, Evidence, Invariant, NodeId, Nodes, Request, RequestId, Step, Violation,
+};
+
+/// From an agent to a server, to another data center, and to its leader.
+const LONGEST_WAY: u8 = 3;
+
+/// Checks `requests-routed`.
+#[derive(Default)]
+pub struct Routes {
+    requests: u64,
+}
+
+struct Hop<'a> {
+    agent: &'a Agent,
+    places: Places,
+    step: &'a Step<'a, Agent>,
+}
+
+impl Hop<'_> {
+    fn must(&self, does: bool, what: &dyn Fn() -> String) -> Result<(), Violation> {
+        require(does, "requests-routed", || format!("{} did not {}", self.step.node, what()))
+    }
+
+    /// The answer that it gives to the client or to the client's agent.
+    fn answer(&self, id: RequestId) -> Option<&Answer<Reply>> {
+        let host = self.places.host(id.client);
+        let direct = replies(self.step).find(|(to, _)| *to == id && host == self.step.node);
+        direct.map(|(_, answer)| answer).or_else(|| {
+            sent(self.step).find_map(|(to, message)| match message {
+                Message::Answer(of, answer) if (to, *of) == (host, id) => Some(answer),
+                _ => None,
+            })
+        })
+    }
+
+    fn must_answer(&self, id: RequestId, answer: &Answer<Reply>) -> Result<(), Violation> {
+        self.must(self.answer(id) == Some(answer), &|| {
+            format!("answer {} with {answer:?}", id.client)
+        })
+    }
+
+    fn check_way(&self, rpc: &Rpc, hops: u8) -> Result<(), Violation> {
+        let (agent, own) = (self.agent, self.places.dc(self.step.node));
+        let (dc, lookup) = match rpc {
+            Rpc::Call(Request { id, op: Op::Call(dc, _, call), .. }) => {
+                (*dc, (*call == Call::Lookup).then_some(*id))
+            }
+            _ => (own, None),
+        };
+        let is_stale = lookup.is_some() && agent.config.reads == Reads::Stale;
+        let next: Vec<NodeId> = match agent.raft() {
+            None => live_servers(Some(&agent.lan), self.places, own),
+            Some(_) if dc != own => {
+                match (live_servers(agent.wan.as_ref(), self.places, dc), lookup) {
+                    (none, Some(id)) if none.is_empty() => {
+                        return self.must_answer(id, &Answer::Done(Reply::NoPath));
+                    }
+                    (servers, _) => servers,
+                }
+            }
+            Some(raft) if leads(agent).is_some() || is_stale && raft.last_applied() > 0 => {
+                return self.check_arrival(rpc, lookup);
+            }
+            Some(raft) => Vec::from_iter(
+                raft.leader().and_then(|one| self.places.servers(own).nth(one.index())),
+            ),
+        };
+        match rpc {
+            _ if hops < LONGEST_WAY && !next.is_empty() => {
+                let due = Message::Rpc(rpc.clone(), hops + 1);
+                let does =
+                    sent(self.step).any(|(to, message)| next.contains(&to) && *message == due);
+                self.must(does, &|| format!("forward a request unchanged to one of {next:?}"))
+            }
+            Rpc::Call(request) => self.must_answer(request.id, &Answer::Refused(None)),
+            Rpc::Report(..) => Ok(()),
+        }
+    }
+
+    fn check_arrival(&self, rpc: &Rpc, lookup: Option<RequestId>) -> Result<(), Violation> {
+        if let (Rpc::Report(node, registry), Some(catalog)) = (rpc, leads(self.agent)) {
+            let does = if super::has_registry(catalog, *node, registry) {
+                sent(self.step).any(|one| one == (*node, &Message::Listed(registry.clone())))
+            } else {
+                proposes(self.step, &Update::Instances(*node, registry.clone()))
+            };
+            return self.must(does, &|| format!("record or confirm the report of {node}"));
+        }
+        let Some(id) = lookup else { return Ok(()) };
+        let is_answered = matches!(self.answer(id), Some(Answer::Done(_)));
+        let is_alone = self.places.servers(self.places.dc(self.step.node)).count() == 1;
+        match self.agent.config.reads {
+            Reads::Stale => {
+                self.must(is_answered, &|| "answer a stale lookup from its own catalog".to_owned())
+            }
+            Reads::Consistent => self.must(!is_answered || is_alone, &|| {
+                "ask a majority before a consistent lookup".to_owned()
+            }),
+            Reads::Default => Ok(()),
+        }
+    }
+}
+
+impl Invariant<Agent> for Routes {
+    const PROPERTIES: &'static [&'static str] = &["requests-routed"];
+
+    fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
+        // While a server waits for its disk, a step does not show its messages.
+        let Some(agent) =
+            nodes.process(step.machine).filter(|_| !nodes.waits_for_disk(step.machine))
+        else {
+            return Ok(());
+        };
+        let hop = Hop { agent, places: Places::new(&agent.config, nodes.len()), step };
+        let result = match step.cause {
+            Cause::Request(request @ Request { op: Op::Call(..), .. }) => {
+                hop.check_way(&Rpc::Call(request.clone()), 0)
+            }
+            Cause::Request(Request { id, op: Op::Direct(Direct::Hello), .. }) => {
+                let does = matches!(hop.answer(*id), Some(Answer::Done(Reply::Options(sent))) if **sent == agent.config);
+                hop.must(does, &|| format!("send its options to {}", id.client))
+            }
+            Cause::Timer(Timer::Report) => {
+                hop.check_way(&Rpc::Report(step.node, agent.registry.clone()), 0)
+            }
+            Cause::Message { message: Message::Rpc(rpc, hops), .. } => hop.check_way(rpc, *hops),
+            Cause::Message { message: Message::Answer(id, answer), .. } => match answer {
+                Answer::Refused(_) => hop.must_answer(*id, &Answer::Refused(None)),
+                answer => hop.must_answer(*id, answer),
+            },
+            _ => return Ok(()),
+        };
+        self.requests += 1;
+        result
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        evidence_of(
+            property,
+            &[("requests-routed", self.requests, "requests and answers at agents")],
+        )
+    }
+}

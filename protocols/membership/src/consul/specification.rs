@@ -1,0 +1,205 @@
+//! What the catalog of one data center must answer. It shares only the types of operations and replies with it.
+
+use super::api::{Call, Op, Reply, SessionId, Terms, Update};
+use super::catalog::Catalog;
+use super::config::SessionChecks;
+use super::rules::{Access, Resource, Token};
+use checkers::model::Specification;
+use sim_core::{NodeId, Span, VecMap, VecSet};
+
+type RuleTable = VecMap<NodeId, VecMap<Resource, Access>>;
+
+/// The resource of a call, the client's access to it, and whether this is enough. None for the operator's calls.
+pub(super) fn permission(
+    rules: &RuleTable,
+    client: NodeId,
+    call: Call,
+) -> Option<(Resource, Access, bool)> {
+    let resource = match call {
+        Call::SetRule(..) => return None,
+        Call::Lookup => Resource::Service,
+        Call::Acquire(_) | Call::Release(_) => Resource::Key,
+        Call::Create(_) | Call::Renew(_) | Call::Destroy(_) => Resource::Session,
+    };
+    let access = *rules.get(&client).and_then(|its| its.get(&resource)).unwrap_or(&Access::Write);
+    Some((
+        resource,
+        access,
+        matches!((access, call), (Access::Write, _) | (Access::Read, Call::Lookup)),
+    ))
+}
+
+/// Whether a session may exist, given the health of its node and of its owner's instance.
+pub(super) fn may_exist(terms: &Terms, has_node_failed: bool, passes: bool) -> bool {
+    terms.checks == SessionChecks::None
+        || !has_node_failed && (passes || terms.checks == SessionChecks::Node)
+}
+
+#[derive(Default)]
+pub(super) struct CatalogSpecification {
+    failed: VecSet<NodeId>,
+    /// The instances whose check passes, each after its node.
+    passing: VecSet<(NodeId, NodeId)>,
+    /// Each with the number of its renewals.
+    sessions: VecMap<SessionId, (Terms, u64)>,
+    created: u64,
+    /// The session that has the lock, with its lock-delay. If the session has ended, the delay runs.
+    holder: Option<(SessionId, Span)>,
+    grants: u64,
+    rules: RuleTable,
+    rule_changes: u64,
+}
+
+impl CatalogSpecification {
+    fn is_holder(&self, id: SessionId) -> bool {
+        self.holder.is_some_and(|(holder, _)| holder == id)
+    }
+
+    fn call(&mut self, call: Call) -> Reply {
+        match call {
+            Call::Lookup => {
+                let healthy = self.passing.iter().filter(|(node, _)| !self.failed.contains(node));
+                return Reply::Instances(healthy.map(|(_, instance)| *instance).collect());
+            }
+            Call::Create(terms) => {
+                self.sessions.insert(self.created + 1, (terms, 0));
+                self.end_sessions();
+                let exists = self.sessions.contains_key(&(self.created + 1));
+                self.created += u64::from(exists);
+                return if exists { Reply::Session(self.created) } else { Reply::NoSession };
+            }
+            Call::Renew(id) | Call::Acquire(id) if !self.sessions.contains_key(&id) => {
+                return Reply::NoSession;
+            }
+            Call::Renew(id) => {
+                _ = self.sessions.entry(id).and_modify(|(_, renewals)| *renewals += 1)
+            }
+            Call::Acquire(id) => {
+                self.grants += u64::from(self.holder.is_none());
+                self.holder.get_or_insert((id, self.sessions[&id].0.lock_delay));
+                return if self.is_holder(id) { Reply::Acquired(self.grants) } else { Reply::Busy };
+            }
+            Call::Release(id) if self.is_holder(id) && self.sessions.contains_key(&id) => {
+                self.holder = None
+            }
+            Call::Release(_) => {}
+            Call::Destroy(id) => _ = self.sessions.remove(&id),
+            Call::SetRule(client, resource, access) => {
+                self.rules.entry(client).or_default().insert(resource, access);
+                self.rule_changes += 1;
+            }
+        }
+        Reply::Done
+    }
+
+    fn update(&mut self, update: &Update) -> Reply {
+        match update {
+            Update::NodeFailed(node) => _ = self.failed.insert(*node),
+            Update::NodeAlive(node) => _ = self.failed.remove(node),
+            Update::Instances(node, all) => {
+                self.passing.retain(|(other, _)| other != node);
+                self.passing
+                    .extend(all.iter().filter_map(|(one, passes)| passes.then_some((*node, *one))));
+            }
+            Update::Expire(id, after) => {
+                self.sessions.retain(|one, (_, renewals)| (one, &*renewals) != (id, after))
+            }
+            Update::EndDelay(id) if self.is_holder(*id) && !self.sessions.contains_key(id) => {
+                self.holder = None
+            }
+            Update::CopyRules(copy) if copy.version > self.rule_changes => {
+                (self.rules, self.rule_changes) = (copy.by_client.clone(), copy.version);
+            }
+            Update::EndDelay(_) | Update::CopyRules(_) => {}
+        }
+        Reply::Done
+    }
+
+    fn end_sessions(&mut self) {
+        self.sessions.retain(|_, (terms, _)| {
+            may_exist(
+                terms,
+                self.failed.contains(&terms.node),
+                self.passing.contains(&(terms.node, terms.owner)),
+            )
+        });
+        self.holder.take_if(|(id, delay)| *delay == Span::ZERO && !self.sessions.contains_key(id));
+    }
+}
+
+impl Specification<Catalog> for CatalogSpecification {
+    fn check(&mut self, op: &Op, reply: &Reply) -> Result<(), String> {
+        let required = match op {
+            Op::Call(_, Token::Management, call) => self.call(*call),
+            Op::Call(_, Token::Of(client), call) => match permission(&self.rules, *client, *call) {
+                Some((.., true)) => self.call(*call),
+                _ => Reply::Denied,
+            },
+            Op::Update(_, update) => self.update(update),
+            Op::Direct(_) => Reply::Denied,
+        };
+        self.end_sessions();
+        if *reply == required { Ok(()) } else { Err(format!("{required:?}")) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::consul::layout::Dc;
+    use sim_core::{Rng, Service};
+
+    fn draw(rng: &mut Rng) -> Op {
+        let (index, id, third) = (rng.below(2) as u32, rng.below(3) + 1, rng.below(3) as usize);
+        let (owner, node, lock_delay) = (NodeId::client(index), NodeId(index), Span(rng.below(2)));
+        let checks = [SessionChecks::None, SessionChecks::Node, SessionChecks::Service][third];
+        let resource = [Resource::Service, Resource::Session, Resource::Key][third];
+        let token = if rng.below(2) == 0 { Token::Management } else { Token::Of(owner) };
+        let (call, update) =
+            (|call| Op::Call(Dc(0), token, call), |update| Op::Update(Dc(0), update));
+        match rng.below(14) {
+            0 => call(Call::Lookup),
+            1 => call(Call::Create(Terms { owner, node, checks, ttl: None, lock_delay })),
+            2 => call(Call::Renew(id)),
+            3 => call(Call::Destroy(id)),
+            4 => call(Call::Release(id)),
+            5 => call(Call::SetRule(
+                owner,
+                resource,
+                [Access::Deny, Access::Read, Access::Write][id as usize - 1],
+            )),
+            6 => update(Update::NodeFailed(node)),
+            7 => update(Update::NodeAlive(node)),
+            8 => update(Update::Instances(node, [(owner, third > 0)].into())),
+            9 => update(Update::Expire(id, index.into())),
+            10 => update(Update::EndDelay(id)),
+            _ => call(Call::Acquire(id)),
+        }
+    }
+
+    fn agrees(bugs: &[String]) -> bool {
+        (0..300).all(|seed| {
+            let (mut catalog, mut rng) = (Catalog::with_bugs(bugs), Rng::named(1, seed));
+            let mut specification = CatalogSpecification::default();
+            (0..80)
+                .map(|_| draw(&mut rng))
+                .all(|op| specification.check(&op, &catalog.apply(&op)).is_ok())
+        })
+    }
+
+    #[test]
+    fn it_accepts_the_catalog_and_refuses_each_of_its_bugs() {
+        assert!(agrees(&[]));
+        for bug in [
+            "lookup-ignores-node",
+            "session-ignores-check",
+            "ttl-not-reset",
+            "lock-outlives-session",
+            "lock-delay-skipped",
+            "lock-index-reset",
+            "read-allows-write",
+        ] {
+            assert!(!agrees(&[bug.to_owned()]), "{bug}");
+        }
+    }
+}

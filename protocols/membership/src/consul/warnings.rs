@@ -1,0 +1,66 @@
+//! The settings that a run of Consul changes or ignores.
+
+use super::Agent;
+use common::Setup;
+use sim_core::{Chance, SettingWarning};
+
+pub(super) fn all(setup: &Setup<'_, Agent>) -> Vec<SettingWarning> {
+    let (config, nodes) = (setup.config, setup.settings.nodes);
+    let smallest = nodes / config.datacenters;
+    let mut all = config.swim.warnings("consul.swim", smallest);
+    if config.servers > smallest {
+        all.push(SettingWarning::changed(
+            "consul.servers",
+            smallest,
+            "a data center has only this many nodes",
+        ));
+    }
+    let mut ignore = |is_ignored: bool, keys: &[&str], why: &str| {
+        all.extend(keys.iter().filter(|_| is_ignored).map(|key| SettingWarning::ignored(key, why)));
+    };
+    let load = setup.clients.map(|clients| &clients.load);
+    let (locks, lookups) = load.map_or((false, false), |load| (load.locks, load.lookups));
+    let of_locks = [
+        "consul.session-checks",
+        "consul.session-ttl",
+        "consul.lock-delay",
+        "consul.renew",
+        "consul.holder-timeout",
+        "clients.work",
+    ];
+    let of_remote = ["clients.remote", "clients.failover"];
+    ignore(!locks, &of_locks, "no client takes the lock");
+    ignore(
+        !lookups,
+        &["consul.reads", "clients.remote", "clients.failover"],
+        "no client looks up instances",
+    );
+    ignore(lookups && config.datacenters == 1, &of_remote, "there is only one data center");
+    let are_all_remote = lookups && load.is_some_and(|load| load.remote == Chance::percent(100));
+    ignore(
+        are_all_remote && config.datacenters > 1,
+        &["clients.failover"],
+        "all lookups ask the other data center",
+    );
+    ignore(
+        load.is_none(),
+        &["consul.check", "consul.check-interval", "consul.rules"],
+        "there are no clients",
+    );
+    let of_turns = ["clients.think", "clients.interval", "clients.operations"];
+    ignore(!locks && !lookups, &of_turns, "clients neither look up instances nor take the lock");
+    let has_interval = setup.clients.is_some_and(|clients| clients.interval.is_some());
+    ignore(has_interval && (locks || lookups), &["clients.think"], "the interval sets the pauses");
+    ignore(true, &[".operations"], "the applications of Consul choose their own calls");
+    let applications = setup.settings.clients.saturating_sub(1).max(1);
+    if let Some(rule) =
+        config.rules.iter().find(|rule| load.is_some() && rule.client > applications)
+    {
+        let (used, why) = (
+            format!("no rule for c{}", rule.client),
+            format!("the last application is c{applications}"),
+        );
+        all.push(SettingWarning::changed("consul.rules", used, &why));
+    }
+    all
+}

@@ -1,0 +1,66 @@
+//! `probes-answered`: a member answers each ping, and as a relay passes on probes and their results.
+
+use super::{Act, Event};
+use crate::checking::{require, when};
+use crate::swim::message::{Body, Probe, Timer};
+use sim_core::{NodeId, VecMap, Violation};
+
+#[derive(Default)]
+pub struct Answers {
+    /// By origin: the probe for which this relay owes an ack or a nack.
+    owed: VecMap<NodeId, Probe>,
+}
+
+impl Answers {
+    pub fn check(&mut self, act: &Act<'_>) -> Result<(), Violation> {
+        let due = match act.event {
+            Event::Message(from, message) => match message.body {
+                Body::Ping(probe) => Some((from, Body::Ack(probe))),
+                Body::PingReq(probe) => {
+                    if act.config.lifeguard {
+                        self.owed.insert(probe.origin, probe);
+                        check_nack_time(act, probe.origin)?;
+                    }
+                    Some((probe.target, Body::Ping(probe)))
+                }
+                Body::Ack(probe) if probe.origin != act.node => {
+                    self.owed.retain(|_, owed| *owed != probe);
+                    Some((probe.origin, Body::Ack(probe)))
+                }
+                Body::PushPull(_) => return Ok(()),
+                _ => None,
+            },
+            Event::Timer(Timer::Relay(origin)) => {
+                self.owed.remove(&origin).map(|probe| (origin, Body::Nack(probe)))
+            }
+            _ => return Ok(()),
+        };
+        let due = due.as_ref().map(|(to, body)| (*to, body));
+        require(act.bodies().eq(due), "probes-answered", || {
+            let (sent, due) = (show(&mut act.bodies()), show(&mut due.into_iter()));
+            format!("{} sent {sent}, but had to send {due}", act.node)
+        })
+    }
+}
+
+fn show(messages: &mut dyn Iterator<Item = (NodeId, &Body)>) -> String {
+    let all: Vec<String> = messages.map(|(to, body)| format!("{body:?} to {to}")).collect();
+    if all.is_empty() { "nothing".to_owned() } else { all.join(" and ") }
+}
+
+/// The target gets most of the time that the origin has left, but not all: the nack must still arrive.
+fn check_nack_time(act: &Act<'_>, origin: NodeId) -> Result<(), Violation> {
+    let left = (act.config.period - act.config.timeout).min(act.config.timeout);
+    let set = act.timer(Timer::Relay(origin));
+    require(
+        set.is_some_and(|set| (left.0 / 10 * 5..left.0).contains(&set.0)),
+        "probes-answered",
+        || {
+            format!(
+                "{} has {left} to relay a probe of {origin}, but its timer expires {}",
+                act.node,
+                when(set)
+            )
+        },
+    )
+}

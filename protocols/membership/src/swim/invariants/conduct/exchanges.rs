@@ -1,0 +1,56 @@
+//! `lists-exchanged`: a member regularly exchanges its whole list with a live member, and with the dead ones in turn.
+
+use super::{Act, Event};
+use crate::checking::{require, when};
+use crate::swim::message::{Belief, Body, Message, Timer};
+use sim_core::{NodeId, Violation};
+
+#[derive(Default)]
+pub struct Exchanges {
+    last_dead: Option<NodeId>,
+}
+
+fn is_whole(act: &Act<'_>, list: &[(NodeId, Belief)]) -> bool {
+    list.iter().map(|(member, belief)| (member, belief)).eq(&act.swim.list)
+}
+
+impl Exchanges {
+    pub fn check(&mut self, act: &Act<'_>) -> Result<(), Violation> {
+        match act.event {
+            Event::Start | Event::Timer(Timer::PushPull) => self.check_round(act),
+            Event::Message(from, Message { body: Body::PushPull(_), .. }) => {
+                let answers = act.bodies().any(|(to, body)| {
+                    to == from && matches!(body, Body::PushPullReply(list) if is_whole(act, list))
+                });
+                require(answers, "lists-exchanged", || {
+                    format!("{} did not answer the list of {from} with its own", act.node)
+                })
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn check_round(&mut self, act: &Act<'_>) -> Result<(), Violation> {
+        let (node, every, set) = (act.node, act.config.push_pull, act.timer(Timer::PushPull));
+        let fits =
+            set.is_some_and(|set| set == every || set < every && matches!(act.event, Event::Start));
+        require(fits, "lists-exchanged", || {
+            format!("{node} must exchange lists every {every}, but its timer expires {}", when(set))
+        })?;
+        let lists = act
+            .bodies()
+            .filter(|(_, body)| matches!(body, Body::PushPull(list) if is_whole(act, list)));
+        let asked: Vec<NodeId> = lists.map(|(to, _)| to).collect();
+        let live = asked.iter().filter(|to| act.is_peer(**to)).count();
+        require(live == act.peers().take(1).count(), "lists-exchanged", || {
+            format!("{node} sent its list to {live} live members instead of one")
+        })?;
+        let mut dead = act.swim.list.keys().filter(|one| **one != node && !act.is_peer(**one));
+        let later = dead.clone().find(|one| **one > self.last_dead.unwrap_or(node));
+        let Some(next) = later.or_else(|| dead.next()) else { return Ok(()) };
+        self.last_dead = Some(*next);
+        require(asked.contains(next), "lists-exchanged", || {
+            format!("{node} did not send its list to {next}, the next member that it lists as dead")
+        })
+    }
+}

@@ -1,0 +1,91 @@
+//! `updates-spread`: a member sends each update as often as its options require, on probes and in rounds of gossip.
+
+use super::{Act, Event};
+use crate::checking::require;
+use crate::swim::message::{Body, Message, Status, Timer, Update};
+use sim_core::{NodeId, Span, VecMap, VecSet, Violation};
+
+#[derive(Default)]
+pub struct Gossip {
+    /// By member: the latest news about it, and how often it must still be sent.
+    owed: VecMap<NodeId, (Update, u32)>,
+    has_timer: bool,
+}
+
+impl Gossip {
+    pub fn check(&mut self, act: &Act<'_>, news: &[Update]) -> Result<(), Violation> {
+        let (node, fanout) = (act.node, act.config.fanout as usize);
+        let was_waiting = !self.owed.is_empty();
+        for update in news {
+            let scale = (1..).find(|power| 10_usize.pow(*power) > act.swim.list.len()).unwrap_or(1);
+            self.owed.insert(update.member, (*update, act.config.retransmit * scale));
+        }
+        for (to, message) in &act.sent {
+            if !matches!(message.body, Body::PushPull(_) | Body::PushPullReply(_)) {
+                self.check_message(act, *to, message)?;
+            }
+        }
+        if let Event::Timer(Timer::Gossip) = act.event {
+            self.has_timer = false;
+            let reached: VecSet<NodeId> =
+                act.bodies().map(|(to, _)| to).filter(|to| act.is_peer(*to)).collect();
+            let (reached, due) = (reached.len(), act.peers().take(fanout).count());
+            require(
+                reached == due || reached < due && self.owed.is_empty(),
+                "updates-spread",
+                || format!("{node} gossiped to {reached} live members instead of {due}"),
+            )?;
+        }
+        if let Some(set) = act.timer(Timer::Gossip) {
+            let postpones = self.has_timer && was_waiting;
+            self.has_timer = set == Span(act.config.period.0 / 5) && !postpones;
+        }
+        require(self.has_timer || self.owed.is_empty() || fanout == 0, "updates-spread", || {
+            format!("{node} has news, but does not gossip five times per period")
+        })
+    }
+
+    fn check_message(
+        &mut self,
+        act: &Act<'_>,
+        to: NodeId,
+        message: &Message,
+    ) -> Result<(), Violation> {
+        let (node, mut updates, mut room) =
+            (act.node, &message.updates[..], act.config.piggyback as usize);
+        if act.config.lifeguard
+            && matches!(message.body, Body::Ping(_))
+            && let belief = act.swim.list[&to]
+            && belief.status == Status::Suspect
+        {
+            let informs =
+                updates.first().is_some_and(|one| (one.member, one.belief) == (to, belief));
+            require(informs, "updates-spread", || {
+                format!("{node} pinged the suspect {to} without informing it")
+            })?;
+            (updates, room) = (&updates[1..], room - 1);
+        }
+        let (sent, due) = (updates.len(), room.min(self.owed.len()));
+        require(sent == due, "updates-spread", || {
+            format!("{node} sent {sent} updates to {to} instead of {due}")
+        })?;
+        require(sent > 0 || message.body != Body::Gossip, "updates-spread", || {
+            format!("{node} gossiped to {to} without news")
+        })?;
+        let omitted = self.owed.values().filter(|(update, _)| !updates.contains(update));
+        let least = omitted.map(|(_, left)| *left).max().unwrap_or(1);
+        for update in updates {
+            let owed = self.owed.get_mut(&update.member);
+            let Some((_, left)) = owed.filter(|(owed, left)| owed == update && *left >= least)
+            else {
+                let why = format!(
+                    "{node} sent {update:?} to {to}, which is not among its least sent news"
+                );
+                return Err(Violation { property: "updates-spread", why });
+            };
+            *left -= 1;
+        }
+        self.owed.retain(|_, (_, left)| *left > 0);
+        Ok(())
+    }
+}

@@ -1,0 +1,148 @@
+//! Compares what a member does in each step with what it has received.
+//!
+//! The mechanisms of SWIM replace each other: the lists become right even without gossip, only later. So each one has
+//! a rule of its own. The rules judge messages and the times of timers, and no fault excuses a violation.
+
+mod answers;
+mod exchanges;
+mod gossip;
+mod pace;
+mod verdicts;
+
+use crate::checking::evidence_of;
+use crate::swim::message::{Body, Message, Status, Timer};
+use crate::swim::{Config, Swim};
+use sim_core::context::Target;
+use sim_core::{
+    Cause, Effect, Evidence, Invariant, Machine, NodeId, Nodes, Span, Step, Time, VecMap, Violation,
+};
+
+/// The cause of a member's step.
+#[derive(Clone, Copy)]
+pub(crate) enum Event<'a> {
+    Start,
+    Message(NodeId, &'a Message),
+    Timer(Timer),
+}
+
+/// One step of a member.
+pub(crate) struct Act<'a> {
+    node: NodeId,
+    /// Its state after the step. The rules read only the list.
+    swim: &'a Swim,
+    config: &'a Config,
+    /// On its own clock.
+    now: Time,
+    event: Event<'a>,
+    pub sent: Vec<(NodeId, &'a Message)>,
+    /// The timers that it sets or cancels.
+    pub timers: Vec<(Timer, Option<Span>)>,
+}
+
+impl<'a> Act<'a> {
+    pub fn new(swim: &'a Swim, config: &'a Config, now: Time, event: Event<'a>) -> Self {
+        Act { node: swim.id, swim, config, now, event, sent: Vec::new(), timers: Vec::new() }
+    }
+
+    fn timer(&self, timer: Timer) -> Option<Span> {
+        self.timers.iter().rfind(|(name, _)| *name == timer)?.1
+    }
+
+    /// Whether this is another member that is not listed as dead.
+    fn is_peer(&self, member: NodeId) -> bool {
+        member != self.node && self.swim.list[&member].status != Status::Dead
+    }
+
+    fn peers(&self) -> impl Iterator<Item = &NodeId> {
+        let living = self.swim.list.iter().filter(|(_, belief)| belief.status != Status::Dead);
+        living.map(|(member, _)| member).filter(|member| **member != self.node)
+    }
+
+    fn bodies(&self) -> impl Iterator<Item = (NodeId, &'a Body)> {
+        self.sent.iter().map(|(to, message)| (*to, &message.body))
+    }
+}
+
+/// What the rules remember about one member since its start.
+#[derive(Default)]
+struct Record {
+    verdicts: verdicts::Verdicts,
+    pace: pace::Pace,
+    answers: answers::Answers,
+    gossip: gossip::Gossip,
+    exchanges: exchanges::Exchanges,
+}
+
+/// Checks `timely-verdicts`, `probe-pace`, `probes-answered`, `updates-spread` and `lists-exchanged`.
+#[derive(Default)]
+pub struct Conduct {
+    records: VecMap<Machine, Record>,
+    /// After a violation, the records no longer describe the member, and further explanations would be wrong.
+    has_failed: bool,
+    updates: u64,
+    periods: u64,
+    pings: u64,
+    exchanges: u64,
+}
+
+impl Conduct {
+    pub(crate) fn see(&mut self, machine: Machine, act: &Act<'_>) -> Result<(), Violation> {
+        if self.has_failed {
+            return Ok(());
+        }
+        self.judge(machine, act).inspect_err(|_| self.has_failed = true)
+    }
+
+    fn judge(&mut self, machine: Machine, act: &Act<'_>) -> Result<(), Violation> {
+        let record = self.records.entry(machine).or_default();
+        match act.event {
+            Event::Start => *record = Record::default(),
+            Event::Timer(Timer::Period) => self.periods += 1,
+            Event::Message(_, Message { body: Body::Ping(_), .. }) => self.pings += 1,
+            Event::Message(_, Message { body: Body::PushPull(_), .. }) => self.exchanges += 1,
+            _ => {}
+        }
+        let news = record.verdicts.check(act, record.pace.accusation(act))?;
+        self.updates += news.len() as u64;
+        record.pace.check(act, &news)?;
+        record.answers.check(act)?;
+        record.gossip.check(act, &news)?;
+        record.exchanges.check(act)
+    }
+}
+
+impl Invariant<Swim> for Conduct {
+    const PROPERTIES: &'static [&'static str] =
+        &["timely-verdicts", "probe-pace", "probes-answered", "updates-spread", "lists-exchanged"];
+
+    fn check(&mut self, nodes: &Nodes<Swim>, step: &Step<'_, Swim>) -> Result<(), Violation> {
+        let Some(swim) = nodes.process(step.machine) else { return Ok(()) };
+        let event = match step.cause {
+            Cause::Boot => Event::Start,
+            Cause::Message { from, message } => Event::Message(from, message),
+            Cause::Timer(timer) => Event::Timer(timer),
+            _ => return Ok(()),
+        };
+        let mut act = Act::new(swim, &swim.config, nodes.clock(step.machine, step.at), event);
+        for effect in step.effects {
+            match effect {
+                Effect::Send { to: Target::One(to), message } => act.sent.push((*to, message)),
+                Effect::SetTimer { timer, after } => act.timers.push((*timer, Some(*after))),
+                Effect::CancelTimer { timer } => act.timers.push((*timer, None)),
+                _ => {}
+            }
+        }
+        self.see(step.machine, &act)
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let rows = [
+            ("timely-verdicts", self.updates, "updates of member lists"),
+            ("updates-spread", self.updates, "updates of member lists"),
+            ("probe-pace", self.periods, "protocol periods"),
+            ("probes-answered", self.pings, "received pings"),
+            ("lists-exchanged", self.exchanges, "exchanges of lists"),
+        ];
+        evidence_of(property, &rows)
+    }
+}

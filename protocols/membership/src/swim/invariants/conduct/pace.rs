@@ -1,0 +1,110 @@
+//! `probe-pace`: a member probes one peer in each period. Only Lifeguard's local health changes the period.
+
+use super::{Act, Event};
+use crate::checking::{require, when};
+use crate::swim::message::{Belief, Body, Probe, Status, Timer, Update};
+use sim_core::{NodeId, VecSet, Violation};
+
+#[derive(Default)]
+pub struct Pace {
+    /// The probe that has no answer yet, with the incarnation of its target.
+    open: Option<(Probe, u32)>,
+    last_period: Option<u64>,
+    /// The relays of this probe that have not answered. None if no relay was asked.
+    silent: Option<VecSet<NodeId>>,
+    /// Lifeguard's count of signs that this member is slow, from 0 to 7.
+    doubts: usize,
+}
+
+impl Pace {
+    /// What the member must conclude in this step from a probe without an answer.
+    pub fn accusation(&self, act: &Act<'_>) -> Option<Update> {
+        let (Event::Timer(Timer::Period), Some((probe, incarnation))) = (act.event, self.open)
+        else {
+            return None;
+        };
+        let status = if act.config.suspicion > 0 { Status::Suspect } else { Status::Dead };
+        Some(Update {
+            member: probe.target,
+            belief: Belief { incarnation, status },
+            source: act.node,
+        })
+    }
+
+    pub fn check(&mut self, act: &Act<'_>, news: &[Update]) -> Result<(), Violation> {
+        let (node, open) = (act.node, self.open.map(|(probe, _)| probe));
+        self.doubt(news.iter().filter(|one| one.member == node).count());
+        match act.event {
+            Event::Start => {
+                let (set, period) = (act.timer(Timer::Period), act.config.period);
+                let fits =
+                    set.is_some_and(|set| set == period || set < period && !act.config.in_step);
+                require(fits, "probe-pace", || {
+                    format!(
+                        "{node} has a period of {period}, but its first one starts {}",
+                        when(set)
+                    )
+                })?;
+            }
+            Event::Timer(Timer::Period) => self.next_period(act)?,
+            Event::Timer(Timer::Ping) => {
+                for (relay, _) in act.bodies() {
+                    let is_new = self.silent.get_or_insert_default().insert(relay);
+                    let helps = act.is_peer(relay) && open.is_some_and(|open| open.target != relay);
+                    require(is_new && helps, "probe-pace", || {
+                        format!("{node} asked {relay} as a relay, which cannot help its probe")
+                    })?;
+                }
+            }
+            Event::Message(from, message) => match (&message.body, &mut self.silent) {
+                (Body::Ack(probe), _) if open == Some(*probe) => {
+                    (self.open, self.doubts) = (None, self.doubts.saturating_sub(1));
+                }
+                (Body::Nack(probe), Some(silent)) if open == Some(*probe) => {
+                    _ = silent.remove(&from)
+                }
+                _ => {}
+            },
+            Event::Timer(_) => {}
+        }
+        Ok(())
+    }
+
+    fn doubt(&mut self, signs: usize) {
+        self.doubts = (self.doubts + signs).min(7);
+    }
+
+    fn next_period(&mut self, act: &Act<'_>) -> Result<(), Violation> {
+        let (node, silent) = (act.node, self.silent.take());
+        if self.open.take().is_some() {
+            self.doubt(silent.map_or(1, |silent| silent.len()));
+        }
+        self.check_timer(act, Timer::Period)?;
+        if let [(target, message)] = act.sent[..]
+            && let Body::Ping(probe) = message.body
+            && (probe.origin, probe.target) == (node, target)
+            && act.is_peer(target)
+            && self.last_period.replace(probe.period) < Some(probe.period)
+        {
+            self.open = Some((probe, act.swim.list[&target].incarnation));
+            return self.check_timer(act, Timer::Ping);
+        }
+        require(act.sent.is_empty() && act.peers().next().is_none(), "probe-pace", || {
+            format!("{node} did not start its period with one new probe of a live member")
+        })
+    }
+
+    fn check_timer(&self, act: &Act<'_>, timer: Timer) -> Result<(), Violation> {
+        let usual = if timer == Timer::Ping { act.config.timeout } else { act.config.period };
+        let factor = if act.config.lifeguard { self.doubts as u64 + 1 } else { 1 };
+        let (set, due) = (act.timer(timer), Some(usual * factor));
+        require(set == due, "probe-pace", || {
+            format!(
+                "the timer {timer:?} of {} must expire {}, but expires {}",
+                act.node,
+                when(due),
+                when(set)
+            )
+        })
+    }
+}

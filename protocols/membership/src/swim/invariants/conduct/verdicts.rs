@@ -1,0 +1,104 @@
+//! `timely-verdicts`: a member accuses, refutes and declares dead exactly when its probes and messages require it.
+
+use super::{Act, Event};
+use crate::checking::{require, when};
+use crate::swim::invariants::{ROUNDING, least_suspicion, rank};
+use crate::swim::message::{Belief, Body, Status, Timer, Update};
+use sim_core::{NodeId, Span, Time, VecMap, Violation};
+
+#[derive(Default)]
+pub struct Verdicts {
+    /// The entries that must have changed since the start.
+    list: VecMap<NodeId, Belief>,
+    /// By suspect: since when, and its accusers.
+    suspects: VecMap<NodeId, (Time, Vec<NodeId>)>,
+}
+
+/// With Lifeguard and at least 5 members, a suspicion falls from 6 times the minimum to the minimum at 4 accusers.
+fn duration(act: &Act<'_>, accusers: usize) -> Span {
+    let members = act.swim.list.len();
+    let varies = act.config.lifeguard && members >= 5;
+    let factor = if varies { 6.0 - 2.5 * libm::log2(accusers as f64) } else { 1.0 };
+    Span((least_suspicion(act.config, members).0 as f64 * factor) as u64)
+}
+
+impl Verdicts {
+    fn known(&self, member: NodeId) -> Belief {
+        self.list.get(&member).copied().unwrap_or_default()
+    }
+
+    /// Returns what the member must pass on.
+    fn hear(&mut self, act: &Act<'_>, mut update: Update) -> Option<Update> {
+        let Update { member, belief, source } = update;
+        let known = self.known(member);
+        if rank(belief) <= rank(known) {
+            let (_, accusers) = self.suspects.get_mut(&member)?;
+            let confirms = belief == known && accusers.len() < 4 && !accusers.contains(&source);
+            return (confirms && act.config.lifeguard).then(|| {
+                accusers.push(source);
+                update
+            });
+        }
+        self.suspects.remove(&member);
+        if member == act.node {
+            update.belief = Belief { incarnation: belief.incarnation + 1, status: Status::Alive };
+            update.source = member;
+        } else if belief.status == Status::Suspect {
+            self.suspects.insert(member, (act.now, vec![source]));
+        }
+        self.list.insert(member, update.belief);
+        Some(update)
+    }
+
+    /// Returns the news of this step. `accusation` is the result of the member's own probe.
+    pub fn check(
+        &mut self,
+        act: &Act<'_>,
+        accusation: Option<Update>,
+    ) -> Result<Vec<Update>, Violation> {
+        let (node, mut heard) = (act.node, Vec::from_iter(accusation));
+        match act.event {
+            Event::Message(source, message) => {
+                heard.extend(&message.updates);
+                if let Body::PushPull(list) | Body::PushPullReply(list) = &message.body {
+                    // A whole list neither declares a member dead nor confirms a suspicion.
+                    for &(member, mut belief) in list {
+                        if belief.status == Status::Dead {
+                            belief.status = Status::Suspect;
+                        }
+                        if belief != self.known(member) {
+                            heard.push(Update { member, belief, source });
+                        }
+                    }
+                }
+            }
+            Event::Timer(Timer::Suspicion(member)) if self.suspects.contains_key(&member) => {
+                let belief = Belief { status: Status::Dead, ..self.known(member) };
+                heard.push(Update { member, belief, source: node });
+            }
+            _ => {}
+        }
+        let news: Vec<Update> = heard.iter().filter_map(|one| self.hear(act, *one)).collect();
+        for Update { member, .. } in heard {
+            let (kept, due) = (act.swim.list[&member], self.known(member));
+            require(kept == due, "timely-verdicts", || {
+                format!(
+                    "{node} lists {member} as {kept:?}, but its probes and messages require {due:?}"
+                )
+            })?;
+        }
+        for Update { member, .. } in &news {
+            let Some((since, accusers)) = self.suspects.get(member) else { continue };
+            let due = (*since + duration(act, accusers.len())).since(act.now);
+            let set = act.timer(Timer::Suspicion(*member));
+            let is_right = set.is_some_and(|set| set.0.abs_diff(due.0) <= ROUNDING.0);
+            require(is_right, "timely-verdicts", || {
+                let (set, due) = (when(set), when(Some(due)));
+                format!(
+                    "{node} must end its suspicion of {member} {due}, but its timer expires {set}"
+                )
+            })?;
+        }
+        Ok(news)
+    }
+}
