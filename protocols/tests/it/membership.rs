@@ -2,7 +2,7 @@
 
 use crate::setup::{calm, client_settings, crash, entry, isolate, planned, section};
 use protocols::{Entry, Job, Options};
-use sim_core::fault::{Fault, Lasts, Plan, Target};
+use sim_core::fault::{Fault, FaultKind, Lasts, Plan, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{Chance, ClientSettings, NodeId, Settings, Span, SpanRange, Time};
 
@@ -46,7 +46,10 @@ fn plan() -> Plan {
 
 /// Ten nodes on a network that loses messages, with five clients if the protocol serves any.
 fn run(entry: &dyn Entry, options: &Options, loss: u32, seed: u64) -> Outcome {
-    let mut plan = plan();
+    run_plan(entry, options, loss, seed, plan())
+}
+
+fn run_plan(entry: &dyn Entry, options: &Options, loss: u32, seed: u64, mut plan: Plan) -> Outcome {
     let load = entry.read_load("lookups", section("locks = true\nremote = 0.3\nwork = '1s..4s'"));
     let clients = load.ok().map(|load| ClientSettings {
         timeout: Span::millis(200),
@@ -73,10 +76,9 @@ fn missed(entry: &dyn Entry, setups: &[(&str, u32)]) -> Vec<&'static str> {
         assert_eq!(sound.verdict(), Verdict::Holds, "seed {seed}: {:?}", sound.findings);
         left.retain(|bug| {
             let planted = entry.plant(&options, bug.id).expect("a known bug");
-            let verdict =
-                |outcome: &Outcome| outcome.finding(bug.breaks[0]).expect("it is checked").verdict;
-            verdict(&sound) != Verdict::Holds
-                || verdict(&run(entry, &planted, *loss, seed)) != Verdict::Broken
+            let verdict = |outcome: &Outcome| outcome.finding(bug.breaks[0]).map(|one| one.verdict);
+            verdict(&sound) != Some(Verdict::Holds)
+                || verdict(&run(entry, &planted, *loss, seed)) != Some(Verdict::Broken)
         });
     }
     left.iter().map(|bug| bug.id).collect()
@@ -113,4 +115,108 @@ fn impossible_options_are_refused_with_their_name() {
         let error = entry(protocol).read_options(section(text)).expect_err(text).to_string();
         assert!(error.contains(start), "{error}");
     }
+}
+
+fn options(protocol: &str) -> Options {
+    let text = if protocol == "swim" { SWIM.to_owned() } else { format!("{CONSUL}[swim]{SWIM}") };
+    entry(protocol).read_options(section(&text)).expect("valid options")
+}
+
+/// One fault at 5 s, in a run of 10 s.
+fn only(fault: Fault, lasts: Lasts) -> Plan {
+    let strikes = vec![planned(1, Time::ZERO + Span::secs(5), fault, lasts)];
+    Plan { strikes, heal: Time::ZERO + Span::secs(10), ..Plan::default() }
+}
+
+#[test]
+fn the_rule_of_each_mechanism_can_fail() {
+    for (protocol, bug, property) in [
+        ("swim", "suspect-is-dead", "timely-verdicts"),
+        ("swim", "relay-always-acks", "probes-answered"),
+        ("swim", "dead-never-contacted", "lists-exchanged"),
+        ("consul", "reports-once", "checks-reported"),
+        ("consul", "forwards-with-own-token", "requests-routed"),
+        ("consul", "node-stays-failed", "timely-updates"),
+        ("consul", "synthetic-skips-database", "application-rules"),
+        ("consul", "holder-never-stops", "lock-recipe"),
+        ("consul", "lock-outlives-session", "lock-progress"),
+    ] {
+        let planted = entry(protocol).plant(&options(protocol), bug).expect("a known bug");
+        let fails = |seed| {
+            let outcome = run(entry(protocol), &planted, 0, seed);
+            outcome
+                .finding(property)
+                .is_some_and(|one| one.promised && one.verdict == Verdict::Broken)
+        };
+        assert!((0..10).any(fails), "{bug}");
+    }
+}
+
+#[test]
+fn a_fault_excuses_two_holders_only_if_it_can_cause_them() {
+    let beyond = |target| {
+        let plan = only(Fault::Pause { nodes: vec![target] }, Lasts::For(Span::secs(3)));
+        let outcome = run_plan(entry("consul"), &options("consul"), 0, 0, plan);
+        outcome.finding("mutual-exclusion").expect("it is checked").beyond.clone()
+    };
+    assert!(beyond(Target::All).is_empty());
+    assert!(beyond(Target::Node(NodeId::client(4))).is_empty(), "the database holds no lock");
+    assert_eq!(beyond(Target::Clients), [FaultKind::Pause]);
+}
+
+#[test]
+fn agents_and_applications_do_not_make_dead_servers_live() {
+    let mut plan = only(crash(Target::Node(NodeId(4))), Lasts::Forever);
+    let at = plan.strikes[0].at;
+    plan.strikes
+        .extend((5..10).map(|n| planned(n, at, crash(Target::Node(NodeId(n))), Lasts::Forever)));
+    let outcome = run_plan(entry("consul"), &options("consul"), 0, 0, plan);
+    for property in
+        ["live-again", "calls-answered", "lock-progress", "catalog-converges", "rules-replicate"]
+    {
+        assert_eq!(
+            outcome.finding(property).expect(property).verdict,
+            Verdict::NotJudged,
+            "{property}"
+        );
+    }
+}
+
+#[test]
+fn a_crash_that_no_member_detects_is_an_open_wait() {
+    let planted = entry("swim").plant(&options("swim"), "relay-always-acks").expect("a known bug");
+    let plan = only(crash(Target::Node(NodeId(0))), Lasts::Forever);
+    let waits = |options| run_plan(entry("swim"), options, 0, 0, plan.clone()).open_waits;
+    assert!(waits(&planted)["full-detection"].0[0] > Span::secs(5).0);
+    assert!(!waits(&options("swim")).contains_key("full-detection"));
+}
+
+#[test]
+fn the_story_says_who_was_declared_dead_and_whether_it_was_up() {
+    let (options, settings) = (options("swim"), Settings { nodes: 5, ..Settings::default() });
+    let first = || Target::Node(NodeId(0));
+    for (fault, kind, end) in [
+        (isolate(first()), "false deaths", "although n1 is up"),
+        (Fault::Pause { nodes: vec![first()] }, "false deaths", "although n1 is only paused"),
+        (crash(first()), "detected crashes", "after its crash"),
+    ] {
+        let plan = only(fault, Lasts::For(Span::secs(4)));
+        let job = Job { plan, trace: true, ..calm(&options, settings.clone(), 0) };
+        let story = entry("swim").run(&job).trace.expect("a trace").highlights;
+        let death = story.iter().find(|one| one.text.contains("declares n1 dead")).expect(end);
+        assert!(death.kind == kind && death.text.ends_with(end), "{death:?}");
+        assert!(story.iter().any(|one| one.text.ends_with("lists n1 as alive again")));
+    }
+}
+
+#[test]
+fn lowered_and_ignored_settings_are_named() {
+    let (options, settings) = (options("consul"), Settings { nodes: 4, ..Settings::default() });
+    let outcome = entry("consul").run(&calm(&options, settings, 0)).outcome;
+    let used =
+        |key| outcome.warnings.iter().find(|one| one.key == key).map(|one| one.used.as_deref());
+    assert_eq!(used("consul.servers"), Some(Some("2")));
+    assert_eq!(used("consul.swim.relays"), Some(Some("0")));
+    assert_eq!(used("consul.lock-delay"), Some(None));
+    assert!(outcome.finding("mutual-exclusion").is_none());
 }

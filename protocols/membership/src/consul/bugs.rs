@@ -49,4 +49,10 @@ common::planted_bugs! {
     RulesCopiedOnce "rules-copied-once" ["rules-replicate"] []
         "The second data center copies the first access rules, but no later changes.",
         "negative of the replication of access rules";
+    GossipWaitsForDisk "gossip-waits-for-disk" ["swim-rules"] []
+        "A server answers probes only after its disk has finished, so a slow disk looks like a crash.",
+        "negative of the rule that SWIM stores nothing";
+    SecondaryDropsCalls "secondary-drops-calls" ["calls-answered"] []
+        "The leader of the second data center drops all calls, while the first one serves its clients.",
+        "negative of the rule that each data center serves its own clients";
 }

@@ -37,4 +37,10 @@ common::planted_bugs! {
     DeadNeverContacted "dead-never-contacted" ["members-rejoin"] [Cut]
         "Members never contact dead members, so the sides of a long partition stay apart.",
         "negative of the reconnection in HashiCorp's memberlist and Serf";
+    NoGossipRounds "no-gossip-rounds" ["updates-spread"] [Crash]
+        "Updates travel only on probes, although `fanout` asks for rounds of gossip.",
+        "negative of the gossip in HashiCorp's memberlist";
+    TimeoutIsPeriod "timeout-is-period" ["probe-pace"] []
+        "A member waits a whole period for an answer, so its relays get no time.",
+        "negative of SWIM, section 3.1";
 }

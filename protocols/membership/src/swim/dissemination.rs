@@ -8,7 +8,7 @@ use sim_core::{Context, NodeId};
 impl Swim {
     /// Queues an update. It replaces older news about the same member.
     pub(super) fn spread(&mut self, update: Update, ctx: &mut Context<Self>) {
-        if self.news.is_empty() && self.config.fanout > 0 {
+        if self.news.is_empty() && self.config.fanout > 0 && !self.has(Bug::NoGossipRounds) {
             ctx.set_timer(Timer::Gossip, self.config.gossip_interval());
         }
         self.news.retain(|(_, older)| older.member != update.member);

@@ -29,7 +29,9 @@ impl Swim {
         let incarnation = self.list[&target].incarnation;
         self.pending = Some(Pending { probe, incarnation, silent: None });
         self.send(target, Body::Ping(probe), ctx);
-        ctx.set_timer(Timer::Ping, self.config.timeout * self.slowness);
+        let timeout =
+            if self.has(Bug::TimeoutIsPeriod) { self.config.period } else { self.config.timeout };
+        ctx.set_timer(Timer::Ping, timeout * self.slowness);
     }
 
     fn next_target(&mut self, ctx: &mut Context<Self>) -> Option<NodeId> {

@@ -15,6 +15,7 @@ mod server;
 
 use super::Config;
 use super::api::{Op, Registry};
+use super::bugs::Bug;
 use super::catalog::{Catalog, Lock};
 use super::layout::{Dc, Layout};
 use crate::swim::Swim;
@@ -142,7 +143,7 @@ impl Process for Agent {
 
     /// SWIM stores nothing, so a server with a hanging disk still answers probes.
     fn goes_ahead_of_disk(&self, message: &Message) -> bool {
-        matches!(message, Message::Swim(..))
+        matches!(message, Message::Swim(..)) && !self.config.has(Bug::GossipWaitsForDisk)
     }
 
     fn glance(&self) -> String {

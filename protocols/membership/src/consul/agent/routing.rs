@@ -33,7 +33,10 @@ impl Agent {
                 remote => forward(remote, rpc, hops, ctx),
             }
         } else if server.leads() || is_read && serves_stale {
-            server.handle(rpc, ctx);
+            let drops = self.dc != Dc::PRIMARY && self.config.has(Bug::SecondaryDropsCalls);
+            if !(drops && matches!(rpc, Rpc::Call(_))) {
+                server.handle(rpc, ctx);
+            }
         } else {
             forward(server.leader(), rpc, hops, ctx);
         }

@@ -4,6 +4,7 @@
 //! a rule of its own. The rules judge messages and the times of timers, and no fault excuses a violation.
 
 mod answers;
+mod draws;
 mod exchanges;
 mod gossip;
 mod pace;
@@ -77,6 +78,7 @@ struct Record {
 #[derive(Default)]
 pub struct Conduct {
     records: VecMap<Machine, Record>,
+    draws: draws::Draws,
     /// After a violation, the records no longer describe the member, and further explanations would be wrong.
     has_failed: bool,
     updates: u64,
@@ -105,6 +107,7 @@ impl Conduct {
         let news = record.verdicts.check(act, record.pace.accusation(act))?;
         self.updates += news.len() as u64;
         record.pace.check(act, &news)?;
+        self.draws.check(act)?;
         record.answers.check(act)?;
         record.gossip.check(act, &news)?;
         record.exchanges.check(act)
