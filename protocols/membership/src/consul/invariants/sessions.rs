@@ -186,11 +186,11 @@ impl Invariant<Agent> for Sessions {
     fn add_measures(&self, _: &Nodes<Agent>, end: Time, outcome: &mut Outcome) {
         outcome.count("invalidated-sessions", self.invalidated);
         outcome.distribution("lock-delay-wait", &self.waits);
-        // Without a session, no worker waits.
-        for (_, (since, _)) in
+        // Without a session, no worker waits. Each wait lasts at least for the delay.
+        for (_, (since, delay)) in
             self.taken.iter().filter(|(dc, _)| !self.newest.0[dc].1.sessions.is_empty())
         {
-            outcome.add_open_wait("lock-delay-wait", end - *since);
+            outcome.add_open_wait("lock-delay-wait", (end - *since).max(*delay));
         }
     }
 }

@@ -47,7 +47,11 @@ impl Progress {
             (Call::Release(_), Some(Reply::Done)) => self.holds = false,
             _ => {}
         }
-        self.lost_sessions += u32::from(counts && reply == Some(&Reply::NoSession));
+        // A node that counts as dead gets no session, but it must return.
+        let is_temporary =
+            matches!(call, Call::Create(terms) if terms.checks == SessionChecks::Node);
+        self.lost_sessions +=
+            u32::from(counts && !is_temporary && reply == Some(&Reply::NoSession));
         self.uses += u64::from(
             counts && self.holds && matches!(reply, Some(Reply::Acquired(_) | Reply::Done)),
         );
