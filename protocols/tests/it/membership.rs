@@ -139,7 +139,6 @@ fn the_rule_of_each_mechanism_can_fail() {
         ("consul", "node-stays-failed", "timely-updates"),
         ("consul", "synthetic-skips-database", "application-rules"),
         ("consul", "holder-never-stops", "lock-recipe"),
-        ("consul", "lock-outlives-session", "lock-progress"),
     ] {
         let planted = entry(protocol).plant(&options(protocol), bug).expect("a known bug");
         let fails = |seed| {
@@ -219,4 +218,19 @@ fn lowered_and_ignored_settings_are_named() {
     assert_eq!(used("consul.swim.relays"), Some(Some("0")));
     assert_eq!(used("consul.lock-delay"), Some(None));
     assert!(outcome.finding("mutual-exclusion").is_none());
+}
+
+#[test]
+fn the_lock_of_a_holder_that_hangs_forever_must_pass_to_another_worker() {
+    let sound = options("consul");
+    let planted = entry("consul").plant(&sound, "lock-outlives-session").expect("a known bug");
+    let plan = only(Fault::Pause { nodes: vec![Target::Node(NodeId::client(0))] }, Lasts::Forever);
+    let verdict = |options, seed| {
+        let outcome = run_plan(entry("consul"), options, 0, seed, plan.clone());
+        outcome.finding("lock-progress").expect("it is checked").verdict
+    };
+    let seed = (0..10)
+        .find(|seed| verdict(&planted, *seed) == Verdict::Broken)
+        .expect("c1 holds the lock");
+    assert_eq!(verdict(&sound, seed), Verdict::Holds);
 }

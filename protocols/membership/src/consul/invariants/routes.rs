@@ -126,7 +126,8 @@ impl Invariant<Agent> for Routes {
                 hop.check_way(&Rpc::Call(request.clone()), 0)
             }
             Cause::Request(Request { id, op: Op::Direct(Direct::Hello), .. }) => {
-                let does = matches!(hop.answer(*id), Some(Answer::Done(Reply::Options(sent))) if **sent == agent.config);
+                let options = Answer::Done(Reply::Options(Box::new(agent.config.clone())));
+                let does = hop.answer(*id) == Some(&options);
                 hop.must(does, &|| format!("send its options to {}", id.client))
             }
             Cause::Timer(Timer::Report) => {
