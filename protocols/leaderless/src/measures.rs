@@ -6,7 +6,8 @@ use sim_core::own_measure;
 #[rustfmt::skip]
 pub(crate) fn dynamo() -> Vec<OwnMeasure> {
     vec![
-        own_measure!("stale-gets", Count, "reads that missed a write which was acknowledged before they started"),
+        own_measure!("stale-gets", Count, "reads that missed a write which was acknowledged before they started")
+            .labelled("reads that missed a write"),
         own_measure!("stale-share", Ratio, "share of stale reads among the reads of keys with an acknowledged write"),
         own_measure!("stale-under-10ms", Ratio,
             "share of stale reads less than 10 ms after the last write of their key"),
@@ -16,11 +17,14 @@ pub(crate) fn dynamo() -> Vec<OwnMeasure> {
         own_measure!("missed-write-age", Time samples,
             "time from the acknowledgement of a write to a read that missed it"),
         own_measure!("lost-writes", Count,
-            "acknowledged writes that are gone although no remaining write had seen them"),
-        own_measure!("siblings", Count samples, "concurrent versions that a read returned"),
+            "acknowledged writes that are gone although no remaining write had seen them")
+            .labelled("acknowledged writes that are gone"),
+        own_measure!("siblings", Count samples, "concurrent versions that a read returned")
+            .labelled("versions that a read returned"),
         own_measure!("divergent-keys", Count, "keys of which a replica lacked a version when the last fault healed"),
         own_measure!("repair-time", Time samples,
-            "time from the end of the last fault until all replicas have all earlier versions"),
+            "time from the end of the last fault until all replicas have all earlier versions")
+            .labelled("from the last fault to repaired replicas"),
         own_measure!("handoffs", Count, "hints that substitutes removed after a handoff"),
     ]
 }
@@ -33,13 +37,16 @@ pub(crate) fn store() -> Vec<OwnMeasure> {
             .asks("How many requests are not served?", Better::Less)
             .in_headline(Headline::TradeOff),
         own_measure!("overdraft", Count, "money in confirmed withdrawals beyond the balance of the account")
+            .labelled("money paid beyond the balance")
             .first()
             .asks("How much money is paid out beyond the balance?", Better::Less),
         own_measure!("oversold-seats", Count, "confirmed tickets beyond the number of seats")
+            .labelled("tickets beyond the seats")
             .first()
             .asks("How many seats are oversold?", Better::Less),
         own_measure!("lost-likes", Count,
             "likes that the last read lacks although they were confirmed at least 2 s earlier")
+            .labelled("confirmed likes that are gone")
             .first()
             .asks("How many likes are lost?", Better::Less),
     ]
@@ -48,8 +55,10 @@ pub(crate) fn store() -> Vec<OwnMeasure> {
 #[rustfmt::skip]
 pub(crate) fn clocks() -> Vec<OwnMeasure> {
     vec![
-        own_measure!("ordered-pairs", Count, "compared pairs of events of which one happened before the other"),
-        own_measure!("concurrent-pairs", Count, "compared pairs of events of which neither happened before the other"),
+        own_measure!("ordered-pairs", Count, "compared pairs of events of which one happened before the other")
+            .labelled("pairs of ordered events"),
+        own_measure!("concurrent-pairs", Count, "compared pairs of events of which neither happened before the other")
+            .labelled("pairs of concurrent events"),
         own_measure!("lamport-only-pairs", Count, "pairs of concurrent events with different Lamport times"),
     ]
 }
@@ -58,10 +67,12 @@ pub(crate) fn clocks() -> Vec<OwnMeasure> {
 pub(crate) fn snapshots() -> Vec<OwnMeasure> {
     vec![
         own_measure!("snapshot-time", Time samples,
-            "time from the start of a global snapshot until its initiator has all parts"),
+            "time from the start of a global snapshot until its initiator has all parts")
+            .labelled("from the start of a snapshot to its end"),
         own_measure!("markers-per-snapshot", Ratio, "markers per complete global snapshot, without retransmissions"),
         own_measure!("money-counted", Count samples, "money at the nodes and in the channels of a global snapshot"),
         own_measure!("money-in-flight", Count samples, "money in the channels of a global snapshot"),
-        own_measure!("deadlocked-nodes", Count, "nodes that a global snapshot showed in a cycle of waiting nodes"),
+        own_measure!("deadlocked-nodes", Count, "nodes that a global snapshot showed in a cycle of waiting nodes")
+            .labelled("nodes in a reported deadlock"),
     ]
 }

@@ -4,8 +4,9 @@ use super::service::Command;
 use super::{Clocks, Event};
 use crate::checks::appended;
 use common::Measured;
+use common::vector_clock::VectorClock;
 use sim_core::outcome::Outcome;
-use sim_core::{Cause, Effect, Invariant, NodeId, Nodes, Step, Time, Violation};
+use sim_core::{Cause, Effect, Evidence, Invariant, NodeId, Nodes, Step, Time, Violation};
 use std::collections::VecDeque;
 
 /// An event is compared with this many earlier ones. A causal chain between two events passes only through events
@@ -30,6 +31,7 @@ pub struct HappenedBefore {
     ordered: u64,
     concurrent: u64,
     lamport_only: u64,
+    after_update: u64,
 }
 
 impl HappenedBefore {
@@ -50,6 +52,7 @@ impl HappenedBefore {
         let mut verdict = Ok(());
         for (place, old) in self.window.iter().enumerate().filter(|(_, old)| !old.is_undone) {
             let is_cause = causes >> place & 1 == 1;
+            self.after_update += u64::from(old.is_update);
             self.ordered += u64::from(is_cause);
             self.concurrent += u64::from(!is_cause);
             self.lamport_only += u64::from(!is_cause && old.event.lamport != new.event.lamport);
@@ -68,15 +71,20 @@ impl HappenedBefore {
     }
 }
 
+/// Whether no counter of the first clock is higher than that of the second. The nodes' comparisons play no part.
+fn at_most(first: &VectorClock, second: &VectorClock) -> bool {
+    (0..first.width() as u32).all(|node| first.get(NodeId(node)) <= second.get(NodeId(node)))
+}
+
 fn compare(old: &Seen, new: &Seen, is_cause: bool) -> Result<(), Violation> {
     let (first, second) = (&old.event, &new.event);
     let property = if is_cause && first.lamport >= second.lamport {
         "clock-condition"
-    } else if first.vector.is_before(&second.vector) != is_cause
-        || first.vector.includes(&second.vector)
+    } else if at_most(&first.vector, &second.vector) != is_cause
+        || at_most(&second.vector, &first.vector)
     {
         "vector-order"
-    } else if old.is_update && second.version.includes(&first.version) != is_cause {
+    } else if old.is_update && at_most(&first.version, &second.version) != is_cause {
         "version-order"
     } else {
         return Ok(());
@@ -104,6 +112,17 @@ impl Invariant<Clocks> for HappenedBefore {
             }
         }
         verdict
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        Some(match property {
+            "clock-condition" => Evidence::new(self.ordered, "ordered pairs of events"),
+            "vector-order" => Evidence::new(self.ordered + self.concurrent, "pairs of events"),
+            "version-order" => {
+                Evidence::new(self.after_update, "pairs of an update and a later event")
+            }
+            _ => return None,
+        })
     }
 
     fn add_measures(&self, _: &Nodes<Clocks>, _: Time, outcome: &mut Outcome) {

@@ -2,6 +2,7 @@
 //! version vectors (Parker et al., 1983).
 
 mod bugs;
+mod commands;
 mod invariants;
 mod protocol;
 mod service;

@@ -1,10 +1,12 @@
 //! The logical clocks as a `Protocol`: their options and promises.
 
 use super::bugs::Bug;
+use super::commands::Commands;
 use super::invariants::HappenedBefore;
 use super::{Clocks, MOST_NODES};
+use crate::checks::DamagedDisks;
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol};
+use common::{Promise, Protocol, Setup};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::Nodes;
@@ -19,7 +21,8 @@ pub struct Config {
     pub bugs: Vec<Bug>,
 }
 
-const PROMISES: [(&str, &str); 4] = [
+const PROMISES: [(&str, &str); 5] = [
+    ("events-counted", "each command and message causes exactly its event, and answers are true"),
     ("clock-condition", "an event that happened before another has a lower Lamport time"),
     (
         "vector-order",
@@ -33,7 +36,7 @@ const PROMISES: [(&str, &str); 4] = [
 ];
 
 impl Protocol for Clocks {
-    type Safety = (HappenedBefore,);
+    type Safety = (HappenedBefore, Commands, DamagedDisks);
 
     fn about() -> &'static str {
         "Lamport clocks, vector clocks and version vectors, checked against true causality"
@@ -41,6 +44,19 @@ impl Protocol for Clocks {
 
     fn promises(_: &Config) -> Vec<Promise> {
         Promise::all_under(CRASH_RECOVERY, PROMISES)
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        match property {
+            "catch-up" => false,
+            "version-order" => {
+                let written = setup.clients.and_then(|clients| clients.written.as_ref());
+                written.is_none_or(|all| {
+                    all.iter().any(|one| one.is_random() || one.op.contains("update"))
+                })
+            }
+            _ => true,
+        }
     }
 
     common::plants!(Bug);

@@ -3,7 +3,7 @@
 use super::bugs::Bug;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::Span;
+use sim_core::{SettingWarning, Span};
 
 common::with_defaults! {
 /// The options of the Dynamo-style store.
@@ -94,6 +94,34 @@ impl Config {
         }
         (self.sessions && self.conflicts != Conflicts::Siblings)
             .then(|| "sessions need version vectors; write conflicts = \"siblings\"".into())
+    }
+
+    /// The options that a cluster of this size lowers, and those that have no effect.
+    pub fn warnings(&self, nodes: u32) -> Vec<SettingWarning> {
+        let small =
+            format!("the cluster has only {nodes} node{}", if nodes == 1 { "" } else { "s" });
+        let lowered = [("n", self.n), ("r", self.r), ("w", self.w)]
+            .into_iter()
+            .filter(|(_, value)| *value > nodes);
+        let mut all: Vec<_> =
+            lowered.map(|(key, _)| SettingWarning::changed(key, nodes, &small)).collect();
+        let Config { n, r, w, .. } = self.within(nodes);
+        let (everywhere, alone) =
+            ("every node is a replica of every key", "each key has only one replica");
+        for (key, is_ignored, why) in [
+            ("sloppy", n == nodes, everywhere),
+            ("virtual-nodes", n == nodes, everywhere),
+            ("fan-out", r.min(w) == n, "both quorums need all replicas"),
+            ("read-repair", n == 1, alone),
+            ("anti-entropy", n == 1, alone),
+            ("merkle-depth", n == 1 || !self.anti_entropy, "there is no anti-entropy"),
+            ("timeout", nodes == 1, &small),
+        ] {
+            if is_ignored {
+                all.push(SettingWarning::ignored(key, why));
+            }
+        }
+        all
     }
 
     /// The options for a cluster of this size. Quorums that overlap still do so.

@@ -1,18 +1,35 @@
 //! The Dynamo-style store as a `Protocol`: which options give which promises, and its time limits.
 
 use super::bugs::Bug;
-use super::config::{Config, Conflicts, ReadRepair};
-use super::invariants::{Durability, FRESH, MONOTONIC, OWN_WRITES, Reads, Repairs};
+use super::config::{Config, Conflicts, FanOut, ReadRepair};
+use super::invariants::{
+    Durability, FRESH, MONOTONIC, OWN_WRITES, Reads, Repairs, Rounds, Routing, Storage, Upkeep,
+    Values,
+};
 use super::quorum::ATTEMPTS;
 use super::{Dynamo, MOST_NODES};
+use crate::checks::DamagedDisks;
+use crate::store::can_read;
 use common::promise::CRASH_RECOVERY;
-use common::{ClosedForm, Promise, Protocol};
+use common::{ClosedForm, Promise, Protocol, Setup};
 use sim_core::fault::Target;
-use sim_core::{Nodes, Settings, Span, Time};
+use sim_core::{Nodes, SettingWarning, Settings, Span, Time};
 use std::ops::RangeInclusive;
 
 impl Protocol for Dynamo {
-    type Safety = (Durability, Reads<FRESH>, Reads<OWN_WRITES>, Reads<MONOTONIC>, Repairs);
+    type Safety = (
+        Durability,
+        Reads<FRESH>,
+        Reads<OWN_WRITES>,
+        Reads<MONOTONIC>,
+        Values,
+        Storage,
+        Routing,
+        Rounds,
+        Upkeep,
+        DamagedDisks,
+        Repairs,
+    );
 
     const ENDINGS: &'static [&'static str] = &["replicas-converge", "hints-delivered"];
 
@@ -37,7 +54,7 @@ impl Protocol for Dynamo {
                 "no-lost-write",
                 "an acknowledged write stays until a write that has seen it replaces it",
             ),
-            (true, "true-siblings", "no version is stored beside one that its writer had seen"),
+            (true, "true-siblings", "no version is stored beside one that its writer had read"),
             (
                 overlap,
                 "fresh-reads",
@@ -63,10 +80,54 @@ impl Protocol for Dynamo {
                 "hints-delivered",
                 "after all faults have healed, each replica gets what substitutes accepted for it",
             ),
+            (true, "valid-values", "versions and replies have the values that clients wrote"),
+            (true, "versions-stored", "a node keeps each version that reaches it, or a newer one"),
+            (
+                true,
+                "requests-routed",
+                "requests go to replicas that answer, and silent nodes are probed",
+            ),
+            (
+                true,
+                "quorum-rounds",
+                "a coordinator asks enough nodes, waits for its quorum, and retries",
+            ),
+            (
+                config.read_repair != ReadRepair::Off,
+                "reads-repair",
+                "a read repairs the outdated replicas that answered it",
+            ),
+            (
+                true,
+                "background-work",
+                "handoffs, anti-entropy and compaction run in their intervals",
+            ),
             (true, "live-again", "after all faults have healed, new requests succeed in time"),
         ];
         let given = promises.into_iter().filter(|(is_given, ..)| *is_given);
         Promise::all_under(CRASH_RECOVERY, given.map(|(_, property, words)| (property, words)))
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        let config = setup.config.within(setup.settings.nodes);
+        let asks_others = |quorum| config.n > 1 && (quorum > 1 || config.fan_out == FanOut::All);
+        let reads = || setup.clients.is_some_and(can_read);
+        match property {
+            "catch-up" => false,
+            "true-siblings" => config.conflicts == Conflicts::Siblings,
+            "fresh-reads" | "read-your-writes" | "monotonic-reads" => reads(),
+            "hints-delivered" => config.sloppy && config.n < setup.settings.nodes,
+            "replicas-converge" => config.n > 1,
+            "quorum-rounds" => asks_others(config.r.max(config.w)),
+            "reads-repair" => {
+                config.read_repair != ReadRepair::Off && asks_others(config.r) && reads()
+            }
+            _ => true,
+        }
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        setup.config.warnings(setup.settings.nodes)
     }
 
     common::plants!(Bug, unmasked);

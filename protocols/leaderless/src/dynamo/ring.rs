@@ -6,7 +6,7 @@ use sim_core::{NodeId, NodeSet, Rng};
 
 /// The positions of all virtual nodes, clockwise. They do not depend on the seed.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Ring(Vec<(u64, NodeId)>);
+pub struct Ring(pub(super) Vec<(u64, NodeId)>);
 
 fn position(kind: u32, number: u32) -> u64 {
     Rng::named(0, u64::from(kind) << 32 | u64::from(number)).bits()

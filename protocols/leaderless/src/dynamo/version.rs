@@ -73,7 +73,7 @@ impl Siblings {
     }
 
     /// Whether they contain this version, or one that replaces it.
-    pub fn cover(&self, version: &Version) -> bool {
+    fn cover(&self, version: &Version) -> bool {
         self.0.binary_search_by_key(&version.id, |own| own.id).is_ok()
             || self.iter().any(|own| own.replaces(version))
     }

@@ -2,12 +2,12 @@
 
 use super::ChandyLamport;
 use super::bugs::Bug;
-use super::config::Config;
-use super::invariants::{ConsistentCut, Money, NoPhantom, Wire};
+use super::config::{Application, Config};
+use super::invariants::{Channels, ConsistentCut, Money, NoPhantom, Wire};
 use common::promise::CRASH_RECOVERY;
-use common::{ClosedForm, Promise, Protocol};
+use common::{ClosedForm, Promise, Protocol, Setup};
 use sim_core::fault::{FaultKind, Target};
-use sim_core::{Nodes, Settings, Span, Time};
+use sim_core::{Nodes, SettingWarning, Settings, Span, Time};
 use std::ops::RangeInclusive;
 
 const WITH_FIFO: [(&str, &str); 5] = [
@@ -18,8 +18,14 @@ const WITH_FIFO: [(&str, &str); 5] = [
     ("deadlock-detected", "a snapshot shows every deadlock that existed at its start"),
 ];
 
+const ALWAYS: [(&str, &str); 3] = [
+    ("snapshot-ends", "after all faults have healed, every snapshot ends in time"),
+    ("reliable-channels", "a channel acknowledges each message and delivers it once"),
+    ("application-runs", "the application keeps running, and its state follows from its messages"),
+];
+
 impl Protocol for ChandyLamport {
-    type Safety = (ConsistentCut, Money, NoPhantom, Wire);
+    type Safety = (ConsistentCut, Money, NoPhantom, Channels, Wire);
 
     const ENDINGS: &'static [&'static str] = &["snapshot-ends"];
 
@@ -37,8 +43,30 @@ impl Protocol for ChandyLamport {
     fn promises(config: &Config) -> Vec<Promise> {
         let mut under = CRASH_RECOVERY.to_vec();
         under.retain(|kind| !kind.is_crash() && *kind != FaultKind::Restart);
-        let ends = ("snapshot-ends", "after all faults have healed, every snapshot ends in time");
-        Promise::all_under(&under, WITH_FIFO.into_iter().filter(|_| config.fifo).chain([ends]))
+        Promise::all_under(&under, WITH_FIFO.into_iter().filter(|_| config.fifo).chain(ALWAYS))
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        let application = setup.config.application;
+        match property {
+            "catch-up" | "live-again" => false,
+            "snapshot-total" => application == Application::Money,
+            "no-phantom-deadlock" => application != Application::Money,
+            "deadlock-detected" => application == Application::Locks,
+            _ => true,
+        }
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        let nodes = setup.settings.nodes;
+        let lowered = || {
+            SettingWarning::changed(
+                "initiators",
+                nodes,
+                &format!("the cluster has only {nodes} nodes"),
+            )
+        };
+        Vec::from_iter((setup.config.initiators > nodes).then(lowered))
     }
 
     common::plants!(Bug);
@@ -65,7 +93,7 @@ impl Protocol for ChandyLamport {
         _: &Nodes<Self>,
         before: Time,
     ) -> Vec<(&'static str, String)> {
-        wire.open_since(before).map(|id| ("snapshot-ends", format!("{id:?} did not end"))).collect()
+        Vec::from_iter(wire.unfinished(before).map(|what| ("snapshot-ends", what)))
     }
 
     /// Two waves of markers and the parts, each with many retries.

@@ -1,8 +1,9 @@
 //! What a partition costs a business. Only the answers to clients count, so the measures fit any store.
 
 use super::{Action, Item, Key, Op, Reply, Store, Value};
+use crate::checks::remember;
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
-use sim_core::{ClientEffect, Ending, RequestId, Span, Time, VecMap};
+use sim_core::{ClientEffect, Ending, Highlight, RequestId, Span, Time, VecMap, VecSet};
 
 /// A younger like may still be on its way to the replica that is read.
 const GRACE: Span = Span::secs(2);
@@ -11,11 +12,13 @@ const GRACE: Span = Span::secs(2);
 pub struct Damage {
     open: VecMap<RequestId, (Time, Op)>,
     unserved: u64,
-    /// For keys with a limit: the confirmed items, and the limit.
-    sold: VecMap<Key, (Value, u32)>,
+    /// For keys with a limit: the confirmed items, their sum, and the limit.
+    sold: VecMap<Key, (VecSet<Item>, u64, u32)>,
+    /// The confirmations beyond a limit, with the sum and the limit.
+    excesses: Vec<(Time, Key, u64, u32)>,
     likes: Vec<(Time, Item)>,
     /// The start and the result of the last read of the likes.
-    last_count: Option<(Time, Value)>,
+    last_count: Option<(Time, Vec<Value>)>,
 }
 
 impl Damage {
@@ -30,25 +33,31 @@ impl Damage {
                 self.likes.push((now, item));
             }
             (Key::LIKES, _, Reply::Values(values, _)) => {
-                self.last_count = Some((called, Value::union(values)));
+                self.last_count = Some((called, values.clone()));
             }
             (key, Action::Add { item, limit: Some(limit) }, Reply::Written(_)) => {
-                let (sold, highest) = self.sold.entry(key).or_default();
-                sold.add(item, None);
+                let (sold, sum, highest) = self.sold.entry(key).or_default();
                 *highest = limit.max(*highest);
+                if sold.insert(item) {
+                    *sum += u64::from(item.amount);
+                }
+                if *sum > u64::from(*highest) {
+                    remember(&mut self.excesses, (now, key, *sum, *highest));
+                }
             }
             _ => {}
         }
     }
 
     fn beyond_limit(&self, key: Key) -> Option<u64> {
-        self.sold.get(&key).map(|(sold, limit)| sold.total().saturating_sub((*limit).into()))
+        self.sold.get(&key).map(|(_, sum, limit)| sum.saturating_sub((*limit).into()))
     }
 
     fn lost_likes(&self) -> Option<u64> {
         let (read, counted) = self.last_count.as_ref()?;
+        let counted: VecSet<Item> = counted.iter().flat_map(Value::items).copied().collect();
         let due = self.likes.iter().filter(|(at, _)| *at + GRACE <= *read);
-        Some(due.filter(|(_, like)| !counted.contains(*like)).count() as u64)
+        Some(due.filter(|(_, like)| !counted.contains(like)).count() as u64)
     }
 }
 
@@ -67,6 +76,14 @@ impl ClientCheck<Store> for Damage {
 
     fn found(&self) -> Vec<TimedViolation> {
         Vec::new()
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let highlights = self.excesses.iter().map(|&(at, key, sum, limit)| {
+            let text = format!("the confirmed adds to {key:?} reach {sum}; the limit is {limit}");
+            Highlight { at, text, kind: "adds beyond a limit" }
+        });
+        highlights.collect()
     }
 
     fn counts(&self) -> Vec<(&'static str, u64)> {

@@ -1,20 +1,22 @@
 //! A store of sets by key. Dynamo and Raft both offer it, so the same clients can compare them.
 
 mod damage;
+mod specification;
 mod value;
 mod workload;
 
 pub use value::{Item, Key, Value};
+pub use workload::can_read;
 
 use checkers::client::Paced;
-use checkers::model::{Access, Act, ClientCheck, Model};
+use checkers::model::{Access, Act, ClientCheck, ClientsOf, Model, Specification};
 use common::vector_clock::VectorClock;
 use serde::Serialize;
-use sim_core::{Service, VecMap};
+use sim_core::{Service, SettingWarning, Settings, VecMap};
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-/// The sequential specification: a single copy.
+/// The store as a single copy.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Store(VecMap<Key, Value>);
 
@@ -124,6 +126,14 @@ impl Service for Store {
 }
 
 impl Model for Store {
+    fn specification() -> Option<Box<dyn Specification<Store>>> {
+        Some(Box::<specification::Items>::default())
+    }
+
+    fn warnings(clients: &ClientsOf<Store>, _: &Settings) -> Vec<SettingWarning> {
+        workload::warnings(clients)
+    }
+
     fn client_check() -> Option<Box<dyn ClientCheck<Store>>> {
         Some(Box::<damage::Damage>::default())
     }

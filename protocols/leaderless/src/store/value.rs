@@ -81,10 +81,6 @@ impl Value {
         &self.0
     }
 
-    pub fn contains(&self, item: Item) -> bool {
-        self.0.binary_search(&item).is_ok()
-    }
-
     /// The sum of the amounts.
     pub fn total(&self) -> u64 {
         self.0.iter().map(|item| u64::from(item.amount)).sum()

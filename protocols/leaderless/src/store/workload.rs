@@ -2,10 +2,13 @@
 
 use super::{Action, CausalContext, Item, Key, Op, Reply, Store};
 use checkers::client::{Ended, Sends, Workload};
+use checkers::model::ClientsOf;
 use common::vector_clock::VectorClock;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Chance, ClientContext, Ending, NodeId, Rng, VecMap};
+use sim_core::{
+    Chance, ClientContext, Ending, NodeId, Rng, Service, SettingWarning, VecMap, Written,
+};
 use std::num::NonZeroU16;
 
 /// A client reads a key after this many puts. Each put without a read adds a sibling.
@@ -50,6 +53,43 @@ pub struct StoreLoad {
     /// Whether c1 always asks n1, c2 asks n2, and so on. Otherwise clients ask a random node.
     sticky: bool = false,
 }
+}
+
+fn draws(clients: &ClientsOf<Store>) -> bool {
+    clients.written.as_ref().is_none_or(|all| all.iter().any(Written::is_random))
+}
+
+/// Whether these clients can ever call a get.
+pub fn can_read(clients: &ClientsOf<Store>) -> bool {
+    let mut written = clients.written.iter().flatten().filter_map(|one| Store::read_op(&one.op));
+    let StoreLoad { business, writes, .. } = clients.load;
+    draws(clients) && (business == Business::Objects || writes != Chance::ALWAYS)
+        || written.any(|op| op.action == Action::Get)
+}
+
+/// The options that have no effect on these clients.
+pub fn warnings(clients: &ClientsOf<Store>) -> Vec<SettingWarning> {
+    use Business::{Carts, Objects, Shop, Tickets, Withdrawals};
+    let (business, writes) = (clients.load.business, clients.load.writes != Chance::percent(0));
+    let options = [
+        ("keys", matches!(business, Objects | Carts), "this load has fixed keys"),
+        ("deletes", writes && business == Objects, "these clients write no objects"),
+        (
+            "balance",
+            writes && matches!(business, Withdrawals | Shop),
+            "these clients withdraw no money",
+        ),
+        ("seats", writes && matches!(business, Tickets | Shop), "these clients buy no tickets"),
+        ("writes", true, ""),
+        ("business", true, ""),
+    ];
+    let draws = draws(clients);
+    let unused = options.into_iter().filter(|(_, is_used, _)| !(draws && *is_used));
+    let warnings = unused.map(|(key, _, why)| {
+        let why = if draws { why } else { "clients call only the written operations" };
+        SettingWarning::ignored(&format!("clients.{key}"), why)
+    });
+    warnings.collect()
 }
 
 /// What a client remembers of one key.

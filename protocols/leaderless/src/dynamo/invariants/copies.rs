@@ -3,9 +3,14 @@
 use crate::checks::appended;
 use crate::dynamo::Dynamo;
 use crate::dynamo::replica::Stored;
-use crate::dynamo::version::Version;
+use crate::dynamo::version::Siblings;
 use crate::store::{Key, VersionId};
 use sim_core::{Cause, Machine, Nodes, Step, VecMap};
+
+/// What a node has in memory.
+pub fn copy(node: &Dynamo, key: Key) -> Stored {
+    node.data.get(&key).cloned().unwrap_or_default()
+}
 
 #[derive(Default)]
 pub struct AllCopies(VecMap<Key, VecMap<Machine, Stored>>);
@@ -21,7 +26,7 @@ impl AllCopies {
     pub fn update(&mut self, nodes: &Nodes<Dynamo>, step: &Step<'_, Dynamo>) -> Vec<Change> {
         let written: Vec<(Key, Stored)> = match (&step.cause, nodes.process(step.machine)) {
             (Cause::Boot, Some(node)) => {
-                self.0.keys().map(|key| (*key, node.stored(*key))).collect()
+                self.0.keys().map(|key| (*key, copy(node, *key))).collect()
             }
             _ => appended(step).cloned().collect(),
         };
@@ -38,11 +43,11 @@ impl AllCopies {
 
     /// The versions of a key on all machines.
     pub fn ids(&self, key: Key) -> Vec<VersionId> {
-        self.of(key).flat_map(|stored| stored.siblings.ids()).collect()
+        self.of(key).flat_map(|stored| stored.siblings.iter()).map(|one| one.id).collect()
     }
 
-    pub fn cover(&self, key: Key, machine: Machine, version: &Version) -> bool {
+    pub fn at(&self, key: Key, machine: Machine) -> Siblings {
         let stored = self.0.get(&key).and_then(|copies| copies.get(&machine));
-        stored.is_some_and(|stored| stored.siblings.cover(version))
+        stored.map(|stored| stored.siblings.clone()).unwrap_or_default()
     }
 }

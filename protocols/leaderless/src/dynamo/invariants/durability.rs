@@ -1,15 +1,15 @@
 //! Replicas remove exactly the versions that a later writer has seen.
 
 use super::copies::{AllCopies, Change};
-use super::lineage::Lineage;
+use super::lineage::{Lineage, rank};
 use crate::dynamo::Dynamo;
-use crate::dynamo::version::Siblings;
-use crate::store::{Key, Reply, VersionId};
+use crate::dynamo::config::Conflicts;
+use crate::store::{Action, Key, Reply, VersionId};
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
-    ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Step, Time, VecMap,
-    VecSet, Violation,
+    ClientEffect, ClientStep, Ending, Evidence, Invariant, NodeId, Nodes, RequestId, Step, Time,
+    VecMap, VecSet, Violation,
 };
 
 #[derive(Default)]
@@ -20,6 +20,10 @@ pub struct Durability {
     acknowledged: VecMap<Key, Vec<RequestId>>,
     /// The acknowledged versions that no later acknowledged write has seen.
     required: VecMap<Key, Vec<VersionId>>,
+    last_write_wins: bool,
+    /// With last write wins: what each client has read or written, and has not overwritten since.
+    known: VecMap<(NodeId, Key), VecSet<VersionId>>,
+    changes: u64,
 }
 
 impl Durability {
@@ -37,6 +41,9 @@ impl Durability {
 
     fn siblings_are_concurrent(&self, node: NodeId, change: &Change) -> Result<(), Violation> {
         let (key, siblings) = (change.key, &change.new.siblings);
+        if siblings.iter().count() < 2 {
+            return Ok(());
+        }
         let parents: Vec<_> = siblings.iter().flat_map(|one| &one.parents).copied().collect();
         let unseen = self.lineage.missing(&siblings.ids(), &parents);
         let Some(seen) = siblings.iter().find(|one| !unseen.contains(&one.id)) else {
@@ -47,6 +54,11 @@ impl Durability {
     }
 
     fn acknowledge(&mut self, key: Key, id: RequestId, new: &[VersionId]) -> Result<(), Violation> {
+        let is_stored = |version| self.lineage.version(version).is_some();
+        let new = new
+            .iter()
+            .map(|&new| if is_stored(new) { new } else { self.lineage.written_by(id, new) });
+        let new: &[VersionId] = &new.collect::<Vec<_>>();
         self.acknowledged.entry(key).or_default().push(id);
         let required = self.required.entry(key).or_default();
         *required = self.lineage.missing(required, new);
@@ -54,11 +66,23 @@ impl Durability {
         self.nothing_is_lost(key)
     }
 
+    fn learn(&mut self, key: Key, id: RequestId, versions: &[VersionId]) {
+        let known = self.known.entry((id.client, key)).or_default();
+        for version in versions.iter().filter(|one| self.lineage.version(**one).is_some()) {
+            for old in self.lineage.overwritten.get(&id).into_iter().flatten() {
+                known.remove(old);
+            }
+            known.insert(*version);
+        }
+    }
+
     /// Counts requests and not versions, because a retry writes a second version.
     fn lost_writes(&self, key: Key, acknowledged: &[RequestId]) -> u64 {
-        let mut merged = Siblings::default();
-        self.copies.of(key).for_each(|stored| merged.merge(&stored.siblings));
-        let kept = self.lineage.ancestry(&merged.ids(), 0).into_iter();
+        let versions = || self.copies.of(key).flat_map(|stored| stored.siblings.iter());
+        let highest = versions().filter_map(|one| rank(one)).max();
+        let winners: Vec<_> =
+            versions().filter(|one| rank(one) == highest).map(|one| one.id).collect();
+        let kept = self.lineage.ancestry(&winners, 0).into_iter();
         let kept: VecSet<_> =
             kept.filter_map(|id| Some(self.lineage.version(id)?.request)).collect();
         acknowledged.iter().filter(|request| !kept.contains(request)).count() as u64
@@ -69,8 +93,12 @@ impl Invariant<Dynamo> for Durability {
     const PROPERTIES: &'static [&'static str] = &["no-lost-write", "true-siblings"];
 
     fn check(&mut self, nodes: &Nodes<Dynamo>, step: &Step<'_, Dynamo>) -> Result<(), Violation> {
+        if let Some(node) = nodes.process(step.machine) {
+            self.last_write_wins = node.config.conflicts == Conflicts::LastWriteWins;
+        }
         self.lineage.note(step);
         for change in self.copies.update(nodes, step) {
+            self.changes += 1;
             self.nothing_is_lost(change.key)?;
             self.siblings_are_concurrent(step.node, &change)?;
         }
@@ -81,14 +109,34 @@ impl Invariant<Dynamo> for Durability {
         for effect in step.effects {
             if let ClientEffect::Invoke { id, op } = effect {
                 self.open.insert(*id, op.key);
+                if let (Action::Put(_), Some(known)) =
+                    (op.action, self.known.get(&(step.client, op.key)))
+                {
+                    self.lineage.overwritten.insert(*id, known.iter().copied().collect());
+                }
             } else if let ClientEffect::Return { id, ending } = effect
                 && let Some(key) = self.open.remove(id)
-                && let Ending::Ok(Reply::Written(context)) = ending
+                && let Ending::Ok(reply @ (Reply::Written(context) | Reply::Values(_, context))) =
+                    ending
             {
-                self.acknowledge(key, *id, &context.versions)?;
+                if self.last_write_wins {
+                    self.learn(key, *id, &context.versions);
+                }
+                if matches!(reply, Reply::Written(_)) {
+                    self.acknowledge(key, *id, &context.versions)?;
+                }
             }
         }
         Ok(())
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let writes = self.acknowledged.values().map(|writes| writes.len() as u64);
+        match property {
+            "no-lost-write" => Some(Evidence::new(writes.sum(), "acknowledged writes")),
+            "true-siblings" => Some(Evidence::new(self.changes, "changes of copies")),
+            _ => None,
+        }
     }
 
     fn add_measures(&self, _: &Nodes<Dynamo>, _: Time, outcome: &mut Outcome) {

@@ -1,48 +1,98 @@
-//! The true causality of versions: which ones each writer had read. Clocks play no part in it.
+//! The true causality of versions: which ones each writer had read. Vector clocks play no part in it.
 
 use crate::checks::appended;
 use crate::dynamo::Dynamo;
-use crate::dynamo::version::Version;
+use crate::dynamo::version::{Siblings, Stamp, Version};
 use crate::store::VersionId;
-use sim_core::Step;
+use sim_core::{RequestId, Step};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-/// Each version that was ever stored, with its place in the order of creation.
 #[derive(Default)]
-pub struct Lineage(BTreeMap<VersionId, (usize, Rc<Version>)>);
+pub struct Lineage {
+    /// Each version that was ever stored, with its place in the order of creation.
+    versions: BTreeMap<VersionId, (usize, Rc<Version>)>,
+    /// With last write wins: the first version of each request. A retry writes another one, and only one stays.
+    first: BTreeMap<RequestId, VersionId>,
+    /// With last write wins: what the client of a put had read or written, and therefore wants to replace.
+    pub overwritten: BTreeMap<RequestId, Vec<VersionId>>,
+}
+
+/// The order in which the last write wins. None with siblings.
+pub fn rank(version: &Version) -> Option<(u64, VersionId)> {
+    match version.stamp {
+        Stamp::Wall { millis } => Some((millis, version.id)),
+        Stamp::Causal { .. } => None,
+    }
+}
 
 impl Lineage {
     pub fn note(&mut self, step: &Step<'_, Dynamo>) {
         for version in appended(step).flat_map(|(_, stored)| stored.siblings.iter()) {
-            let place = self.0.len();
-            self.0.entry(version.id).or_insert_with(|| (place, version.clone()));
+            let place = self.versions.len();
+            self.versions.entry(version.id).or_insert_with(|| {
+                if rank(version).is_some() {
+                    self.first.entry(version.request).or_insert(version.id);
+                }
+                (place, version.clone())
+            });
         }
     }
 
     /// None if it was never stored: with last write wins, a write can lose at its own coordinator.
     pub fn version(&self, id: VersionId) -> Option<&Version> {
-        self.0.get(&id).map(|(_, version)| &**version)
+        self.versions.get(&id).map(|(_, version)| &**version)
     }
 
     pub fn place(&self, id: VersionId) -> Option<usize> {
-        self.0.get(&id).map(|(place, _)| *place)
+        self.versions.get(&id).map(|(place, _)| *place)
+    }
+
+    /// The version that stands for the write of this request.
+    pub fn written_by(&self, request: RequestId, id: VersionId) -> VersionId {
+        self.first.get(&request).copied().unwrap_or(id)
+    }
+
+    /// The version that stands for this one and for those of its retries.
+    pub fn original(&self, id: VersionId) -> VersionId {
+        self.version(id).map_or(id, |version| self.written_by(version.request, id))
+    }
+
+    /// Whether a copy has this version, or one that may replace it.
+    pub fn covers(&self, copy: &Siblings, version: &Version) -> bool {
+        if rank(version).is_some() {
+            return copy.iter().any(|own| rank(own) >= rank(version));
+        }
+        let ids = || copy.iter().map(|own| own.id);
+        ids().any(|id| id == version.id)
+            || copy.iter().any(|own| own.parents.contains(&version.id))
+            || self.missing(&[version.id], &Vec::from_iter(ids())).is_empty()
+    }
+
+    /// The first of the wanted versions that a copy does not cover.
+    pub fn first_lacking<'a>(
+        &self,
+        copy: &Siblings,
+        wanted: &'a Siblings,
+    ) -> Option<&'a Rc<Version>> {
+        wanted.iter().find(|version| !self.covers(copy, version))
     }
 
     /// The number of versions so far.
     pub fn count(&self) -> usize {
-        self.0.len()
+        self.versions.len()
     }
 
     /// These versions and their ancestors, back to a place.
     pub fn ancestry(&self, heads: &[VersionId], oldest: usize) -> BTreeSet<VersionId> {
         let (mut found, mut next) = (BTreeSet::new(), heads.to_vec());
         while let Some(id) = next.pop() {
-            if let Some((place, version)) = self.0.get(&id)
+            if let Some((place, version)) = self.versions.get(&id)
                 && *place >= oldest
                 && found.insert(id)
             {
                 next.extend(&version.parents);
+                next.extend(self.overwritten.get(&version.request).into_iter().flatten());
             }
         }
         found
@@ -51,9 +101,14 @@ impl Lineage {
     /// Those of the wanted versions that are neither among the heads nor among their ancestors.
     pub fn missing(&self, wanted: &[VersionId], heads: &[VersionId]) -> Vec<VersionId> {
         let mut missing: Vec<_> = wanted.iter().copied().filter(|id| !heads.contains(id)).collect();
-        if let Some(oldest) = missing.iter().filter_map(|id| self.place(*id)).min() {
-            let ancestry = self.ancestry(heads, oldest);
-            missing.retain(|id| !ancestry.contains(id));
+        if let Some(oldest) = missing.iter().filter_map(|id| self.place(self.original(*id))).min() {
+            let mut ancestry = self.ancestry(heads, oldest);
+            if self.first.is_empty() {
+                missing.retain(|id| !ancestry.contains(id));
+            } else {
+                ancestry = ancestry.into_iter().map(|id| self.original(id)).collect();
+                missing.retain(|id| !ancestry.contains(&self.original(*id)));
+            }
         }
         missing
     }

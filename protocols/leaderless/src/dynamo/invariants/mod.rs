@@ -2,10 +2,25 @@
 
 mod copies;
 mod durability;
+mod duties;
 mod lineage;
+mod placement;
 mod reads;
 mod repairs;
+mod rounds;
+mod routing;
+mod storage;
+mod upkeep;
+mod values;
 
 pub use durability::Durability;
 pub use reads::{FRESH, MONOTONIC, OWN_WRITES, Reads};
 pub use repairs::Repairs;
+pub use rounds::Rounds;
+pub use routing::Routing;
+pub use storage::Storage;
+pub use upkeep::Upkeep;
+pub use values::Values;
+
+type Nodes = sim_core::Nodes<super::Dynamo>;
+type Step<'a> = sim_core::Step<'a, super::Dynamo>;

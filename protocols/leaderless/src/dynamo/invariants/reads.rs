@@ -7,8 +7,8 @@ use crate::store::{Key, Reply, VersionId};
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
-    ClientEffect, ClientStep, Ending, Invariant, NodeId, Nodes, RequestId, Span, Step, Time,
-    VecMap, Violation,
+    ClientEffect, ClientStep, Ending, Evidence, Invariant, NodeId, Nodes, RequestId, Span, Step,
+    Time, VecMap, Violation,
 };
 
 /// Measures of reads by the time since the last write of their key, each with its lower bound.
@@ -26,6 +26,13 @@ const GUARANTEES: [(&str, &str); 3] = [
     ("fresh-reads", "had been acknowledged"),
     ("read-your-writes", "the same client had completed"),
     ("monotonic-reads", "the same client had read"),
+];
+
+/// The reads that put each guarantee to the test.
+const EVIDENCE: [&str; 3] = [
+    "reads after an acknowledged write",
+    "reads after a write of the same client",
+    "reads after a read of the same client",
 ];
 
 /// A version that later reads must reflect.
@@ -79,7 +86,8 @@ impl<const GUARANTEE: usize> Reads<GUARANTEE> {
         let earlier = std::mem::take(self.due(key, step.client));
         let mut due = self.unreflected(earlier, versions);
         for &id in versions {
-            let place = self.lineage.place(id).unwrap_or(self.lineage.count());
+            let place =
+                self.lineage.place(self.lineage.original(id)).unwrap_or(self.lineage.count());
             due.push(Due { id, place, since: step.at });
         }
         *self.due(key, step.client) = due;
@@ -110,7 +118,8 @@ impl<const GUARANTEE: usize> Reads<GUARANTEE> {
         let Some(call) = self.open.remove(&id) else { return Ok(()) };
         match ending {
             Ending::Ok(Reply::Written(context)) if GUARANTEE != MONOTONIC => {
-                self.require(call.key, &context.versions, step);
+                let written = context.versions.iter().map(|new| self.lineage.written_by(id, *new));
+                self.require(call.key, &written.collect::<Vec<_>>(), step);
             }
             Ending::Ok(Reply::Values(_, context)) => {
                 if GUARANTEE == MONOTONIC {
@@ -147,6 +156,11 @@ impl<const GUARANTEE: usize> Invariant<Dynamo> for Reads<GUARANTEE> {
             }
         }
         Ok(())
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let reads = self.by_age.iter().map(|(_, all)| all).sum();
+        (property == GUARANTEES[GUARANTEE].0).then(|| Evidence::new(reads, EVIDENCE[GUARANTEE]))
     }
 
     fn add_measures(&self, _: &Nodes<Dynamo>, _: Time, outcome: &mut Outcome) {

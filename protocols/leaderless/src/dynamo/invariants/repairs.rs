@@ -1,15 +1,19 @@
 //! Every version reaches its replicas. Clients go on writing, so copies may never be equal: the check follows versions.
 
 use super::copies::{AllCopies, Change};
+use super::lineage::{Lineage, rank};
+use super::placement::Placement;
 use crate::dynamo::Dynamo;
-use crate::dynamo::version::Version;
+use crate::dynamo::version::{Siblings, Version};
 use crate::store::{Key, VersionId};
 use common::Measured;
 use sim_core::observe::FaultPhase;
 use sim_core::outcome::Outcome;
 use sim_core::{
-    Cause, FaultStep, Invariant, NodeId, NodeSet, Nodes, Step, Time, VecMap, VecSet, Violation,
+    Cause, Evidence, FaultStep, Highlight, Invariant, NodeId, NodeSet, Nodes, Step, Time, VecMap,
+    VecSet, Violation,
 };
+use std::cell::Cell;
 use std::rc::Rc;
 
 /// A version that a replica lacks.
@@ -22,12 +26,37 @@ struct Gap {
 
 #[derive(Default)]
 pub struct Repairs {
+    lineage: Lineage,
+    placement: Placement,
     copies: AllCopies,
+    /// When each gap opened, and when substitutes accepted hints.
+    opened: Vec<Time>,
+    hinted: Vec<Time>,
+    /// Only the gaps until this time must close, so only they are evidence.
+    due: Cell<Time>,
     gaps: VecMap<(Key, NodeId), VecMap<VersionId, Gap>>,
     /// When a fault healed last, and when a gap from before this time was closed last.
     healing: Option<(Time, Time)>,
     divergent_keys: u64,
     handoffs: u64,
+}
+
+/// The gaps that none of these copies closes. One search of the ancestors serves all gaps.
+fn lacking(
+    lineage: &Lineage,
+    gaps: &VecMap<VersionId, Gap>,
+    copies: &[&Siblings],
+) -> VecSet<VersionId> {
+    let versions = || copies.iter().flat_map(|copy| copy.iter());
+    if let highest @ Some(_) = versions().filter_map(|one| rank(one)).max() {
+        return gaps
+            .iter()
+            .filter(|(_, gap)| rank(&gap.version) > highest)
+            .map(|(id, _)| *id)
+            .collect();
+    }
+    let heads: Vec<_> = versions().map(|one| one.id).collect();
+    lineage.missing(&Vec::from_iter(gaps.keys().copied()), &heads).into_iter().collect()
 }
 
 impl Repairs {
@@ -37,14 +66,17 @@ impl Repairs {
         let gaps = self.gaps.entry((*key, replica)).or_default();
         if matches!(step.cause, Cause::Boot) {
             // The crash has undone what was not synced.
-            gaps.retain(|_, gap| self.copies.of(*key).any(|one| one.siblings.cover(&gap.version)));
+            let copies: Vec<_> = self.copies.of(*key).map(|one| &one.siblings).collect();
+            let lacking = lacking(&self.lineage, gaps, &copies);
+            gaps.retain(|id, _| !lacking.contains(id));
             gaps.values_mut()
                 .for_each(|gap| gap.substitutes = gap.substitutes.without(NodeSet::of(step.node)));
         }
         let mut versions: Vec<&Rc<Version>> = new.siblings.iter().collect();
         if replica == step.node {
-            gaps.retain(|_, gap| {
-                let is_closed = new.siblings.cover(&gap.version);
+            let lacking = lacking(&self.lineage, gaps, &[&new.siblings]);
+            gaps.retain(|id, gap| {
+                let is_closed = !lacking.contains(id);
                 if let Some((healed, repaired)) = &mut self.healing
                     && is_closed
                     && gap.since <= *healed
@@ -53,14 +85,19 @@ impl Repairs {
                 }
                 !is_closed
             });
-            if old.siblings.iter().any(|version| !new.siblings.cover(version)) {
+            if self.lineage.first_lacking(&new.siblings, &old.siblings).is_some() {
                 versions = self.copies.of(*key).flat_map(|one| one.siblings.iter()).collect();
             }
         }
-        for version in versions.into_iter().filter(|one| !self.copies.cover(*key, replica.0, one)) {
-            let gap =
-                Gap { version: version.clone(), since: step.at, substitutes: NodeSet::default() };
-            let gap = gaps.entry(version.id).or_insert(gap);
+        let own = self.copies.at(*key, replica.0);
+        for version in versions {
+            if !gaps.contains_key(&version.id) && self.lineage.covers(&own, version) {
+                continue;
+            }
+            let gap = gaps.entry(version.id).or_insert_with(|| {
+                self.opened.push(step.at);
+                Gap { version: version.clone(), since: step.at, substitutes: NodeSet::default() }
+            });
             if new.hints.contains(replica) {
                 gap.substitutes.insert(step.node);
             }
@@ -77,13 +114,20 @@ impl Repairs {
 
     /// The first gap of each kind that running nodes could have closed.
     pub fn unfinished(&self, nodes: &Nodes<Dynamo>, before: Time) -> Vec<(&'static str, String)> {
+        self.due.set(before);
         let is_up = |node: &NodeId| nodes.process(node.0).is_some();
-        let mut found = VecMap::new();
+        let mut found = VecMap::<&str, String>::new();
         for (key, replica, Gap { version, substitutes, .. }) in self.gaps_until(before) {
-            let Some(node) = nodes.process(replica.0) else { continue };
-            let mut peers = node.replicas(key).into_iter().filter(is_up);
+            if !is_up(&replica) {
+                continue;
+            }
+            let mut peers = self.placement.known(key).iter().filter(is_up);
+            let has_it = |peer: &NodeId| {
+                *peer != replica && self.lineage.covers(&self.copies.at(key, peer.0), version)
+            };
+            let is_reported = found.contains_key("replicas-converge");
             let sources = [
-                ("replicas-converge", peers.find(|peer| self.copies.cover(key, peer.0, version))),
+                ("replicas-converge", peers.find(|peer| !is_reported && has_it(peer))),
                 ("hints-delivered", substitutes.iter().find(is_up)),
             ];
             for (property, source) in sources {
@@ -101,11 +145,14 @@ impl Invariant<Dynamo> for Repairs {
 
     fn check(&mut self, nodes: &Nodes<Dynamo>, step: &Step<'_, Dynamo>) -> Result<(), Violation> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
+        self.lineage.note(step);
         for change in self.copies.update(nodes, step) {
             if !matches!(step.cause, Cause::Boot) {
                 self.handoffs += change.old.hints.without(change.new.hints).len() as u64;
+                self.hinted
+                    .extend(change.new.hints.without(change.old.hints).iter().map(|_| step.at));
             }
-            for replica in node.replicas(change.key) {
+            for replica in self.placement.replicas(change.key, node).iter() {
                 self.follow(replica, &change, step);
             }
         }
@@ -120,12 +167,32 @@ impl Invariant<Dynamo> for Repairs {
         }
     }
 
-    fn add_measures(&self, _: &Nodes<Dynamo>, _: Time, outcome: &mut Outcome) {
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let (times, of) = match property {
+            "replicas-converge" => (&self.opened, "versions that a replica lacked"),
+            "hints-delivered" => (&self.hinted, "hints"),
+            _ => return None,
+        };
+        Some(Evidence::new(times.partition_point(|at| *at <= self.due.get()) as u64, of))
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let is_repaired =
+            |(healed, at): &(Time, Time)| at > healed && self.gaps_until(*healed).next().is_none();
+        Vec::from_iter(self.healing.filter(is_repaired).map(|(_, at)| {
+            let text = "all replicas have the writes from before the last fault healed".into();
+            Highlight { at, text, kind: "repairs" }
+        }))
+    }
+
+    fn add_measures(&self, _: &Nodes<Dynamo>, end: Time, outcome: &mut Outcome) {
         outcome.count("handoffs", self.handoffs);
         let Some((healed, repaired)) = self.healing else { return };
         outcome.count("divergent-keys", self.divergent_keys);
         if self.gaps_until(healed).next().is_none() {
             outcome.distribution("repair-time", &[(repaired - healed).0]);
+        } else {
+            outcome.add_open_wait("repair-time", end - healed);
         }
     }
 }

@@ -1,0 +1,248 @@
+//! Follows the messages of each round: which nodes the coordinator asks, how long it waits, and what it repairs.
+//! Retries of clients and anti-entropy would hide a mistake in any of these.
+
+use super::copies::copy;
+use super::duties::{Duties, Duty};
+use super::lineage::Lineage;
+use super::placement::Placement;
+use super::routing::overdue;
+use super::{Nodes, Step};
+use crate::checks::{require, sent, timer_set};
+use crate::dynamo::config::{FanOut, ReadRepair};
+use crate::dynamo::message::{Message, RoundId};
+use crate::dynamo::quorum::{Phase, Round};
+use crate::dynamo::version::Siblings;
+use crate::dynamo::{Dynamo, Timer};
+use crate::store::Key;
+use sim_core::{Cause, Evidence, Invariant, Machine, NodeId, NodeSet, Time, VecMap, Violation};
+
+const ROUNDS: &str = "quorum-rounds";
+const REPAIRS: &str = "reads-repair";
+/// The documented number of timeouts after which a coordinator gives up.
+const TIMEOUTS: u32 = 10;
+
+/// The coordinator counts as a node that was asked and has answered.
+struct Watched {
+    key: Key,
+    replicas: NodeSet,
+    is_read: bool,
+    quorum: usize,
+    is_decided: bool,
+    asked: NodeSet,
+    /// The number of nodes that must have been asked by now.
+    width: usize,
+    answers: VecMap<NodeId, Siblings>,
+    timeouts: u32,
+    /// By the coordinator's clock.
+    last_attempt: Time,
+}
+
+#[derive(Default)]
+struct Coordinator {
+    rounds: VecMap<RoundId, Watched>,
+    has_timer: bool,
+    /// Whether messages of earlier steps wait for a sync.
+    holds_messages: bool,
+}
+
+#[derive(Default)]
+pub struct Rounds {
+    lineage: Lineage,
+    placement: Placement,
+    coordinators: VecMap<Machine, Coordinator>,
+    retries: Duties,
+    repairs: Duties,
+    rounds: u64,
+    reads: u64,
+}
+
+impl Watched {
+    fn new(round: &Round, replicas: NodeSet, node: &Dynamo, clock: Time) -> Watched {
+        let (key, is_read) = (round.request.op.key, matches!(round.phase, Phase::Read));
+        let quorum = if is_read { node.config.r } else { node.config.w } as usize;
+        Watched {
+            key,
+            replicas,
+            is_read,
+            quorum,
+            is_decided: false,
+            asked: NodeSet::of(node.me),
+            width: if node.config.fan_out == FanOut::All { replicas.len() } else { quorum },
+            answers: [(node.me, round.siblings.clone())].into(),
+            timeouts: 0,
+            last_attempt: clock,
+        }
+    }
+
+    /// Counts a timeout, and returns the nodes of which one must now be asked.
+    fn time_out(&mut self, all: NodeSet, silent: NodeSet, substitutes: bool) -> Option<NodeSet> {
+        self.timeouts += 1;
+        if self.timeouts >= TIMEOUTS || self.answers.len() >= self.replicas.len() {
+            return None;
+        }
+        let spare = all.without(self.replicas.or(self.asked).or(silent));
+        let needs_substitute = substitutes
+            && !spare.is_empty()
+            && !(self.is_read && self.is_decided)
+            && self.answers.len() < self.width
+            && self.asked.without(silent).iter().all(|node| self.answers.contains_key(&node));
+        if !self.is_decided {
+            self.width = self.replicas.len();
+        }
+        if needs_substitute { Some(all.without(silent)) } else { (!self.is_decided).then_some(all) }
+    }
+
+    /// Checks a round that is still open.
+    fn check(&self, node: &Dynamo, holds_messages: bool) -> Result<(), Violation> {
+        let Watched { key, quorum, width, .. } = *self;
+        let (me, asked, answers) = (node.me, self.asked.len(), self.answers.len());
+        require!(
+            holds_messages || asked == width || asked > width && self.timeouts > 0,
+            ROUNDS,
+            "{me} asked {asked} nodes about {key:?} instead of {width}"
+        );
+        require!(
+            node.config.sloppy || self.asked.without(self.replicas).is_empty(),
+            ROUNDS,
+            "{me} used a substitute for {key:?}, although quorums are strict"
+        );
+        require!(
+            !self.is_decided || answers >= quorum,
+            ROUNDS,
+            "{me} accepted {answers} answers about {key:?} as a quorum of {quorum}"
+        );
+        require!(
+            self.is_decided || answers < quorum || self.is_read && node.config.sessions,
+            ROUNDS,
+            "{me} waits for more than its quorum of {quorum} answers about {key:?}"
+        );
+        require!(
+            self.timeouts < TIMEOUTS,
+            ROUNDS,
+            "{me} still asks about {key:?} after {TIMEOUTS} timeouts"
+        );
+        Ok(())
+    }
+}
+
+impl Coordinator {
+    fn note_messages(&mut self, step: &Step<'_>) {
+        for (to, message) in sent(step) {
+            if let Message::Read { round, .. } | Message::Write { round, .. } = message
+                && let Some(round) = self.rounds.get_mut(round)
+            {
+                round.asked.insert(to);
+            }
+        }
+        let Cause::Message { from, message } = step.cause else { return };
+        let (round, found) = match message {
+            Message::ReadReply { round, siblings, .. } => (round, siblings.clone()),
+            Message::WriteAck { round } => (round, Siblings::default()),
+            _ => return,
+        };
+        if let Some(round) = self.rounds.get_mut(round) {
+            round.answers.insert(from, found);
+        }
+    }
+}
+
+impl Rounds {
+    fn on_timeout(&mut self, node: &Dynamo, nodes: &Nodes, step: &Step<'_>) {
+        let own = self.coordinators.entry(step.machine).or_default();
+        let (clock, all) = (nodes.clock(step.machine, step.at), NodeSet::first(nodes.len() as u32));
+        let (silent, substitutes) =
+            (overdue(node, clock), node.config.sloppy && !own.holds_messages);
+        own.has_timer = false;
+        for (id, round) in own.rounds.iter_mut() {
+            if clock.since(round.last_attempt) >= node.config.timeout {
+                round.last_attempt = clock;
+                if let Some(to) = round.time_out(all, silent, substitutes) {
+                    self.retries.add(
+                        step,
+                        Duty::Ask(*id, round.key),
+                        to.without(NodeSet::of(node.me)),
+                    );
+                }
+            }
+        }
+    }
+
+    fn on_end(&mut self, round: &Watched, node: &Dynamo, step: &Step<'_>) -> Result<(), Violation> {
+        let (me, key) = (step.node, round.key);
+        require!(
+            round.timeouts > 0 || round.answers.len() >= round.width,
+            ROUNDS,
+            "{me} stopped waiting for answers about {key:?} before the timeout"
+        );
+        if !round.is_read || node.config.read_repair == ReadRepair::Off {
+            return Ok(());
+        }
+        self.reads += u64::from(round.answers.len() > 1);
+        let is_outdated = |copy: &Siblings| {
+            round.answers.values().any(|found| self.lineage.first_lacking(copy, found).is_some())
+        };
+        for (replica, answer) in
+            round.answers.iter().filter(|(one, _)| round.replicas.contains(**one))
+        {
+            if *replica == me {
+                require!(
+                    !is_outdated(&copy(node, key).siblings),
+                    REPAIRS,
+                    "{me} did not repair its own copy of {key:?} after a read"
+                );
+            } else if is_outdated(answer) {
+                self.repairs.add(step, Duty::Repair(key), NodeSet::of(*replica));
+            }
+        }
+        Ok(())
+    }
+}
+
+impl Invariant<Dynamo> for Rounds {
+    const PROPERTIES: &'static [&'static str] = &[ROUNDS, REPAIRS];
+
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
+        let Some(node) = nodes.process(step.machine) else { return Ok(()) };
+        self.lineage.note(step);
+        match step.cause {
+            Cause::Boot => _ = self.coordinators.remove(&step.machine),
+            Cause::Timer(Timer::Timeout) => self.on_timeout(node, nodes, step),
+            _ => {}
+        }
+        let own = self.coordinators.entry(step.machine).or_default();
+        for (id, round) in &node.rounds {
+            let watched = own.rounds.entry(*id).or_insert_with(|| {
+                self.rounds += 1;
+                let replicas = self.placement.replicas(round.request.op.key, node);
+                Watched::new(round, replicas, node, nodes.clock(step.machine, step.at))
+            });
+            watched.is_decided = round.is_decided;
+        }
+        own.note_messages(step);
+        own.holds_messages = nodes.waits_for_disk(step.machine);
+        if let Some(after) = timer_set(step, Timer::Timeout) {
+            own.has_timer = after <= node.config.timeout;
+        }
+        let ended: Vec<_> =
+            own.rounds.keys().copied().filter(|id| !node.rounds.contains_key(id)).collect();
+        let ended: Vec<_> = ended.iter().filter_map(|id| own.rounds.remove(id)).collect();
+        let is_timed = own.has_timer || own.rounds.is_empty();
+        let mut verdict =
+            own.rounds.values().try_for_each(|round| round.check(node, own.holds_messages));
+        for round in &ended {
+            verdict = verdict.and(self.on_end(round, node, step));
+        }
+        let retried = self.retries.check(ROUNDS, nodes, step);
+        self.repairs.check(REPAIRS, nodes, step).and(retried).and(verdict)?;
+        require!(is_timed, ROUNDS, "{} waits for answers without its timeout", step.node);
+        Ok(())
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        match property {
+            ROUNDS => Some(Evidence::new(self.rounds, "rounds with other nodes")),
+            REPAIRS => Some(Evidence::new(self.reads, "reads of several copies")),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,123 @@
+//! A node knows which peers are silent, probes them, and passes each request to a replica that is not silent.
+
+use super::duties::{Duties, Duty};
+use super::placement::Placement;
+use super::{Nodes, Step};
+use crate::checks::{require, sent};
+use crate::dynamo::message::Message;
+use crate::dynamo::{Dynamo, Timer};
+use crate::store::Store;
+use sim_core::{
+    Answer, Cause, Effect, Evidence, Invariant, Machine, NodeId, NodeSet, Request, Time, VecMap,
+    Violation,
+};
+
+const PROPERTY: &str = "requests-routed";
+
+/// The peers that have owed an answer for a whole timeout. [`Routing`] compares these times with the messages.
+pub fn overdue(node: &Dynamo, clock: Time) -> NodeSet {
+    let late = node.silent.iter().filter(|(_, since)| clock.since(**since) >= node.config.timeout);
+    late.map(|(peer, _)| *peer).collect()
+}
+
+#[derive(Default)]
+pub struct Routing {
+    placement: Placement,
+    duties: Duties,
+    /// For each machine: since when each peer owes it an answer.
+    owed: VecMap<Machine, VecMap<NodeId, Time>>,
+    requests: u64,
+}
+
+impl Routing {
+    fn follow_silence(
+        &mut self,
+        node: &Dynamo,
+        nodes: &Nodes,
+        step: &Step<'_>,
+    ) -> Result<(), Violation> {
+        let owed = self.owed.entry(step.machine).or_default();
+        match step.cause {
+            Cause::Boot => owed.clear(),
+            Cause::Message { from, .. } => _ = owed.remove(&from),
+            Cause::Synced => return Ok(()),
+            _ => {}
+        }
+        use Message::{Forward, Handoff, Read, Write};
+        let questions = sent(step).filter(|(_, one)| {
+            matches!(one, Forward(_) | Read { .. } | Write { .. } | Handoff { .. })
+        });
+        // Questions that wait for a sync are not visible yet.
+        let held = node.silent.keys().filter(|_| nodes.waits_for_disk(step.machine));
+        for peer in questions.map(|(to, _)| to).chain(held.copied()) {
+            owed.entry(peer).or_insert(nodes.clock(step.machine, step.at));
+        }
+        require!(
+            *owed == node.silent,
+            PROPERTY,
+            "{} has lost track of which peers owe it an answer",
+            step.node
+        );
+        Ok(())
+    }
+
+    fn on_request(
+        &mut self,
+        request: &Request<Store>,
+        node: &Dynamo,
+        silent: NodeSet,
+        step: &Step<'_>,
+    ) -> Result<(), Violation> {
+        self.requests += 1;
+        let (me, id) = (step.node, request.id);
+        let replicas = self.placement.replicas(request.op.key, node);
+        let next =
+            if replicas.contains(me) { NodeSet::default() } else { replicas.without(silent) };
+        let rounds =
+            node.rounds.values().filter(|one| one.request.id == id && !one.is_decided).count();
+        require!(rounds <= 1, PROPERTY, "{me} coordinates {id} twice at the same time");
+        if rounds == 0 || !next.is_empty() {
+            self.duties.add(step, Duty::Handle(id), next);
+        }
+        let refuses =
+            |one: &Effect<Dynamo>| matches!(one, Effect::Reply { answer: Answer::Refused(_), .. });
+        let may_refuse = !node.config.sloppy && replicas.without(silent).is_empty();
+        require!(
+            may_refuse || !step.effects.iter().any(refuses),
+            PROPERTY,
+            "{me} refused {id}, although a node could coordinate it"
+        );
+        Ok(())
+    }
+}
+
+impl Invariant<Dynamo> for Routing {
+    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
+        let Some(node) = nodes.process(step.machine) else { return Ok(()) };
+        let silent = || overdue(node, nodes.clock(step.machine, step.at));
+        self.follow_silence(node, nodes, step)?;
+        if let Cause::Request(request) | Cause::Message { message: Message::Forward(request), .. } =
+            step.cause
+        {
+            self.on_request(request, node, silent(), step)?;
+        }
+        match step.cause {
+            Cause::Message { from, message: Message::Forward(_) | Message::Probe } => {
+                self.duties.add(step, Duty::Send("alive"), NodeSet::of(from));
+            }
+            Cause::Timer(Timer::Repair) => {
+                for peer in silent().iter() {
+                    self.duties.add(step, Duty::Send("probe"), NodeSet::of(peer));
+                }
+            }
+            _ => {}
+        }
+        self.duties.check(PROPERTY, nodes, step)
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == PROPERTY).then(|| Evidence::new(self.requests, "requests at nodes"))
+    }
+}

@@ -1,0 +1,123 @@
+//! A node stores each version that reaches it, and keeps it until a newer one or a handoff replaces it.
+
+use super::copies::{AllCopies, Change, copy};
+use super::lineage::Lineage;
+use super::placement::Placement;
+use super::{Nodes, Step};
+use crate::checks::{remember, require};
+use crate::dynamo::Dynamo;
+use crate::dynamo::config::Conflicts;
+use crate::dynamo::message::Message;
+use crate::dynamo::version::Siblings;
+use crate::store::Key;
+use sim_core::{Cause, Evidence, Highlight, Invariant, NodeId, Time, Violation};
+
+const PROPERTY: &str = "versions-stored";
+
+#[derive(Default)]
+pub struct Storage {
+    lineage: Lineage,
+    placement: Placement,
+    copies: AllCopies,
+    changes: u64,
+    /// The substitute, the key and the replica of each hint that was accepted, and of each that was handed off.
+    accepted: Vec<(Time, NodeId, Key, NodeId)>,
+    handed_off: Vec<(Time, NodeId, Key, NodeId)>,
+}
+
+impl Storage {
+    fn check_change(&mut self, change: &Change, node: &Dynamo, at: Time) -> Result<(), Violation> {
+        let (Change { key, old, new }, me) = (change, node.me);
+        let replicas = self.placement.replicas(*key, node);
+        self.changes += 1;
+        for replica in new.hints.without(old.hints).iter() {
+            remember(&mut self.accepted, (at, me, *key, replica));
+            require!(
+                replicas.contains(replica) && !replicas.contains(me),
+                PROPERTY,
+                "{me} substitutes for {replica}, but the replicas of {key:?} are {replicas}"
+            );
+        }
+        for replica in old.hints.without(new.hints).iter() {
+            let theirs = self.copies.at(*key, replica.0);
+            require!(
+                self.lineage.first_lacking(&theirs, &old.siblings).is_none(),
+                PROPERTY,
+                "{me} removed its hint for {key:?} before {replica} had the versions"
+            );
+            remember(&mut self.handed_off, (at, me, *key, replica));
+        }
+        require!(
+            node.config.conflicts == Conflicts::Siblings || new.siblings.iter().count() <= 1,
+            PROPERTY,
+            "{me} keeps siblings of {key:?}, although the last write wins"
+        );
+        if replicas.contains(me) || !new.hints.is_empty() {
+            return self.check_has(*key, &old.siblings, node);
+        }
+        require!(
+            self.lineage.first_lacking(&old.siblings, &new.siblings).is_none(),
+            PROPERTY,
+            "{me} stores {key:?} without a hint, but its replicas are {replicas}"
+        );
+        Ok(())
+    }
+
+    fn check_has(&self, key: Key, due: &Siblings, node: &Dynamo) -> Result<(), Violation> {
+        let Some(version) = self.lineage.first_lacking(&copy(node, key).siblings, due) else {
+            return Ok(());
+        };
+        let why = format!(
+            "{} received {key:?} = {version:?}, but has neither it nor a newer version",
+            node.me
+        );
+        Err(Violation { property: PROPERTY, why })
+    }
+}
+
+impl Invariant<Dynamo> for Storage {
+    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
+        let Some(node) = nodes.process(step.machine) else { return Ok(()) };
+        self.lineage.note(step);
+        let changes = self.copies.update(nodes, step);
+        if !matches!(step.cause, Cause::Boot) {
+            changes.iter().try_for_each(|change| self.check_change(change, node, step.at))?;
+        }
+        let Cause::Message { message, .. } = step.cause else { return Ok(()) };
+        if let Message::Write { key, hint: Some(replica), .. } = message {
+            require!(
+                copy(node, *key).hints.contains(*replica),
+                PROPERTY,
+                "{} accepted {key:?} for {replica} without a hint",
+                step.node
+            );
+        }
+        match message {
+            Message::Write { key, siblings, .. } | Message::Handoff { key, siblings } => {
+                self.check_has(*key, siblings, node)
+            }
+            Message::Repair(copies) | Message::Leaves { copies, .. } => {
+                copies.iter().try_for_each(|(key, siblings)| self.check_has(*key, siblings, node))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == PROPERTY).then(|| Evidence::new(self.changes, "changes of copies"))
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let accepted = self.accepted.iter().map(|&(at, node, key, replica)| {
+            let text = format!("{node} stores {key:?} as a substitute for {replica}");
+            Highlight { at, text, kind: "hints" }
+        });
+        let handed_off = self.handed_off.iter().map(|&(at, node, key, replica)| {
+            let text = format!("{node} completes the handoff of {key:?} to {replica}");
+            Highlight { at, text, kind: "handoffs" }
+        });
+        accepted.chain(handed_off).collect()
+    }
+}

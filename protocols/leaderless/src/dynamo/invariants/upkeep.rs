@@ -1,0 +1,157 @@
+//! The work of each repair interval: handoffs, anti-entropy and compaction. Each kind of repair hides the others.
+
+use super::copies::copy;
+use super::duties::{Duties, Duty};
+use super::placement::Placement;
+use super::routing::overdue;
+use super::{Nodes, Step};
+use crate::checks::{require, sent, timer_set};
+use crate::dynamo::config::ReadRepair;
+use crate::dynamo::message::Message;
+use crate::dynamo::{Dynamo, Timer};
+use sim_core::{Cause, Effect, Evidence, Invariant, Machine, NodeId, NodeSet, VecMap, Violation};
+
+const PROPERTY: &str = "background-work";
+/// After a repair interval, a log has at most this many records more than two for each key.
+const SPARE_RECORDS: usize = 100;
+
+#[derive(Default)]
+pub struct Upkeep {
+    placement: Placement,
+    duties: Duties,
+    /// The length of each machine's log.
+    records: VecMap<Machine, usize>,
+    /// For a machine and a peer with a common key: the intervals since it last had to send hashes there.
+    waited: VecMap<(Machine, NodeId), usize>,
+    intervals: u64,
+}
+
+impl Upkeep {
+    fn check_log(
+        &mut self,
+        node: &Dynamo,
+        nodes: &Nodes,
+        step: &Step<'_>,
+    ) -> Result<(), Violation> {
+        let (me, length) = (step.node, self.records.entry(step.machine).or_default());
+        if matches!(step.cause, Cause::Boot) {
+            *length = nodes.durable(step.machine).count();
+        }
+        for effect in step.effects {
+            if let Effect::Rewrite { records, .. } = effect {
+                *length = records.len();
+                let kept =
+                    records.iter().filter(|(key, stored)| node.data.get(key) == Some(stored));
+                require!(
+                    kept.count() == node.data.len(),
+                    PROPERTY,
+                    "{me} lost a copy when it compacted its log"
+                );
+            }
+            *length += usize::from(matches!(effect, Effect::Append { .. }));
+        }
+        require!(
+            !matches!(step.cause, Cause::Timer(Timer::Repair))
+                || *length <= 2 * node.data.len() + SPARE_RECORDS,
+            PROPERTY,
+            "{me} did not compact its log of {length} records"
+        );
+        Ok(())
+    }
+
+    fn on_interval(&mut self, node: &Dynamo, nodes: &Nodes, step: &Step<'_>) {
+        self.intervals += 1;
+        let silent = overdue(node, nodes.clock(step.machine, step.at));
+        let mut partners = NodeSet::default();
+        for (key, stored) in &node.data {
+            for replica in stored.hints.without(silent).iter() {
+                self.duties.add(step, Duty::Handoff(*key), NodeSet::of(replica));
+            }
+            let replicas = self.placement.replicas(*key, node);
+            if node.config.anti_entropy && replicas.contains(step.node) {
+                partners = partners.or(replicas.without(NodeSet::of(step.node)));
+            }
+        }
+        for peer in partners.iter() {
+            let waited = self.waited.entry((step.machine, peer)).or_default();
+            *waited = (*waited + 1) % nodes.len();
+            if *waited == 0 {
+                self.duties.add(step, Duty::Send("hashes"), NodeSet::of(peer));
+            }
+        }
+    }
+
+    fn on_message(
+        &mut self,
+        from: NodeId,
+        message: &Message,
+        node: &Dynamo,
+        step: &Step<'_>,
+    ) -> Result<(), Violation> {
+        match message {
+            Message::Handoff { .. } => {
+                self.duties.add(step, Duty::Send("handoff-ack"), NodeSet::of(from))
+            }
+            Message::HandoffAck { key, digest } => {
+                let own = copy(node, *key);
+                let has_changed = own.siblings.iter().fold(*digest, |rest, one| rest ^ one.id) != 0;
+                require!(
+                    has_changed || !own.hints.contains(from),
+                    PROPERTY,
+                    "{} keeps its hint for {key:?} after the handoff to {from}",
+                    step.node
+                );
+            }
+            Message::Leaves { copies, .. } => {
+                for (key, _) in
+                    copies.iter().filter(|(key, theirs)| copy(node, **key).siblings != **theirs)
+                {
+                    self.duties.add(step, Duty::Repair(*key), NodeSet::of(from));
+                }
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+}
+
+impl Invariant<Dynamo> for Upkeep {
+    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
+        let Some(node @ Dynamo { me, config, .. }) = nodes.process(step.machine) else {
+            return Ok(());
+        };
+        self.check_log(node, nodes, step)?;
+        match step.cause {
+            Cause::Boot => self.waited.retain(|(machine, _), _| *machine != step.machine),
+            Cause::Timer(Timer::Repair) => self.on_interval(node, nodes, step),
+            Cause::Message { from, message } => self.on_message(from, message, node, step)?,
+            _ => {}
+        }
+        if matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Repair)) {
+            let next = timer_set(step, Timer::Repair);
+            require!(
+                next.is_some_and(|after| after <= config.repair_interval),
+                PROPERTY,
+                "{me} plans no repair within the next interval"
+            );
+        }
+        for (to, message) in sent(step) {
+            let is_allowed = match message {
+                Message::Hashes(_) => {
+                    self.waited.remove(&(step.machine, to));
+                    config.anti_entropy
+                }
+                Message::Repair(_) => config.anti_entropy || config.read_repair != ReadRepair::Off,
+                _ => true,
+            };
+            require!(is_allowed, PROPERTY, "{me} uses a kind of repair that is switched off");
+        }
+        self.duties.check(PROPERTY, nodes, step)
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == PROPERTY).then(|| Evidence::new(self.intervals, "repair intervals"))
+    }
+}

@@ -1,0 +1,170 @@
+//! Ties versions to what clients sent and received. The other checks can then rely on their ids and their parents.
+
+use super::{Nodes, Step};
+use crate::checks::{appended, remember, require};
+use crate::dynamo::Dynamo;
+use crate::dynamo::config::Conflicts;
+use crate::dynamo::version::{Stamp, Version};
+use crate::store::{Action, Item, Key, Op, Reply, Value, VersionId};
+use sim_core::fault::FaultKind;
+use sim_core::{
+    Cause, ClientEffect, ClientStep, Ending, Evidence, FaultStep, Highlight, Invariant, Machine,
+    NodeId, RequestId, Time, VecMap, VecSet, Violation,
+};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+const PROPERTY: &str = "valid-values";
+
+#[derive(Default)]
+pub struct Values {
+    last_write_wins: bool,
+    /// Each request, with the versions that its client had read last.
+    requests: BTreeMap<RequestId, (Op, Vec<VersionId>)>,
+    last_read: VecMap<(NodeId, Key), Vec<VersionId>>,
+    versions: BTreeMap<(Key, VersionId), Rc<Version>>,
+    /// All items that were ever written to each key.
+    written: VecMap<Key, VecSet<Item>>,
+    /// The difference in milliseconds between the timestamps of a machine and its monotonic clock.
+    offsets: VecMap<Machine, i64>,
+    replies: u64,
+    /// The reads that returned siblings, with their number.
+    conflicts: Vec<(Time, NodeId, Key, usize)>,
+}
+
+fn total<'a>(items: impl Iterator<Item = &'a Item>) -> u64 {
+    items.map(|item| u64::from(item.amount)).sum()
+}
+
+impl Values {
+    /// Whether a new version is what its request asks for.
+    fn is_requested(&mut self, key: Key, version: &Version) -> bool {
+        let request = self.requests.get(&version.request).filter(|(op, _)| op.key == key);
+        let Some((op, read)) = request else { return false };
+        if let Action::Put(Some(item)) | Action::Add { item, .. } = op.action {
+            self.written.entry(key).or_default().insert(item);
+        }
+        match op.action {
+            Action::Get => false,
+            Action::Put(item) => {
+                version.value.items() == item.as_slice() && version.parents == *read
+            }
+            Action::Add { item, limit } => {
+                let parents =
+                    version.parents.iter().filter_map(|id| self.versions.get(&(key, *id)));
+                let mut items: VecSet<Item> =
+                    parents.flat_map(|one| one.value.items()).copied().collect();
+                let is_over = items.insert(item)
+                    && limit.is_some_and(|limit| total(items.iter()) > limit.into());
+                !is_over && items.iter().eq(version.value.items())
+            }
+        }
+    }
+
+    fn is_valid(&self, id: RequestId, op: &Op, reply: &Reply) -> bool {
+        let version = |id: &VersionId| self.versions.get(&(op.key, *id));
+        match (op.action, reply) {
+            (Action::Get, Reply::Values(values, context)) if context.versions.is_empty() => {
+                *values == [Value::default()]
+            }
+            (Action::Get, Reply::Values(values, context)) => {
+                let stored = context.versions.iter().map(|id| Some(&version(id)?.value));
+                stored.eq(values.iter().map(Some))
+            }
+            // With last write wins, a write can lose before it is stored.
+            (Action::Put(_) | Action::Add { .. }, Reply::Written(context)) => {
+                matches!(&context.versions[..], [new]
+                    if version(new).map_or(self.last_write_wins, |new| new.request == id))
+            }
+            (Action::Add { item, limit: Some(limit) }, Reply::OverLimit) => {
+                let written = self.written.get(&op.key).into_iter().flat_map(VecSet::iter);
+                total(written.filter(|other| **other != item).chain([&item])) > limit.into()
+            }
+            _ => false,
+        }
+    }
+
+    fn on_reply(&mut self, id: RequestId, reply: &Reply, at: Time) -> Result<(), Violation> {
+        let Some((op, _)) = self.requests.get(&id) else { return Ok(()) };
+        self.replies += 1;
+        if let Reply::Values(values, context) = reply {
+            self.last_read.insert((id.client, op.key), context.versions.clone());
+            if values.len() > 1 {
+                remember(&mut self.conflicts, (at, id.client, op.key, values.len()));
+            }
+        }
+        require!(
+            self.is_valid(id, op, reply),
+            PROPERTY,
+            "{op:?} ({id}) returned {reply:?}, which does not match the stored versions"
+        );
+        Ok(())
+    }
+}
+
+impl Invariant<Dynamo> for Values {
+    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
+        if let (Cause::Boot, Some(node)) = (&step.cause, nodes.process(step.machine)) {
+            self.last_write_wins = node.config.conflicts == Conflicts::LastWriteWins;
+            self.offsets.remove(&step.machine);
+        }
+        for (key, stored) in appended(step) {
+            for version in stored.siblings.iter() {
+                if self.versions.insert((*key, version.id), version.clone()).is_some() {
+                    continue;
+                }
+                let (me, id) = (step.node, version.request);
+                require!(
+                    self.is_requested(*key, version),
+                    PROPERTY,
+                    "{me} wrote {key:?} = {version:?}, which does not match the request {id}"
+                );
+                let Stamp::Wall { millis } = version.stamp else { continue };
+                let offset =
+                    millis as i64 - (nodes.clock(step.machine, step.at).0 / 1_000_000) as i64;
+                require!(
+                    self.offsets.entry(step.machine).or_insert(offset).abs_diff(offset) <= 1,
+                    PROPERTY,
+                    "{me} wrote {key:?} = {version:?} with a time that is not that of its clock"
+                );
+            }
+        }
+        Ok(())
+    }
+
+    fn fault(&mut self, _: &Nodes, step: &FaultStep<'_>) {
+        if step.kind == FaultKind::ClockJump {
+            self.offsets.retain(|machine, _| !step.hit.contains(&NodeId(*machine)));
+        }
+    }
+
+    fn check_client(&mut self, step: &ClientStep<'_, Dynamo>) -> Result<(), Violation> {
+        for effect in step.effects {
+            match effect {
+                ClientEffect::Invoke { id, op } => {
+                    let read = self.last_read.get(&(step.client, op.key)).cloned();
+                    self.requests.insert(*id, (op.clone(), read.unwrap_or_default()));
+                }
+                ClientEffect::Return { id, ending: Ending::Ok(reply) } => {
+                    self.on_reply(*id, reply, step.at)?
+                }
+                _ => {}
+            }
+        }
+        Ok(())
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == PROPERTY).then(|| Evidence::new(self.replies, "replies to clients"))
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let highlights = self.conflicts.iter().map(|&(at, client, key, count)| {
+            let text = format!("{client} reads {count} siblings of {key:?}");
+            Highlight { at, text, kind: "reads of siblings" }
+        });
+        highlights.collect()
+    }
+}

@@ -1,0 +1,179 @@
+//! Computes the state of each node from the packets. The checks of snapshots can then rely on its counts of notes.
+
+use super::{Nodes, Step};
+use crate::checks::{require, sent, timer_set};
+use crate::snapshots::application::{Note, OPENING_BALANCE};
+use crate::snapshots::config::Application;
+use crate::snapshots::message::{Packet, Payload};
+use crate::snapshots::{ChandyLamport, Timer};
+use sim_core::{Cause, Evidence, Invariant, Machine, NodeId, NodeSet, VecMap, VecSet, Violation};
+
+const CHANNELS: &str = "reliable-channels";
+const APPLICATION: &str = "application-runs";
+
+/// What a node has exchanged with one peer.
+#[derive(Default)]
+struct Link {
+    next_out: u32,
+    unacknowledged: VecSet<u32>,
+    /// All packets with lower numbers have arrived.
+    next_in: u32,
+    /// The later packets, with their notes that must wait.
+    ahead: VecMap<u32, Option<Note>>,
+    notes_out: u32,
+    notes_in: u32,
+}
+
+#[derive(Default)]
+struct Account {
+    links: VecMap<NodeId, Link>,
+    earned: u64,
+    spent: u64,
+    waits_for: Option<NodeId>,
+    applicants: NodeSet,
+}
+
+#[derive(Default)]
+pub struct Channels {
+    accounts: VecMap<Machine, Account>,
+    packets: u64,
+    steps: u64,
+}
+
+impl Account {
+    fn receive(&mut self, from: NodeId, number: u32, payload: &Payload, fifo: bool) {
+        let link = self.links.entry(from).or_default();
+        if number < link.next_in || link.ahead.contains_key(&number) {
+            return;
+        }
+        let mut note = if let Payload::Note(note) = payload { Some(*note) } else { None };
+        let mut due = Vec::from_iter(note.take_if(|_| !fifo));
+        link.ahead.insert(number, note);
+        while let Some(note) = link.ahead.remove(&link.next_in) {
+            link.next_in += 1;
+            due.extend(note);
+        }
+        for note in due {
+            link.notes_in += 1;
+            match note {
+                Note::Transfer(amount) => self.earned += amount,
+                Note::Request => _ = self.applicants.insert(from),
+                Note::Grant => self.waits_for = None,
+            }
+        }
+    }
+
+    fn send(&mut self, application: Application, step: &Step<'_>) -> Result<(), Violation> {
+        let me = step.node;
+        for (to, packet) in sent(step) {
+            let Packet::Data(number, payload) = packet else { continue };
+            let link = self.links.entry(to).or_default();
+            if *number != link.next_out {
+                require!(
+                    link.unacknowledged.contains(number),
+                    CHANNELS,
+                    "{me} sent {packet:?} to {to}, which is neither new nor unacknowledged"
+                );
+                continue;
+            }
+            link.next_out += 1;
+            link.unacknowledged.insert(*number);
+            let Payload::Note(note) = payload else { continue };
+            link.notes_out += 1;
+            let is_allowed = match note {
+                Note::Transfer(amount) => {
+                    self.spent += amount;
+                    application == Application::Money
+                }
+                Note::Request => {
+                    self.waits_for.replace(to).is_none()
+                        && (application == Application::Locks || to > me)
+                }
+                Note::Grant => {
+                    let has_asked = self.applicants.contains(to);
+                    self.applicants = self.applicants.without(NodeSet::of(to));
+                    has_asked && self.waits_for.is_none()
+                }
+            };
+            require!(
+                is_allowed && to != me,
+                APPLICATION,
+                "{me} sent {packet:?} to {to} against the rules of the application"
+            );
+        }
+        Ok(())
+    }
+}
+
+impl Invariant<ChandyLamport> for Channels {
+    const PROPERTIES: &'static [&'static str] = &[CHANNELS, APPLICATION];
+
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
+        let Some(ChandyLamport { config, state, .. }) = nodes.process(step.machine) else {
+            return Ok(());
+        };
+        let (me, own) = (step.node, self.accounts.entry(step.machine).or_default());
+        match step.cause {
+            Cause::Boot => *own = Account::default(),
+            Cause::Message { from, message: Packet::Ack(number) } => {
+                own.links.entry(from).or_default().unacknowledged.remove(number);
+            }
+            Cause::Message { from, message: packet @ Packet::Data(number, payload) } => {
+                self.packets += 1;
+                own.receive(from, *number, payload, config.fifo);
+                require!(
+                    sent(step).any(|one| one == (from, &Packet::Ack(*number))),
+                    CHANNELS,
+                    "{me} did not acknowledge {packet:?} of {from}"
+                );
+            }
+            Cause::Timer(Timer::Step) => {
+                self.steps += 1;
+                let may_rest = config.application == Application::OrderedLocks && me.0 > 0
+                    || own.waits_for.is_some()
+                    || state.balance == 0;
+                require!(
+                    may_rest || sent(step).next().is_some(),
+                    APPLICATION,
+                    "the application of {me} skipped a step"
+                );
+            }
+            _ => {}
+        }
+        own.send(config.application, step)?;
+        for (peer, link) in &own.links {
+            let counted = (state.sent[peer.index()], state.received[peer.index()]);
+            require!(
+                counted == (link.notes_out, link.notes_in),
+                CHANNELS,
+                "{me} did not count each message from and to {peer} once and in its turn"
+            );
+        }
+        let is_right = (OPENING_BALANCE + own.earned).checked_sub(own.spent) == Some(state.balance)
+            && state.waits_for == own.waits_for;
+        require!(is_right, APPLICATION, "the state of {me} does not follow from its messages");
+        require!(
+            own.waits_for.is_some() || own.applicants.is_empty(),
+            APPLICATION,
+            "{me} is free, but does not grant its lock to {}",
+            own.applicants
+        );
+        if matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Step)) {
+            let pauses = config.think.from..=config.think.to;
+            require!(
+                timer_set(step, Timer::Step).is_some_and(|after| pauses.contains(&after)),
+                APPLICATION,
+                "the application of {me} plans no step after its pause"
+            );
+        }
+        Ok(())
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        match property {
+            CHANNELS => Some(Evidence::new(self.packets, "received messages")),
+            APPLICATION => Some(Evidence::new(self.steps, "steps of the application")),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,53 @@
+//! A snapshot has all the money.
+
+use super::{Nodes, Step};
+use crate::checks::{appended, require};
+use crate::snapshots::ChandyLamport;
+use crate::snapshots::application::{Note, OPENING_BALANCE};
+use crate::snapshots::message::Snapshot;
+use common::Measured;
+use sim_core::outcome::Outcome;
+use sim_core::{Invariant, Time, Violation};
+
+#[derive(Default)]
+pub struct Money {
+    counted: Vec<u64>,
+    in_flight: Vec<u64>,
+}
+
+impl Invariant<ChandyLamport> for Money {
+    const PROPERTIES: &'static [&'static str] = &["snapshot-total"];
+
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
+        for Snapshot { id, state, .. } in appended(step) {
+            let (mut at_nodes, mut in_flight) = (0u64, 0);
+            for part in state.0.values() {
+                at_nodes = at_nodes.saturating_add(part.state.balance);
+                for note in part.channels.iter().flatten() {
+                    if let Note::Transfer(amount) = note {
+                        in_flight += amount;
+                    }
+                }
+            }
+            let (counted, total) =
+                (at_nodes.saturating_add(in_flight), OPENING_BALANCE * nodes.len() as u64);
+            self.counted.push(counted);
+            self.in_flight.push(in_flight);
+            require!(
+                (state.money(), state.money_in_flight()) == (counted, in_flight),
+                "snapshot-total",
+                "{id:?} reports other sums than its parts have"
+            );
+            if counted != total {
+                let why = format!("{id:?} counts {counted}, but the nodes started with {total}");
+                return Err(Violation { property: "snapshot-total", why });
+            }
+        }
+        Ok(())
+    }
+
+    fn add_measures(&self, _: &Nodes, _: Time, outcome: &mut Outcome) {
+        outcome.distribution("money-counted", &self.counted);
+        outcome.distribution("money-in-flight", &self.in_flight);
+    }
+}

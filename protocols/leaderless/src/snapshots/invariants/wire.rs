@@ -1,0 +1,185 @@
+//! Compares each snapshot with the messages that were really in flight, and with the real deadlocks.
+
+use super::{Nodes, Step, crossings};
+use crate::checks::{appended, remember, sent, timer_set};
+use crate::snapshots::application::Note;
+use crate::snapshots::message::{Packet, Payload, Snapshot, SnapshotId};
+use crate::snapshots::{ChandyLamport, Timer};
+use common::Measured;
+use sim_core::fault::FaultKind;
+use sim_core::outcome::Outcome;
+use sim_core::{Cause, Evidence, Highlight, Invariant, NodeId, NodeSet, Time, VecMap, Violation};
+
+/// A snapshot that has not ended.
+struct Open {
+    started: Time,
+    deadlocked_at_start: NodeSet,
+    markers: u64,
+}
+
+/// Follows all messages, and so knows the true state of each channel.
+#[derive(Default)]
+pub struct Wire {
+    /// By sender and receiver: the next sequence number, and all notes so far.
+    channels: VecMap<(NodeId, NodeId), (u32, Vec<Note>)>,
+    open: VecMap<SnapshotId, Open>,
+    markers: u64,
+    durations: Vec<u64>,
+    /// For each node, the node that has not yet granted its request.
+    blockers: VecMap<NodeId, NodeId>,
+    /// The initiators that neither take a snapshot nor plan one after their interval.
+    idle: NodeSet,
+    booted: NodeSet,
+    has_restarted: bool,
+    /// The number of snapshots that started during a deadlock.
+    in_deadlock: u64,
+    /// Complete snapshots, with the number of messages in flight and the deadlocked nodes.
+    ended: Vec<(Time, SnapshotId, usize, NodeSet)>,
+}
+
+impl Wire {
+    pub fn unfinished(&self, before: Time) -> Option<String> {
+        let open = self.open.iter().find(|(_, open)| open.started <= before);
+        let idle = || Some(format!("{} did not plan its next snapshot", self.idle.iter().next()?));
+        open.map(|(id, _)| format!("{id:?} did not end")).or_else(idle)
+    }
+
+    fn notes(&self, from: NodeId, to: NodeId) -> &[Note] {
+        self.channels.get(&(from, to)).map_or(&[], |(_, notes)| notes)
+    }
+
+    /// The nodes that really wait in a cycle: those that remain if nodes for which none waits are removed.
+    fn deadlocked(&self) -> NodeSet {
+        let awaited = |rest: NodeSet| {
+            rest.iter().filter_map(|node| self.blockers.get(&node).copied()).collect()
+        };
+        let waiting: NodeSet = self.blockers.keys().copied().collect();
+        (0..waiting.len()).fold(waiting, |rest, _| rest.and(awaited(rest)))
+    }
+
+    fn follow_initiator(&mut self, node: &ChandyLamport, step: &Step<'_>) {
+        let has_turn = matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Snapshot))
+            || appended(step).next().is_some();
+        if has_turn && step.node.0 < node.config.initiators {
+            let is_busy = timer_set(step, Timer::Snapshot) == Some(node.config.interval)
+                || self.open.keys().any(|id| id.initiator == step.node);
+            let me = NodeSet::of(step.node);
+            self.idle = if is_busy { self.idle.without(me) } else { self.idle.or(me) };
+        }
+    }
+
+    fn note_marker(&mut self, id: SnapshotId, started: Time) {
+        let mut open = self.open.remove(&id).unwrap_or_else(|| {
+            let deadlocked_at_start = self.deadlocked();
+            Open { started, deadlocked_at_start, markers: 0 }
+        });
+        open.markers += 1;
+        self.open.insert(id, open);
+    }
+
+    fn judge(&mut self, snapshot: &Snapshot, now: Time) -> Result<(), Violation> {
+        let Snapshot { id, state, deadlocked } = snapshot;
+        let Some(open) = self.open.remove(id) else { return Ok(()) };
+        self.markers += open.markers;
+        self.in_deadlock += u64::from(!open.deadlocked_at_start.is_empty());
+        let in_flight = crossings(state).map(|(.., notes)| notes.len()).sum();
+        remember(&mut self.ended, (now, *id, in_flight, *deadlocked));
+        self.durations.push((now - open.started).0);
+        for (from, to, notes) in crossings(state) {
+            let recorded = &state.0[&to].channels[from.index()];
+            let crossing = self.notes(from, to).get(notes).unwrap_or_default();
+            if recorded != crossing {
+                let why =
+                    format!("{id:?} has {recorded:?} from {from} to {to} instead of {crossing:?}");
+                return Err(Violation { property: "channel-states", why });
+            }
+        }
+        let missed = open.deadlocked_at_start.without(*deadlocked);
+        if !missed.is_empty() {
+            let why = format!("{id:?} misses the deadlock of {missed}, which existed at its start");
+            return Err(Violation { property: "deadlock-detected", why });
+        }
+        Ok(())
+    }
+}
+
+impl Invariant<ChandyLamport> for Wire {
+    const PROPERTIES: &'static [&'static str] = &["channel-states", "deadlock-detected"];
+
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
+        self.has_restarted |= matches!(step.cause, Cause::Boot) && !self.booted.insert(step.node);
+        for (to, message) in sent(step) {
+            let Packet::Data(number, payload) = message else { continue };
+            let (next, notes) = self.channels.entry((step.node, to)).or_default();
+            // A lower number is a retransmission.
+            if number == next {
+                *next += 1;
+                match payload {
+                    Payload::Note(note) => {
+                        notes.push(*note);
+                        match note {
+                            Note::Request => _ = self.blockers.insert(step.node, to),
+                            Note::Grant => _ = self.blockers.remove(&to),
+                            Note::Transfer(_) => {}
+                        }
+                    }
+                    Payload::Marker(id) => self.note_marker(*id, step.at),
+                    Payload::Part(..) => {}
+                }
+            }
+        }
+        let verdict = appended(step).try_for_each(|snapshot| self.judge(snapshot, step.at));
+        if let Some(node) = nodes.process(step.machine) {
+            self.follow_initiator(node, step);
+        }
+        verdict
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        match property {
+            "deadlock-detected" => Some(Evidence::new(self.in_deadlock, "snapshots of a deadlock")),
+            "consistent-cut"
+            | "channel-states"
+            | "snapshot-total"
+            | "no-phantom-deadlock"
+            | "snapshot-ends" => {
+                Some(Evidence::new(self.durations.len() as u64, "complete snapshots"))
+            }
+            _ => None,
+        }
+    }
+
+    /// Nodes never read their disks. A node that stays down blocks snapshots, but cannot make them wrong.
+    fn excuses(&self, property: &str, kind: FaultKind) -> bool {
+        if kind.is_crash() {
+            self.has_restarted || property == "snapshot-ends"
+        } else {
+            !kind.hurts_disks()
+        }
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let highlights = self.ended.iter().map(|&(at, id, in_flight, deadlocked)| {
+            let (text, kind) = match deadlocked.is_empty() {
+                true => (format!("{id:?} ends; messages in flight: {in_flight}"), "snapshots"),
+                false => {
+                    (format!("{id:?} shows a deadlock of {deadlocked}"), "snapshots of a deadlock")
+                }
+            };
+            Highlight { at, text, kind }
+        });
+        highlights.collect()
+    }
+
+    fn add_measures(&self, _: &Nodes, end: Time, outcome: &mut Outcome) {
+        outcome.distribution("snapshot-time", &self.durations);
+        // The run does not wait for later snapshots. They count if they are already the slowest.
+        let (heal, longest) = (outcome.rhythm.heal, self.durations.iter().copied().max());
+        for Open { started, .. } in self.open.values() {
+            if *started <= heal || Some((end - *started).0) > longest {
+                outcome.add_open_wait("snapshot-time", end - *started);
+            }
+        }
+        outcome.ratio("markers-per-snapshot", self.markers, self.durations.len() as u64);
+    }
+}
