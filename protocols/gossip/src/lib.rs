@@ -6,16 +6,16 @@
 //! | [`epidemic`] | the protocol `epidemic`: one piece of news, and the formulas for it |
 //! | [`database`] | the protocol `gossip`: keys with timestamps, and death certificates |
 //! | [`crdt`] | the protocol `crdt`: counter, set, register and list |
-//! | `spread`, `protocol` | the checks, measures and promises that all three share |
+//! | `checks`, `protocol` | the checks, measures and promises that all three share |
 
 mod bits;
+mod checks;
 pub mod crdt;
 pub mod database;
 pub mod epidemic;
 mod measures;
 pub mod node;
 mod protocol;
-mod spread;
 mod text;
 
 use common::{Catalogue, family};

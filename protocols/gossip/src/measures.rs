@@ -7,7 +7,7 @@ use sim_core::own_measure;
 pub(crate) fn all() -> Vec<OwnMeasure> {
     vec![
         own_measure!("spread-time", Time samples,
-            "time from an update to its arrival at the last node that receives it")
+            "time from an update to its arrival at the last live node")
             .labelled("from an update to its last arrival"),
         own_measure!("spread-delay", Time, "mean time from an update to its arrival at another node")
             .asks("How long does a node wait for an update?", Better::Less),
@@ -17,13 +17,15 @@ pub(crate) fn all() -> Vec<OwnMeasure> {
             .asks("How many rounds does an update need to reach its last node?", Better::Less)
             .in_headline(Headline::Cost { noun: "rounds".into() }),
         own_measure!("residue", Ratio, "share of the nodes that an update never reaches")
+            .labelled("share of nodes that an update misses")
             .first()
             .asks("What share of the nodes does an update miss?", Better::Less),
         own_measure!("missed-updates", Count, "pairs of an update and a node that it never reaches"),
         own_measure!("traffic", Ratio, "messages that carry updates, per node and update")
             .first()
             .asks("How many copies of an update are sent per node?", Better::Less),
-        own_measure!("resurrections", Count, "times that a deleted value came back to a node"),
+        own_measure!("resurrections", Count, "times that a deleted value came back to a node")
+            .labelled("deleted values that came back"),
         own_measure!("repeated-updates", Count, "updates that were applied again because their request arrived again"),
     ]
 }

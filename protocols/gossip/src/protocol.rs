@@ -1,6 +1,7 @@
 //! The promises and time limits that all protocols of this crate share.
 
 use crate::node::{Exchange, Rules};
+use sim_core::{SettingWarning, Written};
 
 /// A property, and what is promised.
 pub(crate) type Words = (&'static str, &'static str);
@@ -9,6 +10,24 @@ pub(crate) const DURABILITY: Words =
     ("durability", "a node that has acknowledged an update still has it after a restart");
 pub(crate) const LIVE_AGAIN: Words =
     ("live-again", "after all faults have healed, clients get answers within the time limit");
+
+pub(crate) const CALLS_MADE: Words =
+    ("calls-made", "a node sends the mail, digests and rumours that its options require");
+pub(crate) const TRUE_REPLIES: Words =
+    ("true-replies", "a reply shows what its node has, and every write takes effect there");
+
+/// Whether any client draws its operations.
+pub(crate) fn draws(written: Option<&[Written]>) -> bool {
+    written.is_none_or(|all| all.iter().any(Written::is_random))
+}
+
+/// Warnings about these options of a load, if no client draws its operations.
+pub(crate) fn unused_load(written: Option<&[Written]>, keys: &[&str]) -> Vec<SettingWarning> {
+    let unused = keys.iter().filter(|_| !draws(written));
+    unused
+        .map(|key| SettingWarning::ignored(key, "clients call only the written operations"))
+        .collect()
+}
 
 /// Only anti-entropy promises to reach every node.
 pub(crate) fn convergence(rules: &Rules) -> Option<Words> {

@@ -1,12 +1,13 @@
 //! Compares each object that changes with its specification, and with the other replicas.
 
+use super::inspect::dots;
 use super::objects::{Object, Objects};
 use super::service::{DataType, Value};
 use super::specification::History;
+use crate::checks::{Inspect, brought};
 use crate::node::Gossip;
-use crate::spread::brought;
 use common::vector_clock::VectorClock;
-use sim_core::{Cause, Invariant, Machine, NodeId, Nodes, Step, VecMap, Violation};
+use sim_core::{Cause, Evidence, Invariant, Machine, NodeId, Nodes, Step, VecMap, Violation};
 use std::collections::BTreeMap;
 
 type Node = Gossip<Objects>;
@@ -28,6 +29,7 @@ pub struct NoLostUpdate {
     histories: VecMap<DataType, History>,
     /// The updates that have reached each node, and the value that they give.
     reached: VecMap<(Machine, DataType), (VectorClock, Option<Value>)>,
+    compared: u64,
 }
 
 impl Invariant<Node> for NoLostUpdate {
@@ -42,12 +44,17 @@ impl Invariant<Node> for NoLostUpdate {
             let (seen, due) = self.reached.entry((step.machine, name)).or_default();
             if let Cause::Request(request) = step.cause {
                 history.record(step.node, seen, request.op);
-                seen.increment(step.node);
+                seen.set(step.node, seen.get(step.node) + 1);
                 *due = None;
-            } else if !seen.includes(arrived) {
-                seen.merge(arrived);
-                *due = None;
+            } else {
+                for (node, count) in dots(arrived) {
+                    if count > seen.get(node) {
+                        seen.set(node, count);
+                        *due = None;
+                    }
+                }
             }
+            self.compared += 1;
             let (has, due) = (object.value(), due.get_or_insert_with(|| history.value(name, seen)));
             if has != *due {
                 let node = step.node;
@@ -55,14 +62,34 @@ impl Invariant<Node> for NoLostUpdate {
                     format!("the {name:?} of {node} is `{has:?}`, but its updates give `{due:?}`");
                 return Err(Violation { property: "no-lost-update", why });
             }
+            if !dots(seen).eq(dots(&object.seen)) {
+                let why = format!(
+                    "the {name:?} of {} miscounts the updates that have reached it",
+                    step.node
+                );
+                return Err(Violation { property: "no-lost-update", why });
+            }
+        }
+        if let (Some(node), Some(updates)) = (nodes.process(step.machine), brought(step))
+            && !node.replica.has(updates)
+        {
+            let why = format!("{} ignored `{updates:?}`", step.node);
+            return Err(Violation { property: "no-lost-update", why });
         }
         Ok(())
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == "no-lost-update").then(|| Evidence::new(self.compared, "arrivals of updates"))
     }
 }
 
 /// Replicas that have seen the same updates have the same value, also at different times.
 #[derive(Default)]
-pub struct StrongConvergence(BTreeMap<(DataType, VectorClock), (NodeId, Value)>);
+pub struct StrongConvergence {
+    first: BTreeMap<(DataType, VectorClock), (NodeId, Value)>,
+    compared: u64,
+}
 
 impl Invariant<Node> for StrongConvergence {
     const PROPERTIES: &'static [&'static str] = &["strong-convergence"];
@@ -72,14 +99,15 @@ impl Invariant<Node> for StrongConvergence {
             // Updates that were not on disk never left the node, which now uses their numbers again.
             let me = step.node;
             let kept = |name: &DataType| node.replica.0.get(name).map_or(0, |own| own.seen.get(me));
-            self.0.retain(|(name, seen), (first, _)| {
+            self.first.retain(|(name, seen), (first, _)| {
                 *first != step.node || seen.get(me) <= kept(name)
             });
         }
         for (name, _, object) in touched(nodes, step) {
             let (node, has) = (step.node, object.value());
-            let known = self.0.entry((name, object.seen.clone()));
+            let known = self.first.entry((name, object.seen.clone()));
             let (first, had) = known.or_insert_with(|| (node, has.clone()));
+            self.compared += u64::from(*first != node);
             if has != *had {
                 let why = format!(
                     "{first} and {node} have seen the same updates of the {name:?}, but have \
@@ -89,5 +117,10 @@ impl Invariant<Node> for StrongConvergence {
             }
         }
         Ok(())
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == "strong-convergence")
+            .then(|| Evidence::new(self.compared, "replicas with the same updates"))
     }
 }

@@ -5,11 +5,12 @@
 //! | `counter`, `dotted`, `list` | the counter; the set and the register; the list |
 //! | `objects` | the objects as gossip sees them |
 //! | `service` | the operations of clients |
-//! | `specification`, `invariants`, `bugs` | what the values must be, and the checks |
+//! | `specification`, `inspect`, `invariants`, `bugs` | what the values must be, and the checks |
 
 mod bugs;
 mod counter;
 mod dotted;
+mod inspect;
 mod invariants;
 mod list;
 mod objects;
@@ -19,12 +20,13 @@ mod specification;
 pub use bugs::{Bug, Bugs};
 pub use objects::Objects;
 
+use crate::checks::{Calls, DamagedDisks, Replies, Spread};
 use crate::node::{Gossip, options};
-use crate::protocol::{DURABILITY, LIVE_AGAIN, convergence, gossips};
-use crate::spread::Spread;
+use crate::protocol::{CALLS_MADE, DURABILITY, LIVE_AGAIN, TRUE_REPLIES, convergence, gossips};
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol};
+use common::{Promise, Protocol, Setup};
 use invariants::{NoLostUpdate, StrongConvergence};
+use sim_core::SettingWarning;
 use std::ops::RangeInclusive;
 
 options! {
@@ -36,7 +38,8 @@ options! {
 }
 
 impl Protocol for Gossip<Objects> {
-    type Safety = (Spread<Objects>, StrongConvergence, NoLostUpdate);
+    type Safety =
+        (Spread<Objects>, StrongConvergence, NoLostUpdate, Replies<Objects>, Calls, DamagedDisks);
 
     gossips!();
     common::plants!(Bug);
@@ -53,9 +56,19 @@ impl Protocol for Gossip<Objects> {
                 "an object shows the effect of every update that has reached its node",
             ),
             DURABILITY,
+            TRUE_REPLIES,
+            CALLS_MADE,
             LIVE_AGAIN,
         ];
         Promise::all_under(CRASH_RECOVERY, always.into_iter().chain(convergence(&config.rules())))
+    }
+
+    fn applies(_: &Setup<'_, Self>, property: &str) -> bool {
+        property != "catch-up"
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        setup.config.rules().warnings()
     }
 
     fn sizes() -> RangeInclusive<u32> {

@@ -2,12 +2,13 @@
 
 use super::objects::Objects;
 use crate::node::{Replica, Site};
+use crate::protocol::unused_load;
 use crate::text::joined;
 use checkers::client::{Paced, Sends, Workload};
-use checkers::model::{Judged, Model};
+use checkers::model::{ClientsOf, Judged, Model};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Chance, ClientContext, NodeId, Service, Time};
+use sim_core::{Chance, ClientContext, NodeId, Service, SettingWarning, Settings, Time};
 use std::fmt;
 
 /// A data type. Each node has one object of each.
@@ -124,6 +125,10 @@ impl Service for Objects {
 
 impl Model for Objects {
     const JUDGED: Judged<Objects> = Judged::Beliefs;
+
+    fn warnings(clients: &ClientsOf<Objects>, _: &Settings) -> Vec<SettingWarning> {
+        unused_load(clients.written.as_deref(), &["clients.object", "clients.writing"])
+    }
 }
 
 common::with_defaults! {

@@ -48,7 +48,7 @@ impl History {
 
     /// The updates that were seen and added a value, which no update that was seen has removed.
     fn elements(&self, of: DataType, seen: &VectorClock) -> Vec<Dot> {
-        let events = self.0.iter().filter(|(dot, _)| seen.contains(**dot));
+        let events = self.0.iter().filter(|(dot, _)| dot.1 <= seen.get(dot.0));
         let removed: VecSet<&Dot> = events.clone().flat_map(|(_, one)| &one.removes).collect();
         let added = events.filter(|(_, event)| number(event.op).is_some());
         let mut elements = match of {

@@ -17,25 +17,25 @@ pub struct Entries(pub(super) BTreeMap<Key, Entry>);
 pub(super) struct Entry {
     /// None in a death certificate.
     pub value: Option<u64>,
-    version: Version,
-    is_dormant: bool,
+    pub version: Version,
+    pub is_dormant: bool,
 }
 
 /// Orders the entries of a key. Times are nanoseconds of wall clocks.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Version {
-    written: u64,
-    by: NodeId,
+    pub(super) written: u64,
+    pub(super) by: NodeId,
     /// The age of a certificate counts from here. If an activation changed `written` instead, the certificate would
     /// delete values that were written after it.
-    activated: u64,
+    pub(super) activated: u64,
 }
 
 /// What happens to death certificates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Policy {
-    keep: Option<Span>,
-    dormant: u32,
+    pub(super) keep: Option<Span>,
+    pub(super) dormant: u32,
     bugs: Bugs,
 }
 

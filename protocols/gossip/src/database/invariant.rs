@@ -2,10 +2,12 @@
 
 use super::entries::{Entries, Entry};
 use super::service::Key;
+use crate::checks::{MOST_HIGHLIGHTS, brought, own_update};
 use crate::node::Gossip;
-use crate::spread::{brought, own_update};
 use sim_core::outcome::Outcome;
-use sim_core::{Cause, Invariant, Machine, NodeId, Nodes, Step, Time, VecMap, VecSet, Violation};
+use sim_core::{
+    Cause, Evidence, Highlight, Invariant, Machine, NodeId, Nodes, Step, Time, VecMap, Violation,
+};
 use std::collections::BTreeSet;
 
 /// A key, a timestamp and a value.
@@ -16,7 +18,9 @@ type Write = (Key, (u64, NodeId), Option<u64>);
 pub struct Versions {
     written: BTreeSet<Write>,
     newest: VecMap<Machine, Entries>,
-    resurrected: VecSet<(Machine, Write)>,
+    resurrected: VecMap<(Machine, Write), Time>,
+    arrivals: u64,
+    deletes: u64,
 }
 
 fn write((key, entry): (&Key, &Entry)) -> Write {
@@ -47,6 +51,24 @@ impl Invariant<Gossip<Entries>> for Versions {
         result
     }
 
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        match property {
+            "validity" | "monotonicity" => {
+                Some(Evidence::new(self.arrivals, "arrivals of entries"))
+            }
+            "no-resurrection" => Some(Evidence::new(self.deletes, "arrivals of deletes")),
+            _ => None,
+        }
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let highlights = self.resurrected.iter().map(|((machine, (key, ..)), at)| {
+            let text = format!("a deleted value of {key:?} comes back to {}", NodeId(*machine));
+            Highlight { at: *at, text, kind: "resurrections" }
+        });
+        highlights.take(MOST_HIGHLIGHTS).collect()
+    }
+
     fn add_measures(&self, _: &Nodes<Gossip<Entries>>, _: Time, outcome: &mut Outcome) {
         outcome.counts.insert("resurrections".to_owned(), self.resurrected.len() as u64);
     }
@@ -61,6 +83,8 @@ impl Versions {
         arrived: Entry,
         has: Option<&Entry>,
     ) -> Result<(), Violation> {
+        self.arrivals += 1;
+        self.deletes += u64::from(arrived.value.is_none());
         let newest = self.newest.entry(step.machine).or_default().0.entry(key).or_insert(arrived);
         if arrived.stamp() > newest.stamp() {
             *newest = arrived;
@@ -73,7 +97,7 @@ impl Versions {
             Some(has) if has.stamp() >= newest.stamp() => return Ok(()),
             _ if newest.value.is_some() => "monotonicity",
             Some(has) if has.value.is_some() => {
-                self.resurrected.insert((step.machine, write((&key, has))));
+                self.resurrected.entry((step.machine, write((&key, has)))).or_insert(step.at);
                 "no-resurrection"
             }
             _ => return Ok(()),

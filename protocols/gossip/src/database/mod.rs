@@ -5,18 +5,20 @@
 
 mod bugs;
 mod entries;
+mod inspect;
 mod invariant;
+mod lifetimes;
 mod service;
 
 pub use bugs::{Bug, Bugs};
 pub use entries::Entries;
 
+use crate::checks::{Calls, DamagedDisks, Replies, Spread};
 use crate::node::{Gossip, options};
-use crate::protocol::{DURABILITY, LIVE_AGAIN, convergence, gossips};
-use crate::spread::Spread;
+use crate::protocol::{CALLS_MADE, DURABILITY, LIVE_AGAIN, TRUE_REPLIES, convergence, gossips};
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol};
-use sim_core::Span;
+use common::{Promise, Protocol, Setup};
+use sim_core::{SettingWarning, Span};
 use std::ops::RangeInclusive;
 
 options! {
@@ -32,7 +34,14 @@ options! {
 }
 
 impl Protocol for Gossip<Entries> {
-    type Safety = (Spread<Entries>, invariant::Versions);
+    type Safety = (
+        Spread<Entries>,
+        invariant::Versions,
+        lifetimes::Lifetimes,
+        Replies<Entries>,
+        Calls,
+        DamagedDisks,
+    );
 
     gossips!();
     common::plants!(Bug);
@@ -45,6 +54,8 @@ impl Protocol for Gossip<Entries> {
         let mut promises = vec![
             ("validity", "every entry of a node was written by a client, with this timestamp"),
             ("monotonicity", "a node keeps the newest value that it has received"),
+            TRUE_REPLIES,
+            CALLS_MADE,
             LIVE_AGAIN,
         ];
         // A node can be away for longer than any certificate lasts. The delete is then undone.
@@ -52,8 +63,39 @@ impl Protocol for Gossip<Entries> {
             let stays_deleted = "a node that has received a delete never has an older value again";
             promises.extend([("no-resurrection", stays_deleted), DURABILITY]);
             promises.extend(convergence(&config.rules()));
+        } else {
+            let words =
+                "a certificate expires at its age, and the deleted value wakes a dormant one";
+            promises.push(("certificates-expire", words));
         }
         Promise::all_under(CRASH_RECOVERY, promises)
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        let deletes = || setup.clients.is_some_and(service::can_delete);
+        match property {
+            "catch-up" => false,
+            "no-resurrection" => deletes(),
+            "certificates-expire" => setup.config.keep_certificates.is_some() && deletes(),
+            _ => true,
+        }
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        let (mut all, nodes) = (setup.config.rules().warnings(), setup.settings.nodes);
+        if !setup.clients.is_some_and(service::can_delete) {
+            all.extend(
+                ["keep-certificates", "dormant"]
+                    .map(|key| SettingWarning::ignored(key, "no client deletes a key")),
+            );
+        } else if setup.config.dormant > nodes {
+            all.push(SettingWarning::changed(
+                "dormant",
+                nodes,
+                &format!("the cluster has only {nodes} nodes"),
+            ));
+        }
+        all
     }
 
     fn sizes() -> RangeInclusive<u32> {

@@ -1,16 +1,17 @@
 //! What clients ask of the database.
 
+use crate::protocol::{draws, unused_load};
 use checkers::client::{Paced, Sends, Workload};
-use checkers::model::{Judged, Model};
+use checkers::model::{ClientsOf, Judged, Model};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Chance, ClientContext, Service, VecMap};
+use sim_core::{Chance, ClientContext, Service, SettingWarning, Settings, VecMap};
 use std::fmt;
 use std::num::NonZeroU16;
 
 /// A key: `k1`, `k2`, …
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Key(u16);
+pub struct Key(pub(super) u16);
 
 impl fmt::Debug for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -76,6 +77,24 @@ impl Service for Directory {
 
 impl Model for Directory {
     const JUDGED: Judged<Directory> = Judged::Beliefs;
+
+    fn warnings(clients: &ClientsOf<Directory>, _: &Settings) -> Vec<SettingWarning> {
+        let keys = ["clients.keys", "clients.writing", "clients.deleting"];
+        let mut all = unused_load(clients.written.as_deref(), &keys);
+        if all.is_empty() && clients.load.writing.0 == 0 {
+            all.push(SettingWarning::ignored("clients.deleting", "these clients only read"));
+        }
+        all
+    }
+}
+
+/// Whether these clients can ever delete a key.
+pub(super) fn can_delete(clients: &ClientsOf<Directory>) -> bool {
+    let Editor { writing, deleting, .. } = clients.load;
+    let mut written =
+        clients.written.iter().flatten().filter_map(|one| Directory::read_op(&one.op));
+    draws(clients.written.as_deref()) && writing.0 > 0 && deleting.0 > 0
+        || written.any(|op| matches!(op, Op::Set(_, None)))
 }
 
 common::with_defaults! {

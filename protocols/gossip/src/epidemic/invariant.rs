@@ -2,10 +2,10 @@
 
 use super::{News, theory};
 use crate::bits::Bits;
-use crate::node::{Gossip, Replica};
-use crate::spread::brought;
+use crate::checks::{Inspect, Marks, brought};
+use crate::node::Gossip;
 use sim_core::outcome::Outcome;
-use sim_core::{Cause, Invariant, Nodes, Step, Time, Violation};
+use sim_core::{Cause, Evidence, Invariant, Nodes, Step, Time, Violation};
 
 /// The nodes that the news has reached through a chain of messages from its origin.
 #[derive(Default)]
@@ -13,6 +13,24 @@ pub struct Hearsay {
     since_start: Bits,
     /// A message can arrive after its sender has crashed.
     ever: Bits,
+    receipts: u64,
+}
+
+impl Inspect for News {
+    #[inline]
+    fn has(&self, update: &News) -> bool {
+        self.0 || !update.0
+    }
+
+    fn marks(&self) -> Marks {
+        self.0.then_some((0, [0; 3])).into_iter().collect()
+    }
+
+    fn marks_of(digest: &News) -> Marks {
+        digest.marks()
+    }
+
+    fn due_reply(&self, (): &()) {}
 }
 
 impl Invariant<Gossip<News>> for Hearsay {
@@ -27,7 +45,7 @@ impl Invariant<Gossip<News>> for Hearsay {
         let receives = match step.cause {
             Cause::Boot => {
                 self.since_start.set(step.machine, false);
-                News::initial(step.node).is_some()
+                step.node.0 == 0
             }
             // Most steps of a large run. The node is checked as soon as it acts.
             Cause::Message { .. } if step.effects.is_empty() && brought(step).is_none() => {
@@ -37,6 +55,7 @@ impl Invariant<Gossip<News>> for Hearsay {
             _ => false,
         };
         if receives {
+            self.receipts += u64::from(step.node.0 != 0);
             self.since_start.set(step.machine, true);
             self.ever.set(step.node.0, true);
         }
@@ -47,6 +66,12 @@ impl Invariant<Gossip<News>> for Hearsay {
             _ => return Ok(()),
         };
         Err(Violation { property, why: format!("{} {what}", step.node) })
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        Self::PROPERTIES
+            .contains(&property)
+            .then(|| Evidence::new(self.receipts, "arrivals of the news"))
     }
 
     fn add_measures(&self, nodes: &Nodes<Gossip<News>>, _: Time, outcome: &mut Outcome) {

@@ -5,14 +5,14 @@
 mod invariant;
 mod theory;
 
+use crate::checks::{Calls, DamagedDisks, Spread};
 use crate::node::{Gossip, Replica, Rules, Site, options};
-use crate::protocol::{convergence, gossips};
-use crate::spread::Spread;
+use crate::protocol::{CALLS_MADE, convergence, gossips};
 use checkers::model::parley::Parley;
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol};
+use common::{Promise, Protocol, Setup};
 use serde::Serialize;
-use sim_core::NodeId;
+use sim_core::{NodeId, SettingWarning};
 use std::fmt;
 use std::ops::RangeInclusive;
 
@@ -79,7 +79,7 @@ impl Replica for News {
 }
 
 impl Protocol for Gossip<News> {
-    type Safety = (Spread<News>, invariant::Hearsay);
+    type Safety = (Spread<News>, invariant::Hearsay, Calls, DamagedDisks);
 
     gossips!();
 
@@ -91,8 +91,17 @@ impl Protocol for Gossip<News> {
         let always = [
             ("validity", "a node hears the news only from a node that has heard it"),
             ("monotonicity", "a node that has received the news knows it until it crashes"),
+            CALLS_MADE,
         ];
         Promise::all_under(CRASH_RECOVERY, always.into_iter().chain(convergence(&config.rules())))
+    }
+
+    fn applies(_: &Setup<'_, Self>, property: &str) -> bool {
+        !["catch-up", "live-again"].contains(&property)
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        setup.config.rules().warnings()
     }
 
     fn sizes() -> RangeInclusive<u32> {

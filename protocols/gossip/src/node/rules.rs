@@ -2,7 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Chance, Settings, Span};
+use sim_core::{Chance, SettingWarning, Settings, Span};
 
 /// The direction in which updates travel when a node calls a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -69,6 +69,23 @@ impl Rules {
             (self.k == 0, "k must be at least 1"),
             (is_silent, "no update can spread; switch on anti-entropy, rumours or direct-mail"),
         ])
+    }
+
+    /// The options that others switch off.
+    pub(crate) fn warnings(&self) -> Vec<SettingWarning> {
+        let [no_rumours, no_digests] =
+            [self.rumours, self.anti_entropy].map(|one| one == Exchange::Off);
+        let mut all = Vec::new();
+        for (keys, are_ignored, why) in [
+            (&["feedback", "stop", "k"][..], no_rumours, "rumours are off"),
+            (&["anti-entropy-every"], no_digests, "anti-entropy is off"),
+            (&["fanout", "lockstep"], no_rumours && no_digests, "direct mail needs no rounds"),
+        ] {
+            all.extend(
+                keys.iter().filter(|_| are_ignored).map(|key| SettingWarning::ignored(key, why)),
+            );
+        }
+        all
     }
 
     /// The time in which all nodes must have all updates. Push is slowest, with 1.7 log2 n exchanges on average. Each

@@ -27,6 +27,11 @@ impl<R> Rumour<R> {
 }
 
 impl<R: Replica> Gossip<R> {
+    /// The updates that the node still passes on.
+    pub(crate) fn hot_updates(&self) -> impl Iterator<Item = &R> {
+        self.hot.iter().map(|rumour| &rumour.update)
+    }
+
     pub(super) fn needs_rumour_round(&self) -> bool {
         !self.hot.is_empty() || self.rules.rumours.pulls()
     }

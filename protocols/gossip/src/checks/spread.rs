@@ -1,16 +1,21 @@
 //! Follows each update from its origin to all nodes. Checks `durability` and `convergence`, and measures residue,
 //! traffic and delay.
 
+use super::{Inspect, MOST_HIGHLIGHTS};
 use crate::bits::Bits;
-use crate::node::{Gossip, Record, Replica, Rules};
+use crate::node::{Gossip, Record, Rules};
 use sim_core::context::Target;
 use sim_core::outcome::{Outcome, Samples};
-use sim_core::{Cause, Effect, Invariant, Machine, Nodes, RequestId, Step, Time, Violation};
+use sim_core::{
+    Cause, Effect, Evidence, Highlight, Invariant, Machine, NodeId, Nodes, RequestId, Span, Step,
+    Time, Violation,
+};
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// All updates of a run, and the nodes that they have reached.
 #[derive(Default)]
-pub struct Spread<R: Replica> {
+pub struct Spread<R: Inspect> {
     updates: Vec<Update<R>>,
     /// For each machine: all updates before this place have reached it.
     complete: BTreeMap<Machine, usize>,
@@ -21,11 +26,13 @@ pub struct Spread<R: Replica> {
     /// The number of messages that carried updates.
     carried: u64,
     rules: Option<Rules>,
+    nodes: u64,
+    /// Only the updates until this time must converge, so only they are evidence.
+    due: Cell<Time>,
 }
 
-struct Update<R: Replica> {
+struct Update<R: Inspect> {
     data: R,
-    digest: R::Digest,
     origin: Machine,
     made: Time,
     is_acknowledged: bool,
@@ -39,7 +46,7 @@ struct Update<R: Replica> {
 }
 
 /// The update that a client caused in this step.
-pub(crate) fn own_update<'a, R: Replica>(step: &Step<'a, Gossip<R>>) -> Option<&'a R> {
+pub(crate) fn own_update<'a, R: Inspect>(step: &Step<'a, Gossip<R>>) -> Option<&'a R> {
     step.effects.iter().find_map(|effect| match effect {
         Effect::Append { record: Record::Own(update), .. } => Some(update),
         _ => None,
@@ -48,7 +55,7 @@ pub(crate) fn own_update<'a, R: Replica>(step: &Step<'a, Gossip<R>>) -> Option<&
 
 /// The updates that a client or a message brought in this step.
 #[inline]
-pub(crate) fn brought<'a, R: Replica>(step: &Step<'a, Gossip<R>>) -> Option<&'a R> {
+pub(crate) fn brought<'a, R: Inspect>(step: &Step<'a, Gossip<R>>) -> Option<&'a R> {
     match step.cause {
         Cause::Message { message, .. } => message.updates(),
         Cause::Request(_) => own_update(step),
@@ -56,7 +63,7 @@ pub(crate) fn brought<'a, R: Replica>(step: &Step<'a, Gossip<R>>) -> Option<&'a 
     }
 }
 
-impl<R: Replica> Invariant<Gossip<R>> for Spread<R> {
+impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
     const PROPERTIES: &'static [&'static str] = if R::DURABLE { &["durability"] } else { &[] };
 
     #[inline]
@@ -83,10 +90,44 @@ impl<R: Replica> Invariant<Gossip<R>> for Spread<R> {
                 _ => {}
             }
         }
-        if matches!(step.cause, Cause::Boot) { self.check_start(node, step) } else { Ok(()) }
+        if matches!(step.cause, Cause::Boot) { self.check_start(nodes, node, step) } else { Ok(()) }
     }
 
-    fn add_measures(&self, _: &Nodes<Gossip<R>>, _: Time, outcome: &mut Outcome) {
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let (count, of) = match property {
+            "durability" => (
+                self.updates.iter().filter(|one| one.is_acknowledged).count(),
+                "acknowledged updates",
+            ),
+            "convergence" => {
+                (self.made_by(self.due.get()).count(), "updates before the faults had healed")
+            }
+            _ => return None,
+        };
+        Some(Evidence::new(count as u64, of))
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let highlights = self.made_by(self.due.get()).take(MOST_HIGHLIGHTS).map(|update| {
+            let (Update { data, arrivals, .. }, nodes, took) =
+                (update, self.nodes, Span(update.longest));
+            let newer = if self.updates.len() > 1 { ", or a newer update," } else { "" };
+            let text = format!(
+                "`{data:?}` from {}{newer} has reached {arrivals} of {nodes} nodes after {}",
+                NodeId(update.origin),
+                took.short()
+            );
+            let kind = if *arrivals < nodes {
+                "updates that missed nodes"
+            } else {
+                "updates that reached all nodes"
+            };
+            Highlight { at: update.made + took, text, kind }
+        });
+        highlights.collect()
+    }
+
+    fn add_measures(&self, all: &Nodes<Gossip<R>>, end: Time, outcome: &mut Outcome) {
         // Later updates may still be on their way when the run ends.
         let due: Vec<_> = self.made_by(outcome.rhythm.heal).collect();
         let Some(rules) = self.rules.filter(|_| !due.is_empty()) else { return };
@@ -106,7 +147,16 @@ impl<R: Replica> Invariant<Gossip<R>> for Spread<R> {
             ("repeated-updates", self.repeated),
         ];
         outcome.counts.extend(counts.map(|(name, value)| (name.to_owned(), value)));
-        outcome.samples.insert("spread-time".to_owned(), Samples(longest));
+        let (open, ended): (Vec<_>, Vec<_>) = due.into_iter().partition(|update| {
+            update.arrivals < nodes && all.live().any(|(_, node)| !self.is_at(update, node))
+        });
+        outcome.samples.insert(
+            "spread-time".to_owned(),
+            Samples(ended.iter().map(|update| update.longest).collect()),
+        );
+        for update in open {
+            outcome.add_open_wait("spread-time", end - update.made);
+        }
     }
 }
 
@@ -115,9 +165,10 @@ fn ratio(part: u64, whole: u64) -> u64 {
     ((u128::from(part) * 1_000 + u128::from(whole / 2)) / u128::from(whole)) as u64
 }
 
-impl<R: Replica> Spread<R> {
+impl<R: Inspect> Spread<R> {
     /// Describes an update from before this time that one live node has and another lacks.
     pub(crate) fn lagging(&self, nodes: &Nodes<Gossip<R>>, before: Time) -> Option<String> {
+        self.due.set(before);
         self.made_by(before).find_map(|update| {
             let (lacks, _) = nodes.live().find(|(_, node)| !self.is_at(update, node))?;
             let (has, _) = nodes.live().find(|(_, node)| self.is_at(update, node))?;
@@ -132,14 +183,15 @@ impl<R: Replica> Spread<R> {
 
     /// Whether the node has the update, or the effect of one that replaces it.
     fn is_at(&self, update: &Update<R>, node: &Gossip<R>) -> bool {
-        let mut later = self.updates.iter().filter(|other| !other.data.lacks(&update.digest));
-        !node.replica.lacks(&update.digest)
-            || later.any(|other| node.replica.may_have_dropped(&other.data, node.policy))
+        node.replica.has(&update.data)
+            || self.updates.iter().any(|later| {
+                node.replica.may_have_dropped(&later.data, node.policy)
+                    && later.data.has(&update.data)
+            })
     }
 
     fn add(&mut self, data: R, step: &Step<'_, Gossip<R>>) {
         self.updates.push(Update {
-            digest: data.digest(),
             data,
             origin: step.machine,
             made: step.at,
@@ -161,7 +213,7 @@ impl<R: Replica> Spread<R> {
         };
         let is_open = |update: &Update<R>| !update.is_void && !update.reached.has(step.machine);
         let rest = &mut self.updates[*complete..];
-        for update in rest.iter_mut().filter(|one| is_open(one) && !replica.lacks(&one.digest)) {
+        for update in rest.iter_mut().filter(|one| is_open(one) && replica.has(&one.data)) {
             update.reached.set(step.machine, true);
             update.arrivals += 1;
             update.longest = (step.at - update.made).0;
@@ -179,17 +231,18 @@ impl<R: Replica> Spread<R> {
 
     fn check_start(
         &mut self,
+        nodes: &Nodes<Gossip<R>>,
         node: &Gossip<R>,
         step: &Step<'_, Gossip<R>>,
     ) -> Result<(), Violation> {
-        self.rules = Some(node.rules);
+        (self.rules, self.nodes) = (Some(node.rules), nodes.len() as u64);
         if let Some(update) = R::initial(step.node).filter(|_| self.updates.is_empty()) {
             self.add(update, step);
             self.note_arrivals(&node.replica, step);
         }
         for (_, _, place) in self.unanswered.extract_if(.., |one| one.0 == step.machine) {
             let update = &mut self.updates[place];
-            update.is_void = node.replica.lacks(&update.digest);
+            update.is_void = !node.replica.has(&update.data);
         }
         let mut own = self.updates.iter().filter(|update| update.origin == step.machine);
         let Some(lost) = own.find(|one| one.is_acknowledged && !self.is_at(one, node)) else {

@@ -1,0 +1,265 @@
+//! Counts the messages of direct mail, anti-entropy and rumours. `convergence` cannot show that one of them has
+//! stopped, because the others spread the same updates.
+
+use super::interest::{Coins, Contacts, Interest};
+use super::{Inspect, Marks, includes, own_update};
+use crate::node::{Exchange, Gossip, Message, Record, Rules};
+use sim_core::context::Target;
+use sim_core::{
+    Cause, Effect, Evidence, Invariant, Machine, Nodes, Span, Step, Time, VecMap, Violation,
+};
+
+const PROPERTY: &str = "calls-made";
+/// All nodes run the same code. Only the first ones are followed, so that large clusters stay fast.
+const FOLLOWED: Machine = 16;
+
+#[derive(Clone, Copy)]
+enum Kind {
+    Mail,
+    Offer,
+    Question,
+    Repair,
+    Poll,
+    Rumour,
+    Feedback,
+}
+
+/// The name of each kind. A digest of push-pull is both an offer and a question.
+const NAMES: [&str; 7] = [
+    "direct mails",
+    "digests that push",
+    "digests that pull",
+    "repairs",
+    "requests for rumours",
+    "rumours",
+    "messages of feedback",
+];
+
+#[derive(Default)]
+struct Ledger {
+    /// By kind: the messages that are due, at least and at most, and those that were sent.
+    due: [(u64, u64); NAMES.len()],
+    sent: [u64; NAMES.len()],
+    /// The rounds in which anti-entropy had a reason to call.
+    rounds: u64,
+    at_round_start: Marks,
+    has_data: bool,
+    has_timer: bool,
+    interest: Interest,
+}
+
+#[derive(Default)]
+pub struct Calls {
+    ledgers: VecMap<Machine, Ledger>,
+    coins: Coins,
+    messages: u64,
+}
+
+fn pushes(exchange: Exchange) -> bool {
+    exchange != Exchange::Off && exchange != Exchange::Pull
+}
+
+fn pulls(exchange: Exchange) -> bool {
+    exchange != Exchange::Off && exchange != Exchange::Push
+}
+
+impl Ledger {
+    fn owe(&mut self, kind: Kind, is_due: bool, count: u8) {
+        let count = if is_due { count.into() } else { 0 };
+        self.owe_between(kind, (count, count));
+    }
+
+    fn owe_between(&mut self, kind: Kind, (least, most): (u64, u64)) {
+        let due = &mut self.due[kind as usize];
+        *due = (due.0 + least, due.1 + most);
+    }
+
+    fn compares(&self, rules: &Rules) -> bool {
+        pulls(rules.anti_entropy) || pushes(rules.anti_entropy) && self.has_data
+    }
+
+    fn on_round(&mut self, contacts: &mut Contacts<'_>) {
+        let rules = contacts.rules;
+        self.has_timer = false;
+        self.rounds += u64::from(self.compares(rules));
+        if self.rounds == u64::from(rules.anti_entropy_every) {
+            self.rounds = 0;
+            self.owe(Kind::Offer, pushes(rules.anti_entropy), rules.fanout);
+            self.owe(Kind::Question, pulls(rules.anti_entropy), rules.fanout);
+        }
+        self.interest.start_round();
+        self.owe(Kind::Poll, pulls(rules.rumours), rules.fanout);
+        if pushes(rules.rumours) {
+            self.owe_rumours(rules.fanout, contacts);
+        }
+    }
+
+    fn owe_rumours(&mut self, peers: u8, contacts: &mut Contacts<'_>) {
+        let due = self.interest.pass_on(peers.into(), contacts);
+        self.owe_between(Kind::Rumour, due);
+    }
+
+    fn on_digest(&mut self, own: &Marks, theirs: &Marks, direction: Exchange, rules: &Rules) {
+        let offered = if rules.lockstep { &self.at_round_start } else { own };
+        self.owe(Kind::Repair, pulls(direction) && !includes(theirs, offered), 1);
+        self.owe(Kind::Question, pushes(direction) && !includes(own, theirs), 1);
+    }
+
+    /// Adds the messages that a step makes due.
+    fn note_cause<R: Inspect>(
+        &mut self,
+        node: &Gossip<R>,
+        step: &Step<'_, Gossip<R>>,
+        coins: &mut Coins,
+    ) {
+        let rules = &node.rules;
+        let keeps = &|marks: &Marks| node.hot_updates().any(|update| update.marks() == *marks);
+        let contacts = &mut Contacts { rules, coins, keeps };
+        let had_data = std::mem::replace(&mut self.has_data, node.replica != R::default());
+        let mut news = None;
+        match step.cause {
+            Cause::Boot | Cause::Request(_) => {
+                news = own_update(step)
+                    .or((!R::DURABLE && self.has_data && !had_data).then_some(&node.replica));
+                self.owe(Kind::Mail, rules.direct_mail && news.is_some(), 1);
+            }
+            Cause::Timer(_) => {
+                if rules.lockstep {
+                    self.at_round_start = node.replica.marks();
+                }
+                self.on_round(contacts);
+            }
+            Cause::Message { message: Message::Digest(digest, direction), .. } => {
+                self.on_digest(&node.replica.marks(), &R::marks_of(digest), *direction, rules);
+            }
+            Cause::Message { message: Message::AnyRumours, .. } => self.owe_rumours(1, contacts),
+            Cause::Message { message: Message::Known(digest), .. } => {
+                self.interest.on_feedback(&R::marks_of(digest), contacts);
+            }
+            Cause::Message { message: Message::Rumour(update), .. } => {
+                news = learned(step).or((!R::DURABLE && !had_data).then_some(update));
+                self.owe(Kind::Feedback, rules.feedback && news.is_none(), 1);
+            }
+            _ => {}
+        }
+        if let Some(news) = news.filter(|_| rules.rumours != Exchange::Off) {
+            self.interest.hear(news.marks(), rules.k);
+        }
+    }
+
+    fn note_message<R: Inspect>(&mut self, message: &Message<R>) {
+        let kind = match message {
+            Message::Mail(_) => Kind::Mail,
+            Message::Digest(_, direction) => {
+                self.sent[Kind::Offer as usize] += u64::from(pushes(*direction));
+                self.sent[Kind::Question as usize] += u64::from(pulls(*direction));
+                return;
+            }
+            Message::Repair(_) => Kind::Repair,
+            Message::AnyRumours => Kind::Poll,
+            Message::Rumour(_) => Kind::Rumour,
+            Message::Known(_) => Kind::Feedback,
+            Message::Stored => return,
+        };
+        self.sent[kind as usize] += 1;
+    }
+
+    /// Compares the messages with those that were due, and returns their number.
+    fn balance(&mut self, rules: &Rules) -> Result<u64, String> {
+        let (due, sent) = (std::mem::take(&mut self.due), std::mem::take(&mut self.sent));
+        for (kind, name) in NAMES.iter().enumerate() {
+            let (sent, due) = (sent[kind], sent[kind].clamp(due[kind].0, due[kind].1));
+            if sent != due {
+                return Err(format!("sent {sent} {name} instead of {due}"));
+            }
+        }
+        if !self.has_timer
+            && (self.compares(rules) || pulls(rules.rumours) || !self.interest.is_empty())
+        {
+            return Err("has a reason to call, but plans no round at the right time".into());
+        }
+        Ok(sent.iter().sum())
+    }
+}
+
+fn learned<'a, R: Inspect>(step: &Step<'a, Gossip<R>>) -> Option<&'a R> {
+    step.effects.iter().find_map(|effect| match effect {
+        Effect::Append { record: Record::Learned(news), .. } => Some(news),
+        _ => None,
+    })
+}
+
+/// Whether a timer starts the next round at the right time. In lockstep, it makes up for a round that began late.
+fn is_on_time(rules: &Rules, clock: Time, Span(after): Span, ends_round: bool) -> bool {
+    let round = rules.round.0;
+    let allowed = match (ends_round, rules.lockstep) {
+        (true, true) => round / 2..=round + round / 2,
+        (true, false) => round..=round,
+        (false, _) => 0..=round,
+    };
+    allowed.contains(&after) && (!rules.lockstep || (clock.0 + after).is_multiple_of(round))
+}
+
+impl Calls {
+    #[inline(never)]
+    fn follow<R: Inspect>(
+        &mut self,
+        nodes: &Nodes<Gossip<R>>,
+        step: &Step<'_, Gossip<R>>,
+    ) -> Result<(), String> {
+        let Some(node) = nodes.process(step.machine) else { return Ok(()) };
+        let ledger = self.ledgers.entry(step.machine).or_default();
+        if matches!(step.cause, Cause::Boot) {
+            *ledger = Ledger::default();
+        }
+        ledger.note_cause(node, step, &mut self.coins);
+        for effect in step.effects {
+            match effect {
+                Effect::Send { to, message } if *to != Target::One(step.node) => {
+                    if let Message::Digest(digest, _) = message
+                        && matches!(step.cause, Cause::Timer(_))
+                        && R::marks_of(digest) != node.replica.marks()
+                    {
+                        return Err("sent a digest that does not match its data".into());
+                    }
+                    ledger.note_message(message);
+                }
+                Effect::SetTimer { after, .. } => {
+                    let (clock, ends_round) =
+                        (nodes.clock(step.machine, step.at), matches!(step.cause, Cause::Timer(_)));
+                    ledger.has_timer =
+                        !ledger.has_timer && is_on_time(&node.rules, clock, *after, ends_round);
+                }
+                _ => {}
+            }
+        }
+        if !nodes.waits_for_disk(step.machine) {
+            self.messages += ledger.balance(&node.rules)?;
+        }
+        match self.coins.are_fair(node.rules.k) {
+            true => Ok(()),
+            false => Err("and its peers do not lose interest with the probability 1/k".into()),
+        }
+    }
+}
+
+impl<R: Inspect> Invariant<Gossip<R>> for Calls {
+    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+
+    #[inline]
+    fn check(
+        &mut self,
+        nodes: &Nodes<Gossip<R>>,
+        step: &Step<'_, Gossip<R>>,
+    ) -> Result<(), Violation> {
+        if step.machine >= FOLLOWED {
+            return Ok(());
+        }
+        self.follow(nodes, step)
+            .map_err(|what| Violation { property: PROPERTY, why: format!("{} {what}", step.node) })
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == PROPERTY).then(|| Evidence::new(self.messages, "messages between nodes"))
+    }
+}

@@ -1,0 +1,40 @@
+//! The checks that all three protocols share.
+
+mod calls;
+mod disks;
+mod interest;
+mod replies;
+mod spread;
+
+pub use calls::Calls;
+pub use disks::DamagedDisks;
+pub use replies::Replies;
+pub use spread::Spread;
+pub(crate) use spread::{brought, own_update};
+
+use crate::node::{Gossip, Replica};
+use sim_core::{Op, Reply, VecMap};
+
+/// A check remembers at most this many events for the story of a run.
+pub(crate) const MOST_HIGHLIGHTS: usize = 2_000;
+
+/// For each part of the data, such as a key: the version that takes part in gossip. Higher versions are newer.
+pub type Marks = VecMap<u32, [u64; 3]>;
+
+/// Whether the first has each part of the second, in the same or a newer version.
+fn includes(all: &Marks, some: &Marks) -> bool {
+    some.iter().all(|(part, version)| all.get(part) >= Some(version))
+}
+
+/// How checks read a replica. They use none of its own digests, comparisons and merges.
+pub trait Inspect: Replica {
+    /// Whether it has this update, or one that replaces it.
+    fn has(&self, update: &Self) -> bool;
+
+    fn marks(&self) -> Marks;
+
+    fn marks_of(digest: &Self::Digest) -> Marks;
+
+    /// The reply to an operation after which the replica has this state.
+    fn due_reply(&self, op: &Op<Gossip<Self>>) -> Reply<Gossip<Self>>;
+}

@@ -1,0 +1,63 @@
+//! Each write causes an update, and each reply shows what its node has. Other checks judge what the node has.
+
+use super::{Inspect, own_update};
+use crate::node::Gossip;
+use sim_core::{
+    Answer, Cause, Effect, Evidence, Invariant, Machine, Nodes, Reply, RequestId, Service, Step,
+    Violation,
+};
+
+const PROPERTY: &str = "true-replies";
+
+#[derive(Default)]
+pub struct Replies<R: Inspect> {
+    /// The replies that wait for a sync.
+    due: Vec<(Machine, RequestId, Reply<Gossip<R>>)>,
+    count: u64,
+}
+
+impl<R: Inspect> Invariant<Gossip<R>> for Replies<R> {
+    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+
+    fn check(
+        &mut self,
+        nodes: &Nodes<Gossip<R>>,
+        step: &Step<'_, Gossip<R>>,
+    ) -> Result<(), Violation> {
+        let fail =
+            |what| Err(Violation { property: PROPERTY, why: format!("{} {what}", step.node) });
+        match (&step.cause, nodes.process(step.machine)) {
+            (Cause::Boot, _) => self.due.retain(|one| one.0 != step.machine),
+            (Cause::Request(request), Some(node)) => {
+                self.due.push((step.machine, request.id, node.replica.due_reply(&request.op)));
+                if !R::Service::is_read(&request.op) && own_update(step).is_none() {
+                    return fail(format!("stored no update for the write {}", request.id));
+                }
+            }
+            _ => {}
+        }
+        for effect in step.effects {
+            let Effect::Reply { id, answer: Answer::Done(reply) } = effect else { continue };
+            let Some(place) = self.due.iter().position(|one| (one.0, one.1) == (step.machine, *id))
+            else {
+                return fail(format!("answered {id} without a request"));
+            };
+            self.count += 1;
+            let (.., due) = self.due.remove(place);
+            if *reply != due {
+                let [reply, due] = [reply, &due].map(R::Service::show_reply);
+                return fail(format!("answered {id} with `{reply}` instead of `{due}`"));
+            }
+        }
+        match self.due.iter().find(|one| one.0 == step.machine) {
+            Some((_, id, _)) if !nodes.waits_for_disk(step.machine) => {
+                fail(format!("did not answer {id}"))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == PROPERTY).then(|| Evidence::new(self.count, "replies to clients"))
+    }
+}

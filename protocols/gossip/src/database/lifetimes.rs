@@ -1,0 +1,149 @@
+//! Follows entries through time: a write gets the time of its node, and a death certificate lasts as the options say.
+
+use super::entries::{Entries, Entry};
+use super::service::{Key, Op};
+use crate::checks::{brought, own_update};
+use crate::node::Gossip;
+use sim_core::fault::FaultKind;
+use sim_core::{Cause, Evidence, FaultStep, Invariant, Machine, NodeId, VecMap, Violation};
+
+type Nodes = sim_core::Nodes<Gossip<Entries>>;
+type Step<'a> = sim_core::Step<'a, Gossip<Entries>>;
+
+const PROPERTY: &str = "certificates-expire";
+
+#[derive(Default)]
+struct Followed {
+    /// The entries before the step.
+    entries: Entries,
+    /// The wall clock minus the monotonic clock, as a write since the last jump has shown it.
+    offset: Option<u64>,
+}
+
+#[derive(Default)]
+pub struct Lifetimes {
+    followed: VecMap<Machine, Followed>,
+    expired: u64,
+}
+
+impl Followed {
+    /// Whether an update has the key and value of its request, and a timestamp that replaces the node's entry.
+    fn is_requested(&mut self, op: Op, update: &Entries, me: NodeId, clock: u64) -> bool {
+        let Op::Set(key, value) = op else { return false };
+        let Some(new) = update.0.get(&key) else { return false };
+        let earliest = self.entries.0.get(&key).map_or(0, |old| old.version.written + 1);
+        let written = new.version.written;
+        if written > earliest || earliest == 0 {
+            self.offset.get_or_insert(written.wrapping_sub(clock));
+        }
+        let due = self.offset.map_or(0, |offset| clock.wrapping_add(offset)).max(earliest);
+        (new.value, new.stamp(), new.version.activated) == (value, (due, me), due)
+    }
+
+    /// Checks what a round has removed. Returns the number of certificates that expired.
+    fn check_round(
+        &self,
+        node: &Gossip<Entries>,
+        nodes: &Nodes,
+        step: &Step<'_>,
+    ) -> Result<u64, Violation> {
+        let wall =
+            self.offset.map(|offset| nodes.clock(step.machine, step.at).0.wrapping_add(offset));
+        let (count, mut expired) = (nodes.len() as u32, 0);
+        for (key, old) in &self.entries.0 {
+            let has = node.replica.0.get(key);
+            let Some(keep) = node.policy.keep.filter(|_| old.value.is_none()) else {
+                if has == Some(old) {
+                    continue;
+                }
+                let why = format!("{} dropped {key:?} = {old}", step.node);
+                return Err(Violation { property: "monotonicity", why });
+            };
+            let Some(wall) = wall else { continue };
+            let is_old = wall.max(old.version.activated) - old.version.activated >= keep.0;
+            let mut keepers =
+                (0..node.policy.dormant.min(count)).map(|nth| (old.version.by.0 + nth) % count);
+            let (due, state) = match is_old {
+                false => (Some(false), "active"),
+                true if keepers.any(|keeper| keeper == step.node.0) => (Some(true), "dormant"),
+                true => (None, "gone"),
+            };
+            expired += u64::from(is_old && !old.is_dormant);
+            if has.map(|entry| entry.is_dormant) != due {
+                let why = format!(
+                    "the certificate of {key:?} at {} should be {state} at its age",
+                    step.node
+                );
+                return Err(Violation { property: PROPERTY, why });
+            }
+        }
+        Ok(expired)
+    }
+
+    /// A dormant certificate that meets the deleted value becomes active.
+    fn on_arrival(
+        &mut self,
+        key: Key,
+        new: &Entry,
+        has: Option<&Entry>,
+        me: NodeId,
+    ) -> Result<(), Violation> {
+        let old = match has {
+            Some(has) => self.entries.0.insert(key, *has),
+            None => self.entries.0.remove(&key),
+        };
+        let woken =
+            old.filter(|old| old.is_dormant && new.value.is_some() && new.stamp() < old.stamp());
+        if woken
+            .is_some_and(|old| has.is_none_or(|has| has.is_dormant || has.stamp() != old.stamp()))
+        {
+            let why = format!(
+                "{me} received the deleted {key:?} = {new}, but did not activate its certificate"
+            );
+            return Err(Violation { property: PROPERTY, why });
+        }
+        Ok(())
+    }
+}
+
+impl Invariant<Gossip<Entries>> for Lifetimes {
+    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
+        let Some(node) = nodes.process(step.machine) else { return Ok(()) };
+        let (me, own) = (step.node, self.followed.entry(step.machine).or_default());
+        let mut verdict = Ok(());
+        match (&step.cause, own_update(step)) {
+            (Cause::Boot, _) => *own = Followed { entries: node.replica.clone(), offset: None },
+            (Cause::Timer(_), _) if node.policy.keep.is_some() || own.entries != node.replica => {
+                verdict = own.check_round(node, nodes, step).map(|expired| self.expired += expired);
+                own.entries.clone_from(&node.replica);
+            }
+            (Cause::Request(request), Some(update)) => {
+                let clock = nodes.clock(step.machine, step.at).0;
+                if !own.is_requested(request.op, update, me, clock) {
+                    let why = format!(
+                        "{me} wrote {update:?}, which does not match {} and its time",
+                        request.id
+                    );
+                    verdict = Err(Violation { property: "validity", why });
+                }
+            }
+            _ => {}
+        }
+        for (key, new) in brought(step).iter().flat_map(|entries| &entries.0) {
+            verdict = verdict.and(own.on_arrival(*key, new, node.replica.0.get(key), me));
+        }
+        verdict
+    }
+
+    fn fault(&mut self, _: &Nodes, step: &FaultStep<'_>) {
+        for node in step.hit.iter().filter(|_| step.kind == FaultKind::ClockJump) {
+            self.followed.entry(node.0).or_default().offset = None;
+        }
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == PROPERTY).then(|| Evidence::new(self.expired, "expired certificates"))
+    }
+}
