@@ -16,6 +16,8 @@ pub mod epidemic;
 mod measures;
 pub mod node;
 mod protocol;
+#[cfg(test)]
+mod tests;
 mod text;
 
 use common::{Catalogue, family};

@@ -14,6 +14,8 @@ mod dynamo;
 mod measures;
 mod snapshots;
 mod store;
+#[cfg(test)]
+mod tests;
 
 use common::{Catalogue, family};
 use consensus::raft::Raft;

@@ -5,7 +5,7 @@ use super::service::{Key, Op};
 use crate::checks::{brought, own_update};
 use crate::node::Gossip;
 use sim_core::fault::FaultKind;
-use sim_core::{Cause, Evidence, FaultStep, Invariant, Machine, NodeId, VecMap, Violation};
+use sim_core::{Cause, Evidence, FaultStep, Invariant, Machine, NodeId, Time, VecMap, Violation};
 
 type Nodes = sim_core::Nodes<Gossip<Entries>>;
 type Step<'a> = sim_core::Step<'a, Gossip<Entries>>;
@@ -24,6 +24,8 @@ struct Followed {
 pub struct Lifetimes {
     followed: VecMap<Machine, Followed>,
     expired: u64,
+    /// A jump can occur between the code of a step and its effects. Steps at that time show no offset.
+    jumped: Option<Time>,
 }
 
 impl Followed {
@@ -128,6 +130,7 @@ impl Invariant<Gossip<Entries>> for Lifetimes {
                     );
                     verdict = Err(Violation { property: "validity", why });
                 }
+                own.offset.take_if(|_| self.jumped == Some(step.at));
             }
             _ => {}
         }
@@ -140,10 +143,37 @@ impl Invariant<Gossip<Entries>> for Lifetimes {
     fn fault(&mut self, _: &Nodes, step: &FaultStep<'_>) {
         for node in step.hit.iter().filter(|_| step.kind == FaultKind::ClockJump) {
             self.followed.entry(node.0).or_default().offset = None;
+            self.jumped = Some(step.at);
         }
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         (property == PROPERTY).then(|| Evidence::new(self.expired, "expired certificates"))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::database::entries::Version;
+
+    #[test]
+    fn a_dormant_certificate_must_wake() {
+        let entry = |value, written, is_dormant| Entry {
+            value,
+            version: Version { written, by: NodeId(0), activated: written },
+            is_dormant,
+        };
+        for stays_dormant in [false, true] {
+            let entries = Entries([(Key(1), entry(None, 2, true))].into());
+            let (deleted, has) = (entry(Some(7), 1, false), entry(None, 2, stays_dormant));
+            let verdict = Followed { entries, offset: None }.on_arrival(
+                Key(1),
+                &deleted,
+                Some(&has),
+                NodeId(0),
+            );
+            assert_eq!(verdict.is_err(), stays_dormant);
+        }
     }
 }

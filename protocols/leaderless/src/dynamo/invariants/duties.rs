@@ -13,6 +13,8 @@ pub enum Duty {
     Ask(RoundId, Key),
     Repair(Key),
     Handoff(Key),
+    /// The acknowledgement of a handoff, with the digest of its versions.
+    Confirm(Key, u64),
     /// Any message of this kind.
     Send(&'static str),
 }
@@ -26,6 +28,7 @@ impl Duty {
             }
             (Duty::Repair(key), Message::Repair(copies)) => copies.contains_key(&key),
             (Duty::Handoff(due), Message::Handoff { key, .. }) => *key == due,
+            (_, Message::HandoffAck { key, digest }) => self == Duty::Confirm(*key, *digest),
             (Duty::Send(kind), _) => Message::KINDS[message.kind()] == kind,
             _ => false,
         }
@@ -71,6 +74,7 @@ impl Duties {
             Duty::Ask(_, key) => format!("ask {to} about {key:?} after a timeout"),
             Duty::Repair(key) => format!("repair {key:?} at {to}, whose copy was outdated"),
             Duty::Handoff(key) => format!("hand {key:?} off to {to}"),
+            Duty::Confirm(key, _) => format!("acknowledge the handoff of {key:?} from {to}"),
             Duty::Send(kind) => format!("send the message `{kind}` to {to} when it was due"),
         };
         Err(Violation { property, why: format!("{} did not {what}", step.node) })

@@ -25,6 +25,8 @@ const TIMEOUTS: u32 = 10;
 struct Watched {
     key: Key,
     replicas: NodeSet,
+    /// The replicas that were not silent at the start.
+    healthy: NodeSet,
     is_read: bool,
     quorum: usize,
     is_decided: bool,
@@ -63,6 +65,7 @@ impl Watched {
         Watched {
             key,
             replicas,
+            healthy: replicas.without(overdue(node, clock)),
             is_read,
             quorum,
             is_decided: false,
@@ -105,6 +108,13 @@ impl Watched {
             node.config.sloppy || self.asked.without(self.replicas).is_empty(),
             ROUNDS,
             "{me} used a substitute for {key:?}, although quorums are strict"
+        );
+        require!(
+            self.timeouts > 0
+                || self.healthy.len() < width
+                || self.asked.without(self.healthy).is_empty(),
+            ROUNDS,
+            "{me} passed over a replica of {key:?} that was not silent"
         );
         require!(
             !self.is_decided || answers >= quorum,

@@ -8,7 +8,7 @@ use crate::checks::{remember, require};
 use crate::dynamo::Dynamo;
 use crate::dynamo::config::Conflicts;
 use crate::dynamo::message::Message;
-use crate::dynamo::version::Siblings;
+use crate::dynamo::version::{Siblings, Stamp};
 use crate::store::Key;
 use sim_core::{Cause, Evidence, Highlight, Invariant, NodeId, Time, Violation};
 
@@ -59,6 +59,12 @@ impl Storage {
             self.lineage.first_lacking(&old.siblings, &new.siblings).is_none(),
             PROPERTY,
             "{me} stores {key:?} without a hint, but its replicas are {replicas}"
+        );
+        let has_counter = new.siblings.iter().any(|one| matches!(&one.stamp, Stamp::Causal { dot, past } if dot.0 == me || past.get(me) > 0));
+        require!(
+            has_counter || new.siblings.iter().next().is_none(),
+            PROPERTY,
+            "{me} keeps its copy of {key:?} after the last handoff"
         );
         Ok(())
     }

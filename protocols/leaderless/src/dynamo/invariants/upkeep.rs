@@ -8,7 +8,8 @@ use super::{Nodes, Step};
 use crate::checks::{require, sent, timer_set};
 use crate::dynamo::config::ReadRepair;
 use crate::dynamo::message::Message;
-use crate::dynamo::{Dynamo, Timer};
+use crate::dynamo::version::Siblings;
+use crate::dynamo::{Dynamo, Timer, ring};
 use sim_core::{Cause, Effect, Evidence, Invariant, Machine, NodeId, NodeSet, VecMap, Violation};
 
 const PROPERTY: &str = "background-work";
@@ -23,7 +24,13 @@ pub struct Upkeep {
     records: VecMap<Machine, usize>,
     /// For a machine and a peer with a common key: the intervals since it last had to send hashes there.
     waited: VecMap<(Machine, NodeId), usize>,
+    /// For two peers: the digest of the common keys at the one that last sent its root, and this root.
+    roots: VecMap<NodeSet, (u64, u64)>,
     intervals: u64,
+}
+
+fn digest_of(siblings: &Siblings) -> u64 {
+    siblings.iter().fold(0, |all, one| all ^ one.id)
 }
 
 impl Upkeep {
@@ -81,6 +88,43 @@ impl Upkeep {
         }
     }
 
+    /// Compares a message of anti-entropy with the copies from which it was just made.
+    fn check_exchange(
+        &mut self,
+        to: NodeId,
+        message: &Message,
+        node: &Dynamo,
+    ) -> Result<(), Violation> {
+        let (me, depth) = (node.me, node.config.merkle_depth);
+        let pair = NodeSet::of(me).or(NodeSet::of(to));
+        let mut common = node
+            .data
+            .iter()
+            .filter(|(key, _)| self.placement.replicas(**key, node).and(pair) == pair);
+        match message {
+            Message::Hashes(hashes) => {
+                let [(1, root)] = hashes[..] else { return Ok(()) };
+                let digest = common.fold(0, |all, (_, stored)| all ^ digest_of(&stored.siblings));
+                let last = self.roots.insert(pair, (digest, root));
+                require!(
+                    last.is_none_or(|last| last.0 != digest || last.1 == root),
+                    PROPERTY,
+                    "{me} and {to} have different Merkle trees for the same versions"
+                );
+            }
+            Message::Leaves { leaves, copies } => {
+                let leaf = |key| (1 << depth) + (ring::hash(key) >> (64 - depth)) as u32;
+                require!(
+                    common.all(|(key, _)| copies.contains_key(key) == leaves.contains(&leaf(*key))),
+                    PROPERTY,
+                    "{me} sent {to} other keys than those of the leaves that differ"
+                );
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
     fn on_message(
         &mut self,
         from: NodeId,
@@ -89,12 +133,12 @@ impl Upkeep {
         step: &Step<'_>,
     ) -> Result<(), Violation> {
         match message {
-            Message::Handoff { .. } => {
-                self.duties.add(step, Duty::Send("handoff-ack"), NodeSet::of(from))
+            Message::Handoff { key, siblings } => {
+                self.duties.add(step, Duty::Confirm(*key, digest_of(siblings)), NodeSet::of(from))
             }
             Message::HandoffAck { key, digest } => {
                 let own = copy(node, *key);
-                let has_changed = own.siblings.iter().fold(*digest, |rest, one| rest ^ one.id) != 0;
+                let has_changed = digest_of(&own.siblings) != *digest;
                 require!(
                     has_changed || !own.hints.contains(from),
                     PROPERTY,
@@ -138,6 +182,9 @@ impl Invariant<Dynamo> for Upkeep {
             );
         }
         for (to, message) in sent(step) {
+            if !matches!(step.cause, Cause::Synced) {
+                self.check_exchange(to, message, node)?;
+            }
             let is_allowed = match message {
                 Message::Hashes(_) => {
                     self.waited.remove(&(step.machine, to));

@@ -27,6 +27,8 @@ pub struct Values {
     written: VecMap<Key, VecSet<Item>>,
     /// The difference in milliseconds between the timestamps of a machine and its monotonic clock.
     offsets: VecMap<Machine, i64>,
+    /// A jump can occur between the code of a step and its effects. Steps at that time show no offset.
+    jumped: Option<Time>,
     replies: u64,
     /// The reads that returned siblings, with their number.
     conflicts: Vec<(Time, NodeId, Key, usize)>,
@@ -122,6 +124,9 @@ impl Invariant<Dynamo> for Values {
                     "{me} wrote {key:?} = {version:?}, which does not match the request {id}"
                 );
                 let Stamp::Wall { millis } = version.stamp else { continue };
+                if self.jumped == Some(step.at) {
+                    continue;
+                }
                 let offset =
                     millis as i64 - (nodes.clock(step.machine, step.at).0 / 1_000_000) as i64;
                 require!(
@@ -136,6 +141,7 @@ impl Invariant<Dynamo> for Values {
 
     fn fault(&mut self, _: &Nodes, step: &FaultStep<'_>) {
         if step.kind == FaultKind::ClockJump {
+            self.jumped = Some(step.at);
             self.offsets.retain(|machine, _| !step.hit.contains(&NodeId(*machine)));
         }
     }
