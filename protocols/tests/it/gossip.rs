@@ -2,7 +2,7 @@
 
 use crate::setup::{calm, client_settings, crash, entry, planned, section};
 use protocols::{Entry, Job, Options};
-use sim_core::fault::{Fault, Lasts, Plan, Sides, Target};
+use sim_core::fault::{Fault, Lasts, Moment, Plan, Sides, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::{ClientSettings, NodeId, Rng, Settings, Span, SpanRange, Time, Written};
 
@@ -176,5 +176,28 @@ fn impossible_options_are_refused_by_name() {
     for text in zeros.into_iter().chain(["anti-entropy = 'off'", "dormant = 1"]) {
         let error = entry("gossip").read_options(section(text)).expect_err(text);
         assert!(error.message().contains(text.split(' ').next().expect("a key")), "{error}");
+    }
+}
+
+#[test]
+fn news_that_misses_a_node_is_an_open_wait_and_unused_options_are_named() {
+    let options = entry("epidemic").read_options(section("anti-entropy = 'off'\nrumours = 'push'"));
+    let outcome = entry("epidemic").run(&cluster(&options.expect("valid options"), 300, 1)).outcome;
+    assert!(outcome.open_waits.contains_key("spread-time"));
+    assert!(outcome.warnings.iter().any(|one| one.key == "anti-entropy-every"));
+    assert!(outcome.finding("live-again").is_none() && outcome.finding("catch-up").is_none());
+}
+
+#[test]
+fn a_clock_jump_between_a_write_and_its_effects_causes_no_false_alarm() {
+    let options = entry("gossip").default_options();
+    for nth in 1..10 {
+        let mut job = partitioned(entry("gossip"), &options, 1, None);
+        let by = vec![Target::Node(NodeId(0))];
+        let jump = Fault::ClockJump { nodes: by.clone(), by: Span::secs(3), back: false };
+        let mut fault = planned(3, at(1_100), jump, Lasts::Forever);
+        fault.on = Some(Moment { event: "syncs".into(), by, nth, after: Span::ZERO, before: true });
+        job.plan.strikes.push(fault);
+        assert_eq!(entry("gossip").run(&job).outcome.verdict(), Verdict::Holds, "{nth}");
     }
 }

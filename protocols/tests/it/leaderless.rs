@@ -2,10 +2,10 @@
 
 use crate::setup::{calm, client_settings, crash, entry, isolate, planned, section};
 use protocols::{Entry, Job, Options};
-use sim_core::fault::{Lasts, Plan, Target};
+use sim_core::fault::{Fault, Lasts, Plan, Target};
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::settings::Delay;
-use sim_core::{ClientSettings, NodeId, Settings, Span, SpanRange, Time};
+use sim_core::{ClientSettings, NodeId, Settings, Span, SpanRange, Time, Written};
 
 const NODES: u32 = 5;
 const SECONDS: u32 = 4;
@@ -110,5 +110,112 @@ fn invalid_options_are_refused_with_advice() {
     ] {
         let error = entry(name).read_options(section(keys)).expect_err(keys).to_string();
         assert!(error.contains(advice), "{error}");
+    }
+}
+
+/// With R = 1, an add reads and writes in one step. A substitute can finish an add after the replicas have returned.
+#[test]
+fn adds_cause_no_false_alarm() {
+    for options in ["r = 1 \n w = 1", "sloppy = true \n n = 2 \n timeout = '30ms'"] {
+        let read = entry("dynamo").read_options(section(options)).expect("valid options");
+        for seed in 0..5 {
+            let outcome = run(
+                entry("dynamo"),
+                &read,
+                (options, "business = 'carts' \n keys = 20", 4, 100),
+                seed,
+            );
+            assert_eq!(outcome.verdict(), Verdict::Holds, "{:?}", outcome.findings);
+        }
+    }
+}
+
+fn at(millis: u64) -> Time {
+    Time::ZERO + Span::millis(millis)
+}
+
+/// Runs Dynamo with one operation in each second, each with the index of its client. A fault never heals.
+fn scripted(
+    options: &str,
+    nodes: u32,
+    operations: &[(u32, &str)],
+    fault: Option<(u64, Fault)>,
+) -> Outcome {
+    let entry = entry("dynamo");
+    let options = entry.read_options(section(options)).expect("valid options");
+    let written = (1..).zip(operations).map(|(second, &(client, op))| Written {
+        at: at(1_000 * second),
+        client,
+        op: op.into(),
+        draws: None,
+    });
+    let load = entry.read_load("objects", section("sticky = true")).expect("a valid load");
+    let mut job = calm(&options, Settings { nodes, clients: 2, ..Settings::default() }, 1);
+    job.clients = Some(ClientSettings {
+        written: Some(written.collect()),
+        ..client_settings(SpanRange::millis(1, 1), load)
+    });
+    job.plan.heal = at(5_000);
+    job.plan.strikes.extend(fault.map(|(time, fault)| planned(1, at(time), fault, Lasts::Forever)));
+    entry.run(&job).outcome
+}
+
+fn verdict(outcome: &Outcome, property: &str) -> Option<Verdict> {
+    outcome.finding(property).map(|finding| finding.verdict)
+}
+
+#[test]
+fn last_write_wins_loses_only_writes_that_the_winner_has_not_seen() {
+    let run = |second_client, jump: Option<u64>| {
+        let back = Fault::ClockJump {
+            nodes: vec![Target::Node(NodeId(0))],
+            by: Span::secs(60),
+            back: true,
+        };
+        let operations = [(0, "put x 1"), (second_client, "put x 2"), (0, "get x")];
+        let outcome =
+            scripted("conflicts = 'last-write-wins'", 3, &operations, jump.zip(Some(back)));
+        let holds = |property| verdict(&outcome, property) == Some(Verdict::Holds);
+        (holds("no-lost-write"), holds("read-your-writes"), outcome.counts["lost-writes"])
+    };
+    assert_eq!(run(0, None), (true, true, 0));
+    assert_eq!(run(0, Some(0)), (true, true, 0), "a clock that is behind still runs");
+    assert_eq!(run(0, Some(1_500)), (false, false, 1));
+    assert_eq!(run(1, None), (false, true, 1));
+}
+
+#[test]
+fn lowered_and_ignored_options_are_named() {
+    let warnings = scripted("", 1, &[(0, "get x")], None).warnings;
+    let used = |key| warnings.iter().find(|one| one.key == key).map(|one| one.used.as_deref());
+    assert_eq!(["n", "r", "w"].map(used), [Some(Some("1")); 3]);
+    assert_eq!(["sloppy", "clients.keys", "conflicts"].map(used), [Some(None), Some(None), None]);
+}
+
+#[test]
+fn promises_need_evidence() {
+    let outcome = scripted("sloppy = true", 5, &[(0, "get x")], None);
+    for property in ["hints-delivered", "no-lost-write", "fresh-reads", "replicas-converge"] {
+        assert_eq!(verdict(&outcome, property), Some(Verdict::NotJudged), "{property}");
+    }
+    let strict = scripted("", 5, &[(0, "put x 1")], None);
+    assert_eq!(["hints-delivered", "catch-up"].map(|one| verdict(&strict, one)), [None; 2]);
+}
+
+#[test]
+fn a_damaged_disk_excuses_nothing_without_a_restart() {
+    let lies = Fault::LyingSync { nodes: vec![Target::Node(NodeId(0))] };
+    let outcome = scripted("", 3, &[(0, "put x 1")], Some((0, lies)));
+    assert!(outcome.finding("no-lost-write").expect("it is checked").promised);
+}
+
+#[test]
+fn repairs_and_snapshots_that_never_end_are_open_waits() {
+    for (name, setup, measure) in [
+        ("dynamo", ("anti-entropy = false", "keys = 1000", 4, 60), "repair-time"),
+        ("snapshots", ("bugs = ['no-marker-back']", "", 0, 0), "snapshot-time"),
+    ] {
+        let options = entry(name).read_options(section(setup.0)).expect("valid options");
+        assert!(run(entry(name), &options, setup, 0).open_waits.contains_key(measure), "{name}");
     }
 }

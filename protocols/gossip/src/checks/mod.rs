@@ -10,7 +10,7 @@ pub use calls::Calls;
 pub use disks::DamagedDisks;
 pub use replies::Replies;
 pub use spread::Spread;
-pub(crate) use spread::{brought, own_update};
+pub(crate) use spread::{brought, check_stored, own_update};
 
 use crate::node::{Gossip, Replica};
 use sim_core::{Op, Reply, VecMap};

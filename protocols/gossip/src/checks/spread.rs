@@ -4,7 +4,7 @@
 use super::{Inspect, MOST_HIGHLIGHTS};
 use crate::bits::Bits;
 use crate::node::{Gossip, Record, Rules};
-use sim_core::context::Target;
+use sim_core::context::{Kinds, Target};
 use sim_core::outcome::{Outcome, Samples};
 use sim_core::{
     Cause, Effect, Evidence, Highlight, Invariant, Machine, NodeId, Nodes, RequestId, Span, Step,
@@ -50,6 +50,17 @@ pub(crate) fn own_update<'a, R: Inspect>(step: &Step<'a, Gossip<R>>) -> Option<&
     step.effects.iter().find_map(|effect| match effect {
         Effect::Append { record: Record::Own(update), .. } => Some(update),
         _ => None,
+    })
+}
+
+/// A step that has changed a replica must write to the disk.
+pub(crate) fn check_stored<R: Inspect>(step: &Step<'_, Gossip<R>>) -> Result<(), Violation> {
+    if step.kinds.any_of(Kinds::WRITES) || matches!(step.cause, Cause::Boot) {
+        return Ok(());
+    }
+    Err(Violation {
+        property: "durability",
+        why: format!("{} did not store an update that it had received", step.node),
     })
 }
 

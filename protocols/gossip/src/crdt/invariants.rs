@@ -4,7 +4,7 @@ use super::inspect::dots;
 use super::objects::{Object, Objects};
 use super::service::{DataType, Value};
 use super::specification::History;
-use crate::checks::{Inspect, brought};
+use crate::checks::{Inspect, brought, check_stored};
 use crate::node::Gossip;
 use common::vector_clock::VectorClock;
 use sim_core::{Cause, Evidence, Invariant, Machine, NodeId, Nodes, Step, VecMap, Violation};
@@ -51,6 +51,7 @@ impl Invariant<Node> for NoLostUpdate {
                     if count > seen.get(node) {
                         seen.set(node, count);
                         *due = None;
+                        check_stored(step)?;
                     }
                 }
             }

@@ -2,7 +2,7 @@
 
 use super::entries::{Entries, Entry};
 use super::service::{Key, Op};
-use crate::checks::{brought, own_update};
+use crate::checks::{brought, check_stored, own_update};
 use crate::node::Gossip;
 use sim_core::fault::FaultKind;
 use sim_core::{Cause, Evidence, FaultStep, Invariant, Machine, NodeId, Time, VecMap, Violation};
@@ -82,7 +82,7 @@ impl Followed {
         Ok(expired)
     }
 
-    /// A dormant certificate that meets the deleted value becomes active.
+    /// A certificate of any age deletes an older value. A dormant one that meets the deleted value becomes active.
     fn on_arrival(
         &mut self,
         key: Key,
@@ -94,6 +94,12 @@ impl Followed {
             Some(has) => self.entries.0.insert(key, *has),
             None => self.entries.0.remove(&key),
         };
+        if new.value.is_none()
+            && let Some(has) = has.filter(|has| has.value.is_some() && has.stamp() < new.stamp())
+        {
+            let why = format!("{me} keeps {key:?} = {has} when its certificate arrives");
+            return Err(Violation { property: PROPERTY, why });
+        }
         let woken =
             old.filter(|old| old.is_dormant && new.value.is_some() && new.stamp() < old.stamp());
         if woken
@@ -135,6 +141,9 @@ impl Invariant<Gossip<Entries>> for Lifetimes {
             _ => {}
         }
         for (key, new) in brought(step).iter().flat_map(|entries| &entries.0) {
+            if own.entries.0.get(key) != node.replica.0.get(key) {
+                verdict = verdict.and(check_stored(step));
+            }
             verdict = verdict.and(own.on_arrival(*key, new, node.replica.0.get(key), me));
         }
         verdict

@@ -109,8 +109,11 @@ impl Watched {
             ROUNDS,
             "{me} used a substitute for {key:?}, although quorums are strict"
         );
+        // A substitute that has read for an add also writes, even if the replicas are back by then.
+        let is_substitute = !self.replicas.contains(me);
         require!(
             self.timeouts > 0
+                || is_substitute
                 || self.healthy.len() < width
                 || self.asked.without(self.healthy).is_empty(),
             ROUNDS,
