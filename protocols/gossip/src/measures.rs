@@ -7,7 +7,7 @@ use sim_core::own_measure;
 pub(crate) fn all() -> Vec<OwnMeasure> {
     vec![
         own_measure!("spread-time", Time samples,
-            "time from an update to its arrival at the last live node")
+            "time from an update to its arrival at the last node that receives it")
             .labelled("from an update to its last arrival"),
         own_measure!("spread-delay", Time, "mean time from an update to its arrival at another node")
             .asks("How long does a node wait for an update?", Better::Less),

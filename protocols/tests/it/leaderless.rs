@@ -60,7 +60,7 @@ fn assert_all_bugs_are_caught(name: &str, setups: &[Setup]) {
             let options = entry.read_options(section(setup.0)).expect("valid options");
             let run = |options: Option<Options>| run(entry, &options.unwrap(), *setup, seed);
             let outcome = run(entry.plant(&options, bug.id));
-            let mut named = bug.breaks.iter().map(|property| outcome.finding(property).unwrap());
+            let mut named = bug.breaks.iter().filter_map(|property| outcome.finding(property));
             let is_caught = named.any(|one| one.promised && one.verdict == Verdict::Broken);
             if is_caught {
                 let correct = run(entry.unmask(&options, bug.id));

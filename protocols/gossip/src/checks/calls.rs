@@ -201,6 +201,7 @@ fn is_on_time(rules: &Rules, clock: Time, Span(after): Span, ends_round: bool) -
 }
 
 impl Calls {
+    #[cold]
     #[inline(never)]
     fn follow<R: Inspect>(
         &mut self,

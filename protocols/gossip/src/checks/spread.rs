@@ -240,6 +240,7 @@ impl<R: Inspect> Spread<R> {
         }
     }
 
+    #[inline(never)]
     fn check_start(
         &mut self,
         nodes: &Nodes<Gossip<R>>,

@@ -60,7 +60,10 @@ impl Storage {
             PROPERTY,
             "{me} stores {key:?} without a hint, but its replicas are {replicas}"
         );
-        let has_counter = new.siblings.iter().any(|one| matches!(&one.stamp, Stamp::Causal { dot, past } if dot.0 == me || past.get(me) > 0));
+        let has_counter = new.siblings.iter().any(|one| match &one.stamp {
+            Stamp::Causal { dot, past } => dot.0 == me || past.get(me) > 0,
+            Stamp::Wall { .. } => false,
+        });
         require!(
             has_counter || new.siblings.iter().next().is_none(),
             PROPERTY,
