@@ -7,16 +7,19 @@
 //! | [`redlock`] | independent instances, of which a client needs a majority |
 //! | [`LockService`] | the lock as a service of a replicated log, with fencing tokens as in Chubby |
 //! | [`worker`], `majority` | the clients |
+//! | `checks` | the checks; those of holders and of progress serve all locks of this crate |
 //! | [`bugs`] | planted bugs of Redlock |
 //! | [`lease`] | leadership by a lease, among nodes whose clocks drift |
 
 pub mod bugs;
+pub(crate) mod checks;
 pub mod key;
 pub mod lease;
 mod majority;
 pub mod redis;
 pub mod redlock;
 mod service;
+pub(crate) mod specification;
 pub mod worker;
 
 pub use key::Reply;

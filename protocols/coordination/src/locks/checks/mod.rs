@@ -1,0 +1,114 @@
+//! The checks of locks. [`LockCheck`] serves every lock of this crate whose holders are clients.
+
+pub(crate) mod holders;
+pub(crate) mod progress;
+
+use crate::properties::DRIFT;
+use crate::resources::payments::{Paid, PaymentOps};
+use checkers::model::{ClientAct, ClientCheck, ClientsOf, ServicePromise, TimedViolation};
+use holders::Holders;
+use progress::{Progress, Turns};
+use sim_core::fault::FaultKind;
+use sim_core::{
+    Client, ClientCause, ClientEffect, Evidence, Fact, FaultStep, Highlight, RequestId, Service,
+    Settings, Span, Time, VecMap,
+};
+use std::collections::BTreeMap;
+
+/// The ending of a lock.
+pub(crate) const LOCK_AGAIN: ServicePromise = ServicePromise {
+    property: "lock-again",
+    except: &[],
+    drift: Some(DRIFT),
+    words: "after all faults have healed, a waiting client gets the lock and finishes its work",
+};
+
+type LoadOf<S> = <<S as Service>::Client as Client>::Load;
+
+/// `mutual-exclusion`, `fenced` and `lock-again`. The last client is the database, and all others are workers.
+pub(crate) struct LockCheck<S: Service> {
+    pub holders: Holders,
+    pub progress: Progress,
+    turns: fn(&LoadOf<S>) -> Option<Turns>,
+    paid: fn(&S::Reply) -> Option<&Paid>,
+    has_lock: bool,
+    /// The step in which each open operation was called.
+    open: VecMap<RequestId, u64>,
+    /// The answers of the database. A repeated answer is no new write.
+    answers: BTreeMap<RequestId, Paid>,
+}
+
+impl<S: Service> LockCheck<S> {
+    /// `turns` describes a load that uses a lock. `paid` recognises the answers of the database.
+    pub fn new(
+        turns: fn(&LoadOf<S>) -> Option<Turns>,
+        paid: fn(&S::Reply) -> Option<&Paid>,
+    ) -> Self {
+        let (holders, progress, open, answers) = Default::default();
+        LockCheck { holders, progress, turns, paid, has_lock: true, open, answers }
+    }
+}
+
+impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
+    fn start(&mut self, clients: &ClientsOf<S>, settings: &Settings) {
+        let turns = (self.turns)(&clients.load);
+        self.has_lock = turns.is_some();
+        if let Some(turns) = turns {
+            self.progress = Progress::new(turns, clients, settings);
+        }
+    }
+    fn see(&mut self, act: &ClientAct<'_, S>) {
+        self.holders.advance(act.at, act.number);
+        let asked = act.answered.and_then(|(_, id)| self.open.get(&id).copied());
+        for effect in act.effects {
+            match effect {
+                ClientEffect::Invoke { id, .. } => _ = self.open.insert(*id, act.number),
+                ClientEffect::Return { id, .. } => _ = self.open.remove(id),
+                ClientEffect::Claim(Fact::Enters { token, .. }) => {
+                    self.holders.enter(act.client, *token, asked);
+                    self.progress.enter(act.client, act.at);
+                }
+                ClientEffect::Claim(Fact::Leaves { .. }) => self.holders.leave(act.client),
+                ClientEffect::Reply { id, reply } => {
+                    if let ClientCause::Request(request) = act.cause
+                        && let Some((pay, paid)) = S::payment(&request.op).zip((self.paid)(reply))
+                        && self.answers.insert(*id, paid.clone()).as_ref() != Some(paid)
+                    {
+                        let accepted = matches!(paid, Paid::Made(_));
+                        self.holders.write(id.client, pay.token, accepted);
+                        if accepted {
+                            self.progress.finish(id.client);
+                        }
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+    fn fault(&mut self, step: &FaultStep<'_>) {
+        self.holders.fault(step);
+    }
+    fn found(&self) -> Vec<TimedViolation> {
+        self.holders.found()
+    }
+    fn concerns(&self, property: &str) -> bool {
+        self.has_lock || !["mutual-exclusion", "fenced", LOCK_AGAIN.property].contains(&property)
+    }
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let turns = (property == LOCK_AGAIN.property).then(|| self.progress.evidence());
+        turns.or_else(|| self.holders.evidence(property))
+    }
+    fn excuses(&self, property: &str, kind: FaultKind) -> bool {
+        self.holders.excuses(property, kind)
+    }
+    fn highlights(&self) -> Vec<Highlight> {
+        self.holders.highlights()
+    }
+    fn unfinished(&self, _: Time) -> Vec<(&'static str, String)> {
+        let missing = self.progress.missing(&|client| self.holders.is_paused(client));
+        Vec::from_iter(missing.map(|what| (LOCK_AGAIN.property, what)))
+    }
+    fn extra_time(&self) -> Span {
+        self.progress.time
+    }
+}

@@ -1,0 +1,108 @@
+//! `lock-again`: after all faults have healed, a waiting client gets the lock and finishes its work.
+
+use sim_core::{Chance, ClientSettings, Evidence, NodeId, Settings, Span, Time, VecSet};
+
+/// How a load uses its lock.
+#[derive(Clone, Copy)]
+pub(crate) struct Turns {
+    pub expiry: Span,
+    /// The longest work of a holder.
+    pub work: Span,
+    /// Whether the lock has a queue. Then every waiting client must have a turn.
+    pub is_fair: bool,
+}
+
+/// The turns after the faults.
+#[derive(Default)]
+pub(crate) struct Progress {
+    /// The time that they may take in addition to the recovery of the cluster.
+    pub time: Span,
+    /// Whether the settings leave a client enough time to take the lock and to keep it.
+    pub is_possible: bool,
+    is_fair: bool,
+    healed: Time,
+    database: NodeId,
+    waiting: VecSet<NodeId>,
+    entered: VecSet<NodeId>,
+    finished: VecSet<NodeId>,
+    turns: u64,
+}
+
+impl Progress {
+    pub fn new<L>(turns: Turns, clients: &ClientSettings<L>, settings: &Settings) -> Progress {
+        let (Turns { expiry, work, is_fair }, network) = (turns, &settings.network);
+        let guests = clients.written.iter().flatten().filter(|one| one.is_guest()).count();
+        let workers = settings.clients.saturating_sub(guests as u32 + 1);
+        // A request goes to the leader, to its followers and their disks, and back. It can wait for all other clients.
+        let queue = settings.costs.message * (u64::from(workers) * u64::from(settings.nodes));
+        let sending = network.bandwidth.map_or(0, |rate| Span::secs(256).0 / rate.max(1));
+        let trip =
+            (network.longest_delay() + Span(sending)) * 4 + settings.costs.sync.to * 2 + queue;
+        let loss = Chance(network.loss.0 + network.corrupt.0);
+        let request = if loss.0 == 0 { trip } else { trip + clients.timeout };
+        // A renewal has almost two thirds of the expiry. Long work needs many renewals in a row.
+        let (spare, renewals) = (Span(expiry.0 / 5 * 3), work.0 / (expiry.0 / 3).max(1) + 1);
+        let attempts = (spare.0.saturating_sub(trip.0) / clients.timeout.0.max(1) + 1).min(8);
+        let lapses_in_billion = (0..attempts).fold(1_000_000_000, |risk, _| {
+            risk * (u64::from(loss.0) * 3).min(1_000_000_000) / 1_000_000_000
+        });
+        let is_possible = trip < spare
+            && trip < clients.timeout * 2
+            && loss <= Chance::percent(10)
+            && lapses_in_billion.saturating_mul(renewals) <= 500_000_000;
+        let turn = work + request * 4;
+        let round = expiry + clients.think.to + turn * if is_fair { workers.into() } else { 1 };
+        let endless =
+            if clients.operations == 0 && clients.until == Time::NEVER { workers } else { 0 };
+        Progress {
+            time: (round * if loss.0 == 0 { 4 } else { 20 }).in_tenths(),
+            is_possible,
+            is_fair,
+            healed: clients.persists_from,
+            database: NodeId::client(workers),
+            waiting: (0..endless).map(NodeId::client).collect(),
+            ..Progress::default()
+        }
+    }
+
+    /// Says whether a client will try until it gets the lock. Clients without a limit of operations do from the start.
+    pub fn wants(&mut self, client: NodeId, wants: bool) {
+        if wants {
+            self.waiting.insert(client);
+        } else {
+            self.waiting.remove(&client);
+        }
+    }
+
+    pub fn enter(&mut self, client: NodeId, at: Time) {
+        if at >= self.healed {
+            self.entered.insert(client);
+        }
+    }
+
+    /// The work of a client has taken effect. It counts if the client got the lock after the faults.
+    pub fn finish(&mut self, client: NodeId) {
+        if self.entered.remove(&client) {
+            self.finished.insert(client);
+            self.turns += 1;
+        }
+    }
+
+    pub fn evidence(&self) -> Evidence {
+        Evidence::new(self.turns, "turns with the lock after the faults")
+    }
+
+    /// What has not happened yet.
+    pub fn missing(&self, is_paused: &dyn Fn(NodeId) -> bool) -> Option<String> {
+        if !self.is_possible || is_paused(self.database) || self.turns > 0 && !self.is_fair {
+            return None;
+        }
+        let waits = |client: &&NodeId| !self.finished.contains(*client) && !is_paused(**client);
+        let client = self.waiting.iter().find(waits)?;
+        Some(match self.turns {
+            0 if self.entered.is_empty() => "no waiting client got the lock".to_owned(),
+            0 => "no client that got the lock finished its work".to_owned(),
+            _ => format!("{client} did not get the lock and finish its work"),
+        })
+    }
+}
