@@ -10,8 +10,8 @@
 //! * *Lists*: the verdict is exact for serializability and stronger levels. A transaction with an unknown end has
 //!   committed if a read saw one of its writes. Otherwise it counts as not committed, which is always possible.
 //! * *Registers* with unique values: every anomaly that is found is real, but some may be missed (`registers`). If
-//!   there is none, the checker tries one serial order. If this order does not explain the reads, the verdict is
-//!   unknown.
+//!   there is none, the checker tries one serial order, and other places for the transactions with an unknown end. If
+//!   none of these orders explains the reads, the verdict is unknown.
 //!
 //! In both cases, a history that holds comes with a serial order that was executed and gave the same reads.
 //!

@@ -33,7 +33,7 @@ pub fn detect(edges: &[(Age, Age)], config: &Config) -> Vec<Age> {
 }
 
 /// The transactions on cycles of a wait-for graph, after these were aborted.
-pub fn on_cycles(edges: &[(Age, Age)], aborted: &[Age]) -> Vec<Age> {
+fn on_cycles(edges: &[(Age, Age)], aborted: &[Age]) -> Vec<Age> {
     let (mut graph, mut nodes) = (DiGraph::new(), VecMap::new());
     for &(waiter, other) in edges.iter().filter(|(waiter, _)| !aborted.contains(waiter)) {
         let [from, to] =

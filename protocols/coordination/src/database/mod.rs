@@ -48,8 +48,6 @@ pub struct Database {
     open: VecMap<Age, Transaction>,
     /// The number of the last attempt. Its upper half counts the starts of the server.
     attempts: u64,
-    /// The transactions that the detector aborted in its last run, in order.
-    victims: Vec<Age>,
 }
 
 /// A record of the log.
@@ -78,17 +76,10 @@ impl Process for Database {
     type Config = Config;
 
     fn boot(config: &Config, disk: &[Record], ctx: &mut Context<Self>) -> Self {
-        let (values, sessions, open, victims) = Default::default();
+        let (values, sessions, open) = Default::default();
         let locks = LockTable::new(config.has(Bug::UpgradeDoesNotWait));
-        let mut database = Database {
-            config: config.clone(),
-            values,
-            sessions,
-            locks,
-            open,
-            attempts: 0,
-            victims,
-        };
+        let mut database =
+            Database { config: config.clone(), values, sessions, locks, open, attempts: 0 };
         disk.iter().for_each(|record| database.redo(record));
         ctx.append(Record::Start);
         ctx.sync();
@@ -113,8 +104,8 @@ impl Process for Database {
 
     fn on_timer(&mut self, timer: Timer, ctx: &mut Context<Self>) {
         if timer == Timer::Detect {
-            self.victims = deadlock::detect(&self.locks.waits_for(), &self.config);
-            self.victims.clone().into_iter().for_each(|victim| self.abort(victim, ctx));
+            let victims = deadlock::detect(&self.locks.waits_for(), &self.config);
+            victims.into_iter().for_each(|victim| self.abort(victim, ctx));
             ctx.set_timer(Timer::Detect, self.config.detect_every);
         }
         self.run(ctx);

@@ -2,19 +2,22 @@
 
 use super::Database;
 use super::bugs::Bug;
-use super::config::{Config, Deadlocks};
-use super::invariants::{CompatibleLocks, Cycles};
+use super::config::{Config, Deadlocks, Granularity};
+use super::invariants::attempts::{Attempts, RULES};
+use super::invariants::compatible::CompatibleLocks;
+use super::invariants::cycles::Cycles;
+use super::invariants::queues::{FAIR, Queues};
 use super::rows::{ReadValues, Rows, Statement};
 use super::workload::Transactions;
 use checkers::client::Paced;
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol};
+use common::{Promise, Protocol, Setup};
 use sim_core::fault::Target;
-use sim_core::{Service, Settings, Span};
+use sim_core::{Chance, Service, SettingWarning, Settings, Span};
 use std::ops::RangeInclusive;
 
 impl Protocol for Database {
-    type Safety = (CompatibleLocks, Cycles);
+    type Safety = (CompatibleLocks, Cycles, Queues, Attempts);
 
     fn about() -> &'static str {
         "one database server with two-phase locking or optimistic validation"
@@ -31,6 +34,8 @@ impl Protocol for Database {
                 "needed-victims",
                 "the detector aborts only transactions that are still part of a deadlock",
             ),
+            FAIR,
+            RULES,
         ];
         let prevents = [Deadlocks::Ordering, Deadlocks::WaitDie, Deadlocks::WoundWait];
         if config.optimistic || prevents.contains(&config.deadlocks) {
@@ -42,6 +47,59 @@ impl Protocol for Database {
             promises.push(("live-again", "after all faults have healed, new transactions commit"));
         }
         Promise::all_under(CRASH_RECOVERY, promises)
+    }
+
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        let Config { optimistic, deadlocks, .. } = *setup.config;
+        match property {
+            "catch-up" => false,
+            "compatible-locks" | "fair-locks" | "no-deadlock" => !optimistic,
+            "needed-victims" => !optimistic && deadlocks == Deadlocks::Detection,
+            _ => true,
+        }
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        let Config { optimistic, deadlocks, granularity, .. } = *setup.config;
+        let never_aborts = matches!(deadlocks, Deadlocks::Ordering | Deadlocks::Ignore);
+        let mut ignored = if optimistic {
+            let keys = [
+                "deadlocks",
+                "granularity",
+                "intention-locks",
+                "lock-cost",
+                "detect-every",
+                "lock-timeout",
+            ];
+            keys.map(|key| (true, key, "optimistic transactions take no locks")).to_vec()
+        } else {
+            vec![
+                (
+                    deadlocks != Deadlocks::Detection,
+                    "detect-every",
+                    "only the strategy `detection` has a detector",
+                ),
+                (
+                    deadlocks != Deadlocks::Timeout,
+                    "lock-timeout",
+                    "only the strategy `timeout` limits a wait",
+                ),
+                (never_aborts, "back-off", "this strategy never aborts a transaction"),
+                (
+                    granularity == Granularity::Database,
+                    "intention-locks",
+                    "the database has only one lock",
+                ),
+            ]
+        };
+        let only_scans =
+            setup.clients.is_some_and(|clients| clients.load.scans == Chance::percent(100));
+        ignored.push((only_scans, "clients.updates", "all statements are scans"));
+        ignored
+            .iter()
+            .filter(|one| one.0)
+            .map(|(_, key, why)| SettingWarning::ignored(key, why))
+            .collect()
     }
 
     common::plants!(Bug);

@@ -72,13 +72,18 @@ impl Model for Rows {
             let (mut micros, mut seen) = (Vec::new(), seen.into_iter().flatten());
             let key = |row| format!("row {row}");
             for statement in statements {
-                let reads = statement.rows().zip(&mut seen);
+                // The server uses `rows` and `write`, so the check must not.
+                let (first, count) = match *statement {
+                    Statement::Read(row) | Statement::Update(row, _) => (row, 1),
+                    Statement::Scan(table) => (table * 32, 32),
+                };
+                let reads = (first..first + count).zip(&mut seen);
                 micros.extend(
                     reads.map(|(row, seen)| Micro::Register { key: key(row), seen: *seen }),
                 );
-                micros.extend(
-                    statement.write().map(|(row, value)| Micro::Write { key: key(row), value }),
-                );
+                if let Statement::Update(row, value) = *statement {
+                    micros.push(Micro::Write { key: key(row), value });
+                }
             }
             micros
         });

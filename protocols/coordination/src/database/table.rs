@@ -86,9 +86,9 @@ impl Mode {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-struct Lock {
-    holders: VecMap<Age, Mode>,
-    queue: VecDeque<(Age, Mode)>,
+pub struct Lock {
+    pub holders: VecMap<Age, Mode>,
+    pub queue: VecDeque<(Age, Mode)>,
 }
 
 impl Lock {
@@ -100,7 +100,7 @@ impl Lock {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct LockTable {
-    locks: VecMap<Resource, Lock>,
+    pub locks: VecMap<Resource, Lock>,
     /// The number of locks that were granted since the server started.
     pub granted: u64,
     /// A planted bug.

@@ -106,6 +106,10 @@ impl TimedKey {
         reply
     }
 
+    pub(super) fn holder(&self) -> Option<(Owner, Span)> {
+        self.key.holder
+    }
+
     /// The number of changes.
     pub fn version(&self) -> u64 {
         self.key.version

@@ -7,6 +7,7 @@
 //! | [`redlock`] | independent instances, of which a client needs a majority |
 //! | [`LockService`] | the lock as a service of a replicated log, with fencing tokens as in Chubby |
 //! | [`worker`], `majority` | the clients |
+//! | `promises`, `specification` | what the servers guarantee, and what they must answer |
 //! | `checks` | the checks; those of holders and of progress serve all locks of this crate |
 //! | [`bugs`] | planted bugs of Redlock |
 //! | [`lease`] | leadership by a lease, among nodes whose clocks drift |
@@ -16,6 +17,7 @@ pub(crate) mod checks;
 pub mod key;
 pub mod lease;
 mod majority;
+mod promises;
 pub mod redis;
 pub mod redlock;
 mod service;
@@ -27,9 +29,12 @@ pub use service::{Consensus, Kind, Lock, LockService, Op};
 
 use crate::properties::{FENCED, MUTUAL_EXCLUSION};
 use crate::resources::payments::{Paid, Pay, PaymentOps};
-use checkers::model::{BugAbout, ClientCheck, Judged, Model, ServicePromise};
-use checkers::safety::Locks;
-use sim_core::{Service, Span};
+use checkers::model::{
+    BugAbout, ClientCheck, ClientsOf, Judged, Model, ServicePromise, Specification,
+};
+use checks::LOCK_AGAIN;
+use checks::workers::{UPKEEP, VALID_GRANT};
+use sim_core::{Service, SettingWarning, Settings, Span};
 
 impl<K: Kind> Service for Lock<K> {
     type Op = Op;
@@ -75,16 +80,42 @@ impl<K: Kind> PaymentOps for Lock<K> {
 
 impl<K: Kind> Model for Lock<K> {
     const JUDGED: Judged<Self> = if K::AGREE { Judged::Linearizable } else { Judged::Beliefs };
+    const ENDINGS: &'static [&'static str] = &[LOCK_AGAIN.property];
+
+    fn specification() -> Option<Box<dyn Specification<Self>>> {
+        Some(Box::new(specification::Rules::default()))
+    }
+    fn warnings(clients: &ClientsOf<Self>, _: &Settings) -> Vec<SettingWarning> {
+        let mut all = vec![
+            SettingWarning::ignored(
+                "clients.interval",
+                "a worker waits for `think` between its attempts",
+            ),
+            SettingWarning::ignored(".operations", "the workers choose their own requests"),
+        ];
+        if clients.think.to < Span::micros(1) {
+            all.push(SettingWarning::changed(
+                "clients.think",
+                "1us",
+                "this is the shortest pause of a worker",
+            ));
+        }
+        all
+    }
     fn promises() -> &'static [ServicePromise] {
         // Servers that do not agree name the faults themselves, in their own promises.
         const CHECKED: ServicePromise = ServicePromise { except: &[], ..MUTUAL_EXCLUSION };
-        if K::AGREE { &[MUTUAL_EXCLUSION, FENCED] } else { &[CHECKED, FENCED] }
+        if K::AGREE {
+            &[MUTUAL_EXCLUSION, FENCED, LOCK_AGAIN, VALID_GRANT, UPKEEP]
+        } else {
+            &[CHECKED, FENCED, LOCK_AGAIN, VALID_GRANT, UPKEEP]
+        }
     }
     fn bugs() -> &'static [BugAbout] {
         if K::INDEPENDENT { bugs::Bug::ABOUT } else { &[] }
     }
     fn client_check() -> Option<Box<dyn ClientCheck<Self>>> {
-        Some(Box::new(Locks::default()))
+        Some(Box::new(checks::clients::Clients::default()))
     }
 
     fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {

@@ -6,14 +6,21 @@
 //! majority of them misses the primary, they elect one sentinel, which promotes the replica with the most changes. The
 //! old primary serves until it hears of this. The key is only in memory; the sentinels' epochs are on disk.
 
-use super::key::{Reply, TimedKey};
-use super::service::{EXCLUSIVE, Kind, LIVE_AGAIN, Lock, Op};
+mod failover;
+
+use super::checks::answers::{Answers, KeyServer};
+use super::key::{Owner, Reply, TimedKey};
+use super::promises::exclusive_under;
+use super::service::{Kind, Lock, Op};
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol};
+use common::{Promise, Protocol, Setup};
+use failover::{Failover, ONE_PRIMARY, RULES};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::fault::FaultKind;
-use sim_core::{Context, Fact, NodeId, Process, Request, Settings, Span, Time, VecMap};
+use sim_core::{
+    Context, Fact, NodeId, Nodes, Process, Request, SettingWarning, Settings, Span, Time, VecMap,
+};
 use std::ops::RangeInclusive;
 
 /// One server is the primary.
@@ -204,8 +211,24 @@ impl Redis {
     }
 }
 
+impl KeyServer for Redis {
+    type Kind = Primary;
+
+    fn holder(&self) -> Option<(Owner, Span)> {
+        self.key.holder()
+    }
+    fn is_durable(&self) -> bool {
+        false
+    }
+    fn has_copied(&self, message: &Message) -> bool {
+        matches!(message, Message::Replicate(view, _, key) if *view == self.view && *key == self.key)
+    }
+}
+
 impl Protocol for Redis {
-    type Safety = ();
+    type Safety = (Answers, Failover);
+
+    const ENDINGS: &'static [&'static str] = &[ONE_PRIMARY.0];
 
     fn about() -> &'static str {
         "a lock on one Redis primary, with asynchronous replicas and failover"
@@ -214,8 +237,23 @@ impl Protocol for Redis {
     fn promises(_: &Config) -> Vec<Promise> {
         let under =
             [FaultKind::Duplicate, FaultKind::SlowDisk, FaultKind::FullDisk, FaultKind::ClockDrift];
-        [Promise::all_under(&under, [EXCLUSIVE]), Promise::all_under(CRASH_RECOVERY, [LIVE_AGAIN])]
-            .concat()
+        [exclusive_under(&under), Promise::all_under(CRASH_RECOVERY, [RULES, ONE_PRIMARY])].concat()
+    }
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        property != "catch-up"
+            && (setup.settings.nodes > 1 || ![RULES.0, ONE_PRIMARY.0].contains(&property))
+    }
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        let ignored = || SettingWarning::ignored("down-after", "a single server has no failover");
+        Vec::from_iter((setup.settings.nodes == 1).then(ignored))
+    }
+    fn unfinished(
+        (_, failover): &Self::Safety,
+        _: &Nodes<Self>,
+        healed: Time,
+    ) -> Vec<(&'static str, String)> {
+        let missing = || (ONE_PRIMARY.0, "the nodes did not agree on a live primary".to_owned());
+        Vec::from_iter((failover.agreed < Some(healed)).then(missing))
     }
     fn sizes() -> RangeInclusive<u32> {
         1..=101

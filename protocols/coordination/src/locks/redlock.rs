@@ -6,10 +6,12 @@
 //! partitions. It fails if a wall clock jumps forward, or if the holder pauses.
 
 use super::bugs::{Bug, Bugs};
-use super::key::{Reply, TimedKey};
-use super::service::{EXCLUSIVE, Kind, LIVE_AGAIN, Lock, Op};
+use super::checks::answers::{Answers, KeyServer};
+use super::key::{Owner, Reply, TimedKey};
+use super::promises::exclusive_under;
+use super::service::{Kind, Lock, Op};
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol};
+use common::{Promise, Protocol, Setup};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::fault::{FaultKind, Target};
@@ -87,8 +89,19 @@ impl Process for Instance {
     }
 }
 
+impl KeyServer for Instance {
+    type Kind = Independent;
+
+    fn holder(&self) -> Option<(Owner, Span)> {
+        self.key.holder()
+    }
+    fn is_durable(&self) -> bool {
+        !self.in_memory
+    }
+}
+
 impl Protocol for Instance {
-    type Safety = ();
+    type Safety = (Answers,);
 
     fn about() -> &'static str {
         "a lock on a majority of independent Redis instances"
@@ -98,8 +111,10 @@ impl Protocol for Instance {
         let mut under = CRASH_RECOVERY.to_vec();
         under.retain(|kind| !matches!(kind, FaultKind::Pause | FaultKind::ClockJump));
         under.retain(|kind| !(forgets && kind.is_crash()));
-        [Promise::all_under(&under, [EXCLUSIVE]), Promise::all_under(CRASH_RECOVERY, [LIVE_AGAIN])]
-            .concat()
+        exclusive_under(&under)
+    }
+    fn applies(_: &Setup<'_, Self>, property: &str) -> bool {
+        property != "catch-up"
     }
     fn service_bugs(config: &mut Config) -> Option<&mut Vec<String>> {
         Some(&mut config.bugs)

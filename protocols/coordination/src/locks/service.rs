@@ -40,8 +40,3 @@ pub enum Op {
     /// A payment.
     Pay(Pay),
 }
-
-pub(super) const EXCLUSIVE: (&str, &str) =
-    ("mutual-exclusion", "two clients never believe at the same time that they hold the lock");
-pub(super) const LIVE_AGAIN: (&str, &str) =
-    ("live-again", "clients are served again after the faults");

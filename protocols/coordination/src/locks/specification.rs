@@ -24,9 +24,20 @@ impl PaymentRules {
     }
 }
 
+/// The owner after a command, or an error if the command must be refused.
+pub(super) fn next_owner(owner: Option<Owner>, command: Command) -> Result<Option<Owner>, ()> {
+    match command {
+        Command::Take(who, _) if owner.is_none() => Ok(Some(who)),
+        Command::Take(who, _) | Command::Extend(who) if owner == Some(who) => Ok(owner),
+        Command::Release(who) if owner == Some(who) => Ok(None),
+        Command::Expire(_) | Command::Delete => Ok(None),
+        _ => Err(()),
+    }
+}
+
 /// The lock has at most one owner, and each new owner gets the next token.
-#[derive(Clone, Default)]
-pub(super) struct LockRules {
+#[derive(Default)]
+struct LockRules {
     owner: Option<Owner>,
     token: u64,
     /// The number of commands that took effect. An expiry is void after any further one.
@@ -35,19 +46,12 @@ pub(super) struct LockRules {
 
 impl LockRules {
     /// Executes a command. Returns the token if it takes effect.
-    pub fn execute(&mut self, command: Command) -> Option<u64> {
-        let (is_allowed, next) = match command {
-            Command::Take(who, _) => (self.owner.is_none_or(|owner| owner == who), Some(who)),
-            Command::Extend(who) => (self.owner == Some(who), Some(who)),
-            Command::Release(who) => (self.owner == Some(who), None),
-            Command::Expire(effects) => (effects == self.effects, None),
-            Command::Delete => (true, None),
-        };
-        is_allowed.then(|| {
-            self.token += u64::from(self.owner.is_none() && next.is_some());
-            (self.owner, self.effects) = (next, self.effects + 1);
-            self.token
-        })
+    fn execute(&mut self, command: Command) -> Option<u64> {
+        let is_void = matches!(command, Command::Expire(effects) if effects != self.effects);
+        let next = next_owner(self.owner, command).ok().filter(|_| !is_void)?;
+        self.token += u64::from(self.owner.is_none() && next.is_some());
+        (self.owner, self.effects) = (next, self.effects + 1);
+        Some(self.token)
     }
 }
 

@@ -1,13 +1,11 @@
 //! `mutual-exclusion` and `fenced` for one lock: who holds it, and whose writes the protected system accepts.
 
+use super::MAX_SHOWN;
 use checkers::model::TimedViolation;
 use sim_core::fault::{FaultId, FaultKind};
 use sim_core::observe::FaultPhase;
 use sim_core::{CompactSort, Evidence, FaultStep, Highlight, NodeId, Time, VecMap, Violation};
 use std::collections::BTreeMap;
-
-/// The maximum number of writes that are kept for the story of a run.
-const MAX_SHOWN: usize = 1_000;
 
 /// The lock belonged to this holder at some step between these two.
 #[derive(Clone, Copy, Default)]
@@ -63,6 +61,10 @@ impl Holders {
                 _ => {}
             }
         }
+    }
+
+    pub fn holds(&self, who: NodeId) -> bool {
+        self.holders.contains_key(&who)
     }
 
     pub fn is_paused(&self, who: NodeId) -> bool {

@@ -1,7 +1,10 @@
 //! The checks of locks. [`LockCheck`] serves every lock of this crate whose holders are clients.
 
+pub(super) mod answers;
+pub(super) mod clients;
 pub(crate) mod holders;
 pub(crate) mod progress;
+pub(super) mod workers;
 
 use crate::properties::DRIFT;
 use crate::resources::payments::{Paid, PaymentOps};
@@ -22,6 +25,14 @@ pub(crate) const LOCK_AGAIN: ServicePromise = ServicePromise {
     drift: Some(DRIFT),
     words: "after all faults have healed, a waiting client gets the lock and finishes its work",
 };
+
+/// The maximum number of events of one kind that a check keeps for the story of a run.
+pub(crate) const MAX_SHOWN: usize = 1_000;
+
+/// Fails with these words unless the condition holds.
+pub(crate) fn require(holds: bool, otherwise: &'static str) -> Result<(), &'static str> {
+    if holds { Ok(()) } else { Err(otherwise) }
+}
 
 type LoadOf<S> = <<S as Service>::Client as Client>::Load;
 

@@ -92,13 +92,17 @@ impl Progress {
         Evidence::new(self.turns, "turns with the lock after the faults")
     }
 
+    /// The clients that want the lock and could use it.
+    pub fn waiting(&self, is_paused: &dyn Fn(NodeId) -> bool) -> Vec<NodeId> {
+        let is_possible = self.is_possible && !is_paused(self.database);
+        self.waiting.iter().copied().filter(|client| is_possible && !is_paused(*client)).collect()
+    }
+
     /// What has not happened yet.
     pub fn missing(&self, is_paused: &dyn Fn(NodeId) -> bool) -> Option<String> {
-        if !self.is_possible || is_paused(self.database) || self.turns > 0 && !self.is_fair {
-            return None;
-        }
-        let waits = |client: &&NodeId| !self.finished.contains(*client) && !is_paused(**client);
-        let client = self.waiting.iter().find(waits)?;
+        let is_owed =
+            |client: &NodeId| self.turns == 0 || self.is_fair && !self.finished.contains(client);
+        let client = self.waiting(is_paused).into_iter().find(is_owed)?;
         Some(match self.turns {
             0 if self.entered.is_empty() => "no waiting client got the lock".to_owned(),
             0 => "no client that got the lock finished its work".to_owned(),

@@ -9,7 +9,7 @@ use sim_core::{Context, Fact, Span, Time};
 /// A candidate.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Candidate {
-    config: Config,
+    pub(super) config: Config,
     /// Its epoch, while it believes that it leads.
     pub(super) leads: Option<u64>,
     lapses: Time,

@@ -18,7 +18,7 @@ pub struct Stored {
 /// The grantor.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Grantor {
-    config: Config,
+    pub(super) config: Config,
     stored: Stored,
     ends: Time,
     /// When the last holder has no power any more, if this was ordered.

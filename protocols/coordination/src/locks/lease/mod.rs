@@ -11,6 +11,7 @@
 
 pub mod bugs;
 mod candidate;
+mod checks;
 mod config;
 mod grantor;
 mod protocol;

@@ -1,55 +1,19 @@
-//! The promises of lease leadership, and their checks.
+//! The promises of lease leadership.
 
 use super::bugs::Bug;
+use super::checks::grants::{Grants, RULES};
+use super::checks::leaders::Leaders;
+use super::checks::terms::{Terms, VALID_GRANT};
 use super::{Config, Fencing, GRANTOR, Node};
 use crate::properties::FENCED;
-use crate::resources::LOCK;
-use checkers::model::ClientCheck;
-use checkers::model::parley::Parley;
-use checkers::safety::Locks;
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol};
-use sim_core::context::Kinds;
+use common::{Promise, Protocol, Setup};
 use sim_core::fault::{FaultKind, Role, Target};
-use sim_core::observe::FaultPhase;
-use sim_core::{Fact, FaultStep, Invariant, Nodes, Settings, Span, Step, Time, Violation};
+use sim_core::{Nodes, SettingWarning, Settings, Span, Time};
 use std::ops::RangeInclusive;
 
-/// The checks of a lock whose holders are nodes.
-#[derive(Default)]
-pub struct Leaders {
-    locks: Locks,
-    reported: usize,
-    last_write: Time,
-}
-
-impl Invariant<Node> for Leaders {
-    const PROPERTIES: &'static [&'static str] = &["mutual-exclusion", "fenced"];
-    const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
-
-    fn check(&mut self, _: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
-        for fact in step.facts() {
-            self.locks.claim(step.node, step.at, step.number, fact);
-            if let Fact::Writes { .. } = fact {
-                self.last_write = step.at;
-            }
-        }
-        let new = ClientCheck::<Parley>::found(&self.locks).into_iter().nth(self.reported);
-        self.reported += usize::from(new.is_some());
-        new.map_or(Ok(()), |found| Err(found.violation))
-    }
-
-    /// A node that has crashed believes nothing.
-    fn fault(&mut self, _: &Nodes<Node>, step: &FaultStep<'_>) {
-        if step.kind.is_crash() && step.phase == FaultPhase::Strikes {
-            let leaves = Fact::Leaves { lock: LOCK, token: 0 };
-            step.hit.iter().for_each(|node| self.locks.claim(*node, step.at, step.number, &leaves));
-        }
-    }
-}
-
 impl Protocol for Node {
-    type Safety = (Leaders,);
+    type Safety = (Leaders, Grants, Terms);
 
     const ENDINGS: &'static [&'static str] = &["writes-again"];
 
@@ -62,12 +26,26 @@ impl Protocol for Node {
         in_time.retain(|kind| !matches!(kind, FaultKind::Pause | FaultKind::SlowNode));
         let exclusive =
             ("mutual-exclusion", "two nodes never believe at the same time that they lead");
-        let mut others =
-            vec![("writes-again", "after all faults have healed, a leader writes to the storage")];
+        let mut others = vec![
+            ("writes-again", "after all faults have healed, a leader writes to the storage"),
+            RULES,
+            VALID_GRANT,
+        ];
         others
             .extend((config.fencing == Fencing::Token).then_some((FENCED.property, FENCED.words)));
         [Promise::all_under(&in_time, [exclusive]), Promise::all_under(CRASH_RECOVERY, others)]
             .concat()
+    }
+
+    fn applies(_: &Setup<'_, Self>, property: &str) -> bool {
+        !["linearizable", "live-again", "catch-up"].contains(&property)
+    }
+
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        let ignored = || {
+            SettingWarning::ignored("power-off", "only the fencing `stonith` has a power switch")
+        };
+        Vec::from_iter((setup.config.fencing != Fencing::Stonith).then(ignored))
     }
 
     common::plants!(Bug);
@@ -86,7 +64,7 @@ impl Protocol for Node {
         nodes.process(GRANTOR.0).is_some() && nodes.live().count() > 1
     }
     fn unfinished(
-        (leaders,): &(Leaders,),
+        (leaders, ..): &Self::Safety,
         _: &Nodes<Self>,
         healed: Time,
     ) -> Vec<(&'static str, String)> {

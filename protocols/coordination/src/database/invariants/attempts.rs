@@ -1,0 +1,174 @@
+//! `retry-rules`: a transaction aborts only for a reason, is repeated until it commits, and gets a complete answer.
+//!
+//! Clients repeat their requests, which would hide a server that drops transactions or answers.
+
+use crate::database::config::{Config, Deadlocks};
+use crate::database::rows::Statement;
+use crate::database::transaction::Transaction;
+use crate::database::{Age, Database, Record, Timer};
+use crate::locks::checks::require;
+use sim_core::{
+    Answer, Cause, Effect, Evidence, Invariant, Nodes, RequestId, Step, Time, VecMap, Violation,
+};
+
+pub const RULES: (&str, &str) = (
+    "retry-rules",
+    "a transaction waits and aborts as the strategy says, and is repeated after a pause until it commits and is answered",
+);
+
+/// An open transaction after the last step.
+#[derive(Clone, Copy)]
+struct Open {
+    id: RequestId,
+    attempt: u64,
+    aborts: u32,
+    /// The number of commits with writes before the step in which this attempt started.
+    writers: u64,
+    waits_since: Option<Time>,
+}
+
+/// The attempts of all transactions.
+#[derive(Default)]
+pub struct Attempts {
+    open: VecMap<Age, Open>,
+    /// The committed transactions without an answer, and the number of values that they have read.
+    unanswered: VecMap<RequestId, usize>,
+    writers: u64,
+    wakes: Option<Time>,
+    count: u64,
+}
+
+impl Attempts {
+    fn may_abort(
+        &self,
+        age: Age,
+        before: Open,
+        has_detected: bool,
+        now: Time,
+        config: &Config,
+    ) -> bool {
+        let has_older = self.open.keys().next().is_some_and(|oldest| *oldest < age);
+        match config.deadlocks {
+            _ if config.optimistic => self.writers > before.writers,
+            Deadlocks::Ordering | Deadlocks::Ignore => false,
+            Deadlocks::WaitDie | Deadlocks::WoundWait => has_older,
+            Deadlocks::Detection => has_older && has_detected && before.waits_since.is_some(),
+            Deadlocks::Timeout => {
+                before.waits_since.is_some_and(|since| now >= since + config.lock_timeout)
+            }
+        }
+    }
+
+    fn follow(
+        &self,
+        (age, open): (Age, &Transaction),
+        known: &mut Open,
+        (has_detected, now): (bool, Time),
+        config: &Config,
+    ) -> Result<(), &'static str> {
+        let before = *known;
+        known.waits_since = open.is_waiting.then(|| before.waits_since.unwrap_or(now));
+        if open.attempt != before.attempt {
+            (known.attempt, known.aborts) = (open.attempt, before.aborts + 1);
+            require(
+                self.may_abort(age, before, has_detected, now, config),
+                "was aborted without a reason",
+            )?;
+            let (longest, pause) = (config.back_off * (1 << before.aborts.min(6)), open.due - now);
+            require(
+                (longest.0 / 4..=longest.0).contains(&pause.0),
+                "got a wrong pause after its abort",
+            )?;
+        }
+        let gives_up = open.is_waiting && config.deadlocks == Deadlocks::Timeout;
+        require(
+            !gives_up || open.due <= now + config.lock_timeout,
+            "waits longer than the lock timeout",
+        )?;
+        let continues = self.wakes.is_some_and(|at| at <= open.due);
+        require(continues || open.is_waiting && !gives_up, "has no timer for its next step")
+    }
+
+    /// Returns the transactions that commit in this step.
+    fn effects(&mut self, step: &Step<'_, Database>, now: Time) -> Vec<RequestId> {
+        let mut committed = Vec::new();
+        for effect in step.effects {
+            match effect {
+                Effect::Append { record: Record::Commit(request, writes, _), .. } => {
+                    let rows = |one: &Statement| if let Statement::Scan(_) = one { 32 } else { 1 };
+                    self.unanswered.insert(request.id, request.op.iter().map(rows).sum());
+                    self.writers += u64::from(!writes.is_empty());
+                    committed.push(request.id);
+                }
+                Effect::Reply { id, answer: Answer::Done(seen) }
+                    if self.unanswered.get(id) == Some(&seen.len()) =>
+                {
+                    self.unanswered.remove(id);
+                }
+                Effect::SetTimer { timer: Timer::Continue, after } => {
+                    self.wakes = Some(now + *after)
+                }
+                _ => {}
+            }
+        }
+        committed
+    }
+}
+
+impl Invariant<Database> for Attempts {
+    const PROPERTIES: &'static [&'static str] = &[RULES.0];
+
+    fn check(
+        &mut self,
+        nodes: &Nodes<Database>,
+        step: &Step<'_, Database>,
+    ) -> Result<(), Violation> {
+        let Some(database) = nodes.process(step.machine) else { return Ok(()) };
+        match step.cause {
+            Cause::Boot => *self = Attempts { count: self.count, ..Attempts::default() },
+            Cause::Timer(Timer::Continue) => self.wakes = None,
+            _ => {}
+        }
+        let (now, writers) = (nodes.clock(step.machine, step.at), self.writers);
+        let (committed, has_detected) =
+            (self.effects(step, now), matches!(step.cause, Cause::Timer(Timer::Detect)));
+        let (mut all, mut wrong) = (VecMap::new(), None);
+        for (&age, open) in database.open.iter() {
+            let (id, before) = (open.request.id, self.open.get(&age).copied());
+            let Transaction { attempt, aborts, .. } = *open;
+            let mut known =
+                before.unwrap_or(Open { id, attempt, aborts, writers, waits_since: None });
+            let judged =
+                self.follow((age, open), &mut known, (has_detected, now), &database.config);
+            wrong = wrong.or(judged.err().map(|what| (id, what)));
+            if before.is_none_or(|before| before.attempt != attempt) {
+                (known.writers, self.count) = (writers, self.count + 1);
+            }
+            all.insert(age, known);
+        }
+        for (age, Open { id, .. }) in std::mem::replace(&mut self.open, all) {
+            if database.open.get(&age).is_none_or(|open| open.request.id != id)
+                && !committed.contains(&id)
+            {
+                wrong = Some((id, "lost its place without a commit"));
+            }
+        }
+        if !nodes.waits_for_disk(step.machine) {
+            wrong = wrong.or(self
+                .unanswered
+                .keys()
+                .next()
+                .map(|id| (*id, "committed without a complete answer")));
+            self.unanswered.clear();
+        }
+        wrong.map_or(Ok(()), |(id, what)| {
+            Err(Violation { property: RULES.0, why: format!("{id} {what}") })
+        })
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        [RULES.0, "all-end"]
+            .contains(&property)
+            .then(|| Evidence::new(self.count, "attempts of transactions"))
+    }
+}

@@ -1,0 +1,59 @@
+//! `compatible-locks`, and the number of locks.
+
+use crate::database::Database;
+use crate::database::table::Mode;
+use sim_core::outcome::Outcome;
+use sim_core::{Cause, Evidence, Invariant, Nodes, Step, Time, Violation};
+
+/// No transaction may read or write a row that another one may write. The check looks at the rows under each lock, so
+/// it relies neither on intention locks nor on the table of compatible modes.
+#[derive(Default)]
+pub struct CompatibleLocks {
+    /// The locks that were granted before the last start of the server, and since.
+    earlier: u64,
+    granted: u64,
+}
+
+impl Invariant<Database> for CompatibleLocks {
+    const PROPERTIES: &'static [&'static str] = &["compatible-locks"];
+
+    fn check(
+        &mut self,
+        nodes: &Nodes<Database>,
+        step: &Step<'_, Database>,
+    ) -> Result<(), Violation> {
+        let Some(database) = nodes.process(step.machine) else { return Ok(()) };
+        if let Cause::Boot = step.cause {
+            self.earlier += self.granted;
+        }
+        if std::mem::replace(&mut self.granted, database.locks.granted) == self.granted {
+            return Ok(());
+        }
+        let held: Vec<_> = database.locks.held().filter(|(.., mode)| *mode >= Mode::S).collect();
+        for &(resource, writer, _) in held.iter().filter(|(.., mode)| *mode == Mode::X) {
+            let rows = resource.rows();
+            let mut others = held.iter().filter(|(_, other, _)| *other != writer);
+            let overlap =
+                others.find(|(its, ..)| its.rows().start < rows.end && rows.start < its.rows().end);
+            if let Some(&(its, other, _)) = overlap {
+                let [writer, other] = [writer, other].map(|age| database.name(age));
+                let why = format!(
+                    "{writer} had an exclusive lock on {resource} while {other} had a lock on {its}"
+                );
+                return Err(Violation { property: "compatible-locks", why });
+            }
+        }
+        Ok(())
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let is_own = ["compatible-locks", super::queues::FAIR.0].contains(&property);
+        is_own.then(|| Evidence::new(self.earlier + self.granted, "granted locks"))
+    }
+
+    fn add_measures(&self, _: &Nodes<Database>, _: Time, outcome: &mut Outcome) {
+        let commits = outcome.counts.get("committed").copied().unwrap_or(0);
+        let ratio = ((self.earlier + self.granted) * 1_000).checked_div(commits);
+        outcome.counts.extend(ratio.map(|ratio| ("locks-per-commit".to_owned(), ratio)));
+    }
+}

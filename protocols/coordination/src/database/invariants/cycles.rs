@@ -1,0 +1,186 @@
+//! `no-deadlock` and `needed-victims`: follows the wait-for graph from step to step.
+
+use super::in_the_way;
+use crate::database::config::Deadlocks;
+use crate::database::{Age, Database, Timer};
+use crate::locks::checks::MAX_SHOWN;
+use sim_core::outcome::{Outcome, Samples};
+use sim_core::words::join;
+use sim_core::{
+    Cause, Evidence, Highlight, Invariant, Nodes, RequestId, Step, Time, VecMap, Violation,
+};
+
+/// The waiting transactions, the oldest first.
+#[derive(Default, PartialEq)]
+struct Graph {
+    /// Each with the number of its attempt.
+    waiters: VecMap<Age, u64>,
+    edges: Vec<(Age, Age)>,
+}
+
+impl Graph {
+    fn of(database: &Database) -> Graph {
+        let mut graph = Graph::default();
+        for lock in database.locks.locks.values() {
+            for (place, &(age, mode)) in lock.queue.iter().enumerate() {
+                let ahead = lock.queue.iter().take(place).map(|(other, _)| *other);
+                graph
+                    .edges
+                    .extend(ahead.chain(in_the_way(lock, age, mode)).map(|other| (age, other)));
+                graph.waiters.insert(age, database.open.get(&age).map_or(0, |open| open.attempt));
+            }
+        }
+        graph
+    }
+
+    /// Those that wait for themselves, without these aborted ones. Each waiter is one bit: there are at most 100.
+    fn stuck(&self, aborted: &[Age]) -> Vec<Age> {
+        let ages: Vec<Age> =
+            self.waiters.keys().copied().filter(|age| !aborted.contains(age)).take(128).collect();
+        let mut reaches = vec![0u128; ages.len()];
+        for (waiter, other) in &self.edges {
+            if let (Ok(from), Ok(to)) = (ages.binary_search(waiter), ages.binary_search(other)) {
+                reaches[from] |= 1 << to;
+            }
+        }
+        for via in 0..ages.len() {
+            let further = reaches[via];
+            reaches
+                .iter_mut()
+                .filter(|set| (**set >> via) & 1 == 1)
+                .for_each(|set| *set |= further);
+        }
+        (0..ages.len()).filter(|one| (reaches[*one] >> one) & 1 == 1).map(|one| ages[one]).collect()
+    }
+}
+
+/// The deadlocks of a run.
+#[derive(Default)]
+pub struct Cycles {
+    graph: Graph,
+    /// Since when there is a deadlock.
+    since: Option<Time>,
+    times: Vec<u64>,
+    waits: u64,
+    victims: u64,
+    /// The transactions of a deadlock, or one victim.
+    shown: Vec<(Time, Vec<RequestId>)>,
+}
+
+fn wrong_strategy(why: String) -> Violation {
+    Violation { property: super::attempts::RULES.0, why }
+}
+
+impl Cycles {
+    fn show(&mut self, database: &Database, at: Time, ages: &[Age]) {
+        if self.shown.len() < MAX_SHOWN {
+            let open = ages.iter().filter_map(|age| database.open.get(age));
+            self.shown.push((at, open.map(|open| open.request.id).collect()));
+        }
+    }
+
+    fn after_detector(&mut self, database: &Database, at: Time) -> Option<Violation> {
+        let mut victims = Vec::new();
+        for (age, open) in database.open.iter().rev() {
+            if self.graph.waiters.get(age).is_none_or(|attempt| *attempt == open.attempt) {
+                continue;
+            }
+            self.victims += 1;
+            self.show(database, at, &[*age]);
+            if !self.graph.stuck(&victims).contains(age) {
+                let why = format!(
+                    "the detector aborted {}, which was not part of a deadlock any more",
+                    open.request.id
+                );
+                return Some(Violation { property: "needed-victims", why });
+            }
+            victims.push(*age);
+        }
+        let left = database.name(self.graph.stuck(&victims).pop()?);
+        Some(wrong_strategy(format!("the detector left {left} in a deadlock")))
+    }
+
+    fn forbidden_wait(&self, database: &Database) -> Option<Violation> {
+        let (&(waiter, other), age) = match database.config.deadlocks {
+            Deadlocks::WaitDie => {
+                (self.graph.edges.iter().find(|(waiter, other)| waiter > other)?, "older")
+            }
+            Deadlocks::WoundWait => {
+                (self.graph.edges.iter().find(|(waiter, other)| waiter < other)?, "younger")
+            }
+            _ => return None,
+        };
+        Some(wrong_strategy(format!(
+            "{} waited for the {age} {}",
+            database.name(waiter),
+            database.name(other)
+        )))
+    }
+
+    fn new_waits(&mut self, database: &Database, at: Time) -> Option<Violation> {
+        let graph = Graph::of(database);
+        if graph == self.graph {
+            return None;
+        }
+        self.waits +=
+            graph.waiters.keys().filter(|age| !self.graph.waiters.contains_key(*age)).count()
+                as u64;
+        self.graph = graph;
+        let stuck = self.graph.stuck(&[]);
+        if stuck.is_empty() {
+            self.times.extend(self.since.take().map(|since| (at - since).0));
+            return self.forbidden_wait(database);
+        }
+        if self.since.is_none() {
+            self.since = Some(at);
+            self.show(database, at, &stuck);
+        }
+        let names: Vec<String> = stuck.into_iter().map(|age| database.name(age)).collect();
+        Some(Violation {
+            property: "no-deadlock",
+            why: format!("{} waited for each other's locks", join(&names)),
+        })
+    }
+}
+
+impl Invariant<Database> for Cycles {
+    const PROPERTIES: &'static [&'static str] = &["no-deadlock", "needed-victims"];
+
+    fn check(
+        &mut self,
+        nodes: &Nodes<Database>,
+        step: &Step<'_, Database>,
+    ) -> Result<(), Violation> {
+        let Some(database) = nodes.process(step.machine) else { return Ok(()) };
+        let has_detected = matches!(step.cause, Cause::Timer(Timer::Detect));
+        let wrong = if has_detected { self.after_detector(database, step.at) } else { None };
+        wrong.or(self.new_waits(database, step.at)).map_or(Ok(()), Err)
+    }
+
+    fn add_measures(&self, _: &Nodes<Database>, end: Time, outcome: &mut Outcome) {
+        outcome.samples.insert("deadlock-time".to_owned(), Samples(self.times.clone()));
+        if let Some(since) = self.since {
+            outcome.add_open_wait("deadlock-time", end - since);
+        }
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        match property {
+            "no-deadlock" => Some(Evidence::new(self.waits, "waits for a lock")),
+            "needed-victims" => Some(Evidence::new(self.victims, "victims of the detector")),
+            _ => None,
+        }
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let show = |(at, ids): &(Time, Vec<RequestId>)| {
+            let names = join(&ids.iter().map(RequestId::to_string).collect::<Vec<_>>());
+            let (text, kind) = match ids.len() {
+                1 => (format!("the detector aborts {names}"), "victims of the detector"),
+                _ => (format!("{names} wait for each other's locks"), "deadlocks"),
+            };
+            Highlight { at: *at, text, kind }
+        };
+        self.shown.iter().map(show).collect()
+    }
+}

@@ -1,0 +1,19 @@
+//! The checks and measures of the database. They read its state, but call none of the code that changes it.
+
+pub mod attempts;
+pub mod compatible;
+pub mod cycles;
+pub mod queues;
+
+use super::Age;
+use super::table::{Lock, Mode};
+
+/// The other holders of a lock whose modes exclude this one (Gray and Reuter, chapter 7).
+fn in_the_way(lock: &Lock, age: Age, mode: Mode) -> impl Iterator<Item = Age> {
+    const ALLOWED: [&[u8; 5]; 5] = [b"++++-", b"++---", b"+-+--", b"+----", b"-----"];
+    let holders = lock
+        .holders
+        .iter()
+        .filter(move |(_, held)| ALLOWED[mode as usize][**held as usize] == b'-');
+    holders.map(|(other, _)| *other).filter(move |other| *other != age)
+}

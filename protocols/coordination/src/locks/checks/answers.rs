@@ -1,0 +1,178 @@
+//! `key-rules`: each Redis server answers as the specification of a key with an expiry requires.
+//!
+//! The check follows all states that the key can have. There are several after a crash with unanswered commands, and
+//! while the time of the expiry is not known.
+
+use crate::locks::key::{Command, Owner, Reply};
+use crate::locks::service::{Kind, Lock, Op};
+use crate::locks::specification::next_owner;
+use sim_core::fault::FaultKind;
+use sim_core::{
+    Answer, Cause, Effect, Evidence, FaultStep, Invariant, NodeId, Nodes, Process, Span, Step,
+    Time, VecMap, Violation,
+};
+use std::collections::VecDeque;
+
+pub const KEY_RULES: (&str, &str) = (
+    "key-rules",
+    "a server keeps the key for its owner until it is released or expires, and no longer",
+);
+
+/// A server with one key.
+pub trait KeyServer: Process<Service = Lock<Self::Kind>> {
+    type Kind: Kind;
+    /// The owner and the expiry. The check uses them only after the key was copied from elsewhere.
+    fn holder(&self) -> Option<(Owner, Span)>;
+    /// Whether the key must survive a crash.
+    fn is_durable(&self) -> bool;
+    /// Whether the key is a copy of the one in this message.
+    fn has_copied(&self, _message: &Self::Message) -> bool {
+        false
+    }
+}
+
+/// The owner, the expiry, and the end by the server's clock, if it is known.
+type State = Option<(Owner, Span, Option<Time>)>;
+
+enum Event {
+    Command(Command, Time),
+    Copy(State),
+    ClockJump,
+}
+
+struct Server {
+    states: Vec<State>,
+    /// Answers can wait for the disk. They keep their order.
+    waiting: VecDeque<Event>,
+    last_jump: Option<Time>,
+}
+
+impl Default for Server {
+    fn default() -> Self {
+        Server { states: vec![None], waiting: VecDeque::new(), last_jump: None }
+    }
+}
+
+impl Server {
+    /// Handles the events before the next command, and returns this command.
+    fn next_command(&mut self) -> Option<(Command, Time)> {
+        loop {
+            match self.waiting.pop_front()? {
+                Event::Command(command, at) => return Some((command, at)),
+                Event::Copy(state) => self.states = vec![state],
+                Event::ClockJump => self.states.iter_mut().flatten().for_each(|held| held.2 = None),
+            }
+        }
+    }
+
+    /// The states after a command with this answer.
+    fn after(&self, (command, now): (Command, Time), agrees: bool) -> Vec<State> {
+        let mut states = Vec::new();
+        for &state in &self.states {
+            let has_ended = state.and_then(|(.., end)| end).map(|end| now >= end);
+            let (kept, expired) = (has_ended != Some(true), has_ended != Some(false));
+            for state in kept.then_some(state).into_iter().chain(expired.then_some(None)) {
+                let expiry = match (state, command) {
+                    (Some((_, expiry, _)), _) | (None, Command::Take(_, expiry)) => expiry,
+                    _ => Span::ZERO,
+                };
+                let next = next_owner(state.map(|(owner, ..)| owner), command);
+                let state = next
+                    .map_or(state, |next| next.map(|owner| (owner, expiry, Some(now + expiry))));
+                if next.is_ok() == agrees && !states.contains(&state) {
+                    states.push(state);
+                }
+            }
+        }
+        states
+    }
+
+    fn restart(&mut self, is_durable: bool, stored: State) {
+        while let Some(command) = self.next_command() {
+            let mut new = self.after(command, true);
+            new.retain(|state| !self.states.contains(state));
+            self.states.append(&mut new);
+        }
+        // An expiry is not stored, so a clock that went back can undo it.
+        if self.last_jump.is_some() {
+            self.states.push(stored);
+        }
+        if !is_durable {
+            self.states = vec![None];
+        }
+    }
+
+    fn answer(&mut self, answer: &Answer<Reply>) -> Option<String> {
+        let (Some(command), Answer::Done(reply)) = (self.next_command(), answer) else {
+            return None;
+        };
+        let agrees = *reply != Reply::No;
+        let states = self.after(command, agrees);
+        let before = *std::mem::replace(&mut self.states, states).first()?;
+        self.states.is_empty().then(|| {
+            let key = match before.filter(|(.., end)| end.is_none_or(|end| command.1 < end)) {
+                Some(((client, attempt), ..)) => format!("belonged to {client}.{attempt}"),
+                None => "was free".to_owned(),
+            };
+            let verb = if agrees { "agreed" } else { "refused" };
+            format!("{verb} to {}, although the lock {key}", command.0)
+        })
+    }
+}
+
+/// The check of all servers.
+#[derive(Default)]
+pub struct Answers {
+    servers: VecMap<NodeId, Server>,
+    count: u64,
+}
+
+impl<P: KeyServer> Invariant<P> for Answers {
+    const PROPERTIES: &'static [&'static str] = &[KEY_RULES.0];
+
+    fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
+        let Some(process) = nodes.process(step.machine) else { return Ok(()) };
+        let server = self.servers.entry(step.node).or_default();
+        let copy = process.holder().map(|(owner, expiry)| (owner, expiry, None));
+        match step.cause {
+            Cause::Boot => server.restart(process.is_durable(), copy),
+            Cause::Message { message, .. } if process.has_copied(message) => {
+                server.waiting.push_back(Event::Copy(copy))
+            }
+            Cause::Request(request) => {
+                if let Op::Lock(command) = request.op {
+                    server
+                        .waiting
+                        .push_back(Event::Command(command, nodes.clock(step.machine, step.at)));
+                }
+            }
+            _ => {}
+        }
+        // A fault that waits for an effect is shown before the step, but occurs after the node has read its clock.
+        server.waiting.extend((server.last_jump == Some(step.at)).then_some(Event::ClockJump));
+        let mut wrong = None;
+        for effect in step.effects {
+            if let Effect::Reply { answer, .. } = effect {
+                self.count += u64::from(matches!(answer, Answer::Done(_)));
+                wrong = wrong.or(server.answer(answer));
+            }
+        }
+        // The server has ignored the commands that are left.
+        while !nodes.waits_for_disk(step.machine) && server.next_command().is_some() {}
+        wrong.map_or(Ok(()), |what| {
+            Err(Violation { property: KEY_RULES.0, why: format!("{} {what}", step.node) })
+        })
+    }
+
+    fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
+        for node in step.hit.iter().filter(|_| step.kind == FaultKind::ClockJump) {
+            let server = self.servers.entry(*node).or_default();
+            server.last_jump = Some(step.at);
+            server.waiting.push_back(Event::ClockJump);
+        }
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == KEY_RULES.0).then(|| Evidence::new(self.count, "answers of the servers"))
+    }
+}

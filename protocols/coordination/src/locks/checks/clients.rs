@@ -1,0 +1,106 @@
+//! Combines the checks of the clients of Redis, Redlock and the lock service.
+
+use super::progress::Turns;
+use super::workers::{UPKEEP, VALID_GRANT, WorkerCheck};
+use super::{LOCK_AGAIN, LockCheck, MAX_SHOWN};
+use crate::locks::key::Reply;
+use crate::locks::service::{Kind, Lock};
+use crate::locks::worker::Load;
+use checkers::model::{ClientAct, ClientCheck, TimedViolation};
+use sim_core::fault::FaultKind;
+use sim_core::{
+    ClientSettings, Evidence, FaultStep, Highlight, NodeId, Settings, Span, Time, Violation,
+};
+
+pub struct Clients<K: Kind> {
+    lock: LockCheck<Lock<K>>,
+    workers: Vec<WorkerCheck>,
+    found: Vec<TimedViolation>,
+    expiry: Span,
+    max_attempts: u32,
+    /// Whether the pause of a server can have started a failover that lost the lock.
+    paused_primary: bool,
+    /// When a holder had held the lock for a whole expiry.
+    renewed: Vec<(Time, NodeId)>,
+}
+
+impl<K: Kind> Default for Clients<K> {
+    fn default() -> Self {
+        let lock = LockCheck::<Lock<K>>::new(
+            |load| Some(Turns { expiry: load.expiry, work: load.work.to, is_fair: false }),
+            |reply| if let Reply::Paid(paid) = reply { Some(paid) } else { None },
+        );
+        let (workers, found, expiry, renewed) = Default::default();
+        Clients { lock, workers, found, expiry, max_attempts: 0, paused_primary: false, renewed }
+    }
+}
+
+impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
+    fn start(&mut self, clients: &ClientSettings<Load>, settings: &Settings) {
+        self.lock.start(clients, settings);
+        let servers = if K::INDEPENDENT { settings.nodes as usize } else { 1 };
+        self.expiry = clients.load.expiry;
+        self.workers = vec![WorkerCheck::new(self.expiry, servers); settings.clients as usize];
+        self.max_attempts = clients.operations;
+    }
+    fn see(&mut self, act: &ClientAct<'_, Lock<K>>) {
+        self.lock.see(act);
+        let ClientAct { at, client, number: step, .. } = *act;
+        let Some(worker) = self.workers.get_mut(client.index()) else { return };
+        let (since, is_stalled) = (worker.holds_since, self.lock.holders.is_stalled(client));
+        if let Err((property, what)) = worker.see(act, is_stalled)
+            && self.found.iter().all(|known| known.violation.property != property)
+        {
+            let violation = Violation { property, why: format!("{client} {what}") };
+            self.found.push(TimedViolation { violation, at, step });
+        }
+        if self.max_attempts > 0 {
+            self.lock.progress.wants(client, (1..self.max_attempts).contains(&worker.attempts));
+        }
+        if worker.holds_since.is_none() && !is_stalled && self.renewed.len() < MAX_SHOWN {
+            let first_end = since.map(|since| since + self.expiry).filter(|end| *end < at);
+            self.renewed.extend(first_end.map(|end| (end, client)));
+        }
+    }
+    fn fault(&mut self, step: &FaultStep<'_>) {
+        self.lock.fault(step);
+        let pauses_server =
+            step.kind == FaultKind::Pause && step.hit.iter().any(|hit| !hit.is_client());
+        self.paused_primary |= pauses_server && !K::AGREE && !K::INDEPENDENT;
+    }
+    fn found(&self) -> Vec<TimedViolation> {
+        [self.lock.found(), self.found.clone()].concat()
+    }
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let is_own = [VALID_GRANT.property, UPKEEP.property].contains(&property);
+        self.lock.evidence(if is_own { "mutual-exclusion" } else { property })
+    }
+    fn excuses(&self, property: &str, kind: FaultKind) -> bool {
+        self.paused_primary || self.lock.excuses(property, kind)
+    }
+    fn highlights(&self) -> Vec<Highlight> {
+        let mut all = self.lock.highlights();
+        for &(at, client) in &self.renewed {
+            let text = format!(
+                "{client} keeps the lock beyond its expiry of {} only because it renews it",
+                self.expiry
+            );
+            all.push(Highlight { at, text, kind: "turns that depend on renewals" });
+        }
+        all
+    }
+    /// These locks have no queue, so a worker may never get one. But it must keep asking.
+    fn unfinished(&self, healed: Time) -> Vec<(&'static str, String)> {
+        let mut all = self.lock.unfinished(healed);
+        let waiting = self.lock.progress.waiting(&|client| self.lock.holders.is_paused(client));
+        if let Some(client) =
+            waiting.iter().find(|one| self.workers[one.index()].last_attempt < healed)
+        {
+            all.push((LOCK_AGAIN.property, format!("{client} did not ask for the lock")));
+        }
+        all
+    }
+    fn extra_time(&self) -> Span {
+        self.lock.extra_time()
+    }
+}

@@ -1,0 +1,184 @@
+//! The workers of Redis, Redlock and the lock service, judged by their requests and the answers that they received.
+//!
+//! `valid-grant`: a worker uses the lock only while the answers allow this. `renew-and-release`: it keeps a lock that
+//! it needs, and frees one that it does not need. The expiry would hide that it does not.
+
+use crate::locks::key::{Command, Owner, Reply};
+use crate::locks::service::{Kind, Lock, Op};
+use crate::properties::always;
+use checkers::model::{ClientAct, ServicePromise};
+use sim_core::{
+    Answer, ClientCause, ClientEffect, Fact, NodeId, RequestId, Span, Time, VecMap, VecSet,
+};
+
+pub const VALID_GRANT: ServicePromise = always(
+    "valid-grant",
+    "a holder that is not paused uses the lock only while a grant or a renewal covers it",
+);
+pub const UPKEEP: ServicePromise = always(
+    "renew-and-release",
+    "a worker uses the lock that it got, renews it during its work, and releases it afterwards",
+);
+
+/// A property, and what the worker did wrong.
+type Judged = Result<(), (&'static str, &'static str)>;
+
+fn require(holds: bool, promise: ServicePromise, otherwise: &'static str) -> Judged {
+    if holds { Ok(()) } else { Err((promise.property, otherwise)) }
+}
+
+/// An open request to take or to renew the lock.
+#[derive(Clone)]
+struct Asked {
+    id: RequestId,
+    at: Time,
+    servers: VecSet<NodeId>,
+    /// The servers that have refused, and those that have agreed.
+    answers: VecMap<bool, VecSet<NodeId>>,
+}
+
+/// What is known of one worker.
+#[derive(Clone, Default)]
+pub struct WorkerCheck {
+    expiry: Span,
+    /// The number of servers that decide each request.
+    servers: usize,
+    owner: Option<Owner>,
+    asked: Option<Asked>,
+    payment: Option<RequestId>,
+    granted: Time,
+    valid_until: Time,
+    /// Whether a server may have its key.
+    has_key: bool,
+    pub holds_since: Option<Time>,
+    pub attempts: u32,
+    pub last_attempt: Time,
+}
+
+impl WorkerCheck {
+    pub fn new(expiry: Span, servers: usize) -> WorkerCheck {
+        WorkerCheck { expiry, servers, ..WorkerCheck::default() }
+    }
+
+    /// Judges a step of the worker, and returns its first mistake.
+    pub fn see<K: Kind>(&mut self, act: &ClientAct<'_, Lock<K>>, is_stalled: bool) -> Judged {
+        let now = act.at;
+        let mut judged = if is_stalled { Ok(()) } else { self.waited_until(now) };
+        if let (Some((from, id)), ClientCause::Answer(Answer::Done(reply))) =
+            (act.answered, act.cause)
+        {
+            self.answer(from, id, matches!(reply, Reply::Yes(_)), now, K::INDEPENDENT);
+        }
+        for effect in act.effects {
+            match effect {
+                ClientEffect::Invoke { id, op } => judged = judged.and(self.call(*id, op, now)),
+                ClientEffect::Ask { to, request } => {
+                    if let Some(asked) = self.asked.as_mut().filter(|asked| asked.id == request.id)
+                    {
+                        asked.servers.insert(*to);
+                    }
+                }
+                ClientEffect::Return { id, .. } => {
+                    judged = judged.and(self.end(*id, act.answered.is_some(), now))
+                }
+                ClientEffect::Claim(Fact::Enters { .. }) => {
+                    let is_new = self.holds_since.replace(now).is_none();
+                    let wrong = "took the lock without a valid grant";
+                    judged =
+                        judged.and(require(is_new && now < self.valid_until, VALID_GRANT, wrong));
+                }
+                ClientEffect::Claim(Fact::Leaves { .. }) => {
+                    (self.holds_since, self.payment, self.asked) = (None, None, None);
+                }
+                _ => {}
+            }
+        }
+        judged.and(self.after_step(now))
+    }
+
+    fn waited_until(&self, now: Time) -> Judged {
+        if self.holds_since.is_none() {
+            return Ok(());
+        }
+        require(now <= self.valid_until, VALID_GRANT, "kept the lock after its grant had ended")?;
+        let renews = self.asked.is_some() || (now - self.granted) * 2 <= self.expiry;
+        require(renews, UPKEEP, "did not renew its lock after half of the expiry")
+    }
+
+    fn answer(
+        &mut self,
+        from: NodeId,
+        id: RequestId,
+        agrees: bool,
+        now: Time,
+        is_one_of_many: bool,
+    ) {
+        let Some(asked) = self.asked.as_mut().filter(|asked| asked.id == id) else { return };
+        let same = asked.answers.entry(agrees).or_default();
+        same.insert(from);
+        if agrees && same.len() * 2 > self.servers {
+            // A server's clock may gain 1 %, which is 10 us in each millisecond.
+            let margin = Span::micros(10) * (self.expiry.0 / Span::millis(1).0);
+            (self.granted, self.valid_until) = (now, asked.at + (self.expiry - margin));
+        } else if !agrees && same.len() * 2 >= self.servers {
+            (self.valid_until, self.has_key) = (now, is_one_of_many);
+        } else {
+            return;
+        }
+        self.asked = None;
+    }
+
+    fn call(&mut self, id: RequestId, op: &Op, now: Time) -> Judged {
+        let asked = Some(Asked { id, at: now, servers: VecSet::new(), answers: VecMap::new() });
+        match *op {
+            Op::Pay(_) => {
+                self.payment = Some(id);
+                require(self.holds_since.is_some(), VALID_GRANT, "paid without the lock")
+            }
+            Op::Lock(Command::Take(owner, expiry)) => {
+                let is_new = self.owner.replace(owner) < Some(owner) && owner.0 == id.client;
+                (self.asked, self.has_key) = (asked, true);
+                (self.attempts, self.last_attempt) = (self.attempts + 1, now);
+                require(is_new, VALID_GRANT, "asked for the lock without a new name of its own")?;
+                require(expiry == self.expiry, VALID_GRANT, "asked for a wrong expiry")
+            }
+            Op::Lock(Command::Extend(owner)) => {
+                self.asked = asked;
+                let holds = self.holds_since.is_some() && self.owner == Some(owner);
+                require(holds, UPKEEP, "renewed a lock that it did not hold")
+            }
+            Op::Lock(command) => {
+                self.has_key = false;
+                require(
+                    self.holds_since.is_none(),
+                    VALID_GRANT,
+                    "kept a lock that it had released",
+                )?;
+                let is_own = self.owner.map(Command::Release) == Some(command);
+                require(is_own, UPKEEP, "released the lock without naming itself as the owner")
+            }
+        }
+    }
+
+    fn end(&mut self, id: RequestId, is_answer: bool, now: Time) -> Judged {
+        if self.payment == Some(id) {
+            self.valid_until = now;
+        }
+        let is_undecided = self.asked.take_if(|asked| asked.id == id).is_some();
+        let is_early = is_undecided && is_answer && self.servers > 1;
+        require(!is_early, VALID_GRANT, "ended a request before enough servers had answered")
+    }
+
+    fn after_step(&self, now: Time) -> Judged {
+        if let Some(asked) = &self.asked {
+            return require(asked.servers.len() >= self.servers, UPKEEP, "did not ask all servers");
+        }
+        let holds = self.holds_since.is_some();
+        require(
+            holds || now >= self.valid_until,
+            UPKEEP,
+            "gave up a valid lock before it had paid",
+        )?;
+        require(holds || !self.has_key, UPKEEP, "did not release a lock that it no longer used")
+    }
+}

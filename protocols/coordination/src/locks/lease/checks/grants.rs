@@ -1,0 +1,130 @@
+//! `grantor-rules`: the grantor, judged by its messages and by its own clock. No pause and no drift excuses it.
+
+use crate::locks::checks::{MAX_SHOWN, require};
+use crate::locks::lease::{Config, Fencing, Message, Node};
+use sim_core::context::Target;
+use sim_core::{
+    Cause, Effect, Evidence, Highlight, Invariant, NodeId, Nodes, Step, Time, Violation,
+};
+use std::collections::BTreeMap;
+
+pub const RULES: (&str, &str) = (
+    "grantor-rules",
+    "the grantor renews a running lease, and starts a new epoch when it has ended, with STONITH after a power-off",
+);
+
+/// The last grant.
+#[derive(Clone, Copy)]
+struct Lease {
+    holder: NodeId,
+    epoch: u64,
+    /// It started between the request and the answer, so it ends between these times.
+    ends: (Time, Time),
+    /// The earliest time at which the grantor can have ordered the power-off.
+    ordered: Option<Time>,
+}
+
+/// The grants so far.
+#[derive(Default)]
+pub struct Grants {
+    lease: Option<Lease>,
+    /// The arrival of the requests whose answers may still wait for the disk.
+    arrived: BTreeMap<(NodeId, Time), Time>,
+    count: u64,
+    orders: Vec<(Time, NodeId)>,
+}
+
+impl Grants {
+    fn grant(&mut self, new: Lease, now: Time, config: &Config) -> Result<(), &'static str> {
+        self.count += 1;
+        let Some(old) = self.lease.replace(new) else { return Ok(()) };
+        if (old.holder, old.epoch) == (new.holder, new.epoch) {
+            return require(
+                new.ends.0 < old.ends.1 + config.lease,
+                "renewed a lease that had ended",
+            );
+        }
+        require(new.epoch > old.epoch, "granted a new lease without a higher epoch")?;
+        require(now >= old.ends.0, "granted a new lease before the last one had ended")?;
+        let is_off = old.ordered.is_some_and(|at| now >= at + config.power_off);
+        require(
+            is_off || config.fencing != Fencing::Stonith,
+            "did not wait for the power-off of the last holder",
+        )
+    }
+
+    fn ignore(&self, from: NodeId, now: Time, config: &Config) -> Result<(), &'static str> {
+        let Some(Lease { holder, ends, .. }) = self.lease else { return Ok(()) };
+        require(from != holder || now >= ends.0, "did not renew a running lease")?;
+        require(
+            now < ends.1 || config.fencing == Fencing::Stonith,
+            "did not grant a lease that was free",
+        )
+    }
+
+    fn order(&mut self, to: NodeId, now: Time, config: &Config) -> Result<(), &'static str> {
+        if let Some(lease) = self.lease.as_mut().filter(|lease| lease.holder == to) {
+            lease.ordered.get_or_insert(now);
+            require(now >= lease.ends.0, "ordered to power off the holder of a running lease")?;
+        }
+        require(config.fencing == Fencing::Stonith, "ordered a power-off without STONITH")
+    }
+}
+
+impl Invariant<Node> for Grants {
+    const PROPERTIES: &'static [&'static str] = &[RULES.0];
+
+    fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
+        let Some(Node::Grantor(grantor)) = nodes.process(step.machine) else { return Ok(()) };
+        let (config, now) = (&grantor.config, nodes.clock(step.machine, step.at));
+        let (mut judged, mut unanswered) = (Ok(()), None);
+        match (&step.cause, &mut self.lease) {
+            (Cause::Boot, Some(lease)) => lease.ends.1 = now + config.lease,
+            (&Cause::Message { from, message: &Message::Acquire(asked) }, _) => {
+                self.arrived.entry((from, asked)).or_insert(now);
+                unanswered = Some(from);
+            }
+            _ => {}
+        }
+        for effect in step.effects {
+            let Effect::Send { to: Target::One(to), ref message } = *effect else { continue };
+            if let Message::Granted { epoch, asked, .. } = *message {
+                let arrived = self.arrived.get(&(to, asked)).copied();
+                let ends = (arrived.unwrap_or(now) + config.lease, now + config.lease);
+                // Later orders may have waited for the disk together with this grant.
+                let ordered = (now >= ends.0).then_some(ends.0);
+                let granted = self.grant(Lease { holder: to, epoch, ends, ordered }, now, config);
+                judged = judged
+                    .and(require(arrived.is_some(), "answered a request that it never got"))
+                    .and(granted);
+                unanswered = None;
+            } else {
+                judged = judged.and(self.order(to, now, config));
+                self.orders.extend((self.orders.len() < MAX_SHOWN).then_some((step.at, to)));
+            }
+        }
+        if !nodes.waits_for_disk(step.machine) {
+            self.arrived.clear();
+            judged = judged.and(unanswered.map_or(Ok(()), |from| self.ignore(from, now, config)));
+        } else if let Some(lease) = self.lease.as_mut().filter(|lease| now >= lease.ends.0)
+            && !step.effects.iter().any(|effect| matches!(effect, Effect::Sync))
+        {
+            // An order may wait for the disk.
+            lease.ordered.get_or_insert(now);
+        }
+        judged.map_err(|what| Violation { property: RULES.0, why: format!("{} {what}", step.node) })
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        (property == RULES.0).then(|| Evidence::new(self.count, "grants and renewals of the lease"))
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let show = |&(at, node): &(Time, NodeId)| Highlight {
+            at,
+            text: format!("the grantor orders to power off {node}"),
+            kind: "power-off orders",
+        };
+        self.orders.iter().map(show).collect()
+    }
+}

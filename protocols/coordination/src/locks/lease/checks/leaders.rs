@@ -1,0 +1,130 @@
+//! `mutual-exclusion`, `fenced` and `writes-again` for a lock whose holders are nodes.
+
+use crate::locks::checks::holders::Holders;
+use crate::locks::lease::{Fencing, Message, Node};
+use sim_core::context::Target;
+use sim_core::fault::FaultKind;
+use sim_core::{
+    Cause, Claim, Effect, Evidence, Fact, FaultStep, Highlight, Invariant, NodeId, Nodes, Step,
+    Time, VecMap, VecSet, Violation,
+};
+use std::collections::{BTreeMap, VecDeque};
+
+/// The leaders and their writes.
+#[derive(Default)]
+pub struct Leaders {
+    holders: Holders,
+    reported: Vec<&'static str>,
+    /// By node and epoch: the step of the first grant.
+    grants: BTreeMap<(NodeId, u64), u64>,
+    /// The writes that the storage has received and not yet decided, and whether it may refuse them.
+    received: VecDeque<(NodeId, u64, bool)>,
+    highest: u64,
+    sent: VecMap<NodeId, Time>,
+    slowed: VecSet<NodeId>,
+    /// Whether a pause, and whether a slow node can explain the first overlap.
+    excused: (bool, bool),
+    /// When a node had last sent a write, at the time when the storage last accepted one from it.
+    pub last_write: Time,
+}
+
+impl Leaders {
+    fn decide(&mut self, accepted: bool) -> Option<Violation> {
+        let (writer, token, may_refuse) = self.received.pop_front()?;
+        self.holders.write(writer, token, accepted);
+        if accepted {
+            self.last_write = self.last_write.max(*self.sent.get(&writer)?);
+        }
+        let why = || format!("a write of {writer} with token {token} was refused without a reason");
+        (!accepted && !may_refuse)
+            .then(|| Violation { property: super::grants::RULES.0, why: why() })
+    }
+
+    fn new_violation(&mut self, node: NodeId) -> Option<Violation> {
+        let mut found = self.holders.found().into_iter().map(|found| found.violation);
+        let new = found.find(|one| !self.reported.contains(&one.property))?;
+        self.reported.push(new.property);
+        if new.property == "mutual-exclusion" {
+            let is_slow = self.slowed.iter().any(|slow| *slow != node && self.holders.holds(*slow));
+            self.excused = (self.holders.excuses(new.property, FaultKind::Pause), is_slow);
+        }
+        Some(new)
+    }
+}
+
+impl Invariant<Node> for Leaders {
+    const PROPERTIES: &'static [&'static str] = &["mutual-exclusion", "fenced"];
+
+    fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
+        self.holders.advance(step.at, step.number);
+        match (&step.cause, nodes.process(step.machine)) {
+            (Cause::Boot, Some(Node::Grantor(_))) => self.received.clear(),
+            (Cause::Boot, _) => self.holders.leave(step.node),
+            (
+                &Cause::Message { from, message: &Message::Write(token) },
+                Some(Node::Grantor(grantor)),
+            ) => {
+                let may_refuse = grantor.config.fencing == Fencing::Token && token < self.highest;
+                self.received.push_back((from, token, may_refuse));
+                self.highest = self.highest.max(token);
+            }
+            _ => {}
+        }
+        let mut wrong = None;
+        for effect in step.effects {
+            match *effect {
+                Effect::Send { to: Target::One(to), message: Message::Granted { epoch, .. } } => {
+                    self.grants.entry((to, epoch)).or_insert(step.number);
+                }
+                Effect::Send { message: Message::Write(_), .. } => {
+                    _ = self.sent.insert(step.node, step.at)
+                }
+                Effect::Claim(Claim { fact, .. }) => {
+                    match fact {
+                        Fact::Enters { token, .. } => {
+                            self.holders.enter(
+                                step.node,
+                                token,
+                                self.grants.get(&(step.node, token)).copied(),
+                            );
+                        }
+                        Fact::Leaves { .. } => self.holders.leave(step.node),
+                        Fact::Writes { .. } => wrong = wrong.or(self.decide(true)),
+                        Fact::Rejects { .. } => wrong = wrong.or(self.decide(false)),
+                        _ => {}
+                    }
+                    wrong = wrong.or_else(|| self.new_violation(step.node));
+                }
+                _ => {}
+            }
+        }
+        wrong.map_or(Ok(()), Err)
+    }
+
+    fn fault(&mut self, _: &Nodes<Node>, step: &FaultStep<'_>) {
+        self.holders.fault(step);
+        if step.kind == FaultKind::SlowNode {
+            self.slowed.extend(step.hit.iter().copied());
+        }
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        self.holders.evidence(match property {
+            "writes-again" => "fenced",
+            "valid-grant" => "mutual-exclusion",
+            other => other,
+        })
+    }
+
+    fn excuses(&self, property: &str, kind: FaultKind) -> bool {
+        match (property, kind) {
+            ("mutual-exclusion", FaultKind::Pause) => self.excused.0,
+            ("mutual-exclusion", FaultKind::SlowNode) => self.excused.1,
+            _ => true,
+        }
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        self.holders.highlights()
+    }
+}

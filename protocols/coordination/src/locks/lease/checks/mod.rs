@@ -1,0 +1,5 @@
+//! The checks of lease leadership.
+
+pub mod grants;
+pub mod leaders;
+pub mod terms;

@@ -1,0 +1,98 @@
+//! `valid-grant`: each candidate, judged by the grants that it received and by its own clock.
+//!
+//! A paused or slow node handles its timers late. So the check looks at the times for which it sets them.
+
+use crate::locks::checks::require;
+use crate::locks::lease::{Config, Message, Node, Timer};
+use sim_core::{
+    Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Span, Step, Time, VecMap, Violation,
+};
+
+pub const VALID_GRANT: (&str, &str) = (
+    "valid-grant",
+    "a candidate leads and writes exactly while a grant covers it, and asks for the next in time",
+);
+
+#[derive(Default)]
+struct Term {
+    /// The epoch of the grant that covers it, and the end of this grant.
+    granted: Option<u64>,
+    ends: Time,
+    leads: Option<u64>,
+    /// The latest time for its next request.
+    asks_by: Time,
+    timers: VecMap<Timer, Time>,
+}
+
+impl Term {
+    fn step(
+        &mut self,
+        step: &Step<'_, Node>,
+        now: Time,
+        config: &Config,
+    ) -> Result<(), &'static str> {
+        let mut owed = None;
+        match step.cause {
+            Cause::Boot => *self = Term { asks_by: now + config.retry, ..Term::default() },
+            Cause::Message { message: &Message::Granted { epoch, asked, .. }, .. } => {
+                let ends = asked + common::lease::length(config.lease, config.drift_ppm);
+                if ends > now && ends > self.ends {
+                    (self.granted, self.ends) = (Some(epoch), ends);
+                    self.asks_by = now.max(asked + Span(config.lease.0 / 2));
+                }
+            }
+            Cause::Timer(timer) => {
+                self.timers.remove(&timer);
+                match timer {
+                    Timer::Ask => {
+                        (owed, self.asks_by) = (Some(Message::Acquire(now)), now + config.retry)
+                    }
+                    Timer::Work => owed = self.granted.map(Message::Write),
+                    Timer::Lapse => self.granted = None,
+                }
+            }
+            _ => {}
+        }
+        let mut sent = None;
+        for effect in step.effects {
+            match effect {
+                Effect::SetTimer { timer, after } => _ = self.timers.insert(*timer, now + *after),
+                Effect::CancelTimer { timer } => _ = self.timers.remove(timer),
+                Effect::Send { message, .. } => sent = Some(message),
+                Effect::Claim(Claim { fact: Fact::Enters { token, .. }, .. }) => {
+                    self.leads = Some(*token)
+                }
+                Effect::Claim(Claim { fact: Fact::Leaves { .. }, .. }) => self.leads = None,
+                _ => {}
+            }
+        }
+        if self.leads.is_some() {
+            require(self.leads == self.granted, "leads without a valid grant for its epoch")?;
+            let in_time = self.timers.get(&Timer::Lapse) == Some(&self.ends);
+            require(in_time, "does not plan to step down at the end of its grant")?;
+            require(self.timers.contains_key(&Timer::Work), "leads, but has stopped its work")?;
+        }
+        require(self.leads == self.granted, "does not lead, although it has a valid grant")?;
+        require(sent == owed.as_ref(), "did not send the request or the write that was due")?;
+        let asks = self.timers.get(&Timer::Ask).is_some_and(|at| *at <= self.asks_by);
+        require(asks, "does not plan to ask for the lease in time")
+    }
+}
+
+/// The terms of all candidates.
+#[derive(Default)]
+pub struct Terms(VecMap<NodeId, Term>);
+
+impl Invariant<Node> for Terms {
+    const PROPERTIES: &'static [&'static str] = &[VALID_GRANT.0];
+
+    fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
+        let Some(Node::Candidate(candidate)) = nodes.process(step.machine) else { return Ok(()) };
+        let now = nodes.clock(step.machine, step.at);
+        let judged = self.0.entry(step.node).or_default().step(step, now, &candidate.config);
+        judged.map_err(|what| Violation {
+            property: VALID_GRANT.0,
+            why: format!("{} {what}", step.node),
+        })
+    }
+}

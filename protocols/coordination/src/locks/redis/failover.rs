@@ -1,0 +1,250 @@
+//! `failover-rules` and `one-primary`: replication and failover, judged by the messages that each node has received.
+//!
+//! Redis may lose the lock in any failover. So `mutual-exclusion` cannot show whether these mechanisms work.
+
+use super::{Message, Redis, View};
+use crate::locks::checks::{MAX_SHOWN, require};
+use sim_core::fault::FaultKind;
+use sim_core::{
+    Answer, Cause, Effect, Evidence, FaultStep, Highlight, Invariant, NodeId, Nodes, Step, Time,
+    VecMap, Violation,
+};
+
+pub const RULES: (&str, &str) = (
+    "failover-rules",
+    "the primary replicates each change, and a majority replaces a silent primary by its most complete replica",
+);
+pub const ONE_PRIMARY: (&str, &str) =
+    ("one-primary", "after all faults have healed, all nodes follow the same live primary");
+
+type Judged = Result<(), &'static str>;
+
+/// What one node has received and sent. Times are those of its own clock.
+#[derive(Default)]
+struct Seen {
+    view: View,
+    voted: u64,
+    voted_at: Option<Time>,
+    version: u64,
+    heard: Time,
+    /// The time in the newest copy of the key.
+    copied: Time,
+    votes: VecMap<NodeId, u64>,
+    /// The messages that it must send as soon as its disk allows.
+    owed: Vec<Message>,
+    /// The highest epochs of the views and the votes that it has sent. A restart must not forget them.
+    announced: (u64, u64),
+}
+
+impl Seen {
+    fn step(&mut self, redis: &Redis, step: &Step<'_, Redis>, now: Time, nodes: usize) -> Judged {
+        let is_primary = self.view.primary == step.node;
+        let misses = !is_primary && now >= self.heard + redis.down_after;
+        match step.cause {
+            Cause::Boot => {
+                let Redis { view, voted, .. } = *redis;
+                *self =
+                    Seen { view, voted, heard: now, announced: self.announced, ..Seen::default() };
+                let remembers = view.epoch >= self.announced.0 && voted >= self.announced.1;
+                require(remembers, "forgot its primary or its vote in a restart")?;
+            }
+            Cause::Request(_) if !is_primary => {
+                require(redis.key.version() == self.version, "executed a command as a replica")?;
+            }
+            Cause::Request(_) => {
+                let agrees = |effect: &Effect<Redis>| {
+                    matches!(
+                        effect,
+                        Effect::Reply { answer: Answer::Done(super::Reply::Yes(_)), .. }
+                    )
+                };
+                if step.effects.iter().any(agrees) {
+                    self.owed.push(Message::Replicate(self.view, now, redis.key.clone()));
+                }
+            }
+            Cause::Timer(()) if is_primary => {
+                self.owed.push(Message::Replicate(self.view, now, redis.key.clone()))
+            }
+            Cause::Timer(()) => {
+                if misses && self.voted_at.is_none_or(|at| (now - at).0 >= redis.down_after.0 / 2) {
+                    self.vote(self.voted + 1, now);
+                    self.owed.push(Message::IsDown(self.voted));
+                }
+            }
+            Cause::Message { message: &Message::IsDown(epoch), .. }
+                if misses && epoch > self.voted =>
+            {
+                self.vote(epoch, now);
+            }
+            Cause::Message { from, message } => self.receive(redis, from, message, now, nodes)?,
+            Cause::Synced => {}
+        }
+        self.version = redis.key.version();
+        require(
+            redis.view == self.view,
+            "does not follow the newest elected primary that it knows",
+        )?;
+        require(redis.voted <= self.voted, "voted for a failover too early")?;
+        require(redis.voted == self.voted, "did not vote in the current epoch")
+    }
+
+    fn receive(
+        &mut self,
+        redis: &Redis,
+        from: NodeId,
+        message: &Message,
+        now: Time,
+        nodes: usize,
+    ) -> Judged {
+        match *message {
+            Message::Replicate(view, sent, ref key) if view.epoch >= self.view.epoch => {
+                self.learn(view, now);
+                if sent < self.copied {
+                    return require(
+                        redis.key.version() == self.version,
+                        "went back to an older copy of the key",
+                    );
+                }
+                (self.copied, self.heard) = (sent, now);
+                require(redis.key == *key, "did not copy the key of its primary")?;
+            }
+            Message::Replicate(..) | Message::IsDown(_) => {
+                self.owed.push(Message::Promote(self.view))
+            }
+            Message::Promote(view) => self.learn(view, now),
+            Message::Vote(epoch, changes) if epoch == self.voted && epoch > self.view.epoch => {
+                self.votes.insert(from, changes);
+                if self.votes.len() * 2 > nodes {
+                    let primary = redis.view.primary;
+                    self.learn(View { epoch, primary }, now);
+                    self.owed.push(Message::Promote(self.view));
+                    let is_best = self.votes.get(&primary) == self.votes.values().max();
+                    require(is_best, "did not promote the voter with the most changes")?;
+                }
+            }
+            Message::Vote(..) => {}
+        }
+        Ok(())
+    }
+
+    fn vote(&mut self, epoch: u64, now: Time) {
+        (self.voted, self.voted_at, self.votes) = (epoch, Some(now), VecMap::new());
+        self.owed.push(Message::Vote(epoch, self.version));
+    }
+
+    fn learn(&mut self, view: View, now: Time) {
+        if view.epoch > self.view.epoch {
+            (self.view, self.heard, self.copied) = (view, now, Time::ZERO);
+            self.voted = self.voted.max(view.epoch);
+        }
+    }
+
+    fn effects(&mut self, redis: &Redis, step: &Step<'_, Redis>, waits_for_disk: bool) -> Judged {
+        let mut ticks = !matches!(step.cause, Cause::Boot | Cause::Timer(()));
+        for effect in step.effects {
+            match effect {
+                Effect::SetTimer { after, .. } => ticks |= *after * 2 <= redis.down_after,
+                Effect::Send { message, .. } => {
+                    self.owed.retain(|owed| owed != message);
+                    match *message {
+                        Message::Replicate(view, ..) | Message::Promote(view) => {
+                            self.announced.0 = view.epoch
+                        }
+                        Message::IsDown(epoch) | Message::Vote(epoch, _) => {
+                            self.announced.1 = epoch
+                        }
+                    }
+                }
+                Effect::Reply { answer: Answer::Refused(hint), .. }
+                    if matches!(step.cause, Cause::Request(_)) =>
+                {
+                    require(
+                        *hint == Some(self.view.primary),
+                        "did not send a client to its primary",
+                    )?;
+                }
+                _ => {}
+            }
+        }
+        require(ticks, "did not schedule its next heartbeat or check in time")?;
+        if waits_for_disk {
+            return Ok(());
+        }
+        match self.owed.drain(..).next() {
+            None => Ok(()),
+            Some(Message::Replicate(..)) => Err("did not send its key to the replicas"),
+            Some(Message::IsDown(_)) => Err("did not ask for votes"),
+            Some(Message::Vote(..)) => Err("did not send its vote with its number of changes"),
+            Some(Message::Promote(_)) => Err("did not announce the primary"),
+        }
+    }
+}
+
+/// The check of all nodes.
+#[derive(Default)]
+pub struct Failover {
+    nodes: VecMap<NodeId, Seen>,
+    messages: u64,
+    promotions: Vec<(Time, View)>,
+    primary_restarted: bool,
+    client_paused: bool,
+    /// The last heartbeat of a primary that all live nodes followed.
+    pub(super) agreed: Option<Time>,
+}
+
+impl Invariant<Redis> for Failover {
+    const PROPERTIES: &'static [&'static str] = &[RULES.0];
+
+    fn check(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Result<(), Violation> {
+        let Some(redis) = nodes.process(step.machine) else { return Ok(()) };
+        let seen = self.nodes.entry(step.node).or_default();
+        self.messages += u64::from(matches!(step.cause, Cause::Message { .. }));
+        if redis.view.primary == step.node {
+            if redis.view.epoch > seen.view.epoch && self.promotions.len() < MAX_SHOWN {
+                self.promotions.push((step.at, redis.view));
+            }
+            match step.cause {
+                Cause::Boot => self.primary_restarted |= step.at > Time::ZERO,
+                Cause::Timer(()) if nodes.live().all(|(_, other)| other.view == redis.view) => {
+                    self.agreed = Some(step.at);
+                }
+                _ => {}
+            }
+        }
+        let judged = seen.step(redis, step, nodes.clock(step.machine, step.at), nodes.len());
+        let judged = judged.and(seen.effects(redis, step, nodes.waits_for_disk(step.machine)));
+        judged.map_err(|what| Violation { property: RULES.0, why: format!("{} {what}", step.node) })
+    }
+
+    fn fault(&mut self, _: &Nodes<Redis>, step: &FaultStep<'_>) {
+        self.client_paused |=
+            step.kind == FaultKind::Pause && step.hit.iter().any(|hit| hit.is_client());
+    }
+
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let is_own = [RULES.0, ONE_PRIMARY.0].contains(&property);
+        is_own.then(|| Evidence::new(self.messages, "messages between the servers"))
+    }
+
+    /// Faults of the servers and the network lose the lock only through a failover or a restart of the primary.
+    fn excuses(&self, property: &str, kind: FaultKind) -> bool {
+        let directly = match kind {
+            FaultKind::ClockJump | FaultKind::ClockDrift => true,
+            FaultKind::Pause => self.client_paused,
+            _ => {
+                kind.is_lie()
+                    || self.primary_restarted && (kind.is_crash() || kind == FaultKind::Restart)
+            }
+        };
+        property != "mutual-exclusion" || directly || !self.promotions.is_empty()
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        let show = |&(at, View { primary, .. }): &(Time, View)| Highlight {
+            at,
+            text: format!("a failover makes {primary} the primary"),
+            kind: "failovers",
+        };
+        self.promotions.iter().map(show).collect()
+    }
+}
