@@ -8,6 +8,7 @@ mod fast_paxos;
 mod generals;
 mod gossip;
 mod leaderless;
+mod locks;
 mod membership;
 mod multi_paxos;
 mod paxos;

@@ -128,7 +128,11 @@ impl Protocol for Database {
     }
 
     fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
-        crate::measures::database()
+        let mut all = crate::measures::database();
+        for measure in all.iter_mut().filter(|one| one.name == "deadlock-time") {
+            measure.label = Some("from a deadlock to its end");
+        }
+        all
     }
 }
 

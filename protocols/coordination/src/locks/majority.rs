@@ -40,6 +40,12 @@ impl Round {
         Round { id, command, yes, no, needs_yes, needs_no: nodes + 1 - needs_yes }
     }
 
+    /// The result when the time is over. An attempt has failed if a majority has answered without agreeing.
+    pub fn timed_out(&self, nodes: u32) -> Option<Reply> {
+        let is_answered = self.yes.or(self.no).len() > nodes as usize / 2;
+        (is_answered && matches!(self.command, Command::Take(..))).then_some(Reply::No)
+    }
+
     /// Counts an answer. Returns the result when it is certain.
     pub fn count(&mut self, from: NodeId, reply: &Reply) -> Option<Reply> {
         let (side, needed) = match reply {

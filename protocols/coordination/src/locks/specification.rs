@@ -72,3 +72,28 @@ impl<K: Kind> Specification<Lock<K>> for Rules {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::locks::LockService;
+    use sim_core::{NodeId, Span};
+
+    #[test]
+    fn wrong_replies_are_found() {
+        let rules: &mut dyn Specification<LockService> = &mut Rules::default();
+        let take = |attempt| Op::Lock(Command::Take((NodeId::client(0), attempt), Span::secs(1)));
+        let pay = |token| Op::Pay(Pay { token, fenced: true });
+        for (op, reply, is_right) in [
+            (take(1), Reply::Yes(1), true),
+            (take(2), Reply::Yes(2), false),
+            (Op::Lock(Command::Expire(0)), Reply::Yes(1), false),
+            (Op::Lock(Command::Expire(1)), Reply::Yes(1), true),
+            (take(3), Reply::Yes(1), false),
+            (pay(2), Reply::Paid(Paid::Made(1)), true),
+            (pay(1), Reply::Paid(Paid::Made(2)), false),
+        ] {
+            assert_eq!(rules.check(&op, &reply).is_ok(), is_right, "{op:?}");
+        }
+    }
+}

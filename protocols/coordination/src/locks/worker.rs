@@ -11,7 +11,10 @@ use crate::session::{
 use checkers::client::Sends;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Answer, Client, ClientContext, ClientSettings, Ending, NodeId, Span, SpanRange};
+use sim_core::{
+    Answer, Client, ClientContext, ClientSettings, Ending, NodeId, Request, RequestId, Span,
+    SpanRange,
+};
 
 common::with_defaults! {
 /// The options of the clients.
@@ -33,6 +36,8 @@ pub struct Load {
 const TIMERS: TimerOrder = [Timer::Turn, Timer::Work, Timer::Renew, Timer::Lapse, Timer::Silence];
 /// The requests of rounds have numbers of their own, from here on.
 const FIRST_ROUND: u32 = 1 << 20;
+/// A worker recognises late answers to this many attempts.
+const REMEMBERED: usize = 16;
 
 type Context<K> = ClientContext<Lock<K>>;
 
@@ -43,6 +48,8 @@ pub struct Worker<K: Kind> {
     database: NodeId,
     round: Option<Round>,
     rounds: u32,
+    /// The last rounds that tried to take the lock.
+    takes: Vec<(RequestId, Owner)>,
     owner: Owner,
 }
 
@@ -64,6 +71,10 @@ impl<K: Kind> Worker<K> {
         }
         self.rounds += 1;
         let round = Round::start(FIRST_ROUND + self.rounds, command, self.session.load().bugs, ctx);
+        if let Command::Take(owner, _) = command {
+            self.takes.insert(0, (round.id, owner));
+            self.takes.truncate(REMEMBERED);
+        }
         if let Some(old) = self.round.replace(round) {
             ctx.ret(old.id, Ending::Unknown);
         }
@@ -114,12 +125,27 @@ impl<K: Kind> Worker<K> {
         self.send(if is_blind { Command::Delete } else { Command::Release(self.owner) }, ctx);
     }
 
+    /// The release may have overtaken the attempt. Such keys can block the instances in turn, and the lock forever.
+    fn on_late_grant(&self, instance: NodeId, id: RequestId, ctx: &mut Context<K>) {
+        let Some(&(_, owner)) = self.takes.iter().find(|(take, _)| *take == id) else { return };
+        if owner != self.owner || self.session.token.is_none() {
+            let id = RequestId { number: FIRST_ROUND, ..id };
+            ctx.ask(
+                instance,
+                Request { id, oldest: FIRST_ROUND, op: Op::Lock(Command::Release(owner)) },
+            );
+        }
+    }
+
     fn on(&mut self, input: Input<'_, Lock<K>>, ctx: &mut Context<K>) {
         if let Input::Answer(from, id, Answer::Done(reply)) = input
             && let Some(round) = self.round.as_mut().filter(|round| round.id == id)
         {
             let Some(reply) = round.count(from, reply) else { return };
             return self.end_round(Some(reply), ctx);
+        }
+        if let Input::Answer(from, id, Answer::Done(Reply::Yes(_))) = input {
+            self.on_late_grant(from, id, ctx);
         }
         match self.session.on(input, ctx) {
             SessionEvent::Start => self.rest(ctx),
@@ -135,7 +161,10 @@ impl<K: Kind> Worker<K> {
             }
             SessionEvent::Timer(Timer::Renew) => self.send(Command::Extend(self.owner), ctx),
             SessionEvent::Timer(Timer::Lapse) => self.release(ctx),
-            SessionEvent::Timer(Timer::Silence) => self.end_round(None, ctx),
+            SessionEvent::Timer(Timer::Silence) => {
+                let reply = self.round.as_ref().and_then(|round| round.timed_out(ctx.nodes()));
+                self.end_round(reply, ctx);
+            }
             SessionEvent::Ended(_, op, reply) => self.on_end(&op, reply, ctx),
             _ => {}
         }
@@ -179,6 +208,7 @@ impl<K: Kind> Client for Participant<K> {
             database: NodeId::client(count - 1),
             round: None,
             rounds: 0,
+            takes: Vec::new(),
             owner: (NodeId::client(index), 0),
         }))
     }

@@ -13,7 +13,7 @@ use sim_core::{
 
 pub const RULES: (&str, &str) = (
     "retry-rules",
-    "a transaction waits and aborts as the strategy says, and is repeated after a pause until it commits and is answered",
+    "a transaction waits and aborts as the strategy says, and is repeated until it commits and is answered",
 );
 
 /// An open transaction after the last step.

@@ -103,3 +103,17 @@ impl Invariant<Database> for Queues {
         wrong.map_or(Ok(()), Err)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_reader_must_not_pass_a_waiting_writer() {
+        let before = Lock { holders: [(1, Mode::S)].into(), queue: [(2, Mode::X)].into() };
+        let (mut waits, mut passes) = (before.clone(), before.clone());
+        waits.queue.push_back((3, Mode::S));
+        passes.holders.insert(3, Mode::S);
+        assert_eq!([waits, passes].map(|lock| overtaker(&before, &lock)), [None, Some(3)]);
+    }
+}

@@ -38,6 +38,14 @@ impl<K: Kind> Default for Clients<K> {
 impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
     fn start(&mut self, clients: &ClientSettings<Load>, settings: &Settings) {
         self.lock.start(clients, settings);
+        let (progress, network) = (&mut self.lock.progress, &settings.network);
+        if K::INDEPENDENT {
+            // Redlock does not repeat a release. On such a network, old keys can block the instances in turn.
+            progress.is_possible &= network.loss.0 + network.corrupt.0 + network.duplicate.0 == 0;
+        } else if !K::AGREE {
+            // A new primary compares the end of the lock with its own wall clock.
+            progress.time += settings.clocks.skew * 2;
+        }
         let servers = if K::INDEPENDENT { settings.nodes as usize } else { 1 };
         self.expiry = clients.load.expiry;
         self.workers = vec![WorkerCheck::new(self.expiry, servers); settings.clients as usize];

@@ -181,3 +181,60 @@ impl Holders {
         self.shown.iter().map(show).collect()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const C1: NodeId = NodeId::client(0);
+    const C2: NodeId = NodeId::client(1);
+
+    fn enter(holders: &mut Holders, client: NodeId, token: u64) {
+        holders.advance(Time(holders.step + 1), holders.step + 1);
+        holders.enter(client, token, None);
+    }
+
+    fn pause(holders: &mut Holders, who: NodeId, phase: FaultPhase) {
+        let (at, id, kind) = (holders.now, FaultId { fault: 1, nth: 1 }, FaultKind::Pause);
+        holders.fault(&FaultStep {
+            at,
+            number: 0,
+            next_event: 0,
+            id,
+            kind,
+            phase,
+            hit: &[who],
+            words: "",
+        });
+    }
+
+    #[test]
+    fn only_a_current_pause_of_a_holder_excuses_an_overlap() {
+        for (paused, excuses) in [(C1, true), (NodeId(0), false), (NodeId::client(2), false)] {
+            let mut holders = Holders::default();
+            enter(&mut holders, C1, 1);
+            pause(&mut holders, paused, FaultPhase::Strikes);
+            enter(&mut holders, C2, 2);
+            assert_eq!(holders.excuses("mutual-exclusion", FaultKind::Pause), excuses);
+            pause(&mut holders, paused, FaultPhase::Heals);
+            enter(&mut holders, C2, 3);
+            assert!(!holders.excuses("mutual-exclusion", FaultKind::Pause));
+            assert_eq!(holders.found()[0].step, if excuses { 3 } else { 2 });
+        }
+    }
+
+    #[test]
+    fn a_late_write_is_found_whatever_the_tokens_say() {
+        for token in [4, 5, 6] {
+            let mut holders = Holders::default();
+            enter(&mut holders, C1, 5);
+            holders.leave(C1);
+            enter(&mut holders, C2, token);
+            holders.write(C2, token, true);
+            holders.write(C1, 5, false);
+            assert!(holders.found().is_empty());
+            holders.write(C1, 5, true);
+            assert_eq!(holders.found()[0].violation.property, "fenced");
+        }
+    }
+}

@@ -110,3 +110,23 @@ impl Progress {
         })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_whole_turn_after_the_faults_counts() {
+        let client = NodeId::client(0);
+        let mut progress = Progress { is_possible: true, healed: Time(5), ..Progress::default() };
+        progress.wants(client, true);
+        progress.enter(client, Time(4));
+        progress.finish(client);
+        assert_eq!(progress.missing(&|_| false).unwrap(), "no waiting client got the lock");
+        assert_eq!(progress.missing(&|paused| paused == client), None);
+        progress.enter(client, Time(6));
+        assert!(progress.missing(&|_| false).is_some());
+        progress.finish(client);
+        assert_eq!(progress.missing(&|_| false), None);
+    }
+}

@@ -45,6 +45,8 @@ pub struct WorkerCheck {
     servers: usize,
     owner: Option<Owner>,
     asked: Option<Asked>,
+    /// The request of its last attempt.
+    take: Option<RequestId>,
     payment: Option<RequestId>,
     granted: Time,
     valid_until: Time,
@@ -73,6 +75,8 @@ impl WorkerCheck {
             match effect {
                 ClientEffect::Invoke { id, op } => judged = judged.and(self.call(*id, op, now)),
                 ClientEffect::Ask { to, request } => {
+                    self.has_key &=
+                        self.owner.is_none_or(|own| request.op != Op::Lock(Command::Release(own)));
                     if let Some(asked) = self.asked.as_mut().filter(|asked| asked.id == request.id)
                     {
                         asked.servers.insert(*to);
@@ -113,6 +117,7 @@ impl WorkerCheck {
         now: Time,
         is_one_of_many: bool,
     ) {
+        self.has_key |= agrees && is_one_of_many && self.take == Some(id);
         let Some(asked) = self.asked.as_mut().filter(|asked| asked.id == id) else { return };
         let same = asked.answers.entry(agrees).or_default();
         same.insert(from);
@@ -137,7 +142,7 @@ impl WorkerCheck {
             }
             Op::Lock(Command::Take(owner, expiry)) => {
                 let is_new = self.owner.replace(owner) < Some(owner) && owner.0 == id.client;
-                (self.asked, self.has_key) = (asked, true);
+                (self.asked, self.take, self.has_key) = (asked, Some(id), true);
                 (self.attempts, self.last_attempt) = (self.attempts + 1, now);
                 require(is_new, VALID_GRANT, "asked for the lock without a new name of its own")?;
                 require(expiry == self.expiry, VALID_GRANT, "asked for a wrong expiry")

@@ -4,6 +4,7 @@
 
 use super::{Message, Redis, View};
 use crate::locks::checks::{MAX_SHOWN, require};
+use sim_core::context::Target;
 use sim_core::fault::FaultKind;
 use sim_core::{
     Answer, Cause, Effect, Evidence, FaultStep, Highlight, Invariant, NodeId, Nodes, Step, Time,
@@ -31,7 +32,7 @@ struct Seen {
     copied: Time,
     votes: VecMap<NodeId, u64>,
     /// The messages that it must send as soon as its disk allows.
-    owed: Vec<Message>,
+    owed: Vec<(Target, Message)>,
     /// The highest epochs of the views and the votes that it has sent. A restart must not forget them.
     announced: (u64, u64),
 }
@@ -59,22 +60,29 @@ impl Seen {
                     )
                 };
                 if step.effects.iter().any(agrees) {
-                    self.owed.push(Message::Replicate(self.view, now, redis.key.clone()));
+                    require(
+                        redis.key.version() > self.version,
+                        "did not count a change of the key",
+                    )?;
+                    self.owed.push((
+                        Target::Peers,
+                        Message::Replicate(self.view, now, redis.key.clone()),
+                    ));
                 }
             }
-            Cause::Timer(()) if is_primary => {
-                self.owed.push(Message::Replicate(self.view, now, redis.key.clone()))
-            }
+            Cause::Timer(()) if is_primary => self
+                .owed
+                .push((Target::Peers, Message::Replicate(self.view, now, redis.key.clone()))),
             Cause::Timer(()) => {
                 if misses && self.voted_at.is_none_or(|at| (now - at).0 >= redis.down_after.0 / 2) {
-                    self.vote(self.voted + 1, now);
-                    self.owed.push(Message::IsDown(self.voted));
+                    self.vote(step.node, self.voted + 1, now);
+                    self.owed.push((Target::Peers, Message::IsDown(self.voted)));
                 }
             }
-            Cause::Message { message: &Message::IsDown(epoch), .. }
+            Cause::Message { from, message: &Message::IsDown(epoch) }
                 if misses && epoch > self.voted =>
             {
-                self.vote(epoch, now);
+                self.vote(from, epoch, now);
             }
             Cause::Message { from, message } => self.receive(redis, from, message, now, nodes)?,
             Cause::Synced => {}
@@ -109,7 +117,7 @@ impl Seen {
                 require(redis.key == *key, "did not copy the key of its primary")?;
             }
             Message::Replicate(..) | Message::IsDown(_) => {
-                self.owed.push(Message::Promote(self.view))
+                self.owed.push((Target::One(from), Message::Promote(self.view)))
             }
             Message::Promote(view) => self.learn(view, now),
             Message::Vote(epoch, changes) if epoch == self.voted && epoch > self.view.epoch => {
@@ -117,7 +125,7 @@ impl Seen {
                 if self.votes.len() * 2 > nodes {
                     let primary = redis.view.primary;
                     self.learn(View { epoch, primary }, now);
-                    self.owed.push(Message::Promote(self.view));
+                    self.owed.push((Target::Peers, Message::Promote(self.view)));
                     let is_best = self.votes.get(&primary) == self.votes.values().max();
                     require(is_best, "did not promote the voter with the most changes")?;
                 }
@@ -127,9 +135,9 @@ impl Seen {
         Ok(())
     }
 
-    fn vote(&mut self, epoch: u64, now: Time) {
+    fn vote(&mut self, sentinel: NodeId, epoch: u64, now: Time) {
         (self.voted, self.voted_at, self.votes) = (epoch, Some(now), VecMap::new());
-        self.owed.push(Message::Vote(epoch, self.version));
+        self.owed.push((Target::One(sentinel), Message::Vote(epoch, self.version)));
     }
 
     fn learn(&mut self, view: View, now: Time) {
@@ -144,8 +152,8 @@ impl Seen {
         for effect in step.effects {
             match effect {
                 Effect::SetTimer { after, .. } => ticks |= *after * 2 <= redis.down_after,
-                Effect::Send { message, .. } => {
-                    self.owed.retain(|owed| owed != message);
+                Effect::Send { to, message } => {
+                    self.owed.retain(|owed| (&owed.0, &owed.1) != (to, message));
                     match *message {
                         Message::Replicate(view, ..) | Message::Promote(view) => {
                             self.announced.0 = view.epoch
@@ -170,7 +178,7 @@ impl Seen {
         if waits_for_disk {
             return Ok(());
         }
-        match self.owed.drain(..).next() {
+        match self.owed.drain(..).next().map(|(_, message)| message) {
             None => Ok(()),
             Some(Message::Replicate(..)) => Err("did not send its key to the replicas"),
             Some(Message::IsDown(_)) => Err("did not ask for votes"),
@@ -246,5 +254,25 @@ impl Invariant<Redis> for Failover {
             kind: "failovers",
         };
         self.promotions.iter().map(show).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sim_core::Span;
+
+    #[test]
+    fn a_majority_must_promote_its_most_complete_replica() {
+        for (primary, is_right) in [(NodeId(1), false), (NodeId(2), true)] {
+            let (key, sent, heard, waits_until, votes) = Default::default();
+            let (view, down_after) = (View { epoch: 1, primary }, Span::secs(1));
+            let redis = Redis { down_after, key, sent, view, voted: 1, heard, waits_until, votes };
+            let mut seen = Seen { voted: 1, ..Seen::default() };
+            let mut vote = |from, changes| {
+                seen.receive(&redis, NodeId(from), &Message::Vote(1, changes), sent, 3)
+            };
+            assert_eq!((vote(1, 4), vote(2, 5).is_ok()), (Ok(()), is_right));
+        }
     }
 }
