@@ -168,3 +168,9 @@ fn unanswered_transactions_can_commit_in_any_order() {
     assert_eq!([judged(&[3, 2, 1]), judged(&[2, 3, 3, 1])], [Verdict::Holds; 2]);
     assert_ne!(judged(&[1, 2, 1]), Verdict::Holds);
 }
+
+#[test]
+fn a_run_ends_although_a_wounded_transaction_keeps_its_locks() {
+    let options = "deadlocks = 'wound-wait'\nbugs = ['victim-keeps-locks']";
+    assert_eq!(run("db-locks", options, "rows = 4", |_| {}).0.verdict(), Verdict::Broken);
+}

@@ -146,7 +146,10 @@ impl Database {
                     ctx.claim(Fact::Acquires { transaction: open.attempt });
                 }
             }
-            if let Some(victim) = deadlock::prevent(&self.locks, &self.config) {
+            // With a planted bug, an aborted transaction still has locks. Another abort would not free them.
+            if let Some(victim) = deadlock::prevent(&self.locks, &self.config)
+                && self.open.get(&victim).is_some_and(Transaction::has_started)
+            {
                 self.abort(victim, ctx);
                 continue;
             }

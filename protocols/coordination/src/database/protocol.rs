@@ -129,7 +129,7 @@ impl Protocol for Database {
 
     fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
         let mut all = crate::measures::database();
-        for measure in all.iter_mut().filter(|one| one.name == "deadlock-time") {
+        for measure in all.iter_mut().filter(|one| one.measure.name == "deadlock-time") {
             measure.label = Some("from a deadlock to its end");
         }
         all

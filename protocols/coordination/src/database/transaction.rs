@@ -50,6 +50,10 @@ impl Transaction {
         }
     }
 
+    pub fn has_started(&self) -> bool {
+        self.executed > 0 || self.taken > 0
+    }
+
     /// Executes the next statement, if it gets the locks for it.
     pub fn advance(
         &mut self,
