@@ -141,8 +141,18 @@ impl<K: Kind> Worker<K> {
         if let Input::Answer(from, id, Answer::Done(reply)) = input
             && let Some(round) = self.round.as_mut().filter(|round| round.id == id)
         {
-            let Some(reply) = round.count(from, reply) else { return };
-            return self.end_round(Some(reply), ctx);
+            if let Some(reply) = round.count(from, reply) {
+                self.end_round(Some(reply), ctx);
+            } else if round.timed_out(ctx.nodes()).is_some() {
+                // Rivals that keep their keys while they wait for a dead instance can block each other forever.
+                let waited = ctx.now() - self.session.asked;
+                self.session.set(
+                    Timer::Silence,
+                    (waited * 3).min(self.session.settings.timeout - waited),
+                    ctx,
+                );
+            }
+            return;
         }
         if let Input::Answer(from, id, Answer::Done(Reply::Yes(_))) = input {
             self.on_late_grant(from, id, ctx);
