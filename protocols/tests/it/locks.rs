@@ -34,7 +34,7 @@ fn verdict(outcome: &Outcome, property: &str) -> Verdict {
 
 fn add(job: &mut Job<'_>, fault: Fault, lasts: Lasts) {
     let number = job.plan.strikes.len() as u32 + 1;
-    job.plan.strikes.push(planned(number, Time::ZERO + Span::secs(1), fault, lasts));
+    job.plan.strikes.push(planned(number, Time::ZERO + Span::millis(1_500), fault, lasts));
 }
 
 #[test]
