@@ -69,16 +69,13 @@ pub(crate) fn standing(summary: &Summary) -> Standing {
     let (seeds, unserved) = (summary.seeds, Caveats::of(summary).unserved);
     let failed = summary.properties.iter().map(|one| Runs::of(summary, one));
     let failed = failed.map(|runs| runs.unpromised + runs.broken).max().unwrap_or(0);
-    let is_required = |one: &PropertyTally| {
-        summary.expectations.iter().any(|wish| wish.scope == "holds" && wish.text == one.property)
-    };
     let open =
         with(summary, |one| one.promised && !one.is_internal && Runs::of(summary, one).is_open());
     let (state, seeds, properties) = match () {
         () if seeds.broken > 0 => (
             State::Broken,
             seeds.broken,
-            with(summary, |one| one.broken > 0 || one.unpromised > 0 && is_required(one)),
+            with(summary, |one| one.broken > 0 || one.unpromised > 0 && is_required(summary, one)),
         ),
         () if failed > 0 => {
             (State::Failed, failed, with(summary, |one| one.unpromised + one.broken > 0))
@@ -105,7 +102,10 @@ impl Caveats {
     fn of(summary: &Summary) -> Caveats {
         let waits = summary.measure("recovery").and_then(|measure| measure.never_ended);
         let unpromised = with(summary, |one| {
-            one.unpromised > 0 && one.broken == 0 && !is_meant(summary, &one.property)
+            one.unpromised > 0
+                && one.broken == 0
+                && !is_meant(summary, &one.property)
+                && !is_required(summary, one)
         });
         Caveats {
             runs: summary.seeds.run,
@@ -128,6 +128,10 @@ impl Caveats {
         }
         all
     }
+}
+
+fn is_required(summary: &Summary, tally: &PropertyTally) -> bool {
+    summary.expectations.iter().any(|one| one.scope == "holds" && one.text == tally.property)
 }
 
 /// The names of such properties.

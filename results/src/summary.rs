@@ -239,6 +239,9 @@ pub struct PropertyTally {
     /// Whether it is a rule inside the protocol. Short reports only count such rules, unless they fail.
     #[serde(skip)]
     pub is_internal: bool,
+    /// Whether the protocol does not promise it with these options, even without faults.
+    #[serde(skip)]
+    pub is_never_promised: bool,
 }
 
 /// A violation: a property that failed in one seed.

@@ -293,7 +293,11 @@ impl Collector {
         let mut properties: Vec<PropertyTally> = self.properties.values().cloned().collect();
         let mut broken = self.broken.clone();
         trim(&mut broken);
+        let is_promised = |property: &str| {
+            runner.entry().promises(runner.options()).iter().any(|one| one.property == property)
+        };
         for tally in &mut properties {
+            tally.is_never_promised = !tally.promised && !is_promised(&tally.property);
             tally.is_internal = runner.entry().is_internal(&tally.property);
             if let Some((_, why)) = self.reasons.get(&tally.property) {
                 tally.why_not.clone_from(why);

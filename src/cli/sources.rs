@@ -84,10 +84,13 @@ pub fn comparable(catalogue: Catalogue, protocols: &[&dyn Entry]) -> Result<(), 
         }
     };
     let peers = protocols.iter().map(|entry| {
-        let (name, program) = (entry.name(), program::typed());
-        let peers = catalogue.iter().filter(|other| other.name() != name && library::have_same_service(*entry, *other));
+        let (name, list) =
+            (entry.name(), format!("{} list scenarios --protocol", program::typed()));
+        let peers = catalogue
+            .iter()
+            .filter(|other| other.name() != name && library::have_same_service(*entry, *other));
         match peers.map(|other| other.name().to_owned()).collect::<Vec<_>>().as_slice() {
-            [] => format!("\n  {name} can be compared only with its own variants: {program} list scenarios --protocol {name}"),
+            [] => format!("\n  {name} can be compared only with its own variants: {list} {name}"),
             peers => format!("\n  {name} can be compared with {}", reports::words::join(peers)),
         }
     });

@@ -231,7 +231,8 @@ fn programs_can_read_a_run_without_the_engine() {
     let run = "run raft/soak --seeds 5 --bug vote-not-persisted --format json";
     let said = Room::new().run(run).ended(1);
     reads::<Run>(&said.out);
-    reads::<Run>(include_str!("../../results/examples/run.json"));
+    // The output of an earlier version lacks some fields.
+    read_back::<Run>(include_str!("../../results/examples/run.json"));
     // A new field that the type does not have is noticed.
     let new = said.out.trim_end().replacen("{\"run\":", "{\"new\":1,\"run\":", 1);
     assert_ne!(read_back::<Run>(&new), new);
@@ -305,7 +306,7 @@ fn what_differs_in_one_cost_shows_just_that_and_the_same_shows_nothing() {
     assert_eq!(named(&all, "latency.p99")["more"], json!([2_000_000, 2_000_000, 2_000_000]));
     let syncs = &named(&all, "syncs-per-op")["more"];
     assert!(syncs[1].as_i64() <= Some(0) && syncs[2].as_i64() >= Some(0), "by chance: {syncs}");
-    let said = room.run("compare fast.toml slow.toml -o both.md").ended(0);
+    let said = room.run("compare fast.toml slow.toml -v -o both.md").ended(0);
     assert!(said.out.contains("latency.p50"), "{}", said.out);
     assert!(room.read("both.md").contains("| latency.p50 | "), "{}", room.read("both.md"));
     for wrong in
@@ -318,7 +319,7 @@ fn what_differs_in_one_cost_shows_just_that_and_the_same_shows_nothing() {
 #[test]
 fn protocols_of_one_scenario_are_compared_and_what_is_expected_between_them_decides() {
     let room = Room::new();
-    let run = "compare consensus/crash-vs-byzantine-price --seeds 12";
+    let run = "compare consensus/crash-vs-byzantine-price --seeds 12 -v";
     let once = room.run(&format!("{run} -j 1")).ended(0).out;
     assert!(once.contains("pbft compared with raft") && once.contains("messages-per-op"), "{once}");
     assert_eq!(once, room.run(&format!("{run} -j 2")).ended(0).out);

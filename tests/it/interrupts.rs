@@ -13,7 +13,7 @@ duration = '100h'\nclients.count = 0\n";
 fn max_time_ends_a_running_seed() {
     let room = Room::new();
     room.write("s.toml", LONG);
-    let said = room.run("fuzz s.toml@long --max-time 200ms").ended(3);
+    let said = room.run("fuzz s.toml@long --max-time 200ms --strict").ended(3);
     assert!(said.out.starts_with("NOT JUDGED s.toml@long: no run was completed"), "{}", said.out);
     assert!(said.took < ENDLESS);
 }

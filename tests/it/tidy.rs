@@ -144,7 +144,10 @@ impl Source {
     /// Whether the file checks runs, and implements no node.
     fn is_invariant(&self) -> bool {
         let has = |text| self.code().any(|(_, line)| line.contains(text));
-        (has(" Invariant<") || has(" ClientCheck<")) && !has(" Process for ")
+        let is_part = ["/invariants/", "/checks/", "/properties/"]
+            .iter()
+            .any(|folder| self.name.contains(folder));
+        (is_part || has(" Invariant<") || has(" ClientCheck<")) && !has(" Process for ")
     }
 }
 

@@ -176,6 +176,22 @@ fn the_wait_of_a_paused_client_is_no_failure_of_the_cluster() {
 }
 
 #[test]
+fn siblings_are_not_called_a_value_that_no_client_wrote() {
+    assert!(
+        !says("quorum-lowered", 0, &["returned the siblings"]).contains("no client ever wrote")
+    );
+}
+
+#[test]
+fn transactions_without_an_answer_get_a_verdict() {
+    let file = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/tests/released/764ff8a/scenarios/db-locks/swarm.toml"
+    );
+    Room::new().run_words(&["run", file, "--seed", "91200597"]).ended(0);
+}
+
+#[test]
 fn harmless_scenarios_hold() {
     for scenario in
         ["slow-clock-stands-still", "overwritten-is-lost", "written-operations-too-many"]

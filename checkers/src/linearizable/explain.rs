@@ -244,6 +244,11 @@ impl<S: Model> Describer<'_, '_, S> {
     fn of_read(&self, read: &KeyOp<'_, S>, value: &S::Reply) -> Option<String> {
         let only = self.fewest.iter().all(|one| S::access(one.act.op) != Access::Other);
         let (who, text) = (self.name(read), S::show_reply(value));
+        if S::has_siblings(value) {
+            return Some(format!(
+                "{who} returned the siblings {text}, but a single copy has only one value"
+            ));
+        }
         let initial = self.initial.clone().apply(read.act.op) == *value;
         let write = self.fewest.iter().find(|one| self.value_written(one).as_ref() == Some(value));
         // With several sources of the value, it is not known which of them the read saw.

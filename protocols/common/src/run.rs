@@ -167,8 +167,8 @@ pub fn run<P: Protocol>(job: &Job<'_>) -> RunOutput {
     run_while::<P>(job, &|_| true)
 }
 
-/// The same, but the run stops as soon as `go_on` returns false. It is called with the virtual time, at least every 50 ms
-/// of this time, and while the history is checked. A run that was stopped ends with the result "unknown".
+/// The same, but the run stops as soon as `go_on` returns false. It is called with the virtual time, at least every
+/// 50 ms of this time, and while the history is checked. A run that was stopped ends with the result "unknown".
 ///
 /// # Panics
 ///

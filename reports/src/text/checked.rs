@@ -142,7 +142,7 @@ fn beyond(summary: &Summary, details: &Details<'_>, tally: &PropertyTally) -> Op
     let breaches = summary.broken.iter().filter(|b| !b.promised && b.property == tally.property);
     let kinds: BTreeSet<_> = breaches.flat_map(|breach| breach.beyond.iter().copied()).collect();
     let kinds: Vec<String> = kinds.iter().map(ToString::to_string).collect();
-    let about = match kinds.is_empty() {
+    let about = match kinds.is_empty() || tally.is_never_promised {
         true => meaning(tally, summary, details),
         false => format!("not promised under {}", join(&kinds)),
     };

@@ -95,10 +95,13 @@ fn lesson(summary: &Summary, meant: &[&Expectation], planted: &[String]) -> Stri
         _ => join(&names),
     };
     let mut text = format!("This scenario is meant to show a violation of {names}.");
+    let is_never_promised = |name: &str| {
+        summary.properties.iter().any(|one| one.property == name && one.is_never_promised)
+    };
     let kinds: BTreeSet<String> = summary
         .broken
         .iter()
-        .filter(|breach| !breach.promised)
+        .filter(|breach| !breach.promised && !is_never_promised(&breach.property))
         .flat_map(|breach| breach.beyond.iter().map(|kind| format!("`{kind}`")))
         .collect();
     if !planted.is_empty() {

@@ -68,7 +68,7 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
         lives: Lives::default(),
         events: Vec::new(),
         changed: BTreeSet::new(),
-        has_members: trace.highlights.iter().any(|one| one.kind == "changes of the members"),
+        reported: trace.highlights.iter().map(|one| one.kind).collect(),
         waits: Waits::default(),
         details,
         heard: BTreeMap::new(),
@@ -95,8 +95,8 @@ struct Teller<'a> {
     events: Vec<Event>,
     /// Slots from which on the members changed.
     changed: BTreeSet<u64>,
-    /// Whether the highlights name the members.
-    has_members: bool,
+    /// The kinds of event that the checks report themselves, with more details than facts have.
+    reported: BTreeSet<&'static str>,
     waits: Waits,
     details: bool,
     /// When each node last received a message from a leader.
@@ -184,7 +184,9 @@ impl Teller<'_> {
                 Fact::Undoes { .. } => ("undone steps", transaction(fact).unwrap_or_default()),
                 _ => continue,
             };
-            self.add_subject(step.at, kind, format!("{who} {words}"));
+            if !self.reported.contains(kind) {
+                self.add_subject(step.at, kind, format!("{who} {words}"));
+            }
         }
     }
 
@@ -236,7 +238,8 @@ impl Teller<'_> {
                     Some((DETAIL, format!("installs a snapshot of slots up to {slot}")))
                 }
                 Fact::Reconfigures { slot, members }
-                    if !self.has_members && self.changed.insert(*slot) =>
+                    if !self.reported.contains("changes of the members")
+                        && self.changed.insert(*slot) =>
                 {
                     Some((CONSEQUENCE, format!("knows a new configuration with {members} members")))
                 }

@@ -94,6 +94,9 @@ fn means(pattern: &str, key: &str) -> bool {
 
 /// The options that `--bug` changes, because they would hide the bug.
 fn for_bugs(runner: &Runner<'_>) -> Vec<SettingWarning> {
+    if runner.planted.is_empty() {
+        return Vec::new();
+    }
     let (entry, defaults) = (runner.entry(), runner.entry().defaults());
     let [written, used] =
         [&runner.subject.options, runner.options()].map(|one| entry.write_options(one));

@@ -74,7 +74,7 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, String> {
     if is_too_short {
         app.warn("no run was completed within --max-time; allow more time");
     }
-    let exit = if is_too_short { exit.and(Exit::Undecided) } else { exit };
+    let exit = if is_too_short && args.strict { exit.and(Exit::Undecided) } else { exit };
     let exit = campaign::complain(
         app,
         exit,

@@ -19,7 +19,8 @@ impl<S: Model> Protocol for Raft<S> {
     #[rustfmt::skip]
     const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
         ("campaigns", &["monotonicity", "stale-rejection", "pre-vote-free", "bounded-wait"]),
-        ("leads", &["election-safety", "leader-append-only", "leader-stickiness", "log-matching", "configuration-safety"]),
+        ("leads", &["election-safety", "leader-append-only", "leader-stickiness"]),
+        ("leads", &["log-matching", "configuration-safety"]),
         ("commits", &["leader-completeness", "state-machine-safety", "commitment"]),
         ("executes", &["exactly-once"]),
         ("reads", &["read-confirmation"]),

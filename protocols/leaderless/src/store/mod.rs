@@ -146,6 +146,10 @@ impl Model for Store {
         }
     }
 
+    fn has_siblings(reply: &Reply) -> bool {
+        matches!(reply, Reply::Values(values, ..) if values.len() > 1)
+    }
+
     fn inert(act: Act<'_, Store>) -> bool {
         Store::is_read(act.op) || act.reply == Some(&Reply::OverLimit)
     }

@@ -21,7 +21,8 @@ impl Protocol for TwoPhaseCommit {
     const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
         ("begins", &["all-end", "write-ahead", "runs-once", "audits-add-up"]),
         ("votes", &["commit-needs-every-yes", "yes-of-all-commits", "in-doubt-locks", "never-alone"]),
-        ("concludes", &["outcome-stands", "forgotten-when-all-know", "presumption", "told-the-truth", "conserves-money"]),
+        ("concludes", &["outcome-stands", "forgotten-when-all-know", "presumption"]),
+        ("concludes", &["told-the-truth", "conserves-money"]),
     ];
 
     fn about() -> &'static str {
