@@ -7,7 +7,8 @@ use sim_core::own_measure;
 pub(crate) fn zookeeper() -> Vec<OwnMeasure> {
     vec![
         own_measure!("read-lag", Time samples,
-            "for a read at a replica: how long a newer state had been known to a client"),
+            "for a read at a replica: how long a newer state had been known to a client")
+            .labelled("age of a read at a replica"),
         own_measure!("wake-ups", Count samples, "clients that woke up because another client left the queue of a lock"),
     ]
 }
@@ -18,21 +19,30 @@ pub(crate) fn recipes() -> Vec<OwnMeasure> {
         own_measure!("wake-ups", Count samples, "clients that woke up because another client left the queue of a lock"),
         own_measure!("completed", Count,
             "pieces of work that clients of a recipe completed, such as turns, tasks or items")
-            .first(),
+            .first()
+            .labelled("pieces of work completed"),
         own_measure!("last-completion", Time, "time from the start of the run until the last such piece of work"),
-        own_measure!("done-twice", Count, "tasks, orders or items that were done a second time"),
-        own_measure!("most-holders", Count, "the most clients that held a shared lock or a semaphore at the same time"),
-        own_measure!("throttled", Count, "requests that a rate limit refused"),
+        own_measure!("done-twice", Count, "tasks, orders or items that were done a second time")
+            .labelled("pieces of work done twice"),
+        own_measure!("most-holders", Count, "the most clients that held a shared lock or a semaphore at the same time")
+            .labelled("most holders at a time"),
+        own_measure!("throttled", Count, "requests that a rate limit refused")
+            .labelled("requests refused by the limit"),
         own_measure!("rollout-time", Time samples,
-            "time from the request to publish a configuration until a client uses it"),
+            "time from the request to publish a configuration until a client uses it")
+            .labelled("from a release to its use"),
         own_measure!("versions-together", Count,
             "the most versions of a configuration that were in use at the same time"),
-        own_measure!("harmed-clients", Count, "times that a client started to use a harmful configuration"),
+        own_measure!("harmed-clients", Count, "times that a client started to use a harmful configuration")
+            .labelled("uses of a harmful version"),
         own_measure!("removal-time", Time samples,
-            "time from the pause of a service's instance until discovery no longer lists it"),
+            "time from the pause of a service's instance until discovery no longer lists it")
+            .labelled("until a stopped instance is removed"),
         own_measure!("call-time", Time samples, "time that a call to a discovered instance took"),
-        own_measure!("failed-calls", Count, "calls to a discovered instance that got no answer"),
-        own_measure!("view-changes", Count, "changes of a group's membership that its members delivered"),
+        own_measure!("failed-calls", Count, "calls to a discovered instance that got no answer")
+            .labelled("calls without an answer"),
+        own_measure!("view-changes", Count, "changes of a group's membership that its members delivered")
+            .labelled("changes of the view"),
     ]
 }
 

@@ -6,9 +6,11 @@
 
 use super::service::{EtcdOp, EtcdReply, EtcdService};
 use super::store::{Change, Edit, Keys, StoreOp, StoreReply, StoreResult};
+use crate::properties::report::evidence;
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::{
-    Answer, ClientCause, ClientEffect, Ending, NodeId, RequestId, VecMap, VecSet, Violation,
+    Answer, ClientCause, ClientEffect, Ending, Evidence, NodeId, RequestId, VecMap, VecSet,
+    Violation,
 };
 
 /// A change of a key: its revision and the key.
@@ -30,7 +32,8 @@ pub struct Watches {
     calls: VecMap<RequestId, StoreOp>,
     opened: VecMap<RequestId, Keys>,
     changes: VecSet<Place>,
-    answers: Vec<WatchAnswer>,
+    /// By their last revision and their number.
+    answers: VecMap<(u64, usize), WatchAnswer>,
     /// By client that copies keys: the revision up to which it has seen all changes.
     seen: VecMap<NodeId, u64>,
     pub(crate) found: Vec<TimedViolation>,
@@ -67,6 +70,9 @@ impl ClientCheck<EtcdService> for Watches {
             let violation = Violation { property: "gapless-watches", why };
             self.found.push(TimedViolation { violation, at: act.at, step: act.number });
         }
+    }
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        evidence("gapless-watches", self.answers.len(), property)
     }
     fn found(&self) -> Vec<TimedViolation> {
         self.found.clone()
@@ -110,7 +116,7 @@ impl Watches {
         if !self.changes.insert(place.clone()) {
             return None;
         }
-        self.answers.iter().find_map(|answer| answer.lacks(&place))
+        self.answers.range((place.0, 0)..).find_map(|(_, answer)| answer.lacks(&place))
     }
 
     fn answer(&mut self, client: NodeId, keys: Keys, reply: &StoreReply) -> Option<String> {
@@ -133,7 +139,7 @@ impl Watches {
         let answer = WatchAnswer { client, keys, after, until, places: places.clone() };
         let known = self.changes.range((after + 1, String::new())..(until + 1, String::new()));
         let lacks = known.into_iter().find_map(|place| answer.lacks(place));
-        self.answers.push(answer);
+        self.answers.insert((until, self.answers.len()), answer);
         let others: Vec<String> =
             places.into_iter().filter_map(|place| self.learn(place)).collect();
         lacks.or(others.into_iter().next())

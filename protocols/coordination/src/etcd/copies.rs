@@ -1,8 +1,8 @@
 //! Clients that keep a copy of some keys, as Kubernetes and configuration systems do.
 //!
 //! A client reads all keys once, and then follows their changes with a watch. If the store no longer has the changes
-//! that the client lacks, it reads all keys again. Meanwhile it changes keys, reads them at old revisions, and compacts
-//! the store.
+//! that the client lacks, it reads all keys again. Meanwhile it changes keys, attaches them to a lease, reads them at
+//! other revisions, and compacts the store.
 
 use super::bugs::Bug;
 use super::load::Load;
@@ -52,7 +52,7 @@ impl Copier {
 
     fn draw(&self, seen: u64, ctx: &mut Context) -> StoreOp {
         let key = |at: u64| format!("config/{}", at % u64::from(self.session.load().keys.max(1)));
-        let (first, kind) = (ctx.rng().below(1 << 20), ctx.rng().below(20));
+        let (first, kind) = (ctx.rng().below(1 << 20), ctx.rng().below(28));
         // No value is written twice.
         let value = format!("{}.{}", ctx.id(), self.session.turns);
         let put = |key| Edit::Put { key, value: value.clone(), lease: 0 };
@@ -68,17 +68,40 @@ impl Copier {
             }
             14 | 15 => txn(Vec::new(), vec![Edit::Delete(key(first))]),
             16 => StoreOp::Compact { revision: seen.saturating_sub(first % 5).max(1) },
-            _ => StoreOp::Range { keys: all(), at: seen.saturating_sub(first % 10).max(1) },
+            17..=19 => StoreOp::Range { keys: all(), at: seen.saturating_sub(first % 10).max(1) },
+            20 => StoreOp::Range { keys: Keys::One(key(first)), at: seen + ctx.rng().below(3) },
+            21 if first % 4 == 0 => StoreOp::Compact { revision: seen + 2 },
+            21 | 22 => {
+                // The store refuses this if both keys are the same.
+                let keys = [key(first), key(first / 7)];
+                let when = keys.clone().map(|key| {
+                    let created = self.copy.get(&key).map_or(0, |entry| entry.created);
+                    Compare::Created(key, created)
+                });
+                let [written, deleted] = keys;
+                txn(when.into(), vec![put(written), Edit::Delete(deleted)])
+            }
+            _ => match (self.session.id, ctx.rng().below(6)) {
+                (None, _) => StoreOp::Grant { ttl: self.session.load().expiry },
+                (Some(lease), 0) => StoreOp::Revoke { lease },
+                (Some(lease), 1 | 2) => StoreOp::KeepAlive { lease },
+                (Some(lease), _) => {
+                    txn(Vec::new(), vec![Edit::Put { key: key(first), value, lease }])
+                }
+            },
         }
     }
 
     fn on_end(&mut self, op: EtcdOp, reply: Option<EtcdReply>, ctx: &mut Context) {
-        if let EtcdOp::Store(StoreOp::Range { at: 0, .. }) = op
-            && let Some(EtcdReply::Store(reply)) = reply
-            && let StoreResult::Found(found) = reply.result
-        {
-            self.copy = found.into_iter().collect();
-            self.session.watch.start(all(), reply.revision, ctx);
+        let Some(EtcdReply::Store(reply)) = reply else { return self.rest(ctx) };
+        match (op, reply.result) {
+            (EtcdOp::Store(StoreOp::Range { at: 0, .. }), StoreResult::Found(found)) => {
+                self.copy = found.into_iter().collect();
+                self.session.watch.start(all(), reply.revision, ctx);
+            }
+            (_, StoreResult::Lease(lease)) => self.session.id = Some(lease),
+            (_, StoreResult::WasAlive(false)) => self.session.id = None,
+            _ => {}
         }
         self.rest(ctx);
     }

@@ -6,23 +6,35 @@ pub mod bugs;
 pub mod checks;
 pub mod client;
 pub mod copies;
+mod copy_check;
 pub mod load;
 pub mod lock;
 pub mod service;
 mod show;
+mod specification;
 pub mod store;
 pub(crate) mod watch;
 
 pub use service::{EtcdOp, EtcdReply, EtcdService};
 
-use crate::properties::{Combined, FENCED, MUTUAL_EXCLUSION, always};
-use crate::resources::payments::Payments;
+use crate::properties::oracle::Exactly;
+use crate::properties::progress::{Goal, Turns};
+use crate::properties::replay::Replay;
+use crate::properties::sessions::{Purpose, SessionOps, Status};
+use crate::properties::{
+    Combined, FENCED, MUTUAL_EXCLUSION, PROGRESS, SESSIONS_KEPT, TIMELY_EXPIRY, WATCHES_FIRE,
+    always,
+};
+use crate::resources::payments::{Paid, Payments};
+use crate::session::unused_settings;
 use bugs::{Bug, Bugs};
-use checkers::model::{BugAbout, ClientCheck, Model, ServicePromise};
+use checkers::model::{BugAbout, ClientCheck, ClientsOf, Model, ServicePromise, Specification};
 use checkers::safety::Locks;
 use checks::Watches;
-use sim_core::{Service, Span};
-use store::{Store, StoreOp};
+use load::Recipe;
+use sim_core::{Service, SettingWarning, Settings, Span};
+use specification::StoreRules;
+use store::{Store, StoreOp, StoreResult};
 
 impl Service for EtcdService {
     type Op = EtcdOp;
@@ -69,6 +81,20 @@ impl Service for EtcdService {
 }
 
 impl Model for EtcdService {
+    const ENDINGS: &'static [&'static str] = &["progress"];
+
+    fn specification() -> Option<Box<dyn Specification<Self>>> {
+        Some(Box::new(Exactly(Box::new(StoreRules::default()))))
+    }
+    fn warnings(clients: &ClientsOf<Self>, _: &Settings) -> Vec<SettingWarning> {
+        let locks = clients.load.recipe == Recipe::Lock;
+        let mut all =
+            unused_settings(&[("work", locks), ("fenced", locks), ("keys", !locks)], !locks);
+        if !locks && clients.load.keys == 0 {
+            all.push(SettingWarning::changed("clients.keys", 1, "clients need a key to copy"));
+        }
+        all
+    }
     fn promises() -> &'static [ServicePromise] {
         const PROMISES: &[ServicePromise] = &[
             MUTUAL_EXCLUSION,
@@ -77,6 +103,14 @@ impl Model for EtcdService {
                 "a watch reports all changes in the order of their revisions, also after it was opened again",
             ),
             FENCED,
+            WATCHES_FIRE,
+            always(
+                "true-copies",
+                "the copy of a client has exactly the changes that it has received",
+            ),
+            TIMELY_EXPIRY,
+            SESSIONS_KEPT,
+            PROGRESS,
         ];
         PROMISES
     }
@@ -84,10 +118,60 @@ impl Model for EtcdService {
         Bug::ABOUT
     }
     fn client_check() -> Option<Box<dyn ClientCheck<EtcdService>>> {
-        Some(Box::new(Combined(vec![Box::new(Locks::default()), Box::new(Watches::default())])))
+        let goal = |ClientsOf::<Self> { load, .. }: &ClientsOf<Self>| {
+            (
+                if load.recipe == Recipe::Lock { Goal::AnyPays } else { Goal::Answers },
+                load.expiry,
+                load.work.to,
+            )
+        };
+        let checks: Vec<Box<dyn ClientCheck<Self>>> = vec![
+            Box::new(Locks::default()),
+            Box::new(Watches::default()),
+            Box::new(copy_check::Copies::default()),
+            Box::new(Replay::new(Some(Box::new(StoreRules::default())), &["timely-expiry"])),
+            Box::new(Turns::new(goal)),
+        ];
+        Some(Box::new(Combined::new(applies, checks)))
     }
 
     fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
         common::lock_measures()
+    }
+}
+
+fn applies(clients: &ClientsOf<EtcdService>, count: u32, property: &str) -> bool {
+    let locks = clients.load.recipe == Recipe::Lock;
+    match property {
+        "progress" | "timely-expiry" => true,
+        // A single worker does not wait.
+        "gapless-watches" | "watches-fire" => !locks || count > 2,
+        "true-copies" => !locks,
+        _ => locks,
+    }
+}
+
+impl SessionOps for EtcdService {
+    fn purpose(op: &EtcdOp) -> Purpose {
+        match *op {
+            EtcdOp::Store(StoreOp::Grant { .. }) => Purpose::Open,
+            EtcdOp::Store(StoreOp::KeepAlive { lease }) => Purpose::Renew(lease),
+            EtcdOp::Store(StoreOp::Revoke { lease }) => Purpose::Close(lease),
+            EtcdOp::Store(_) => Purpose::Other,
+            EtcdOp::Pay(_) => Purpose::Outside,
+        }
+    }
+    fn status(reply: &EtcdReply) -> Status {
+        match reply {
+            EtcdReply::Store(reply) => match reply.result {
+                StoreResult::Lease(lease) => Status::Opened(lease),
+                StoreResult::WasAlive(false) | StoreResult::Txn { done: false, entry: None } => {
+                    Status::Outdated
+                }
+                _ => Status::Accepted,
+            },
+            EtcdReply::Paid(Paid::Made(_)) => Status::Accepted,
+            EtcdReply::Paid(Paid::Refused { .. }) => Status::Outdated,
+        }
     }
 }

@@ -1,10 +1,19 @@
 //! The promises and checks that several systems share.
 
+mod combined;
+mod delivery;
+mod expiry;
+pub mod faults;
+pub mod oracle;
+pub mod progress;
 pub mod queue;
+pub mod replay;
 pub mod report;
+pub mod sessions;
 
-use checkers::model::{ClientAct, ClientCheck, ServicePromise, TimedViolation};
-use sim_core::Service;
+pub(crate) use combined::Combined;
+
+use checkers::model::ServicePromise;
 use sim_core::fault::FaultKind;
 
 /// The clock drift that locks tolerate, in parts per million. A client gives up its session this much earlier.
@@ -30,17 +39,38 @@ pub(crate) const FENCED: ServicePromise = always(
     "the database accepts no write with an old fencing token after one with a newer token",
 );
 
-/// The violations and samples of several checks.
-pub(crate) struct Combined<S>(pub Vec<Box<dyn ClientCheck<S>>>);
+pub(crate) const PROGRESS: ServicePromise =
+    always("progress", "after all faults have healed, the clients complete their work again");
 
-impl<S: Service> ClientCheck<S> for Combined<S> {
-    fn see(&mut self, act: &ClientAct<'_, S>) {
-        self.0.iter_mut().for_each(|check| check.see(act));
-    }
-    fn found(&self) -> Vec<TimedViolation> {
-        self.0.iter().flat_map(|check| check.found()).collect()
-    }
-    fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {
-        self.0.iter().flat_map(|check| check.samples()).collect()
-    }
-}
+pub(crate) const SESSIONS_KEPT: ServicePromise = always(
+    "sessions-kept",
+    "a client renews its session or lease, gives it up when it may have ended, and closes it",
+);
+
+pub(crate) const TRUE_EVENTS: ServicePromise = always(
+    "true-events",
+    "a watch reports only a change that happened after the state that its client had seen",
+);
+
+pub(crate) const TIMELY_EXPIRY: ServicePromise = ServicePromise {
+    drift: Some(DRIFT),
+    ..always(
+        "timely-expiry",
+        "each session or lease has a timeout, and lasts for its expiry after its last renewal",
+    )
+};
+
+/// A scenario can disturb single messages, which the check cannot see.
+pub(crate) const WATCHES_FIRE: ServicePromise = ServicePromise {
+    except: &[
+        FaultKind::Loss,
+        FaultKind::Delay,
+        FaultKind::Duplicate,
+        FaultKind::Reorder,
+        FaultKind::Corrupt,
+    ],
+    ..always(
+        "watches-fire",
+        "a replica that applies a change notifies each open watch of it, once and without delay",
+    )
+};

@@ -3,7 +3,7 @@
 use super::bugs::Bugs;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::{Chance, Span, SpanRange};
+use sim_core::{Chance, SettingWarning, Span, SpanRange};
 
 common::with_defaults! {
 /// The options of the clients.
@@ -120,6 +120,35 @@ impl Load {
             ("group", Recipe::Group),
         ];
         recipes.map(|(name, recipe)| (name, Load { recipe, ..Load::default() })).into()
+    }
+
+    /// Whether clients send fencing tokens to the outside system.
+    pub(super) fn uses_tokens(&self) -> bool {
+        matches!(self.recipe, Recipe::Lock | Recipe::ReentrantLock | Recipe::Election)
+            || self.recipe == Recipe::SharedLock && self.readers != Chance::percent(100)
+    }
+
+    /// Whether clients poll a configuration or check the health of instances.
+    pub(super) fn polls(&self) -> bool {
+        self.recipe == Recipe::Config && self.updates != Updates::Push
+            || self.recipe == Recipe::Registry && self.registration != Registration::Itself
+    }
+
+    pub(super) fn warnings(&self, clients: u32) -> Vec<SettingWarning> {
+        let is = |recipe| self.recipe == recipe;
+        let options = [
+            ("think", !is(Recipe::Election)),
+            ("work", !is(Recipe::RateLimit) && !is(Recipe::Registry) && !is(Recipe::Group)),
+            ("fenced", self.uses_tokens()),
+            ("readers", is(Recipe::SharedLock)),
+            ("permits", is(Recipe::Semaphore) || is(Recipe::RateLimit)),
+            ("period", is(Recipe::RateLimit) || is(Recipe::Registry) || self.polls()),
+            ("updates", is(Recipe::Config)),
+            ("staged", is(Recipe::Config)),
+            ("registration", is(Recipe::Registry) && clients > 2),
+            ("discovery", is(Recipe::Registry) && clients > 2),
+        ];
+        crate::session::unused_settings(&options, false)
     }
 
     pub(super) fn complaint(&self) -> Option<String> {

@@ -6,7 +6,8 @@
 //! | `runner` | runs a program in a session |
 //! | `programs` | the recipes, one in each file |
 //! | [`note`] | what programs report about themselves, and send to each other |
-//! | `checks` | the checks of these reports |
+//! | `checks` | the checks of what clients send and receive |
+//! | `specification` | what the calls must return |
 //! | [`client`] | which client runs what |
 //! | [`load`], [`bugs`] | the options, and the usual mistakes |
 
@@ -19,14 +20,21 @@ pub mod note;
 mod programs;
 mod runner;
 mod service;
+mod specification;
 
 pub use service::{Op, Recipes, Reply};
 
+use crate::properties::Combined;
+use crate::properties::oracle::Exactly;
+use crate::properties::replay::Replay;
+use crate::properties::sessions::{Purpose, SessionOps, Status};
 use crate::resources::payments::{Paid, Pay, PaymentOps};
 use crate::resources::tasks::Task;
-use checkers::model::{BugAbout, ClientCheck, Model, ServicePromise};
-use coordinator::{CallResult, Coordinator, Watch};
-use sim_core::{Service, Span};
+use checkers::model::{BugAbout, ClientCheck, ClientsOf, Model, ServicePromise, Specification};
+use checkers::safety::Locks;
+use coordinator::{Call, CallResult, Coordinator, Watch};
+use sim_core::{Service, SettingWarning, Settings, Span};
+use specification::CallRules;
 
 impl<C: Coordinator> Service for Recipes<C> {
     type Op = Op;
@@ -90,6 +98,14 @@ impl<C: Coordinator> PaymentOps for Recipes<C> {
 }
 
 impl<C: Coordinator> Model for Recipes<C> {
+    const ENDINGS: &'static [&'static str] = &["progress"];
+
+    fn specification() -> Option<Box<dyn Specification<Self>>> {
+        Some(Box::new(Exactly(CallRules::of()?)))
+    }
+    fn warnings(clients: &ClientsOf<Self>, settings: &Settings) -> Vec<SettingWarning> {
+        clients.load.warnings(settings.clients)
+    }
     fn promises() -> &'static [ServicePromise] {
         checks::PROMISES
     }
@@ -97,10 +113,37 @@ impl<C: Coordinator> Model for Recipes<C> {
         bugs::harmful(C::EDITS_NEED_SESSION)
     }
     fn client_check() -> Option<Box<dyn ClientCheck<Self>>> {
-        Some(Box::new(checks::Checks::default()))
+        let checks: Vec<Box<dyn ClientCheck<Self>>> = vec![
+            Box::new(Locks::default()),
+            Box::new(checks::Checks::default()),
+            Box::new(Replay::new(CallRules::of(), &["timely-expiry", "true-events"])),
+        ];
+        Some(Box::new(Combined::new(checks::applies, checks)))
     }
 
     fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
         [common::lock_measures(), crate::measures::recipes()].concat()
+    }
+}
+
+impl<C: Coordinator> SessionOps for Recipes<C> {
+    fn purpose(op: &Op) -> Purpose {
+        match *op {
+            Op::Call(Call::Open(_)) => Purpose::Open,
+            Op::Call(Call::Renew(session)) => Purpose::Renew(session),
+            Op::Call(Call::Close(session)) => Purpose::Close(session),
+            Op::Note(note::Note::LosesSession) => Purpose::GiveUp,
+            Op::Pay(_) | Op::Task(_) => Purpose::Outside,
+            _ => Purpose::Other,
+        }
+    }
+    fn status(reply: &Reply) -> Status {
+        match *reply {
+            Reply::Call(CallResult::Opened(session)) => Status::Opened(session),
+            Reply::Call(CallResult::Expired)
+            | Reply::Paid(Paid::Refused { .. })
+            | Reply::Task(None) => Status::Outdated,
+            _ => Status::Accepted,
+        }
     }
 }

@@ -12,7 +12,7 @@ use checkers::client::{Caller, Ended, Patience, Sends};
 use serde::Serialize;
 use sim_core::{
     Answer, ClientContext, ClientSettings, Ending, Fact, NodeId, Request, RequestId, Rng, Service,
-    Span, SpanRange, Time,
+    SettingWarning, Span, SpanRange, Time,
 };
 use watch::{FIRST_DIRECT, ReplicaWatch};
 
@@ -207,6 +207,30 @@ pub fn pause<L>(
     let pause = settings.think.draw(rng).max(Span::micros(1));
     let ClientSettings { operations, until, .. } = *settings;
     (now + pause <= until && (operations == 0 || turns < operations)).then_some(pause)
+}
+
+/// The common settings that clients with turns ignore, and those of these options that their load does not use.
+pub fn unused_settings(options: &[(&str, bool)], has_reads: bool) -> Vec<SettingWarning> {
+    let mut all = vec![
+        SettingWarning::ignored(
+            "clients.interval",
+            "these clients start a turn only after the last one has ended",
+        ),
+        SettingWarning::ignored(".operations", "these clients choose their own operations"),
+    ];
+    for (key, _) in options.iter().filter(|(_, is_used)| !is_used) {
+        all.push(SettingWarning::ignored(
+            &format!("clients.{key}"),
+            "this load does not use it with these settings",
+        ));
+    }
+    if !has_reads {
+        all.push(SettingWarning::ignored(
+            "reads",
+            "the log treats all operations of this load as writes",
+        ));
+    }
+    all
 }
 
 /// An error if a lease or a session is too short to be renewed.

@@ -1,14 +1,16 @@
-//! Clients that read and change nodes at random: versions, several changes at once, and nodes that end with a session.
+//! Clients that read, watch and change nodes at random: versions, several changes at once, and ephemeral nodes.
 
 use super::load::Load;
 use super::service::{Context, ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
-use super::tree::{Ask, Edit, Node, TreeOp, TreeReply, TreeResult};
+use super::tree::{Ask, Change, Edit, Node, TreeOp, TreeReply, TreeResult};
 use crate::session::watch::{FIRST_DIRECT, send_direct};
 use crate::session::{Input, Session, SessionEvent, TIMERS, Timer};
 use serde::Serialize;
 use sim_core::{Answer, ClientSettings, NodeId, VecMap};
 
 const PATHS: [&str; 5] = ["/a", "/b", "/a/x", "/a/y", "/b/x"];
+/// The tree refuses to create or to delete these.
+const ODD_PATHS: [&str; 4] = ["/", "/a/", "a", "a/x"];
 
 /// A client without a plan.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -39,6 +41,7 @@ impl Editor {
             SessionEvent::Start => self.rest(ctx),
             SessionEvent::Timer(Timer::Turn) => self.turn(ctx),
             SessionEvent::Ended(_, ZooKeeperOp::Tree(op), Some(ZooKeeperReply::Tree(reply))) => {
+                self.watch(&op, &reply, ctx);
                 self.learn(&op, reply);
                 self.rest(ctx);
             }
@@ -64,9 +67,34 @@ impl Editor {
     /// Reads at any replica, too.
     fn read(&self, session: u64, what: Ask, ctx: &mut Context) {
         let op = TreeOp::Read { session, what, after: self.seen, answered: false };
+        self.ask_replica(0, op, ctx);
+    }
+
+    /// Watches what it has read.
+    fn watch(&self, read: &TreeOp, reply: &TreeReply, ctx: &mut Context) {
+        let &TreeOp::Ask { session, what: Ask::Get(ref path) | Ask::Children(ref path) } = read
+        else {
+            return;
+        };
+        let change = match reply.result {
+            TreeResult::Node(Some(_)) => Change::Node,
+            TreeResult::Children(_) => Change::Children,
+            _ => Change::Creation,
+        };
+        let (path, after) = (path.clone(), reply.zxid);
+        self.ask_replica(1, TreeOp::Watch { session, path, change, after, fired: false }, ctx);
+    }
+
+    /// Sends the first (0) or the second (1) request of this turn that bypasses the log.
+    fn ask_replica(&self, place: u32, op: TreeOp, ctx: &mut Context) {
         let nodes = u64::from(ctx.nodes());
         let replica = NodeId(ctx.rng().below(nodes) as u32);
-        send_direct(replica, FIRST_DIRECT + self.session.turns, ZooKeeperOp::Tree(op), ctx);
+        send_direct(
+            replica,
+            FIRST_DIRECT + 2 * self.session.turns + place,
+            ZooKeeperOp::Tree(op),
+            ctx,
+        );
     }
 
     fn draw(&self, ctx: &mut Context) -> Ask {
@@ -74,7 +102,9 @@ impl Editor {
             0..=2 => Ask::Get(path(ctx)),
             3..=5 => Ask::Children(["/", "/a", "/b"][ctx.rng().below(3) as usize].to_owned()),
             6 => Ask::Close,
-            7..=15 => Ask::Edit(vec![self.edit(ctx)]),
+            7 => Ask::Ping,
+            8..=15 => Ask::Edit(vec![self.edit(ctx)]),
+            16 | 17 => Ask::Edit(vec![self.edit(ctx), self.edit(ctx)]),
             _ => Ask::Edit(vec![self.edit(ctx), self.edit(ctx), self.edit(ctx)]),
         }
     }
@@ -112,5 +142,6 @@ impl Editor {
 }
 
 fn path(ctx: &mut Context) -> String {
-    PATHS[ctx.rng().below(PATHS.len() as u64) as usize].to_owned()
+    let paths: &[&str] = if ctx.rng().below(20) == 0 { &ODD_PATHS } else { &PATHS };
+    paths[ctx.rng().index(paths.len())].to_owned()
 }

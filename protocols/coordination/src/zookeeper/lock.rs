@@ -25,6 +25,11 @@ pub fn place(name: &str) -> Option<(u64, u64)> {
     Some((session.parse().ok()?, number.parse().ok()?))
 }
 
+/// ZooKeeper's client gives up a connection after two thirds of the expiry. Its requests then end as unknown.
+pub(super) fn patience(settings: &ClientSettings<Load>) -> Span {
+    settings.patience.min(Span(settings.load.expiry.0 / 3 * 2))
+}
+
 /// A client that pays while it holds the lock.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Worker {
@@ -46,8 +51,7 @@ pub struct Worker {
 impl Worker {
     /// A worker that has no session yet.
     pub fn new(settings: &ClientSettings<Load>, database: NodeId) -> Worker {
-        // ZooKeeper's client gives up a connection after two thirds of the expiry. Its requests then end as unknown.
-        let patience = settings.patience.min(Span(settings.load.expiry.0 / 3 * 2));
+        let patience = patience(settings);
         Worker {
             session: Session::new(&ClientSettings { patience, ..settings.alone() }, TIMERS),
             database,

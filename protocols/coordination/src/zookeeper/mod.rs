@@ -9,18 +9,29 @@ pub mod editor;
 pub mod load;
 pub mod lock;
 pub mod service;
+mod specification;
 pub mod tree;
 
 pub use service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
 
-use crate::properties::{Combined, FENCED, MUTUAL_EXCLUSION, always, in_time};
-use crate::resources::payments::Payments;
+use crate::properties::oracle::Exactly;
+use crate::properties::progress::{Goal, Turns};
+use crate::properties::replay::Replay;
+use crate::properties::sessions::{Purpose, SessionOps, Status};
+use crate::properties::{
+    Combined, FENCED, MUTUAL_EXCLUSION, PROGRESS, SESSIONS_KEPT, TIMELY_EXPIRY, TRUE_EVENTS,
+    WATCHES_FIRE, always, in_time,
+};
+use crate::resources::payments::{Paid, Payments};
+use crate::session::unused_settings;
 use bugs::{Bug, Bugs};
-use checkers::model::{BugAbout, ClientCheck, Model, ServicePromise};
+use checkers::model::{BugAbout, ClientCheck, ClientsOf, Model, ServicePromise, Specification};
 use checkers::safety::Locks;
 use checks::{events::Events, queue::Queue, session_order::SessionOrder};
-use sim_core::{Service, Span};
-use tree::{Tree, TreeOp};
+use load::Recipe;
+use sim_core::{Service, SettingWarning, Settings, Span};
+use specification::TreeRules;
+use tree::{Ask, Tree, TreeOp, TreeResult};
 
 impl Service for ZooKeeperService {
     type Op = ZooKeeperOp;
@@ -64,6 +75,21 @@ impl Service for ZooKeeperService {
 }
 
 impl Model for ZooKeeperService {
+    const ENDINGS: &'static [&'static str] = &["progress"];
+
+    fn specification() -> Option<Box<dyn Specification<Self>>> {
+        Some(Box::new(Exactly(Box::new(TreeRules::default()))))
+    }
+    fn warnings(clients: &ClientsOf<Self>, _: &Settings) -> Vec<SettingWarning> {
+        let (locks, patience) = (clients.load.recipe == Recipe::Lock, lock::patience(clients));
+        let mut all =
+            unused_settings(&[("work", locks), ("fenced", locks), ("local-reads", locks)], false);
+        if locks && patience != clients.patience {
+            let why = "ZooKeeper's client gives up a request after two thirds of the expiry";
+            all.push(SettingWarning::changed("clients.patience", patience, why));
+        }
+        all
+    }
     fn promises() -> &'static [ServicePromise] {
         const PROMISES: &[ServicePromise] = &[
             MUTUAL_EXCLUSION,
@@ -84,10 +110,15 @@ impl Model for ZooKeeperService {
                 "session-order",
                 "a client never reads a state that is older than what it has seen, its own changes included",
             ),
+            TRUE_EVENTS,
             always(
-                "true-events",
-                "a watch reports only a change that happened after the state that its client had seen",
+                "true-reads",
+                "a read at a replica returns the state that the tree had at the zxid of the reply",
             ),
+            WATCHES_FIRE,
+            TIMELY_EXPIRY,
+            SESSIONS_KEPT,
+            PROGRESS,
         ];
         PROMISES
     }
@@ -95,15 +126,63 @@ impl Model for ZooKeeperService {
         Bug::ABOUT
     }
     fn client_check() -> Option<Box<dyn ClientCheck<ZooKeeperService>>> {
-        Some(Box::new(Combined(vec![
+        let goal = |ClientsOf::<Self> { load, .. }: &ClientsOf<Self>| {
+            (
+                if load.recipe == Recipe::Lock { Goal::EachPays } else { Goal::Answers },
+                load.expiry,
+                load.work.to,
+            )
+        };
+        let checks: Vec<Box<dyn ClientCheck<Self>>> = vec![
             Box::new(Locks::default()),
             Box::new(Queue::default()),
             Box::new(SessionOrder::default()),
             Box::new(Events::default()),
-        ])))
+            Box::new(Replay::new(
+                Some(Box::new(TreeRules::default())),
+                &["timely-expiry", "true-reads"],
+            )),
+            Box::new(Turns::new(goal)),
+        ];
+        Some(Box::new(Combined::new(applies, checks)))
     }
 
     fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
         [common::lock_measures(), crate::measures::zookeeper()].concat()
+    }
+}
+
+fn applies(clients: &ClientsOf<ZooKeeperService>, count: u32, property: &str) -> bool {
+    let locks = clients.load.recipe == Recipe::Lock;
+    match property {
+        "progress" | "timely-expiry" => true,
+        // A single worker does not wait.
+        "true-events" | "watches-fire" => !locks || count > 2,
+        "no-herd" => locks && count > 2,
+        "session-order" | "true-reads" => !locks || clients.load.local_reads,
+        _ => locks,
+    }
+}
+
+impl SessionOps for ZooKeeperService {
+    fn purpose(op: &ZooKeeperOp) -> Purpose {
+        match *op {
+            ZooKeeperOp::Tree(TreeOp::Connect { .. }) => Purpose::Open,
+            ZooKeeperOp::Tree(TreeOp::Ask { session, what: Ask::Close }) => Purpose::Close(session),
+            ZooKeeperOp::Tree(TreeOp::Ask { session, .. }) => Purpose::Renew(session),
+            ZooKeeperOp::Tree(_) => Purpose::Other,
+            ZooKeeperOp::Pay(_) => Purpose::Outside,
+        }
+    }
+    fn status(reply: &ZooKeeperReply) -> Status {
+        match reply {
+            ZooKeeperReply::Tree(reply) => match reply.result {
+                TreeResult::Connected(session) => Status::Opened(session),
+                TreeResult::SessionExpired => Status::Outdated,
+                _ => Status::Accepted,
+            },
+            ZooKeeperReply::Paid(Paid::Made(_)) => Status::Accepted,
+            ZooKeeperReply::Paid(Paid::Refused { .. }) => Status::Outdated,
+        }
     }
 }

@@ -461,8 +461,10 @@ impl Tree {
             above.listed = zxid;
             above.creates = above.creates.wrapping_add(1);
         }
+        // A watch on the children of an earlier node with this path must fire.
+        let [created, changed, listed] = [zxid; 3];
         let node =
-            Node { data: data.to_owned(), created: zxid, changed: zxid, owner, ..Node::default() };
+            Node { data: data.to_owned(), created, changed, listed, owner, ..Node::default() };
         self.nodes.insert(path.clone(), node);
         Ok(path)
     }

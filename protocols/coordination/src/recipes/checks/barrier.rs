@@ -1,6 +1,6 @@
 //! `all-together`: no member passes a barrier too early.
 
-use super::{Check, Note, Observation, Report};
+use super::{Check, Note, Observation, Report, Run};
 use sim_core::{NodeId, VecMap};
 
 #[derive(Default)]
@@ -9,30 +9,40 @@ pub struct Barrier {
     arrived: VecMap<NodeId, u64>,
     /// By member: the round in which it has neither finished nor lost its session.
     busy: VecMap<NodeId, u64>,
+    /// The last round that a member has left.
+    completed: u64,
 }
 
 impl Check for Barrier {
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         let Observation::Note(note) = seen else { return };
+        let round = self.arrived.get(&client).copied().unwrap_or(0);
         match *note {
-            Note::Arrives(round) => {
+            Note::Arrives(_) => {
+                let round = round + 1;
                 self.arrived.insert(client, round);
                 self.busy.insert(client, round);
             }
-            Note::Starts(round, members) => {
+            Note::Starts(..) => {
                 let is_missing = |member: &NodeId| self.arrived.get(member) < Some(&round);
-                let missing = (0..members).map(NodeId::client).find(is_missing);
+                let missing = (0..run.workers).map(NodeId::client).find(is_missing);
                 let why =
                     |other| format!("{client} started round {round} before {other} had arrived");
                 report.judge("all-together", missing.map(why));
             }
             Note::Finishes(_) | Note::LosesSession => drop(self.busy.remove(&client)),
-            Note::Departs(round) => {
+            Note::Departs(_) => {
                 let busy = self.busy.iter().find(|(_, its)| **its <= round);
                 let why =
                     |(other, _)| format!("{client} left round {round} before {other} had finished");
                 report.judge("all-together", busy.map(why));
                 report.complete(true);
+                if round > self.completed {
+                    self.completed = round;
+                    report.highlight("rounds", client, round, |client, round| {
+                        format!("{client} is the first to leave round {round}")
+                    });
+                }
             }
             _ => {}
         }

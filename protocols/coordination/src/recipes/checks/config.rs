@@ -1,7 +1,7 @@
 //! `whole-config`, and how a configuration spreads.
 
-use super::{Call, CallResult, Check, Note, Observation, Report};
-use crate::recipes::coordinator::Edit;
+use super::rollout::published;
+use super::{Call, CallResult, Check, Note, Observation, Report, Run};
 use crate::recipes::programs::config::{FOLDER, HARMFUL, INVALID};
 use sim_core::{NodeId, Time, VecMap, VecSet};
 
@@ -14,9 +14,26 @@ pub struct Config {
     /// By client: the version that it has read last, and the one that it uses.
     read: VecMap<NodeId, String>,
     used: VecMap<NodeId, String>,
+    /// The versions that were sent last, and those that were acknowledged last: for the canary alone, and for all.
+    sent: [Option<String>; 2],
+    stored: [Option<String>; 2],
 }
 
 impl Config {
+    /// The subscribers that do not use their one of these versions.
+    fn behind<'a>(
+        &self,
+        versions: &'a [Option<String>; 2],
+        run: &Run,
+    ) -> Vec<(NodeId, &'a String)> {
+        let due = |client: NodeId| {
+            let version =
+                versions[usize::from(!run.load.staged || client.index() != 1)].as_ref()?;
+            (self.used.get(&client) != Some(version)).then_some((client, version))
+        };
+        run.progress.all().skip(1).filter_map(due).collect()
+    }
+
     fn mistake(&self, client: NodeId, values: &[String]) -> Option<String> {
         let [host, port] = values else {
             return Some(format!("{client} used a host without a port"));
@@ -35,13 +52,16 @@ impl Config {
 }
 
 impl Check for Config {
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         match seen {
-            Observation::Call(Call::Edit(_, edits)) => {
-                if let [Edit::Put(key, version), ..] = &edits[..]
-                    && key.starts_with(FOLDER)
-                    && *version != self.newest
-                {
+            Observation::Result(call, _, CallResult::Done) => {
+                let Some((version, for_all)) = published(call) else { return };
+                self.stored[usize::from(for_all)] = Some(version.clone());
+            }
+            Observation::Call(call) => {
+                let Some((version, for_all)) = published(call) else { return };
+                self.sent[usize::from(for_all)] = Some(version.clone());
+                if *version != self.newest {
                     self.newest.clone_from(version);
                     self.published.insert(version.clone(), report.now);
                 }
@@ -54,10 +74,17 @@ impl Check for Config {
             Observation::Note(Note::Uses(values)) => {
                 report.judge("whole-config", self.mistake(client, values));
                 let Some(version) = values.first() else { return };
+                if run.load.staged && client.index() != 1 && version.ends_with(HARMFUL) {
+                    report.judge(
+                        "safe-rollout",
+                        Some(format!("{client} used \"{version}\", which only the canary may get")),
+                    );
+                }
                 if self.used.insert(client, version.clone()).as_ref() == Some(version) {
                     return;
                 }
                 report.complete(true);
+                run.progress.complete(client);
                 report.count("harmed-clients", version.ends_with(HARMFUL));
                 report.peak("versions-together", VecSet::from_iter(self.used.values()).len());
                 if let Some(published) = self.published.get(version) {
@@ -66,5 +93,24 @@ impl Check for Config {
             }
             _ => {}
         }
+    }
+
+    fn missing(&self, run: &Run) -> Option<String> {
+        // A request without an answer may have replaced the acknowledged version.
+        let unsent = self.behind(&self.sent, run);
+        let (client, version) =
+            self.behind(&self.stored, run).into_iter().find(|&(client, _)| {
+                run.progress.runs(client)
+                    && !run.progress.has_completed(client)
+                    && unsent.iter().any(|one| one.0 == client)
+            })?;
+        Some(format!("{client} did not get version \"{version}\""))
+    }
+
+    fn open_waits(&self, run: &Run) -> Vec<(&'static str, Time)> {
+        self.behind(&self.sent, run)
+            .iter()
+            .map(|(_, version)| ("rollout-time", self.published[*version]))
+            .collect()
     }
 }

@@ -1,6 +1,8 @@
 //! `same-messages`: what each member delivers is the start of one sequence, in which no message occurs twice.
+//! `true-views`: a member publishes in a view that names the members that it has read.
 
-use super::{Check, Note, Observation, Report};
+use super::{Call, Check, Note, Observation, Report, Run};
+use crate::recipes::coordinator::Edit;
 use crate::recipes::programs::group::VIEW;
 use sim_core::{NodeId, VecMap, VecSet};
 
@@ -9,12 +11,78 @@ pub struct Group {
     /// Each message or view, with the first member that delivered it.
     sequence: Vec<(String, NodeId)>,
     messages: VecSet<String>,
+    /// The members of the newest view.
+    members: VecSet<NodeId>,
     delivered: VecMap<NodeId, usize>,
+    /// By member: its last view, and the messages that it has delivered since it last waited for one.
+    views: VecMap<NodeId, String>,
+    in_a_row: VecMap<NodeId, u32>,
+    /// The length of the sequence when all faults had healed.
+    goal: usize,
 }
 
+/// A member that delivers this many messages without a break has no time to publish its own.
+const BUSY: u32 = 20;
+
 impl Check for Group {
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
-        let Observation::Note(Note::Delivers(_, text)) = seen else { return };
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+        match seen {
+            Observation::Note(Note::Delivers(_, text)) => {
+                self.deliver(client, text, report);
+                self.count(client, text, run);
+            }
+            Observation::Watch(_) => drop(self.in_a_row.remove(&client)),
+            Observation::Call(Call::Edit(_, edits)) => {
+                let [Edit::Create(_, text) | Edit::Put(_, text)] = &edits[..] else { return };
+                run.progress.attempt(client);
+                let view =
+                    if text.starts_with(VIEW) { Some(text) } else { self.views.get(&client) };
+                let named: VecSet<&str> =
+                    view.iter().flat_map(|view| view.split(' ').skip(1)).collect();
+                let read: VecSet<&str> =
+                    run.last_read(client).iter().map(|entry| &*entry.value).collect();
+                let is_true = named == read && named.contains(&*client.to_string());
+                let why = || {
+                    let [named, read] = [named, read].map(|names| Vec::from_iter(names).join(" "));
+                    format!(
+                        "{client} published \"{text}\" for the members [{named}], and had read the members [{read}]"
+                    )
+                };
+                report.judge("true-views", (!is_true).then(why));
+            }
+            _ => {}
+        }
+    }
+
+    fn missing(&self, Run { progress, .. }: &Run) -> Option<String> {
+        let behind = progress.all().filter(|member| progress.runs(*member)).find_map(|member| {
+            let (text, _) = self.sequence[..self.goal]
+                .get(self.delivered.get(&member).copied().unwrap_or(0))?;
+            Some(format!("{member} did not deliver \"{text}\""))
+        });
+        behind.or_else(|| progress.any("publish a message"))
+    }
+}
+
+impl Group {
+    fn count(&mut self, client: NodeId, text: &str, Run { progress, .. }: &mut Run) {
+        if !progress.has_healed() {
+            self.goal = self.sequence.len();
+        }
+        let in_a_row = self.in_a_row.entry(client).or_default();
+        *in_a_row += 1;
+        if *in_a_row >= BUSY {
+            progress.attempt(client);
+        }
+        if text.starts_with(VIEW) {
+            self.views.insert(client, text.to_owned());
+        } else if text.ends_with(&format!(" of {client}")) {
+            progress.end_turn(client);
+            progress.complete(client);
+        }
+    }
+
+    fn deliver(&mut self, client: NodeId, text: &String, report: &mut Report) {
         let place = self.delivered.entry(client).or_default();
         let wrong = match self.sequence.get(*place) {
             Some((first, other)) => {
@@ -26,6 +94,14 @@ impl Check for Group {
             None => {
                 let is_view = text.starts_with(VIEW);
                 report.count("view-changes", is_view);
+                if is_view {
+                    let names = text.split(" c").filter_map(|number| number.parse::<u32>().ok());
+                    let members = names.map(|number| NodeId::client(number - 1)).collect();
+                    report.highlight_members(
+                        &std::mem::replace(&mut self.members, members),
+                        &self.members,
+                    );
+                }
                 self.sequence.push((text.clone(), client));
                 let is_copy = !is_view && !self.messages.insert(text.clone());
                 is_copy.then(|| format!("{client} delivered \"{text}\" twice"))

@@ -1,6 +1,7 @@
 //! How many clients work at a time: `mutual-exclusion` between readers and writers, and `within-limit`.
 
-use super::{Check, Note, Observation, Report};
+use super::{Check, Note, Observation, Report, Run};
+use crate::recipes::load::Recipe;
 use sim_core::words::join;
 use sim_core::{Fact, NodeId, VecSet};
 
@@ -8,8 +9,6 @@ use sim_core::{Fact, NodeId, VecSet};
 pub struct Limits {
     writers: VecSet<NodeId>,
     sharers: VecSet<NodeId>,
-    /// The last window of a rate limit in which requests were admitted, and their number.
-    admitted: (u64, u32),
 }
 
 impl Limits {
@@ -23,20 +22,27 @@ impl Limits {
 }
 
 impl Check for Limits {
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         match seen {
             Observation::Claim(Fact::Enters { .. }) => {
                 self.writers.insert(client);
                 self.exclude(report);
             }
             Observation::Claim(Fact::Leaves { .. }) => drop(self.writers.remove(&client)),
-            // `Locks` checks the order of the tokens, and that there is only one writer.
-            Observation::Claim(Fact::Writes { .. }) => report.judge("fenced", None),
-            Observation::Paid => report.complete(true),
-            Observation::Note(&Note::Shares(permits)) => {
+            Observation::Outside(true) => report.complete(true),
+            Observation::Note(Note::Shares(_)) => {
                 self.sharers.insert(client);
                 report.peak("most-holders", self.sharers.len());
-                let Some(permits) = permits else { return self.exclude(report) };
+                report.highlight(
+                    "shared holds",
+                    client,
+                    self.sharers.len() as u64,
+                    |client, holders| format!("{client} gets shared access, as holder {holders}"),
+                );
+                if run.load.recipe != Recipe::Semaphore {
+                    return self.exclude(report);
+                }
+                let permits = run.load.permits;
                 let why = || {
                     let names: Vec<String> = self.sharers.iter().map(NodeId::to_string).collect();
                     format!(
@@ -47,20 +53,7 @@ impl Check for Limits {
                 report.judge("within-limit", (self.sharers.len() > permits as usize).then(why));
             }
             Observation::Note(Note::Releases) => report.complete(self.sharers.remove(&client)),
-            Observation::Note(&Note::Admits(limit, period)) => {
-                let window = report.now.0 / period.0;
-                let count = if self.admitted.0 == window { self.admitted.1 + 1 } else { 1 };
-                self.admitted = (window, count);
-                report.complete(true);
-                report.count("throttled", false);
-                let why = || {
-                    format!(
-                        "{client} sent request {count} in a window of {period}, but the limit is {limit}"
-                    )
-                };
-                report.judge("within-limit", (count > limit).then(why));
-            }
-            Observation::Note(Note::Throttles) => report.count("throttled", true),
+
             _ => {}
         }
     }

@@ -1,136 +1,225 @@
 //! The checks of the recipes. They see what programs report, what they call and what they are answered, in true time.
 
+mod backlog;
 mod barrier;
 mod config;
+mod duties;
 mod group;
+mod health;
 mod limits;
 mod once;
+mod promises;
+mod rate;
 mod registry;
+mod rollout;
 mod waiting;
 
-use super::coordinator::{Call, CallResult, Coordinator};
+pub(super) use promises::{PROMISES, applies};
+
+use super::coordinator::{Call, CallResult, Coordinator, Entry, Until, Watch};
+use super::load::{Load, Recipe};
 use super::note::Note;
 use super::service::{Op, Recipes, Reply};
-use crate::properties::queue::QueueCheck;
+use crate::properties::progress::Progress;
 use crate::properties::report::Report;
-use crate::properties::{FENCED, MUTUAL_EXCLUSION, always, in_time};
 use crate::resources::payments::Paid;
 use crate::resources::tasks::Task;
-use checkers::model::{ClientAct, ClientCheck, ServicePromise, TimedViolation};
-use checkers::safety::Locks;
+use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::fault::FaultKind;
 use sim_core::observe::FaultPhase;
+use sim_core::outcome::Outcome;
 use sim_core::{
-    ClientCause, ClientEffect, CompactSort, Ending, Fact, FaultStep, NodeId, RequestId, Time,
-    VecMap,
+    Answer, ClientCause, ClientEffect, ClientSettings, Ending, Evidence, Fact, FaultStep,
+    Highlight, NodeId, Request, RequestId, Settings, Span, Time, VecMap,
 };
-
-pub(super) const PROMISES: &[ServicePromise] = &[
-    MUTUAL_EXCLUSION,
-    FENCED,
-    in_time(
-        "first-come",
-        "writers and leaders take turns in the order of the queue, unless one was paused",
-    ),
-    in_time(
-        "no-herd",
-        "a release wakes at most one client that needs exclusive access, unless one was paused",
-    ),
-    always("no-orphans", "no session has two places in the queue of a lock"),
-    in_time("within-limit", "clients never use more permits than there are, unless one was paused"),
-    always("each-once", "each task, order or item is completed once, and none is lost"),
-    in_time(
-        "all-together",
-        "members start a round when all have arrived, and leave when all have finished or failed",
-    ),
-    always(
-        "whole-config",
-        "a client uses the last configuration that it has read, which is complete and valid",
-    ),
-    always("no-dead-entries", "the registry lists no instance whose session has ended"),
-    always(
-        "same-messages",
-        "all members deliver the same messages and views, in the same order and once each",
-    ),
-];
 
 /// What the checks see of a client.
 #[derive(Clone, Copy)]
 enum Observation<'a> {
+    /// It reports what it does.
     Note(&'a Note),
+    /// It sends a message to another worker, or receives one.
+    Sent(NodeId, &'a Note),
+    Heard(NodeId, &'a Note),
     Claim(&'a Fact),
     Call(&'a Call),
     /// A call that started at this time has a result.
     Result(&'a Call, Time, &'a CallResult),
+    /// It opens a watch, or opens it again.
+    Watch(&'a Until),
+    /// It receives the notification that it waits for.
+    Woken(&'a Until),
     /// The outside system has executed this task, for this request.
     Task(u64, RequestId),
-    /// Its payment was made.
-    Paid,
+    /// Its request to the outside system has ended. True: a payment was made.
+    Outside(bool),
     /// A pause starts or ends.
     Paused(bool),
 }
 
 /// The check of one recipe.
 trait Check {
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report);
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report);
+
+    /// What `progress` still requires.
+    fn missing(&self, _run: &Run) -> Option<String> {
+        None
+    }
+
+    /// The waits that have not ended: their measures and their starts.
+    fn open_waits(&self, _run: &Run) -> Vec<(&'static str, Time)> {
+        Vec::new()
+    }
+}
+
+/// What all checks know about the run.
+#[derive(Default)]
+struct Run {
+    load: Load,
+    workers: u32,
+    progress: Progress,
+    reads: VecMap<NodeId, Vec<Entry>>,
+}
+
+impl Run {
+    /// The session of a client after its latest step.
+    fn session(&self, client: NodeId) -> Option<u64> {
+        Some(self.progress.sessions.clients.get(&client)?.session?.0)
+    }
+
+    /// The last keys that a client received while it had a session.
+    fn last_read(&self, client: NodeId) -> &[Entry] {
+        self.reads.get(&client).map_or(&[], Vec::as_slice)
+    }
 }
 
 /// All checks.
+#[derive(Default)]
 pub(super) struct Checks {
-    locks: Locks,
-    others: [Box<dyn Check>; 7],
+    run: Run,
+    checks: Vec<Box<dyn Check>>,
     open: VecMap<RequestId, (Call, Time)>,
+    /// By client: the watch that it waits for, and the number of its first request.
+    watches: VecMap<NodeId, (Watch, u32)>,
     report: Report,
 }
 
-impl Default for Checks {
-    fn default() -> Self {
-        let others: [Box<dyn Check>; 7] = [
-            Box::new(QueueCheck::for_recipes()),
-            Box::<limits::Limits>::default(),
-            Box::<once::Once>::default(),
-            Box::<barrier::Barrier>::default(),
-            Box::<config::Config>::default(),
-            Box::<registry::Registry>::default(),
-            Box::<group::Group>::default(),
-        ];
-        let report = Report { counts: [("completed", 0)].into(), ..Report::default() };
-        Checks { locks: Locks::default(), others, open: VecMap::new(), report }
+fn checks_of(recipe: Recipe) -> Vec<Box<dyn Check>> {
+    fn new<T: Check + Default + 'static>() -> Box<dyn Check> {
+        Box::<T>::default()
+    }
+    match recipe {
+        Recipe::Lock | Recipe::SharedLock | Recipe::ReentrantLock | Recipe::Semaphore => {
+            vec![new::<waiting::Waiting>(), new::<limits::Limits>()]
+        }
+        Recipe::Election | Recipe::Orders => vec![new::<waiting::Waiting>(), new::<once::Once>()],
+        Recipe::RateLimit => vec![new::<rate::Rate>()],
+        Recipe::Barrier => vec![new::<barrier::Barrier>()],
+        Recipe::Queue => vec![new::<once::Once>(), new::<backlog::Backlog>()],
+        Recipe::Config => vec![new::<config::Config>(), new::<rollout::Rollout>()],
+        Recipe::Registry => vec![new::<registry::Registry>(), new::<health::Health>()],
+        Recipe::Group => vec![new::<group::Group>()],
     }
 }
 
 impl Checks {
+    fn new(clients: &ClientSettings<Load>, settings: &Settings) -> Checks {
+        let (load, workers) = (clients.load.clone(), settings.clients.saturating_sub(1));
+        let work = load.work.to * if load.recipe == Recipe::ReentrantLock { 2 } else { 1 };
+        let mut progress = Progress::new(clients, settings, workers, load.expiry, work);
+        progress.deadline += match load.recipe {
+            Recipe::Queue => progress.turn * backlog::CAPACITY as u64,
+            // Drafts can be invalid, and calls can be lost, many times in a row.
+            Recipe::Config | Recipe::Registry => {
+                (clients.think.to + clients.timeout) * 20 + load.period * 8
+            }
+            Recipe::RateLimit => load.period * 4,
+            // A member may have to deliver all messages of the run.
+            Recipe::Group => (clients.persists_from - Time::ZERO) * (2 * u64::from(workers)),
+            _ => Span::ZERO,
+        };
+        let mut all = Checks { checks: checks_of(load.recipe), ..Checks::default() };
+        all.run = Run { load, workers, progress, reads: VecMap::new() };
+        all.report.complete(false);
+        all
+    }
+
     fn show(&mut self, client: NodeId, seen: Observation<'_>) {
-        self.others.iter_mut().for_each(|check| check.see(client, seen, &mut self.report));
+        duties::see(client, seen, &mut self.run);
+        self.checks
+            .iter_mut()
+            .for_each(|check| check.see(client, seen, &mut self.run, &mut self.report));
+    }
+
+    fn send(&mut self, RequestId { client, number }: RequestId, to: NodeId, op: &Op) {
+        match op {
+            Op::Note(note) if to == NodeId::client(self.run.workers) => {
+                self.show(client, Observation::Note(note))
+            }
+            Op::Note(note) => self.show(client, Observation::Sent(to, note)),
+            Op::Watch(Some(watch)) => {
+                if self.watches.get(&client).is_none_or(|(open, _)| open != watch) {
+                    self.watches.insert(client, (watch.clone(), number));
+                }
+                self.show(client, Observation::Watch(&watch.until));
+            }
+            _ => {}
+        }
+    }
+
+    fn notify(&mut self, RequestId { client, number }: RequestId, result: &CallResult) {
+        if self.watches.get(&client).is_some_and(|(_, first)| number >= *first)
+            && let Some((watch, _)) = self.watches.remove(&client)
+            && *result == CallResult::Changed
+            && self.run.session(client) == Some(watch.session)
+        {
+            self.show(client, Observation::Woken(&watch.until));
+        }
+    }
+
+    fn end(&mut self, id: RequestId, ending: &Ending<Reply>) {
+        let Some((call, since)) = self.open.remove(&id) else {
+            let is_paid = matches!(ending, Ending::Ok(Reply::Paid(Paid::Made(_))));
+            return self.show(id.client, Observation::Outside(is_paid));
+        };
+        let Ending::Ok(Reply::Call(result)) = ending else { return };
+        if let (CallResult::Found(_, keys), Some(_)) = (result, self.run.session(id.client)) {
+            self.run.reads.insert(id.client, keys.clone());
+        }
+        self.show(id.client, Observation::Result(&call, since, result));
+    }
+
+    fn missing(&self) -> Option<String> {
+        duties::missing(&self.run)
+            .or_else(|| self.checks.iter().find_map(|check| check.missing(&self.run)))
     }
 }
 
 impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
+    fn start(&mut self, clients: &ClientSettings<Load>, settings: &Settings) {
+        *self = Checks::new(clients, settings);
+    }
     fn see(&mut self, act: &ClientAct<'_, Recipes<C>>) {
         (self.report.now, self.report.step) = (act.at, act.number);
-        self.locks.see(act);
+        self.run.progress.sessions.see(act);
+        match (act.cause, act.answered) {
+            (ClientCause::Answer(Answer::Done(Reply::Call(result))), Some((_, id))) => {
+                self.notify(id, result)
+            }
+            (ClientCause::Request(Request { id, op: Op::Note(note), .. }), _) => {
+                self.show(act.client, Observation::Heard(id.client, note))
+            }
+            _ => {}
+        }
         for effect in act.effects {
             match effect {
                 ClientEffect::Claim(fact) => self.show(act.client, Observation::Claim(fact)),
-                ClientEffect::Ask { request, .. } => {
-                    if let Op::Note(note) = &request.op {
-                        self.show(act.client, Observation::Note(note));
-                    }
-                }
+                ClientEffect::Ask { to, request } => self.send(request.id, *to, &request.op),
                 ClientEffect::Invoke { id, op: Op::Call(call) } => {
                     self.open.insert(*id, (call.clone(), act.at));
                     self.show(act.client, Observation::Call(call));
                 }
-                ClientEffect::Return { ending: Ending::Ok(Reply::Paid(Paid::Made(_))), .. } => {
-                    self.show(act.client, Observation::Paid)
-                }
-                ClientEffect::Return { id, ending } => {
-                    if let (Some((call, since)), Ending::Ok(Reply::Call(outcome))) =
-                        (self.open.remove(id), ending)
-                    {
-                        self.show(act.client, Observation::Result(&call, since, outcome));
-                    }
-                }
+                ClientEffect::Return { id, ending } => self.end(*id, ending),
                 ClientEffect::Reply { id, reply: Reply::Task(Some(_)) } => {
                     if let ClientCause::Request(request) = act.cause
                         && let Op::Task(Task { number: Some(number), .. }) = request.op
@@ -144,24 +233,50 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
     }
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.report.now = step.at;
+        self.run.progress.sessions.fault(step);
         if step.kind == FaultKind::Pause && step.phase != FaultPhase::Idle {
-            let seen = Observation::Paused(step.phase == FaultPhase::Strikes);
-            step.hit.iter().for_each(|client| self.show(*client, seen));
+            for client in step.hit {
+                self.show(*client, Observation::Paused(!self.run.progress.runs(*client)));
+            }
         }
     }
     fn found(&self) -> Vec<TimedViolation> {
-        let mut found = ClientCheck::<Recipes<C>>::found(&self.locks);
-        found.extend(self.report.found());
-        found.compact_sort_by_key(|one| one.step);
-        found
+        [self.report.found(), self.run.progress.sessions.report.found()].concat()
     }
-    fn concerns(&self, property: &str) -> bool {
-        self.report.verdicts.contains_key(property)
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        match property {
+            "progress" => Some(self.run.progress.evidence(self.missing().is_some())),
+            "sessions-kept" => self.run.progress.sessions.report.evidence(property),
+            _ => self.report.evidence(property),
+        }
+    }
+    fn excuses(&self, property: &str, kind: FaultKind) -> bool {
+        // These recipes rely on no timer of a session.
+        let is_timeless = matches!(self.run.load.recipe, Recipe::RateLimit | Recipe::Queue)
+            && matches!(property, "within-limit" | "first-come");
+        !(is_timeless && kind == FaultKind::Pause)
+            && self.run.progress.sessions.excuses(&self.report, property, kind)
+    }
+    fn highlights(&self) -> Vec<Highlight> {
+        [self.report.highlights(), self.run.progress.sessions.report.highlights()].concat()
+    }
+    fn unfinished(&self, _: Time) -> Vec<(&'static str, String)> {
+        self.run.progress.unfinished(self.missing())
+    }
+    fn extra_time(&self) -> Span {
+        self.run.progress.deadline
     }
     fn counts(&self) -> Vec<(&'static str, u64)> {
         self.report.counts.clone().into_iter().collect()
     }
     fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {
         self.report.samples.clone().into_iter().collect()
+    }
+    fn add_measures(&self, end: Time, outcome: &mut Outcome) {
+        for check in &self.checks {
+            for (measure, since) in check.open_waits(&self.run) {
+                outcome.add_open_wait(measure, end - since);
+            }
+        }
     }
 }

@@ -1,6 +1,6 @@
 //! `each-once`: no task, order or item of a queue is completed twice or lost.
 
-use super::{Call, CallResult, Check, Note, Observation, Report};
+use super::{Call, CallResult, Check, Note, Observation, Report, Run};
 use crate::recipes::coordinator::Edit;
 use crate::recipes::programs::{orders, queue};
 use sim_core::{NodeId, RequestId};
@@ -29,9 +29,20 @@ impl Once {
         first.is_some()
     }
 
-    fn edited(&mut self, edit: &Edit, client: NodeId, report: &mut Report) {
+    fn edited(&mut self, edit: &Edit, client: NodeId, run: &mut Run, report: &mut Report) {
         match edit {
             Edit::Put(key, order) if key == orders::PROCESSED => {
+                run.progress.complete(client);
+                let next = run.last_read(client).iter().find(|entry| entry.key == *key);
+                let next = next.and_then(|entry| entry.value.parse::<u64>().ok()).unwrap_or(0) + 1;
+                if order.parse().is_ok_and(|order: u64| order > next) {
+                    report.judge(
+                        "each-once",
+                        Some(format!(
+                            "{client} processed order {order}, but order {next} was next"
+                        )),
+                    );
+                }
                 let again = self.complete(&format!("order {order}"), client, report);
                 report.count("done-twice", again);
             }
@@ -46,14 +57,16 @@ impl Once {
 }
 
 impl Check for Once {
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         match seen {
             Observation::Task(number, request) if self.requests.insert(request) => {
                 let next = self.completed.len() as u64;
                 let why = || {
                     format!("{client} executed task {number}, but task {next} was never executed")
                 };
-                report.judge("each-once", (number > next).then(why));
+                if number > next {
+                    report.judge("each-once", Some(why()));
+                }
                 let again = self.complete(&format!("task {number}"), client, report);
                 report.count("done-twice", again);
             }
@@ -65,7 +78,7 @@ impl Check for Once {
                 }
             }
             Observation::Result(Call::Edit(_, edits), _, CallResult::Done) => {
-                edits.iter().for_each(|edit| self.edited(edit, client, report));
+                edits.iter().for_each(|edit| self.edited(edit, client, run, report));
             }
             Observation::Note(Note::Processes(name)) => {
                 report.count("done-twice", !self.processed.insert(name.clone()))
@@ -77,7 +90,9 @@ impl Check for Once {
                         "{name} is lost: {client} removed it, and failed before it had processed it"
                     )
                 };
-                report.judge("each-once", (!self.processed.contains(name)).then(why));
+                if !self.processed.contains(name) {
+                    report.judge("each-once", Some(why()));
+                }
             }
             _ => {}
         }

@@ -1,7 +1,9 @@
 //! `no-dead-entries`, and what a stopped instance costs its callers.
 
-use super::{Call, CallResult, Check, Note, Observation, Report};
-use crate::recipes::programs::registry::{FOLDER, instance, session};
+use super::{Call, CallResult, Check, Note, Observation, Report, Run};
+use crate::recipes::coordinator::Entry;
+use crate::recipes::load::{Discovery, Registration};
+use crate::recipes::programs::registry::FOLDER;
 use sim_core::{NodeId, Time, VecMap, VecSet};
 
 #[derive(Default)]
@@ -12,11 +14,68 @@ pub struct Registry {
     listed: (u64, VecSet<NodeId>),
     /// The listed instances that are paused, and since when.
     paused: VecMap<NodeId, Time>,
+    /// The open call: its number, when it started, and whether its answer has arrived.
+    call: Option<(u64, Time, bool)>,
+    /// The instances that discovery has listed rightly since all faults healed.
+    settled: VecSet<NodeId>,
+}
+
+/// The instance and the session in a key such as `instances/c2.7`.
+pub fn owners(key: &str) -> Option<(NodeId, u64)> {
+    let (instance, session) = key.split_once("/c")?.1.split_once('.')?;
+    Some((NodeId::client(instance.parse::<u32>().ok()?.checked_sub(1)?), session.parse().ok()?))
+}
+
+fn instances(keys: &[Entry]) -> VecSet<NodeId> {
+    keys.iter().filter_map(|entry| Some(owners(&entry.key)?.0)).collect()
+}
+
+/// The client that chooses instances, and the caller. They are the last workers.
+fn chooser_and_caller(run: &Run) -> [NodeId; 2] {
+    let back = 1 + u32::from(run.load.discovery == Discovery::ServerSide);
+    [back, 1].map(|back| NodeId::client(run.workers.saturating_sub(back)))
+}
+
+/// Each instance, and whether it must be listed because it and its registrar run.
+fn expected(run: &Run) -> impl Iterator<Item = (NodeId, bool)> {
+    let others = chooser_and_caller(run)[0].index() as u32;
+    (0..others).filter_map(move |index| {
+        let registrar = match run.load.registration {
+            Registration::Itself => index,
+            Registration::Sidecar => (index < others / 2).then_some(index + others / 2)?,
+            Registration::ThirdParty => (index + 1 < others).then_some(others - 1)?,
+        };
+        let [instance, registrar] = [index, registrar].map(NodeId::client);
+        Some((instance, run.progress.runs(instance) && run.progress.runs(registrar)))
+    })
 }
 
 impl Check for Registry {
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+        let [chooser, caller] = chooser_and_caller(run);
         match seen {
+            Observation::Sent(to, Note::Call(_, number)) => {
+                if client == caller {
+                    self.call = Some((*number, report.now, false));
+                }
+                if client == chooser {
+                    let why = || {
+                        format!(
+                            "{client} called {to}, which was not in the last list that it had received"
+                        )
+                    };
+                    report.judge(
+                        "no-dead-entries",
+                        (!instances(run.last_read(client)).contains(&to)).then(why),
+                    );
+                }
+            }
+            Observation::Heard(_, Note::Served(_, number)) if client == caller => {
+                match &mut self.call {
+                    Some((open, _, is_served)) if open == number => *is_served = true,
+                    _ => run.progress.setback(client),
+                }
+            }
             Observation::Result(Call::Close(session), ..) => {
                 self.closed.insert(*session, report.now);
             }
@@ -30,12 +89,25 @@ impl Check for Registry {
                 CallResult::Found(revision, keys),
             ) if folder == FOLDER => {
                 let dead = keys.iter().find_map(|entry| {
-                    let end = self.closed.get(&session(entry)).filter(|end| **end < since)?.short();
+                    let end = self
+                        .closed
+                        .get(&owners(&entry.key)?.1)
+                        .filter(|end| **end < since)?
+                        .short();
                     Some(format!("{client} found {}, whose session had ended by {end}", entry.key))
                 });
                 report.judge("no-dead-entries", dead);
                 if *revision > self.listed.0 {
-                    self.listed = (*revision, keys.iter().map(instance).collect());
+                    let old = std::mem::replace(&mut self.listed, (*revision, instances(keys)));
+                    report.highlight_members(&old.1, &self.listed.1);
+                }
+                if client == chooser && run.progress.has_healed() {
+                    let listed = instances(keys);
+                    self.settled.extend(
+                        expected(run)
+                            .filter(|(one, is_up)| listed.contains(one) == *is_up)
+                            .map(|one| one.0),
+                    );
                 }
                 self.paused.retain(|paused, since| {
                     let is_listed = self.listed.1.contains(paused);
@@ -45,12 +117,40 @@ impl Check for Registry {
                     is_listed
                 });
             }
-            Observation::Note(Note::Called(took)) => {
+            Observation::Note(Note::Called(reported)) => {
+                let served =
+                    self.call.take().filter(|(.., is_served)| *is_served && reported.is_some());
+                let took = served.map(|(_, since, _)| report.now - since);
+                if took.is_some() {
+                    run.progress.complete(client);
+                }
                 report.complete(took.is_some());
                 report.count("failed-calls", took.is_none());
                 report.samples("call-time").extend(took.map(|took| took.0));
             }
             _ => {}
         }
+    }
+
+    fn missing(&self, run: &Run) -> Option<String> {
+        let [chooser, caller] = chooser_and_caller(run);
+        if !run.progress.runs(chooser) {
+            return None;
+        }
+        let listed = instances(run.last_read(chooser));
+        let wrong = expected(run)
+            .find(|(one, is_up)| listed.contains(one) != *is_up && !self.settled.contains(one));
+        if let Some((instance, is_up)) = wrong {
+            let verb = if is_up { "discover" } else { "drop" };
+            return Some(format!("{chooser} did not {verb} the instance {instance}"));
+        }
+        let is_due = expected(run).any(|(_, is_up)| is_up) && run.progress.owes(caller);
+        (is_due && !run.progress.has_completed(caller))
+            .then(|| format!("no call of {caller} succeeded"))
+    }
+
+    fn open_waits(&self, _: &Run) -> Vec<(&'static str, Time)> {
+        let removals = self.paused.values().map(|since| ("removal-time", *since));
+        removals.chain(self.call.map(|(_, since, _)| ("call-time", since))).collect()
     }
 }

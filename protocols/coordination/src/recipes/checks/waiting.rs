@@ -1,19 +1,80 @@
-//! Shows the lock of the recipes to the checks of a queue.
+//! Shows the lock of the recipes to the checks of a queue. `no-needless-wait`: a client waits only if it must.
 
-use super::{Call, CallResult, Check, Note, Observation, QueueCheck, Report};
-use crate::recipes::programs::mutex::{FOLDER, session};
-use sim_core::{Fact, NodeId};
+use super::{Call, CallResult, Check, Observation, Report, Run};
+use crate::properties::queue::QueueCheck;
+use crate::recipes::coordinator::{Edit, Until};
+use crate::recipes::load::Recipe;
+use crate::recipes::programs::mutex::FOLDER;
+use sim_core::{Fact, NodeId, VecMap};
+use std::collections::BTreeMap;
 
-impl Check for QueueCheck {
-    fn see(&mut self, client: NodeId, seen: Observation<'_>, report: &mut Report) {
+pub struct Waiting {
+    queue: QueueCheck,
+    /// By ephemeral key: the session that last asked to create it.
+    sessions: BTreeMap<String, u64>,
+    /// By client: the last such key, and whether it is that of a reader.
+    keys: VecMap<NodeId, (String, bool)>,
+}
+
+impl Default for Waiting {
+    fn default() -> Self {
+        Waiting { queue: QueueCheck::for_recipes(), sessions: BTreeMap::new(), keys: VecMap::new() }
+    }
+}
+
+impl Check for Waiting {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+        let (own, is_reader) =
+            self.keys.get(&client).map_or(("", false), |(key, is_reader)| (key, *is_reader));
+        let (read, permits) = (run.last_read(client), run.load.permits as usize);
+        let entry = |key: &str| read.iter().find(|entry| entry.key == key);
         match seen {
-            Observation::Claim(&Fact::Enters { token, .. }) => self.enter(client, token, report),
-            Observation::Note(Note::Wakes(key)) => self.wake(client, key, report),
+            Observation::Call(Call::Edit(session, edits)) => {
+                if let [Edit::Ephemeral(key, mode)] = &edits[..] {
+                    self.sessions.insert(key.clone(), *session);
+                    self.keys.insert(client, (key.clone(), mode == "reader"));
+                }
+            }
+            Observation::Claim(Fact::Enters { .. }) => {
+                entry(own).into_iter().for_each(|own| self.queue.enter(client, own.created, report))
+            }
+            Observation::Woken(Until::Changed(key))
+                if !is_reader && run.load.recipe != Recipe::Orders =>
+            {
+                self.queue.wake(client, key, report)
+            }
+            Observation::Woken(Until::Children(_)) => {
+                let Some(newest) = read.get(permits - 1) else { return };
+                self.queue.wake(
+                    client,
+                    &format!("a permit after revision {}", newest.created),
+                    report,
+                );
+            }
+            Observation::Watch(Until::Changed(key)) if is_reader => {
+                let why =
+                    |_| format!("the reader {client} waited for {key}, which is a reader, too");
+                report.judge(
+                    "no-needless-wait",
+                    entry(key).filter(|other| other.value == "reader").map(why),
+                );
+            }
+            Observation::Watch(Until::Children(_)) => {
+                let why = || {
+                    format!(
+                        "{client} waited although only {} of {permits} permits were taken",
+                        read.len()
+                    )
+                };
+                report.judge("no-needless-wait", (read.len() < permits).then(why));
+            }
+            Observation::Note(super::Note::Shares(_)) => report.judge("no-needless-wait", None),
             Observation::Result(Call::List(_, folder), _, CallResult::Found(_, queue))
                 if folder == FOLDER =>
             {
-                let places = queue.iter().filter_map(|one| Some((session(&one.key)?, &one.key)));
-                self.list(places, report);
+                let places =
+                    queue.iter().filter_map(|one| Some((*self.sessions.get(&one.key)?, &one.key)));
+                self.queue.list(places, report);
             }
             _ => {}
         }

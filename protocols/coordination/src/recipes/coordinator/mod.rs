@@ -14,6 +14,10 @@ pub trait Coordinator: Data + Default {
     /// Whether the service refuses every change of a client whose session has ended.
     const EDITS_NEED_SESSION: bool;
 
+    /// Whether this is etcd or ZooKeeper. Their specification requires exact revisions, so it fits no other service.
+    #[doc(hidden)]
+    const IS_SPECIFIED: bool = false;
+
     /// Executes a call, at one place of the log.
     fn call(&mut self, call: &Call) -> CallResult;
 

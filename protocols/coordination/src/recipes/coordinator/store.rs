@@ -9,6 +9,7 @@ const RETENTION: u64 = 100;
 
 impl Coordinator for Store {
     const EDITS_NEED_SESSION: bool = false;
+    const IS_SPECIFIED: bool = true;
 
     fn call(&mut self, call: &Call) -> CallResult {
         let StoreReply { revision, result } = self.apply(&match *call {

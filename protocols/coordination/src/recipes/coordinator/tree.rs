@@ -9,6 +9,7 @@ use sim_core::Span;
 
 impl Coordinator for Tree {
     const EDITS_NEED_SESSION: bool = true;
+    const IS_SPECIFIED: bool = true;
 
     fn call(&mut self, call: &Call) -> CallResult {
         let ask = |session, what| TreeOp::Ask { session, what };

@@ -114,8 +114,3 @@ impl Mutex {
         Progress::Pending
     }
 }
-
-/// The session in a [key](Mutex::key) of the queue.
-pub fn session(key: &str) -> Option<u64> {
-    key.split(['.', '-']).nth(1)?.parse().ok()
-}

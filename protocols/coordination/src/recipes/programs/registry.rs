@@ -130,12 +130,12 @@ impl Registrar {
 }
 
 /// The instance of an entry.
-pub fn instance(entry: &Entry) -> NodeId {
+fn instance(entry: &Entry) -> NodeId {
     NodeId::client((entry.number(1) as u32).saturating_sub(1))
 }
 
 /// The session that registered it.
-pub fn session(entry: &Entry) -> u64 {
+fn session(entry: &Entry) -> u64 {
     entry.number(3)
 }
 

@@ -1,10 +1,11 @@
 //! The check of the tree's watches: `true-events`. An event is newer than what its client had seen, and no later list
 //! of children contradicts it.
 
+use crate::properties::report::evidence;
 use crate::zookeeper::service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
 use crate::zookeeper::tree::{Event, TreeOp, TreeReply, TreeResult};
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
-use sim_core::{Answer, ClientCause, ClientEffect, RequestId, Violation};
+use sim_core::{Answer, ClientCause, ClientEffect, Evidence, RequestId, Violation};
 use std::collections::BTreeMap;
 
 /// The watches of a run.
@@ -12,9 +13,9 @@ use std::collections::BTreeMap;
 pub struct Events {
     /// By request: the zxid after which the watch starts.
     watches: BTreeMap<RequestId, u64>,
-    /// By name: the zxid at which a node was reported as deleted. Clients watch only sequential nodes, so no name is
-    /// used again.
+    /// By name: the zxid at which a node of the lock was reported as deleted. No such name is used again.
     deleted: BTreeMap<String, u64>,
+    events: usize,
     found: Option<TimedViolation>,
 }
 
@@ -23,8 +24,9 @@ impl Events {
         let zxid = reply.zxid;
         match &reply.result {
             TreeResult::Event { path, event } => {
-                if *event == Event::Deleted {
-                    self.deleted.entry(path.rsplit('/').next()?.to_owned()).or_insert(zxid);
+                self.events += 1;
+                if let (Event::Deleted, Some(name)) = (event, path.strip_prefix("/lock/")) {
+                    self.deleted.entry(name.to_owned()).or_insert(zxid);
                 }
                 let after = self.watches.get(&id).filter(|after| zxid <= **after)?;
                 Some(format!(
@@ -59,6 +61,9 @@ impl ClientCheck<ZooKeeperService> for Events {
                 self.watches.insert(request.id, after);
             }
         }
+    }
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        evidence("true-events", self.events, property)
     }
     fn found(&self) -> Vec<TimedViolation> {
         self.found.iter().cloned().collect()

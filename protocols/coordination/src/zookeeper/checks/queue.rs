@@ -2,28 +2,52 @@
 
 use crate::properties::queue::QueueCheck;
 use crate::properties::report::Report;
-use crate::zookeeper::lock::place;
+use crate::properties::sessions::Sessions;
+use crate::zookeeper::load::Recipe;
 use crate::zookeeper::service::{ZooKeeperReply, ZooKeeperService};
 use crate::zookeeper::tree::TreeResult;
-use checkers::model::{ClientAct, ClientCheck, TimedViolation};
-use sim_core::{Answer, ClientCause, ClientEffect, Fact};
+use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
+use sim_core::fault::FaultKind;
+use sim_core::{
+    Answer, ClientCause, ClientEffect, Evidence, Fact, FaultStep, NodeId, Settings, VecMap,
+};
 
 /// Checks `first-come`, `no-herd` and `no-orphans`.
 #[derive(Clone, Debug, Default)]
 pub struct Queue {
     check: QueueCheck,
+    sessions: Sessions,
+    /// By client: the highest place of its session in any list that it has received.
+    places: VecMap<NodeId, u64>,
+    lacks_lock: bool,
     report: Report,
 }
 
+/// The session (part 0) or the place (part 1) in the name of a node.
+fn number(name: &str, part: usize) -> Option<u64> {
+    name.split('-').nth(part)?.parse().ok()
+}
+
 impl ClientCheck<ZooKeeperService> for Queue {
+    fn start(&mut self, clients: &ClientsOf<ZooKeeperService>, _: &Settings) {
+        (self.sessions.expiry, self.lacks_lock) =
+            (clients.load.expiry, clients.load.recipe != Recipe::Lock);
+    }
     fn see(&mut self, act: &ClientAct<'_, ZooKeeperService>) {
-        let Queue { check, report } = self;
+        let Queue { check, sessions, places, lacks_lock: false, report } = self else { return };
+        sessions.see(act);
+        let (session, place) =
+            (sessions.clients[&act.client].session, places.entry(act.client).or_default());
         (report.now, report.step) = (act.at, act.number);
         if let ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply))) = act.cause {
             match &reply.result {
                 TreeResult::Children(names) => {
-                    let places = names.iter().filter_map(|name| Some((place(name)?.0, name)));
-                    check.list(places, report);
+                    let all = names.iter().filter_map(|name| Some((number(name, 0)?, name)));
+                    let own = all
+                        .clone()
+                        .filter(|(owner, _)| session.is_some_and(|(own, _)| own == *owner));
+                    *place = own.filter_map(|(_, name)| number(name, 1)).fold(*place, u64::max);
+                    check.list(all, report);
                 }
                 // A client ignores what it no longer waits for.
                 TreeResult::Event { path, .. } if !act.effects.is_empty() => {
@@ -33,10 +57,19 @@ impl ClientCheck<ZooKeeperService> for Queue {
             }
         }
         for effect in act.effects {
-            if let ClientEffect::Claim(Fact::Enters { token, .. }) = effect {
-                check.enter(act.client, *token, report);
+            if let ClientEffect::Claim(Fact::Enters { .. }) = effect {
+                check.enter(act.client, *place, report);
             }
         }
+    }
+    fn fault(&mut self, step: &FaultStep<'_>) {
+        self.sessions.fault(step);
+    }
+    fn excuses(&self, property: &str, kind: FaultKind) -> bool {
+        self.sessions.excuses(&self.report, property, kind)
+    }
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        self.report.evidence(property)
     }
     fn found(&self) -> Vec<TimedViolation> {
         self.report.found()

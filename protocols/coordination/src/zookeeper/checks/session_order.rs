@@ -2,10 +2,14 @@
 //!
 //! **Source.** ZooKeeper's Programmer's Guide, "Consistency Guarantees": a single system image.
 
+use crate::properties::report::evidence;
 use crate::zookeeper::service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
 use crate::zookeeper::tree::TreeOp;
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
-use sim_core::{Answer, ClientCause, ClientEffect, NodeId, RequestId, Time, VecMap, Violation};
+use sim_core::{
+    Answer, ClientCause, ClientEffect, Evidence, NodeId, RequestId, Time, VecMap, Violation,
+};
+use std::collections::BTreeMap;
 
 /// What the clients have seen.
 #[derive(Clone, Debug, Default)]
@@ -13,7 +17,7 @@ pub struct SessionOrder {
     /// The highest zxid in any reply, by client.
     seen: VecMap<NodeId, u64>,
     /// By request: what its client had seen when it sent the read, and when this was.
-    reads: VecMap<RequestId, (u64, Time)>,
+    reads: BTreeMap<RequestId, (u64, Time)>,
     /// Each zxid that was the highest in any reply, with the time of that reply.
     known: Vec<(u64, Time)>,
     lags: Vec<u64>,
@@ -54,6 +58,9 @@ impl ClientCheck<ZooKeeperService> for SessionOrder {
     }
     fn samples(&self) -> Vec<(&'static str, Vec<u64>)> {
         vec![("read-lag", self.lags.clone())]
+    }
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        evidence("session-order", self.lags.len(), property)
     }
     fn found(&self) -> Vec<TimedViolation> {
         self.found.clone()

@@ -1,0 +1,135 @@
+//! The check of the clients' copies. `true-copies`: a client acts on the changes that it has received. `progress`: it
+//! receives all changes that were made before the faults had healed.
+
+use super::service::{EtcdOp, EtcdReply, EtcdService};
+use super::store::{Compare, StoreOp, StoreReply, StoreResult};
+use crate::properties::faults::Faults;
+use crate::properties::report::Report;
+use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
+use sim_core::{
+    Answer, ClientCause, ClientEffect, Ending, Evidence, FaultStep, Highlight, NodeId, RequestId,
+    Settings, Time, VecMap, VecSet,
+};
+
+#[derive(Default)]
+pub struct Copies {
+    copies: VecMap<NodeId, Received>,
+    /// The open requests that read all keys.
+    reads: VecSet<RequestId>,
+    healed: Time,
+    /// The highest revision that a client had seen by then.
+    goal: u64,
+    /// Whether clients always have another turn, in which they can read all keys again.
+    is_endless: bool,
+    faults: Faults,
+    report: Report,
+}
+
+struct Received {
+    revision: u64,
+    /// By key: the revision of its last change, or 0.
+    changed: VecMap<String, u64>,
+    is_compacted: bool,
+}
+
+impl Copies {
+    fn receive(&mut self, client: NodeId, reply: &StoreReply) {
+        let Some(copy) = self.copies.get_mut(&client).filter(|copy| !copy.is_compacted) else {
+            return;
+        };
+        match &reply.result {
+            StoreResult::Changes { after, changes }
+                if (*after..reply.revision).contains(&copy.revision) =>
+            {
+                for change in changes {
+                    copy.changed.insert(
+                        change.key.clone(),
+                        change.entry.as_ref().map_or(0, |_| change.revision),
+                    );
+                }
+                copy.revision = reply.revision;
+            }
+            &StoreResult::Compacted(gone) if gone > copy.revision => {
+                copy.is_compacted = true;
+                self.report.highlight("compacted watches", client, gone, |client, gone| {
+                    format!("a compaction up to revision {gone} ends the watch of {client}")
+                });
+            }
+            _ => {}
+        }
+    }
+
+    fn call(&mut self, id: RequestId, op: &StoreOp) {
+        let client = id.client;
+        if let StoreOp::Range { at: 0, .. } = op {
+            self.reads.insert(id);
+        } else if let (StoreOp::Txn { when, .. }, Some(copy)) = (op, self.copies.get(&client))
+            && let (Some(Compare::Changed(key, used)), false) = (when.first(), copy.is_compacted)
+        {
+            let right = copy.changed.get(key).copied().unwrap_or(0);
+            let why = || {
+                format!(
+                    "{client} had {key} of revision {used} in its copy, but had received revision {right}"
+                )
+            };
+            self.report.judge("true-copies", (*used != right).then(why));
+        }
+    }
+}
+
+impl ClientCheck<EtcdService> for Copies {
+    fn start(&mut self, clients: &ClientsOf<EtcdService>, _: &Settings) {
+        (self.healed, self.is_endless) = (clients.persists_from, clients.operations == 0);
+    }
+    fn see(&mut self, act: &ClientAct<'_, EtcdService>) {
+        (self.report.now, self.report.step) = (act.at, act.number);
+        if let (Some((_, id)), ClientCause::Answer(Answer::Done(EtcdReply::Store(reply)))) =
+            (act.answered, act.cause)
+        {
+            if act.at < self.healed {
+                self.goal = self.goal.max(reply.revision);
+            }
+            if id.number > crate::session::watch::FIRST_DIRECT {
+                self.receive(act.client, reply);
+            }
+        }
+        for effect in act.effects {
+            match effect {
+                ClientEffect::Invoke { id, op: EtcdOp::Store(op) } => self.call(*id, op),
+                ClientEffect::Return { id, ending } if self.reads.remove(id) => {
+                    let Ending::Ok(EtcdReply::Store(reply)) = ending else { continue };
+                    let StoreResult::Found(found) = &reply.result else { continue };
+                    let changed =
+                        found.iter().map(|(key, entry)| (key.clone(), entry.changed)).collect();
+                    self.copies.insert(
+                        act.client,
+                        Received { revision: reply.revision, changed, is_compacted: false },
+                    );
+                }
+                _ => {}
+            }
+        }
+    }
+    fn fault(&mut self, step: &FaultStep<'_>) {
+        self.faults.see(step);
+    }
+    fn found(&self) -> Vec<TimedViolation> {
+        self.report.found()
+    }
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        self.report.evidence(property)
+    }
+    fn highlights(&self) -> Vec<Highlight> {
+        self.report.highlights()
+    }
+    fn unfinished(&self, _: Time) -> Vec<(&'static str, String)> {
+        let late = self.copies.iter().find(|(client, copy)| {
+            let is_hindered = self.faults.is_paused(**client) || self.faults.disturb_others();
+            copy.revision < self.goal && (self.is_endless || !copy.is_compacted) && !is_hindered
+        });
+        let what = |(client, _)| {
+            ("progress", format!("the copy of {client} did not reach revision {}", self.goal))
+        };
+        Vec::from_iter(late.map(what))
+    }
+}

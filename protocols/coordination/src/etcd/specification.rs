@@ -1,0 +1,156 @@
+//! What the store must answer. This shares only the types of operations and replies with it.
+
+use super::service::{EtcdOp, EtcdReply, EtcdService};
+use super::store::{Change, Compare, Edit, Entry, Keys, StoreOp, StoreReply, StoreResult};
+use crate::properties::oracle::{Journal, Leases, Ledger, Oracle, difference};
+use sim_core::{CompactSort, VecSet};
+
+#[derive(Default)]
+pub struct StoreRules {
+    journal: Journal<Entry>,
+    leases: Leases,
+    compacted: u64,
+    ledger: Ledger,
+}
+
+fn covers(keys: &Keys, key: &str) -> bool {
+    matches!(keys, Keys::One(one) if one == key)
+        || matches!(keys, Keys::Prefix(prefix) if key.starts_with(prefix))
+}
+
+impl StoreRules {
+    fn result(&mut self, op: &StoreOp) -> StoreResult {
+        let (now, gone) = (self.revision(), StoreResult::Compacted(self.compacted));
+        match *op {
+            StoreOp::Range { at, .. } | StoreOp::Compact { revision: at } if at > now => {
+                StoreResult::Future
+            }
+            StoreOp::Range { at, .. } if (1..self.compacted).contains(&at) => gone,
+            StoreOp::Range { ref keys, at } => {
+                let all = self.journal.at(if at == 0 { now } else { at }).into_iter();
+                StoreResult::Found(all.filter(|(key, _)| covers(keys, key)).collect())
+            }
+            StoreOp::Compact { revision } if revision <= self.compacted => gone,
+            StoreOp::Compact { revision } => {
+                self.compacted = revision;
+                StoreResult::Done
+            }
+            StoreOp::Txn { ref when, ref then, ref get } => {
+                let done = when.iter().all(|compare| self.holds(compare)) && self.edit(then);
+                if !done {
+                    self.journal.roll_back(now);
+                }
+                StoreResult::Txn { done, entry: self.journal.keys.get(get).cloned() }
+            }
+            StoreOp::Grant { ttl } => StoreResult::Lease(self.leases.grant(ttl)),
+            StoreOp::KeepAlive { lease } => StoreResult::WasAlive(self.leases.renew(lease)),
+            StoreOp::Revoke { lease } => self.end(lease, None),
+            StoreOp::Expire { lease, renewals } => self.end(lease, Some(renewals)),
+            StoreOp::Watch { .. } => StoreResult::Done,
+        }
+    }
+
+    fn holds(&self, compare: &Compare) -> bool {
+        let (Compare::Created(key, at) | Compare::Changed(key, at)) = compare;
+        match (self.journal.keys.get(key), compare) {
+            (None, _) => *at == 0,
+            (Some(entry), Compare::Created(..)) => *at == entry.created,
+            (Some(entry), Compare::Changed(..)) => *at == entry.changed,
+        }
+    }
+
+    fn edit(&mut self, edits: &[Edit]) -> bool {
+        let (changed, mut keys) = (self.revision() + 1, VecSet::new());
+        edits.iter().all(|edit| match edit {
+            Edit::Delete(key) => {
+                self.journal.set(changed, key, None);
+                keys.insert(key)
+            }
+            &Edit::Put { ref key, ref value, lease } => {
+                let old = self.journal.keys.get(key);
+                let (created, version) =
+                    old.map_or((changed, 1), |old| (old.created, old.version + 1));
+                let entry = Entry { value: value.clone(), created, changed, version, lease };
+                self.journal.set(changed, key, Some(entry));
+                keys.insert(key) && (lease == 0 || self.leases.has(lease))
+            }
+        })
+    }
+
+    fn end(&mut self, lease: u64, renewals: Option<u64>) -> StoreResult {
+        let (ends, next) = (self.leases.end(lease, renewals), self.revision() + 1);
+        for key in self.journal.keys_with(|entry| ends && entry.lease == lease) {
+            self.journal.set(next, &key, None);
+        }
+        StoreResult::WasAlive(ends)
+    }
+
+    fn changes(&self, keys: &Keys, after: u64) -> Vec<Change> {
+        let mut changes = Vec::new();
+        for one in self.journal.after(after).iter().filter(|one| covers(keys, &one.key)) {
+            changes.push(Change {
+                revision: one.revision,
+                key: one.key.clone(),
+                entry: one.new.clone(),
+            });
+        }
+        changes.compact_sort_by(|a, b| (a.revision, &a.key).cmp(&(b.revision, &b.key)));
+        changes
+    }
+
+    fn reply(&self, result: StoreResult) -> EtcdReply {
+        EtcdReply::Store(StoreReply { revision: self.revision(), result })
+    }
+}
+
+impl Oracle<EtcdService> for StoreRules {
+    fn execute(&mut self, op: &EtcdOp) -> EtcdReply {
+        let result = match op {
+            EtcdOp::Store(op) => self.result(op),
+            EtcdOp::Pay(pay) => return EtcdReply::Paid(self.ledger.pay(pay)),
+        };
+        self.reply(result)
+    }
+    fn revision(&self) -> u64 {
+        self.journal.last_revision()
+    }
+    fn leases(&mut self) -> &mut Leases {
+        &mut self.leases
+    }
+    fn revision_of(&self, answer: &EtcdReply) -> Option<u64> {
+        let EtcdReply::Store(reply) = answer else { return None };
+        matches!(reply.result, StoreResult::Changes { .. }).then_some(reply.revision)
+    }
+    fn judge_answer(&self, watch: &EtcdOp, answer: &EtcdReply) -> (&'static str, Option<String>) {
+        let wrong = || {
+            let EtcdOp::Store(StoreOp::Watch { keys, after, .. }) = watch else { return None };
+            let EtcdReply::Store(reply) = answer else { return None };
+            let after = match reply.result {
+                StoreResult::Compacted(gone) if *after < gone && gone <= self.compacted => {
+                    return None;
+                }
+                StoreResult::Changes { after, .. } => after,
+                _ => *after,
+            };
+            let right =
+                self.reply(StoreResult::Changes { after, changes: self.changes(keys, after) });
+            Some(format!(
+                "the specification requires {}",
+                difference::<EtcdService>(&right, answer)?
+            ))
+        };
+        ("gapless-watches", wrong())
+    }
+    fn is_served(&self, watch: &EtcdOp, answers: &[EtcdReply]) -> Option<bool> {
+        let EtcdOp::Store(StoreOp::Watch { keys, after, .. }) = watch else { return None };
+        let (due, mut received) = (self.changes(keys, *after), Vec::new());
+        for answer in answers {
+            let EtcdReply::Store(reply) = answer else { return None };
+            // A compaction ends the watch.
+            let StoreResult::Changes { changes, .. } = &reply.result else { return None };
+            received.extend(changes);
+        }
+        let once = |change| received.iter().filter(|other| **other == change).count() == 1;
+        (!due.is_empty()).then(|| due.iter().all(once))
+    }
+}

@@ -1,0 +1,50 @@
+//! `timely-expiry`: each session has a timeout of its expiry, and none expires earlier in true time.
+
+use super::DRIFT;
+use super::oracle::Leases;
+use super::report::Report;
+use sim_core::{NodeId, Span, Time, VecMap};
+
+/// By session: its client, and when this client sent the last renewal that the log has executed.
+#[derive(Default)]
+pub struct Expiry(VecMap<u64, (NodeId, Time)>);
+
+impl Expiry {
+    /// The log has executed a request that was sent or proposed at `report.now`. The service then has these timeouts.
+    pub fn see(
+        &mut self,
+        sender: NodeId,
+        leases: &mut Leases,
+        timeouts: &[Span],
+        report: &mut Report,
+    ) {
+        if let Some(session) = leases.renewed.take() {
+            self.0.insert(session, (sender, report.now));
+            let expiries = || leases.open.values().map(|(expiry, _)| expiry);
+            let why = || {
+                let (right, actual) = (list(&mut expiries()), list(&mut timeouts.iter()));
+                format!(
+                    "the open sessions must expire after [{right}], but the service has the timeouts [{actual}]"
+                )
+            };
+            report.judge("timely-expiry", expiries().ne(timeouts).then(why));
+        }
+        let Some((session, expiry)) = leases.expired.take() else { return };
+        let Some(&(client, renewed)) = self.0.get(&session) else { return };
+        report.highlight("expired sessions", client, session, |client, session| {
+            format!("session {session} of {client} expires")
+        });
+        let lasted = report.now - renewed;
+        let is_early =
+            u128::from(lasted.0) * u128::from(1_000_001 + DRIFT) < u128::from(expiry.0) * 1_000_000;
+        let why = || {
+            let lasted = lasted.short();
+            format!("session {session} expired {lasted} after {client} had renewed it for {expiry}")
+        };
+        report.judge("timely-expiry", is_early.then(why));
+    }
+}
+
+fn list(spans: &mut dyn Iterator<Item = &Span>) -> String {
+    spans.map(Span::to_string).collect::<Vec<_>>().join(", ")
+}

@@ -1,0 +1,35 @@
+//! The faults that have started and not healed.
+
+use sim_core::fault::{Disturbs, FaultId, FaultKind};
+use sim_core::observe::FaultPhase;
+use sim_core::{FaultStep, NodeId};
+
+#[derive(Clone, Debug, Default)]
+pub struct Faults(Vec<(FaultId, FaultKind, Vec<NodeId>)>);
+
+impl Faults {
+    pub fn see(&mut self, step: &FaultStep<'_>) {
+        match step.phase {
+            FaultPhase::Strikes if step.kind.lasts() => {
+                self.0.push((step.id, step.kind, step.hit.to_vec()))
+            }
+            FaultPhase::Heals => self.0.retain(|(id, ..)| *id != step.id),
+            _ => {}
+        }
+    }
+
+    pub fn is_paused(&self, client: NodeId) -> bool {
+        self.0.iter().any(|(_, kind, hit)| *kind == FaultKind::Pause && hit.contains(&client))
+    }
+
+    /// Whether a fault can disturb processes that are up and not paused, or their messages.
+    pub fn disturb_others(&self) -> bool {
+        self.0.iter().any(|(_, kind, _)| {
+            *kind != FaultKind::Pause && !kind.is_crash() && kind.disturbs() != Disturbs::Clock
+        })
+    }
+
+    pub fn hit(&self, process: NodeId) -> bool {
+        self.0.iter().any(|(.., hit)| hit.contains(&process))
+    }
+}

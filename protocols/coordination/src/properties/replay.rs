@@ -1,0 +1,209 @@
+//! Executes the order of the log on the specification, and judges what the history lacks: the answers to watches and to
+//! reads at a replica, and the times at which sessions expire.
+
+use super::delivery::Delivery;
+use super::expiry::Expiry;
+use super::oracle::Oracle;
+use super::report::Report;
+use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
+use sim_core::history::Operation;
+use sim_core::{
+    Answer, ClientCause, ClientEffect, CompactSort, Ending, Evidence, FaultStep, Highlight, NodeId,
+    RequestId, Service, Settings, Span, Time,
+};
+use std::collections::BTreeMap;
+
+pub struct Replay<S: Service> {
+    oracle: Option<Box<dyn Oracle<S>>>,
+    /// The properties that no other check judges.
+    own: &'static [&'static str],
+    watches: Vec<Watch<S>>,
+    /// By request: its place in `watches`.
+    places: BTreeMap<RequestId, usize>,
+    receipts: Vec<Receipt>,
+    delivery: Delivery,
+    /// The time and the number of the step in which each call started or ended.
+    steps: Vec<(Time, u64)>,
+    /// Whether the log has executed requests without reporting their order. A user's log need not report it.
+    lacks_order: bool,
+    report: Report,
+}
+
+struct Watch<S: Service> {
+    client: NodeId,
+    replica: NodeId,
+    op: S::Op,
+    answers: Vec<S::Reply>,
+}
+
+/// The arrival of an answer to a watch.
+#[derive(Clone, Copy)]
+struct Receipt {
+    watch: usize,
+    answer: usize,
+    revision: Option<u64>,
+    at: Time,
+    step: u64,
+}
+
+/// Splits receipts into those that name a revision and the others. In each list, the one to judge next is last.
+fn in_turn(receipts: &[Receipt]) -> (Vec<Receipt>, Vec<Receipt>) {
+    let (mut named, others): (Vec<Receipt>, _) =
+        receipts.iter().rev().partition(|one| one.revision.is_some());
+    named.compact_sort_by(|a, b| b.revision.cmp(&a.revision));
+    (named, others)
+}
+
+/// The number of the first of these steps at or after a time.
+fn step_at(steps: &[(Time, u64)], at: Time) -> u64 {
+    steps.get(steps.partition_point(|step| step.0 < at)).or(steps.last()).map_or(0, |step| step.1)
+}
+
+impl<S: Service> Replay<S> {
+    pub fn new(oracle: Option<Box<dyn Oracle<S>>>, own: &'static [&'static str]) -> Self {
+        let (watches, places, receipts, delivery, steps, report) = Default::default();
+        Replay {
+            oracle,
+            own,
+            watches,
+            places,
+            receipts,
+            delivery,
+            steps,
+            lacks_order: false,
+            report,
+        }
+    }
+
+    fn judge_answer(&mut self, oracle: &dyn Oracle<S>, receipt: Receipt) {
+        let Watch { client, replica, op, answers } = &self.watches[receipt.watch];
+        let (property, wrong) = oracle.judge_answer(op, &answers[receipt.answer]);
+        let why = |wrong| {
+            let (op, answer) = (S::show_op(op), S::show_reply(&answers[receipt.answer]));
+            format!("{replica} answered \"{op}\" of {client} with \"{answer}\", but {wrong}")
+        };
+        (self.report.now, self.report.step) = (receipt.at, receipt.step);
+        self.report.judge(property, wrong.map(why));
+    }
+
+    fn judge_delivery(&mut self, oracle: &dyn Oracle<S>, watch: RequestId) {
+        let Watch { client, replica, op, answers } = &self.watches[self.places[&watch]];
+        let Some(is_served) = oracle.is_served(op, answers) else { return };
+        let why = || {
+            let (op, revision) = (S::show_op(op), oracle.revision());
+            let what = if answers.is_empty() {
+                "got no answer"
+            } else {
+                "did not get each change exactly once"
+            };
+            format!(
+                "{replica} reached revision {revision} while \"{op}\" was open there, but {client} {what}"
+            )
+        };
+        self.report.judge("watches-fire", (!is_served).then(why));
+    }
+
+    /// Returns false if the order does not explain the replies. `linearizable` judges this.
+    fn replay(&mut self, oracle: &mut dyn Oracle<S>, order: &[&Operation<S>]) -> bool {
+        let (mut named, mut others) = in_turn(&self.receipts);
+        let mut witnessed = self.delivery.by_witness(self.report.now);
+        let (mut service, mut expiry) = (S::default(), Expiry::default());
+        for operation in order {
+            while let Some(receipt) = named.pop_if(|one| one.revision <= Some(oracle.revision())) {
+                self.judge_answer(oracle, receipt);
+            }
+            while let Some(receipt) = others.pop_if(|one| one.at < operation.invoked) {
+                self.judge_answer(oracle, receipt);
+            }
+            let right = oracle.execute(&operation.op);
+            let ended = match &operation.returned {
+                Some((_, Ending::Ok(reply))) if *reply != right => return false,
+                Some((at, _)) => *at,
+                None => operation.invoked,
+            };
+            service.apply(&operation.op);
+            let timeouts: Vec<Span> = service.timeouts().iter().map(|timeout| timeout.1).collect();
+            (self.report.now, self.report.step) =
+                (operation.invoked, step_at(&self.steps, operation.invoked));
+            expiry.see(operation.id.client, oracle.leases(), &timeouts, &mut self.report);
+            for watch in witnessed.remove(&operation.id).unwrap_or_default() {
+                (self.report.now, self.report.step) = (ended, step_at(&self.steps, ended));
+                self.judge_delivery(oracle, watch);
+            }
+        }
+        while let Some(receipt) = named.pop().or_else(|| others.pop()) {
+            self.judge_answer(oracle, receipt);
+        }
+        true
+    }
+}
+
+impl<S: Service> ClientCheck<S> for Replay<S> {
+    fn start(&mut self, _: &ClientsOf<S>, settings: &Settings) {
+        self.delivery.start(settings);
+    }
+    fn see(&mut self, act: &ClientAct<'_, S>) {
+        let (Some(oracle), at, step) = (&self.oracle, act.at, act.number) else { return };
+        self.report.now = at;
+        if let Some((_, id)) = act.answered
+            && let Some(&watch) = self.places.get(&id)
+        {
+            if let ClientCause::Answer(Answer::Done(reply)) = act.cause {
+                let (answers, revision) =
+                    (&mut self.watches[watch].answers, oracle.revision_of(reply));
+                self.receipts.push(Receipt { watch, answer: answers.len(), revision, at, step });
+                answers.push(reply.clone());
+            } else {
+                self.delivery.refuse(id);
+            }
+        }
+        for effect in act.effects {
+            match effect {
+                ClientEffect::Ask { to, request } if S::is_watch(&request.op) => {
+                    let (client, op) = (act.client, request.op.clone());
+                    self.places.insert(request.id, self.watches.len());
+                    self.watches.push(Watch { client, replica: *to, op, answers: Vec::new() });
+                    self.delivery.watch(request.id, *to, at);
+                }
+                ClientEffect::Invoke { id, op } if !S::is_read(op) => {
+                    self.delivery.call(*id, at);
+                    self.steps.push((at, step));
+                }
+                ClientEffect::Return { id, ending } => {
+                    let server = act.answered.filter(|_| matches!(ending, Ending::Ok(_)));
+                    self.lacks_order |= server.is_some();
+                    self.delivery.end(*id, server.map(|(server, _)| server), at);
+                    self.steps.push((at, step));
+                }
+                _ => {}
+            }
+        }
+    }
+    fn fault(&mut self, step: &FaultStep<'_>) {
+        self.delivery.fault(step);
+    }
+    fn see_order(&mut self, order: &[&Operation<S>]) {
+        let Some(mut oracle) = self.oracle.take() else { return };
+        self.lacks_order &= order.is_empty();
+        if self.lacks_order || !self.replay(&mut *oracle, order) {
+            self.report = Report::default();
+        }
+        self.oracle = Some(oracle);
+    }
+    fn found(&self) -> Vec<TimedViolation> {
+        self.report.found()
+    }
+    fn concerns(&self, property: &str) -> bool {
+        let can_judge = self.oracle.is_some() && !self.lacks_order;
+        match property {
+            "watches-fire" => can_judge && self.delivery.delay.is_some(),
+            _ => can_judge || !self.own.contains(&property),
+        }
+    }
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        self.report.evidence(property)
+    }
+    fn highlights(&self) -> Vec<Highlight> {
+        self.report.highlights()
+    }
+}

@@ -1,0 +1,195 @@
+//! `sessions-kept`: a client renews its session, gives it up when it may have ended, and closes it.
+//!
+//! A new session repairs most mistakes of a client, and an expiry replaces a release. Without this check, both would
+//! hide a mechanism that does not work.
+
+use super::faults::Faults;
+use super::report::Report;
+use checkers::model::ClientAct;
+use sim_core::fault::FaultKind;
+use sim_core::{ClientEffect, Ending, FaultStep, NodeId, RequestId, Service, Span, Time, VecMap};
+
+/// What a request means for the session of its client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    Open,
+    Renew(u64),
+    Close(u64),
+    /// The client reports that it no longer uses its session.
+    GiveUp,
+    /// A request to a system outside the cluster.
+    Outside,
+    Other,
+}
+
+/// What the end of a request means for it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Status {
+    Opened(u64),
+    /// The session has ended, or its token is too old.
+    Outdated,
+    Accepted,
+    Unknown,
+}
+
+/// A service whose clients have sessions or leases.
+pub trait SessionOps: Service {
+    fn purpose(op: &Self::Op) -> Purpose;
+    fn status(reply: &Self::Reply) -> Status;
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Sessions {
+    pub expiry: Span,
+    pub healed: Time,
+    /// Whether a client may close its session because it has had its last turn.
+    pub may_finish: bool,
+    pub faults: Faults,
+    pub clients: VecMap<NodeId, Connection>,
+    calls: VecMap<RequestId, (Purpose, Time)>,
+    /// The first time at which the session of a paused client could end.
+    overslept: Option<Time>,
+    pub report: Report,
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Connection {
+    /// The session that the client uses, and when it sent the last renewal that was acknowledged.
+    pub session: Option<(u64, Time)>,
+    unclosed: Option<u64>,
+    /// Its open requests to the cluster.
+    pub calls: u32,
+    /// When the last of them ended, or its last pause did.
+    idle_since: Time,
+    /// When the last renewal was acknowledged, or its last pause ended.
+    informed: Time,
+    /// Whether the request that ended in this step was the last of a turn, or showed the end of the session.
+    ends_turn: bool,
+    is_outdated: bool,
+    /// The sessions that it has lost or failed to open: all, and those after the faults had healed.
+    pub losses: u32,
+    pub late_losses: u32,
+}
+
+impl Sessions {
+    pub fn see<S: SessionOps>(&mut self, act: &ClientAct<'_, S>) {
+        (self.report.now, self.report.step) = (act.at, act.number);
+        self.wake(act.client);
+        for effect in act.effects {
+            match effect {
+                ClientEffect::Invoke { id, op } => self.call(*id, S::purpose(op)),
+                ClientEffect::Return { id, ending: Ending::Ok(reply) } => {
+                    self.end(*id, S::status(reply))
+                }
+                ClientEffect::Return { id, .. } => self.end(*id, Status::Unknown),
+                ClientEffect::Ask { request, .. } if S::purpose(&request.op) == Purpose::GiveUp => {
+                    self.give_up(act.client)
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn wake(&mut self, client: NodeId) {
+        let (own, now, expiry) =
+            (self.clients.entry(client).or_default(), self.report.now, self.expiry);
+        (own.ends_turn, own.is_outdated) = (false, false);
+        let Some((session, renewed)) = own.session else { return };
+        let why = if now > own.informed.max(renewed + expiry) {
+            let age = (now - renewed).short();
+            format!(
+                "{client} still used session {session} {age} after it had renewed it for {expiry}"
+            )
+        } else if own.calls == 0 && (now - own.idle_since) * 2 > expiry {
+            let idle = (now - own.idle_since).short();
+            format!(
+                "{client} did not try to renew session {session} for {idle}, with an expiry of {expiry}"
+            )
+        } else {
+            return;
+        };
+        self.report.judge("sessions-kept", Some(why));
+    }
+
+    fn call(&mut self, id: RequestId, purpose: Purpose) {
+        let (client, own) = (id.client, self.clients.entry(id.client).or_default());
+        self.calls.insert(id, (purpose, self.report.now));
+        own.calls += u32::from(purpose != Purpose::Outside);
+        match (purpose, own.unclosed) {
+            (Purpose::Open, Some(old)) => {
+                let why = format!("{client} opened a new session without closing session {old}");
+                self.report.judge("sessions-kept", Some(why));
+            }
+            (Purpose::Close(session), Some(old)) if session == old => {
+                own.unclosed = None;
+                self.give_up(client);
+            }
+            _ => {}
+        }
+    }
+
+    fn end(&mut self, id: RequestId, status: Status) {
+        let Some((purpose, sent)) = self.calls.remove(&id) else { return };
+        let (own, now) = (self.clients.entry(id.client).or_default(), self.report.now);
+        (own.ends_turn, own.is_outdated) =
+            (purpose == Purpose::Outside, status == Status::Outdated);
+        if purpose != Purpose::Outside {
+            (own.calls, own.idle_since) = (own.calls - 1, now);
+        }
+        let session = match (purpose, status, own.session) {
+            (_, Status::Opened(session), _) => *own.unclosed.insert(session),
+            (Purpose::Renew(session), Status::Accepted, Some((used, _))) if session == used => {
+                session
+            }
+            _ => return own.losses += u32::from(purpose == Purpose::Open),
+        };
+        (own.session, own.informed) = (Some((session, sent)), now);
+        self.report.judge("sessions-kept", None);
+    }
+
+    fn give_up(&mut self, client: NodeId) {
+        let (own, now, expiry) =
+            (self.clients.entry(client).or_default(), self.report.now, self.expiry);
+        let Some((session, renewed)) = own.session.take().filter(|_| !own.ends_turn) else {
+            return;
+        };
+        own.losses += 1;
+        if own.is_outdated || (now - renewed) * 10 >= expiry * 9 {
+            own.late_losses += u32::from(now >= self.healed);
+            self.report.highlight("lost sessions", client, session, |client, session| {
+                format!("{client} gives up session {session}, which it could not renew in time")
+            });
+        } else if !self.may_finish {
+            let age = (now - renewed).short();
+            let why = format!(
+                "{client} gave up session {session} only {age} after it had renewed it for {expiry}"
+            );
+            self.report.judge("sessions-kept", Some(why));
+        }
+    }
+
+    pub fn fault(&mut self, step: &FaultStep<'_>) {
+        self.overslept = self.overslept(step.at);
+        for (client, own) in &mut self.clients {
+            if self.faults.is_paused(*client) {
+                (own.informed, own.idle_since) = (step.at, step.at);
+            }
+        }
+        self.faults.see(step);
+    }
+
+    fn overslept(&self, by: Time) -> Option<Time> {
+        let paused = self.clients.iter().filter(|(client, _)| self.faults.is_paused(**client));
+        let lasts = Span(self.expiry.0 / 50 * 49);
+        let ends = paused.filter_map(|(_, own)| Some(own.session?.1 + lasts));
+        ends.chain(self.overslept).min().filter(|end| *end <= by)
+    }
+
+    /// A pause excuses a violation in this report only if it kept a client from giving up its session before.
+    pub fn excuses(&self, report: &Report, property: &str, kind: FaultKind) -> bool {
+        match report.verdicts.get(property) {
+            Some(Some(found)) if kind == FaultKind::Pause => self.overslept(found.at).is_some(),
+            _ => true,
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! The work queue. `progress`: producers add items, and each item is processed and removed. `within-limit`: they add
+//! none to a full queue. `first-come`: consumers claim the oldest free item.
+
+use super::{Call, CallResult, Check, Note, Observation, Report, Run};
+use crate::recipes::coordinator::{Edit, Entry};
+use crate::recipes::programs::queue::ITEM;
+use sim_core::{NodeId, VecMap, VecSet};
+use std::collections::BTreeSet;
+
+pub const CAPACITY: usize = 16;
+
+#[derive(Default)]
+pub struct Backlog {
+    processed: BTreeSet<String>,
+    /// The items that were acknowledged before all faults had healed, and are not processed.
+    waiting: VecSet<String>,
+    /// By producer: the number of its acknowledged items.
+    added: VecMap<NodeId, u64>,
+}
+
+fn items(keys: &[Entry]) -> impl Iterator<Item = &Entry> {
+    keys.iter().filter(|entry| entry.key.starts_with(ITEM))
+}
+
+impl Check for Backlog {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+        let keys = run.last_read(client);
+        match seen {
+            Observation::Call(Call::Edit(_, edits)) => match &edits[..] {
+                [Edit::Create(..), ..] => {
+                    let why =
+                        || format!("{client} added an item to a queue that already had {CAPACITY}");
+                    report.judge("within-limit", (items(keys).count() >= CAPACITY).then(why));
+                }
+                [.., Edit::Ephemeral(claim, _)] => {
+                    let mut claims = items(keys).map(|item| item.key.replace("item", "claim"));
+                    let oldest = claims.find(|claim| keys.iter().all(|entry| entry.key != *claim));
+                    let why = || {
+                        format!("{client} created {claim}, which is not for the oldest free item")
+                    };
+                    report.judge("first-come", (oldest.as_ref() != Some(claim)).then(why));
+                }
+                _ => {}
+            },
+            // A conflict means that an earlier attempt has added the item.
+            Observation::Result(
+                Call::Edit(_, edits),
+                _,
+                result @ (CallResult::Done | CallResult::Conflict),
+            ) => {
+                if let [Edit::Create(..), ..] = &edits[..]
+                    && run.session(client).is_some()
+                {
+                    run.progress.end_turn(client);
+                    let added = self.added.entry(client).or_default();
+                    *added += 1;
+                    let name = format!("item {added} of {client}");
+                    if !run.progress.has_healed() && !self.processed.contains(&name) {
+                        self.waiting.insert(name);
+                    }
+                }
+                run.progress.attempt(client);
+                if *result == CallResult::Done
+                    && matches!(edits.last(), Some(Edit::Delete(key)) if key.starts_with(ITEM))
+                {
+                    run.progress.complete(client);
+                }
+            }
+            Observation::Note(Note::Processes(name)) => {
+                self.waiting.remove(name);
+                if !self.processed.insert(name.clone()) {
+                    report.highlight("repeated items", client, 0, |client, _| {
+                        format!(
+                            "{client} processes an item that was processed before, but not removed"
+                        )
+                    });
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn missing(&self, Run { progress, .. }: &Run) -> Option<String> {
+        // Consumers and producers alternate.
+        progress.all().step_by(2).find(|consumer| progress.runs(*consumer))?;
+        if let Some(item) = self.waiting.first() {
+            return Some(format!("{item} was not processed"));
+        }
+        progress.all().skip(1).step_by(2).find(|producer| progress.owes(*producer))?;
+        progress.any("move an item through the queue")
+    }
+}

@@ -1,0 +1,69 @@
+//! `health-checked`: a registrar removes an instance after three health checks without an answer, and only then.
+
+use super::registry::owners;
+use super::{Call, Check, Note, Observation, Report, Run};
+use crate::recipes::coordinator::Edit;
+use sim_core::{NodeId, VecMap};
+
+const MISSES: u32 = 3;
+
+/// By instance.
+#[derive(Default)]
+pub struct Health(VecMap<NodeId, Instance>);
+
+#[derive(Default)]
+struct Instance {
+    /// The health checks since its last answer. The newest one may still get an answer.
+    unanswered: u32,
+    /// Whether it has missed enough of them since it was registered.
+    has_failed: bool,
+}
+
+impl Check for Health {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+        match seen {
+            Observation::Heard(from, Note::Healthy) => {
+                self.0.entry(from).or_default().unanswered = 0
+            }
+            Observation::Sent(to, Note::Probe) => {
+                let instance = self.0.entry(to).or_default();
+                let missed = instance.unanswered;
+                instance.unanswered += 1;
+                instance.has_failed |= missed >= MISSES;
+                let Some(session) = run.session(client) else { return };
+                let is_listed = run
+                    .last_read(client)
+                    .iter()
+                    .any(|entry| owners(&entry.key) == Some((to, session)));
+                let is_idle = run.progress.sessions.clients[&client].calls == 0;
+                let why = || {
+                    format!(
+                        "{client} kept {to} registered after {missed} health checks without an answer"
+                    )
+                };
+                report.judge("health-checked", (missed > MISSES && is_listed && is_idle).then(why));
+            }
+            Observation::Call(Call::Edit(_, edits)) => {
+                for edit in edits {
+                    let (Edit::Delete(key) | Edit::Create(key, _) | Edit::Ephemeral(key, _)) = edit
+                    else {
+                        continue;
+                    };
+                    let Some((name, _)) = owners(key) else { continue };
+                    let instance = self.0.entry(name).or_default();
+                    if let Edit::Delete(_) = edit {
+                        let why = || {
+                            format!(
+                                "{client} removed {name}, which had not missed {MISSES} health checks"
+                            )
+                        };
+                        report.judge("health-checked", (!instance.has_failed).then(why));
+                    } else {
+                        instance.has_failed = instance.unanswered > MISSES;
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+}

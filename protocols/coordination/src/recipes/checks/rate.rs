@@ -1,0 +1,64 @@
+//! The rate limit. `within-limit`: a window admits at most its permits. `no-needless-wait`: it refuses a request only
+//! if they are taken.
+
+use super::{Call, CallResult, Check, Note, Observation, Report, Run};
+use sim_core::{NodeId, VecMap};
+
+#[derive(Default)]
+pub struct Rate {
+    window: u64,
+    admitted: u32,
+    /// The requests for a permit of this window that the service has not refused.
+    taken: u32,
+    /// By client: the window of its last read.
+    asked: VecMap<NodeId, u64>,
+}
+
+impl Check for Rate {
+    fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
+        let (limit, period) = (run.load.permits, run.load.period);
+        if report.now.0 / period.0 > self.window {
+            (self.window, self.admitted, self.taken) = (report.now.0 / period.0, 0, 0);
+        }
+        let is_in_time = self.asked.get(&client) == Some(&self.window);
+        match seen {
+            Observation::Result(Call::Get(..), ..) => drop(self.asked.insert(client, self.window)),
+            Observation::Call(Call::Edit(..)) if is_in_time => self.taken += 1,
+            Observation::Result(Call::Edit(..), _, CallResult::Conflict) if is_in_time => {
+                self.taken -= 1
+            }
+            Observation::Result(Call::Edit(..), _, CallResult::Done) if !is_in_time => {
+                run.progress.setback(client)
+            }
+            Observation::Note(Note::Admits(..)) => {
+                self.admitted += 1;
+                let count = self.admitted;
+                report.complete(true);
+                report.count("throttled", false);
+                let why = || {
+                    format!(
+                        "{client} sent request {count} in a window of {period}, but the limit is {limit}"
+                    )
+                };
+                report.judge("within-limit", (count > limit).then(why));
+                report.judge("no-needless-wait", None);
+                if count == limit {
+                    report.highlight("full windows", client, limit.into(), |client, limit| {
+                        format!("{client} uses permit {limit}, the last of this window")
+                    });
+                }
+            }
+            Observation::Note(Note::Throttles) => {
+                report.count("throttled", true);
+                let taken = self.taken;
+                let why = || {
+                    format!(
+                        "{client} refused a request although only {taken} of {limit} permits were taken"
+                    )
+                };
+                report.judge("no-needless-wait", (taken < limit).then(why));
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,212 @@
+//! What the tree must answer. This shares only the types of operations and replies with it.
+
+use super::service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
+use super::tree::{Ask, Change, Edit, Event, Node, Refusal, TreeOp, TreeReply, TreeResult};
+use crate::properties::oracle::{Journal, Leases, Ledger, Oracle, Recorded, difference};
+
+pub struct TreeRules {
+    zxid: u64,
+    nodes: Journal<Node>,
+    sessions: Leases,
+    ledger: Ledger,
+}
+
+impl Default for TreeRules {
+    fn default() -> Self {
+        let mut nodes = Journal::default();
+        nodes.set(0, "/", Some(Node::default()));
+        TreeRules { zxid: 0, nodes, sessions: Leases::default(), ledger: Ledger::default() }
+    }
+}
+
+/// The parent and the name in a path that starts with `/`.
+fn split(path: &str) -> (&str, &str) {
+    let slash = path.rfind('/').unwrap_or(0);
+    (&path[..slash.max(1)], &path[slash + 1..])
+}
+
+fn require(condition: bool, otherwise: Refusal) -> Result<(), Refusal> {
+    if condition { Ok(()) } else { Err(otherwise) }
+}
+
+impl TreeRules {
+    fn result(&mut self, op: &TreeOp) -> TreeResult {
+        match *op {
+            TreeOp::Connect { timeout } => {
+                self.zxid += 1;
+                TreeResult::Connected(self.sessions.grant(timeout))
+            }
+            TreeOp::Ask { session, ref what } => match (self.sessions.renew(session), what) {
+                (false, _) => TreeResult::SessionExpired,
+                (true, Ask::Close) => self.end(session, None),
+                (true, Ask::Edit(edits)) => self.multi(session, edits),
+                (true, _) => self.read(what),
+            },
+            TreeOp::Expire { session, requests } => self.end(session, Some(requests)),
+            TreeOp::Read { .. } | TreeOp::Watch { .. } => TreeResult::Done,
+        }
+    }
+
+    fn children(&self, path: &str) -> Vec<String> {
+        let below = self.nodes.below(path.to_owned()).map(|(other, _)| split(other));
+        let own = below.filter(|(parent, name)| *parent == path && !name.is_empty());
+        own.map(|(_, name)| name.to_owned()).collect()
+    }
+
+    fn node(&self, path: &str, version: Option<u32>) -> Result<Node, Refusal> {
+        let node = self.nodes.keys.get(path).ok_or(Refusal::NoNode)?;
+        require(version.unwrap_or(node.version) == node.version, Refusal::BadVersion)?;
+        Ok(node.clone())
+    }
+
+    fn read(&self, what: &Ask) -> TreeResult {
+        match what {
+            Ask::Get(path) => TreeResult::Node(self.node(path, None).ok()),
+            Ask::Children(path) => match self.node(path, None) {
+                Ok(_) => TreeResult::Children(self.children(path)),
+                Err(why) => TreeResult::Refused { edit: 0, why },
+            },
+            _ => TreeResult::Done,
+        }
+    }
+
+    fn multi(&mut self, session: u64, edits: &[Edit]) -> TreeResult {
+        let mut paths = Vec::new();
+        if let Err(why) =
+            edits.iter().try_for_each(|edit| self.edit(session, edit).map(|path| paths.push(path)))
+        {
+            self.nodes.roll_back(self.zxid);
+            return TreeResult::Refused { edit: paths.len(), why };
+        }
+        self.zxid += 1;
+        TreeResult::Edited(paths)
+    }
+
+    fn edit(&mut self, session: u64, edit: &Edit) -> Result<String, Refusal> {
+        let next = self.zxid + 1;
+        match edit.clone() {
+            Edit::Check { path, version } => self.node(&path, Some(version)).map(|_| path),
+            Edit::Set { path, data, version } => {
+                let old = self.node(&path, version)?;
+                let new = Node { data, version: old.version + 1, changed: next, ..old };
+                self.nodes.set(next, &path, Some(new));
+                Ok(path)
+            }
+            Edit::Delete { path, version } => {
+                self.node(&path, version)?;
+                require(path != "/", Refusal::BadPath)?;
+                require(self.children(&path).is_empty(), Refusal::NotEmpty)?;
+                self.set_child(&path, None);
+                Ok(path)
+            }
+            Edit::Create { mut path, data, ephemeral, sequential } => {
+                require(path.starts_with('/'), Refusal::BadPath)?;
+                let parent = self.node(split(&path).0, None)?;
+                path.extend(sequential.then(|| format!("{:010}", parent.creates)));
+                require(!split(&path).1.is_empty(), Refusal::BadPath)?;
+                require(parent.owner == 0, Refusal::EphemeralParent)?;
+                require(self.node(&path, None).is_err(), Refusal::NodeExists)?;
+                let ([created, changed, listed], owner) =
+                    ([next; 3], session * u64::from(ephemeral));
+                let node = Node { data, version: 0, created, changed, listed, creates: 0, owner };
+                self.set_child(&path, Some(node));
+                Ok(path)
+            }
+        }
+    }
+
+    /// Creates or deletes a node at the next zxid.
+    fn set_child(&mut self, path: &str, node: Option<Node>) {
+        let (above, listed) = (split(path).0, self.zxid + 1);
+        let parent = self.nodes.keys[above].clone();
+        let creates = parent.creates.wrapping_add(node.is_some().into());
+        self.nodes.set(listed, above, Some(Node { listed, creates, ..parent }));
+        self.nodes.set(listed, path, node);
+    }
+
+    fn end(&mut self, session: u64, requests: Option<u64>) -> TreeResult {
+        if self.sessions.end(session, requests) {
+            for path in self.nodes.keys_with(|node| node.owner == session) {
+                self.set_child(&path, None);
+            }
+            self.zxid += 1;
+        }
+        TreeResult::Done
+    }
+
+    /// What a replica in this state answers to a read or a watch.
+    fn answer(&self, op: &ZooKeeperOp) -> Option<TreeResult> {
+        let ZooKeeperOp::Tree(op) = op else { return None };
+        match op {
+            TreeOp::Read { session, after, .. } | TreeOp::Watch { session, after, .. }
+                if *after <= self.zxid && !self.sessions.has(*session) =>
+            {
+                Some(TreeResult::SessionExpired)
+            }
+            TreeOp::Read { what, .. } => Some(self.read(what)),
+            TreeOp::Watch { path, change, after, .. } if *after <= self.zxid => {
+                Some(TreeResult::Event {
+                    path: path.clone(),
+                    event: self.event(path, *change, *after)?,
+                })
+            }
+            _ => None,
+        }
+    }
+
+    fn event(&self, path: &str, change: Change, after: u64) -> Option<Event> {
+        let version = |node: &Option<Node>| node.as_ref().map(|node| node.version);
+        let of_data =
+            |one: &Recorded<Node>| one.key == path && version(&one.old) != version(&one.new);
+        let of_list = |one: &Recorded<Node>| {
+            one.creates_or_deletes() && (one.key == path || split(&one.key).0 == path)
+        };
+        let (mut since, exists) =
+            (self.nodes.after(after).iter(), self.nodes.keys.contains_key(path));
+        match change {
+            Change::Creation => exists.then_some(Event::Created),
+            _ if !exists => Some(Event::Deleted),
+            Change::Node => since.any(of_data).then_some(Event::Changed),
+            Change::Children => since.any(of_list).then_some(Event::ChildrenChanged),
+        }
+    }
+}
+
+impl Oracle<ZooKeeperService> for TreeRules {
+    fn execute(&mut self, op: &ZooKeeperOp) -> ZooKeeperReply {
+        match op {
+            ZooKeeperOp::Tree(op) => {
+                ZooKeeperReply::Tree(TreeReply { result: self.result(op), zxid: self.zxid })
+            }
+            ZooKeeperOp::Pay(pay) => ZooKeeperReply::Paid(self.ledger.pay(pay)),
+        }
+    }
+    fn revision(&self) -> u64 {
+        self.zxid
+    }
+    fn leases(&mut self) -> &mut Leases {
+        &mut self.sessions
+    }
+    fn revision_of(&self, answer: &ZooKeeperReply) -> Option<u64> {
+        if let ZooKeeperReply::Tree(reply) = answer { Some(reply.zxid) } else { None }
+    }
+    fn judge_answer(
+        &self,
+        watch: &ZooKeeperOp,
+        answer: &ZooKeeperReply,
+    ) -> (&'static str, Option<String>) {
+        let zxid = self.zxid;
+        let right = self.answer(watch).map_or(Some("no event".to_owned()), |result| {
+            difference::<ZooKeeperService>(
+                &ZooKeeperReply::Tree(TreeReply { zxid, result }),
+                answer,
+            )
+        });
+        let is_read = matches!(watch, ZooKeeperOp::Tree(TreeOp::Read { .. }));
+        let wrong = right.map(|right| format!("at zxid {zxid} the specification requires {right}"));
+        (if is_read { "true-reads" } else { "true-events" }, wrong)
+    }
+    fn is_served(&self, watch: &ZooKeeperOp, answers: &[ZooKeeperReply]) -> Option<bool> {
+        self.answer(watch).map(|_| answers.len() == 1)
+    }
+}
