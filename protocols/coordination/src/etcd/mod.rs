@@ -17,8 +17,9 @@ pub(crate) mod watch;
 
 pub use service::{EtcdOp, EtcdReply, EtcdService};
 
+use crate::locks::checks::{LOCK_AGAIN, LockCheck, progress::Turns};
 use crate::properties::oracle::Exactly;
-use crate::properties::progress::{Goal, Turns};
+use crate::properties::progress::{Goal, Workers};
 use crate::properties::replay::Replay;
 use crate::properties::sessions::{Purpose, SessionOps, Status};
 use crate::properties::{
@@ -29,7 +30,6 @@ use crate::resources::payments::{Paid, Payments};
 use crate::session::unused_settings;
 use bugs::{Bug, Bugs};
 use checkers::model::{BugAbout, ClientCheck, ClientsOf, Model, ServicePromise, Specification};
-use checkers::safety::Locks;
 use checks::Watches;
 use load::Recipe;
 use sim_core::{Service, SettingWarning, Settings, Span};
@@ -81,7 +81,7 @@ impl Service for EtcdService {
 }
 
 impl Model for EtcdService {
-    const ENDINGS: &'static [&'static str] = &["progress"];
+    const ENDINGS: &'static [&'static str] = &["lock-again", "progress"];
 
     fn specification() -> Option<Box<dyn Specification<Self>>> {
         Some(Box::new(Exactly(Box::new(StoreRules::default()))))
@@ -110,6 +110,7 @@ impl Model for EtcdService {
             ),
             TIMELY_EXPIRY,
             SESSIONS_KEPT,
+            LOCK_AGAIN,
             PROGRESS,
         ];
         PROMISES
@@ -126,11 +127,20 @@ impl Model for EtcdService {
             )
         };
         let checks: Vec<Box<dyn ClientCheck<Self>>> = vec![
-            Box::new(Locks::default()),
+            Box::new(LockCheck::<Self>::new(
+                |load| {
+                    (load.recipe == Recipe::Lock).then_some(Turns {
+                        expiry: load.expiry,
+                        work: load.work.to,
+                        is_fair: false,
+                    })
+                },
+                |reply| if let EtcdReply::Paid(paid) = reply { Some(paid) } else { None },
+            )),
             Box::new(Watches::default()),
             Box::new(copy_check::Copies::default()),
             Box::new(Replay::new(Some(Box::new(StoreRules::default())), &["timely-expiry"])),
-            Box::new(Turns::new(goal)),
+            Box::new(Workers::new(goal)),
         ];
         Some(Box::new(Combined::new(applies, checks)))
     }
@@ -147,6 +157,7 @@ fn applies(clients: &ClientsOf<EtcdService>, count: u32, property: &str) -> bool
         // A single worker does not wait.
         "gapless-watches" | "watches-fire" => !locks || count > 2,
         "true-copies" => !locks,
+        "lock-again" => locks && clients.operations == 0,
         _ => locks,
     }
 }

@@ -157,7 +157,7 @@ pub enum Goal {
 type Reader<S> = fn(&ClientsOf<S>) -> (Goal, Span, Span);
 
 /// Checks `progress` and `sessions-kept` for these clients.
-pub struct Turns<S: SessionOps> {
+pub struct Workers<S: SessionOps> {
     read: Reader<S>,
     goal: Goal,
     /// The open requests whose end is the end of a turn.
@@ -165,9 +165,9 @@ pub struct Turns<S: SessionOps> {
     progress: Progress,
 }
 
-impl<S: SessionOps> Turns<S> {
+impl<S: SessionOps> Workers<S> {
     pub fn new(read: Reader<S>) -> Self {
-        Turns {
+        Workers {
             read,
             goal: Goal::Answers,
             last_calls: VecSet::new(),
@@ -188,7 +188,7 @@ impl<S: SessionOps> Turns<S> {
     }
 }
 
-impl<S: SessionOps> ClientCheck<S> for Turns<S> {
+impl<S: SessionOps> ClientCheck<S> for Workers<S> {
     fn start(&mut self, clients: &ClientsOf<S>, settings: &Settings) {
         let (goal, expiry, work) = (self.read)(clients);
         let workers = settings.clients.saturating_sub(u32::from(goal != Goal::Answers));

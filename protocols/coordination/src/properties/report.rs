@@ -17,7 +17,6 @@ fn cases(property: &str) -> Option<&'static str> {
         "first-come" => "turns in the queue",
         "gapless-watches" | "true-events" => "answers to watches",
         "health-checked" => "health checks",
-        "mutual-exclusion" => "grants of the lock",
         "no-dead-entries" => "uses of the registry",
         "no-herd" => "wake-ups",
         "no-needless-wait" => "requests for shared access",

@@ -31,7 +31,6 @@ use crate::properties::sessions::{Purpose, SessionOps, Status};
 use crate::resources::payments::{Paid, Pay, PaymentOps};
 use crate::resources::tasks::Task;
 use checkers::model::{BugAbout, ClientCheck, ClientsOf, Model, ServicePromise, Specification};
-use checkers::safety::Locks;
 use coordinator::{Call, CallResult, Coordinator, Watch};
 use sim_core::{Service, SettingWarning, Settings, Span};
 use specification::CallRules;
@@ -114,7 +113,7 @@ impl<C: Coordinator> Model for Recipes<C> {
     }
     fn client_check() -> Option<Box<dyn ClientCheck<Self>>> {
         let checks: Vec<Box<dyn ClientCheck<Self>>> = vec![
-            Box::new(Locks::default()),
+            Box::new(checks::Holding::default()),
             Box::new(checks::Checks::default()),
             Box::new(Replay::new(CallRules::of(), &["timely-expiry", "true-events"])),
         ];

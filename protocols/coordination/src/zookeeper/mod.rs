@@ -14,8 +14,9 @@ pub mod tree;
 
 pub use service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
 
+use crate::locks::checks::{LOCK_AGAIN, LockCheck, progress::Turns};
 use crate::properties::oracle::Exactly;
-use crate::properties::progress::{Goal, Turns};
+use crate::properties::progress::{Goal, Workers};
 use crate::properties::replay::Replay;
 use crate::properties::sessions::{Purpose, SessionOps, Status};
 use crate::properties::{
@@ -26,7 +27,6 @@ use crate::resources::payments::{Paid, Payments};
 use crate::session::unused_settings;
 use bugs::{Bug, Bugs};
 use checkers::model::{BugAbout, ClientCheck, ClientsOf, Model, ServicePromise, Specification};
-use checkers::safety::Locks;
 use checks::{events::Events, queue::Queue, session_order::SessionOrder};
 use load::Recipe;
 use sim_core::{Service, SettingWarning, Settings, Span};
@@ -75,7 +75,7 @@ impl Service for ZooKeeperService {
 }
 
 impl Model for ZooKeeperService {
-    const ENDINGS: &'static [&'static str] = &["progress"];
+    const ENDINGS: &'static [&'static str] = &["lock-again", "progress"];
 
     fn specification() -> Option<Box<dyn Specification<Self>>> {
         Some(Box::new(Exactly(Box::new(TreeRules::default()))))
@@ -118,6 +118,7 @@ impl Model for ZooKeeperService {
             WATCHES_FIRE,
             TIMELY_EXPIRY,
             SESSIONS_KEPT,
+            LOCK_AGAIN,
             PROGRESS,
         ];
         PROMISES
@@ -134,7 +135,16 @@ impl Model for ZooKeeperService {
             )
         };
         let checks: Vec<Box<dyn ClientCheck<Self>>> = vec![
-            Box::new(Locks::default()),
+            Box::new(LockCheck::<Self>::new(
+                |load| {
+                    (load.recipe == Recipe::Lock).then_some(Turns {
+                        expiry: load.expiry,
+                        work: load.work.to,
+                        is_fair: true,
+                    })
+                },
+                |reply| if let ZooKeeperReply::Paid(paid) = reply { Some(paid) } else { None },
+            )),
             Box::new(Queue::default()),
             Box::new(SessionOrder::default()),
             Box::new(Events::default()),
@@ -142,7 +152,7 @@ impl Model for ZooKeeperService {
                 Some(Box::new(TreeRules::default())),
                 &["timely-expiry", "true-reads"],
             )),
-            Box::new(Turns::new(goal)),
+            Box::new(Workers::new(goal)),
         ];
         Some(Box::new(Combined::new(applies, checks)))
     }
@@ -160,6 +170,7 @@ fn applies(clients: &ClientsOf<ZooKeeperService>, count: u32, property: &str) ->
         "true-events" | "watches-fire" => !locks || count > 2,
         "no-herd" => locks && count > 2,
         "session-order" | "true-reads" => !locks || clients.load.local_reads,
+        "lock-again" => locks && clients.operations == 0,
         _ => locks,
     }
 }

@@ -6,6 +6,7 @@ mod config;
 mod duties;
 mod group;
 mod health;
+mod holding;
 mod limits;
 mod once;
 mod promises;
@@ -14,6 +15,7 @@ mod registry;
 mod rollout;
 mod waiting;
 
+pub(super) use holding::Holding;
 pub(super) use promises::{PROMISES, applies};
 
 use super::coordinator::{Call, CallResult, Coordinator, Entry, Until, Watch};

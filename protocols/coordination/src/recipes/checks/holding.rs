@@ -1,0 +1,93 @@
+//! Shows readers and tasks to the check of `mutual-exclusion` and `fenced`, which sees writers and payments itself.
+
+use crate::locks::checks::LockCheck;
+use crate::recipes::coordinator::Coordinator;
+use crate::recipes::load::{Load, Recipe};
+use crate::recipes::note::Note;
+use crate::recipes::service::{Op, Recipes, Reply};
+use crate::resources::tasks::Task;
+use checkers::model::{ClientAct, ClientCheck, TimedViolation};
+use sim_core::fault::FaultKind;
+use sim_core::{
+    ClientCause, ClientEffect, ClientSettings, Evidence, Fact, FaultStep, Highlight, NodeId,
+    RequestId, Settings, VecMap,
+};
+use std::collections::BTreeSet;
+
+pub struct Holding<C: Coordinator> {
+    lock: LockCheck<Recipes<C>>,
+    is_shared: bool,
+    /// By holder: whether it only reads.
+    holders: VecMap<NodeId, bool>,
+    reads: u64,
+    tasks: BTreeSet<RequestId>,
+}
+
+impl<C: Coordinator> Default for Holding<C> {
+    fn default() -> Self {
+        // `progress` judges the turns of recipes.
+        let lock = LockCheck::<Recipes<C>>::new(
+            |_| None,
+            |reply| if let Reply::Paid(paid) = reply { Some(paid) } else { None },
+        );
+        Holding { lock, is_shared: false, holders: VecMap::new(), reads: 0, tasks: BTreeSet::new() }
+    }
+}
+
+impl<C: Coordinator> Holding<C> {
+    fn enter(&mut self, client: NodeId, reads: bool) {
+        self.holders.insert(client, reads);
+        self.reads += u64::from(reads);
+        for (&other, _) in self.holders.iter().filter(|(_, other)| **other != reads) {
+            let [writer, reader] = if reads { [other, client] } else { [client, other] };
+            let why = format!("{writer} held the lock to write while {reader} held it to read");
+            self.lock.holders.overlap([writer, reader], why);
+        }
+    }
+}
+
+impl<C: Coordinator> ClientCheck<Recipes<C>> for Holding<C> {
+    fn start(&mut self, clients: &ClientSettings<Load>, _: &Settings) {
+        self.is_shared = clients.load.recipe == Recipe::SharedLock;
+    }
+    fn see(&mut self, act: &ClientAct<'_, Recipes<C>>) {
+        self.lock.see(act);
+        for effect in act.effects {
+            match effect {
+                ClientEffect::Claim(Fact::Enters { .. }) => self.enter(act.client, false),
+                ClientEffect::Claim(Fact::Leaves { .. }) => drop(self.holders.remove(&act.client)),
+                ClientEffect::Ask { request, .. } if self.is_shared => match request.op {
+                    Op::Note(Note::Shares(_)) => self.enter(act.client, true),
+                    Op::Note(Note::Releases) => drop(self.holders.remove(&act.client)),
+                    _ => {}
+                },
+                ClientEffect::Reply { id, reply: Reply::Task(next) } => {
+                    if let ClientCause::Request(request) = act.cause
+                        && let Op::Task(Task { number: Some(_), token: Some(token) }) = request.op
+                        && self.tasks.insert(*id)
+                    {
+                        self.lock.holders.write(id.client, token, next.is_some());
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+    fn fault(&mut self, step: &FaultStep<'_>) {
+        self.lock.fault(step);
+    }
+    fn found(&self) -> Vec<TimedViolation> {
+        self.lock.holders.found()
+    }
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        let mut evidence = self.lock.holders.evidence(property)?;
+        evidence.count += if property == "mutual-exclusion" { self.reads } else { 0 };
+        Some(evidence)
+    }
+    fn excuses(&self, property: &str, kind: FaultKind) -> bool {
+        self.lock.excuses(property, kind)
+    }
+    fn highlights(&self) -> Vec<Highlight> {
+        self.lock.highlights()
+    }
+}
