@@ -22,6 +22,8 @@ pub mod recipes;
 mod released;
 pub mod resources;
 mod session;
+#[cfg(test)]
+mod wrong_runs;
 pub mod zookeeper;
 
 #[doc(hidden)]

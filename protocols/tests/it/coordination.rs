@@ -2,7 +2,7 @@
 
 use crate::setup::{calm, client_settings, entry, isolate, planned, section};
 use protocols::{Entry, Job, Options};
-use sim_core::fault::{Fault, Lasts, Moment, Plan, PlannedFault, Target};
+use sim_core::fault::{DiskLoss, Fault, Lasts, Moment, Plan, PlannedFault, Target};
 use sim_core::outcome::{Finding, Outcome, Verdict};
 use sim_core::settings::{Delay, NetworkSettings};
 use sim_core::{ClientSettings, NodeId, Settings, Span, SpanRange, Time};
@@ -78,5 +78,25 @@ fn watches_report_every_change_after_they_were_interrupted() {
     for bug in ["watch-skips-revision", "watch-splits-transaction", "resumes-without-reading"] {
         let outcome = run(&with_bug(bug), "copies", 8, cut());
         assert_eq!(finding(&outcome, "gapless-watches").verdict, Verdict::Broken, "{bug}");
+    }
+}
+
+#[test]
+fn a_dead_cluster_makes_no_progress() {
+    let fault = Fault::Crash { nodes: vec![Target::All], disk: DiskLoss::Synced };
+    let crash = planned(1, Time(2_000_000_000), fault, Lasts::Forever);
+    let outcome = run(&etcd().default_options(), "lock", 4, crash);
+    for property in ["live-again", "lock-again", "progress"] {
+        assert_eq!(finding(&outcome, property).verdict, Verdict::NotJudged, "{property}");
+    }
+}
+
+#[test]
+fn a_run_goes_on_until_the_lease_of_a_stopped_holder_has_expired() {
+    let stop = PlannedFault { lasts: Lasts::Forever, ..pause() };
+    let outcome = run(&etcd().default_options(), "lock", 8, stop);
+    assert!(outcome.lasted > Span::secs(30), "{}", outcome.lasted);
+    for property in ["lock-again", "progress", "timely-expiry"] {
+        assert_eq!(finding(&outcome, property).verdict, Verdict::Holds, "{property}");
     }
 }

@@ -58,7 +58,9 @@ impl Copier {
         let put = |key| Edit::Put { key, value: value.clone(), lease: 0 };
         let txn = |when, then| StoreOp::Txn { when, then, get: key(first) };
         match kind {
-            0..=5 => txn(Vec::new(), vec![put(key(first))]),
+            // No client watches this key.
+            0 => txn(Vec::new(), vec![put("configs".to_owned())]),
+            1..=5 => txn(Vec::new(), vec![put(key(first))]),
             6..=9 if self.session.load().keys > 1 => {
                 txn(Vec::new(), vec![put(key(first)), put(key(first + 1))])
             }

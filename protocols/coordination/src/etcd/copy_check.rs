@@ -17,7 +17,7 @@ pub struct Copies {
     /// The open requests that read all keys.
     reads: VecSet<RequestId>,
     healed: Time,
-    /// The highest revision that a client had seen by then.
+    /// The revision of the last change of a copied key that a transaction had returned by then.
     goal: u64,
     /// Whether clients always have another turn, in which they can read all keys again.
     is_endless: bool,
@@ -33,7 +33,7 @@ struct Received {
 }
 
 impl Copies {
-    fn receive(&mut self, client: NodeId, reply: &StoreReply) {
+    fn receive(&mut self, client: NodeId, reply: &StoreReply, reacts: bool) {
         let Some(copy) = self.copies.get_mut(&client).filter(|copy| !copy.is_compacted) else {
             return;
         };
@@ -48,6 +48,12 @@ impl Copies {
                     );
                 }
                 copy.revision = reply.revision;
+            }
+            StoreResult::Changes { after, .. } if *after > copy.revision && !reacts => {
+                let why = format!(
+                    "{client} did not open its watch again, although it had missed an answer"
+                );
+                self.report.judge("gapless-watches", Some(why));
             }
             &StoreResult::Compacted(gone) if gone > copy.revision => {
                 copy.is_compacted = true;
@@ -86,11 +92,13 @@ impl ClientCheck<EtcdService> for Copies {
         if let (Some((_, id)), ClientCause::Answer(Answer::Done(EtcdReply::Store(reply)))) =
             (act.answered, act.cause)
         {
-            if act.at < self.healed {
-                self.goal = self.goal.max(reply.revision);
+            if let (StoreResult::Txn { entry: Some(entry), .. }, true) =
+                (&reply.result, act.at < self.healed)
+            {
+                self.goal = self.goal.max(entry.changed);
             }
             if id.number > crate::session::watch::FIRST_DIRECT {
-                self.receive(act.client, reply);
+                self.receive(act.client, reply, !act.effects.is_empty());
             }
         }
         for effect in act.effects {

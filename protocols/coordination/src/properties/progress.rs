@@ -75,7 +75,7 @@ impl Progress {
         self.attempt(client);
     }
 
-    /// An answer came too late to be of use.
+    /// The network was too slow for this client, for example because an answer came too late to be of use.
     pub fn setback(&mut self, client: NodeId) {
         self.workers[client.index()].setbacks += u32::from(self.has_healed());
     }

@@ -7,7 +7,9 @@ use super::faults::Faults;
 use super::report::Report;
 use checkers::model::ClientAct;
 use sim_core::fault::FaultKind;
-use sim_core::{ClientEffect, Ending, FaultStep, NodeId, RequestId, Service, Span, Time, VecMap};
+use sim_core::{
+    ClientEffect, Ending, Fact, FaultStep, NodeId, RequestId, Service, Span, Time, VecMap,
+};
 
 /// What a request means for the session of its client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -82,6 +84,7 @@ impl Sessions {
                     self.end(*id, S::status(reply))
                 }
                 ClientEffect::Return { id, .. } => self.end(*id, Status::Unknown),
+                ClientEffect::Claim(Fact::Enters { .. }) => self.enter(act.client),
                 ClientEffect::Ask { request, .. } if S::purpose(&request.op) == Purpose::GiveUp => {
                     self.give_up(act.client)
                 }
@@ -109,6 +112,17 @@ impl Sessions {
             return;
         };
         self.report.judge("sessions-kept", Some(why));
+    }
+
+    /// After a pause, a client handles old answers before its timers. It must look at the time itself.
+    fn enter(&mut self, client: NodeId) {
+        if self.clients[&client]
+            .session
+            .is_none_or(|(_, renewed)| self.report.now > renewed + self.expiry)
+        {
+            let why = format!("{client} took the lock although the time of its session was over");
+            self.report.judge("sessions-kept", Some(why));
+        }
     }
 
     fn call(&mut self, id: RequestId, purpose: Purpose) {

@@ -1,7 +1,7 @@
 //! `all-together`: no member passes a barrier too early.
 
 use super::{Check, Note, Observation, Report, Run};
-use sim_core::{NodeId, VecMap};
+use sim_core::{NodeId, VecMap, VecSet};
 
 #[derive(Default)]
 pub struct Barrier {
@@ -9,6 +9,8 @@ pub struct Barrier {
     arrived: VecMap<NodeId, u64>,
     /// By member: the round in which it has neither finished nor lost its session.
     busy: VecMap<NodeId, u64>,
+    /// The members that have started their work in their current session.
+    working: VecSet<NodeId>,
     /// The last round that a member has left.
     completed: u64,
 }
@@ -24,13 +26,22 @@ impl Check for Barrier {
                 self.busy.insert(client, round);
             }
             Note::Starts(..) => {
+                self.working.insert(client);
                 let is_missing = |member: &NodeId| self.arrived.get(member) < Some(&round);
                 let missing = (0..run.workers).map(NodeId::client).find(is_missing);
                 let why =
                     |other| format!("{client} started round {round} before {other} had arrived");
                 report.judge("all-together", missing.map(why));
             }
-            Note::Finishes(_) | Note::LosesSession => drop(self.busy.remove(&client)),
+            Note::Finishes(_) | Note::LosesSession => {
+                self.busy.remove(&client);
+                if !self.working.remove(&client) && *note != Note::LosesSession {
+                    let why = format!(
+                        "{client} finished round {round} without having started it in this session"
+                    );
+                    report.judge("all-together", Some(why));
+                }
+            }
             Note::Departs(_) => {
                 let busy = self.busy.iter().find(|(_, its)| **its <= round);
                 let why =

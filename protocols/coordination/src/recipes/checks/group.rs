@@ -21,8 +21,8 @@ pub struct Group {
     goal: usize,
 }
 
-/// A member that delivers this many messages without a break has no time to publish its own.
-const BUSY: u32 = 20;
+/// A member that delivers this many new messages without a break has no time to publish its own.
+const BUSY: u32 = 100;
 
 impl Check for Group {
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
@@ -70,9 +70,9 @@ impl Group {
             self.goal = self.sequence.len();
         }
         let in_a_row = self.in_a_row.entry(client).or_default();
-        *in_a_row += 1;
+        *in_a_row += u32::from(self.delivered[&client] > self.goal);
         if *in_a_row >= BUSY {
-            progress.attempt(client);
+            progress.setback(client);
         }
         if text.starts_with(VIEW) {
             self.views.insert(client, text.to_owned());

@@ -1,6 +1,6 @@
 //! Shows the lock of the recipes to the checks of a queue. `no-needless-wait`: a client waits only if it must.
 
-use super::{Call, CallResult, Check, Observation, Report, Run};
+use super::{Call, CallResult, Check, Note, Observation, Report, Run};
 use crate::properties::queue::QueueCheck;
 use crate::recipes::coordinator::{Edit, Until};
 use crate::recipes::load::Recipe;
@@ -14,11 +14,18 @@ pub struct Waiting {
     sessions: BTreeMap<String, u64>,
     /// By client: the last such key, and whether it is that of a reader.
     keys: VecMap<NodeId, (String, bool)>,
+    /// By client: the place with which it last had the lock.
+    places: VecMap<NodeId, u64>,
 }
 
 impl Default for Waiting {
     fn default() -> Self {
-        Waiting { queue: QueueCheck::for_recipes(), sessions: BTreeMap::new(), keys: VecMap::new() }
+        Waiting {
+            queue: QueueCheck::for_recipes(),
+            sessions: BTreeMap::new(),
+            keys: VecMap::new(),
+            places: VecMap::new(),
+        }
     }
 }
 
@@ -36,7 +43,14 @@ impl Check for Waiting {
                 }
             }
             Observation::Claim(Fact::Enters { .. }) => {
-                entry(own).into_iter().for_each(|own| self.queue.enter(client, own.created, report))
+                let Some(place) = entry(own).map(|own| own.created) else { return };
+                self.queue.enter(client, place, report);
+                if self.places.insert(client, place) == Some(place) {
+                    report.judge(
+                        "first-come",
+                        Some(format!("{client} took another turn without releasing the lock")),
+                    );
+                }
             }
             Observation::Woken(Until::Changed(key))
                 if !is_reader && run.load.recipe != Recipe::Orders =>
@@ -68,7 +82,7 @@ impl Check for Waiting {
                 };
                 report.judge("no-needless-wait", (read.len() < permits).then(why));
             }
-            Observation::Note(super::Note::Shares(_)) => report.judge("no-needless-wait", None),
+            Observation::Note(Note::Shares(_)) => report.judge("no-needless-wait", None),
             Observation::Result(Call::List(_, folder), _, CallResult::Found(_, queue))
                 if folder == FOLDER =>
             {
