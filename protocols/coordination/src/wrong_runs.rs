@@ -88,7 +88,7 @@ impl<S: Model> Run<S> {
     }
     fn pause(&mut self, process: NodeId) {
         let (at, id, kind, phase) =
-            (self.now, FaultId::default(), FaultKind::Pause, FaultPhase::Strikes);
+            (self.now, FaultId { fault: 1, nth: 1 }, FaultKind::Pause, FaultPhase::Strikes);
         self.check.fault(&FaultStep {
             at,
             number: 0,

@@ -33,6 +33,12 @@ struct Worker {
     setbacks: u32,
 }
 
+/// The number of clients that run the load. Guests only have written operations.
+pub fn participants<L>(clients: &ClientSettings<L>, settings: &Settings) -> u32 {
+    let guests = clients.written.iter().flatten().filter(|one| one.is_guest()).count();
+    settings.clients.saturating_sub(guests as u32)
+}
+
 impl Progress {
     pub fn new<L>(
         clients: &ClientSettings<L>,
@@ -133,10 +139,14 @@ impl Progress {
         Vec::from_iter(missing.filter(|_| !self.is_hindered()).map(|what| ("progress", what)))
     }
 
+    pub fn not_judged() -> Evidence {
+        Evidence::new(0, "conditions under which all clients could work")
+    }
+
     /// If work is missing with an excuse, the promise is not judged.
     pub fn evidence(&self, is_missing: bool) -> Evidence {
-        match is_missing {
-            true => Evidence::new(0, "conditions under which all clients could work"),
+        match is_missing && self.is_hindered() || !self.all().any(|client| self.runs(client)) {
+            true => Progress::not_judged(),
             false => Evidence::new(self.completed, "completed pieces of work"),
         }
     }
@@ -191,13 +201,17 @@ impl<S: SessionOps> Workers<S> {
 impl<S: SessionOps> ClientCheck<S> for Workers<S> {
     fn start(&mut self, clients: &ClientsOf<S>, settings: &Settings) {
         let (goal, expiry, work) = (self.read)(clients);
-        let workers = settings.clients.saturating_sub(u32::from(goal != Goal::Answers));
+        let workers =
+            participants(clients, settings).saturating_sub(u32::from(goal != Goal::Answers));
         (self.goal, self.progress) =
             (goal, Progress::new(clients, settings, workers, expiry, work));
         self.progress.sessions.may_finish = clients.operations > 0;
     }
     fn see(&mut self, act: &ClientAct<'_, S>) {
         let (progress, is_random) = (&mut self.progress, self.goal == Goal::Answers);
+        if act.client.index() >= progress.workers.len() {
+            return;
+        }
         progress.sessions.report.now = act.at;
         if !is_random {
             progress.sessions.see(act);

@@ -53,3 +53,15 @@ pub fn missing(Run { load, progress, .. }: &Run) -> Option<String> {
         _ => None,
     }
 }
+
+/// Whether a client stays paused without which the recipe cannot continue.
+pub fn is_stopped(run: &Run) -> bool {
+    let (mut all, is_paused) = (run.progress.all(), |client| !run.progress.runs(client));
+    match run.load.recipe {
+        Recipe::Barrier => all.any(is_paused),
+        Recipe::Config => all.take(2).any(is_paused),
+        Recipe::Queue => all.step_by(2).all(is_paused),
+        Recipe::Registry => is_paused(super::registry::chooser_and_caller(run)[0]),
+        _ => false,
+    }
+}

@@ -22,7 +22,7 @@ use super::coordinator::{Call, CallResult, Coordinator, Entry, Until, Watch};
 use super::load::{Load, Recipe};
 use super::note::Note;
 use super::service::{Op, Recipes, Reply};
-use crate::properties::progress::Progress;
+use crate::properties::progress::{Progress, participants};
 use crate::properties::report::Report;
 use crate::resources::payments::Paid;
 use crate::resources::tasks::Task;
@@ -126,7 +126,8 @@ fn checks_of(recipe: Recipe) -> Vec<Box<dyn Check>> {
 
 impl Checks {
     fn new(clients: &ClientSettings<Load>, settings: &Settings) -> Checks {
-        let (load, workers) = (clients.load.clone(), settings.clients.saturating_sub(1));
+        let (load, workers) =
+            (clients.load.clone(), participants(clients, settings).saturating_sub(1));
         let work = load.work.to * if load.recipe == Recipe::ReentrantLock { 2 } else { 1 };
         let mut progress = Progress::new(clients, settings, workers, load.expiry, work);
         progress.deadline += match load.recipe {
@@ -247,6 +248,7 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
         match property {
+            "progress" if duties::is_stopped(&self.run) => Some(Progress::not_judged()),
             "progress" => Some(self.run.progress.evidence(self.missing().is_some())),
             "sessions-kept" => self.run.progress.sessions.report.evidence(property),
             _ => self.report.evidence(property),

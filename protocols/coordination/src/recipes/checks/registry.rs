@@ -31,7 +31,7 @@ fn instances(keys: &[Entry]) -> VecSet<NodeId> {
 }
 
 /// The client that chooses instances, and the caller. They are the last workers.
-fn chooser_and_caller(run: &Run) -> [NodeId; 2] {
+pub fn chooser_and_caller(run: &Run) -> [NodeId; 2] {
     let back = 1 + u32::from(run.load.discovery == Discovery::ServerSide);
     [back, 1].map(|back| NodeId::client(run.workers.saturating_sub(back)))
 }
