@@ -106,6 +106,10 @@ impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
         self.has_lock || !["mutual-exclusion", "fenced", LOCK_AGAIN.property].contains(&property)
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
+        // Answers that never give a client the lock are no service.
+        if property == "live-again" && self.has_lock {
+            return self.holders.evidence("mutual-exclusion");
+        }
         let turns = (property == LOCK_AGAIN.property).then(|| self.progress.evidence());
         turns.or_else(|| self.holders.evidence(property))
     }
