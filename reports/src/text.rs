@@ -4,7 +4,7 @@ mod checked;
 mod headline;
 mod runs;
 
-pub(crate) use checked::measured as what_was_measured;
+pub(crate) use checked::{is_general, measured as what_was_measured};
 pub(crate) use runs::{Runs, in_runs, of_runs};
 
 use crate::colour::{DIM, NAME, WARN};

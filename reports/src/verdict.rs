@@ -1,7 +1,7 @@
 //! The verdict in words. The terminal, the pages, JSON and JUnit all take it from here.
 
 use crate::breaches::is_meant;
-use crate::text::{Runs, in_runs, of_runs};
+use crate::text::{Runs, in_runs, is_general, of_runs};
 use crate::words::{counted, join};
 use results::json::compared::{Standing, State};
 use results::outcome::{Finding, Outcome, Verdict};
@@ -69,8 +69,9 @@ pub(crate) fn standing(summary: &Summary) -> Standing {
     let (seeds, unserved) = (summary.seeds, Caveats::of(summary).unserved);
     let failed = summary.properties.iter().map(|one| Runs::of(summary, one));
     let failed = failed.map(|runs| runs.unpromised + runs.broken).max().unwrap_or(0);
-    let open =
-        with(summary, |one| one.promised && !one.is_internal && Runs::of(summary, one).is_open());
+    let open = with(summary, |one| {
+        one.promised && is_general(&one.property) && Runs::of(summary, one).is_open()
+    });
     let (state, seeds, properties) = match () {
         () if seeds.broken > 0 => (
             State::Broken,

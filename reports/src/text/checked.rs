@@ -164,6 +164,11 @@ fn examples(summary: &Summary, all: bool) -> Vec<(String, String)> {
     told.collect()
 }
 
+/// Whether a property means the same for every protocol.
+pub(crate) fn is_general(property: &str) -> bool {
+    general(property).is_some()
+}
+
 /// The properties that mean the same for every protocol, in a few words.
 fn general(property: &str) -> Option<&'static str> {
     Some(match property {

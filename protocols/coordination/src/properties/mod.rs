@@ -71,6 +71,6 @@ pub(crate) const WATCHES_FIRE: ServicePromise = ServicePromise {
     ],
     ..always(
         "watches-fire",
-        "a replica that applies a change notifies each open watch of it, once and without delay",
+        "a replica notifies each open watch of a change at once; clients act on it, and leave a silent replica",
     )
 };

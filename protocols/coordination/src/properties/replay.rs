@@ -9,9 +9,12 @@ use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
 use sim_core::history::Operation;
 use sim_core::{
     Answer, ClientCause, ClientEffect, CompactSort, Ending, Evidence, FaultStep, Highlight, NodeId,
-    RequestId, Service, Settings, Span, Time,
+    RequestId, Service, Settings, Span, Time, VecMap,
 };
 use std::collections::BTreeMap;
+
+/// Clients take replicas in turn or at random. Chance does not explain this many watches in a row at one of them.
+const SAME_REPLICA: u32 = 40;
 
 pub struct Replay<S: Service> {
     oracle: Option<Box<dyn Oracle<S>>>,
@@ -20,6 +23,9 @@ pub struct Replay<S: Service> {
     watches: Vec<Watch<S>>,
     /// By request: its place in `watches`.
     places: BTreeMap<RequestId, usize>,
+    /// By client: the replica of its newest watch, and how many in a row went there.
+    newest: VecMap<NodeId, (NodeId, u32)>,
+    nodes: u32,
     receipts: Vec<Receipt>,
     delivery: Delivery,
     /// The time and the number of the step in which each call started or ended.
@@ -67,6 +73,8 @@ impl<S: Service> Replay<S> {
             own,
             watches,
             places,
+            newest: VecMap::new(),
+            nodes: 0,
             receipts,
             delivery,
             steps,
@@ -140,6 +148,7 @@ impl<S: Service> Replay<S> {
 
 impl<S: Service> ClientCheck<S> for Replay<S> {
     fn start(&mut self, _: &ClientsOf<S>, settings: &Settings) {
+        self.nodes = settings.nodes;
         self.delivery.start(settings);
     }
     fn see(&mut self, act: &ClientAct<'_, S>) {
@@ -161,6 +170,15 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
             match effect {
                 ClientEffect::Ask { to, request } if S::is_watch(&request.op) => {
                     let (client, op) = (act.client, request.op.clone());
+                    let (replica, in_a_row) = self.newest.entry(client).or_default();
+                    (*replica, *in_a_row) = (*to, if replica == to { *in_a_row + 1 } else { 1 });
+                    if self.nodes > 1 && *in_a_row == SAME_REPLICA {
+                        self.report.step = step;
+                        let why = format!(
+                            "{client} opened {SAME_REPLICA} watches in a row at {to}, and none elsewhere"
+                        );
+                        self.report.judge("watches-fire", Some(why));
+                    }
                     self.places.insert(request.id, self.watches.len());
                     self.watches.push(Watch { client, replica: *to, op, answers: Vec::new() });
                     self.delivery.watch(request.id, *to, at);

@@ -40,6 +40,17 @@ impl Check for Backlog {
                     };
                     report.judge("first-come", (oldest.as_ref() != Some(claim)).then(why));
                 }
+                [Edit::Check(claim, _), .., Edit::Delete(item)] => {
+                    let owner =
+                        keys.iter().find(|entry| entry.key == *claim).map(|entry| entry.number(0));
+                    if owner != run.session(client) || !edits.contains(&Edit::Delete(claim.clone()))
+                    {
+                        let why = format!(
+                            "{client} did not remove {item} together with a claim of its own"
+                        );
+                        report.judge("first-come", Some(why));
+                    }
+                }
                 _ => {}
             },
             // A conflict means that an earlier attempt has added the item.

@@ -35,6 +35,12 @@ impl Check for Group {
             Observation::Call(Call::Edit(_, edits)) => {
                 let [Edit::Create(_, text) | Edit::Put(_, text)] = &edits[..] else { return };
                 run.progress.attempt(client);
+                if self.views.get(&client) == Some(text) {
+                    report.judge(
+                        "true-views",
+                        Some(format!("{client} published the current view again")),
+                    );
+                }
                 let view =
                     if text.starts_with(VIEW) { Some(text) } else { self.views.get(&client) };
                 let named: VecSet<&str> =

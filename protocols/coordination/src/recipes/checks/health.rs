@@ -17,6 +17,8 @@ struct Instance {
     unanswered: u32,
     /// Whether it has missed enough of them since it was registered.
     has_failed: bool,
+    registrar: NodeId,
+    checks_after_faults: u32,
 }
 
 impl Check for Health {
@@ -29,6 +31,8 @@ impl Check for Health {
                 let instance = self.0.entry(to).or_default();
                 let missed = instance.unanswered;
                 instance.unanswered += 1;
+                instance.registrar = client;
+                instance.checks_after_faults += u32::from(run.progress.has_healed());
                 instance.has_failed |= missed >= MISSES;
                 let Some(session) = run.session(client) else { return };
                 let is_listed = run
@@ -65,5 +69,13 @@ impl Check for Health {
             }
             _ => {}
         }
+    }
+
+    /// A new session also starts a health check, which must not hide that the regular ones have stopped.
+    fn missing(&self, Run { progress, .. }: &Run) -> Option<String> {
+        let is_owed = |one: &Instance| one.checks_after_faults < 2 && progress.runs(one.registrar);
+        let (name, instance) =
+            self.0.iter().find(|(_, one)| one.registrar.is_client() && is_owed(one))?;
+        Some(format!("{} did not go on checking the health of {name}", instance.registrar))
     }
 }

@@ -16,7 +16,7 @@ use std::collections::BTreeSet;
 
 pub struct Holding<C: Coordinator> {
     lock: LockCheck<Recipes<C>>,
-    is_shared: bool,
+    recipe: Option<Recipe>,
     /// By holder: whether it only reads.
     holders: VecMap<NodeId, bool>,
     reads: u64,
@@ -30,7 +30,7 @@ impl<C: Coordinator> Default for Holding<C> {
             |_| None,
             |reply| if let Reply::Paid(paid) = reply { Some(paid) } else { None },
         );
-        Holding { lock, is_shared: false, holders: VecMap::new(), reads: 0, tasks: BTreeSet::new() }
+        Holding { lock, recipe: None, holders: VecMap::new(), reads: 0, tasks: BTreeSet::new() }
     }
 }
 
@@ -48,7 +48,7 @@ impl<C: Coordinator> Holding<C> {
 
 impl<C: Coordinator> ClientCheck<Recipes<C>> for Holding<C> {
     fn start(&mut self, clients: &ClientSettings<Load>, _: &Settings) {
-        self.is_shared = clients.load.recipe == Recipe::SharedLock;
+        self.recipe = Some(clients.load.recipe);
     }
     fn see(&mut self, act: &ClientAct<'_, Recipes<C>>) {
         self.lock.see(act);
@@ -56,9 +56,19 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Holding<C> {
             match effect {
                 ClientEffect::Claim(Fact::Enters { .. }) => self.enter(act.client, false),
                 ClientEffect::Claim(Fact::Leaves { .. }) => drop(self.holders.remove(&act.client)),
-                ClientEffect::Ask { request, .. } if self.is_shared => match request.op {
-                    Op::Note(Note::Shares(_)) => self.enter(act.client, true),
-                    Op::Note(Note::Releases) => drop(self.holders.remove(&act.client)),
+                ClientEffect::Ask { request, .. } => match (&request.op, self.recipe) {
+                    (Op::Note(Note::Shares(_)), Some(Recipe::SharedLock)) => {
+                        self.enter(act.client, true)
+                    }
+                    (Op::Note(Note::Releases), Some(Recipe::SharedLock)) => {
+                        _ = self.holders.remove(&act.client)
+                    }
+                    // The load decides whether access is exclusive, whatever the client calls it.
+                    (Op::Note(note), Some(Recipe::Lock | Recipe::ReentrantLock)) => match note {
+                        Note::Shares(_) => self.lock.holders.enter(act.client, 0, None),
+                        Note::Releases => self.lock.holders.leave(act.client),
+                        _ => {}
+                    },
                     _ => {}
                 },
                 ClientEffect::Reply { id, reply: Reply::Task(next) } => {

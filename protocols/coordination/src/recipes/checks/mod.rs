@@ -170,7 +170,19 @@ impl Checks {
         }
     }
 
-    fn notify(&mut self, RequestId { client, number }: RequestId, result: &CallResult) {
+    fn notify(
+        &mut self,
+        RequestId { client, number }: RequestId,
+        result: &CallResult,
+        reads: bool,
+    ) {
+        let is_old = self.watches.get(&client).is_some_and(|(_, first)| number < *first);
+        if is_old && reads && *result == CallResult::Changed {
+            self.report.judge(
+                "true-events",
+                Some(format!("{client} was woken by a watch that it had closed")),
+            );
+        }
         if self.watches.get(&client).is_some_and(|(_, first)| number >= *first)
             && let Some((watch, _)) = self.watches.remove(&client)
             && *result == CallResult::Changed
@@ -207,7 +219,13 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
         self.run.progress.sessions.see(act);
         match (act.cause, act.answered) {
             (ClientCause::Answer(Answer::Done(Reply::Call(result))), Some((_, id))) => {
-                self.notify(id, result)
+                let calls = |one: &_| {
+                    matches!(
+                        one,
+                        ClientEffect::Invoke { op: Op::Call(Call::List(..) | Call::Get(..)), .. }
+                    )
+                };
+                self.notify(id, result, act.effects.iter().any(calls))
             }
             (ClientCause::Request(Request { id, op: Op::Note(note), .. }), _) => {
                 self.show(act.client, Observation::Heard(id.client, note))

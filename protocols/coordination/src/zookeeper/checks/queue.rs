@@ -51,7 +51,17 @@ impl ClientCheck<ZooKeeperService> for Queue {
                 }
                 // A client ignores what it no longer waits for.
                 TreeResult::Event { path, .. } if !act.effects.is_empty() => {
-                    check.wake(act.client, path, report)
+                    check.wake(act.client, path, report);
+                    // Otherwise its next ping would hide that it ignores notifications.
+                    let acts =
+                        |one: &_| matches!(one, ClientEffect::Ask { .. } | ClientEffect::Claim(_));
+                    if sessions.clients[&act.client].calls == 0 && !act.effects.iter().any(acts) {
+                        let why = format!(
+                            "{} was notified about {path}, and did not read the queue",
+                            act.client
+                        );
+                        report.judge("watches-fire", Some(why));
+                    }
                 }
                 _ => {}
             }
