@@ -96,8 +96,9 @@ mod tests {
     #[test]
     fn half_a_transfer_is_reported_unless_the_audit_misses_accounts() {
         let id = RequestId { client: NodeId::client(0), number: 1 };
-        let judge =
-            |highest, balances: &[u64]| AuditsAddUp { highest }.judge(NodeId(0), id, balances);
+        let judge = |highest, balances: &[u64]| {
+            AuditsAddUp { highest, audits: 0 }.judge(NodeId(0), id, balances)
+        };
         assert_eq!(judge(2, &[40, 160]), Ok(()));
         let why = judge(2, &[40, 100]).unwrap_err();
         assert!(why.contains("hold 140 in total, but they opened with 200"), "{why}");
