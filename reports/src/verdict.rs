@@ -3,6 +3,7 @@
 use crate::breaches::is_meant;
 use crate::text::{Runs, in_runs, is_general, of_runs};
 use crate::words::{counted, join};
+use results::CompactSort;
 use results::json::compared::{Standing, State};
 use results::outcome::{Finding, Outcome, Verdict};
 use results::summary::{Expectation, PropertyTally, Summary};
@@ -35,11 +36,33 @@ pub(crate) fn headline(summary: &Summary) -> String {
     let planted = if meant.is_empty() { summary.bugs() } else { summary.planted.clone() };
     let mut text =
         parts.join("; ") + &requests(summary) + &faults(summary) + &bugs(summary, &planted);
-    let open = with(summary, |one| one.promised && Runs::of(summary, one).is_open());
-    if summary.verdict() == Verdict::Holds && !open.is_empty() {
-        text += &format!("; not judged: {}", listed(&open));
+    if summary.verdict() == Verdict::Holds {
+        text += &never_ended(summary);
+        text += &not_judged(summary);
     }
     text
+}
+
+/// The protocol's own waits, if most of them never ended.
+fn never_ended(summary: &Summary) -> String {
+    let own = summary.own_measures.iter().filter_map(|one| summary.measure(one.measure.name));
+    let open = own.filter(|one| one.never_ended.is_some_and(|waits| 2 * waits.count > one.samples));
+    let names: Vec<String> = open.map(|one| one.name.clone()).collect();
+    if names.is_empty() { String::new() } else { format!("; {} never ended", listed(&names)) }
+}
+
+/// The promises that no run judged. The most important one is first, with the reason.
+fn not_judged(summary: &Summary) -> String {
+    let open =
+        summary.properties.iter().filter(|one| one.promised && Runs::of(summary, one).is_open());
+    let mut open: Vec<&PropertyTally> = open.collect();
+    open.compact_sort_by_key(|one| {
+        (one.property != "mutual-exclusion", !is_general(&one.property), one.is_internal)
+    });
+    let Some(first) = open.first() else { return String::new() };
+    let mut names: Vec<String> = open.iter().map(|one| one.property.clone()).collect();
+    names[0] += &format!(" ({})", first.why_not);
+    format!("; not judged: {}", listed(&names))
 }
 
 /// What limits the worth of one run that kept its promises. Empty if nothing does.

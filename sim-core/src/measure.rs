@@ -158,6 +158,14 @@ impl Measures {
         self.clients.retries
     }
 
+    /// For a cluster that lacks nodes: a few answers are no recovery if clients then waited for most of the time.
+    pub fn doubt_recovery(&mut self, now: Time) {
+        let waited = self.clients.waiting_since.map_or(Span::ZERO, |since| now - since);
+        if waited > Span(now.since(self.healed).0 / 4 * 3) {
+            self.clients.recovery.clear();
+        }
+    }
+
     /// Only these nodes must still catch up: the others are down, or are no members.
     pub fn expect_to_catch_up(&mut self, nodes: &[NodeId]) {
         self.slots.keep_only(nodes);

@@ -152,7 +152,7 @@ fn the_answer_names_failures_before_costs() {
             "5 seeds are too few to compare 3 nodes and 5 nodes. Run at least 6.",
         ),
         ("sizes.toml@nodes-3 sizes.toml@nodes-3", 0, "do not differ clearly."),
-        ("raft unreplicated --seeds 1", 0, "Only Raft survives crashes and partitions."),
+        ("raft unreplicated --seeds 1", 0, "unreplicated fails the check linearizable."),
         ("raft zab --seeds 3 --bug quorum-half", 1, "Raft breaks a promise on"),
     ] {
         let said = flat(&room.run(&format!("compare {command}")).ended(code).out);

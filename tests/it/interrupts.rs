@@ -32,7 +32,7 @@ fn a_signal_ends_a_running_seed_and_keeps_the_others() {
         while room.files("failures").is_empty() && child.try_wait().is_ok_and(|end| end.is_none()) {
             std::thread::yield_now();
         }
-        let kill = format!("sleep 0.3; kill -{signal} {}", child.id());
+        let kill = format!("sleep 0.3; kill -{signal} {0}; kill -{signal} {0} || true", child.id());
         assert!(
             Command::new("sh").args(["-c", &kill]).status().is_ok_and(|status| status.success())
         );

@@ -80,12 +80,17 @@ fn a_failure_without_a_promise_is_in_the_headline_and_in_junit() {
 fn a_promise_without_evidence_is_not_judged() {
     not_judged("lock-never-held", &["mutual-exclusion", "live-again"]);
     not_judged("protocol = 'dynamo'\ndynamo = { sloppy = true, n = 2 }", &["hints-delivered"]);
+    says(
+        "lock-never-held",
+        0,
+        &["not judged: mutual-exclusion (there were no grants of the lock)"],
+    );
     let apart = "faults = [{ at = '0s', cut = 'n1 | n2 | n3', for = 'forever' }]";
     not_judged(
         &format!("protocol = 'raft'\n{apart}"),
         &["election-safety", "state-machine-safety"],
     );
-    not_judged(&format!("protocol = 'paxos'\n{apart}"), &["agreement"]);
+    not_judged(&format!("protocol = 'paxos'\n{apart}"), &["agreement", "linearizable"]);
     not_judged(&format!("protocol = 'etcd'\n{apart}"), &["mutual-exclusion", "fenced"]);
 }
 

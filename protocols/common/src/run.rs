@@ -197,7 +197,7 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         ended = until_recovered(sim, (job, rules), go_on, &mut settle);
     }));
     ended.panicked = panicked.is_err();
-    sim.show_order();
+    sim.conclude();
     let mut findings = Findings { job, rules, sim, list: Vec::new(), evidence: Vec::new() };
     findings.safety();
     findings.panic(panicked.err());
@@ -208,6 +208,9 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
             Verdict::Holds if !job.has_clients() => (Verdict::NotJudged, NO_CLIENTS.to_owned()),
             Verdict::Holds if judged.operations == 0 => {
                 (Verdict::NotJudged, "clients sent nothing that this check covers".to_owned())
+            }
+            Verdict::Holds if !judged.has_replies => {
+                (Verdict::NotJudged, "no operation was answered".to_owned())
             }
             verdict => (verdict, judged.why),
         };

@@ -28,7 +28,9 @@ pub(super) fn better(compared: &Compared, measure: &str) -> Option<Better> {
 pub(super) fn value(contender: &Contender, seed: u64, measure: &str) -> Option<u64> {
     let run = contender.measured.get(&seed)?;
     let basis = match measure {
-        "messages-per-op" | "bytes-per-op" | "syncs-per-op" => "ok",
+        // Where clients talk to all nodes themselves, these measures miss the whole cost.
+        "messages-per-op" | "bytes-per-op" => measure,
+        "syncs-per-op" => "ok",
         "unavailable.p50" | "unavailable.p99" | "ok" => "operations",
         "messages-per-election" | "elections" => measure,
         _ => "",

@@ -108,11 +108,12 @@ fn measures(compared: &Compared, mut room: usize) -> Vec<Column> {
     all.into_iter().map(|(_, column)| column).collect()
 }
 
-/// The column of a measure, and whether it has a clear difference. None if no contender has more than 0.
+/// The column of a measure, and whether it has a clear difference. None if there is nothing to compare.
 fn column(compared: &Compared, measure: &str) -> Option<(Column, bool)> {
     let medians: Vec<Option<u64>> =
         compared.contenders.iter().map(|one| ranking::median(one, measure)).collect();
     medians.iter().flatten().find(|median| **median > 0)?;
+    medians.iter().flatten().nth(1)?;
     let (ranked, has_best) =
         (ranking::of_all(compared, measure), ranking::better(compared, measure).is_some());
     let cells =

@@ -198,12 +198,14 @@ pub fn run(catalogue: Catalogue, cli: Cli) -> ExitCode {
         return ExitCode::from(app.complain(&why).code());
     }
     warn_of_report(&app, &command);
-    // The second Ctrl-C ends the process at once, in case the first one takes long. A replay has nothing to keep.
+    // The second Ctrl-C ends the process, in case the first one takes long. A replay has nothing to keep.
     let is_replay = matches!(command, Command::Replay(_));
     let _ = ctrlc::set_handler(move || {
         if stop.swap(true, Ordering::Relaxed) || is_replay {
             std::process::exit(130);
         }
+        // `timeout` sends its signal twice. The next one waits until the finished seeds are reported.
+        std::thread::sleep(std::time::Duration::from_secs(2));
     });
     // If the code of a protocol panics, the report of the run says so. The usual message would repeat it.
     std::panic::set_hook(Box::new(|_| {}));

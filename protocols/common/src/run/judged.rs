@@ -20,6 +20,7 @@ pub(super) struct Verdicts {
     pub at: Option<Time>,
     pub operations: u64,
     pub keys: u64,
+    pub has_replies: bool,
     /// Why no order explains the history, if there is none.
     pub blame: Option<TraceBlame>,
 }
@@ -48,7 +49,9 @@ pub(super) fn judge<S: Model>(
         }
         Judged::Beliefs => Verdicts::default(),
     };
-    Verdicts { property: judged.property(), ..verdicts }
+    let has_replies =
+        history.operations.iter().any(|one| matches!(one.returned, Some((_, Ending::Ok(_)))));
+    Verdicts { property: judged.property(), has_replies, ..verdicts }
 }
 
 /// The operations of these requests. A request that occurs twice counts at its first place.

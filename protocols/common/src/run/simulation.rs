@@ -75,8 +75,8 @@ pub(super) trait Simulation {
     fn client_violations(&self) -> Vec<TimedViolation>;
     /// What the clients still owe.
     fn unfinished_by_clients(&self, healed: Time) -> Vec<(&'static str, String)>;
-    /// Shows the order of the log to the check of the clients.
-    fn show_order(&mut self);
+    /// Gives the observers what is known only at the end: the order of the log, and the nodes that are up.
+    fn conclude(&mut self);
     fn applies(&self, property: &str) -> bool;
     fn evidence(&self, property: &str) -> Option<Evidence>;
     fn excuses(&self, property: &str, kind: FaultKind) -> bool;
@@ -143,7 +143,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
                 .observers
                 .client_check
                 .as_ref()
-                .map_or(Span::ZERO, |check| check.extra_time()),
+                .map_or(Span::ZERO, |check| check.extra_time().in_tenths()),
             makes_liars: World::<P>::makes_liars,
             tolerating: P::tolerating,
             is_op: |text| P::Service::read_op(text).is_some(),
@@ -197,8 +197,13 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
     fn unfinished_by_clients(&self, healed: Time) -> Vec<(&'static str, String)> {
         self.observers.client_check.as_ref().map_or(Vec::new(), |check| check.unfinished(healed))
     }
-    fn show_order(&mut self) {
+    fn conclude(&mut self) {
+        let live = self.live(false);
         let Observers { general, history, client_check, .. } = &mut self.observers;
+        general.measures.expect_to_catch_up(&live.members());
+        if !live.can_go_on {
+            general.measures.doubt_recovery(self.world.now());
+        }
         if let Some(check) = client_check {
             check.see_order(&judged::in_order(history, &general.order.requests));
         }
@@ -243,8 +248,6 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         judged::shown(&self.observers.history)
     }
     fn finish(&mut self, outcome: &mut Outcome) -> &mut General {
-        let members = self.live(false).members();
-        self.observers.general.measures.expect_to_catch_up(&members);
         let Observers { general, safety, client_check, .. } = &mut self.observers;
         let of_clients = client_check.as_ref().map(|check| (check.samples(), check.counts()));
         general.finish(self.world.now(), of_clients, outcome);

@@ -33,10 +33,16 @@ pub(super) fn all(compared: &Compared) -> Vec<Claim> {
     let checks = Checks(compared.contenders.iter().map(|one| standing(&one.summary)).collect());
     let mut claims =
         checks.harm(compared).unwrap_or_else(|| checks.survival(compared).into_iter().collect());
-    let (wordings, broken) = (wording::measures(compared), checks.with(&[State::Broken]));
+    let (wordings, mut broken) =
+        (wording::measures(compared), checks.with(&[State::Broken, State::Unserved]));
+    if !checks.with(&[State::Passed]).is_empty() {
+        let untested = checks.with(&[State::NotJudged]);
+        broken.extend(&untested);
+        claims.push(of_checks(untested, false, "have promises that no run put to the test"));
+    }
     let differing = differing(compared, &wordings);
     if !broken.is_empty() {
-        // The advantages of a broken protocol do not matter.
+        // The advantages of a protocol that does not work do not matter.
         claims.push(of_checks(checks.with(&[State::Passed]), true, "pass all checks"));
         let best = differing.iter().map(Differing::best);
         claims.extend(best.filter(|claim| !claim.who.iter().any(|place| broken.contains(place))));
@@ -119,7 +125,11 @@ impl Checks {
         {
             return only("stay linearizable");
         }
-        if is_split && passed.len() <= failed.len() {
+        // What a protocol never promises can also fail without the faults.
+        let mut tallies =
+            failed.iter().flat_map(|place| &compared.contenders[*place].summary.properties);
+        let needs_faults = tallies.all(|one| one.unpromised == 0 || !one.is_never_promised);
+        if is_split && needs_faults && passed.len() <= failed.len() {
             return only(
                 &wording::faults(compared)
                     .map_or("pass all checks".to_owned(), |all| format!("survive {all}")),
