@@ -153,7 +153,7 @@ fn the_answer_names_failures_before_costs() {
         ),
         ("sizes.toml@nodes-3 sizes.toml@nodes-3", 0, "do not differ clearly."),
         ("raft unreplicated --seeds 1", 0, "unreplicated fails the check linearizable."),
-        ("raft zab --seeds 3 --bug quorum-half", 1, "Raft breaks a promise on"),
+        ("raft zab --seeds 3 --bug ack-client-before-commit", 1, "Raft breaks a promise on"),
     ] {
         let said = flat(&room.run(&format!("compare {command}")).ended(code).out);
         assert!(said.contains(answer), "{command}: {said}");

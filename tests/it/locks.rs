@@ -46,7 +46,8 @@ fn each_planted_bug_fails_a_seed_that_the_right_code_passes() {
 #[test]
 fn the_report_names_the_paused_holder_and_only_the_promises_of_its_recipe() {
     let out = lines(&Room::new(), "run recipes/leader-takeover@fenced --seeds 3 --verbose");
-    for part in ["it holds the lock with token", "refuses a write with the old token", "first-come"]
+    for part in
+        ["it holds the lock with token", "is refused because of its fencing token", "first-come"]
     {
         assert!(out.contains(part), "{part}\n{out}");
     }

@@ -159,7 +159,8 @@ fn a_report_shows_its_subject() {
         &["takes the lock", "no longer holds the lock", "mutual-exclusion"],
     );
     says("protocol = 'saga'\nclients.load = 'unshippable-orders'", 0, &["compensates step"]);
-    let added = "protocol = 'raft'\nraft.voters = 2\noperations = [{ at = '1s', client = 'c1', do = 'members n1 n2 n3' }]";
+    let added = "protocol = 'raft'\nraft.voters = 2
+                 operations = [{ at = '1s', client = 'c1', do = 'members n1 n2 n3' }]";
     says(added, 0, &["the cluster adds n3; its members are now n1, n2 and n3"]);
     says("overload-not-named", 1, &["n1 is overloaded: its backlog of", "retries"]);
     let text = says("undone-is-not-done", 1, &["after step 2 was undone", "n3 compensates step 2"]);

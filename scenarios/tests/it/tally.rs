@@ -1,6 +1,5 @@
 //! The violations that a tally keeps: frequent ones do not displace rare ones, and merged shares equal the whole.
 
-use crate::reads::{SOAK, good};
 use protocols::all;
 use scenarios::fingerprint::fingerprint;
 use scenarios::format::Expect;
@@ -44,7 +43,8 @@ fn collected(outcomes: impl Iterator<Item = Outcome>) -> Collector {
 }
 
 fn sum_up(collector: &Collector) -> Summary {
-    let scenario = good(SOAK);
+    let soak = scenarios::library::named("raft/soak").expect("it ships").text;
+    let scenario = scenarios::format::read(soak.as_bytes(), "soak", &all()).expect("valid");
     let runner = Runner::new(all(), "soak", &scenario, &scenario.subjects[0], &[]).expect("Raft");
     collector.sum_up(&runner, 0)
 }
