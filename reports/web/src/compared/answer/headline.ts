@@ -3,7 +3,7 @@
 import type { Compared, Phrase, Standing } from "../format";
 import { foreign, make } from "../../page/dom";
 import { verdictBadge } from "../../page/verdicts";
-import { count, counted } from "../../page/words";
+import { count, counted, shown } from "../../page/words";
 import type { Names } from "./names";
 import { panelOf } from "./panels";
 
@@ -14,15 +14,15 @@ const WARNINGS = 3;
 export function headline(data: Compared, names: Names, go: (panel: string) => void): HTMLElement {
   const phrase = ({ text, contender, basis }: Phrase): Node | string => {
     if (contender !== undefined) return names.of(contender);
-    if (basis === undefined) return text;
+    if (basis === undefined) return shown(text, 200);
     return link(text, ["checks", "alike"].includes(basis) ? basis : panelOf(basis), go);
   };
   const { scenarios, contenders } = data;
   const [only] = scenarios;
   const about = scenarios.length === 1 ? make("p", { class: "about" }, foreign(only!.title || only!.name, 200)) : null;
   const warnings = contenders.flatMap((one) => one.warnings.map((text) => `Warning for ${one.name}: ${text}.`));
-  const shown = warnings.slice(0, WARNINGS).map((text) => make("p", { class: "quiet" }, foreign(text, 300)));
-  return make("header", { class: "answer" }, about, make("h1", {}, ...data.answer.map(phrase)), lead(data), ...shown);
+  const notes = warnings.slice(0, WARNINGS).map((text) => make("p", { class: "quiet" }, foreign(text, 300)));
+  return make("header", { class: "answer" }, about, make("h1", {}, ...data.answer.map(phrase)), lead(data), ...notes);
 }
 
 function link(words: string, panel: string, go: (panel: string) => void): HTMLElement {
