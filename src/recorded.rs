@@ -25,7 +25,7 @@ pub(crate) mod limits;
 mod recorder;
 
 #[doc(inline)]
-pub use histories::{Checked, Cited, Error, History, Level, Model, Note, Value, read};
+pub use histories::{Checked, Cited, Error, Figure, History, Level, Model, Note, Value, read};
 pub use recorder::{Call, Client, Recorder};
 
 use histories::Options;
@@ -79,7 +79,7 @@ impl Check<'_> {
         self
     }
 
-    /// Ends the search when the process uses this many bytes. The default is 4 GB.
+    /// Ends the search when the process uses this many bytes. The default is 4 GB, or less if the process has a limit.
     pub fn max_memory(mut self, bytes: u64) -> Self {
         self.limits.memory = bytes;
         self

@@ -6,6 +6,7 @@
 //! |---|---|
 //! | [`linearizable`] | whether one order of the operations explains a history, and if not, why |
 //! | [`serializable`] | whether transactions saw what their isolation level promises, or which anomaly |
+//! | [`shrink`] | the fewest operations that still show a violation |
 //! | [`safety`] | properties that must hold in every run: one file per checker, from facts alone |
 //! | [`liveness`] | whether the cluster recovered after all faults had healed |
 //! | [`model`] | services as sequential specifications, such as the key-value store of most scenarios |
@@ -19,6 +20,7 @@ pub mod liveness;
 pub mod model;
 pub mod safety;
 pub mod serializable;
+pub mod shrink;
 
 pub use linearizable::{Judgement, check};
 pub use model::Model;

@@ -1,7 +1,9 @@
 //! A recorded history: operations with their results, their order and their lines.
 
+use crate::packed::Packed;
 use crate::value::{Numbering, Value};
 use crate::{Error, Note};
+use std::borrow::Cow;
 
 /// The operations of all clients in one test. [`crate::read`] creates it.
 #[derive(Clone, Debug, Default)]
@@ -18,7 +20,12 @@ pub struct History {
     /// The names of its files, if it has several.
     pub(crate) files: Vec<String>,
     pub(crate) has_times: bool,
+    /// Whether its calls show that values have the form `[version value]`.
+    pub(crate) has_versions: bool,
     pub(crate) notes: Notes,
+    pub(crate) packed: Packed,
+    /// Why only a part of it was read.
+    pub(crate) stopped: Option<String>,
 }
 
 /// One call and its result.
@@ -31,6 +38,10 @@ pub(crate) struct Operation {
     pub key: u32,
     /// The argument of an operation that has one, and otherwise the result.
     pub value: Value,
+    /// Where the steps of a transaction are packed, plus one. [`History::value`] returns them.
+    pub packed: Option<std::num::NonZeroU32>,
+    /// Whether the test marked it as a part of its final reads.
+    pub is_final: bool,
     /// The positions of its call and its end among all events, from 1. Without an end: [`NEVER`].
     pub call: u32,
     pub end: u32,
@@ -83,6 +94,15 @@ pub(crate) enum Verb {
     Transfer,
     Txn,
     Etcd,
+    Drain,
+    Generate,
+    Echo,
+    Send,
+    Poll,
+    Assign,
+    Subscribe,
+    /// The client of a log restarts, or only prints its state.
+    Crash,
     #[default]
     Other,
 }
@@ -95,7 +115,7 @@ impl Verb {
             "delete" => Verb::Delete,
             "cas" | "compare-and-set" => Verb::Cas,
             "append" => Verb::Append,
-            "add" | "inc" | "incr" | "increment" => Verb::Add,
+            "add" | "broadcast" | "inc" | "incr" | "increment" => Verb::Add,
             "remove" => Verb::Remove,
             "enqueue" => Verb::Enqueue,
             "dequeue" => Verb::Dequeue,
@@ -103,13 +123,22 @@ impl Verb {
             "release" | "unlock" => Verb::Release,
             "transfer" => Verb::Transfer,
             "txn" => Verb::Txn,
+            "drain" => Verb::Drain,
+            "generate" => Verb::Generate,
+            "echo" => Verb::Echo,
+            "send" => Verb::Send,
+            "poll" => Verb::Poll,
+            "assign" => Verb::Assign,
+            "subscribe" => Verb::Subscribe,
+            "crash" | "debug-topic-partitions" => Verb::Crash,
             _ => Verb::Other,
         }
     }
 
     /// Whether the value of the operation contains its result.
     pub fn returns(self) -> bool {
-        matches!(self, Verb::Read | Verb::Dequeue | Verb::Txn | Verb::Etcd)
+        use Verb::*;
+        matches!(self, Read | Dequeue | Drain | Generate | Echo | Send | Poll | Txn | Etcd)
     }
 }
 
@@ -131,8 +160,13 @@ impl Operation {
 
     /// The error for a value of the wrong form.
     pub fn expected(&self, what: &str) -> Error {
+        self.expected_of(&self.value, what)
+    }
+
+    /// The same, if its value is packed.
+    pub fn expected_of(&self, value: &Value, what: &str) -> Error {
         let line = if self.verb.returns() && self.is_ok() { self.end_line } else { self.line };
-        Error::new(line as usize, format!("the value is {}; expected {what}", self.value))
+        Error::new(line as usize, format!("the value is {value}; expected {what}"))
     }
 }
 
@@ -142,17 +176,50 @@ impl History {
         self.operations.len()
     }
 
+    /// A history that a limit or the user ended before it was read. Its verdict is undecided, for this reason.
+    pub fn unread(reason: String) -> History {
+        History { format: "unread", stopped: Some(reason), ..History::default() }
+    }
+
+    /// The same clients and keys with other operations, none of them packed.
+    pub(crate) fn with_operations(&self, operations: Vec<Operation>) -> History {
+        let (clients, keys, names) = (self.clients.clone(), self.keys.clone(), self.names.clone());
+        History {
+            operations,
+            clients,
+            keys,
+            names,
+            has_times: self.has_times,
+            ..History::default()
+        }
+    }
+
+    pub(crate) fn value<'h>(&self, one: &'h Operation) -> Cow<'h, Value> {
+        one.packed
+            .map_or(Cow::Borrowed(&one.value), |after| Cow::Owned(self.packed.get(after.get() - 1)))
+    }
+
+    /// Packs the value of an operation, if it is a transaction.
+    pub(crate) fn pack(&mut self, index: usize) {
+        let one = &mut self.operations[index];
+        if one.verb == Verb::Txn {
+            one.packed = (1 + self.packed.push(&std::mem::take(&mut one.value))).try_into().ok();
+        }
+    }
+
     /// The operation and its result in words.
     pub(crate) fn describe(&self, one: &Operation) -> String {
         let name = self.names.value(one.name).name();
         let key = self.keys.value(one.key);
         let key = if key.is_nil() { String::new() } else { format!(" on key {}", key.name()) };
+        let value = self.value(one);
+        let only_returns =
+            matches!(one.verb, Verb::Read | Verb::Dequeue | Verb::Drain | Verb::Generate);
         let text = match one.verb {
             Verb::Etcd => crate::models::etcd::describe(one),
-            Verb::Read | Verb::Dequeue if one.is_ok() => format!("{name}{key} → {}", one.value),
-            Verb::Read | Verb::Dequeue => format!("{name}{key}"),
-            _ if one.value.is_nil() => format!("{name}{key}"),
-            _ => format!("{name} {}{key}", one.value),
+            _ if only_returns && one.is_ok() => format!("{name}{key} → {value}"),
+            _ if only_returns || value.is_nil() => format!("{name}{key}"),
+            _ => format!("{name} {value}{key}"),
         };
         text + match one.status {
             Status::Ok => "",

@@ -3,17 +3,20 @@
 //! | module | its job |
 //! |---|---|
 //! | [`read`] | recognises a format, and turns its text into a [`History`] |
-//! | `history`, `value` | operations and their values, the same for all formats |
+//! | `history`, `value`, `packed` | operations and their values, the same for all formats |
 //! | `options` | the models and levels, and which of them fits a history |
 //! | `models` | one file for each data type: what its operations mean, and its fastest check |
 //! | `search` | the searches for an order that the models share |
+//! | `initial` | the values that a history may have started with |
 //! | `verdict` | [`judge`], and the result with the lines of its operations |
 
 pub mod read;
 
 mod history;
+mod initial;
 mod models;
 mod options;
+mod packed;
 mod search;
 mod value;
 mod verdict;
@@ -21,6 +24,6 @@ mod verdict;
 pub use checkers::foreign::Error;
 pub use history::History;
 pub use options::{Level, Model, Options};
-pub use results::json::check::{Checked, Cited, Note};
+pub use results::json::check::{Checked, Cited, Figure, Note};
 pub use value::Value;
 pub use verdict::{Watch, bars, judge};

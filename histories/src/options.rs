@@ -1,6 +1,7 @@
 //! What is judged and how strictly, and the guess of the model from the operations.
 
 use crate::history::{History, Operation, Verb};
+use crate::read::Test;
 use crate::value::Value;
 
 /// How a history is judged.
@@ -9,7 +10,7 @@ use crate::value::Value;
 pub struct Options {
     /// The data type. By default, it is guessed from the operations.
     pub model: Option<Model>,
-    /// The consistency that is demanded. By default, it is the strictest of the model.
+    /// The consistency that is demanded. By default, it is that of the stored test, or [`Model::default_level`].
     pub level: Option<Level>,
     /// The first value of each register or counter, or the total of a bank.
     pub initial: Value,
@@ -17,6 +18,8 @@ pub struct Options {
     pub allow_negative: bool,
     /// Whether to skip the search for the operations that conflict.
     pub no_explain: bool,
+    /// What the test demanded that recorded the history.
+    pub test: Test,
 }
 
 /// The data type that the clients used.
@@ -33,7 +36,7 @@ pub enum Model {
     Counter,
     /// `add`, `remove`, and `read` of all elements.
     Set,
-    /// `enqueue` and `dequeue`, first in, first out.
+    /// `enqueue`, `dequeue` and `drain`, first in, first out.
     Queue,
     /// `acquire` and `release`.
     Mutex,
@@ -45,6 +48,22 @@ pub enum Model {
     Bank,
     /// The store of etcd, with its revisions.
     Etcd,
+    /// A register whose values have the form `[version value]`.
+    VersionedRegister,
+    /// `broadcast` of a message, and `read` of all messages.
+    Broadcast,
+    /// A set that only grows, and may be stale.
+    GSet,
+    /// A counter that only grows, and may be stale.
+    GCounter,
+    /// A counter that may be stale.
+    PnCounter,
+    /// `generate` of an id.
+    UniqueIds,
+    /// `send` to a log, and `poll`.
+    Kafka,
+    /// `echo` of a value.
+    Echo,
 }
 
 impl Model {
@@ -61,6 +80,14 @@ impl Model {
         ("rw-register", Model::RwRegister),
         ("bank", Model::Bank),
         ("etcd", Model::Etcd),
+        ("versioned-register", Model::VersionedRegister),
+        ("broadcast", Model::Broadcast),
+        ("g-set", Model::GSet),
+        ("g-counter", Model::GCounter),
+        ("pn-counter", Model::PnCounter),
+        ("unique-ids", Model::UniqueIds),
+        ("kafka", Model::Kafka),
+        ("echo", Model::Echo),
     ];
 
     /// Its name on the command line.
@@ -68,15 +95,44 @@ impl Model {
         Self::ALL[self as usize].0
     }
 
-    /// The levels at which it can be judged, the strictest first. A bank has an invariant instead.
+    /// The levels at which it can be judged, the strictest first. Some models have an invariant instead.
     pub fn levels(self) -> &'static [Level] {
-        use Level::*;
+        use {Level::*, Model::*};
         match self {
-            Model::ListAppend | Model::RwRegister => {
-                &[StrictSerializable, Sequential, Serializable, SnapshotIsolation, ReadCommitted]
+            ListAppend | RwRegister => &[
+                StrictSerializable,
+                Sequential,
+                Serializable,
+                SnapshotIsolation,
+                ReadCommitted,
+                ReadUncommitted,
+            ],
+            Bank | UniqueIds | Kafka | Echo => &[],
+            Counter | Set | Queue | Broadcast | GSet | GCounter | PnCounter => {
+                &[Linearizable, Sequential, Eventual]
             }
-            Model::Bank => &[],
             _ => &[Linearizable, Sequential],
+        }
+    }
+
+    /// The strictest level, or `eventual` for the workloads of Maelstrom that allow stale reads.
+    pub fn default_level(self) -> Option<Level> {
+        match self {
+            Model::Broadcast | Model::GSet | Model::GCounter | Model::PnCounter => {
+                Some(Level::Eventual)
+            }
+            _ => self.levels().first().copied(),
+        }
+    }
+
+    /// What reports show instead of a level.
+    pub(crate) fn invariant(self) -> Option<&'static str> {
+        match self {
+            Model::Bank => Some("constant-total"),
+            Model::UniqueIds => Some("no-duplicates"),
+            Model::Kafka => Some("ordered-logs"),
+            Model::Echo => Some("same-value"),
+            _ => None,
         }
     }
 
@@ -86,13 +142,21 @@ impl Model {
             Model::Register => &[Read, Write, Delete],
             Model::CasRegister => &[Read, Write, Delete, Cas],
             Model::Kv => &[Read, Write, Delete, Cas, Append],
-            Model::Counter => &[Read, Add],
+            Model::VersionedRegister => &[Read, Write, Cas],
+            Model::Counter
+            | Model::Broadcast
+            | Model::GSet
+            | Model::GCounter
+            | Model::PnCounter => &[Read, Add],
             Model::Set => &[Read, Add, Remove],
-            Model::Queue => &[Enqueue, Dequeue],
+            Model::Queue => &[Enqueue, Dequeue, Drain],
             Model::Mutex => &[Acquire, Release],
             Model::ListAppend | Model::RwRegister => &[Txn],
             Model::Bank => &[Read, Transfer],
             Model::Etcd => &[Etcd],
+            Model::UniqueIds => &[Generate],
+            Model::Kafka => &[Send, Poll, Txn, Assign, Subscribe, Crash],
+            Model::Echo => &[Echo],
         }
     }
 
@@ -101,7 +165,8 @@ impl Model {
         let verbs = all.iter().fold(0u32, |verbs, one| verbs | 1 << one.verb as u32);
         let has = |verb: Verb| verbs & 1 << verb as u32 != 0;
         let any = |verb: Verb, test: fn(&Value) -> bool| {
-            has(verb) && all.iter().any(|one: &Operation| one.verb == verb && test(&one.value))
+            has(verb)
+                && all.iter().any(|one: &Operation| one.verb == verb && test(&history.value(one)))
         };
         let has_lists = |steps: &Value| {
             steps.items().iter().any(|step| match step.items() {
@@ -109,12 +174,27 @@ impl Model {
                 _ => false,
             })
         };
+        let first_step = all.iter().find(|one| one.verb == Verb::Txn).and_then(|one| {
+            Some(Verb::named(history.value(one).items().first()?.items().first()?.text()))
+        });
+        let is_named =
+            |name: &str| all.iter().any(|one| history.names.value(one.name).text() == name);
         match () {
             () if has(Verb::Etcd) => Model::Etcd,
+            () if has(Verb::Send)
+                || has(Verb::Poll)
+                || matches!(first_step, Some(Verb::Send | Verb::Poll)) =>
+            {
+                Model::Kafka
+            }
+            () if has(Verb::Generate) => Model::UniqueIds,
+            () if has(Verb::Echo) => Model::Echo,
+            () if has(Verb::Add) && is_named("broadcast") => Model::Broadcast,
+            () if history.has_versions => Model::VersionedRegister,
             () if any(Verb::Txn, has_lists) => Model::ListAppend,
             () if has(Verb::Txn) => Model::RwRegister,
             () if has(Verb::Transfer) => Model::Bank,
-            () if has(Verb::Enqueue) || has(Verb::Dequeue) => Model::Queue,
+            () if has(Verb::Enqueue) || has(Verb::Dequeue) || has(Verb::Drain) => Model::Queue,
             () if has(Verb::Acquire) || has(Verb::Release) => Model::Mutex,
             () if has(Verb::Append) => Model::Kv,
             () if has(Verb::Cas) => Model::CasRegister,
@@ -144,6 +224,10 @@ pub enum Level {
     SnapshotIsolation,
     /// Transactions read only committed data.
     ReadCommitted,
+    /// The writes of different transactions are not interleaved.
+    ReadUncommitted,
+    /// Reads may be stale, but the final reads show all updates.
+    Eventual,
 }
 
 impl Level {
@@ -155,6 +239,8 @@ impl Level {
         ("serializable", Level::Serializable),
         ("snapshot-isolation", Level::SnapshotIsolation),
         ("read-committed", Level::ReadCommitted),
+        ("read-uncommitted", Level::ReadUncommitted),
+        ("eventual", Level::Eventual),
     ];
 
     /// Its name on the command line.

@@ -28,11 +28,10 @@ impl Value {
     pub(crate) fn of(node: Node<'_, '_>) -> Value {
         match node.kind() {
             Kind::Word if is_nil(node) => Value::Nil,
-            Kind::Word => {
-                // Some languages write every number with a fraction.
-                let int = node.int().or_else(|| node.raw().strip_suffix(".0")?.parse().ok());
-                int.map_or_else(|| Value::Word(node.raw().into()), Value::Int)
-            }
+            Kind::Word => match node.int() {
+                Some(number) => Value::Int(number),
+                None => decimal(node.raw()).unwrap_or_else(|| Value::Word(node.raw().into())),
+            },
             Kind::Keyword | Kind::Text => Value::Text(node.text().into()),
             Kind::List | Kind::Set => {
                 let mut items = Vec::with_capacity(node.items().count());
@@ -82,6 +81,31 @@ impl Value {
             other => other.to_string(),
         }
     }
+}
+
+/// One form for all ways to write a number, such as 1.5, 1.50 and 15e-1. A float would make long numbers equal.
+fn decimal(word: &str) -> Option<Value> {
+    let word = word.strip_suffix(['N', 'M']).unwrap_or(word);
+    let (sign, word) =
+        word.strip_prefix('-').map_or(("", word.trim_start_matches('+')), |rest| ("-", rest));
+    let (number, exponent) = word.split_once(['e', 'E']).unwrap_or((word, "0"));
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+    let all = [whole, fraction].concat();
+    (!all.is_empty() && all.bytes().all(|digit| digit.is_ascii_digit())).then_some(())?;
+    let digits = all.trim_matches('0');
+    let zeros = all.len() - all.trim_end_matches('0').len();
+    let exponent = i64::from(exponent.parse::<i32>().ok()?) + zeros as i64 - fraction.len() as i64;
+    let text = match exponent {
+        _ if digits.is_empty() => "0".into(),
+        0..=30 => format!("{sign}{digits}{}", "0".repeat(exponent as usize)),
+        -30..0 => {
+            let padded = format!("{digits:0>width$}", width = 1 + -exponent as usize);
+            let (whole, fraction) = padded.split_at(padded.len() - -exponent as usize);
+            format!("{sign}{whole}.{fraction}")
+        }
+        _ => format!("{sign}{digits}e{exponent}"),
+    };
+    Some(text.parse().map_or_else(|_| Value::Word(text.into()), Value::Int))
 }
 
 pub(crate) fn is_nil(node: Node<'_, '_>) -> bool {

@@ -1,12 +1,12 @@
 //! Judges a history with its model, and reports the result with the lines of the operations.
 
 use crate::history::{History, NEVER, Status, Verb};
-use crate::models::{self, Finding, Task};
-use crate::{Checked, Cited, Error, Level, Model, Options};
+use crate::models::{self, Finding, Progress, Task};
+use crate::{Checked, Cited, Error, Level, Model, Options, initial};
 use results::json::check::Bar;
 use results::outcome::Verdict;
 use results::words::{count, either};
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 
 /// Is called often during a search, with the number of operations that are ordered so far. To end the search, it
 /// returns the reason, such as "the time limit was reached".
@@ -24,32 +24,39 @@ const DRAWN: usize = 20_000;
 /// If an operation or an option does not fit the model. The line is 0 for an option.
 pub fn judge(history: &History, options: &Options, watch: Watch<'_>) -> Result<Checked, Error> {
     let model = options.model.unwrap_or_else(|| Model::guess(history));
-    check_verbs(history, model, options)?;
-    let level = level(model, options)?;
-    let (stop, ordered) = (Cell::new(None), Cell::new(0));
-    let go_on = |now: u64| {
-        ordered.set(ordered.get().max(now));
-        watch(now).map(|reason| stop.set(Some(reason))).is_none()
+    let level = match history.stopped {
+        Some(_) => options.level.or(model.default_level()).unwrap_or(Level::Linearizable),
+        None => level(model, options)?,
     };
-    let notes = RefCell::new(history.notes.clone());
-    let task = Task { history, options, model, level, go_on: &go_on, notes };
-    let all = &history.operations;
-    let mut found = match all.iter().any(|one| one.observes()) {
-        true => models::judge(&task)?,
-        false => Finding::nothing_to_judge(),
+    let (progress, all) = (Progress::default(), &history.operations);
+    let go_on = |ordered: u64| progress.ask(watch, ordered);
+    let (notes, figures) = (RefCell::new(history.notes.clone()), RefCell::default());
+    let task =
+        Task { history, options, model, level, go_on: &go_on, progress: &progress, notes, figures };
+    let mut found = match &history.stopped {
+        Some(reason) => Finding::undecided(&format!(
+            "{reason}; until then, {} operations were read",
+            count(all.len() as u64)
+        )),
+        None => {
+            check_verbs(history, model, options)?;
+            models::judge(&task)?
+        }
     };
-    if let (Verdict::Unknown, Some(reason)) = (found.verdict, stop.take()) {
-        let ordered = count(ordered.get());
-        found.why = format!("{reason}; until then, an order was found for {ordered} operations");
+    match (found.verdict, progress.stopped()) {
+        (Verdict::Unknown, Some(why)) => found.why = why,
+        (Verdict::Broken, None) if !options.no_explain => advise(&task, &mut found),
+        _ => {}
     }
+    note_stored_level(&task);
     let with = |test: fn(Status) -> bool| all.iter().filter(|one| test(one.status)).count() as u64;
     let cite = |indices: &[usize]| indices.iter().map(|at| cited(history, *at)).collect();
     Ok(Checked {
         schema: "splitbrain.check/1".into(),
         file: "history".into(),
         format: history.format.into(),
-        model: model.name().into(),
-        level: if model == Model::Bank { "constant-total" } else { level.name() }.into(),
+        model: if all.is_empty() && history.stopped.is_some() { "" } else { model.name() }.into(),
+        level: model.invariant().unwrap_or(level.name()).into(),
         verdict: found.verdict,
         why: found.why,
         recorded_verdict: None,
@@ -63,7 +70,71 @@ pub fn judge(history: &History, options: &Options, watch: Watch<'_>) -> Result<C
         order_end: cite(&found.order[found.order.len().saturating_sub(ORDER_END)..]),
         order: found.order,
         notes: task.notes.take().0,
+        figures: task.figures.take(),
     })
+}
+
+/// Says so if a broken history holds with an option that is often forgotten.
+fn advise(task: &Task<'_>, found: &mut Finding) {
+    let holds = |level, initial| {
+        let options = Options { initial, no_explain: true, ..task.options.clone() };
+        // The verdict is known, so advice is worth only a short search.
+        let turns = std::cell::Cell::new(0);
+        let go_on = |ordered| {
+            turns.replace(turns.get() + 1) < 200 + task.history.operations() / 20
+                && (task.go_on)(ordered)
+        };
+        let (notes, figures, progress) =
+            (RefCell::default(), RefCell::default(), &Progress::default());
+        let task =
+            Task { options: &options, level, go_on: &go_on, progress, notes, figures, ..*task };
+        models::judge(&task).is_ok_and(|found| found.verdict == Verdict::Holds)
+    };
+    let mut starts = initial::candidates(task.history, task.model, task.options).into_iter();
+    let may_be_stale = task.options.level.is_none()
+        && task.level != Level::Eventual
+        && task.model.levels().contains(&Level::Eventual);
+    if let Some(start) = starts.find(|start| holds(task.level, start.clone())) {
+        // Otherwise a write of this value that comes much later would get the blame.
+        let all = &task.history.operations;
+        if let Some(&first) = found.conflict.first().filter(|at| all[**at].observes())
+            && found.conflict.get(1).is_some_and(|next| all[first].end < all[*next].call)
+            && found.conflict.len() == 2
+            && !is_transactional(task.model)
+            && !all[found.conflict[1]].observes()
+        {
+            *found = Finding::broken(
+                vec![first],
+                format!("{} saw a value before any write of it", task.history.cite(first)),
+            );
+        }
+        let argument = initial::argument(&start);
+        found.why += &format!(
+            "\nThe history holds if each key starts as {start}. If it does, write --initial {argument}"
+        );
+    } else if may_be_stale && holds(Level::Eventual, task.options.initial.clone()) {
+        found.why += "\nThe history holds at a weaker level. If your system promises no more, write --level eventual";
+    }
+}
+
+fn note_stored_level(task: &Task<'_>) {
+    let (level, test) = (task.level.name(), &task.options.test);
+    let what = match &test.isolation {
+        _ if task.options.level.is_some() => return,
+        _ if task.level == Level::Eventual && test.is_eventual => {
+            "the stored test allows stale reads".into()
+        }
+        Some((_, name)) if is_transactional(task.model) && name != level => {
+            format!("the stored test demands {name:.60}, which implies {level}")
+        }
+        Some(_) if is_transactional(task.model) => format!("the stored test demands {level}"),
+        _ => return,
+    };
+    task.notes.borrow_mut().add(&format!("{what}; --level sets another level"), 0);
+}
+
+fn is_transactional(model: Model) -> bool {
+    model.levels().contains(&Level::Serializable)
 }
 
 fn check_verbs(history: &History, model: Model, options: &Options) -> Result<(), Error> {
@@ -87,8 +158,17 @@ fn level(model: Model, options: &Options) -> Result<Level, Error> {
     let levels = model.levels();
     let refuse = |what: String| Err(Error::new(0, format!("the model {} {what}", model.name())));
     match (options.level, levels.first()) {
-        (None, first) => Ok(first.copied().unwrap_or(Level::Linearizable)),
-        (Some(_), None) => refuse("checks the total, and has no levels; leave out --level".into()),
+        (None, _) => {
+            let isolation = options.test.isolation.as_ref().filter(|_| is_transactional(model));
+            let eventual = levels
+                .last()
+                .filter(|level| options.test.is_eventual && **level == Level::Eventual);
+            let stored = isolation.map(|(level, _)| level).or(eventual).copied();
+            Ok(stored.or(model.default_level()).unwrap_or(Level::Linearizable))
+        }
+        (Some(_), None) => {
+            refuse("checks an invariant, and has no levels; leave out --level".into())
+        }
         (Some(level), Some(first)) if level.is_real_time() => Ok(*first),
         (Some(level), _) if levels.contains(&level) => Ok(level),
         (Some(level), _) => {

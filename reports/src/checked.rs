@@ -3,8 +3,10 @@
 use crate::Colour;
 use crate::colour::{BAD, DIM, GOOD, NAME, WARN};
 use crate::page::filled;
-use crate::words::{count, counted, cut, width, wrap};
-use results::json::check::{Bar, Checked, Cited};
+use crate::words::{brief, count, counted, cut, width, wrap};
+use results::Span;
+use results::json::check::{Bar, Checked, Cited, Figure};
+use results::measure::Unit;
 use results::outcome::Verdict;
 use serde::Serialize;
 
@@ -48,7 +50,8 @@ pub fn text(checked: &Checked, colour: Colour, columns: usize) -> String {
         lines.extend(listed(order_end, order.len()));
     }
     lines.extend(remarks(checked).iter().flat_map(|remark| wrapped(remark)));
-    format!("{file}: {verdict} ({model}, {level})\n  {}\n", lines.join("\n  "))
+    let demand = if model.is_empty() { String::new() } else { format!(" ({model}, {level})") };
+    format!("{file}: {verdict}{demand}\n  {}\n", lines.join("\n  "))
 }
 
 /// The last line of a report on several histories.
@@ -72,9 +75,18 @@ fn size(checked: &Checked) -> String {
     )
 }
 
-/// The notes, and the comparison with the stored verdict.
+/// The figures, the notes, and the comparison with the stored verdict.
 fn remarks(checked: &Checked) -> Vec<String> {
+    let figures = checked.figures.iter().map(|Figure { name, value, unit }| {
+        match unit == Unit::Time.name() {
+            true => format!("{name} {}", brief(Span(*value))),
+            false => format!("{name} {}", count(*value)),
+        }
+    });
+    let figures =
+        Some(figures.collect::<Vec<_>>().join(", ")).filter(|figures| !figures.is_empty());
     let notes = checked.notes.iter().map(|note| match note.count {
+        _ if note.first_line == 0 => format!("Note: {}", note.what),
         1 => format!("Note: {} (line {})", note.what, note.first_line),
         n => format!("Note: {} ({} times, from line {})", note.what, count(n), note.first_line),
     });
@@ -86,7 +98,12 @@ fn remarks(checked: &Checked) -> Vec<String> {
             word(theirs)
         ),
     });
-    notes.chain(compared).collect()
+    figures
+        .map(|figures| format!("Figures: {figures}"))
+        .into_iter()
+        .chain(notes)
+        .chain(compared)
+        .collect()
 }
 
 /// A table of the last operations of a list with `all` operations.

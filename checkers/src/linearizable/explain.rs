@@ -331,13 +331,15 @@ impl<S: Model> Describer<'_, '_, S> {
         if self.fewest.len() > 1 {
             return None;
         }
-        let mut failed = None;
+        let (read, mut failed) = (self.fewest.first()?, None);
         for one in self.history {
             match S::access(&one.op) {
                 Access::Other => return None,
                 Access::Write(other) | Access::MayWrite(other) if other == *value => {
                     let Some((_, Ending::Fail)) = one.returned else { return None };
-                    failed = Some(S::cite(one));
+                    if one.call < read.ret && S::key(&one.op) == S::key(read.act.op) {
+                        failed = Some(S::cite(one));
+                    }
                 }
                 _ => {}
             }

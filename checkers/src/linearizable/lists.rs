@@ -42,6 +42,7 @@ pub(super) fn conflict<S: Model>(
             let is_it = |one: &&Operation<S>| {
                 let act = S::list(Act { op: &one.op, reply: None });
                 matches!(one.returned, Some((_, Ending::Fail)))
+                    && one.call < place
                     && S::key(&one.op) == S::key(seen[0].act.op)
                     && act.is_some_and(|act| act.wrote == Some(number))
             };

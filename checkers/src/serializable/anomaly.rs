@@ -94,8 +94,8 @@ pub enum Shape {
 /// The name of an anomaly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Name {
-    /// The same value was written to a key twice, or a key is used as a list and as a register. The writes cannot be
-    /// distinguished.
+    /// A key is used as a list and as a register, or too many writes to a key have the same value. The reads do not
+    /// show which writes they saw.
     Ambiguous,
     /// A transaction read a value that was never written.
     GarbageRead,
@@ -106,6 +106,8 @@ pub enum Name {
     /// Two reads of a list contradict each other: neither is a prefix of the other. Or the appends of one transaction
     /// were seen in a different order.
     IncompatibleOrder,
+    /// An incompatible order of committed appends. Reads of uncommitted data cannot explain it.
+    ForkedList,
     /// G1a: a transaction read a value of an aborted transaction.
     AbortedRead,
     /// A committed transaction updated a value of an aborted one.
@@ -114,6 +116,10 @@ pub enum Name {
     IntermediateRead,
     /// A transaction did not see its own writes, or its reads of a key changed in between.
     Internal,
+    /// An internal anomaly that no level allows: a transaction did not see its own write.
+    OwnWriteMissing,
+    /// An internal anomaly that no level allows: a transaction saw its own write before it made it.
+    FutureRead,
     /// Two transactions read the same version of a key, and both replaced it.
     LostUpdate,
     /// A cycle: each transaction must come before the next, and the last before the first.
@@ -130,6 +136,7 @@ impl Name {
         match self {
             Name::Ambiguous => false,
             Name::GarbageRead | Name::DuplicateElement | Name::LostElement => true,
+            Name::ForkedList | Name::OwnWriteMissing | Name::FutureRead => true,
             Name::IncompatibleOrder
             | Name::AbortedRead
             | Name::DirtyUpdate
@@ -156,6 +163,9 @@ impl fmt::Display for Name {
             Name::DuplicateElement => "duplicate-elements",
             Name::LostElement => "lost-element",
             Name::IncompatibleOrder => "incompatible-order",
+            Name::ForkedList => "forked-list",
+            Name::OwnWriteMissing => "own-write-missing",
+            Name::FutureRead => "future-read",
             Name::AbortedRead => "G1a",
             Name::DirtyUpdate => "dirty-update",
             Name::IntermediateRead => "G1b",

@@ -3,6 +3,7 @@
 
 use crate::serializable::anomaly::{Shape, Stage};
 use crate::serializable::graph::{Edge, Graph, Kind};
+use crate::serializable::meter::Meter;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, EdgeIndex, NodeIndex};
 use petgraph::visit::EdgeRef;
@@ -47,13 +48,10 @@ const MOST_REPORTED: usize = 8;
 ///
 /// The components decide exactly whether there is a cycle of any kind, and whether there is one without adjacent
 /// anti-dependencies. The levels only forbid these. Which cycle of a component is shown depends on the search.
-pub fn search(graph: &Graph, last: Stage) -> Vec<Cycle> {
-    let whole = View::new(graph, last, Class::All, &vec![true; graph.edges.node_count()]);
+pub fn search(graph: &Graph, last: Stage, meter: &Meter<'_>) -> Vec<Cycle> {
     let mut knotted = vec![false; graph.edges.node_count()];
-    for component in whole.components() {
-        for place in component {
-            knotted[whole.of[place as usize] as usize] = true;
-        }
+    for component in kosaraju_scc(&graph.edges).iter().filter(|component| component.len() > 1) {
+        component.iter().for_each(|node| knotted[node.index()] = true);
     }
     let mut found: Vec<(Class, Cycle)> = Vec::new();
     if !knotted.contains(&true) {
@@ -61,6 +59,9 @@ pub fn search(graph: &Graph, last: Stage) -> Vec<Cycle> {
     }
     for stage in Stage::ALL.into_iter().filter(|stage| *stage <= last) {
         for class in [Class::Writes, Class::Flow, Class::Apart, Class::All] {
+            if meter.spend(graph.edges.edge_count()).is_none() {
+                break;
+            }
             let view = View::new(graph, stage, class, &knotted);
             let known: Vec<u32> = (found.iter())
                 .filter(|(worse, cycle)| cycle.stage <= stage && *worse <= class)
@@ -259,7 +260,7 @@ fn name(graph: &Graph, path: &[EdgeIndex]) -> Cycle {
         match steps.last_mut() {
             Some(step) if edge.kind == Kind::Through => {
                 step.to = to;
-                step.edge.after = edge.after.or(step.edge.after);
+                step.edge.after = step.edge.after.min(edge.after);
             }
             _ => steps.push(Step { from, to, edge }),
         }

@@ -6,7 +6,7 @@
 //! enters a carrier, and edges of the kind [`Kind::Through`] lead on from it.
 
 use crate::serializable::anomaly::Stage;
-use crate::serializable::known::{Known, Read};
+use crate::serializable::known::{At, Known};
 use crate::serializable::transaction::Status;
 use petgraph::graph::{DiGraph, NodeIndex};
 use std::collections::BTreeMap;
@@ -39,35 +39,37 @@ impl Kind {
     }
 }
 
-/// A dependency and its values.
+/// A dependency, and the steps of the two transactions that cause it.
 #[derive(Clone, Copy, Debug)]
 pub struct Edge {
     pub kind: Kind,
-    pub key: u32,
-    /// The version that the earlier one wrote or read. None for the initial state.
-    pub before: Option<i64>,
-    /// The value that the later one wrote or read.
-    pub after: Option<i64>,
-    /// The read that proves it: in the earlier one if it read a value that was replaced, in the later one if it saw a
-    /// write.
-    pub read: u32,
-    /// Whether it is known only because `after` is missing from what was read.
-    pub unseen: bool,
+    pub basis: Basis,
+    /// The read or write in the earlier transaction.
+    pub before: u32,
+    /// The read or write in the later transaction. [`NO_STEP`] until the edge reaches it.
+    pub after: u32,
 }
 
-impl Edge {
-    /// A dependency between two transactions on one key.
-    pub fn data(kind: Kind, key: u32, before: Option<i64>, after: Option<i64>) -> Edge {
-        Edge { kind, key, before, after, read: 0, unseen: false }
-    }
+/// How a dependency is known.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Basis {
+    Shown,
+    /// The later append is missing from what was read.
+    Unseen,
+    /// It follows from one possible order of the writes.
+    Assumed,
+}
 
-    /// The same dependency, proved by a read.
-    pub fn by(self, read: &Read) -> Edge {
-        Edge { read: read.micro, ..self }
+pub const NO_STEP: u32 = u32::MAX;
+
+impl Edge {
+    /// A dependency that starts at a step.
+    pub fn from(step: At, kind: Kind, basis: Basis) -> Edge {
+        Edge { kind, basis, before: step.micro, after: NO_STEP }
     }
 
     fn plain(kind: Kind) -> Edge {
-        Edge::data(kind, 0, None, None)
+        Edge { kind, basis: Basis::Shown, before: NO_STEP, after: NO_STEP }
     }
 }
 
@@ -80,15 +82,20 @@ pub struct Graph {
 impl Graph {
     /// A graph without edges.
     pub fn new(transactions: usize) -> Graph {
-        let mut edges = DiGraph::with_capacity(transactions, 4 * transactions);
+        let mut edges = DiGraph::with_capacity(transactions, transactions);
         for _ in 0..transactions {
             edges.add_node(());
         }
         Graph { edges, transactions }
     }
 
-    /// One transaction came before another. A transaction never comes before itself.
-    pub fn add(&mut self, from: u32, to: u32, edge: Edge) {
+    /// A step of one transaction came before a step of another.
+    pub fn link(&mut self, from: At, to: At, kind: Kind, basis: Basis) {
+        self.add(from.txn, to.txn, Edge { after: to.micro, ..Edge::from(from, kind, basis) });
+    }
+
+    /// A transaction never comes before itself.
+    fn add(&mut self, from: u32, to: u32, edge: Edge) {
         if from != to {
             self.edges.add_edge(NodeIndex::new(from as usize), NodeIndex::new(to as usize), edge);
         }
@@ -102,11 +109,11 @@ impl Graph {
     ///
     /// If a source is also a target, it must not reach itself. So the targets form two chains, one from each end.
     /// Such a source enters one chain below its own place, and the other chain above it.
-    pub fn fan(&mut self, sources: &[(u32, Edge)], targets: &[(u32, i64)]) {
+    pub fn fan(&mut self, sources: &[(u32, Edge)], targets: &[At]) {
         if sources.len().min(targets.len()) <= 2 {
             for (source, edge) in sources {
-                for (target, after) in targets {
-                    self.add(*source, *target, Edge { after: Some(*after), ..*edge });
+                for target in targets {
+                    self.add(*source, target.txn, Edge { after: target.micro, ..*edge });
                 }
             }
             return;
@@ -115,7 +122,7 @@ impl Graph {
         let mut down = self.chain(targets.iter().rev());
         down.reverse();
         for (source, edge) in sources {
-            match targets.binary_search_by_key(source, |(target, _)| *target) {
+            match targets.binary_search_by_key(source, |target| target.txn) {
                 Err(_) => self.add(*source, down[0], *edge),
                 Ok(place) => {
                     if place > 0 {
@@ -130,12 +137,12 @@ impl Graph {
     }
 
     /// Creates a carrier for each target. It leads to the target and to the previous carrier.
-    fn chain<'t>(&mut self, targets: impl Iterator<Item = &'t (u32, i64)>) -> Vec<u32> {
+    fn chain<'t>(&mut self, targets: impl Iterator<Item = &'t At>) -> Vec<u32> {
         let mut chain: Vec<u32> = Vec::new();
-        for (target, after) in targets {
+        for target in targets {
             let carrier = self.carrier();
             let through = Edge::plain(Kind::Through);
-            self.add(carrier, *target, Edge { after: Some(*after), ..through });
+            self.add(carrier, target.txn, Edge { after: target.micro, ..through });
             if let Some(last) = chain.last() {
                 self.add(carrier, *last, through);
             }
@@ -227,7 +234,7 @@ mod tests {
             let (sources, targets) = (draw(), draw());
             let mut graph = Graph::new(size as usize);
             let from: Vec<_> = sources.iter().map(|source| (*source, edge)).collect();
-            let to: Vec<_> = targets.iter().map(|target| (*target, 0)).collect();
+            let to: Vec<_> = targets.iter().map(|target| At { txn: *target, micro: 0 }).collect();
             graph.fan(&from, &to);
             for source in sources {
                 let mut expected = targets.iter().copied().collect::<BTreeSet<_>>();

@@ -2,10 +2,11 @@
 //! also finds transactions that contradict themselves.
 
 use crate::serializable::anomaly::{Anomaly, Name};
+use crate::serializable::excerpt::Excerpt;
+use crate::serializable::meter::Meter;
 use crate::serializable::transaction::{Micro, Status, Transaction};
 use rustc_hash::FxHashMap;
 use sim_core::VecMap;
-use std::collections::BTreeMap;
 
 /// How many anomalies of one name are reported. More would add nothing new.
 const MOST_PER_NAME: usize = 8;
@@ -30,11 +31,18 @@ impl Findings {
     }
 }
 
-/// A read of a committed transaction.
-#[derive(Clone, Copy)]
-pub struct Read {
+/// The place of a micro-operation in the history.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct At {
     pub txn: u32,
     pub micro: u32,
+}
+
+/// A read of a committed transaction. Reads of a register after an own write show nothing about others, and are left
+/// out.
+#[derive(Clone, Copy)]
+pub struct Read {
+    pub at: At,
     /// The state of the key before the transaction's own writes.
     pub base: Base,
     /// Whether the transaction had not yet written to the key.
@@ -42,12 +50,14 @@ pub struct Read {
 }
 
 /// A version of a key.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Base {
+    /// The state before all writes to a register.
+    Initial,
+    /// A write to a register.
+    Written(At),
     /// The length of a list.
-    Length(usize),
-    /// The value of a register, or none for the initial state.
-    Value(Option<i64>),
+    Length(u32),
 }
 
 /// The operations on one key.
@@ -57,10 +67,8 @@ pub struct Key<'h> {
     pub lists: bool,
     pub registers: bool,
     pub reads: Vec<Read>,
-    /// Transaction and value, in the order of the history.
-    pub writes: Vec<(u32, i64)>,
-    /// Whether writes to the key cannot be distinguished, so that nothing can be inferred.
-    pub ambiguous: bool,
+    /// Sorted by value.
+    pub writes: Vec<(i64, At)>,
 }
 
 /// A history with indices for fast look-up.
@@ -68,144 +76,158 @@ pub struct Known<'h> {
     pub transactions: &'h [Transaction],
     pub keys: Vec<Key<'h>>,
     pub committed: Vec<bool>,
-    writers: FxHashMap<(u32, i64), u32>,
-    /// Values that were written to a key more than once, and how often.
-    repeated: FxHashMap<(u32, i64), usize>,
+    numbers: FxHashMap<&'h str, u32>,
+    /// Sentences about an excerpt name the transactions of the whole history.
+    excerpt: Option<&'h Excerpt<'h>>,
 }
 
 impl<'h> Known<'h> {
     /// Reads a history once, and records anomalies inside single transactions.
-    pub fn of(transactions: &'h [Transaction], findings: &mut Findings) -> Self {
-        let mut numbers = BTreeMap::<&'h str, u32>::new();
+    pub fn of(
+        transactions: &'h [Transaction],
+        excerpt: Option<&'h Excerpt<'h>>,
+        findings: &mut Findings,
+        meter: &Meter<'_>,
+    ) -> Option<Self> {
+        let committed = transactions.iter().map(|one| one.status == Status::Ok).collect();
         let mut known = Known {
             transactions,
             keys: Vec::new(),
-            committed: transactions.iter().map(|one| one.status == Status::Ok).collect(),
-            writers: FxHashMap::default(),
-            repeated: FxHashMap::default(),
+            committed,
+            numbers: FxHashMap::default(),
+            excerpt,
         };
-        for (txn, transaction) in transactions.iter().enumerate() {
-            let mut own = BTreeMap::<u32, Own<'h>>::new();
-            for (micro, step) in transaction.micros.iter().enumerate() {
-                let name = step.key();
-                let fresh = known.keys.len() as u32;
-                let key = *numbers.entry(name).or_insert(fresh);
+        for (transaction, txn) in transactions.iter().zip(0..) {
+            meter.spend(transaction.micros.len())?;
+            let mut own = FxHashMap::<u32, Own<'h>>::default();
+            for (step, micro) in transaction.micros.iter().zip(0..) {
+                let (name, fresh) = (step.key(), known.keys.len() as u32);
+                let key = *known.numbers.entry(name).or_insert(fresh);
                 if key == fresh {
                     known.keys.push(Key { name, ..Key::default() });
                 }
-                let own = own.entry(key).or_default();
-                known.take(key, (txn as u32, micro as u32), step, own, findings);
+                known.take(key, At { txn, micro }, own.entry(key).or_default(), findings);
             }
         }
         for key in &mut known.keys {
-            key.ambiguous |= key.lists && key.registers;
-            if key.ambiguous {
-                findings.add(Name::Ambiguous, &[], || {
-                    let name = key.name;
-                    format!(
-                        "{name} cannot be checked: a value was written to it twice, or \
-                        it is both a list and a register"
-                    )
-                });
-            }
+            key.writes.sort_unstable();
+            key.writes.shrink_to_fit();
+            key.reads.shrink_to_fit();
         }
-        known
+        Some(known)
     }
 
-    fn take(
-        &mut self,
-        key: u32,
-        (txn, micro): (u32, u32),
-        step: &'h Micro,
-        own: &mut Own<'h>,
-        findings: &mut Findings,
-    ) {
-        let at = &mut self.keys[key as usize];
+    fn take(&mut self, key: u32, at: At, own: &mut Own<'h>, findings: &mut Findings) {
+        let (step, number) = (self.step(at), self.number(at.txn));
+        let key = &mut self.keys[key as usize];
         match step {
-            Micro::Append { .. } | Micro::List { .. } => at.lists = true,
-            Micro::Write { .. } | Micro::Register { .. } => at.registers = true,
+            Micro::Append { .. } | Micro::List { .. } => key.lists = true,
+            Micro::Write { .. } | Micro::Register { .. } => key.registers = true,
         }
         if let Some(value) = step.written() {
-            if self.writers.insert((key, value), txn).is_some() {
-                at.ambiguous = true;
-                *self.repeated.entry((key, value)).or_insert(1) += 1;
-            }
-            at.writes.push((txn, value));
-            own.written.push(value);
+            key.writes.push((value, at));
+            return own.written.push(value);
         }
-        if self.transactions[txn as usize].status != Status::Ok {
+        if !self.committed[at.txn as usize] {
             return;
         }
-        let base = match step {
-            Micro::List { seen, .. } => {
-                let mine = if seen.ends_with(&own.written) { own.written.len() } else { 0 };
-                Base::Length(seen.len() - mine)
-            }
-            Micro::Register { seen, .. } => Base::Value(*seen),
-            _ => return,
-        };
         if let Some(expected) = own.contradiction(step) {
-            findings.add(Name::Internal, &[txn], || {
+            findings.add(Name::Internal, &[at.txn], || {
+                format!("T{number} {step}, but {expected}: the transaction contradicts itself")
+            });
+        }
+        let is_shown = own.is_shown_by(step);
+        if !is_shown {
+            findings.add(Name::OwnWriteMissing, &[at.txn], || {
+                let last = own.written.last().copied().unwrap_or_default();
                 format!(
-                    "T{} {}, but {expected}: the transaction contradicts itself",
-                    txn + 1,
-                    past(step)
+                    "T{number} {step}, which does not show its own writes (the last was {last})"
                 )
             });
-        } else if matches!(base, Base::Value(_)) && !own.written.is_empty() {
-            return;
         }
-        if own.read.replace((step, own.written.len())).is_none() || own.base != Some(base) {
-            at.reads.push(Read { txn, micro, base, first: own.written.is_empty() });
-        }
-        own.base = Some(base);
+        let (mine, first) = (own.written.len(), own.written.is_empty());
+        let is_repeated = own.read.replace((step, mine)) == Some((step, mine));
+        let base = match step {
+            _ if is_repeated => return,
+            Micro::List { seen, .. } => {
+                Base::Length((seen.len() - if is_shown { mine } else { 0 }) as u32)
+            }
+            // The write that it saw is looked up when all writes are known.
+            _ if first => Base::Initial,
+            _ => return,
+        };
+        key.reads.push(Read { at, base, first });
     }
 
-    /// The transaction that wrote a value to a key.
-    pub fn writer(&self, key: u32, value: i64) -> Option<u32> {
-        self.writers.get(&(key, value)).copied()
+    /// The operations on the key of a step.
+    pub fn key_of(&self, step: &Micro) -> &Key<'h> {
+        &self.keys[self.numbers[step.key()] as usize]
     }
 
-    /// The transaction that wrote the value, if it committed.
-    pub fn committed_writer(&self, key: u32, value: i64) -> Option<u32> {
-        self.writer(key, value).filter(|writer| self.committed[*writer as usize])
+    pub fn status(&self, txn: u32) -> Status {
+        self.transactions[txn as usize].status
     }
 
-    /// How often a value was written to a key. Only for values that were written at least once.
-    pub fn times(&self, key: u32, value: i64) -> usize {
-        self.repeated.get(&(key, value)).copied().unwrap_or(1)
+    pub fn is_committed(&self, write: At) -> bool {
+        self.committed[write.txn as usize]
     }
 
-    /// A transaction has read this value. The transaction that wrote it has therefore committed, unless it aborted.
-    /// If the value was written twice, it is not known which write was seen.
-    pub fn was_read(&mut self, key: u32, value: i64) {
-        if self.times(key, value) > 1 {
-            return;
-        }
-        if let Some(writer) = self.writer(key, value) {
-            let status = self.transactions[writer as usize].status;
-            self.committed[writer as usize] |= status == Status::Unknown;
-        }
+    /// A transaction has read this write. Its transaction has therefore committed, unless it aborted.
+    pub fn was_read(&mut self, write: At) {
+        self.committed[write.txn as usize] |= self.status(write.txn) == Status::Unknown;
     }
 
-    /// The values that a transaction wrote to a key, in order.
-    pub fn written(&self, txn: u32, key: u32) -> impl Iterator<Item = i64> + '_ {
-        let name = self.keys[key as usize].name;
-        let micros = self.transactions[txn as usize].micros.iter();
-        micros.filter(move |micro| micro.key() == name).filter_map(Micro::written)
+    /// The writes of a transaction to the key of one of its steps, in order.
+    pub fn own_writes(&self, at: At) -> impl Iterator<Item = At> + use<'h> {
+        let name = self.step(at).key();
+        let micros = self.transactions[at.txn as usize].micros.iter().zip(0..);
+        let writes = micros.filter(move |(step, _)| step.written().is_some() && step.key() == name);
+        writes.map(move |(_, micro)| At { txn: at.txn, micro })
     }
 
-    /// The micro-operation of a read.
-    pub fn step(&self, read: &Read) -> &'h Micro {
-        &self.transactions[read.txn as usize].micros[read.micro as usize]
+    /// The last write of the same transaction to the same key.
+    pub fn last_write(&self, write: At) -> At {
+        self.own_writes(write).last().unwrap_or(write)
+    }
+
+    pub fn step(&self, at: At) -> &'h Micro {
+        &self.transactions[at.txn as usize].micros[at.micro as usize]
+    }
+
+    /// The value of a write.
+    pub fn value(&self, write: At) -> i64 {
+        self.step(write).written().unwrap_or_default()
     }
 
     /// The list that a read returned.
     pub fn list(&self, read: &Read) -> &'h [i64] {
-        match self.step(read) {
-            Micro::List { seen, .. } => seen,
-            _ => &[],
-        }
+        if let Micro::List { seen, .. } = self.step(read.at) { seen } else { &[] }
+    }
+
+    /// The number by which sentences name a transaction.
+    pub fn number(&self, txn: u32) -> usize {
+        1 + self.excerpt.map_or(txn as usize, |excerpt| excerpt.origins[txn as usize])
+    }
+
+    /// A transaction as the whole history has it.
+    pub fn original(&self, txn: u32) -> &'h Transaction {
+        &self.excerpt.map_or(self.transactions, |excerpt| excerpt.whole)[self.number(txn) - 1]
+    }
+}
+
+impl Key<'_> {
+    /// All writes of a value, in the order of the history.
+    pub fn writers(&self, value: i64) -> impl Iterator<Item = At> + Clone {
+        let from = self.writes.partition_point(|(other, _)| *other < value);
+        self.writes[from..].iter().take_while(move |(other, _)| *other == value).map(|(_, at)| *at)
+    }
+
+    /// The writes of committed transactions, in the order of the history.
+    pub fn committed_writes(&self, known: &Known<'_>) -> Vec<At> {
+        let writes = self.writes.iter().map(|(_, at)| *at);
+        let mut writes: Vec<At> = writes.filter(|at| known.is_committed(*at)).collect();
+        writes.sort_unstable();
+        writes
     }
 }
 
@@ -215,10 +237,20 @@ struct Own<'h> {
     written: Vec<i64>,
     /// Its last read, and how many of its own writes came before that.
     read: Option<(&'h Micro, usize)>,
-    base: Option<Base>,
 }
 
 impl Own<'_> {
+    /// Whether a read shows the earlier writes of its own transaction.
+    fn is_shown_by(&self, step: &Micro) -> bool {
+        match step {
+            Micro::List { seen, .. } => seen.ends_with(&self.written),
+            Micro::Register { seen, .. } => {
+                self.written.last().is_none_or(|last| *seen == Some(*last))
+            }
+            _ => true,
+        }
+    }
+
     /// Why a read contradicts the earlier steps of its own transaction. None if it does not.
     fn contradiction(&self, step: &Micro) -> Option<String> {
         let since = &self.written[self.read.map_or(0, |(_, before)| before)..];

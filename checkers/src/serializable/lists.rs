@@ -1,162 +1,223 @@
 //! Lists: the longest read of a list shows the order in which its elements were appended.
 
 use crate::serializable::anomaly::Name;
-use crate::serializable::graph::{Edge, Graph, Kind};
-use crate::serializable::known::{Base, Findings, Known, Read};
-use rustc_hash::FxHashMap;
+use crate::serializable::graph::{Basis, Edge, Graph, Kind};
+use crate::serializable::guesses::Guesses;
+use crate::serializable::known::{At, Base, Findings, Key, Known, Read};
+use crate::serializable::transaction::Status;
+use crate::serializable::versions::{future_read, intermediate_read, lost_updates};
+use rustc_hash::{FxHashMap, FxHashSet};
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// The order of a list's elements. This is its longest read, if all other reads are prefixes of it.
-pub type Order<'h> = &'h [i64];
+/// The longest read of a list. In a correct history, all other reads are prefixes of it.
+#[derive(Default)]
+pub struct Order<'h> {
+    values: &'h [i64],
+    /// The append of each value. None if there was no such append.
+    appends: Vec<Option<At>>,
+}
 
-/// Finds the order of a list, and records which transactions have therefore committed. None if the list contains a
-/// value twice, because nothing can be inferred then.
-pub fn order<'h>(known: &mut Known<'h>, key: u32, findings: &mut Findings) -> Option<Order<'h>> {
-    let reads = std::mem::take(&mut known.keys[key as usize].reads);
+/// Finds the order of a list, and records which transactions have therefore committed. None if the appends of its
+/// elements are not all known and different, because nothing can be inferred then.
+pub fn order<'h>(
+    known: &mut Known<'h>,
+    key: usize,
+    guesses: &mut Guesses,
+    findings: &mut Findings,
+) -> Option<Order<'h>> {
+    let key = &known.keys[key];
     let longest =
-        reads.iter().max_by_key(|read| (known.list(read).len(), std::cmp::Reverse(read.txn)));
-    let order = longest.map_or(&[][..], |read| known.list(read));
-    let mut sound = true;
-    for read in &reads {
-        let seen = known.list(read);
-        let other = longest.filter(|other| (other.txn, other.micro) != (read.txn, read.micro));
-        if other.is_some() && order.starts_with(seen) {
+        key.reads.iter().max_by_key(|read| (known.list(read).len(), Reverse(read.at.txn)));
+    let Some(longest) = longest else { return Some(Order::default()) };
+    let mut order = Order { values: known.list(longest), appends: Vec::new() };
+    let (mut seen, mut is_sound) = (Vec::new(), true);
+    for read in &key.reads {
+        if read.at != longest.at && order.values.starts_with(known.list(read)) {
             continue;
         }
-        if let Some(longest) = other {
-            let prose = || {
-                let (one, other) = (known.step(read), known.step(longest));
-                let (t1, t2) = (read.txn + 1, longest.txn + 1);
-                format!("T{t1} {one} and T{t2} {other}: neither is a prefix of the other")
-            };
-            findings.add(Name::IncompatibleOrder, &[read.txn, longest.txn], prose);
-        }
-        sound &= examine(known, key, read, findings);
-        for value in seen {
-            known.was_read(key, *value);
+        let (appends, are_distinct) = appends_in(known, key, read, guesses, findings);
+        is_sound &= are_distinct;
+        seen.extend(appends.iter().flatten());
+        if read.at == longest.at {
+            order.appends = appends;
+        } else {
+            incompatible(known, key, [read, longest], findings);
+            aborted_read(known, read, &appends, findings);
         }
     }
-    known.keys[key as usize].reads = reads;
-    (sound && !known.keys[key as usize].ambiguous).then_some(order)
+    seen.into_iter().for_each(|append| known.was_read(append));
+    is_sound.then_some(order)
 }
 
-/// Checks a single read for values that were never written, and for values that occur more often than they were
-/// appended. The latter leave no order.
-fn examine(known: &Known<'_>, key: u32, read: &Read, findings: &mut Findings) -> bool {
-    let mut met = FxHashMap::<i64, usize>::default();
-    let mut sound = true;
-    for value in known.list(read) {
-        let count = met.entry(*value).or_default();
-        *count += 1;
-        if *count > 1 && *count > known.times(key, *value) {
-            sound = false;
-            findings.add(Name::DuplicateElement, &[read.txn], || {
-                let (reader, step) = (read.txn + 1, known.step(read));
-                match known.times(key, *value) {
-                    1 => format!("T{reader} {step}, which contains {value} twice"),
-                    times => format!(
-                        "T{reader} {step}, which contains {value} more often than it was appended \
-                        ({times} times)"
-                    ),
-                }
-            });
-        }
-        if known.writer(key, *value).is_none() {
-            findings.add(Name::GarbageRead, &[read.txn], || {
-                let step = known.step(read);
-                format!("T{} {step}, but no transaction ever appended {value}", read.txn + 1)
-            });
-        }
+fn incompatible(known: &Known<'_>, key: &Key<'_>, reads: [&Read; 2], findings: &mut Findings) {
+    let readers = reads.map(|read| read.at.txn);
+    let prose = || {
+        let ([one, other], [t1, t2]) =
+            (reads.map(|read| known.step(read.at)), readers.map(|txn| known.number(txn)));
+        format!("T{t1} {one} and T{t2} {other}: neither is a prefix of the other")
+    };
+    findings.add(Name::IncompatibleOrder, &readers, prose);
+    let is_certain = |value: &i64| key.writers(*value).all(|at| known.status(at.txn) == Status::Ok);
+    let mut pairs = known.list(reads[0]).iter().zip(known.list(reads[1]));
+    if pairs
+        .find(|(one, other)| one != other)
+        .is_some_and(|(one, other)| is_certain(one) && is_certain(other))
+    {
+        findings.add(Name::ForkedList, &readers, prose);
     }
-    sound
 }
 
-/// Infers dependencies from the order of a list. By now it is known which transactions have committed.
+/// The append of each element of a read, and whether these are all known and different.
+fn appends_in(
+    known: &Known<'_>,
+    key: &Key<'_>,
+    read: &Read,
+    guesses: &mut Guesses,
+    findings: &mut Findings,
+) -> (Vec<Option<At>>, bool) {
+    let (reader, step) = (known.number(read.at.txn), known.step(read.at));
+    let (mut met, mut used) = (FxHashMap::<i64, usize>::default(), FxHashSet::default());
+    let mut are_distinct = true;
+    let append_of = |value: &i64| {
+        let earlier = *met.entry(*value).and_modify(|count| *count += 1).or_default();
+        let mut writers: Vec<At> = key.writers(*value).collect();
+        if writers.is_empty() {
+            findings.add(Name::GarbageRead, &[read.at.txn], || {
+                format!("T{reader} {step}, but no transaction ever appended {value}")
+            });
+            return None;
+        }
+        if earlier >= writers.len() {
+            are_distinct = false;
+            findings.add(Name::DuplicateElement, &[read.at.txn], || match writers.len() {
+                1 => format!("T{reader} {step}, which contains {value} twice"),
+                times => format!(
+                    "T{reader} {step}, which contains {value} more often than it was appended ({times} times)"
+                ),
+            });
+            return None;
+        }
+        // An aborted append explains an element only if no other one is left.
+        writers.sort_by_key(|at| (known.status(at.txn) == Status::Fail, known.status(at.txn)));
+        let possible = writers.iter().take_while(|at| known.status(at.txn) != Status::Fail);
+        let mut options: Vec<Base> = possible.map(|at| Base::Written(*at)).collect();
+        if earlier >= options.len() {
+            return Some(writers[earlier]);
+        }
+        options.rotate_left(earlier);
+        let Some(Base::Written(append)) = guesses.choose(known, None, &options) else {
+            are_distinct = false;
+            return None;
+        };
+        if options.len() > 1 && !used.insert(append) {
+            are_distinct = false;
+            findings.add(Name::DuplicateElement, &[append.txn], || {
+                format!(
+                    "T{reader} {step}, which contains the {value} of T{} twice",
+                    known.number(append.txn)
+                )
+            });
+        }
+        Some(append)
+    };
+    let appends = known.list(read).iter().map(append_of).collect();
+    (appends, are_distinct)
+}
+
+/// Infers dependencies from the order of a list. By now it is known which transactions have committed. Returns the
+/// first append of each transaction that no read shows. The order of these is open.
 pub fn infer(
     known: &Known<'_>,
-    key: u32,
-    order: Order<'_>,
+    key: &Key<'_>,
+    order: &Order<'_>,
     graph: &mut Graph,
     findings: &mut Findings,
-) {
-    aborted(known, key, order, findings);
+) -> Vec<At> {
+    let aborted = dirty_update(known, key, order, findings);
     let missing = missing(known, key, order, findings);
-    // For each place: the next element that a committed transaction appended, and the last one before it.
-    let chain: Vec<(usize, i64, u32)> = (order.iter().enumerate())
-        .filter_map(|(place, value)| Some((place, *value, known.committed_writer(key, *value)?)))
-        .collect();
+    let chain =
+        order.appends.iter().enumerate().filter_map(|(place, append)| Some((place, (*append)?)));
+    let chain: Vec<(usize, At)> = chain.filter(|(_, append)| known.is_committed(*append)).collect();
+    let mut first_places = FxHashMap::default();
+    for (place, append) in &chain {
+        first_places.entry(append.txn).or_insert((*place, *append));
+    }
     for pair in chain.windows(2) {
-        let [(_, before, first), (_, after, second)] = pair else { continue };
-        let edge = Edge::data(Kind::WriteWrite, key, Some(*before), Some(*after));
-        graph.add(*first, *second, edge);
+        graph.link(pair[0].1, pair[1].1, Kind::WriteWrite, Basis::Shown);
     }
-    let mut sources = Vec::new();
-    if let Some((_, value, writer)) = chain.last() {
-        sources.push((
-            *writer,
-            Edge { unseen: true, ..Edge::data(Kind::WriteWrite, key, Some(*value), None) },
-        ));
-    }
-    for read in &known.keys[key as usize].reads {
+    let unseen = |step: At, kind| (step.txn, Edge::from(step, kind, Basis::Unseen));
+    let mut sources = Vec::from_iter(chain.last().map(|(_, last)| unseen(*last, Kind::WriteWrite)));
+    for read in key.reads.iter().filter(|read| order.values.starts_with(known.list(read))) {
         let Base::Length(length) = read.base else { continue };
-        if !order.starts_with(known.list(read)) {
-            continue;
+        if aborted.is_some_and(|place| place < length as usize) {
+            aborted_read(known, read, &order.appends, findings);
         }
-        let next = chain.partition_point(|(place, ..)| *place < length);
-        let last = next.checked_sub(1).map(|last| chain[last]);
-        let before = last.map(|(_, value, _)| value);
-        if let Some((_, value, writer)) = last {
-            let edge = Edge::data(Kind::WriteRead, key, None, Some(value)).by(read);
-            graph.add(writer, read.txn, edge);
-            intermediate(known, key, read, (writer, value), findings);
+        if let Some((place, own)) = first_places.get(&read.at.txn)
+            && *place < length as usize
+        {
+            future_read(known, read, *own, findings);
+        }
+        // With repeated values, the end of the read can look like its own appends, and be those of another.
+        let mut end = order.appends[length as usize..known.list(read).len()].iter();
+        if end.any(|append| append.is_some_and(|at| at.txn != read.at.txn)) {
+            findings.add(Name::OwnWriteMissing, &[read.at.txn], || {
+                let (reader, step) = (known.number(read.at.txn), known.step(read.at));
+                format!("T{reader} {step}, which does not end with its own appends")
+            });
+        }
+        let next = chain.partition_point(|(place, _)| *place < length as usize);
+        if let Some((_, last)) = chain[..next].last() {
+            graph.link(*last, read.at, Kind::WriteRead, Basis::Shown);
+            intermediate_read(known, read, *last, findings);
         }
         match chain.get(next) {
-            Some((_, after, writer)) => {
-                let edge = Edge::data(Kind::ReadWrite, key, before, Some(*after)).by(read);
-                graph.add(read.txn, *writer, edge);
-            }
-            None => {
-                let edge = Edge::data(Kind::ReadWrite, key, before, None).by(read);
-                sources.push((read.txn, Edge { unseen: true, ..edge }));
-            }
+            Some((_, append)) => graph.link(read.at, *append, Kind::ReadWrite, Basis::Shown),
+            None => sources.push(unseen(read.at, Kind::ReadWrite)),
         }
     }
     graph.fan(&sources, &missing);
     lost_updates(known, key, findings);
+    missing
 }
 
-/// G1a and dirty updates: an element of an aborted transaction, and elements that were appended after it.
-fn aborted(known: &Known<'_>, key: u32, order: Order<'_>, findings: &mut Findings) {
-    let failed = |value: i64| {
-        let writer = known.writer(key, value)?;
-        (!known.committed[writer as usize]).then_some(writer)
+/// G1a: the first element of a read that an aborted transaction appended.
+fn aborted_read(known: &Known<'_>, read: &Read, appends: &[Option<At>], findings: &mut Findings) {
+    let Some(append) = appends.iter().flatten().find(|at| known.status(at.txn) == Status::Fail)
+    else {
+        return;
     };
-    let first =
-        |list: &[i64]| list.iter().find_map(|value| failed(*value).map(|writer| (*value, writer)));
-    let at_once = order.iter().position(|value| failed(*value).is_some());
-    for read in &known.keys[key as usize].reads {
-        let seen = known.list(read);
-        let clean = order.starts_with(seen) && at_once.is_none_or(|place| seen.len() <= place);
-        let Some((value, writer)) = (!clean).then(|| first(seen)).flatten() else { continue };
-        findings.add(Name::AbortedRead, &[writer, read.txn], || {
-            let (reader, step) = (read.txn + 1, known.step(read));
-            format!("T{reader} {step}, but T{}, which appended {value}, was aborted", writer + 1)
-        });
-    }
-    let (Some(place), Some((value, writer))) = (at_once, first(order)) else { return };
-    let name = known.keys[key as usize].name;
-    let on_top = order[place..]
-        .iter()
-        .find_map(|value| known.committed_writer(key, *value).map(|writer| (*value, writer)));
-    if let Some((after, other)) = on_top {
-        findings.add(Name::DirtyUpdate, &[writer, other], || {
-            let (first, second) = (writer + 1, other + 1);
+    findings.add(Name::AbortedRead, &[append.txn, read.at.txn], || {
+        let (reader, step) = (known.number(read.at.txn), known.step(read.at));
+        let (writer, value) = (known.number(append.txn), known.value(*append));
+        format!("T{reader} {step}, but T{writer}, which appended {value}, was aborted")
+    });
+}
+
+/// Finds a committed append after an aborted one. Returns the place of the first aborted one.
+fn dirty_update(
+    known: &Known<'_>,
+    key: &Key<'_>,
+    order: &Order<'_>,
+    findings: &mut Findings,
+) -> Option<usize> {
+    let place =
+        order.appends.iter().position(|append| append.is_some_and(|at| !known.is_committed(at)))?;
+    let aborted = order.appends[place]?;
+    if let Some(on_top) =
+        order.appends[place..].iter().flatten().find(|at| known.is_committed(**at))
+    {
+        findings.add(Name::DirtyUpdate, &[aborted.txn, on_top.txn], || {
+            let [(first, value), (second, after)] =
+                [aborted, *on_top].map(|at| (known.number(at.txn), known.value(at)));
             format!(
-                "T{first} appended {value} to {name} and was aborted, but T{second}, which \
-                committed, appended {after} after it"
+                "T{first} appended {value} to {} and was aborted, but T{second}, which \
+                committed, appended {after} after it",
+                key.name
             )
         });
     }
+    Some(place)
 }
 
 /// The committed transactions whose appends no read shows, each with the first of these appends. If a later append of
@@ -164,96 +225,43 @@ fn aborted(known: &Known<'_>, key: u32, order: Order<'_>, findings: &mut Finding
 /// is recorded.
 fn missing(
     known: &Known<'_>,
-    key: u32,
-    order: Order<'_>,
+    key: &Key<'_>,
+    order: &Order<'_>,
     findings: &mut Findings,
-) -> Vec<(u32, i64)> {
-    let places: BTreeMap<i64, usize> =
-        order.iter().enumerate().map(|(at, one)| (*one, at)).collect();
-    let mut missing = BTreeMap::<u32, i64>::new();
-    let mut reached = BTreeMap::<u32, (usize, i64)>::new();
-    let name = known.keys[key as usize].name;
-    for (txn, value) in &known.keys[key as usize].writes {
-        if !known.committed[*txn as usize] {
-            continue;
-        }
-        let Some(place) = places.get(value) else {
-            missing.entry(*txn).or_insert(*value);
+) -> Vec<At> {
+    let places =
+        order.appends.iter().enumerate().filter_map(|(place, append)| Some(((*append)?, place)));
+    let places: FxHashMap<At, usize> = places.collect();
+    let (mut missing, mut previous) = (BTreeMap::<u32, At>::new(), None::<(At, usize)>);
+    for append in key.committed_writes(known) {
+        let Some(&place) = places.get(&append) else {
+            missing.entry(append.txn).or_insert(append);
             continue;
         };
-        if let Some(lost) = missing.get(txn) {
-            findings.add(Name::LostElement, &[*txn], || {
-                format!(
-                    "T{} appended {lost} and then {value} to {name}, and {value} was seen \
-                    without {lost}",
-                    txn + 1
-                )
+        let value = known.value(append);
+        let both = |earlier: i64| {
+            format!(
+                "T{} appended {earlier} and then {value} to {}",
+                known.number(append.txn),
+                key.name
+            )
+        };
+        if let Some(lost) = missing.get(&append.txn).map(|lost| known.value(*lost)) {
+            findings.add(Name::LostElement, &[append.txn], || {
+                format!("{}, and {value} was seen without {lost}", both(lost))
             });
         }
-        match reached.insert(*txn, (*place, *value)) {
-            Some((before, earlier)) if before > *place => {
-                findings.add(Name::IncompatibleOrder, &[*txn], || {
-                    format!(
-                        "T{} appended {earlier} and then {value} to {name}, but {value} was \
-                        seen before {earlier}",
-                        txn + 1
-                    )
-                });
+        if let Some((earlier, before)) = previous.replace((append, place))
+            && earlier.txn == append.txn
+            && before > place
+        {
+            let earlier = known.value(earlier);
+            let prose = || format!("{}, but {value} was seen before {earlier}", both(earlier));
+            findings.add(Name::IncompatibleOrder, &[append.txn], prose);
+            if known.status(append.txn) == Status::Ok {
+                findings.add(Name::ForkedList, &[append.txn], prose);
             }
-            _ => {}
         }
     }
-    missing.into_iter().collect()
-}
-
-/// G1b: the last element that a read shows is not the last one that its transaction appended.
-fn intermediate(
-    known: &Known<'_>,
-    key: u32,
-    read: &Read,
-    (writer, value): (u32, i64),
-    findings: &mut Findings,
-) {
-    let Some(last) = known.written(writer, key).last() else { return };
-    if writer == read.txn {
-        findings.add(Name::Internal, &[writer], || {
-            format!(
-                "T{} {}: it saw its own append of {value} before making it, or without its \
-                other appends",
-                writer + 1,
-                known.step(read)
-            )
-        });
-    } else if last != value {
-        findings.add(Name::IntermediateRead, &[writer, read.txn], || {
-            let (reader, step) = (read.txn + 1, known.step(read));
-            format!(
-                "T{reader} {step}, but T{}, which appended {value}, then appended {last}: \
-                the read saw only a part of it",
-                writer + 1
-            )
-        });
-    }
-}
-
-/// Transactions that read the same version of a key and then all wrote to it.
-pub fn lost_updates(known: &Known<'_>, key: u32, findings: &mut Findings) {
-    let at = &known.keys[key as usize];
-    let mut first = BTreeMap::<Base, Read>::new();
-    for read in at.reads.iter().filter(|read| read.first) {
-        let Some(written) = known.written(read.txn, key).next() else { continue };
-        let other = *first.entry(read.base).or_insert(*read);
-        let Some(others) = known.written(other.txn, key).next() else { continue };
-        let step = known.step(read);
-        if other.txn == read.txn || known.step(&other) != step {
-            continue;
-        }
-        let (t1, t2, name) = (other.txn + 1, read.txn + 1, at.name);
-        findings.add(Name::LostUpdate, &[other.txn, read.txn], || {
-            format!(
-                "T{t1} and T{t2} both {step}, and both wrote to it ({others} and \
-                {written}): whichever of them updated {name} first, the other did not see it"
-            )
-        });
-    }
+    missing.into_values().collect()
 }

@@ -3,54 +3,62 @@
 //!
 //! Adya ("Weak Consistency", MIT, 1999) defines isolation levels by the cycles that they forbid in a graph of
 //! dependencies between transactions. Kingsbury and Alvaro ("Elle: Inferring Isolation Anomalies from Experimental
-//! Observations", VLDB 2020) infer this graph from what clients saw. If transactions only append to a list, each read
-//! of it shows all earlier appends in their order. All dependencies are then known, except those between appends that
-//! no transaction read, and these cannot contradict anything.
+//! Observations", VLDB 2020) infer this graph from what clients saw. Reads of a list show the order of its appends.
+//! Reads of a register show only a part of the order of its writes, and a search finds the rest. The verdict is exact at
+//! every level, unless this search reaches its limit.
 //!
-//! * *Lists*: the verdict is exact for serializability and stronger levels. A transaction with an unknown end has
-//!   committed if a read saw one of its writes. Otherwise it counts as not committed, which is always possible.
-//! * *Registers* with unique values: every anomaly that is found is real, but some may be missed (`registers`). If
-//!   there is none, the checker tries one serial order, and other places for the transactions with an unknown end. If
-//!   none of these orders explains the reads, the verdict is unknown.
-//!
-//! In both cases, a history that holds comes with a serial order that was executed and gave the same reads.
+//! A transaction with an unknown end has committed if a read saw one of its writes. Otherwise it counts as not
+//! committed, which is always possible. From snapshot isolation on, a history holds only if executing the order that was
+//! found gives the same reads.
 //!
 //! | module | what it contains |
 //! |---|---|
 //! | [`transaction`] | transactions as clients saw them |
 //! | [`anomaly`] | the names of the anomalies, and the levels that each of them rules out |
-//! | `known`, `lists`, `registers` | what the reads show about the order of transactions |
+//! | `attempt` | the steps of a check |
+//! | `known`, `lists`, `registers`, `versions` | what the reads show about the order of transactions |
+//! | `guesses`, `uncommitted` | repeated values; lists at read uncommitted |
 //! | `graph` | the dependencies between transactions, including sessions and real time |
+//! | `write_order`, `solver`, `witness` | the search for an order of the remaining writes, and its execution |
 //! | `cycles`, `prose` | small cycles, and sentences that explain them |
-//! | `witness` | a serial order, checked |
-//!
-//! The time is almost linear in the length of the history, including the lists that reads returned.
+//! | `conflict`, `excerpt` | the fewest transactions that are still broken |
 
 pub mod anomaly;
+mod attempt;
+mod conflict;
 mod cycles;
+mod excerpt;
 mod graph;
+mod guesses;
 mod known;
 mod lists;
+mod meter;
 mod prose;
 mod registers;
+mod solver;
 pub mod transaction;
+mod uncommitted;
+mod versions;
 mod witness;
+mod write_order;
 
 pub use anomaly::{Anomaly, Level, Name, Shape, Stage};
 pub use transaction::{Micro, Status, Transaction, from_history};
 
-use graph::Graph;
+use attempt::Check;
 use known::{Findings, Known};
-use sim_core::CompactSort;
+use meter::Meter;
 use sim_core::outcome::Verdict;
+use std::cell::Cell;
+use uncommitted::{Retried, committed_part};
 
 /// The result for a history of transactions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Judgement {
     /// The isolation level that was checked.
     pub level: Level,
-    /// Whether the history has this level. Unknown is only possible with registers whose order of writes is not
-    /// known, and with values that are not unique.
+    /// Whether the history has this level. It is unknown if the search reached its limit, or if a key is both a list
+    /// and a register.
     pub verdict: Verdict,
     /// How many transactions are known to have committed.
     pub committed: u64,
@@ -61,9 +69,18 @@ pub struct Judgement {
     /// A serial order of the committed transactions, as indices, which explains all reads and meets the other demands
     /// of the level. None if there is none, if none was found, or if the level is a weaker one.
     pub order: Option<Vec<usize>>,
+    /// The transactions that prove a violation, as sorted indices: those of the worst anomaly, and all others that it
+    /// needs.
+    pub conflict: Vec<usize>,
 }
 
 impl Judgement {
+    fn undecided(history: &[Transaction], level: Level) -> Judgement {
+        let committed = history.iter().filter(|one| one.status == Status::Ok).count() as u64;
+        let (anomalies, order, conflict) = Default::default();
+        Judgement { level, verdict: Verdict::Unknown, committed, anomalies, order, conflict }
+    }
+
     /// The anomalies that the level forbids, the worst first.
     pub fn forbidden(&self) -> impl Iterator<Item = &Anomaly> {
         self.anomalies.iter().filter(|one| one.name.rules_out(self.level))
@@ -87,66 +104,85 @@ impl Judgement {
         match (self.verdict, self.forbidden().next()) {
             (Verdict::Holds, _) => String::new(),
             (_, Some(worst)) => format!("{}: {}", worst.name, worst.prose),
-            (_, None) => "the reads do not show enough of the order of the writes".into(),
+            (Verdict::Broken, None) => "every order of the writes leads to an anomaly".into(),
+            (_, None) => match self.anomalies.iter().find(|one| one.name == Name::Ambiguous) {
+                Some(ambiguous) => ambiguous.prose.clone(),
+                None => "the search for an order of the writes reached its limit".into(),
+            },
         }
     }
 }
 
-/// Checks a history of transactions, sorted by call. At its start, all lists are empty and no register has a value.
-pub fn judge(history: &[Transaction], level: Level) -> Judgement {
-    let mut findings = Findings::default();
-    let mut known = Known::of(history, &mut findings);
-    let (graph, whole) = dependencies(&mut known, level, &mut findings);
-    let cycles = cycles::search(&graph, level.stage());
-    for cycle in &cycles {
-        let members: Vec<u32> = cycle.steps.iter().map(|step| step.from).collect();
-        let name = Name::Cycle(cycle.stage, cycle.shape);
-        findings.add(name, &members, || prose::describe(&known, cycle));
-    }
-    let mut anomalies = findings.reported;
-    anomalies.compact_sort_by_key(|one| (one.name, one.transactions.len()));
-    let broken = anomalies.iter().any(|one| one.name.rules_out(level));
-    let serial = level >= Level::Serializable;
-    let order = match !broken && cycles.is_empty() && (serial || !whole) {
-        true => witness::serial_order(&known, &graph),
-        false => None,
-    };
-    let verdict = match broken {
-        true => Verdict::Broken,
-        false if order.is_some() || (whole && !serial) => Verdict::Holds,
-        false => Verdict::Unknown,
-    };
-    let committed = known.committed.iter().filter(|committed| **committed).count() as u64;
-    Judgement { level, verdict, committed, anomalies, order: order.filter(|_| serial) }
+/// What [`judge_with`] checks, and for how long.
+#[derive(Clone, Copy)]
+#[non_exhaustive]
+pub struct Demand<'a> {
+    /// The isolation level.
+    pub level: Level,
+    /// The first value of every register.
+    pub initial: Option<i64>,
+    /// Whether to complete and shrink the conflict.
+    pub explains: bool,
+    /// Whether to look for cycles that the level allows.
+    pub lists_allowed: bool,
+    /// The maximum number of attempts to match reads with writes that have the same value.
+    pub guesses: usize,
+    /// Is called often. If it returns false, the check ends.
+    pub go_on: &'a dyn Fn() -> bool,
 }
 
-/// The graph with all dependencies that the level demands, and whether the order of the writes to each key is known.
-fn dependencies(known: &mut Known<'_>, level: Level, findings: &mut Findings) -> (Graph, bool) {
-    let keys = 0..known.keys.len() as u32;
-    let mut orders = Vec::new();
-    for key in keys.clone() {
-        orders.push(lists::order(known, key, findings));
-        registers::observe(known, key, findings);
+impl Demand<'_> {
+    /// A level, without limits.
+    pub fn new(level: Level) -> Self {
+        Demand {
+            level,
+            initial: None,
+            explains: true,
+            lists_allowed: true,
+            guesses: usize::MAX,
+            go_on: &|| true,
+        }
     }
-    let mut graph = Graph::new(known.transactions.len());
-    let mut whole = true;
-    for key in keys {
-        let at = &known.keys[key as usize];
-        whole &= match (orders[key as usize], at.ambiguous) {
-            (_, true) => false,
-            _ if at.registers => registers::infer(known, key, &mut graph, findings),
-            (Some(order), _) => {
-                lists::infer(known, key, order, &mut graph, findings);
-                true
-            }
-            (None, _) => false,
-        };
+}
+
+/// Checks a history of transactions, sorted by call. At its start, all lists are empty and no register has a value. The
+/// limit of the search counts steps, so the verdict depends on the history alone.
+pub fn judge(history: &[Transaction], level: Level) -> Judgement {
+    let turns = Cell::new(0);
+    let go_on = || turns.replace(turns.get() + 1) < 20_000 + history.len();
+    judge_with(history, &Demand { go_on: &go_on, ..Demand::new(level) })
+}
+
+/// Like [`judge`], with an initial value and the caller's limits.
+pub fn judge_with(history: &[Transaction], demand: &Demand<'_>) -> Judgement {
+    let check = Check { demand, meter: &Meter::new(demand.go_on) };
+    let part = |retried| {
+        let known = Known::of(history, None, &mut Findings::default(), check.meter)?;
+        committed_part(&known, retried)
+    };
+    let is_dirty = demand.level == Level::ReadUncommitted;
+    let Some(kept) = is_dirty.then(|| part(Retried::Kept)).flatten() else {
+        return explained(check, history);
+    };
+    let judgement = explained(check, &kept);
+    if judgement.verdict != Verdict::Broken {
+        return judgement;
     }
-    if level.stage() >= Stage::Process {
-        graph.sessions(known);
+    match part(Retried::Dropped).map(|dropped| explained(check, &dropped)) {
+        Some(broken) if broken.verdict == Verdict::Broken => broken,
+        _ => {
+            let prose = "a committed and an uncommitted append have the same value".into();
+            let anomalies =
+                vec![Anomaly { name: Name::Ambiguous, transactions: Vec::new(), prose }];
+            Judgement { anomalies, ..Judgement::undecided(history, demand.level) }
+        }
     }
-    if level.stage() >= Stage::RealTime {
-        graph.real_time(known);
+}
+
+fn explained(check: Check<'_>, history: &[Transaction]) -> Judgement {
+    let (mut judgement, is_proof) = check.decide(history);
+    if judgement.verdict == Verdict::Broken && check.demand.explains {
+        conflict::explain(check, history, &mut judgement, is_proof);
     }
-    (graph, whole)
+    judgement
 }

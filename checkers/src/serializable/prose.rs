@@ -1,24 +1,24 @@
 //! Describes a cycle in sentences, as Elle does: each dependency with its reason.
 
 use crate::serializable::cycles::{Cycle, Step};
-use crate::serializable::graph::Kind;
-use crate::serializable::known::{Known, past};
+use crate::serializable::graph::{Basis, Kind};
+use crate::serializable::known::{At, Known, past};
 use crate::serializable::transaction::{Micro, Status};
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
 /// Lists the transactions of the cycle, and says why each came before the next.
 pub fn describe(known: &Known<'_>, cycle: &Cycle) -> String {
-    let mut text = String::new();
+    let mut text = assumptions(known, cycle);
     let mut met = BTreeSet::new();
     for step in &cycle.steps {
-        if met.insert(step.from) {
+        if met.insert(known.number(step.from)) {
             // Writing to a string cannot fail.
             let _ = writeln!(text, "{}.", transaction(known, step.from));
         }
     }
     for (place, step) in cycle.steps.iter().enumerate() {
-        let (from, to) = (step.from + 1, step.to + 1);
+        let (from, to) = (known.number(step.from), known.number(step.to));
         let then = if place == 0 { "" } else { "but " };
         let end = if place + 1 == cycle.steps.len() { ": a contradiction." } else { ";\n" };
         let _ =
@@ -27,9 +27,34 @@ pub fn describe(known: &Known<'_>, cycle: &Cycle) -> String {
     text
 }
 
+/// The two micro-operations that cause a dependency on data.
+fn micros<'h>(known: &Known<'h>, step: &Step) -> [&'h Micro; 2] {
+    [(step.from, step.edge.before), (step.to, step.edge.after)]
+        .map(|(txn, micro)| known.step(At { txn, micro }))
+}
+
+/// The line that says which order of the writes the cycle assumes. Empty if it assumes none.
+fn assumptions(known: &Known<'_>, cycle: &Cycle) -> String {
+    let assumed = cycle.steps.iter().filter(|step| step.edge.basis == Basis::Assumed);
+    let mut orders = Vec::new();
+    for [before, after] in assumed.map(|step| micros(known, step)) {
+        let seen = if let Micro::Register { seen, .. } = before { *seen } else { None };
+        if let (Some(first), Some(second)) = (before.written().or(seen), after.written()) {
+            let order = format!("{first} was written to {} before {second}", before.key());
+            if !orders.contains(&order) {
+                orders.push(order);
+            }
+        }
+    }
+    if orders.is_empty() {
+        return String::new();
+    }
+    format!("every order of the writes leads to a cycle. If {}:\n", orders.join(", and "))
+}
+
 /// One transaction with its process, its times and its steps.
 fn transaction(known: &Known<'_>, txn: u32) -> String {
-    let one = &known.transactions[txn as usize];
+    let one = known.original(txn);
     let is_known = |micro: &&Micro| one.status == Status::Ok || micro.written().is_some();
     let micros: Vec<_> = one.micros.iter().filter(is_known).map(past).collect();
     let times = match (one.status, one.returned) {
@@ -38,50 +63,49 @@ fn transaction(known: &Known<'_>, txn: u32) -> String {
         (Status::Unknown, _) | (_, None) => format!(", {} end unknown", one.invoked),
         (_, Some(at)) => format!(", {} to {at}", one.invoked),
     };
-    format!("T{} (process {}{times}) {}", txn + 1, one.process, micros.join(", "))
+    format!("T{} (process {}{times}) {}", known.number(txn), one.process, micros.join(", "))
 }
 
 fn reason(known: &Known<'_>, step: &Step) -> String {
-    let (from, to, edge) = (step.from + 1, step.to + 1, &step.edge);
-    let key = known.keys.get(edge.key as usize).map_or("", |key| key.name);
-    let before = edge.before.unwrap_or_default();
-    let after = edge.after.unwrap_or_default();
-    let read = |txn: u32| {
-        let micros = &known.transactions[txn as usize].micros;
-        micros.get(edge.read as usize).map(Micro::to_string).unwrap_or_default()
-    };
-    let lists = known.keys.get(edge.key as usize).is_some_and(|key| key.lists);
-    match edge.kind {
-        Kind::WriteWrite if edge.unseen => format!(
+    let (from, to) = (known.number(step.from), known.number(step.to));
+    let (earlier, later) = (known.original(step.from), known.original(step.to));
+    match (step.edge.kind, earlier.returned) {
+        (Kind::Process, _) => format!(
+            "T{from} had ended when T{to} started in the same session (process {})",
+            earlier.process
+        ),
+        (Kind::RealTime | Kind::Through, None) => format!("T{from} had ended when T{to} started"),
+        (Kind::RealTime | Kind::Through, Some(ended)) => {
+            format!("T{from} had ended at {ended} when T{to} started at {}", later.invoked)
+        }
+        _ => data_reason(known, step),
+    }
+}
+
+fn data_reason(known: &Known<'_>, step: &Step) -> String {
+    let (from, to) = (known.number(step.from), known.number(step.to));
+    let [first, second] = micros(known, step);
+    let [before, after] = [first, second].map(|micro| micro.written().unwrap_or_default());
+    let (key, lists) = (first.key(), matches!(first, Micro::Append { .. } | Micro::List { .. }));
+    match (step.edge.kind, step.edge.basis) {
+        (Kind::WriteWrite, Basis::Unseen) => format!(
             "T{from} appended {before} to {key}, which is the last element in any read, and T{to} \
                 appended {after}, which no read shows and so came later"
         ),
-        Kind::WriteWrite if !lists => {
+        (Kind::WriteWrite, Basis::Assumed) => {
+            format!("T{from} {}, and T{to} then {}", past(first), past(second))
+        }
+        (Kind::WriteWrite, _) if !lists => {
             format!("T{from} wrote {key} = {before}, which T{to} read and replaced with {after}")
         }
-        Kind::WriteWrite => {
+        (Kind::WriteWrite, _) => {
             format!("T{from} appended {before} to {key}, and T{to} appended {after} right after it")
         }
-        Kind::WriteRead => {
+        (Kind::WriteRead, _) => {
             let wrote = if lists { "appended" } else { "wrote" };
-            format!("T{to} {}, and T{from} {wrote} {after}", read(step.to))
+            format!("T{to} {second}, and T{from} {wrote} {before}")
         }
-        Kind::ReadWrite if edge.unseen || lists => {
-            format!("T{from} {}, to which T{to} later appended {after}", read(step.from))
-        }
-        Kind::ReadWrite => {
-            format!("T{from} {}, which T{to} later replaced with {after}", read(step.from))
-        }
-        Kind::Process => format!(
-            "T{from} had ended when T{to} started in the same session (process {})",
-            known.transactions[step.from as usize].process
-        ),
-        Kind::RealTime | Kind::Through => {
-            let Some(ended) = known.transactions[step.from as usize].returned else {
-                return format!("T{from} had ended when T{to} started");
-            };
-            let began = known.transactions[step.to as usize].invoked;
-            format!("T{from} had ended at {ended} when T{to} started at {began}")
-        }
+        _ if lists => format!("T{from} {first}, to which T{to} later appended {after}"),
+        _ => format!("T{from} {first}, which T{to} later replaced with {after}"),
     }
 }

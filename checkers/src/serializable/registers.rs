@@ -1,120 +1,163 @@
-//! Registers with unique values. A read shows which write it saw, but reads rarely show in which order the values
-//! were replaced.
+//! Registers. A read shows which write it saw, but reads rarely show in which order the values were replaced.
 //!
-//! Everything inferred here holds in every serial order. The initial state comes before all writes. If a transaction
-//! read a value and then wrote to the same key, it replaced exactly that value, so the writer of the value and its
-//! other readers came before. The order of two writes is unknown if their transactions did not read the key.
+//! The initial state comes before all writes. If a transaction read a value and then wrote to the same key, it
+//! replaced exactly that value, so the writer of the value and its other readers came before. Such writes form
+//! *chains*, as in Cobra (Tan and others, OSDI 2020). Only the order of the chains is open.
 
-use crate::serializable::anomaly::Name;
-use crate::serializable::graph::{Edge, Graph, Kind};
-use crate::serializable::known::{Base, Findings, Known, Read};
-use crate::serializable::lists::lost_updates;
-use std::collections::{BTreeMap, BTreeSet};
+use crate::serializable::Demand;
+use crate::serializable::anomaly::{Level, Name};
+use crate::serializable::graph::{Basis, Edge, Graph, Kind};
+use crate::serializable::guesses::Guesses;
+use crate::serializable::known::{At, Base, Findings, Key, Known, Read};
+use crate::serializable::transaction::{Micro, Status};
+use crate::serializable::versions::{future_read, intermediate_read, lost_updates};
+use crate::serializable::write_order::Chain;
+use rustc_hash::{FxHashMap, FxHashSet};
+use std::collections::BTreeMap;
 
-/// Records which transactions have committed because their values were read, and which values were never written.
-pub fn observe(known: &mut Known<'_>, key: u32, findings: &mut Findings) {
-    for at in 0..known.keys[key as usize].reads.len() {
-        let read = known.keys[key as usize].reads[at];
-        let Base::Value(Some(value)) = read.base else { continue };
-        known.was_read(key, value);
-        if known.writer(key, value).is_none() {
-            findings.add(Name::GarbageRead, &[read.txn], || {
-                format!(
-                    "T{} {}, but no transaction ever wrote {value}",
-                    read.txn + 1,
-                    known.step(&read)
-                )
+/// Finds the write that each read saw, and records which transactions have therefore committed.
+pub fn observe(
+    known: &mut Known<'_>,
+    key: usize,
+    demand: &Demand<'_>,
+    guesses: &mut Guesses,
+    findings: &mut Findings,
+) {
+    let mut reads = std::mem::take(&mut known.keys[key].reads);
+    reads.retain_mut(|read| {
+        let step @ Micro::Register { key: name, seen } = known.step(read.at) else { return false };
+        let options = sources(known, &known.keys[key], read.at.txn, *seen, demand);
+        if options.is_empty() {
+            findings.add(Name::GarbageRead, &[read.at.txn], || {
+                let reader = known.number(read.at.txn);
+                match (seen, demand.initial.unwrap_or_default()) {
+                    (Some(value), _) => {
+                        format!("T{reader} {step}, but no transaction ever wrote {value}")
+                    }
+                    (None, initial) => format!("T{reader} {step}, but {name} started as {initial}"),
+                }
             });
+            return false;
         }
-    }
+        let Some(base) = guesses.choose(known, Some(read.at.txn), &options) else { return false };
+        read.base = base;
+        if let Base::Written(write) = read.base
+            && demand.level > Level::ReadUncommitted
+        {
+            known.was_read(write);
+        }
+        true
+    });
+    known.keys[key].reads = reads;
 }
 
-/// Infers dependencies from a register, and checks its reads. Returns whether the order of all its writes is known.
-/// By now it is known which transactions have committed.
-pub fn infer(known: &Known<'_>, key: u32, graph: &mut Graph, findings: &mut Findings) -> bool {
-    let at = &known.keys[key as usize];
-    let mut readers = BTreeMap::<Option<i64>, Vec<(u32, Edge)>>::new();
-    let mut replaced = BTreeMap::<u32, Option<i64>>::new();
-    for read in &at.reads {
-        let Base::Value(value) = read.base else { continue };
-        if read.first {
-            replaced.entry(read.txn).or_insert(value);
-        }
-        let edge = Edge::data(Kind::ReadWrite, key, value, None).by(read);
-        readers.entry(value).or_default().push((read.txn, edge));
-        if let Some(value) = value {
-            seen(known, key, read, value, graph, findings);
+/// The versions that a read can have seen, the most likely first. If the level allows none of the writes of its value,
+/// this is the write that shows the anomaly.
+fn sources(
+    known: &Known<'_>,
+    key: &Key<'_>,
+    reader: u32,
+    seen: Option<i64>,
+    demand: &Demand<'_>,
+) -> Vec<Base> {
+    let initial = (seen == demand.initial).then_some(Base::Initial);
+    let Some(value) = seen.filter(|_| initial.is_none() || demand.level > Level::ReadCommitted)
+    else {
+        return Vec::from_iter(initial);
+    };
+    let mut allowed: Vec<At> = key.writers(value).filter(|write| write.txn != reader).collect();
+    if demand.level > Level::ReadUncommitted {
+        allowed.retain(|write| {
+            known.status(write.txn) != Status::Fail && known.last_write(*write) == *write
+        });
+    } else if let Some(dirty) = allowed.iter().find(|write| known.status(write.txn) != Status::Ok) {
+        return vec![Base::Written(*dirty)];
+    }
+    if allowed.is_empty() && initial.is_none() {
+        let nearest = key
+            .writers(value)
+            .min_by_key(|write| (known.status(write.txn) == Status::Fail, write.txn == reader));
+        return Vec::from_iter(nearest.map(Base::Written));
+    }
+    let ended = known.transactions[reader as usize].ret;
+    let split =
+        allowed.partition_point(|write| known.transactions[write.txn as usize].call < ended);
+    let (earlier, later) = allowed.split_at(split);
+    let written = |write: &At| Base::Written(*write);
+    earlier.iter().rev().map(written).chain(initial).chain(later.iter().map(written)).collect()
+}
+
+/// Infers dependencies from a register, and checks its reads. By now it is known which transactions have committed.
+pub fn infer(known: &Known<'_>, key: &Key<'_>, graph: &mut Graph, findings: &mut Findings) {
+    let mut readers = BTreeMap::<Base, Vec<(u32, Edge)>>::new();
+    let mut successors = BTreeMap::<Base, Vec<At>>::new();
+    for read in &key.reads {
+        let edge = Edge::from(read.at, Kind::ReadWrite, Basis::Shown);
+        readers.entry(read.base).or_default().push((read.at.txn, edge));
+        if let Base::Written(write) = read.base {
+            seen(known, read, write, graph, findings);
         }
     }
-    // The first write of each committed transaction. This is the write that replaced the previous version.
-    let mut writers = BTreeMap::<u32, i64>::new();
-    for (txn, value) in at.writes.iter().filter(|(txn, _)| known.committed[*txn as usize]) {
-        writers.entry(*txn).or_insert(*value);
-    }
-    let mut successors = BTreeMap::<Option<i64>, Vec<(u32, i64)>>::new();
-    for (txn, value) in &writers {
-        let Some(Some(before)) = replaced.get(txn) else { continue };
-        successors.entry(Some(*before)).or_default().push((*txn, *value));
-        if let Some(writer) = known.committed_writer(key, *before).filter(|other| other != txn) {
-            let edge = Edge::data(Kind::WriteWrite, key, Some(*before), Some(*value));
-            graph.add(writer, *txn, edge);
+    for read in &key.reads {
+        let (Base::Written(write), Some(own)) = (read.base, known.own_writes(read.at).next())
+        else {
+            continue;
+        };
+        successors.entry(read.base).or_default().push(own);
+        if known.is_committed(write) {
+            graph.link(write, own, Kind::WriteWrite, Basis::Shown);
         }
     }
-    successors.insert(None, writers.iter().map(|(txn, value)| (*txn, *value)).collect());
-    for (before, after) in &successors {
+    successors.insert(Base::Initial, key.committed_writes(known));
+    for (before, after) in &mut successors {
+        after.dedup_by_key(|write| write.txn);
         graph.fan(readers.get(before).map_or(&[][..], Vec::as_slice), after);
     }
     lost_updates(known, key, findings);
-    writers.len() <= 1 || one_chain(known, key, &replaced, &writers)
 }
 
 /// Adds the dependency between the writer of a value and its reader.
-fn seen(
-    known: &Known<'_>,
-    key: u32,
-    read: &Read,
-    value: i64,
-    graph: &mut Graph,
-    findings: &mut Findings,
-) {
-    let Some(writer) = known.writer(key, value) else { return };
-    let (reader, step) = (read.txn + 1, known.step(read));
-    if !known.committed[writer as usize] {
-        return findings.add(Name::AbortedRead, &[writer, read.txn], || {
-            format!("T{reader} {step}, but T{}, which wrote {value}, was aborted", writer + 1)
+fn seen(known: &Known<'_>, read: &Read, write: At, graph: &mut Graph, findings: &mut Findings) {
+    if known.status(write.txn) == Status::Fail {
+        findings.add(Name::AbortedRead, &[write.txn, read.at.txn], || {
+            let (reader, step) = (known.number(read.at.txn), known.step(read.at));
+            let (writer, value) = (known.number(write.txn), known.value(write));
+            format!("T{reader} {step}, but T{writer}, which wrote {value}, was aborted")
         });
-    }
-    let last = known.written(writer, key).last();
-    if writer == read.txn {
-        return findings.add(Name::Internal, &[writer], || {
-            format!("T{reader} {step}: it saw its own write before making it, or not its last one")
-        });
-    }
-    graph.add(writer, read.txn, Edge::data(Kind::WriteRead, key, None, Some(value)).by(read));
-    if let Some(last) = last.filter(|last| *last != value) {
-        findings.add(Name::IntermediateRead, &[writer, read.txn], || {
-            format!(
-                "T{reader} {step}, but T{}, which wrote {value}, then wrote {last}: the \
-                read saw only a part of it",
-                writer + 1
-            )
-        });
+    } else if write.txn == read.at.txn {
+        future_read(known, read, write, findings);
+    } else if known.is_committed(write) {
+        graph.link(write, read.at, Kind::WriteRead, Basis::Shown);
+        intermediate_read(known, read, write, findings);
     }
 }
 
-/// Whether each write replaced the value of another one, starting from the initial state.
-fn one_chain(
-    known: &Known<'_>,
-    key: u32,
-    replaced: &BTreeMap<u32, Option<i64>>,
-    writers: &BTreeMap<u32, i64>,
-) -> bool {
-    let bases: BTreeSet<Option<i64>> =
-        writers.keys().filter_map(|txn| replaced.get(txn).copied()).collect();
-    let left = |base: &Option<i64>| {
-        let Some(value) = *base else { return true };
-        let writer = known.committed_writer(key, value);
-        writer.is_some_and(|writer| known.written(writer, key).last() == Some(value))
+/// The chains of a register without a lost update and without a cycle of reads. The first starts with the initial
+/// state.
+pub fn chains(known: &Known<'_>, key: &Key<'_>) -> Vec<Chain> {
+    let (mut readers, mut successors) =
+        (FxHashMap::<Base, Vec<At>>::default(), FxHashMap::default());
+    for read in &key.reads {
+        match known.own_writes(read.at).last() {
+            Some(write) => _ = successors.insert(read.base, write),
+            None => readers.entry(read.base).or_default().push(read.at),
+        }
+    }
+    let replacing: FxHashSet<At> = successors.values().copied().collect();
+    let mut blind = key.committed_writes(known);
+    blind.retain(|write| known.last_write(*write) == *write && !replacing.contains(write));
+    let chain = |start: Option<At>| {
+        let (mut writes, mut version) =
+            (Vec::from_iter(start), start.map_or(Base::Initial, Base::Written));
+        while let Some(next) = successors.remove(&version) {
+            writes.push(next);
+            version = Base::Written(next);
+        }
+        Chain {
+            is_initial: start.is_none(),
+            writes,
+            readers: readers.remove(&version).unwrap_or_default(),
+        }
     };
-    bases.len() == writers.len() && bases.contains(&None) && bases.iter().all(left)
+    [None].into_iter().chain(blind.into_iter().map(Some)).map(chain).collect()
 }

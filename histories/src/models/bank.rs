@@ -4,18 +4,24 @@ use super::{Finding, Task};
 use crate::Error;
 use crate::history::{Operation, Verb};
 use crate::value::Value;
-use rustc_hash::FxHashMap;
 
 /// A finished read: its index, its total, and its lowest balance.
 type Audit = (usize, i128, Option<i64>);
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
-    let (all, given) = (&task.history.operations, task.initial_number()?);
+    let all = &task.history.operations;
+    let given = task.initial_number()?.or(task.options.test.total);
     for indices in task.history.by_key() {
+        if !task.spend(indices.len()) {
+            return Ok(Finding::undecided(""));
+        }
+        let first_transfer =
+            indices.iter().find(|at| all[**at].verb == Verb::Transfer).map(|at| all[*at].call);
         let reads =
             indices.into_iter().filter(|at| all[*at].verb == Verb::Read && all[*at].is_ok());
-        let audits = reads.map(|at| audit(at, &all[at])).collect::<Result<Vec<_>, _>>()?;
-        if let Some(found) = violation(task, &audits, given) {
+        let mut audits = reads.map(|at| audit(at, &all[at])).collect::<Result<Vec<_>, _>>()?;
+        audits.sort_by_key(|(at, ..)| all[*at].end);
+        if let Some(found) = violation(task, &audits, given, first_transfer) {
             return Ok(found);
         }
     }
@@ -35,29 +41,37 @@ fn audit(index: usize, read: &Operation) -> Result<Audit, Error> {
     Ok((index, numbers.clone().flatten().map(i128::from).sum(), numbers.min().unwrap_or(Some(0))))
 }
 
-fn violation(task: &Task<'_>, audits: &[Audit], given: Option<i64>) -> Option<Finding> {
-    let history = task.history;
-    let mut counts = FxHashMap::<i128, usize>::default();
-    audits.iter().for_each(|(_, total, _)| *counts.entry(*total).or_default() += 1);
-    let (usual, common, _) = *audits.iter().rev().max_by_key(|(_, total, _)| counts[total])?;
-    let expected = given.map_or(common, i128::from);
+/// Without a given total, only a read before all transfers is certainly right. After a lost update, most reads are wrong.
+fn violation(
+    task: &Task<'_>,
+    audits: &[Audit],
+    given: Option<i64>,
+    first_transfer: Option<u32>,
+) -> Option<Finding> {
+    let (history, &(first, first_total, _)) = (task.history, audits.first()?);
+    let (expected, reference) = (given.map_or(first_total, i128::from), &history.operations[first]);
     if given.is_none() {
-        let what = format!("assumed the total {common}, which most reads have; --initial sets it");
-        task.notes.borrow_mut().add(&what, history.operations[usual].end_line);
+        let what = format!("assumed the total {expected} of the first read; --initial sets it");
+        task.notes.borrow_mut().add(&what, reference.end_line);
     }
+    let allows_negative = task.options.allow_negative || task.options.test.allows_negative;
     audits.iter().find_map(|&(index, total, lowest)| {
-        let mut conflict = vec![index];
         let (name, why) = match lowest {
             None => ("nil-balance", "an account without a balance".into()),
+            _ if total != expected && given.is_some() => ("wrong-total", format!("the total {total} instead of {expected}")),
             _ if total != expected => {
-                conflict.extend(given.is_none().then_some(usual));
-                ("wrong-total", format!("the total {total} instead of {expected}"))
+                let other = history.cite(first);
+                let why = match first_transfer.is_none_or(|transfer| reference.end < transfer) {
+                    true => format!("the total {total} instead of {expected}, which {other} shows before any transfer"),
+                    false => format!("the total {total}, but {other} has {expected}; one of them is wrong"),
+                };
+                return Some(Finding::anomaly("wrong-total", vec![first, index], format!("{} has {why}", history.cite(index))));
             }
-            Some(lowest @ ..0) if !task.options.allow_negative => {
+            Some(lowest @ ..0) if !allows_negative => {
                 ("negative-balance", format!("the balance {lowest}; --allow-negative accepts this"))
             }
             _ => return None,
         };
-        Some(Finding::anomaly(name, conflict, format!("{} has {why}", history.cite(index))))
+        Some(Finding::anomaly(name, vec![index], format!("{} has {why}", history.cite(index))))
     })
 }

@@ -1,5 +1,5 @@
-//! The store of etcd: ranges, transactions with conditions, and revoked leases. It starts empty at revision 1, and each
-//! request that changes a key creates the next revision.
+//! The store of etcd: ranges, transactions with conditions, and leases. It starts empty at revision 1, and each request
+//! that changes a key creates the next revision. A lease that the history does not grant exists from the start.
 
 use super::{Finding, Task};
 use crate::Error;
@@ -7,7 +7,7 @@ use crate::history::Operation;
 use crate::search::machine::{Effect, search};
 use crate::value::{Numbering, Value};
 use results::outcome::Verdict;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -17,31 +17,38 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     all.iter().for_each(|one| collect_keys(&one.value, &mut keys));
     keys.sort_unstable();
     keys.dedup();
-    let mut names = Names { keys, values: Numbering::default() };
+    let grants = all.iter().map(|one| number(one.value.get("Input").get("LeaseGrant"), "LeaseID"));
+    let mut names = Names { keys, values: Numbering::default(), granted: grants.collect() };
     let mut revisions = Revisions::default();
     for one in all.iter().filter(|one| one.is_ok()) {
         revisions.learn(&names.request(one), &names.response(one));
     }
     let revisions = Rc::new(revisions);
-    let found = search(task, vec![1], &mut |one| {
+    let found = search(task, vec![1, 0], &mut |one| {
         let (request, revisions) = (names.request(one), revisions.clone());
         let mut response = one.is_ok().then(|| names.response(one));
-        // The state has no earlier revisions. A read of one still shows the current revision.
-        if let Some(response) = &mut response
-            && number(one.value.get("Input").get("Range"), "Revision") != 0
-        {
-            response.results.clear();
+        let wanted = number(one.value.get("Input").get("Range"), "Revision");
+        if let Some(response) = response.as_mut().filter(|_| wanted > 0) {
+            if wanted > response.revision {
+                return Ok(Effect::reads(|_| false));
+            }
+            // The state has no earlier revisions. A read of one still shows the current revision.
+            if wanted < response.revision {
+                response.results.clear();
+            }
         }
         let writes =
             |fails| request.steps(fails).iter().any(|step| !matches!(step, Step::Range { .. }));
         let writes =
             response.as_ref().map_or(writes(false) || writes(true), |one| writes(one.fails));
         let next = move |state: &[i64]| {
-            let mut store = Store { revision: state[0], entries: state[1..].as_chunks().0.into() };
-            let actual = store.execute(&request);
-            let fits =
-                response.as_ref().map_or_else(|| revisions.allow(&store), |one| one.fits(&actual));
-            fits.then(|| [&[store.revision], store.entries.as_flattened()].concat())
+            let mut store = Store::of(state);
+            let actual = store.execute(&request)?;
+            let fits = match &response {
+                Some(response) => response.fits(&actual),
+                None => store.revision == state[0] || revisions.allow(&store),
+            };
+            fits.then(|| store.state())
         };
         Ok(if writes {
             Effect::changes(next)
@@ -66,17 +73,17 @@ const VERSION: usize = 3;
 const LEASE: usize = 4;
 
 enum Step {
-    Range {
-        keys: Range<i64>,
-        limit: usize,
-    },
-    Put {
-        key: i64,
-        value: i64,
-        lease: i64,
-    },
-    /// Deletes the entries that have this number at this position: one key, or all of a lease.
-    Delete(usize, i64),
+    Range { keys: Range<i64>, limit: usize },
+    Put { key: i64, value: i64, lease: Option<Lease> },
+    Delete(i64),
+    Grant(Lease),
+    Revoke(Lease),
+}
+
+#[derive(Clone, Copy)]
+struct Lease {
+    id: i64,
+    exists_at_first: bool,
 }
 
 #[derive(Default)]
@@ -114,20 +121,52 @@ impl Response {
 
 struct Store {
     revision: i64,
+    /// The leases that were granted, or revoked if they existed at first. Sorted.
+    toggled: Vec<i64>,
     /// Sorted by key.
     entries: Vec<Entry>,
 }
 
 impl Store {
+    fn of(state: &[i64]) -> Store {
+        let (toggled, entries) = state[2..].split_at(state[1] as usize);
+        Store { revision: state[0], toggled: toggled.into(), entries: entries.as_chunks().0.into() }
+    }
+
+    fn state(&self) -> Vec<i64> {
+        [
+            &[self.revision, self.toggled.len() as i64],
+            &self.toggled[..],
+            self.entries.as_flattened(),
+        ]
+        .concat()
+    }
+
+    fn has(&self, lease: Lease) -> bool {
+        self.toggled.contains(&lease.id) != lease.exists_at_first
+    }
+
+    fn set_lease(&mut self, lease: Lease, exists: bool) {
+        self.toggled.retain(|id| *id != lease.id);
+        self.toggled.extend((exists != lease.exists_at_first).then_some(lease.id));
+        self.toggled.sort_unstable();
+    }
+
     fn get(&self, key: i64) -> Entry {
         self.entries.iter().find(|entry| entry[KEY] == key).copied().unwrap_or_default()
     }
 
-    fn execute(&mut self, request: &Request) -> Response {
+    /// None if etcd refuses the request, because a put names a lease that does not exist.
+    fn execute(&mut self, request: &Request) -> Option<Response> {
         let fails = request.conditions.iter().any(|(key, part, is)| self.get(*key)[*part] != *is);
+        let is_refused =
+            |step: &Step| matches!(step, Step::Put { lease: Some(lease), .. } if !self.has(*lease));
+        if request.steps(fails).iter().any(is_refused) {
+            return None;
+        }
         let next = self.revision + 1;
         let results = request.steps(fails).iter().map(|step| self.step(step, next)).collect();
-        Response { revision: self.revision, fails, results }
+        Some(Response { revision: self.revision, fails, results })
     }
 
     fn step(&mut self, step: &Step, next: i64) -> (Vec<Entry>, i64) {
@@ -137,7 +176,13 @@ impl Store {
                 (found.clone().take(limit).copied().collect(), found.count() as i64)
             }
             Step::Put { key, value, lease } => {
-                let entry = [key, value, next, self.get(key)[VERSION] + 1, lease];
+                let entry = [
+                    key,
+                    value,
+                    next,
+                    self.get(key)[VERSION] + 1,
+                    lease.map_or(0, |lease| lease.id),
+                ];
                 match self.entries.binary_search_by_key(&key, |entry| entry[KEY]) {
                     Ok(at) => self.entries[at] = entry,
                     Err(at) => self.entries.insert(at, entry),
@@ -145,14 +190,25 @@ impl Store {
                 self.revision = next;
                 (Vec::new(), 0)
             }
-            Step::Delete(part, is) => {
-                let deleted = self.entries.extract_if(.., |entry| entry[part] == is).count();
-                if deleted > 0 {
-                    self.revision = next;
-                }
-                (Vec::new(), deleted as i64)
+            Step::Delete(key) => (Vec::new(), self.delete(KEY, key, next)),
+            Step::Grant(lease) => {
+                self.set_lease(lease, true);
+                (Vec::new(), 0)
+            }
+            Step::Revoke(lease) => {
+                self.set_lease(lease, false);
+                (Vec::new(), self.delete(LEASE, lease.id, next))
             }
         }
+    }
+
+    /// Deletes the entries that have this number at this position, and returns how many they were.
+    fn delete(&mut self, part: usize, is: i64, next: i64) -> i64 {
+        let deleted = self.entries.extract_if(.., |entry| entry[part] == is).count();
+        if deleted > 0 {
+            self.revision = next;
+        }
+        deleted as i64
     }
 }
 
@@ -208,9 +264,16 @@ fn number(of: &Value, name: &str) -> i64 {
 struct Names<'h> {
     keys: Vec<&'h str>,
     values: Numbering,
+    granted: FxHashSet<i64>,
 }
 
 impl Names<'_> {
+    /// None for the id 0, which a put without a lease and a grant without an answer have.
+    fn lease(&self, of: &Value) -> Option<Lease> {
+        let id = number(of, "LeaseID");
+        (id != 0).then(|| Lease { id, exists_at_first: !self.granted.contains(&id) })
+    }
+
     fn key(&self, of: &Value, name: &str) -> i64 {
         let wanted = of.get(name).text();
         1 + self.keys.partition_point(|key| *key < wanted) as i64
@@ -235,9 +298,9 @@ impl Names<'_> {
         let step = |step: &Value| match (step.get("Type").text(), step.get("Put")) {
             ("put-operation", put) => {
                 let (key, value) = (self.key(put, "Key"), self.value(put));
-                Step::Put { key, value, lease: number(put, "LeaseID") }
+                Step::Put { key, value, lease: self.lease(put) }
             }
-            ("delete-operation", _) => Step::Delete(KEY, self.key(step.get("Delete"), "Key")),
+            ("delete-operation", _) => Step::Delete(self.key(step.get("Delete"), "Key")),
             _ => self.range(step.get("Range")),
         };
         steps.items().iter().map(step).collect()
@@ -245,16 +308,16 @@ impl Names<'_> {
 
     fn request(&mut self, one: &Operation) -> Request {
         let input = one.value.get("Input");
-        let only = |step| Request { on_success: vec![step], ..Request::default() };
+        let only =
+            |step: Option<Step>| Request { on_success: Vec::from_iter(step), ..Request::default() };
         let condition = |of: &Value| match number(of, "ExpectedVersion") {
             0 => (self.key(of, "Key"), MODIFIED, number(of, "ExpectedRevision")),
             version => (self.key(of, "Key"), VERSION, version),
         };
         match (input.get("Type").text(), input.get("Txn")) {
-            ("range", _) => only(self.range(input.get("Range"))),
-            ("leaseRevoke", _) => {
-                only(Step::Delete(LEASE, number(input.get("LeaseRevoke"), "LeaseID")))
-            }
+            ("range", _) => only(Some(self.range(input.get("Range")))),
+            ("leaseGrant", _) => only(self.lease(input.get("LeaseGrant")).map(Step::Grant)),
+            ("leaseRevoke", _) => only(self.lease(input.get("LeaseRevoke")).map(Step::Revoke)),
             (_, txn) => Request {
                 conditions: txn.get("Conditions").items().iter().map(condition).collect(),
                 on_success: self.steps(txn.get("OperationsOnSuccess")),
@@ -294,10 +357,17 @@ fn fails(output: &Value) -> bool {
 pub fn describe(one: &Operation) -> String {
     let (input, output) = (one.value.get("Input"), one.value.get("Output"));
     let step = |step: &Value| match step.get("Type").text() {
-        "put-operation" => format!("put {}", step.get("Put").get("Key")),
+        "put-operation" => match number(step.get("Put"), "LeaseID") {
+            0 => format!("put {}", step.get("Put").get("Key")),
+            lease => format!("put {} with lease {lease}", step.get("Put").get("Key")),
+        },
+        "leaseGrant" => format!("grant lease {}", step.get("LeaseGrant").get("LeaseID")),
         "delete-operation" => format!("delete {}", step.get("Delete").get("Key")),
         "leaseRevoke" => format!("revoke lease {}", step.get("LeaseRevoke").get("LeaseID")),
-        _ => format!("range {}", step.get("Range").get("Start")),
+        _ => match number(step.get("Range"), "Revision") {
+            0 => format!("range {}", step.get("Range").get("Start")),
+            revision => format!("range {} at revision {revision}", step.get("Range").get("Start")),
+        },
     };
     let request = match input.get("Txn") {
         Value::Nil => step(input),

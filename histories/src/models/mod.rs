@@ -2,17 +2,24 @@
 
 mod bank;
 mod counter;
+mod echo;
 pub mod etcd;
+mod eventual;
+mod kafka;
 mod mutex;
 mod queue;
 mod register;
 mod set;
 mod transactions;
+mod unique_ids;
+mod versioned;
 
-use crate::history::{History, NEVER, Notes};
-use crate::{Error, Level, Model, Options};
+use crate::history::{History, NEVER, Notes, Operation};
+use crate::{Error, Figure, Level, Model, Options, Watch};
+use results::measure::Unit;
 use results::outcome::Verdict;
-use std::cell::RefCell;
+use results::words::count;
+use std::cell::{Cell, RefCell};
 
 /// A history, and how to judge it.
 pub struct Task<'a> {
@@ -22,7 +29,42 @@ pub struct Task<'a> {
     pub level: Level,
     /// Whether a search may continue, given the number of operations that it has ordered.
     pub go_on: &'a dyn Fn(u64) -> bool,
+    pub progress: &'a Progress,
     pub notes: RefCell<Notes>,
+    pub figures: RefCell<Vec<Figure>>,
+}
+
+/// How far a check has come, and whether it must end.
+#[derive(Default)]
+pub struct Progress {
+    work: Cell<usize>,
+    ordered: Cell<u64>,
+    is_stopped: Cell<bool>,
+    reason: RefCell<Option<String>>,
+}
+
+impl Progress {
+    /// Whether the check may continue.
+    pub fn ask(&self, watch: Watch<'_>, ordered: u64) -> bool {
+        self.ordered.set(self.ordered.get().max(ordered));
+        if !self.is_stopped.get() {
+            self.reason.replace(watch(ordered));
+            self.is_stopped.set(self.reason.borrow().is_some());
+        }
+        !self.is_stopped.get()
+    }
+
+    /// Why the check ended early, and what was known then.
+    pub fn stopped(&self) -> Option<String> {
+        let reason = self.reason.take()?;
+        Some(match self.ordered.get() {
+            0 => format!("{reason}; until then, no violation was found"),
+            ordered => format!(
+                "{reason}; until then, an order was found for {} operations",
+                count(ordered)
+            ),
+        })
+    }
 }
 
 /// A verdict and its reason. The default is that the history holds. Operations are indices into the history.
@@ -48,6 +90,11 @@ impl Finding {
             anomalies: vec![name.into()],
             ..Finding::broken(conflict, format!("{name}: {why}"))
         }
+    }
+
+    /// Without a reason, a limit was reached.
+    pub fn undecided(why: &str) -> Finding {
+        Finding { verdict: Verdict::Unknown, why: why.into(), ..Finding::default() }
     }
 
     pub fn nothing_to_judge() -> Finding {
@@ -76,10 +123,39 @@ impl Task<'_> {
 
     /// The verdict of rules, if it holds for the level of the task. Complete rules find every violation.
     fn by_rules(&self, are_complete: bool, rules: Rules<'_>) -> Option<Finding> {
-        match self.history.by_key().iter().find_map(|indices| rules(indices)) {
-            Some(found) => self.level.is_real_time().then_some(found),
+        let judge = |indices: &Vec<usize>| {
+            if self.spend(indices.len()) { rules(indices) } else { Some(Finding::undecided("")) }
+        };
+        match self.history.by_key().iter().find_map(judge) {
+            Some(found) => (self.level.is_real_time() || self.is_stopped()).then_some(found),
             None => (are_complete && self.real_time_suffices()).then(Finding::default),
         }
+    }
+
+    /// Counts work outside of a search, in operations. False if the check must end.
+    pub fn spend(&self, work: usize) -> bool {
+        const TURN: usize = 4_096;
+        let Progress { work: done, is_stopped, .. } = self.progress;
+        if done.replace(done.get() + work + 1) / TURN < done.get() / TURN && !(self.go_on)(0) {
+            is_stopped.set(true);
+        }
+        !is_stopped.get()
+    }
+
+    pub fn is_stopped(&self) -> bool {
+        self.progress.is_stopped.get()
+    }
+
+    fn count(&self, counts: &[(&str, u64)]) {
+        let figure = |(name, value): &(&str, u64)| Figure::new(name, *value, Unit::Count);
+        self.figures.borrow_mut().extend(counts.iter().map(figure));
+    }
+
+    /// Reports a time, if the history has times.
+    fn time(&self, name: &str, nanoseconds: u64) {
+        self.figures
+            .borrow_mut()
+            .extend(self.history.has_times.then(|| Figure::new(name, nanoseconds, Unit::Time)));
     }
 
     /// The initial value, for a model of numbers.
@@ -95,9 +171,13 @@ impl Task<'_> {
 }
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
+    let has_version = |one: &Operation| task.model == Model::VersionedRegister && one.is_ok();
+    if !task.history.operations.iter().any(|one| one.observes() || has_version(one)) {
+        return Ok(Finding::nothing_to_judge());
+    }
     let mut found = match task.model {
         Model::Register | Model::CasRegister | Model::Kv => register::judge(task),
-        Model::Counter => counter::judge(task),
+        Model::Counter | Model::GCounter | Model::PnCounter => counter::judge(task),
         Model::Bank => bank::judge(task),
         Model::RwRegister => transactions::judge(task),
         model if !task.options.initial.is_nil() => Err(Error::new(
@@ -105,10 +185,14 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
             format!("the model {} starts empty; leave out --initial", model.name()),
         )),
         Model::ListAppend => transactions::judge(task),
-        Model::Set => set::judge(task),
+        Model::Set | Model::GSet | Model::Broadcast => set::judge(task),
         Model::Queue => queue::judge(task),
         Model::Mutex => mutex::judge(task),
         Model::Etcd => etcd::judge(task),
+        Model::VersionedRegister => versioned::judge(task),
+        Model::UniqueIds => Ok(unique_ids::judge(task)),
+        Model::Kafka => kafka::judge(task),
+        Model::Echo => echo::judge(task),
     }?;
     if found.verdict == Verdict::Broken && found.why.is_empty() {
         found.why = "no order of the operations explains their results".into();

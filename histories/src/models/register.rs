@@ -14,18 +14,26 @@ use std::rc::Rc;
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let (all, initial) = (&task.history.operations, &task.options.initial);
-    let form = Form::of(task);
+    let forms = Form::of_keys(task);
     // Jepsen's clients report a read without a result as nil, and Knossos accepts it in any state.
     let skips_nil = !initial.is_nil()
         && task.history.format.starts_with("jepsen")
-        && form == Form::Whole
-        && !all
-            .iter()
-            .any(|one| one.verb == Verb::Delete || (one.verb == Verb::Write && one.value.is_nil()));
+        && task.model != crate::Model::Kv;
+    let mut skips_nil = vec![skips_nil; forms.len()];
+    for one in all
+        .iter()
+        .filter(|one| one.verb == Verb::Delete || (one.verb == Verb::Write && one.value.is_nil()))
+    {
+        skips_nil[one.key as usize] = false;
+    }
     let (mut operations, mut observes) = (Vec::with_capacity(all.len()), false);
     for one in all {
-        let (action, reply) = act(one, form)?;
-        let skips = skips_nil && one.is_ok() && reply == Reply::Holds(Content::Empty);
+        if !task.spend(0) {
+            return Ok(Finding::undecided(""));
+        }
+        let (action, reply) = act(one, forms[one.key as usize])?;
+        let skips =
+            skips_nil[one.key as usize] && one.is_ok() && reply == Reply::Holds(Content::Empty);
         if skips {
             let what = "ignored a read of nil, as Knossos does, because --initial is set";
             task.notes.borrow_mut().add(what, one.end_line);
@@ -37,14 +45,12 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     if !observes {
         return Ok(Finding::nothing_to_judge());
     }
-    let mut found = search::order(task, &form.content(initial), &operations);
-    if let ([only], [], Value::Nil) = (&*found.conflict, &*found.order, initial)
-        && all[*only].verb == Verb::Read
-        && !all.iter().any(|one| one.status == Status::Fail && one.value == all[*only].value)
-    {
-        found.why += ". If the register had a value at the start, name it with --initial";
-    }
-    Ok(found)
+    let form = if matches!(initial, Value::List(_)) && task.model == crate::Model::Kv {
+        Form::Lists
+    } else {
+        forms[0]
+    };
+    Ok(search::order(task, &form.content(initial), &operations))
 }
 
 fn act(one: &Operation, form: Form) -> Result<(Action, Reply), Error> {
@@ -53,7 +59,7 @@ fn act(one: &Operation, form: Form) -> Result<(Action, Reply), Error> {
         (Verb::Read, _) => (Action::Read, Reply::Holds(content())),
         (Verb::Write, _) => (Action::Write(content()), Reply::Done),
         (Verb::Delete, _) => (Action::Write(Content::Empty), Reply::Done),
-        (Verb::Append, _) => (Action::Append(content()), Reply::Done),
+        (Verb::Append, _) => (Action::Append(content(), form == Form::Texts), Reply::Done),
         (_, [old, new]) => {
             let action = Action::Cas(Box::new([form.content(old), form.content(new)]));
             (action, Reply::Swapped(one.status != Status::Mismatch))
@@ -62,7 +68,7 @@ fn act(one: &Operation, form: Form) -> Result<(Action, Reply), Error> {
     })
 }
 
-/// What the registers of a history hold.
+/// What a register holds.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Form {
     /// Values that are only compared.
@@ -74,17 +80,20 @@ enum Form {
 }
 
 impl Form {
-    fn of(task: &Task<'_>) -> Form {
-        let mut values = task.history.operations.iter().filter(|one| one.verb != Verb::Cas);
-        match task.model {
-            crate::Model::Kv
-                if values.all(|one| matches!(one.value, Value::Nil | Value::Text(_))) =>
-            {
-                Form::Texts
+    /// The form of each key. Only appends and lists decide it, so a key may hold a number and later a text.
+    fn of_keys(task: &Task<'_>) -> Vec<Form> {
+        let is_kv = task.model == crate::Model::Kv;
+        let mut forms =
+            vec![if is_kv { Form::Texts } else { Form::Whole }; task.history.keys.values.len()];
+        for one in task.history.operations.iter().filter(|one| is_kv && one.verb != Verb::Cas) {
+            let is_text = matches!(one.value, Value::Nil | Value::Text(_));
+            let is_list = matches!(one.value, Value::List(_))
+                || matches!(task.options.initial, Value::List(_));
+            if is_list || (one.verb == Verb::Append && !is_text) {
+                forms[one.key as usize] = Form::Lists;
             }
-            crate::Model::Kv => Form::Lists,
-            _ => Form::Whole,
         }
+        forms
     }
 
     fn content(self, value: &Value) -> Content {
@@ -92,7 +101,6 @@ impl Form {
             (_, Value::Nil) => Content::Empty,
             (_, Value::Int(number @ 0..)) => Content::Number(*number as u64),
             (Form::Texts, Value::Text(text)) if text.is_empty() => Content::Empty,
-            (Form::Texts, Value::Text(text)) => Content::Text(Rc::new(text.to_string())),
             (Form::Lists, Value::List(items)) => Content::of(items),
             _ => Content::of(std::slice::from_ref(value)),
         }
@@ -108,7 +116,7 @@ enum Content {
     /// At least two numbers.
     Numbers(Rc<Vec<u64>>),
     Text(Rc<String>),
-    /// Values of which at least one is no natural number.
+    /// Values of which at least one is no natural number, but not a single text.
     Values(Rc<Vec<Value>>),
     /// Any content that no operation sees, whatever is appended.
     Unseen,
@@ -118,7 +126,10 @@ impl Content {
     fn of(items: &[Value]) -> Content {
         let numbers = items.iter().map(|item| u64::try_from(item.int()?).ok());
         match numbers.collect::<Option<Vec<u64>>>() {
-            None => Content::Values(Rc::new(items.into())),
+            None => match items {
+                [Value::Text(text)] => Content::Text(Rc::new(text.to_string())),
+                _ => Content::Values(Rc::new(items.into())),
+            },
             Some(numbers) => match numbers[..] {
                 [] => Content::Empty,
                 [number] => Content::Number(number),
@@ -144,11 +155,11 @@ impl Content {
         }
     }
 
-    fn appended(&self, end: &Content) -> Content {
+    fn appended(&self, end: &Content, joins_texts: bool) -> Content {
         match (self, end) {
             (Content::Unseen, _) | (_, Content::Empty) => self.clone(),
             (Content::Empty, _) => end.clone(),
-            (Content::Text(start), Content::Text(end)) => {
+            (Content::Text(start), Content::Text(end)) if joins_texts => {
                 Content::Text(Rc::new([start.as_str(), end].concat()))
             }
             _ => match (self.numbers(), end.numbers()) {
@@ -163,7 +174,11 @@ impl Content {
         let next = |from: &Content| seen.get(seen.partition_point(|other| other < from));
         match (self, next(self)) {
             (Content::Empty, _) => true,
-            (Content::Text(start), Some(Content::Text(text))) => text.starts_with(start.as_str()),
+            (Content::Text(start), Some(Content::Text(text)))
+                if text.starts_with(start.as_str()) =>
+            {
+                true
+            }
             (Content::Values(start), Some(Content::Values(values))) => values.starts_with(start),
             _ if matches!(seen.last(), Some(Content::Values(_))) => true,
             (Content::Numbers(start), Some(Content::Numbers(numbers))) => {
@@ -199,7 +214,8 @@ struct Op {
 enum Action {
     Read,
     Write(Content),
-    Append(Content),
+    /// The end, and whether two texts become one.
+    Append(Content, bool),
     /// The expected content and the new one.
     Cas(Box<[Content; 2]>),
 }
@@ -223,7 +239,7 @@ impl Service for Content {
             Action::Cas(pair) if *self != pair[0] => return Reply::Swapped(false),
             Action::Cas(pair) => (pair[1].clone(), Reply::Swapped(true)),
             Action::Write(content) => (content.clone(), Reply::Done),
-            Action::Append(end) => (self.appended(end), Reply::Done),
+            Action::Append(end, joins_texts) => (self.appended(end, *joins_texts), Reply::Done),
         };
         *self = next;
         reply
@@ -241,7 +257,7 @@ impl Service for Content {
         match &op.action {
             Action::Read => "read".into(),
             Action::Write(content) => format!("write of {content}"),
-            Action::Append(content) => format!("append of {content}"),
+            Action::Append(content, _) => format!("append of {content}"),
             Action::Cas(pair) => format!("cas from {} to {}", pair[0], pair[1]),
         }
     }
@@ -265,7 +281,7 @@ impl Model for Content {
             Action::Read => Access::Read,
             Action::Write(content) => Access::Write(Reply::Holds(content.clone())),
             Action::Cas(pair) => Access::MayWrite(Reply::Holds(pair[1].clone())),
-            Action::Append(_) => Access::Other,
+            Action::Append(..) => Access::Other,
         }
     }
 
@@ -285,7 +301,7 @@ impl Model for Content {
             }
             (Action::Read, _) => return None,
             (Action::Write(content), _) => list.wrote = Some(number(content)?),
-            (Action::Append(content), _) => {
+            (Action::Append(content, _), _) => {
                 (list.wrote, list.adds) = (Some(number(content)?), true)
             }
             (Action::Cas(pair), Some(Reply::Swapped(false))) => {
@@ -301,7 +317,7 @@ impl Model for Content {
 
     /// A content that is no prefix of any that was read or expected can only be overwritten.
     fn quotient(acts: &[Act<'_, Self>]) -> Option<Quotient<Self>> {
-        acts.iter().find(|act| matches!(act.op.action, Action::Append(_)))?;
+        acts.iter().find(|act| matches!(act.op.action, Action::Append(..)))?;
         let seen = acts.iter().filter_map(|act| match (&act.op.action, act.reply) {
             (Action::Cas(pair), _) => Some(pair[0].clone()),
             (_, Some(Reply::Holds(content))) => Some(content.clone()),

@@ -4,11 +4,11 @@
 //! gives each operation a rank: an element is added just before the smallest read that contains it. The history is
 //! linearizable exactly when no operation ends before one of a lower rank starts.
 
-use super::{Finding, Task};
-use crate::Error;
+use super::{Finding, Task, eventual};
 use crate::history::{History, NEVER, Verb};
 use crate::search::machine::{Effect, search};
 use crate::value::{Numbering, Value};
+use crate::{Error, Level};
 use rustc_hash::FxHashMap;
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
@@ -16,6 +16,9 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let mut reads = all.iter().filter(|one| one.verb == Verb::Read && one.is_ok());
     if let Some(read) = reads.find(|one| !matches!(one.value, Value::List(_) | Value::Nil)) {
         return Err(read.expected("a list of all elements"));
+    }
+    if task.level == Level::Eventual {
+        return eventual::set::judge(task);
     }
     if all.iter().all(|one| one.verb != Verb::Remove)
         && let Some(found) = task.by_rules(true, &|indices| grows(task.history, indices))

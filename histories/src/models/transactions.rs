@@ -1,50 +1,44 @@
 //! Transactions on lists and registers, with the steps `[append key value]`, `[w key value]` and `[r key result]`.
 //!
-//! The graph of dependencies decides lists. Reads of registers often do not show the order of the writes. If the graph
-//! then has no anomaly, a search looks for a serial order.
+//! [`serializable`] decides them. It is slow if most values are written many times, and then a search of the states is
+//! faster.
 
 use super::{Finding, Task};
 use crate::history::{NEVER, Operation, Status, Verb};
 use crate::search::machine::{Effect, search};
 use crate::value::{Numbering, Value};
 use crate::{Error, Level, Model};
-use checkers::serializable::{self, Micro, Name, Transaction};
+use checkers::serializable::{self, Demand, Micro, Transaction};
 use results::outcome::Verdict;
+use rustc_hash::{FxHashMap, FxHashSet};
 use sim_core::Time;
 
+/// After this many guesses about repeated values, the search of the states takes over.
+const GUESSES: usize = 500;
+
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
-    let transactions = transactions(task)?;
-    let steps =
-        || transactions.iter().flat_map(|one| one.micros.iter().map(|step| (one.status, step)));
-    if !steps().any(|(status, step)| status == serializable::Status::Ok && step.written().is_none())
-    {
+    let Some(transactions) = transactions(task)? else { return Ok(Finding::undecided("")) };
+    let reads = |one: &Transaction| one.micros.iter().any(|step| step.written().is_none());
+    if !transactions.iter().any(|one| one.status == serializable::Status::Ok && reads(one)) {
         return Ok(Finding::nothing_to_judge());
     }
-    let initial = task.initial_number()?;
-    if initial.is_some() && steps().any(|(_, step)| step.written() == initial) {
-        return serial_order(task);
+    let go_on = || (task.go_on)(0);
+    let mut demand = Demand::new(isolation(task.level));
+    (demand.initial, demand.go_on) = (task.initial_number()?, &go_on);
+    (demand.explains, demand.lists_allowed) = (!task.options.no_explain, false);
+    let has_search =
+        task.model == Model::RwRegister && demand.level >= serializable::Level::Serializable;
+    if has_search {
+        demand.guesses = GUESSES;
     }
-    let judged = serializable::judge(&transactions, isolation(task.level));
-    if let Some(worst) = judged.forbidden().next() {
-        let mut anomalies: Vec<String> =
-            judged.forbidden().map(|one| one.name.to_string()).collect();
-        anomalies.dedup();
-        return Ok(Finding {
-            anomalies,
-            ..Finding::broken(worst.transactions.clone(), judged.why())
-        });
+    let judged = serializable::judge_with(&transactions, &demand);
+    if judged.verdict == Verdict::Unknown && has_search && !task.is_stopped() {
+        return serial_order(task, &transactions, demand.initial);
     }
-    match (judged.verdict, judged.anomalies.iter().find(|one| one.name == Name::Ambiguous)) {
-        (Verdict::Holds, _) => Ok(Finding::default()),
-        // Without a cycle of reads, the writes can be ordered like their transactions.
-        (_, None) if task.level == Level::ReadCommitted => Ok(Finding::default()),
-        _ if task.model == Model::RwRegister => serial_order(task),
-        (verdict, ambiguous) => {
-            let why =
-                ambiguous.map_or_else(|| judged.why(), |one| format!("the key {}", one.prose));
-            Ok(Finding { verdict, why, ..Finding::default() })
-        }
-    }
+    let mut anomalies: Vec<String> = judged.forbidden().map(|one| one.name.to_string()).collect();
+    anomalies.dedup();
+    let (verdict, why) = (judged.verdict, judged.why());
+    Ok(Finding { verdict, why, anomalies, conflict: judged.conflict, order: Vec::new() })
 }
 
 fn isolation(level: Level) -> serializable::Level {
@@ -54,15 +48,22 @@ fn isolation(level: Level) -> serializable::Level {
         Level::Serializable => serializable::Level::Serializable,
         Level::SnapshotIsolation => serializable::Level::SnapshotIsolation,
         Level::ReadCommitted => serializable::Level::ReadCommitted,
+        Level::ReadUncommitted | Level::Eventual => serializable::Level::ReadUncommitted,
     }
 }
 
-fn transactions(task: &Task<'_>) -> Result<Vec<Transaction>, Error> {
+/// None if a limit was reached.
+fn transactions(task: &Task<'_>) -> Result<Option<Vec<Transaction>>, Error> {
     let history = task.history;
     let first = history.operations.iter().map(|one| one.times[0]).min().unwrap_or(0);
     let numbers = history.clients.values.iter().map(|client| u32::try_from(client.int()?).ok());
     let numbers: Option<Vec<u32>> = numbers.collect();
-    let transaction = |(one, index): (&Operation, u64)| {
+    let (mut transactions, mut keys) =
+        (Vec::with_capacity(history.operations.len()), Keys::default());
+    for (one, index) in history.operations.iter().zip(0u64..) {
+        if !task.spend(4) {
+            return Ok(None);
+        }
         // A session has its order even where a coarse clock lets its transactions overlap.
         let (call, ret) = match task.level {
             Level::Sequential => (2 * index, 2 * index + 1),
@@ -72,17 +73,9 @@ fn transactions(task: &Task<'_>) -> Result<Vec<Transaction>, Error> {
             true => one.times.map(|time| Time(time.abs_diff(first))),
             false => [Time::ZERO; 2],
         };
-        let Value::List(steps) = &one.value else { return Err(one.expected("a list of steps")) };
-        let micros = steps.iter().map(|step| micro(task, one, step)).collect::<Option<_>>();
-        let expected = match task.model {
-            Model::ListAppend => {
-                "steps such as [append key 1] and [r key [1 2]], with whole numbers"
-            }
-            _ => "steps such as [w key 1] and [r key 1], with whole numbers",
-        };
-        Ok(Transaction {
+        transactions.push(Transaction {
             process: numbers.as_ref().map_or(one.client, |numbers| numbers[one.client as usize]),
-            micros: micros.ok_or_else(|| one.expected(expected))?,
+            micros: micros(task, one, &mut keys)?,
             status: match one.status {
                 Status::Ok => serializable::Status::Ok,
                 Status::Unknown => serializable::Status::Unknown,
@@ -92,53 +85,91 @@ fn transactions(task: &Task<'_>) -> Result<Vec<Transaction>, Error> {
             returned: (history.has_times && one.end != NEVER).then_some(returned),
             call,
             ret: if one.ret() == NEVER { u64::MAX } else { ret },
-        })
-    };
-    history.operations.iter().zip(0..).map(transaction).collect()
+        });
+    }
+    Ok(Some(transactions))
 }
 
-fn micro(task: &Task<'_>, one: &Operation, step: &Value) -> Option<Micro> {
-    let [name, key, value] = step.items() else { return None };
-    let key = match task.history.keys.value(one.key) {
-        Value::Nil => key.name(),
-        outer => format!("{}/{}", outer.name(), key.name()),
+fn micros(task: &Task<'_>, one: &Operation, keys: &mut Keys) -> Result<Vec<Micro>, Error> {
+    let value = task.history.value(one);
+    let Value::List(steps) = &*value else {
+        return Err(one.expected_of(&value, "a list of steps"));
     };
+    let expected = match task.model {
+        Model::ListAppend => "steps such as [append key 1] and [r key [1 2]], with whole numbers",
+        _ => "steps such as [w key 1] and [r key 1], with whole numbers",
+    };
+    let mut micros = Vec::with_capacity(steps.len());
+    for step in steps {
+        micros.push(micro(task, one, step, keys).ok_or_else(|| one.expected_of(&value, expected))?);
+    }
+    Ok(micros)
+}
+
+fn micro(task: &Task<'_>, one: &Operation, step: &Value, keys: &mut Keys) -> Option<Micro> {
+    let [name, key, value] = step.items() else { return None };
+    let key = keys.name(task.history.keys.value(one.key), key);
     Some(match (Verb::named(name.text()), task.model, value) {
         (Verb::Append, Model::ListAppend, _) => Micro::Append { key, value: value.int()? },
         (Verb::Read, Model::ListAppend, Value::Nil | Value::List(_)) => {
-            Micro::List { key, seen: value.items().iter().map(Value::int).collect::<Option<_>>()? }
+            let mut seen = Vec::with_capacity(value.items().len());
+            value
+                .items()
+                .iter()
+                .try_for_each(|item| item.int().map(|element| seen.push(element)))?;
+            Micro::List { key, seen }
         }
         (Verb::Write, Model::RwRegister, _) => Micro::Write { key, value: value.int()? },
         (Verb::Read, Model::RwRegister, Value::Nil | Value::Int(_)) => {
-            Micro::Register { key, seen: value.int().filter(|_| *value != task.options.initial) }
+            Micro::Register { key, seen: value.int() }
         }
         _ => return None,
     })
 }
 
+/// Gives different keys different names, even if they look alike, such as 1 and "1".
+#[derive(Default)]
+struct Keys {
+    names: FxHashMap<(Value, Value), String>,
+    taken: FxHashSet<String>,
+}
+
+impl Keys {
+    fn name(&mut self, outer: &Value, key: &Value) -> String {
+        let new = || {
+            let start = if outer.is_nil() { String::new() } else { format!("{}/", outer.name()) };
+            let names = [key.name(), key.to_string(), format!("{key}#{}", self.taken.len())];
+            let mut names = names.into_iter().map(|name| format!("{start}{name}"));
+            names.find(|name| self.taken.insert(name.clone())).unwrap_or_default()
+        };
+        self.names.entry((outer.clone(), key.clone())).or_insert_with(new).clone()
+    }
+}
+
 /// Searches a serial order of transactions on registers. The state has the number of each register's value.
-fn serial_order(task: &Task<'_>) -> Result<Finding, Error> {
+fn serial_order(
+    task: &Task<'_>,
+    transactions: &[Transaction],
+    initial: Option<i64>,
+) -> Result<Finding, Error> {
     let (mut keys, mut values) = (Numbering::default(), Numbering::default());
-    values.number(&task.options.initial);
-    let found = search(task, Vec::new(), &mut |one| {
-        let steps = one.value.items().iter().map(Value::items).filter_map(|step| {
-            let writes = Verb::named(step[0].text()) == Verb::Write;
-            let value = if step[2].is_nil() { 0 } else { values.number(&step[2]).into() };
-            (writes || one.is_ok()).then(|| (writes, keys.number(&step[1]) as usize, value))
+    let mut number =
+        |value: Option<i64>| i64::from(values.number(&value.map_or(Value::Nil, Value::Int)));
+    number(initial);
+    let all = &task.history.operations;
+    search(task, Vec::new(), &mut |one| {
+        let micros = transactions[all.partition_point(|other| other.call < one.call)].micros.iter();
+        let steps = micros.filter(|step| step.written().is_some() || one.is_ok()).map(|step| {
+            let value =
+                if let Micro::Register { seen, .. } = step { *seen } else { step.written() };
+            (step.written().is_some(), keys.number(&step.key().into()) as usize, number(value))
         });
         let steps: Vec<_> = steps.collect();
         Ok(match steps.iter().any(|(writes, ..)| *writes) {
             true => Effect::changes(move |state| execute(&steps, state)),
             false => Effect::reads(move |state| execute(&steps, state).is_some()),
         })
-    })?;
-    let is_weak = matches!(task.level, Level::SnapshotIsolation | Level::ReadCommitted);
-    if is_weak && found.verdict == Verdict::Broken {
-        let why = "the history is not serializable, and its reads do not show enough of the order of \
-                   the writes to decide this level; appends to lists would show it";
-        return Ok(Finding { verdict: Verdict::Unknown, why: why.into(), ..Finding::default() });
-    }
-    Ok(found)
+    })
 }
 
 /// The state after steps of the form (writes, key, value). None if a read finds another value.

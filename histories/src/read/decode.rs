@@ -13,7 +13,16 @@ pub const MOST_BYTES: usize = 1 << 30;
 ///
 /// If it is compressed and damaged, or too large.
 pub fn decode(bytes: Vec<u8>) -> Result<String, String> {
-    let bytes = unpack(bytes).map_err(|error| format!("cannot unpack it: {error}"))?;
+    decode_while(bytes, &|| true)
+}
+
+/// Like [`decode`], but asks `go_on` after each megabyte that it unpacks.
+///
+/// # Errors
+///
+/// Also if `go_on` returns false.
+pub fn decode_while(bytes: Vec<u8>, go_on: &dyn Fn() -> bool) -> Result<String, String> {
+    let bytes = unpack(bytes, go_on).map_err(|error| format!("cannot unpack it: {error}"))?;
     let utf16 = results::utf16::decode(&bytes)
         .map(|chars| chars.map(|c| c.unwrap_or(char::REPLACEMENT_CHARACTER)).collect());
     let text = match utf16 {
@@ -33,14 +42,14 @@ fn with_latin1(bytes: &[u8]) -> String {
     text
 }
 
-fn unpack(bytes: Vec<u8>) -> io::Result<Vec<u8>> {
+fn unpack(bytes: Vec<u8>, go_on: &dyn Fn() -> bool) -> io::Result<Vec<u8>> {
     let (mut rest, mut plain) = (bytes.as_slice(), Vec::new());
     match rest {
-        [0x1f, 0x8b, ..] => append(&mut MultiGzDecoder::new(rest), &mut plain)?,
+        [0x1f, 0x8b, ..] => append(&mut MultiGzDecoder::new(rest), &mut plain, go_on)?,
         [0x28, 0xb5, 0x2f, 0xfd, ..] => {
             while !rest.is_empty() {
                 let mut frame = StreamingDecoder::new(&mut rest).map_err(io::Error::other)?;
-                append(&mut frame, &mut plain)?;
+                append(&mut frame, &mut plain, go_on)?;
                 let stored = frame.decoder.get_checksum_from_data();
                 if stored.is_some() && stored != frame.decoder.get_calculated_checksum() {
                     return Err(io::Error::other("the checksum is wrong"));
@@ -52,8 +61,13 @@ fn unpack(bytes: Vec<u8>) -> io::Result<Vec<u8>> {
     Ok(plain)
 }
 
-fn append(from: &mut dyn Read, plain: &mut Vec<u8>) -> io::Result<()> {
-    from.take((MOST_BYTES + 1 - plain.len()) as u64).read_to_end(plain)?;
+fn append(from: &mut dyn Read, plain: &mut Vec<u8>, go_on: &dyn Fn() -> bool) -> io::Result<()> {
+    const PART: usize = 1 << 20;
+    while from.take(PART as u64).read_to_end(plain)? == PART && plain.len() <= MOST_BYTES {
+        if !go_on() {
+            return Err(io::Error::other("the caller ended it"));
+        }
+    }
     match plain.len() > MOST_BYTES {
         true => Err(io::Error::other(format!("it has more than {MOST_BYTES} bytes"))),
         false => Ok(()),

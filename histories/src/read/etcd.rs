@@ -14,6 +14,7 @@ pub(super) fn read<'t>(text: &'t str, file: u32, reader: &mut Reader<'t>) -> Res
 
 fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Result<(), Error> {
     let line = map.line() as u32;
+    reader.go_on()?;
     let field = |name: &str| {
         let expected = "expected ClientId, Input, Call, Output and Return";
         map.get(name)
@@ -22,12 +23,13 @@ fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Resul
     let (input, output) = (field("Input")?, field("Output")?);
     let kind = input.get("Type").map_or("", Node::raw);
     let name = reader.name(kind);
-    if name.is_ignored || matches!(kind, "leaseGrant" | "compact" | "defragment") {
+    if name.is_ignored || matches!(kind, "compact" | "defragment") {
         reader.note_ignored(name, line);
         return Ok(());
     }
     let revision = input.get("Range").and_then(|range| range.get("Revision")?.int());
-    if revision.is_some_and(|revision| revision != 0) {
+    let current = output.get("Revision").and_then(Node::int);
+    if revision.is_some_and(|revision| revision > 0) && revision < current {
         reader
             .history
             .notes
@@ -45,7 +47,7 @@ fn operation<'t>(map: Node<'_, 't>, file: u32, reader: &mut Reader<'t>) -> Resul
     };
     let history = &mut reader.history;
     history.operations.push(Operation {
-        verb: if matches!(kind, "range" | "txn" | "leaseRevoke") {
+        verb: if matches!(kind, "range" | "txn" | "leaseGrant" | "leaseRevoke") {
             Verb::Etcd
         } else {
             Verb::Other

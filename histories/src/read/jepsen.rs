@@ -9,7 +9,6 @@ use crate::history::Status;
 use crate::value::{Value, is_nil};
 use checkers::foreign::jepsen_log::columns;
 use checkers::foreign::syntax::{Node, Parser};
-use results::outcome::Verdict;
 
 /// Reads all events. With `sorts`, they are first collected and sorted by their indices.
 pub(super) fn read<'t>(
@@ -56,6 +55,7 @@ fn by_index(events: &[Event<'_>], reader: &mut Reader<'_>) -> impl Iterator<Item
 
 /// None if the map is no event, but for example a line of a log in JSON.
 fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<'t>>, Error> {
+    reader.go_on()?;
     let mut event = Event { line: map.line() as u32, ..Event::default() };
     let (mut kind, mut time, mut index, mut is_mismatch) = ("", None, None, false);
     for (name, value) in map.pairs() {
@@ -68,7 +68,8 @@ fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<
             "value" => event.value = Value::of(value),
             "time" => time = Some(value),
             "index" => index = Some(value),
-            "error" => is_mismatch = value.raw() == "mismatch",
+            "error" => is_mismatch = super::is_mismatch(value),
+            "final?" | "final" | "seek-to-beginning?" => event.is_final = value.raw() == "true",
             _ => {}
         }
     }
@@ -120,6 +121,7 @@ fn status(kind: &str, line: usize) -> Result<Option<Status>, Error> {
 fn lines<'t>(text: &'t str, pairing: &mut Pairing, reader: &mut Reader<'t>) -> Result<(), Error> {
     let mut parser = Parser::new("");
     for (line, words) in (1..).zip(text.split_inclusive('\n')) {
+        reader.go_on()?;
         let is_whole = words.ends_with('\n');
         match columns(words).map(|columns| row(columns, line, &mut parser)) {
             Some(Ok(event)) => {
@@ -142,7 +144,7 @@ fn row<'t>(
     line: u32,
     parser: &mut Parser<'t>,
 ) -> Result<Event<'t>, Error> {
-    let status = status(kind, line as usize)?;
+    let mut status = status(kind, line as usize)?;
     parser.restart(rest, line as usize);
     let value = match status {
         None | Some(Status::Ok) => {
@@ -154,29 +156,17 @@ fn row<'t>(
         }
         // Errors and the reports of the nemesis are free text.
         _ if process.starts_with(':') => Value::from(rest.trim()),
-        _ => Value::Nil,
+        _ => {
+            let value = parser.value().ok().flatten().map(Value::of).unwrap_or_default();
+            let is_mismatch = value.text() == "mismatch"
+                || parser.value().ok().flatten().is_some_and(super::is_mismatch);
+            if status == Some(Status::Fail) && is_mismatch {
+                status = Some(Status::Mismatch);
+            }
+            value
+        }
     };
     let process =
         process.parse().map_or_else(|_| process.trim_start_matches(':').into(), Value::Int);
     Ok(Event { line, process, status, f, value, ..Event::default() })
-}
-
-/// The verdict in the text of a `results.edn`. That of the workload counts if there is one, because the overall
-/// verdict also covers statistics and plots.
-///
-/// # Errors
-///
-/// If the text is no map with `:valid?`.
-pub fn recorded_verdict(results: &str) -> Result<Verdict, Error> {
-    let mut parser = Parser::new(results.trim_start_matches('\u{feff}'));
-    let valid = parser.value()?.and_then(|all| {
-        let parts = ["workload", "linear", "linearizable", "indep"];
-        parts.iter().find_map(|part| all.get(part)?.get("valid?")).or(all.get("valid?"))
-    });
-    match valid.map(Node::raw) {
-        Some("true") => Ok(Verdict::Holds),
-        Some("false") => Ok(Verdict::Broken),
-        Some("unknown") => Ok(Verdict::Unknown),
-        _ => Err(Error::new(1, "expected a map with `:valid?`")),
-    }
 }

@@ -7,6 +7,7 @@
 //! | `jepsen`, `pairing` | the events of Jepsen, Maelstrom, Elle and Porcupine, and which of them form an operation |
 //! | `own` | the JSON lines of splitbrain |
 //! | `etcd` | the reports of etcd's robustness tests |
+//! | `test` | the settings and the verdict that a test stored beside its history |
 //! | `times` | the forms of times, and the order that they give |
 
 mod decode;
@@ -15,16 +16,17 @@ mod jepsen;
 mod own;
 mod pairing;
 mod records;
+mod test;
 mod times;
 
-pub use decode::{MOST_BYTES, decode};
-pub use jepsen::recorded_verdict;
+pub use decode::{MOST_BYTES, decode, decode_while};
 pub use own::SCHEMA;
+pub use test::{Test, recorded_verdict};
 pub use times::UNITS;
 
-use crate::Error;
 use crate::history::{History, Verb};
 use crate::value::Value;
+use crate::{Error, Watch};
 use checkers::foreign::jepsen_log::columns;
 use checkers::foreign::syntax::{Node, Parser};
 use rustc_hash::FxHashMap;
@@ -55,13 +57,23 @@ enum Format {
 ///
 /// If the text is no history, or has a damaged event before its last one.
 pub fn history(text: &str, reading: &Reading) -> Result<History, Error> {
+    history_while(text, reading, &|_| None)
+}
+
+/// Like [`history`], but `watch` can end the reading. It gets the number of operations so far. The verdict on such a
+/// part of a history is undecided.
+///
+/// # Errors
+///
+/// As for [`history`].
+pub fn history_while(text: &str, reading: &Reading, watch: Watch<'_>) -> Result<History, Error> {
     let text = text.trim_start_matches('\u{feff}');
     let format = recognise(text)?;
     let mut clock = Clock::new(reading.time_unit);
     let mut sorts = false;
     // Most files need one pass. Others turn out to have another unit of time, or events out of order.
     loop {
-        let mut reader = Reader::new(reading, clock);
+        let mut reader = Reader::new(reading, clock, watch);
         let read = match format {
             Format::Own => own::read(text, &mut reader),
             Format::Etcd => etcd::read(text, 0, &mut reader),
@@ -69,6 +81,7 @@ pub fn history(text: &str, reading: &Reading) -> Result<History, Error> {
         };
         match (read, reader.clock.with_next_unit()) {
             (Ok(()), _) => return Ok(reader.finish(format)),
+            _ if reader.history.stopped.is_some() => return Ok(reader.finish(format)),
             (Err(_), Some(next)) => clock = next,
             (Err(_), None) if reader.has_indices && !sorts => sorts = true,
             (Err(error), None) => return Err(error),
@@ -85,12 +98,33 @@ pub fn etcd_report<'f>(
     files: &'f [(String, String)],
     reading: &Reading,
 ) -> Result<History, (&'f str, Error)> {
-    let mut reader = Reader::new(reading, Clock::new(None));
+    etcd_report_while(files, reading, &|_| None)
+}
+
+/// Like [`etcd_report`], with a `watch` as for [`history_while`].
+///
+/// # Errors
+///
+/// As for [`etcd_report`].
+pub fn etcd_report_while<'f>(
+    files: &'f [(String, String)],
+    reading: &Reading,
+    watch: Watch<'_>,
+) -> Result<History, (&'f str, Error)> {
+    let mut reader = Reader::new(reading, Clock::new(None), watch);
     for (file, (name, text)) in (0..).zip(files) {
-        etcd::read(text, file, &mut reader).map_err(|error| (name.as_str(), error))?;
         reader.history.files.push(name.clone());
+        match etcd::read(text, file, &mut reader) {
+            _ if reader.history.stopped.is_some() => break,
+            read => read.map_err(|error| (name.as_str(), error))?,
+        }
     }
     Ok(reader.finish(Format::Etcd))
+}
+
+/// Whether an error says that a `cas` found another value: `mismatch`, alone or at the start of a list.
+fn is_mismatch(error: Node<'_, '_>) -> bool {
+    error.items().next().unwrap_or(error).raw() == "mismatch"
 }
 
 /// The format of the first line that is an event or an operation.
@@ -145,6 +179,9 @@ fn format_of(map: Node<'_, '_>, is_json: bool) -> Option<Format> {
 struct Reader<'t> {
     history: History,
     reading: &'t Reading,
+    watch: Watch<'t>,
+    /// The number of records since the watch was last asked.
+    unwatched: u32,
     clock: Clock,
     names: FxHashMap<&'t str, Name>,
     has_indices: bool,
@@ -161,10 +198,29 @@ struct Name {
 }
 
 impl<'t> Reader<'t> {
-    fn new(reading: &'t Reading, clock: Clock) -> Self {
+    fn new(reading: &'t Reading, clock: Clock, watch: Watch<'t>) -> Self {
         let history = History { has_times: true, ..History::default() };
         let names = FxHashMap::default();
-        Reader { history, reading, clock, names, has_indices: false, orders_by_time: true }
+        Reader {
+            history,
+            reading,
+            watch,
+            unwatched: 0,
+            clock,
+            names,
+            has_indices: false,
+            orders_by_time: true,
+        }
+    }
+
+    /// Is called for each record. The error only ends the loops of the readers.
+    #[inline]
+    fn go_on(&mut self) -> Result<(), Error> {
+        self.unwatched = (self.unwatched + 1) % 256;
+        if self.unwatched == 0 {
+            self.history.stopped = (self.watch)(self.history.operations.len() as u64);
+        }
+        self.history.stopped.as_ref().map_or(Ok(()), |reason| Err(Error::new(0, reason)))
     }
 
     #[inline]
@@ -186,7 +242,7 @@ impl<'t> Reader<'t> {
     }
 
     fn finish(mut self, format: Format) -> History {
-        if self.orders_by_time {
+        if self.orders_by_time && self.history.stopped.is_none() {
             times::order(&mut self.history);
         }
         self.history.format = match format {

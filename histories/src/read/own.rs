@@ -21,6 +21,8 @@ struct Fields<'p, 't> {
     start: Option<Node<'p, 't>>,
     end: Option<Node<'p, 't>>,
     status: Option<Node<'p, 't>>,
+    is_mismatch: bool,
+    is_final: bool,
 }
 
 pub(super) fn read<'t>(text: &'t str, reader: &mut Reader<'t>) -> Result<(), Error> {
@@ -30,6 +32,7 @@ pub(super) fn read<'t>(text: &'t str, reader: &mut Reader<'t>) -> Result<(), Err
 }
 
 fn record<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<(), Error> {
+    reader.go_on()?;
     let (mut fields, mut others) = (Fields::default(), Vec::new());
     for (name, value) in map.pairs() {
         match name.raw() {
@@ -41,6 +44,10 @@ fn record<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<(), Error> {
             "start" => fields.start = Some(value),
             "end" => fields.end = Some(value),
             "status" => fields.status = Some(value),
+            "error" if map.get("status").is_some() => {
+                fields.is_mismatch = super::is_mismatch(value)
+            }
+            "final" => fields.is_final = value.raw() == "true",
             "schema" if value.text() == VERSION => {}
             "schema" => {
                 let message = format!("the schema is {}; expected \"{VERSION}\"", Value::of(value));
@@ -79,6 +86,7 @@ fn operation<'t>(fields: &Fields<'_, 't>, line: u32, reader: &mut Reader<'t>) ->
         (Some("ok" | "mismatch"), None) => return Err(missing("end", "the time of the result")),
         (None, Some(_)) | (Some("ok"), _) => Status::Ok,
         (None, None) | (Some("unknown" | "info"), _) => Status::Unknown,
+        (Some("fail"), Some(_)) if fields.is_mismatch && name.verb == Verb::Cas => Status::Mismatch,
         (Some("fail"), _) => Status::Fail,
         (Some("mismatch"), _) if name.verb == Verb::Cas => Status::Mismatch,
         _ => return Err(error("`status` must be ok, fail or unknown, or mismatch for a cas")),
@@ -99,7 +107,9 @@ fn operation<'t>(fields: &Fields<'_, 't>, line: u32, reader: &mut Reader<'t>) ->
         times: [start, end.unwrap_or(start)],
         line,
         end_line: line,
+        is_final: fields.is_final,
         ..Operation::default()
     });
+    history.pack(history.operations.len() - 1);
     Ok(())
 }

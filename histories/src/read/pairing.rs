@@ -19,6 +19,7 @@ pub struct Event<'t> {
     pub value: Value,
     pub time: Option<i64>,
     pub index: Option<i64>,
+    pub is_final: bool,
 }
 
 #[derive(Default)]
@@ -98,12 +99,21 @@ impl Pairing {
             history.notes.add("a process went on without the end of this operation", before);
         }
         let verb = if is_transaction(&event.value) { Verb::Txn } else { name.verb };
+        let is_unread_pair = |value: &Value| matches!(value.items(), [Value::Nil, Value::Nil]);
         match (verb, event.value.items()) {
+            (Verb::Read, _) if is_unread_pair(&event.value) => {
+                (history.has_versions, self.has_plain) = (true, true)
+            }
             _ if !event.key.is_nil() => self.has_plain = true,
+            (Verb::Read, [_, pair]) if is_unread_pair(pair) => {
+                (history.has_versions, self.has_tuples) = (true, true)
+            }
             (Verb::Cas | Verb::Txn, [Value::List(_), _]) => self.has_plain = true,
             (Verb::Cas, [_, Value::List(_)]) => self.has_tuples = true,
             (Verb::Cas, _) => self.has_plain = true,
-            (Verb::Read | Verb::Dequeue, [_, Value::Nil]) => self.has_tuples = true,
+            (Verb::Read | Verb::Dequeue | Verb::Drain | Verb::Generate, [_, Value::Nil]) => {
+                self.has_tuples = true
+            }
             (Verb::Txn | Verb::Acquire | Verb::Release, [_, _]) => self.has_tuples = true,
             (Verb::Other, _) | (_, [_, _]) => {}
             _ => self.has_plain |= !event.value.is_nil(),
@@ -119,6 +129,7 @@ impl Pairing {
             times: [event.time.unwrap_or(0); 2],
             line: event.line,
             end_line: event.line,
+            is_final: event.is_final,
             ..Operation::default()
         });
         Ok(())
@@ -151,9 +162,11 @@ impl Pairing {
         };
         (one.end, one.end_line) = (self.place, event.line);
         one.times[1] = event.time.unwrap_or(0);
-        if one.is_ok() && (one.verb.returns() || (one.value.is_nil() && one.verb != Verb::Add)) {
-            one.value = event.value;
+        one.is_final |= event.is_final;
+        if complete(one, event.value) {
+            history.notes.add("took the value of an `ok` that differs from its call", event.line);
         }
+        history.pack(index);
         Ok(())
     }
 
@@ -178,10 +191,47 @@ impl Pairing {
     }
 }
 
+/// Gives an operation the value of its end, as Knossos does. Returns whether that contradicts its call.
+fn complete(one: &mut Operation, value: Value) -> bool {
+    let is_alike = std::mem::discriminant(&one.value) == std::mem::discriminant(&value)
+        && one.value.items().len() == value.items().len();
+    let takes = match one.verb {
+        Verb::Echo if one.is_ok() => {
+            one.value = Value::List([take(&mut one.value), value].into());
+            return false;
+        }
+        verb if verb.returns() => one.is_ok(),
+        // Some clients return the new state of a counter or a list.
+        Verb::Add => false,
+        _ if one.value.is_nil() => one.is_ok() || !matches!(value, Value::Text(_)),
+        Verb::Write | Verb::Cas => one.is_ok() && is_alike && !matches!(value.text(), "ok" | "OK"),
+        _ => false,
+    };
+    let contradicts = takes && !one.verb.returns() && !fills(&one.value, &value);
+    if takes {
+        one.value = value;
+    }
+    contradicts
+}
+
+/// Whether two values differ only where the first has nil.
+fn fills(call: &Value, end: &Value) -> bool {
+    match (call, end) {
+        (Value::List(call), Value::List(end)) => {
+            call.len() == end.len() && call.iter().zip(end).all(|(call, end)| fills(call, end))
+        }
+        _ => call.is_nil() || call == end,
+    }
+}
+
 /// Takes the keys out of values of the form `[key value]`, which `jepsen.independent` writes.
 fn split_keys(history: &mut History) -> Result<(), Error> {
     history.keys = Numbering::default();
-    for one in &mut history.operations {
+    for index in 0..history.operations.len() {
+        let one = &mut history.operations[index];
+        if let Some(after) = one.packed.take() {
+            one.value = history.packed.get(after.get() - 1);
+        }
         let is_needed = one.is_ok() && one.verb != Verb::Other;
         let (key, value) = match &mut one.value {
             Value::List(pair) if pair.len() == 2 => (take(&mut pair[0]), take(&mut pair[1])),
@@ -189,13 +239,14 @@ fn split_keys(history: &mut History) -> Result<(), Error> {
             _ => (Value::Nil, Value::Nil),
         };
         (one.key, one.value) = (history.keys.number(&key), value);
+        history.pack(index);
     }
     Ok(())
 }
 
 fn is_transaction(value: &Value) -> bool {
     let first = value.items().first().map(Value::items);
-    matches!(first, Some([name, _, _]) if Verb::named(name.text()) != Verb::Other)
+    matches!(first, Some([name, _, _]) if !matches!(Verb::named(name.text()), Verb::Other | Verb::Send))
 }
 
 /// The name of an operation that has none, from the value of its call.

@@ -48,7 +48,11 @@ pub fn search(
     let mut classes = FxHashMap::default();
     let mut operations = Vec::with_capacity(all.len());
     for (index, one) in all.iter().enumerate() {
-        let class = *classes.entry((one.verb, one.status, &one.value)).or_insert(index);
+        if !task.spend(4) {
+            return Ok(Finding::undecided(""));
+        }
+        let class =
+            *classes.entry((one.verb, one.status, task.history.value(one))).or_insert(index);
         let effect = if one.status == Status::Fail { Effect::none() } else { effect(one)? };
         operations.push(super::typed(one, Step { class, key: one.key, effect }, Some(true)));
     }

@@ -3,6 +3,7 @@
 mod models;
 mod oracle;
 mod reading;
+mod sizes;
 
 use histories::read::{self, Reading};
 use histories::{Checked, Error, Options};

@@ -2,7 +2,7 @@
 
 use crate::{judged, judged_with, lines};
 use histories::Level;
-use results::outcome::Verdict::{Broken, Holds, NotJudged};
+use results::outcome::Verdict::{Broken, Holds, NotJudged, Unknown};
 
 /// A history of operations such as `write 1; read 1`, one after another, each by a client of its own.
 fn serial(operations: &str) -> String {
@@ -19,16 +19,47 @@ fn each_model_is_guessed_and_names_the_conflict() {
         ("register", "write 0; write 1; write 2; read 1", &[2, 3, 4][..], "the old value 1"),
         ("cas-register", "write :a; cas [:a :b]; cas [:a :c]", &[2, 3], "no order"),
         ("kv", "append 1; append 2; read [2 1]", &[1, 2, 3], "2"),
-        ("counter", "add 2; add 3; read 4", &[2, 3], "at least 5"),
+        ("counter", "add 2; add 3; read 4", &[1, 2, 3], "at least 5"),
+        ("counter", "add 2; add 3; read 5; add 1; read 5", &[3, 4, 5], "at least 6"),
+        ("set", "add 1; add 2; read [2]; read [1 2]", &[1, 3], "write --level eventual"),
+        ("broadcast", "broadcast 1; broadcast 2; read [2]", &[1, 3], "lost-element"),
+        ("queue", "enqueue 1; enqueue 2; drain [2 1]", &[1, 2, 3], "reordered"),
+        ("unique-ids", "generate 1; generate 2; generate 1.0", &[1, 3], "duplicate-id"),
+        ("echo", "echo [1 1]; echo [2 {:echo 2}]; echo [3 4]", &[3], "wrong-echo"),
         ("counter", "add 1; read 2", &[1, 2], "at most 1"),
         ("set", "add 1; add 2; add 3; read #{3 1}", &[2, 4], "missing-element"),
         ("set", "add 1; read [1 1]", &[2], "duplicate-element"),
         ("queue", "enqueue 1; enqueue 2; dequeue 2; dequeue 1", &[1, 2, 3, 4], "reordered"),
         ("mutex", "acquire; release; acquire; acquire", &[3, 4], "acquired-twice"),
-        ("bank", "read {0 4 1 5}; read {0 5 1 5}; read {0 3 1 7}", &[1, 2], "9 instead of 10"),
+        ("bank", "read {0 4 1 5}; read {0 5 1 5}; read {0 3 1 7}", &[1, 2], "10 instead of 9"),
+        (
+            "bank",
+            "transfer {}; read {0 4}; read {0 5}; read {0 5}",
+            &[2, 3],
+            "one of them is wrong",
+        ),
         ("bank", "transfer {:amount 6}; read {0 -1 1 11}", &[2], "negative-balance"),
         ("list-append", "txn [[:append 1 1]]; txn [[:r 1 []]]", &[1, 2], "G-single-realtime"),
-        ("rw-register", "txn [[:w 1 1]]; txn [[:w 1 2]]; txn [[:r 1 1]]", &[1, 2, 3], "no order"),
+        (
+            "rw-register",
+            "txn [[:w 1 1]]; txn [[:w 1 2]]; txn [[:r 1 1]]",
+            &[1, 2, 3],
+            "G-single-realtime",
+        ),
+        // The read is needed, because it shows the order of the appends.
+        (
+            "list-append",
+            "txn [[:append 1 1]]; txn [[:append 1 2]]; txn [[:r 2 []]]; txn [[:r 1 [2 1]]]",
+            &[1, 2, 4],
+            "G0-realtime",
+        ),
+        // Whichever transaction wrote the 1, it is not to blame.
+        (
+            "rw-register",
+            "txn [[:w 1 1]]; txn [[:r 1 1] [:w 1 2]]; txn [[:r 1 1] [:w 1 3]]",
+            &[2, 3],
+            "lost-update",
+        ),
     ] {
         let checked = judged(&serial(operations));
         assert_eq!((&*checked.model, &*lines(&checked)), (model, conflict), "{checked:?}");
@@ -65,6 +96,74 @@ fn options_set_the_start() {
         })
     };
     assert_eq!([7, 8].map(|total| bank(total).unwrap().verdict), [Holds, Broken]);
+}
+
+#[test]
+fn a_history_that_holds_with_another_initial_value_says_so() {
+    for (operations, option) in [
+        ("read 0; write 1; read 1; write 0", "0"),
+        ("cas [5 1]; read 1", "5"),
+        (r#"read "it's"; write 1"#, r#"'"it'\''s"'"#),
+        ("add 1; read 101; add 1; read 102", "100"),
+        ("txn [[:r :x 10] [:w :x 1]]; txn [[:r :y 10] [:r :x 1]]", "10"),
+    ] {
+        let checked = judged(&serial(operations));
+        assert!(
+            checked.verdict == Broken && checked.why.ends_with(&format!("--initial {option}")),
+            "{checked:?}"
+        );
+    }
+    assert_eq!(lines(&judged(&serial("read 0; write 1; write 0"))), [1]);
+    let late = serial("read 0; write 1; read 1; write 0; read 7")
+        .replace(":start 30", ":status :fail :start 30");
+    let why = judged(&late).why;
+    assert!(!why.contains("--initial") && !why.contains("failed"), "{why}");
+}
+
+#[test]
+fn equal_numbers_are_equal_and_others_are_not() {
+    let verdict = |written, read| judged(&serial(&format!("write {written}; read {read}"))).verdict;
+    for (one, other) in
+        [("1.5", "15e-1"), ("100", "1E2"), ("0", "-0.00"), ("0.05", "5e-2M"), ("1e40", "10.0e39")]
+    {
+        assert_eq!(verdict(one, other), Holds, "{one}");
+    }
+    for (one, other) in [
+        ("1.5", "15"),
+        ("0.5", "0.05"),
+        ("-2.5", "2.5"),
+        ("9007199254740993.5", "9007199254740992.5"),
+    ] {
+        assert_eq!(verdict(one, other), Broken, "{one}");
+    }
+}
+
+#[test]
+fn each_key_has_its_own_kind_of_value() {
+    let on =
+        |key: &str, operations: &str| serial(operations).replace(":op", &format!(":key {key} :op"));
+    let text = on("1", r#"put "a"; append "b"; get "ab"; put 4; get 4"#)
+        + &on("2", r#"append "a"; append "b"; get ["a" "b"]"#)
+        + &on("3", "append 1; append 2; get [1 2]");
+    assert_eq!(judged(&text).verdict, Holds);
+}
+
+#[test]
+fn eventual_sets_count_stale_and_lost_elements() {
+    let figures = |operations: &str| {
+        let checked = judged(&serial(operations).replace(":client ", ":client 0 :turn "));
+        (checked.verdict, Vec::from_iter(checked.figures.iter().map(|one| one.value)))
+    };
+    // The read at 20 is the last without the element that was known at 5.
+    assert_eq!(
+        figures("broadcast 1; broadcast 2; read [2]; read [1 2]"),
+        (Holds, vec![2, 0, 1, 0, 15, 15, 15, 15])
+    );
+    assert_eq!(
+        figures("broadcast 1; broadcast 2; read [1 2]; read [2]"),
+        (Broken, vec![2, 1, 0, 0, 0, 0, 0, 0])
+    );
+    assert_eq!(figures("broadcast 1; read []; broadcast 2").0, Unknown);
 }
 
 #[test]
@@ -122,5 +221,27 @@ fn etcd_is_judged_with_its_revisions() {
         ("\"Error", "\"ClientError"),
     ] {
         assert_eq!(judged(&text.replace(right, wrong)).verdict, Broken, "{wrong}");
+    }
+}
+
+#[test]
+fn logs_name_their_anomalies() {
+    let sends = "send [[:send 0 [0 :a]]]; send [[:send 0 [1 :b]]]; send [[:send 0 [2 :c]]]";
+    let all = "poll [[:poll {0 [[0 :a] [1 :b] [2 :c]]}]]";
+    let anomalies = |rest: &str| {
+        let text = serial(&format!("{sends}; {rest}")).replace(":client ", ":client 0 :turn ");
+        judged(&text.replace(":op :assign", ":final true :op :assign")).anomalies.join(" ")
+    };
+    for (rest, expected) in [
+        (format!("{all}; assign [0]; {all}"), ""),
+        (format!("subscribe [0]; {all}; {all}"), ""),
+        (format!("{all}; {all}"), "nonmonotonic-poll"),
+        ("poll [[:poll {0 [[0 :a] [2 :c]]}]]".into(), "lost-write int-poll-skip"),
+        (format!("{all}; send [[:send 0 [2 :d]]]"), "inconsistent-offsets nonmonotonic-send"),
+        (format!("{all}; poll [[:poll {{0 [[3 :a]]}}]]"), "duplicate"),
+        (format!("{all}; poll [[:poll {{0 [[3 :z]]}}]]"), "unexpected-element"),
+        ("assign [0]; poll [[:poll {0 [[0 :a]]}]]; poll [[:poll {}]]".into(), "unseen"),
+    ] {
+        assert_eq!(anomalies(&rest), expected, "{rest}");
     }
 }

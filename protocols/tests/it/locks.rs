@@ -166,7 +166,7 @@ fn unanswered_transactions_can_commit_in_any_order() {
         judge(&history.collect::<Vec<_>>(), Level::StrictSerializable).verdict
     };
     assert_eq!([judged(&[3, 2, 1]), judged(&[2, 3, 3, 1])], [Verdict::Holds; 2]);
-    assert_ne!(judged(&[1, 2, 1]), Verdict::Holds);
+    assert_eq!(judged(&[1, 2, 1]), Verdict::Broken);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The output of `check`: the verdict on a history that a real system recorded.
 
+use crate::measure::Unit;
 use crate::outcome::Verdict;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -43,6 +44,25 @@ pub struct Checked {
     pub order_end: Vec<Cited>,
     /// What was ignored or assumed.
     pub notes: Vec<Note>,
+    /// What the model counted and measured, such as lost and stale elements.
+    #[serde(default)]
+    pub figures: Vec<Figure>,
+}
+
+/// A number that describes a history.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Figure {
+    pub name: String,
+    pub value: u64,
+    /// `count`, or `time` for nanoseconds.
+    pub unit: String,
+}
+
+impl Figure {
+    /// A figure with the name of this unit.
+    pub fn new(name: &str, value: u64, unit: Unit) -> Figure {
+        Figure { name: name.into(), value, unit: unit.name().into() }
+    }
 }
 
 /// An operation with its place in the file.
@@ -69,6 +89,7 @@ pub struct Note {
     pub what: String,
     /// How often it occurred.
     pub count: u64,
+    /// 0 if it is about the whole history.
     pub first_line: u32,
 }
 

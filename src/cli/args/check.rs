@@ -17,7 +17,8 @@ pub struct Check {
     /// The data type [default: guessed from the operations]
     #[arg(long, value_parser = one_of(Model::ALL), ignore_case = true)]
     pub model: Option<Model>,
-    /// The consistency to demand [default: linearizable, or strict-serializable for transactions]
+    /// The consistency to demand [default: that of a stored test; else the strictest, or eventual for broadcast, g-set,
+    /// g-counter and pn-counter]
     #[arg(long, value_parser = one_of(Level::ALL), ignore_case = true)]
     pub level: Option<Level>,
     /// The first value of each register or counter, or the total of a bank
@@ -32,10 +33,10 @@ pub struct Check {
     /// The unit of times that are plain numbers [default: ns, or s if they have fractions]
     #[arg(long, value_name = "UNIT", value_parser = one_of(UNITS))]
     pub time_unit: Option<i64>,
-    /// End the search in a history after this time [default: 1m]
+    /// Stop reading and judging a history after this time [default: 1m]
     #[arg(long, value_name = "T")]
     pub max_time: Option<Span>,
-    /// End the search when the process uses this much memory [default: 4GB]
+    /// Stop reading and judging when the process uses this much memory [default: 4GB, or less if the process has a limit]
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub max_memory: Option<u64>,
     /// Skip the search for the operations that conflict

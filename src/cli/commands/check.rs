@@ -35,11 +35,15 @@ pub fn run(app: &App, args: &Check) -> Exit {
     (reading.time_unit, reading.ignore) = (args.time_unit, args.ignore.clone());
     for input in input::find(&args.files).iter().take_while(|_| !app.is_stopped()) {
         counter.show(|| format!("{}: reading", input.name()));
-        let begun = counter.elapsed();
-        let history = input.read(&reading);
+        let (begun, reached) = (counter.elapsed(), limits(args).start());
+        let stop = || if app.is_stopped() { Some("interrupted".into()) } else { reached() };
+        let history = input.read(&reading, &|operations| {
+            counter.show(|| format!("{}: {} operations read", input.name(), count(operations)));
+            stop()
+        });
         let read = counter.elapsed();
-        let judged =
-            history.and_then(|history| Ok((judge(app, args, input, &history, &counter)?, history)));
+        let judged = history
+            .and_then(|history| Ok((judge(app, args, input, &history, &counter, &stop)?, history)));
         results.reading += read - begun;
         results.judging += counter.elapsed() - read;
         counter.clear();
@@ -71,30 +75,38 @@ pub fn run(app: &App, args: &Check) -> Exit {
     exit.and(finish(app, args, results))
 }
 
+fn limits(args: &Check) -> Limits {
+    let usual = Limits::default();
+    let time = args.max_time.map_or(usual.time, |time| Duration::from_nanos(time.0));
+    Limits { time, memory: args.max_memory.unwrap_or(usual.memory) }
+}
+
 fn judge(
     app: &App,
     args: &Check,
     input: &Input,
     history: &History,
     counter: &Counter,
+    stop: &dyn Fn() -> Option<String>,
 ) -> Result<Checked, String> {
     let name = input.name();
     let mut options = Options::default();
     (options.model, options.level) = (args.model, args.level);
     (options.allow_negative, options.no_explain) = (args.allow_negative, args.no_explain);
     options.initial = args.initial.clone().unwrap_or_default();
-    let usual = Limits::default();
-    let time = args.max_time.map_or(usual.time, |time| Duration::from_nanos(time.0));
-    let reached = Limits { time, memory: args.max_memory.unwrap_or(usual.memory) }.start();
+    let stored = input.stored();
+    options.test = stored.test;
     let watch = |ordered: u64| {
-        let all = history.operations() as u64;
-        counter.show(|| format!("{name}: {} of {} operations ordered", count(ordered), count(all)));
-        if app.is_stopped() { Some("interrupted".into()) } else { reached() }
+        counter.show(|| match (ordered, count(history.operations() as u64)) {
+            (0, all) => format!("{name}: judging {all} operations"),
+            (_, all) => format!("{name}: {} of {all} operations ordered", count(ordered)),
+        });
+        stop()
     };
     let judged = histories::judge(history, &options, &watch);
     let checked = judged.map_err(|error| input::located(&name, &error))?;
-    let recorded = input.recorded_verdict();
-    let recorded_verdict = recorded.and_then(|read| read.inspect_err(|why| app.warn(why)).ok());
+    let recorded_verdict =
+        stored.verdict.and_then(|read| read.inspect_err(|why| app.warn(why)).ok());
     Ok(Checked { file: name, recorded_verdict, ..checked })
 }
 

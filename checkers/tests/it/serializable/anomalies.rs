@@ -97,9 +97,8 @@ fn two_transactions_that_replace_one_version_lose_an_update() {
     let judgement = judge(&history("* ok x?, x=1\n* ok x?, x=2"), Level::SnapshotIsolation);
     assert_eq!(names(&judgement), ["lost-update", "G2-item"]);
     assert_eq!(judgement.verdict, Verdict::Broken);
-    // The order of the two is not known, and weaker levels may depend on it.
     let judgement = judge(&history("* ok x?, x=1\n* ok x?, x=2"), Level::ReadCommitted);
-    assert_eq!(judgement.verdict, Verdict::Unknown);
+    assert_eq!(judgement.verdict, Verdict::Holds);
 }
 
 #[test]
@@ -188,29 +187,51 @@ fn registers_that_replace_each_other_in_a_circle_are_g0() {
 #[test]
 fn lists_that_contradict_each_other_have_an_incompatible_order() {
     let text = "* ok x+1\n* ok x+2\n* ok x[1]\n* ok x[2]";
-    let why = found(text, Some(Level::ReadUncommitted), &["incompatible-order"]);
+    let why = found(text, None, &["incompatible-order", "forked-list"]);
     assert!(why.contains("neither is a prefix of the other"));
-    let own = "* ok x+1, x+2\n* ok x[2 1]";
-    let judgement = is_just(own, Some(Level::ReadUncommitted));
-    assert!(names(&judgement).contains(&"incompatible-order".into()));
+    found(
+        "* fail x+1\n* ok x+2\n* ok x[1]\n* ok x[2]",
+        Some(Level::ReadUncommitted),
+        &["incompatible-order", "G1a"],
+    );
+    assert!(
+        names(&is_just("* ok x+1, x+2\n* ok x[2 1]", None)).contains(&"incompatible-order".into())
+    );
 }
 
 #[test]
-fn ambiguous_histories_are_unknown() {
-    let twice = judge(&history("* ok x+1\n* ok x+1\n* ok x[1]"), Level::Serializable);
-    assert_eq!(twice.verdict, Verdict::Unknown);
-    assert_eq!(names(&twice), ["ambiguous-writes"]);
-    // The value was appended twice, so a list may contain it twice, but not three times.
-    let both = judge(&history("* ok x+1\n* ok x+1\n* ok x[1 1]"), Level::Serializable);
-    assert_eq!((both.verdict, names(&both)), (Verdict::Holds, vec!["ambiguous-writes".into()]));
+fn repeated_values_are_matched_with_their_writes() {
+    for text in ["x[1]", "x[1 1]"] {
+        is_just(&format!("* ok x+1\n* ok x+1\n* ok {text}"), Some(Level::StrictSerializable));
+    }
     let thrice = judge(&history("* ok x+1\n* ok x+1\n* ok x[1 1 1]"), Level::Serializable);
     assert_eq!(thrice.verdict, Verdict::Broken);
     assert!(thrice.why().contains("(2 times)"), "{}", thrice.why());
-    let blind = "* ok x=1\n* ok x=2\n* ok x?1\n* ok x?2";
-    assert_eq!(judge(&history(blind), Level::Serializable).verdict, Verdict::Holds);
-    // No order of the two writers explains the third read, but the reads do not show which of them came first.
-    let blind = "* ok x=1, y=1\n* ok x=2, y=2\n* ok x?1, y?2\n";
-    assert_eq!(judge(&history(blind), Level::Serializable).verdict, Verdict::Unknown);
+    let skew = judge(&history("* ok x=1, y=1\n* ok x=1, y=2\n* ok x?1, y?"), Level::Serializable);
+    assert!(
+        skew.why().contains("whichever write was read") && skew.conflict == [0, 1, 2],
+        "{skew:?}"
+    );
+}
+
+#[test]
+fn a_key_that_is_a_list_and_a_register_is_not_decided() {
+    let mixed = judge(&history("* ok x+1\n* ok x=2\n* ok x[2 2]"), Level::Serializable);
+    assert_eq!((mixed.verdict, names(&mixed)), (Verdict::Unknown, vec!["ambiguous-writes".into()]));
+}
+
+#[test]
+fn writes_without_a_known_order_are_tried_in_every_order() {
+    is_just("* ok x=1\n* ok x=2\n* ok x?1\n* ok x?2", Some(Level::StrictSerializable));
+    let text = "* ok x=1, y=1\n* ok z=1\n* ok x=2, y=2\n* ok x?1, y?2, z?1";
+    let judgement = is_just(text, Some(Level::ReadCommitted));
+    assert_eq!(
+        (names(&judgement), &*judgement.conflict),
+        (vec!["G-single".into()], &[0, 2, 3][..])
+    );
+    let stale = "0 1-2 ok x=1\n1 3-4 ok x=2\n2 5-6 ok x?1";
+    let why = found(stale, Some(Level::StrongSessionSerializable), &["G-single-realtime"]);
+    assert!(why.contains("If 1 was written to x before 2"), "{why}");
 }
 
 #[test]

@@ -143,11 +143,9 @@ fn beside_the_oracle(name: &str, key: u64, registers: bool) {
                 false => Verdict::Broken,
             };
             let judgement = judge(&history, level);
-            let known =
-                judgement.verdict == truth || (registers && judgement.verdict == Verdict::Unknown);
-            assert!(
-                known,
-                "{name} {index}, {level}: {truth:?} is true\n{history:#?}\n{judgement:#?}"
+            assert_eq!(
+                judgement.verdict, truth,
+                "{name} {index}, {level}\n{history:#?}\n{judgement:#?}"
             );
             assert_eq!(judgement.order.is_some(), judgement.verdict == Verdict::Holds);
             *tally.entry((level, truth, judgement.verdict)).or_insert(0) += 1;
@@ -161,9 +159,6 @@ fn beside_the_oracle(name: &str, key: u64, registers: bool) {
     println!("{name}: {tally:?}");
     assert!(count(Verdict::Holds, Verdict::Holds) > histories() / 2);
     assert!(count(Verdict::Broken, Verdict::Broken) > histories() / 4);
-    let unknown =
-        count(Verdict::Holds, Verdict::Unknown) + count(Verdict::Broken, Verdict::Unknown);
-    assert!(unknown < 3 * histories() / 10, "{unknown} not known");
 }
 
 #[test]
@@ -172,6 +167,6 @@ fn on_lists_every_verdict_is_right() {
 }
 
 #[test]
-fn on_registers_no_verdict_is_wrong() {
+fn on_registers_every_verdict_is_right() {
     beside_the_oracle("registers", 2, true);
 }

@@ -1,10 +1,12 @@
 //! Finds the histories in files and folders, and reads them.
 
 use crate::cli::files;
-use histories::read::{self, MOST_BYTES, Reading};
-use histories::{Error, History};
+use histories::read::{self, MOST_BYTES, Reading, Test};
+use histories::{Error, History, Watch};
 use sim_core::outcome::Verdict;
+use std::cell::Cell;
 use std::fs;
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 /// The histories in the folder of a Jepsen test, the most exact first.
@@ -13,6 +15,16 @@ const STORED: [&str; 4] = ["history.edn", "history.jsonl", "history.json", "hist
 const OPERATIONS: &str = "operations.json";
 /// How many levels of folders are searched.
 const DEEPEST: usize = 4;
+
+/// Files are read in parts of this size. The settings of a test are in the first part of its log.
+const PART: usize = 1 << 20;
+
+/// What a test stored beside its history.
+#[derive(Default)]
+pub struct Stored {
+    pub test: Test,
+    pub verdict: Option<Result<Verdict, String>>,
+}
 
 /// One history.
 #[derive(PartialEq)]
@@ -89,17 +101,30 @@ impl Input {
         if files::is_standard(path) { "standard input".into() } else { path.display().to_string() }
     }
 
-    pub fn read(&self, reading: &Reading) -> Result<History, String> {
+    pub fn read(&self, reading: &Reading, watch: Watch<'_>) -> Result<History, String> {
+        let stopped = Cell::new(None);
+        let go_on = || watch(0).map(|reason| stopped.set(Some(reason))).is_none();
+        let history = self.read_whole(reading, watch, &|path| text(path, &go_on));
+        stopped.take().map_or(history, |reason| Ok(History::unread(reason)))
+    }
+
+    fn read_whole(
+        &self,
+        reading: &Reading,
+        watch: Watch<'_>,
+        text: &dyn Fn(&Path) -> Result<String, String>,
+    ) -> Result<History, String> {
         match self {
             Input::File(path) | Input::Store(path) => {
-                read::history(&text(path)?, reading).map_err(|error| located(&self.name(), &error))
+                read::history_while(&text(path)?, reading, watch)
+                    .map_err(|error| located(&self.name(), &error))
             }
             Input::Etcd(folder, paths) => {
                 let name =
                     |path: &Path| path.strip_prefix(folder).unwrap_or(path).display().to_string();
                 let files = paths.iter().map(|path| Ok((name(path), text(path)?)));
                 let files = files.collect::<Result<Vec<_>, String>>()?;
-                read::etcd_report(&files, reading)
+                read::etcd_report_while(&files, reading, watch)
                     .map_err(|(name, error)| located(&folder.join(name).to_string_lossy(), &error))
             }
             Input::Empty(_) => Err(format!(
@@ -111,18 +136,52 @@ impl Input {
         }
     }
 
-    /// The verdict that the test stored, if it stored one.
-    pub fn recorded_verdict(&self) -> Option<Result<Verdict, String>> {
-        let Input::Store(history) = self else { return None };
-        let path = stored(history.parent()?, "results.edn")?;
-        let located = |error| located(&path.to_string_lossy(), &error);
-        Some(text(&path).and_then(|text| read::recorded_verdict(&text).map_err(located)))
+    pub fn stored(&self) -> Stored {
+        let Input::Store(history) = self else { return Stored::default() };
+        let folder = history.parent().unwrap_or(history);
+        let results = stored(folder, "results.edn").map(|path| (text(&path, &|| true), path));
+        let mut log = Vec::new();
+        // Without a log, the other sources are used.
+        let _ = fs::File::open(folder.join("jepsen.log"))
+            .and_then(|file| file.take(PART as u64).read_to_end(&mut log));
+        // A test is stored as NAME/TIME, and `latest` is a link.
+        let real = folder.canonicalize().unwrap_or_default();
+        let name = real.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
+        let summary =
+            results.as_ref().and_then(|(text, _)| text.as_deref().ok()).unwrap_or_default();
+        let test = Test::new(&name, &String::from_utf8_lossy(&log), summary);
+        let verdict = results.map(|(text, path)| {
+            read::recorded_verdict(&text?).map_err(|error| located(&path.to_string_lossy(), &error))
+        });
+        Stored { test, verdict }
     }
 }
 
-fn text(path: &Path) -> Result<String, String> {
-    let text = files::read_whole(path, MOST_BYTES).and_then(read::decode);
+fn text(path: &Path, go_on: &dyn Fn() -> bool) -> Result<String, String> {
+    let bytes = bytes(path, go_on).map_err(|error| error.to_string());
+    let text = bytes.and_then(|bytes| read::decode_while(bytes, go_on));
     text.map_err(|why| format!("cannot read {}: {why}", path.display()))
+}
+
+fn bytes(path: &Path, go_on: &dyn Fn() -> bool) -> io::Result<Vec<u8>> {
+    let (mut source, size): (Box<dyn Read>, u64) = match files::is_standard(path) {
+        true => (Box::new(io::stdin().lock()), 0),
+        false => (Box::new(fs::File::open(path)?), fs::metadata(path)?.len()),
+    };
+    if size > MOST_BYTES as u64 {
+        return Err(io::Error::other(format!("it has {size} bytes; the maximum is {MOST_BYTES}")));
+    }
+    let mut bytes = Vec::new();
+    // If this fails, the memory limit ends the reading.
+    let _ = bytes.try_reserve_exact(size as usize);
+    while source.by_ref().take(PART as u64).read_to_end(&mut bytes)? == PART {
+        if bytes.len() > MOST_BYTES {
+            return Err(io::Error::other(format!("it has more than {MOST_BYTES} bytes")));
+        } else if !go_on() {
+            return Err(io::ErrorKind::Interrupted.into());
+        }
+    }
+    Ok(bytes)
 }
 
 /// An error with its file and line.

@@ -3,19 +3,51 @@
 //! If no value is enqueued twice, no search is needed. A history is then linearizable unless a value leaves that has
 //! not entered, a value leaves twice, a value overtakes another, or a dequeue finds the queue empty while it never was.
 
-use super::{Finding, Task};
-use crate::Error;
+mod drain;
+
+use super::{Finding, Task, eventual};
 use crate::history::{History, NEVER, Status, Verb};
 use crate::search::machine::{Effect, search};
-use crate::value::Numbering;
+use crate::value::{Numbering, Value};
+use crate::{Error, Level};
 use rustc_hash::{FxHashMap, FxHashSet};
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
+    for one in task.history.operations.iter().filter(|one| one.status != Status::Fail) {
+        match (one.verb, &one.value) {
+            (Verb::Enqueue, Value::Nil) => {
+                return Err(one.expected("another one, because nil means that the queue is empty"));
+            }
+            (Verb::Drain, Value::Nil | Value::List(_)) => {}
+            (Verb::Drain, _) if one.is_ok() => {
+                return Err(one.expected("a list of all values that it received"));
+            }
+            _ => {}
+        }
+    }
+    if task.level == Level::Eventual {
+        return Ok(eventual::queue::judge(task));
+    }
+    if task.history.operations.iter().all(|one| one.verb != Verb::Drain) {
+        return without_drains(task);
+    }
+    if let Some(found) = task.by_rules(false, &|indices| drain::reordered(task.history, indices)) {
+        return Ok(found);
+    }
+    let (history, origins) = drain::expand(task.history);
+    let (notes, figures) = Default::default();
+    let mut found = without_drains(&Task { history: &history, notes, figures, ..*task })?;
+    for indices in [&mut found.conflict, &mut found.order] {
+        let mut met = FxHashSet::default();
+        *indices =
+            indices.iter().map(|at| origins[*at]).filter(|origin| met.insert(*origin)).collect();
+    }
+    Ok(found)
+}
+
+fn without_drains(task: &Task<'_>) -> Result<Finding, Error> {
     let all = task.history.operations.iter();
     let mut enqueues = all.filter(|one| one.verb == Verb::Enqueue && one.status != Status::Fail);
-    if let Some(one) = enqueues.clone().find(|one| one.value.is_nil()) {
-        return Err(one.expected("another one, because nil means that the queue is empty"));
-    }
     let mut values = FxHashSet::default();
     if enqueues.all(|one| values.insert((one.key, &one.value)))
         && let Some(found) = task.by_rules(true, &|indices| violation(task.history, indices))

@@ -1,11 +1,8 @@
-//! Compares the models with an oracle that tries all orders of small random histories.
+//! Linearizability and sequential consistency: some order of the operations must explain their results.
 
-use crate::judged_with;
+use super::Case;
 use histories::{Level, Model};
-use results::outcome::Verdict;
 use sim_core::Rng;
-
-const SEEDS: u64 = 4_000;
 
 #[derive(Clone)]
 struct Op {
@@ -120,25 +117,17 @@ fn line(model: Model, as_text: bool, op: &Op) -> String {
 }
 
 fn compare(model: Model, names: &[&'static str]) {
-    for &level in model.levels().iter().take(3) {
-        let mut broken = 0;
-        for seed in 0..SEEDS {
-            let ops = draw(&mut Rng::named(1, seed), model, names);
-            let as_text = model == Model::Kv && seed % 2 == 0;
-            let text: String = ops.iter().map(|op| line(model, as_text, op)).collect();
-            let checked =
-                judged_with(&text, |set| (set.model, set.level) = (Some(model), Some(level)))
-                    .unwrap();
-            let holds = has_order(model, level, &State::default(), &Vec::from_iter(&ops));
-            let agrees = match checked.verdict {
-                Verdict::Holds | Verdict::NotJudged => holds,
-                Verdict::Broken => !holds && !checked.conflict.is_empty(),
-                Verdict::Unknown => false,
-            };
-            assert!(agrees, "seed {seed}, the oracle says {holds}:\n{text}{checked:?}");
-            broken += u64::from(!holds);
-        }
-        assert!((SEEDS / 50..SEEDS * 9 / 10).contains(&broken), "{level:?}: {broken} are broken");
+    for &level in model.levels().iter().take(3).filter(|level| **level != Level::Eventual) {
+        super::compare(&|set| (set.model, set.level) = (Some(model), Some(level)), &mut |rng| {
+            let ops = draw(rng, model, names);
+            let as_text = model == Model::Kv && rng.below(2) == 0;
+            let text = ops.iter().map(|op| line(model, as_text, op)).collect();
+            Case {
+                text,
+                holds: has_order(model, level, &State::default(), &Vec::from_iter(&ops)),
+                may_be_undecided: false,
+            }
+        });
     }
 }
 

@@ -1,0 +1,236 @@
+//! Decides a history: infers its dependencies, looks for cycles, and orders the remaining writes. With repeated values,
+//! this takes one attempt for each guess.
+
+use crate::serializable::anomaly::{Anomaly, Level, Name};
+use crate::serializable::excerpt::Excerpt;
+use crate::serializable::graph::Graph;
+use crate::serializable::guesses::Guesses;
+use crate::serializable::known::{At, Findings, Known};
+use crate::serializable::meter::Meter;
+use crate::serializable::transaction::Transaction;
+use crate::serializable::write_order::{self, Chain, Outcome, Problem};
+use crate::serializable::{Demand, Judgement, Stage, cycles, lists, prose, registers, witness};
+use sim_core::CompactSort;
+use sim_core::outcome::Verdict;
+
+/// What all attempts of one check share.
+#[derive(Clone, Copy)]
+pub struct Check<'c> {
+    pub demand: &'c Demand<'c>,
+    pub meter: &'c Meter<'c>,
+}
+
+/// The dependencies of a history under one set of guesses.
+struct Inferred<'h> {
+    known: Known<'h>,
+    graph: Graph,
+    findings: Findings,
+    /// For each list, the first append of each transaction that no read shows.
+    unseen: Vec<Vec<At>>,
+}
+
+impl Check<'_> {
+    /// The verdict, and whether its first forbidden anomaly proves it alone. The conflict is not shrunk.
+    pub fn decide(self, history: &[Transaction]) -> (Judgement, bool) {
+        let (mut guesses, mut involved) = (Guesses::default(), Vec::new());
+        for _ in 0..self.demand.guesses.max(1) {
+            let Some(mut judgement) = self.attempt(history, None, &mut guesses) else { break };
+            if judgement.verdict != Verdict::Broken {
+                return (judgement, false);
+            }
+            let blamed = guesses.about(&judgement.conflict);
+            if involved.is_empty() && !blamed.is_empty() {
+                let certain = self.attempt(history, None, &mut Guesses::abstaining());
+                if let Some(certain) =
+                    certain.filter(|certain| certain.forbidden().next().is_some())
+                {
+                    return (certain, true);
+                }
+            }
+            let is_proof =
+                involved.is_empty() && blamed.is_empty() && judgement.forbidden().next().is_some();
+            involved.append(&mut judgement.conflict);
+            involved.sort_unstable();
+            involved.dedup();
+            if !guesses.revise(blamed) {
+                judgement.anomalies.retain(|one| is_proof || !one.name.rules_out(judgement.level));
+                return (Judgement { conflict: involved, ..judgement }, is_proof);
+            }
+        }
+        let mut judgement = Judgement::undecided(history, self.demand.level);
+        if !involved.is_empty() {
+            let prose = "too many writes to a key have the same value".into();
+            judgement.anomalies.push(Anomaly {
+                name: Name::Ambiguous,
+                transactions: Vec::new(),
+                prose,
+            });
+        }
+        (judgement, false)
+    }
+
+    /// The anomalies of a broken excerpt, for the most likely guesses and the most likely order of its writes.
+    pub fn illustrate(self, excerpt: &Excerpt<'_>) -> Option<Vec<Anomaly>> {
+        let mut guesses = Guesses::default();
+        let mut anomalies =
+            self.attempt(&excerpt.transactions, Some(excerpt), &mut guesses)?.anomalies;
+        for anomaly in &mut anomalies {
+            if !guesses.about(&anomaly.transactions).is_empty() {
+                let start = "a value was written more than once, and an anomaly follows whichever write was read. \
+                             For the most likely one:";
+                anomaly.prose = format!("{start}\n{}", anomaly.prose);
+            }
+            anomaly.transactions.iter_mut().for_each(|txn| *txn = excerpt.origins[*txn]);
+        }
+        Some(anomalies)
+    }
+
+    /// None if the meter ended it before a verdict.
+    fn attempt(
+        self,
+        history: &[Transaction],
+        excerpt: Option<&Excerpt<'_>>,
+        guesses: &mut Guesses,
+    ) -> Option<Judgement> {
+        let Demand { level, initial, .. } = *self.demand;
+        let Inferred { known, mut graph, mut findings, unseen } =
+            self.infer(history, excerpt, guesses)?;
+        let is_broken =
+            |findings: &Findings| findings.reported.iter().any(|one| one.name.rules_out(level));
+        let open =
+            if is_broken(&findings) { Vec::new() } else { open_chains(&known, &unseen, level) };
+        let outcome = match is_broken(&findings) {
+            true => Outcome::Cyclic,
+            false => Problem::new(&known, &graph, level, &open).solve(self.meter)?,
+        };
+        let stage = match (&outcome, excerpt) {
+            (Outcome::Conflict(_), Some(_)) => self.assume_order(&known, &mut graph, &unseen)?,
+            _ => Stage::Data,
+        };
+        let is_ordered = matches!(outcome, Outcome::Ordered(_));
+        if !is_ordered || (self.demand.lists_allowed && level < Level::RepeatableRead) {
+            for cycle in cycles::search(&graph, level.stage(), self.meter) {
+                let members: Vec<u32> = cycle.steps.iter().map(|step| step.from).collect();
+                findings.add(Name::Cycle(cycle.stage.max(stage), cycle.shape), &members, || {
+                    prose::describe(&known, &cycle)
+                });
+            }
+        }
+        drop(graph);
+        let mut judgement = Judgement::undecided(history, level);
+        judgement.committed = known.committed.iter().filter(|committed| **committed).count() as u64;
+        judgement.anomalies = findings.reported;
+        judgement.anomalies.compact_sort_by_key(|one| (one.name, one.transactions.len()));
+        let is_whole = judgement.anomalies.iter().all(|one| one.name != Name::Ambiguous);
+        let worst = judgement.forbidden().next().map(|worst| worst.transactions.clone());
+        match (worst, outcome) {
+            (Some(conflict), _) | (_, Outcome::Conflict(conflict)) => {
+                (judgement.verdict, judgement.conflict) = (Verdict::Broken, conflict);
+            }
+            (None, Outcome::Cyclic) => return None,
+            (None, Outcome::Ordered(events)) => {
+                if (is_whole && level < Level::SnapshotIsolation)
+                    || witness::explains(history, initial, &events)
+                {
+                    let order = (level >= Level::Serializable)
+                        .then(|| events.iter().map(|event| event.txn).collect());
+                    (judgement.verdict, judgement.order) = (Verdict::Holds, order);
+                }
+            }
+        }
+        Some(judgement)
+    }
+
+    fn infer<'h>(
+        self,
+        history: &'h [Transaction],
+        excerpt: Option<&'h Excerpt<'h>>,
+        guesses: &mut Guesses,
+    ) -> Option<Inferred<'h>> {
+        let mut findings = Findings::default();
+        let mut known = Known::of(history, excerpt, &mut findings, self.meter)?;
+        let mut orders = Vec::new();
+        for at in 0..known.keys.len() {
+            let key = &known.keys[at];
+            self.meter.spend(key.reads.len())?;
+            let mut order = None;
+            match (key.lists, key.registers) {
+                (true, true) => findings.add(Name::Ambiguous, &[], || {
+                    format!("{} cannot be checked: it is both a list and a register", key.name)
+                }),
+                (true, false) => order = lists::order(&mut known, at, guesses, &mut findings),
+                (false, _) => {
+                    registers::observe(&mut known, at, self.demand, guesses, &mut findings)
+                }
+            }
+            orders.push(order);
+        }
+        let (mut graph, mut unseen) = (Graph::new(history.len()), Vec::new());
+        for (key, order) in known.keys.iter().zip(orders) {
+            self.meter.spend(key.reads.len() + key.writes.len())?;
+            match order {
+                Some(order) => {
+                    unseen.push(lists::infer(&known, key, &order, &mut graph, &mut findings))
+                }
+                None if !key.lists => registers::infer(&known, key, &mut graph, &mut findings),
+                None => {}
+            }
+        }
+        if self.demand.level.stage() >= Stage::Process {
+            graph.sessions(&known);
+        }
+        self.meter.spend(history.len())?;
+        if self.demand.level.stage() >= Stage::RealTime {
+            graph.real_time(&known);
+        }
+        Some(Inferred { known, graph, findings, unseen })
+    }
+
+    /// Orders the writes, to show one of the cycles. Its name must rule out no level that holds. So a history that has
+    /// snapshot isolation gets such an order. One that is serializable keeps the order of its times, and the cycle gets
+    /// the stage that is returned.
+    fn assume_order(
+        self,
+        known: &Known<'_>,
+        graph: &mut Graph,
+        unseen: &[Vec<At>],
+    ) -> Option<Stage> {
+        let (mut stage, mut order) = (Stage::Data, Vec::new());
+        for level in [
+            Level::ReadCommitted,
+            Level::SnapshotIsolation,
+            Level::Serializable,
+            Level::StrongSessionSerializable,
+        ] {
+            if level >= self.demand.level {
+                break;
+            }
+            let open = open_chains(known, unseen, level);
+            let Outcome::Ordered(found) =
+                Problem::new(known, graph, level, &open).solve(self.meter)?
+            else {
+                break;
+            };
+            match level {
+                Level::Serializable => stage = Stage::Process,
+                Level::StrongSessionSerializable => stage = Stage::RealTime,
+                _ => order.push(found),
+            }
+        }
+        let order = if stage == Stage::Data { order.last() } else { order.first() };
+        write_order::assume(graph, &open_chains(known, unseen, Level::SnapshotIsolation), order?);
+        Some(stage)
+    }
+}
+
+/// The chains of each key whose order is open and matters at this level. Unseen appends fit into every serial order, but
+/// under snapshot isolation their transactions must not overlap.
+fn open_chains(known: &Known<'_>, unseen: &[Vec<At>], level: Level) -> Vec<Vec<Chain>> {
+    let registers = known.keys.iter().filter(|key| !key.lists && level >= Level::SnapshotIsolation);
+    let lists = unseen.iter().filter(|_| level == Level::SnapshotIsolation);
+    let chain =
+        |append: &At| Chain { is_initial: false, writes: vec![*append], readers: Vec::new() };
+    let lists = lists.map(|appends| appends.iter().map(chain).collect());
+    let all = registers.map(|key| registers::chains(known, key)).chain(lists);
+    all.filter(|chains: &Vec<Chain>| chains.len() > 1).collect()
+}

@@ -1,0 +1,52 @@
+//! Finds the transactions that a violation needs: together they are broken, and without any one of them they are not.
+
+use crate::serializable::attempt::Check;
+use crate::serializable::excerpt::{Excerpt, witnesses};
+use crate::serializable::known::{Findings, Known};
+use crate::serializable::transaction::Transaction;
+use crate::serializable::{Demand, Judgement};
+use crate::shrink::shrink;
+use sim_core::outcome::Verdict;
+use std::collections::BTreeSet;
+
+/// The most work for shrinking one conflict, in the units of the meter.
+const EFFORT: usize = 20_000_000;
+
+/// Completes and shrinks the conflict of a broken history. If `is_proof`, it has an anomaly, whose transactions stay.
+/// Otherwise it gets one.
+pub fn explain(
+    check: Check<'_>,
+    history: &[Transaction],
+    judgement: &mut Judgement,
+    is_proof: bool,
+) -> Option<()> {
+    let demand = Demand { lists_allowed: false, ..*check.demand };
+    let check = Check { demand: &demand, ..check };
+    let known = Known::of(history, None, &mut Findings::default(), check.meter)?;
+    let kept = if is_proof { judgement.conflict.clone() } else { Vec::new() };
+    let with_kept =
+        |others: &[usize]| Vec::from_iter(BTreeSet::from_iter(kept.iter().chain(others).copied()));
+    let is_broken = |others: &[usize]| {
+        check.decide(&Excerpt::of(&known, &with_kept(others)).transactions).0.verdict
+            == Verdict::Broken
+    };
+    let mut others = judgement.conflict.clone();
+    if !is_broken(&others) {
+        others.extend(witnesses(&known, &judgement.conflict));
+    }
+    if !is_broken(&others) {
+        others = (0..history.len()).collect();
+    }
+    others = with_kept(&others);
+    others.retain(|txn| kept.binary_search(txn).is_err());
+    let limit = check.meter.spent() + EFFORT;
+    let goes_on = || check.meter.spend(0).is_some() && check.meter.spent() < limit;
+    judgement.conflict =
+        with_kept(&shrink(others, &mut |fewer| goes_on().then(|| is_broken(fewer))));
+    if !is_proof {
+        judgement.anomalies = check.illustrate(&Excerpt::of(&known, &judgement.conflict))?;
+        let named = judgement.forbidden().next()?.transactions.clone();
+        judgement.conflict = with_kept(&[&judgement.conflict[..], &named].concat());
+    }
+    Some(())
+}

@@ -1,0 +1,230 @@
+//! A topological order that is kept while edges are added and removed (Pearce and Kelly, 2006).
+
+use std::collections::VecDeque;
+
+/// Where an event probably belongs, as a position in the history.
+#[derive(Clone, Copy)]
+pub enum Hint {
+    /// As early as its predecessors allow, but not before this position.
+    From(u64),
+    /// As late as its successors allow, but not after this position.
+    By(u64),
+}
+
+/// Calls its argument with each edge.
+pub type Edges<'e> = &'e dyn Fn(&mut dyn FnMut(u32, u32));
+
+/// For each node a list of numbers, all in one vector.
+pub struct Lists {
+    starts: Vec<u32>,
+    items: Vec<u32>,
+}
+
+impl Lists {
+    pub fn new(nodes: usize, edges: Edges<'_>) -> Lists {
+        let mut starts = vec![0; nodes + 1];
+        edges(&mut |node, _| starts[node as usize] += 1);
+        (0..nodes).for_each(|node| starts[node + 1] += starts[node]);
+        let mut items = vec![0; starts[nodes] as usize];
+        edges(&mut |node, item| {
+            starts[node as usize] -= 1;
+            items[starts[node as usize] as usize] = item;
+        });
+        Lists { starts, items }
+    }
+
+    pub fn of(&self, node: u32) -> &[u32] {
+        &self.items[self.starts[node as usize] as usize..self.starts[node as usize + 1] as usize]
+    }
+}
+
+const NONE: u32 = u32::MAX;
+const FORWARD: usize = 0;
+const BACKWARD: usize = 1;
+
+/// An edge that the search has added. The indices of the arrays are the directions.
+struct Added {
+    leads_to: [u32; 2],
+    /// The next edge in the list of the same node.
+    next: [u32; 2],
+    label: u32,
+}
+
+/// The nodes on a path, and the labels of its added edges.
+#[derive(Default)]
+pub struct Path {
+    pub nodes: Vec<u32>,
+    pub labels: Vec<u32>,
+}
+
+pub struct Order {
+    /// The position of each node.
+    pub places: Vec<u32>,
+    /// How many edges the searches have followed.
+    pub work: usize,
+    fixed: [Lists; 2],
+    added: Vec<Added>,
+    /// For each node and direction, its newest added edge.
+    newest: Vec<[u32; 2]>,
+    /// For each node: the last search that reached it, from which node, and by which label.
+    reached: Vec<(u32, u32, u32)>,
+    searches: u32,
+}
+
+impl Order {
+    /// The order that is closest to the hints. None if the edges have a cycle.
+    pub fn new(hints: &[Hint], edges: Edges<'_>) -> Option<Order> {
+        let nodes = hints.len();
+        let after = Lists::new(nodes, edges);
+        let before = Lists::new(nodes, &|add| edges(&mut |from, to| add(to, from)));
+        let mut waits: Vec<u32> =
+            (0..nodes as u32).map(|node| before.of(node).len() as u32).collect();
+        let mut sorted: Vec<u32> =
+            (0..nodes as u32).filter(|node| waits[*node as usize] == 0).collect();
+        for done in 0..nodes {
+            for next in after.of(*sorted.get(done)?) {
+                waits[*next as usize] -= 1;
+                if waits[*next as usize] == 0 {
+                    sorted.push(*next);
+                }
+            }
+        }
+        let mut times = vec![u64::MAX; nodes];
+        for &node in sorted.iter().rev() {
+            let own = if let Hint::By(time) = hints[node as usize] { time } else { u64::MAX };
+            times[node as usize] =
+                after.of(node).iter().fold(own, |time, next| time.min(times[*next as usize]));
+        }
+        for &node in &sorted {
+            let Hint::From(own) = hints[node as usize] else { continue };
+            let earliest =
+                before.of(node).iter().fold(own, |time, other| time.max(times[*other as usize]));
+            times[node as usize] = times[node as usize].min(earliest);
+        }
+        sorted.sort_by_key(|node| times[*node as usize]);
+        let mut places = waits;
+        sorted.iter().zip(0..).for_each(|(node, place)| places[*node as usize] = place);
+        let (added, newest, reached) = Default::default();
+        Some(Order { places, work: 0, fixed: [after, before], added, newest, reached, searches: 0 })
+    }
+
+    pub fn place(&self, node: u32) -> u32 {
+        self.places[node as usize]
+    }
+
+    /// All nodes in their order.
+    pub fn sorted(&self) -> Vec<u32> {
+        let mut nodes = vec![0; self.places.len()];
+        self.places.iter().zip(0..).for_each(|(place, node)| nodes[*place as usize] = node);
+        nodes
+    }
+
+    /// The number of added edges.
+    pub fn added(&self) -> usize {
+        self.added.len()
+    }
+
+    /// Adds an edge, and returns the nodes that had to move. If it would close a cycle, returns the rest of that.
+    pub fn add(&mut self, from: u32, to: u32, label: u32) -> Result<Vec<u32>, Path> {
+        self.prepare();
+        let mut moved = Vec::new();
+        if self.place(from) >= self.place(to) {
+            let mut later = self.search(to, from, FORWARD, usize::MAX)?;
+            moved = self.search(from, to, BACKWARD, usize::MAX)?;
+            for nodes in [&mut moved, &mut later] {
+                nodes.sort_unstable_by_key(|node| self.places[*node as usize]);
+            }
+            moved.append(&mut later);
+            let mut free: Vec<u32> = moved.iter().map(|node| self.place(*node)).collect();
+            free.sort_unstable();
+            moved.iter().zip(free).for_each(|(node, place)| self.places[*node as usize] = place);
+        }
+        let index = self.added.len() as u32;
+        let next = [(from, FORWARD), (to, BACKWARD)].map(|(node, direction)| {
+            std::mem::replace(&mut self.newest[node as usize][direction], index)
+        });
+        self.added.push(Added { leads_to: [to, from], next, label });
+        Ok(moved)
+    }
+
+    /// Removes all but this many added edges. The order stays valid.
+    pub fn truncate(&mut self, added: usize) {
+        for Added { leads_to: [to, from], next, .. } in self.added.drain(added..).rev() {
+            self.newest[from as usize][FORWARD] = next[FORWARD];
+            self.newest[to as usize][BACKWARD] = next[BACKWARD];
+        }
+    }
+
+    /// A path between two nodes, if a search of at most `most` nodes finds one.
+    pub fn path(&mut self, from: u32, to: u32, most: usize) -> Option<Path> {
+        self.prepare();
+        self.search(from, to, FORWARD, most).err()
+    }
+
+    /// Most large histories need no search, and so no memory for it.
+    fn prepare(&mut self) {
+        self.newest.resize(self.places.len(), [NONE; 2]);
+        self.reached.resize(self.places.len(), (0, NONE, NONE));
+    }
+
+    /// The nodes that `start` reaches before the position of `goal`, or else a path to the goal. Added edges are tried
+    /// last, so that the path depends on few decisions.
+    fn search(
+        &mut self,
+        start: u32,
+        goal: u32,
+        direction: usize,
+        most: usize,
+    ) -> Result<Vec<u32>, Path> {
+        self.searches += 1;
+        let bound = self.place(goal);
+        let is_inside =
+            |place: u32| if direction == FORWARD { place <= bound } else { place >= bound };
+        let (mut found, mut next) = (Vec::new(), 0);
+        let mut deferred = VecDeque::from([(start, NONE, NONE)]);
+        let mut reach = |found: &mut Vec<u32>, (node, from, label): (u32, u32, u32)| {
+            let reached = &mut self.reached[node as usize];
+            let is_new = is_inside(self.places[node as usize]) && reached.0 != self.searches;
+            if is_new {
+                *reached = (self.searches, from, label);
+                found.push(node);
+            }
+            self.work += 1;
+            is_new && node == goal
+        };
+        while found.len() < most {
+            let Some(&node) = found.get(next) else {
+                let Some(step) = deferred.pop_front() else { break };
+                if reach(&mut found, step) {
+                    return Err(self.path_to(goal));
+                }
+                continue;
+            };
+            next += 1;
+            if self.fixed[direction]
+                .of(node)
+                .iter()
+                .any(|other| reach(&mut found, (*other, node, NONE)))
+            {
+                return Err(self.path_to(goal));
+            }
+            let mut edge = self.newest[node as usize][direction];
+            while let Some(added) = self.added.get(edge as usize) {
+                deferred.push_back((added.leads_to[direction], node, added.label));
+                edge = added.next[direction];
+            }
+        }
+        Ok(found)
+    }
+
+    fn path_to(&self, mut node: u32) -> Path {
+        let mut path = Path::default();
+        while node != NONE {
+            let (_, from, label) = self.reached[node as usize];
+            path.nodes.push(node);
+            path.labels.extend((label != NONE).then_some(label));
+            node = from;
+        }
+        path
+    }
+}

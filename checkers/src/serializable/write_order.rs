@@ -1,0 +1,180 @@
+//! Turns the dependencies and the open order of the writes into a problem for the solver.
+//!
+//! In a serial order, each transaction is one event. Under snapshot isolation it is two: it reads at its start, and
+//! writes at its commit (as in PolySI: Huang and others, VLDB 2023). A chain of writes lasts from its first write to the
+//! last read of its last value, and no two chains of a key may overlap.
+
+use crate::serializable::anomaly::Level;
+use crate::serializable::graph::{Basis, Graph, Kind};
+use crate::serializable::known::{At, Known};
+use crate::serializable::meter::Meter;
+use crate::serializable::solver::{self, Hint, Order, Solution, Span};
+use crate::serializable::transaction::Status;
+use crate::serializable::witness::Event;
+use petgraph::visit::EdgeRef;
+
+/// Writes to one key that follow each other directly.
+pub struct Chain {
+    /// Whether it starts with the initial state. It may then have no writes.
+    pub is_initial: bool,
+    /// The last write of each transaction.
+    pub writes: Vec<At>,
+    /// The reads of its last value.
+    pub readers: Vec<At>,
+}
+
+/// The events of a history at one level, and the dependencies between them.
+pub struct Problem<'p> {
+    known: &'p Known<'p>,
+    graph: &'p Graph,
+    level: Level,
+    /// The number of events for each node of the graph.
+    layers: u32,
+    hints: Vec<Hint>,
+    /// The edges of the events that only mark the ends of chains.
+    marks: Vec<(u32, u32)>,
+    spans: Vec<Span>,
+    chains: Vec<&'p Chain>,
+}
+
+pub enum Outcome {
+    /// An order of the committed transactions.
+    Ordered(Vec<Event>),
+    /// The known dependencies have a cycle that the level forbids.
+    Cyclic,
+    /// Every order of the writes of these transactions has such a cycle.
+    Conflict(Vec<usize>),
+}
+
+impl<'p> Problem<'p> {
+    /// `open` has the chains of each key whose order matters at this level.
+    pub fn new(
+        known: &'p Known<'p>,
+        graph: &'p Graph,
+        level: Level,
+        open: &'p [Vec<Chain>],
+    ) -> Self {
+        let layers = if level == Level::SnapshotIsolation { 2 } else { 1 };
+        let hints = vec![Hint::From(0); graph.edges.node_count() * layers as usize];
+        let (marks, spans, chains) = Default::default();
+        let mut problem = Problem { known, graph, level, layers, hints, marks, spans, chains };
+        for (one, txn) in known.transactions.iter().zip(0..) {
+            let writes = one.micros.iter().any(|micro| micro.written().is_some());
+            let [start, commit] = problem.events(txn).map(|event| event as usize);
+            // Without known reads, a transaction needs no time between its start and its commit.
+            problem.hints[start] =
+                if one.status == Status::Ok { Hint::From(one.call) } else { Hint::By(one.ret) };
+            if writes {
+                problem.hints[commit] = Hint::By(one.ret);
+            }
+        }
+        for (chains, group) in open.iter().zip(0..).filter(|_| level >= Level::SnapshotIsolation) {
+            problem.add_key(chains, group);
+        }
+        problem
+    }
+
+    /// The start and the commit of a transaction. A carrier has two events in the same way.
+    fn events(&self, node: u32) -> [u32; 2] {
+        [node * self.layers, node * self.layers + self.layers - 1]
+    }
+
+    fn mark(&mut self) -> u32 {
+        self.hints.push(Hint::From(0));
+        self.hints.len() as u32 - 1
+    }
+
+    fn add_key(&mut self, chains: &'p [Chain], group: u32) {
+        let origin = self.mark();
+        for chain in chains {
+            let first = chain.writes.first().map(|write| self.events(write.txn));
+            self.marks.extend(first.map(|[start, _]| (origin, start)));
+            let written = chain.writes.last().map_or(origin, |write| self.events(write.txn)[1]);
+            let mut read = written;
+            if !chain.readers.is_empty() {
+                read = self.mark();
+                self.marks.push((written, read));
+                for reader in &chain.readers {
+                    self.marks.push((self.events(reader.txn)[0], read));
+                }
+            }
+            // The next writer starts after the last commit, and commits after the last read.
+            let ends = if self.layers == 2 { [written, read] } else { [read; 2] };
+            let starts = first.filter(|_| !chain.is_initial).unwrap_or([origin; 2]);
+            self.spans.push(Span { group, starts, ends });
+            self.chains.push(chain);
+        }
+    }
+
+    fn edges(&self, add: &mut dyn FnMut(u32, u32)) {
+        for edge in self.graph.edges.edge_references() {
+            let [from, to] =
+                [edge.source(), edge.target()].map(|node| self.events(node.index() as u32));
+            match edge.weight().kind {
+                Kind::WriteRead if self.level < Level::ReadCommitted => {}
+                Kind::ReadWrite if self.level < Level::SnapshotIsolation => {}
+                kind if kind.stage() > self.level.stage() => {}
+                Kind::ReadWrite => add(from[0], to[1]),
+                Kind::Through => {
+                    (0..self.layers as usize).for_each(|layer| add(from[layer], to[layer]))
+                }
+                _ => add(from[1], to[0]),
+            }
+        }
+        for txn in (0..self.graph.transactions as u32).filter(|_| self.layers == 2) {
+            let [start, commit] = self.events(txn);
+            add(start, commit);
+        }
+        self.marks.iter().for_each(|(from, to)| add(*from, *to));
+    }
+
+    /// None if the meter ended the search.
+    pub fn solve(&self, meter: &Meter<'_>) -> Option<Outcome> {
+        meter.spend(self.graph.edges.edge_count())?;
+        let Some(order) = Order::new(&self.hints, &|add| self.edges(add)) else {
+            return Some(Outcome::Cyclic);
+        };
+        let transaction = |event: &u32| {
+            let txn = (event / self.layers) as usize;
+            self.known.committed.get(txn).is_some_and(|committed| *committed).then_some(txn)
+        };
+        Some(match solver::solve(order, &self.spans, meter)? {
+            Solution::Order(events) => {
+                let event = |event: &u32| {
+                    let layer = event % self.layers;
+                    Some(Event {
+                        txn: transaction(event)?,
+                        starts: layer == 0,
+                        commits: layer + 1 == self.layers,
+                    })
+                };
+                Outcome::Ordered(events.iter().filter_map(event).collect())
+            }
+            Solution::Conflict { events, spans } => {
+                let writes = spans.iter().flat_map(|span| &self.chains[*span as usize].writes);
+                let writers = writes.map(|write| write.txn as usize);
+                Outcome::Conflict(events.iter().filter_map(transaction).chain(writers).collect())
+            }
+        })
+    }
+}
+
+/// Adds the dependencies that follow if the writes have this order.
+pub fn assume(graph: &mut Graph, open: &[Vec<Chain>], order: &[Event]) {
+    let mut places = vec![0; graph.transactions];
+    order.iter().enumerate().for_each(|(place, event)| places[event.txn] = place);
+    for chains in open {
+        let mut chains: Vec<&Chain> = chains.iter().collect();
+        chains
+            .sort_by_key(|chain| (!chain.is_initial).then(|| places[chain.writes[0].txn as usize]));
+        for pair in chains.windows(2) {
+            let next = pair[1].writes[0];
+            if let Some(last) = pair[0].writes.last() {
+                graph.link(*last, next, Kind::WriteWrite, Basis::Assumed);
+            }
+            for read in &pair[0].readers {
+                graph.link(*read, next, Kind::ReadWrite, Basis::Assumed);
+            }
+        }
+    }
+}

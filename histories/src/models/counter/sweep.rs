@@ -1,0 +1,265 @@
+//! Linearizability of a counter with timeouts.
+//!
+//! The sweep advances a set of configurations from return to return (Lowe, 2017). An addition with an unknown result
+//! takes effect only just before a read that needs it. There can be very many ways to choose these additions, so two
+//! sweeps take turns. One keeps only the configurations that have used the fewest, and soon finds an order if there is
+//! one. The other may also use a part of an addition. Then there is only one way, and a failure proves a violation.
+
+use super::{Counter, gcd};
+use crate::history::Verb;
+use crate::models::Task;
+use results::outcome::Verdict;
+use rustc_hash::FxHashMap;
+use std::cmp::Reverse;
+use std::collections::{BTreeSet, BinaryHeap};
+
+/// Returns the verdict, and the number of configurations that it needed. The operations are additions and finished reads.
+pub fn decide(
+    task: &Task<'_>,
+    counter: Counter<'_>,
+    indices: &[usize],
+    widest: usize,
+) -> (Verdict, usize) {
+    let mut width = 4;
+    while width <= widest && !task.is_stopped() {
+        for divides in [false, true] {
+            match Sweep::new(task, counter, indices, divides, width).run(indices) {
+                Verdict::Holds if divides => {}
+                Verdict::Unknown => {}
+                verdict => return (verdict, width),
+            }
+        }
+        width *= 4;
+    }
+    (Verdict::Unknown, width)
+}
+
+#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Configuration {
+    /// The sum of `used`.
+    cost: i128,
+    /// Whether an addition took effect early, and no read has needed this yet.
+    is_open: bool,
+    value: i128,
+    /// The running operations that have taken effect, sorted.
+    early: Vec<usize>,
+    /// For each amount, how many additions with an unknown result have taken effect.
+    used: Vec<i128>,
+}
+
+struct Sweep<'s> {
+    task: &'s Task<'s>,
+    counter: Counter<'s>,
+    width: usize,
+    /// The amounts of the additions with an unknown result, the largest first, and how many of each were called.
+    amounts: Vec<i128>,
+    called: Vec<i128>,
+    /// The amount into which these additions are divided, if they are.
+    unit: Option<i128>,
+    only_grows: bool,
+    /// The running operations that will finish, sorted by return.
+    running: Vec<usize>,
+    /// Whether a configuration was dropped for lack of room.
+    is_cut: bool,
+}
+
+impl<'s> Sweep<'s> {
+    fn new(
+        task: &'s Task<'s>,
+        counter: Counter<'s>,
+        indices: &[usize],
+        divides: bool,
+        width: usize,
+    ) -> Self {
+        let unknown =
+            indices.iter().filter(|at| !counter.all[**at].is_ok()).map(|at| counter.number(*at));
+        let unit = divides.then(|| unknown.clone().fold(0, gcd));
+        let amounts = unknown
+            .filter(|amount| *amount != 0)
+            .map(|amount| unit.map_or(amount, |unit| unit * amount.signum()));
+        let mut amounts = Vec::from_iter(BTreeSet::from_iter(amounts));
+        amounts.sort_by_key(|amount| Reverse(amount.abs()));
+        let only_grows = indices
+            .iter()
+            .all(|at| counter.all[*at].verb == Verb::Read || counter.number(*at) >= 0);
+        let called = vec![0; amounts.len()];
+        Sweep {
+            task,
+            counter,
+            width,
+            amounts,
+            called,
+            unit,
+            only_grows,
+            running: Vec::new(),
+            is_cut: false,
+        }
+    }
+
+    fn run(mut self, indices: &[usize]) -> Verdict {
+        let Counter { all, initial, .. } = self.counter;
+        let mut front =
+            vec![Configuration { value: initial, used: self.called.clone(), ..Default::default() }];
+        for (place, index) in self.counter.events(indices) {
+            let number = self.counter.number(index);
+            if !all[index].is_ok() {
+                let amount = self.unit.map_or(number, |unit| unit * number.signum());
+                if let Some(class) = self.amounts.iter().position(|other| *other == amount) {
+                    self.called[class] += number / amount;
+                }
+            } else if place == all[index].call {
+                let at = self.running.partition_point(|other| all[*other].end < all[index].end);
+                self.running.insert(at, index);
+            } else {
+                front = self.pass(front, index);
+                self.running.remove(0);
+                if front.is_empty() {
+                    return if self.is_cut { Verdict::Unknown } else { Verdict::Broken };
+                }
+            }
+        }
+        Verdict::Holds
+    }
+
+    /// The configurations in which this operation has taken effect, the cheapest first.
+    fn pass(&mut self, front: Vec<Configuration>, ending: usize) -> Vec<Configuration> {
+        let (mut passed, mut open) =
+            (Vec::new(), BinaryHeap::from_iter(front.into_iter().map(Reverse)));
+        let (mut visited, mut kept, mut visits) = (Dominance::default(), Dominance::default(), 0);
+        while let Some(Reverse(mut now)) = open.pop() {
+            visits += 1;
+            if passed.len() >= self.width
+                || visits > 64 * self.width
+                || !self.task.spend(self.running.len())
+            {
+                self.is_cut = true;
+                break;
+            }
+            if !self.finish_reads(&mut now) || !visited.admits(&now) {
+                continue;
+            }
+            let mut next = Vec::new();
+            match now.early.binary_search(&ending) {
+                Ok(_) => next.push(now),
+                Err(_) => self.successors(&now, ending, &mut next),
+            }
+            for mut one in next {
+                let Ok(at) = one.early.binary_search(&ending) else {
+                    open.push(Reverse(one));
+                    continue;
+                };
+                one.early.remove(at);
+                one.is_open = false;
+                if kept.admits(&one) {
+                    passed.push(one);
+                }
+            }
+        }
+        passed
+    }
+
+    /// The running operations that have not taken effect.
+    fn waiting(&self, now: &Configuration, verb: Verb) -> Vec<usize> {
+        let waits =
+            |at: &usize| self.counter.all[*at].verb == verb && now.early.binary_search(at).is_err();
+        self.running.iter().copied().filter(waits).collect()
+    }
+
+    /// A read of the current value is never needed later. False if a running read has become impossible.
+    fn finish_reads(&self, now: &mut Configuration) -> bool {
+        for read in self.waiting(now, Verb::Read) {
+            if self.counter.number(read) == now.value {
+                *now = now.after(read, now.value);
+            } else if self.only_grows && self.counter.number(read) < now.value {
+                return false;
+            }
+        }
+        true
+    }
+
+    fn successors(&mut self, now: &Configuration, ending: usize, next: &mut Vec<Configuration>) {
+        let (mut reads, mut amounts) = (self.waiting(now, Verb::Read), BTreeSet::new());
+        for add in self.waiting(now, Verb::Add) {
+            let amount = self.counter.number(add);
+            let is_useful = if add == ending { !now.is_open } else { !reads.is_empty() };
+            // Of equal additions, the one that returns first can always come first.
+            if amounts.insert(amount) && is_useful {
+                next.push(Configuration { is_open: true, ..now.after(add, now.value + amount) });
+            }
+        }
+        if self.only_grows {
+            reads.sort_by_key(|read| self.counter.number(*read));
+            reads.truncate(1);
+        }
+        for read in reads {
+            let (value, mut budget) = (self.counter.number(read), 16 * self.width);
+            self.fill(now.after(read, value), now, value - now.value, 0, &mut budget, next);
+        }
+    }
+
+    /// Finds the ways to make up a gap with unused additions of this class and later ones.
+    fn fill(
+        &mut self,
+        chosen: Configuration,
+        before: &Configuration,
+        gap: i128,
+        class: usize,
+        budget: &mut usize,
+        ways: &mut Vec<Configuration>,
+    ) {
+        if gap == 0 {
+            return ways.push(chosen);
+        }
+        let Some(&amount) = self.amounts.get(class) else { return };
+        // An amount and its opposite would cancel each other.
+        let is_cancelled = class > 0
+            && self.amounts[class - 1] == -amount
+            && chosen.used[class - 1] > before.used[class - 1];
+        let left = if is_cancelled { 0 } else { self.called[class] - chosen.used[class] };
+        let (mut least, mut most) = (0, 0);
+        for later in (class + 1..self.amounts.len()).filter(|later| self.amounts[*later] != -amount)
+        {
+            let all =
+                self.amounts[later] * (self.called[later] - chosen.used[later]) * amount.signum();
+            (least, most) = (least + all.min(0), most + all.max(0));
+        }
+        let (wanted, size) = (gap * amount.signum(), amount.abs());
+        let low = (-(most - wanted).div_euclid(size)).max(1);
+        let high = (wanted - least).div_euclid(size).min(left);
+        let best = wanted.div_euclid(size).min(high);
+        for count in (low..=best).rev().chain([0]).chain((best + 1).max(low)..=high) {
+            if *budget == 0 || !self.task.spend(self.amounts.len()) {
+                self.is_cut = true;
+                return;
+            }
+            *budget -= 1;
+            let mut more = Configuration { cost: chosen.cost + count, ..chosen.clone() };
+            more.used[class] += count;
+            self.fill(more, before, gap - count * amount, class + 1, budget, ways);
+        }
+    }
+}
+
+impl Configuration {
+    fn after(&self, operation: usize, value: i128) -> Configuration {
+        let mut next = Configuration { value, is_open: false, ..self.clone() };
+        next.early.insert(self.early.partition_point(|other| *other < operation), operation);
+        next
+    }
+}
+
+/// A configuration is useless if an equal one has used no more additions of any amount.
+#[derive(Default)]
+struct Dominance(FxHashMap<(i128, Vec<usize>), Vec<Vec<i128>>>);
+
+impl Dominance {
+    fn admits(&mut self, new: &Configuration) -> bool {
+        let others = self.0.entry((new.value, new.early.clone())).or_default();
+        let used = Vec::from_iter(new.used.iter().copied().chain([new.is_open.into()]));
+        let is_new = !others
+            .iter()
+            .any(|other| other.iter().zip(&used).all(|(theirs, ours)| theirs <= ours));
+        others.extend(is_new.then_some(used));
+        is_new
+    }
+}

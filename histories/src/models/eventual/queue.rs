@@ -1,0 +1,89 @@
+//! A queue that delivers each value at least once, in any order, as Jepsen's checker `total-queue` demands. A value is
+//! *lost* if its enqueue had finished before the last drain started, and no operation can have received it.
+
+use super::worst;
+use crate::history::{History, Verb};
+use crate::models::{Finding, Task};
+use crate::value::Value;
+use rustc_hash::FxHashMap;
+
+#[derive(Default)]
+struct Counts {
+    elements: u64,
+    lost: u64,
+    duplicated: u64,
+}
+
+pub fn judge(task: &Task<'_>) -> Finding {
+    let mut counts = Counts::default();
+    let found = worst(task, &mut |indices| one_queue(task.history, indices, &mut counts));
+    task.count(&[
+        ("elements", counts.elements),
+        ("lost", counts.lost),
+        ("duplicated", counts.duplicated),
+    ]);
+    found
+}
+
+fn one_queue(history: &History, indices: &[usize], counts: &mut Counts) -> Finding {
+    let all = &history.operations;
+    let (enqueues, takers): (Vec<usize>, Vec<usize>) =
+        indices.iter().partition(|at| all[**at].verb == Verb::Enqueue);
+    // For each value: its enqueues, and how often it was received.
+    let mut values = FxHashMap::<&Value, (Vec<usize>, usize)>::default();
+    enqueues.iter().for_each(|at| values.entry(&all[*at].value).or_default().0.push(*at));
+    counts.elements += enqueues.len() as u64;
+    for &taker in takers.iter().filter(|at| all[**at].is_ok() && !all[**at].value.is_nil()) {
+        let one = &all[taker];
+        for value in if one.verb == Verb::Drain {
+            one.value.items()
+        } else {
+            std::slice::from_ref(&one.value)
+        } {
+            let Some((enqueues, received)) =
+                values.get_mut(value).filter(|(at, _)| all[at[0]].call < one.end)
+            else {
+                let why = format!(
+                    "{} returned {value}, which had not been enqueued",
+                    history.cite(taker)
+                );
+                return Finding::anomaly("unexpected-element", vec![taker], why);
+            };
+            *received += 1;
+            counts.duplicated += u64::from(*received > enqueues.len());
+        }
+    }
+    let missing = |before: u32| {
+        let missing = values.values().flat_map(|(enqueues, received)| {
+            enqueues.iter().filter(move |at| all[**at].ret() < before).skip(*received)
+        });
+        let mut missing: Vec<usize> = missing.copied().collect();
+        missing.sort_unstable();
+        missing
+    };
+    let unknown = takers.iter().filter(|at| !all[**at].is_ok());
+    let unseen = unknown.fold(0, |sum: usize, at| {
+        sum.saturating_add(if all[*at].verb == Verb::Drain { usize::MAX } else { 1 })
+    });
+    let drain = takers.iter().rfind(|at| all[**at].verb == Verb::Drain && all[**at].is_ok());
+    match drain.map(|drain| (*drain, missing(all[*drain].call))) {
+        Some((drain, lost)) if lost.len() > unseen => {
+            counts.lost += (lost.len() - unseen) as u64;
+            let (enqueue, last) = (history.cite(lost[0]), history.cite(drain));
+            let mut why = format!(
+                "{enqueue} had finished before {last} started, but no operation received its value"
+            );
+            if unseen > 0 {
+                why += &format!(
+                    ". {} values are missing, and only {unseen} dequeues have an unknown result",
+                    lost.len()
+                );
+            }
+            Finding::anomaly("lost-element", [&lost[..=unseen], &[drain]].concat(), why)
+        }
+        _ if missing(u32::MAX).len() > unseen => Finding::undecided(
+            "some values were not received, and no `drain` after them shows whether they are lost",
+        ),
+        _ => Finding::default(),
+    }
+}

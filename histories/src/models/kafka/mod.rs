@@ -1,0 +1,262 @@
+//! Logs in the style of Kafka: a send gives a message an offset, and a poll returns messages with their offsets. The
+//! anomalies and their names are those of Jepsen's test of Kafka. The isolation of transactions is not checked.
+
+mod steps;
+
+use super::{Finding, Task};
+use crate::Error;
+use crate::history::{History, Status, Verb};
+use crate::value::Numbering;
+use rustc_hash::{FxHashMap, FxHashSet};
+use std::collections::BTreeMap;
+use steps::{Record, Step, steps};
+
+/// What the history shows about one offset of a log.
+struct Slot {
+    message: u32,
+    /// The first operation that shows the message there.
+    shown_by: usize,
+    polled_by: Option<usize>,
+}
+
+struct Logs<'h> {
+    history: &'h History,
+    /// The keys and the messages.
+    names: Numbering,
+    /// The steps of each operation.
+    steps: Vec<Vec<Step>>,
+    /// The sends of each key and message.
+    sends: FxHashMap<(u32, u32), Vec<usize>>,
+    slots: BTreeMap<(u32, i64), Slot>,
+    /// The first violation of each name.
+    found: Vec<Finding>,
+}
+
+pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
+    let (names, steps_of, sends, slots, found) = Default::default();
+    let mut logs = Logs { history: task.history, names, steps: steps_of, sends, slots, found };
+    for (index, one) in task.history.operations.iter().enumerate() {
+        let steps = steps(task.history, one, &mut logs.names)?;
+        if !task.spend(steps.len()) {
+            return Ok(Finding::undecided(""));
+        }
+        for step in &steps {
+            if let Step::Send { key, message, .. } = step {
+                logs.sends.entry((*key, *message)).or_default().push(index);
+            }
+        }
+        logs.steps.push(steps);
+    }
+    logs.fill_slots();
+    let (lost, unseen) = logs.unpolled();
+    logs.follow_clients();
+    let polled = logs.slots.values().filter(|slot| slot.polled_by.is_some()).count();
+    task.count(&[("messages", logs.slots.len() as u64), ("lost", lost), ("never-polled", unseen)]);
+    let anomalies = logs.found.iter().flat_map(|found| found.anomalies.clone()).collect();
+    Ok(match logs.found.into_iter().next() {
+        Some(first) => Finding { anomalies, ..first },
+        None if polled == 0 => Finding::nothing_to_judge(),
+        None => Finding::default(),
+    })
+}
+
+impl Logs<'_> {
+    fn report(&mut self, name: &str, conflict: &[usize], why: impl FnOnce(&Self) -> String) {
+        if self.found.iter().all(|found| found.anomalies[0] != name) {
+            self.found.push(Finding::anomaly(name, conflict.into(), why(self)));
+        }
+    }
+
+    fn place(&self, key: u32, offset: i64) -> String {
+        format!("offset {offset} of key {}", self.names.value(key).name())
+    }
+
+    /// Checks that all operations agree on the message of each offset, and that it was sent.
+    fn fill_slots(&mut self) {
+        let (history, mut offsets) = (self.history, FxHashMap::<(u32, u32), Vec<usize>>::default());
+        for index in 0..self.steps.len() {
+            let records = self.steps[index]
+                .iter()
+                .flat_map(|step| step.records().map(move |record| (record, step.is_poll())));
+            for (record @ Record { key, offset, message }, is_poll) in records.collect::<Vec<_>>() {
+                let is_new = !self.slots.contains_key(&(key, offset));
+                let slot = self.slots.entry((key, offset)).or_insert(Slot {
+                    message,
+                    shown_by: index,
+                    polled_by: None,
+                });
+                slot.polled_by = slot.polled_by.or(is_poll.then_some(index));
+                let (other, shown_by) = (slot.message, slot.shown_by);
+                if other != message {
+                    self.report("inconsistent-offsets", &[shown_by, index], |logs| {
+                        let [one, two] = [shown_by, index].map(|at| history.cite(at));
+                        format!(
+                            "{one} and {two} show different messages at {}",
+                            logs.place(key, offset)
+                        )
+                    });
+                }
+                let sent = self.check_sent(record, index);
+                let shown = offsets.entry((key, message)).or_default();
+                shown.extend(is_new.then_some(index));
+                if shown.len() > sent.max(1) {
+                    self.report("duplicate", shown, |logs| {
+                        let (message, place) = (logs.names.value(message), logs.place(key, offset));
+                        format!("the message {message} is at {place}, and at more offsets than it was sent to")
+                    });
+                }
+            }
+        }
+    }
+
+    /// Returns how many sends of the message may have taken effect.
+    fn check_sent(&mut self, Record { key, message, .. }: Record, index: usize) -> usize {
+        let (history, all) = (self.history, &self.history.operations);
+        let sends = self.sends.get(&(key, message)).map_or(&[][..], Vec::as_slice);
+        let possible = || sends.iter().filter(|send| all[**send].status != Status::Fail);
+        let count = possible().count();
+        let (name, send, how) = match (possible().next(), sends.first()) {
+            (Some(send), _) if all[*send].call < all[index].end => return count,
+            (Some(send), _) => ("future-read", *send, "which was sent only later"),
+            (None, Some(send)) => ("G1a", *send, "whose send failed"),
+            (None, None) => ("unexpected-element", index, "which was not sent"),
+        };
+        self.report(name, &[send, index], |logs| {
+            format!(
+                "{} returned the message {}, {how}",
+                history.cite(index),
+                logs.names.value(message)
+            )
+        });
+        count
+    }
+
+    /// Counts the acknowledged messages that no poll returned: those before a polled one, which are lost, and the others.
+    fn unpolled(&mut self) -> (u64, u64) {
+        let (history, mut later) = (self.history, None);
+        let (mut lost, mut unseen, mut first) = (0, 0, None);
+        for (&(key, offset), slot) in self.slots.iter().rev() {
+            match (slot.polled_by, later) {
+                (Some(poll), _) => later = Some((key, poll)),
+                (None, Some((same, poll))) if same == key => {
+                    lost += 1;
+                    first = Some((key, offset, slot.shown_by, poll));
+                }
+                _ => unseen += 1,
+            }
+        }
+        if let Some((key, offset, send, poll)) = first {
+            self.report("lost-write", &[send, poll], |logs| {
+                let (place, [send, poll]) =
+                    (logs.place(key, offset), [send, poll].map(|at| history.cite(at)));
+                format!(
+                    "no poll returned {place}, which {send} got, but {poll} returned a later one"
+                )
+            });
+        }
+        (lost, unseen)
+    }
+
+    /// Checks the order of each client's sends and polls.
+    fn follow_clients(&mut self) {
+        let all = &self.history.operations;
+        let mut clients: Vec<Client> =
+            self.history.clients.values.iter().map(|_| Client::default()).collect();
+        for (index, one) in all.iter().enumerate() {
+            let client = &mut clients[one.client as usize];
+            let steps = std::mem::take(&mut self.steps[index]);
+            if matches!(one.verb, Verb::Assign | Verb::Subscribe) {
+                client.is_subscribed = one.verb == Verb::Subscribe;
+                client.rereads = (one.is_ok() && one.is_final)
+                    .then(|| Rereading { assign: index, last_poll: None });
+                client.keys =
+                    one.value.items().iter().map(|key| steps::log(key, &mut self.names)).collect();
+            }
+            // The position of a consumer can move in an operation that fails, and in a rebalance.
+            let moves = !one.is_ok() && (one.verb != Verb::Send || steps.iter().any(Step::is_poll));
+            if moves || client.is_subscribed || one.verb == Verb::Assign {
+                client.polled.clear();
+            }
+            for step in &steps {
+                let lasts = if step.is_poll() { &mut client.polled } else { &mut client.sent };
+                for Record { key, offset, .. } in step.records() {
+                    if let Some(before) = lasts.insert(key, (offset, index)) {
+                        self.check_order(key, before, (offset, index), step.is_poll());
+                    }
+                }
+                if let (Step::Poll(records), Some(rereads)) = (step, &mut client.rereads) {
+                    rereads.last_poll = (one.is_ok() && records.is_empty()).then_some(index);
+                }
+            }
+        }
+        clients.iter().for_each(|client| self.check_reread(client));
+    }
+
+    fn check_order(
+        &mut self,
+        key: u32,
+        (before, earlier): (i64, usize),
+        (offset, index): (i64, usize),
+        is_poll: bool,
+    ) {
+        let history = self.history;
+        let inside = if earlier == index { "int-" } else { "" };
+        let follows = |logs: &Self| {
+            let source = if earlier == index { "it".into() } else { history.cite(earlier) };
+            format!(
+                "{} has {} after {source} had offset {before}",
+                history.cite(index),
+                logs.place(key, offset)
+            )
+        };
+        if offset <= before {
+            let name = format!("{inside}nonmonotonic-{}", if is_poll { "poll" } else { "send" });
+            return self.report(&name, &[earlier, index], follows);
+        }
+        let skipped = self.slots.range((key, before + 1)..(key, offset)).next().filter(|_| is_poll);
+        if let Some((&(_, skipped), &Slot { shown_by, .. })) = skipped {
+            self.report(&format!("{inside}poll-skip"), &[earlier, index, shown_by], |logs| {
+                format!(
+                    "{}, but {} shows offset {skipped} between them",
+                    follows(logs),
+                    history.cite(shown_by)
+                )
+            });
+        }
+    }
+
+    /// A client that reads the logs from their start at the end of the test must receive what was acknowledged before.
+    fn check_reread(&mut self, client: &Client) {
+        let (history, all) = (self.history, &self.history.operations);
+        let Some(Rereading { assign, last_poll: Some(poll) }) = client.rereads else { return };
+        let is_unseen = |((key, _), slot): &(&(u32, i64), &Slot)| {
+            slot.polled_by.is_none()
+                && client.keys.contains(key)
+                && all[slot.shown_by].end < all[assign].call
+        };
+        if let Some((&(key, offset), &Slot { shown_by, .. })) = self.slots.iter().find(is_unseen) {
+            self.report("unseen", &[shown_by, assign, poll], |logs| {
+                let (place, [send, poll]) = (logs.place(key, offset), [shown_by, poll].map(|at| history.cite(at)));
+                format!("no poll returned {place}, which {send} got, although the final polls went on until {poll}")
+            });
+        }
+    }
+}
+
+#[derive(Default)]
+struct Client {
+    /// For each key, its last offset and the operation that had it.
+    sent: FxHashMap<u32, (i64, usize)>,
+    polled: FxHashMap<u32, (i64, usize)>,
+    keys: FxHashSet<u32>,
+    is_subscribed: bool,
+    rereads: Option<Rereading>,
+}
+
+/// The final polls of a client.
+#[derive(Clone, Copy)]
+struct Rereading {
+    assign: usize,
+    /// Its last poll, if that was empty.
+    last_poll: Option<usize>,
+}

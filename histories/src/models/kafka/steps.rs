@@ -1,0 +1,106 @@
+//! The sends and polls of an operation. Jepsen writes steps such as `[send key [offset message]]` and
+//! `[poll {key [[offset message]]}]`. An operation with a key has only the last part of one step as its value.
+
+use crate::Error;
+use crate::history::{History, Operation, Verb};
+use crate::value::{Numbering, Value};
+
+/// A message in a log.
+#[derive(Clone, Copy)]
+pub struct Record {
+    pub key: u32,
+    pub offset: i64,
+    pub message: u32,
+}
+
+pub enum Step {
+    /// The offset is known only if the send has finished.
+    Send {
+        key: u32,
+        offset: Option<i64>,
+        message: u32,
+    },
+    Poll(Vec<Record>),
+}
+
+impl Step {
+    pub fn is_poll(&self) -> bool {
+        matches!(self, Step::Poll(_))
+    }
+
+    /// The messages whose offsets it shows.
+    pub fn records(&self) -> impl Iterator<Item = Record> {
+        let (sent, polled) = match *self {
+            Step::Send { key, offset, message } => {
+                (offset.map(|offset| Record { key, offset, message }), &[][..])
+            }
+            Step::Poll(ref records) => (None, records.as_slice()),
+        };
+        sent.into_iter().chain(polled.iter().copied())
+    }
+}
+
+pub fn steps(
+    history: &History,
+    one: &Operation,
+    names: &mut Numbering,
+) -> Result<Vec<Step>, Error> {
+    let (key, value) = (history.keys.value(one.key), history.value(one));
+    let (steps, form) = match one.verb {
+        Verb::Send if !key.is_nil() => {
+            (send(one, key, &value, names).map(|step| vec![step]), "[offset message]")
+        }
+        Verb::Poll if !key.is_nil() => {
+            let logs = [(key.clone(), value.clone().into_owned())];
+            (poll(one, &logs, names).map(|step| vec![step]), "a list of [offset message]")
+        }
+        Verb::Send | Verb::Poll | Verb::Txn => {
+            let is_list = matches!(*value, Value::List(_)) || !one.is_ok();
+            let steps =
+                value.items().iter().map(|item| step(one, item, names)).collect::<Option<_>>();
+            (
+                steps.filter(|_| is_list),
+                "steps such as [send key [offset message]] and [poll {key [[offset message]]}]",
+            )
+        }
+        _ => return Ok(Vec::new()),
+    };
+    steps.ok_or_else(|| one.expected_of(&value, form))
+}
+
+fn step(one: &Operation, step: &Value, names: &mut Numbering) -> Option<Step> {
+    let (name, rest) = step.items().split_first()?;
+    match (Verb::named(name.text()), rest) {
+        (Verb::Send, [key, value]) => send(one, key, value, names),
+        (Verb::Poll, [] | [Value::Nil]) => Some(Step::Poll(Vec::new())),
+        (Verb::Poll, [Value::Map(logs)]) => poll(one, logs, names),
+        _ => None,
+    }
+}
+
+/// The names of an object in JSON are texts, even if the sends have numbers as keys.
+pub fn log(key: &Value, names: &mut Numbering) -> u32 {
+    names.number(&key.text().parse().map_or_else(|_| key.clone(), Value::Int))
+}
+
+fn send(one: &Operation, key: &Value, value: &Value, names: &mut Numbering) -> Option<Step> {
+    let (offset, message) = match value.items() {
+        _ if !one.is_ok() => (None, value),
+        [offset @ (Value::Nil | Value::Int(_)), message] => (offset.int(), message),
+        _ => return None,
+    };
+    Some(Step::Send { key: log(key, names), offset, message: names.number(message) })
+}
+
+fn poll(one: &Operation, logs: &[(Value, Value)], names: &mut Numbering) -> Option<Step> {
+    let mut records = Vec::new();
+    for (key, pairs) in logs.iter().filter(|_| one.is_ok()) {
+        matches!(pairs, Value::Nil | Value::List(_)).then_some(())?;
+        let key = log(key, names);
+        for pair in pairs.items() {
+            let [Value::Int(offset), message] = pair.items() else { return None };
+            records.push(Record { key, offset: *offset, message: names.number(message) });
+        }
+    }
+    Some(Step::Poll(records))
+}

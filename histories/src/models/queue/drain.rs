@@ -1,0 +1,64 @@
+//! A `drain` stands for one dequeue of each of its values, and one that finds the queue empty. All of them last as long
+//! as the drain. A drain with an unknown result may have taken any number of values.
+
+use crate::history::{History, NEVER, Operation, Verb};
+use crate::models::Finding;
+use crate::value::Value;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+/// The history with dequeues instead of drains, and for each of its operations the index in the original.
+pub fn expand(history: &History) -> (History, Vec<usize>) {
+    let mut enqueued = vec![0; history.keys.values.len()];
+    let enqueues = history.operations.iter().filter(|one| one.verb == Verb::Enqueue);
+    enqueues.for_each(|one| enqueued[one.key as usize] += 1);
+    let (mut operations, mut origins) = (Vec::new(), Vec::new());
+    for (index, one) in history.operations.iter().enumerate() {
+        let part = |value: &Value| Operation { verb: Verb::Dequeue, value: value.clone(), ..*one };
+        match one.verb {
+            Verb::Drain if one.is_ok() => {
+                operations.extend(one.value.items().iter().chain([&Value::Nil]).map(part))
+            }
+            Verb::Drain if one.ret() == NEVER => {
+                operations
+                    .extend(std::iter::repeat_n(part(&Value::Nil), enqueued[one.key as usize]));
+            }
+            Verb::Drain => {}
+            _ => operations.push(one.clone()),
+        }
+        origins.resize(operations.len(), index);
+    }
+    let events = operations
+        .iter()
+        .enumerate()
+        .flat_map(|(at, one)| [(one.call, at, false), (one.end, at, true)]);
+    let mut events: Vec<_> = events.filter(|(place, ..)| *place != NEVER).collect();
+    events.sort_unstable();
+    for ((_, at, is_end), place) in events.into_iter().zip(1..) {
+        *(if is_end { &mut operations[at].end } else { &mut operations[at].call }) = place;
+    }
+    (history.with_operations(operations), origins)
+}
+
+/// A drain that lists a value before one that was certainly enqueued earlier. Repeated values do not count.
+pub fn reordered(history: &History, indices: &[usize]) -> Option<Finding> {
+    let (all, mut enqueues, mut repeated) =
+        (&history.operations, FxHashMap::default(), FxHashSet::default());
+    for &at in indices.iter().filter(|at| all[**at].verb == Verb::Enqueue) {
+        repeated.extend(enqueues.insert(&all[at].value, at).map(|_| &all[at].value));
+    }
+    for &drain in indices.iter().filter(|at| all[**at].verb == Verb::Drain && all[**at].is_ok()) {
+        let values = all[drain].value.items().iter().filter(|value| !repeated.contains(value));
+        let mut newest = 0;
+        for &older in values.filter_map(|value| enqueues.get(value)) {
+            if all[older].ret() < all[newest].call {
+                let [out, first, second] = [drain, older, newest].map(|at| history.cite(at));
+                let why = format!(
+                    "{out} has the wrong order: {first} had finished before {second} started"
+                );
+                return Some(Finding::anomaly("reordered", vec![older, newest, drain], why));
+            }
+            newest = newest.max(older);
+        }
+    }
+    None
+}

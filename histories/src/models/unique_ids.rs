@@ -1,0 +1,27 @@
+//! A generator of ids: no two calls of `generate` return the same value.
+
+use super::{Finding, Task};
+use rustc_hash::FxHashMap;
+
+pub fn judge(task: &Task<'_>) -> Finding {
+    let (mut firsts, mut conflict, mut duplicates) = (FxHashMap::default(), None, 0);
+    for (index, one) in task.history.operations.iter().enumerate().filter(|(_, one)| one.is_ok()) {
+        if !task.spend(1) {
+            return Finding::undecided("");
+        }
+        let first = *firsts.entry((one.key, &one.value)).or_insert(index);
+        if first != index {
+            conflict.get_or_insert([first, index]);
+            duplicates += 1;
+        }
+    }
+    task.count(&[("ids", firsts.len() as u64), ("duplicated", duplicates)]);
+    conflict.map_or_else(Finding::default, |pair| {
+        let [first, second] = pair.map(|at| task.history.cite(at));
+        Finding::anomaly(
+            "duplicate-id",
+            pair.into(),
+            format!("{first} and {second} returned the same id"),
+        )
+    })
+}
