@@ -41,6 +41,8 @@ fn the_documentation_shows_the_real_output_and_the_tested_example() {
     assert!(page.contains(STALE) && page.contains(&out), "{out}");
     let example = page.split("```rust\n").nth(1).unwrap().split("```").next().unwrap();
     assert!(include_str!("recorder.rs").contains(example));
+    let python = page.split("```python\n").nth(1).unwrap().split("```").next().unwrap();
+    assert!(include_str!("../../examples/postgres/recorder.py").ends_with(python));
 }
 
 #[test]
@@ -70,6 +72,44 @@ fn limits_leave_a_history_undecided() {
                 room.run(&format!("check hard --level {level} {option} {limit}")).ended(3).out;
             assert!(out.contains(option) && out.contains("an order was found for"), "{out}");
         }
+    }
+}
+
+/// Transactions that need about 200 MB.
+fn long() -> String {
+    let line = |at: u32| {
+        format!(
+            r#"{{"client":0,"op":"txn","value":[["w",{at},1],["r",{at},1]],"start":{at}1,"end":{at}2}}"#
+        ) + "\n"
+    };
+    (1..300_000).map(line).collect()
+}
+
+#[test]
+fn limits_also_end_the_reading() {
+    let room = Room::new();
+    room.write("long", long());
+    for option in ["--max-time 1ms", "--max-memory 20MB"] {
+        let said =
+            room.run(&format!("check long {option} --format json --report page.html")).ended(3);
+        assert!(
+            said.json()["why"].as_str().unwrap().ends_with("operations were read"),
+            "{}",
+            said.out
+        );
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+fn the_memory_limit_of_the_process_causes_no_abort() {
+    let room = Room::new();
+    room.write("long", long());
+    room.write("hard", hard());
+    for file in ["long", "hard"] {
+        let words = ["-c", "ulimit -v 300000 && exec \"$0\" check \"$1\"", SPLITBRAIN, file];
+        let out = room.run_with("sh".as_ref(), &words, &[]).ended(3).out;
+        assert!(out.contains("the memory limit of the process"), "{out}");
     }
 }
 
@@ -111,6 +151,51 @@ fn a_store_is_compared_with_its_own_verdicts() {
     }
     let out = room.run("check store").ended(1).out;
     assert!(out.contains("agrees: broken") && out.contains("differs: holds"), "{out}");
+}
+
+#[test]
+fn a_store_is_judged_at_the_level_of_its_test() {
+    let stale = "0 :invoke :add 1\n0 :ok :add 1\n1 :invoke :read nil\n1 :ok :read []\n1 :invoke :read nil\n1 :ok :read [1]\n";
+    let lost = "0 :invoke :txn [[:r 0 nil] [:w 0 1]]\n0 :ok :txn [[:r 0 nil] [:w 0 1]]\n";
+    let lost = &format!("{lost}{}", lost.replace("0 1]", "0 2]"));
+    let log = |models: &str| {
+        format!(
+            "INFO jepsen.core: Running test:\n{{:db #object[x 0x1]\n :consistency-models\n {models}}}"
+        )
+    };
+    for (folder, history, file, text, level, code) in [
+        ("g-set", stale, "jepsen.log", log("[:strict-serializable]"), "eventual", 0),
+        (
+            "own",
+            stale,
+            "results.edn",
+            "{:workload {:stable-count 1 :valid? true}}".into(),
+            "eventual",
+            0,
+        ),
+        ("other", stale, "jepsen.log", log("[:read-committed]"), "linearizable", 1),
+        ("a", lost, "jepsen.log", log("(:read-uncommitted)"), "read-uncommitted", 0),
+        ("b", lost, "jepsen.log", log("(:monotonic-atomic-view)"), "read-committed", 0),
+        ("c", lost, "jepsen.log", log("(:read-committed :serializable)"), "serializable", 1),
+        (
+            "d",
+            lost,
+            "jepsen.log",
+            "lein run test --consistency-models read-committed -w x".into(),
+            "read-committed",
+            0,
+        ),
+    ] {
+        let room = Room::new();
+        room.write(&format!("store/{folder}/1/history.txt"), history);
+        room.write(&format!("store/{folder}/1/{file}"), text);
+        assert_eq!(
+            room.run("check store --format json").ended(code).json()["level"],
+            level,
+            "{folder}"
+        );
+        room.run("check store --level linearizable").ended(1);
+    }
 }
 
 #[test]

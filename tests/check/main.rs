@@ -3,6 +3,7 @@
 #![allow(clippy::disallowed_methods)] // tests may look at their environment
 
 mod command;
+mod findings;
 mod recorder;
 #[allow(dead_code)] // the other tests use the rest
 #[path = "../it/room.rs"]

@@ -103,11 +103,15 @@ impl Check<'_> {
             true => Outcome::Cyclic,
             false => Problem::new(&known, &graph, level, &open).solve(self.meter)?,
         };
+        let is_ordered = matches!(outcome, Outcome::Ordered(_));
+        // Real time implies the order of each session, which is only needed to name a cycle.
+        if !is_ordered && level.stage() == Stage::RealTime {
+            graph.sessions(&known);
+        }
         let stage = match (&outcome, excerpt) {
             (Outcome::Conflict(_), Some(_)) => self.assume_order(&known, &mut graph, &unseen)?,
             _ => Stage::Data,
         };
-        let is_ordered = matches!(outcome, Outcome::Ordered(_));
         if !is_ordered || (self.demand.lists_allowed && level < Level::RepeatableRead) {
             for cycle in cycles::search(&graph, level.stage(), self.meter) {
                 let members: Vec<u32> = cycle.steps.iter().map(|step| step.from).collect();
@@ -176,12 +180,10 @@ impl Check<'_> {
                 None => {}
             }
         }
-        if self.demand.level.stage() >= Stage::Process {
-            graph.sessions(&known);
-        }
-        self.meter.spend(history.len())?;
-        if self.demand.level.stage() >= Stage::RealTime {
-            graph.real_time(&known);
+        match self.demand.level.stage() {
+            Stage::Data => {}
+            Stage::Process => graph.sessions(&known),
+            Stage::RealTime => graph.real_time(&known),
         }
         Some(Inferred { known, graph, findings, unseen })
     }

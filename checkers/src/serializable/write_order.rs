@@ -129,9 +129,10 @@ impl<'p> Problem<'p> {
     }
 
     /// None if the meter ended the search.
-    pub fn solve(&self, meter: &Meter<'_>) -> Option<Outcome> {
+    pub fn solve(mut self, meter: &Meter<'_>) -> Option<Outcome> {
         meter.spend(self.graph.edges.edge_count())?;
-        let Some(order) = Order::new(&self.hints, &|add| self.edges(add)) else {
+        let hints = std::mem::take(&mut self.hints);
+        let Some(order) = Order::new(hints, &|add| self.edges(add)) else {
             return Some(Outcome::Cyclic);
         };
         let transaction = |event: &u32| {

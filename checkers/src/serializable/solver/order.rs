@@ -62,7 +62,8 @@ pub struct Order {
     pub places: Vec<u32>,
     /// How many edges the searches have followed.
     pub work: usize,
-    fixed: [Lists; 2],
+    /// The edges that cannot be removed, for each direction.
+    fixed: Vec<Lists>,
     added: Vec<Added>,
     /// For each node and direction, its newest added edge.
     newest: Vec<[u32; 2]>,
@@ -73,12 +74,11 @@ pub struct Order {
 
 impl Order {
     /// The order that is closest to the hints. None if the edges have a cycle.
-    pub fn new(hints: &[Hint], edges: Edges<'_>) -> Option<Order> {
+    pub fn new(hints: Vec<Hint>, edges: Edges<'_>) -> Option<Order> {
         let nodes = hints.len();
         let after = Lists::new(nodes, edges);
-        let before = Lists::new(nodes, &|add| edges(&mut |from, to| add(to, from)));
-        let mut waits: Vec<u32> =
-            (0..nodes as u32).map(|node| before.of(node).len() as u32).collect();
+        let mut waits = vec![0u32; nodes];
+        after.items.iter().for_each(|node| waits[*node as usize] += 1);
         let mut sorted: Vec<u32> =
             (0..nodes as u32).filter(|node| waits[*node as usize] == 0).collect();
         for done in 0..nodes {
@@ -95,17 +95,22 @@ impl Order {
             times[node as usize] =
                 after.of(node).iter().fold(own, |time, next| time.min(times[*next as usize]));
         }
+        let mut earliest = vec![0; nodes];
         for &node in &sorted {
-            let Hint::From(own) = hints[node as usize] else { continue };
-            let earliest =
-                before.of(node).iter().fold(own, |time, other| time.max(times[*other as usize]));
-            times[node as usize] = times[node as usize].min(earliest);
+            let at = node as usize;
+            if let Hint::From(own) = hints[at] {
+                times[at] = times[at].min(earliest[at].max(own));
+            }
+            after.of(node).iter().for_each(|next| {
+                earliest[*next as usize] = times[at].max(earliest[*next as usize])
+            });
         }
+        drop((hints, earliest));
         sorted.sort_by_key(|node| times[*node as usize]);
         let mut places = waits;
         sorted.iter().zip(0..).for_each(|(node, place)| places[*node as usize] = place);
         let (added, newest, reached) = Default::default();
-        Some(Order { places, work: 0, fixed: [after, before], added, newest, reached, searches: 0 })
+        Some(Order { places, work: 0, fixed: vec![after], added, newest, reached, searches: 0 })
     }
 
     pub fn place(&self, node: u32) -> u32 {
@@ -163,8 +168,15 @@ impl Order {
 
     /// Most large histories need no search, and so no memory for it.
     fn prepare(&mut self) {
-        self.newest.resize(self.places.len(), [NONE; 2]);
-        self.reached.resize(self.places.len(), (0, NONE, NONE));
+        if let [after] = &self.fixed[..] {
+            let nodes = self.places.len();
+            let edges = |add: &mut dyn FnMut(u32, u32)| {
+                (0..nodes as u32)
+                    .for_each(|from| after.of(from).iter().for_each(|to| add(*to, from)));
+            };
+            self.fixed.push(Lists::new(nodes, &edges));
+            (self.newest, self.reached) = (vec![[NONE; 2]; nodes], vec![(0, NONE, NONE); nodes]);
+        }
     }
 
     /// The nodes that `start` reaches before the position of `goal`, or else a path to the goal. Added edges are tried
