@@ -1,6 +1,6 @@
 //! Many tests start a register or a counter at another value than the default. This module finds that value.
 
-use crate::history::{History, Operation, Status, Verb};
+use crate::history::{History, Operation, Verb};
 use crate::value::Value;
 use crate::{Model, Options};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -22,12 +22,12 @@ pub fn candidates(history: &History, model: Model, options: &Options) -> Vec<Val
     values
 }
 
-/// The first value that was read before any write of it. Then 0, if it was read and nil never was.
+/// The first value that was read before any write of it, even a failed one. Then 0, if it was read and nil never was.
 fn of_registers(history: &History) -> Vec<Value> {
     let mut written = FxHashMap::<(u32, Value, Value), u32>::default();
     let (mut first_reads, mut read_keys) = (Vec::new(), FxHashSet::default());
     let (mut has_nil, mut has_zero) = (false, false);
-    for one in history.operations.iter().filter(|one| one.status != Status::Fail) {
+    for one in &history.operations {
         for (verb, key, value) in accesses(history, one) {
             if verb != Verb::Read {
                 written.entry((one.key, key, value)).or_insert(one.call);
