@@ -1,7 +1,7 @@
 //! Reduces the operations that show a violation.
 
-/// Removes ever smaller chunks of the items, as long as the rest still fails. Each remaining item is then needed, unless
-/// `fails` has ended the search by returning None.
+/// Removes ever smaller chunks of the items, as long as the rest still fails. Each remaining item is then needed,
+/// unless `fails` has ended the search by returning None.
 pub fn shrink(
     mut items: Vec<usize>,
     fails: &mut dyn FnMut(&[usize]) -> Option<bool>,

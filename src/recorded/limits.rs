@@ -21,7 +21,8 @@ pub struct Limits {
 impl Default for Limits {
     fn default() -> Limits {
         static GROUP: OnceLock<Option<u64>> = OnceLock::new();
-        // The kernel ends a process at the limit of its group, so half of it is left for growth between two measurements.
+        // The kernel ends a process at the limit of its group, so half of it is left for growth between two
+        // measurements.
         let allowed = GROUP.get_or_init(group_limit).map_or(u64::MAX, |limit| limit / 2);
         Limits { time: Duration::from_secs(60), memory: allowed.min(4_000_000_000) }
     }

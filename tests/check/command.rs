@@ -155,7 +155,8 @@ fn a_store_is_compared_with_its_own_verdicts() {
 
 #[test]
 fn a_store_is_judged_at_the_level_of_its_test() {
-    let stale = "0 :invoke :add 1\n0 :ok :add 1\n1 :invoke :read nil\n1 :ok :read []\n1 :invoke :read nil\n1 :ok :read [1]\n";
+    let stale = "0 :invoke :add 1\n0 :ok :add 1\n1 :invoke :read nil\n1 :ok :read []\n\
+                 1 :invoke :read nil\n1 :ok :read [1]\n";
     let lost = "0 :invoke :txn [[:r 0 nil] [:w 0 1]]\n0 :ok :txn [[:r 0 nil] [:w 0 1]]\n";
     let lost = &format!("{lost}{}", lost.replace("0 1]", "0 2]"));
     let log = |models: &str| {

@@ -4,7 +4,8 @@ use crate::room::Room;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/check/findings");
 
-/// The file and its options, the lines of the conflict, and a part of the reason. Without a conflict, the history holds.
+/// The file and its options, the lines of the conflict, and a part of the reason. Without a conflict, the history
+/// holds.
 const CASES: &[(&str, &[u64], &str)] = &[
     ("unread-conflict.jsonl --level snapshot-isolation", &[1, 2], "G-single"),
     ("own-later-write.jsonl --level read-committed", &[2], "future-read"),

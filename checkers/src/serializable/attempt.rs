@@ -225,8 +225,8 @@ impl Check<'_> {
     }
 }
 
-/// The chains of each key whose order is open and matters at this level. Unseen appends fit into every serial order, but
-/// under snapshot isolation their transactions must not overlap.
+/// The chains of each key whose order is open and matters at this level. Unseen appends fit into every serial order,
+/// but under snapshot isolation their transactions must not overlap.
 fn open_chains(known: &Known<'_>, unseen: &[Vec<At>], level: Level) -> Vec<Vec<Chain>> {
     let registers = known.keys.iter().filter(|key| !key.lists && level >= Level::SnapshotIsolation);
     let lists = unseen.iter().filter(|_| level == Level::SnapshotIsolation);

@@ -4,12 +4,12 @@
 //! Adya ("Weak Consistency", MIT, 1999) defines isolation levels by the cycles that they forbid in a graph of
 //! dependencies between transactions. Kingsbury and Alvaro ("Elle: Inferring Isolation Anomalies from Experimental
 //! Observations", VLDB 2020) infer this graph from what clients saw. Reads of a list show the order of its appends.
-//! Reads of a register show only a part of the order of its writes, and a search finds the rest. The verdict is exact at
-//! every level, unless this search reaches its limit.
+//! Reads of a register show only a part of the order of its writes, and a search finds the rest. The verdict is exact
+//! at every level, unless this search reaches its limit.
 //!
 //! A transaction with an unknown end has committed if a read saw one of its writes. Otherwise it counts as not
-//! committed, which is always possible. From snapshot isolation on, a history holds only if executing the order that was
-//! found gives the same reads.
+//! committed, which is always possible. From snapshot isolation on, a history holds only if executing the order that
+//! was found gives the same reads.
 //!
 //! | module | what it contains |
 //! |---|---|

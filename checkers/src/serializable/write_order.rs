@@ -1,8 +1,8 @@
 //! Turns the dependencies and the open order of the writes into a problem for the solver.
 //!
 //! In a serial order, each transaction is one event. Under snapshot isolation it is two: it reads at its start, and
-//! writes at its commit (as in PolySI: Huang and others, VLDB 2023). A chain of writes lasts from its first write to the
-//! last read of its last value, and no two chains of a key may overlap.
+//! writes at its commit (as in PolySI: Huang and others, VLDB 2023). A chain of writes lasts from its first write to
+//! the last read of its last value, and no two chains of a key may overlap.
 
 use crate::serializable::anomaly::Level;
 use crate::serializable::graph::{Basis, Graph, Kind};

@@ -41,7 +41,8 @@ fn audit(index: usize, read: &Operation) -> Result<Audit, Error> {
     Ok((index, numbers.clone().flatten().map(i128::from).sum(), numbers.min().unwrap_or(Some(0))))
 }
 
-/// Without a given total, only a read before all transfers is certainly right. After a lost update, most reads are wrong.
+/// Without a given total, only a read before all transfers is certainly right. After a lost update, most reads are
+/// wrong.
 fn violation(
     task: &Task<'_>,
     audits: &[Audit],
@@ -55,23 +56,28 @@ fn violation(
         task.notes.borrow_mut().add(&what, reference.end_line);
     }
     let allows_negative = task.options.allow_negative || task.options.test.allows_negative;
+    let is_certain = first_transfer.is_none_or(|transfer| reference.end < transfer);
     audits.iter().find_map(|&(index, total, lowest)| {
+        let mut conflict = vec![index];
         let (name, why) = match lowest {
             None => ("nil-balance", "an account without a balance".into()),
-            _ if total != expected && given.is_some() => ("wrong-total", format!("the total {total} instead of {expected}")),
             _ if total != expected => {
+                conflict.extend(given.is_none().then_some(first));
                 let other = history.cite(first);
-                let why = match first_transfer.is_none_or(|transfer| reference.end < transfer) {
-                    true => format!("the total {total} instead of {expected}, which {other} shows before any transfer"),
-                    false => format!("the total {total}, but {other} has {expected}; one of them is wrong"),
+                let how = match (given, is_certain) {
+                    (Some(_), _) => format!(" instead of {expected}"),
+                    (_, true) => {
+                        format!(" instead of {expected}, which {other} shows before any transfer")
+                    }
+                    _ => format!(", but {other} has {expected}; one of them is wrong"),
                 };
-                return Some(Finding::anomaly("wrong-total", vec![first, index], format!("{} has {why}", history.cite(index))));
+                ("wrong-total", format!("the total {total}{how}"))
             }
             Some(lowest @ ..0) if !allows_negative => {
                 ("negative-balance", format!("the balance {lowest}; --allow-negative accepts this"))
             }
             _ => return None,
         };
-        Some(Finding::anomaly(name, vec![index], format!("{} has {why}", history.cite(index))))
+        Some(Finding::anomaly(name, conflict, format!("{} has {why}", history.cite(index))))
     })
 }

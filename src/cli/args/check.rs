@@ -36,7 +36,8 @@ pub struct Check {
     /// Stop reading and judging a history after this time [default: 1m]
     #[arg(long, value_name = "T")]
     pub max_time: Option<Span>,
-    /// Stop reading and judging when the process uses this much memory [default: 4GB, or less if the process has a limit]
+    /// Stop reading and judging when the process uses this much memory [default: 4GB, or less if the process has a
+    /// limit]
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub max_memory: Option<u64>,
     /// Skip the search for the operations that conflict

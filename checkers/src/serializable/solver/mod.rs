@@ -1,8 +1,8 @@
 //! Orders the events of an acyclic graph so that no two spans of a group overlap.
 //!
 //! This is NP-complete. Cobra and PolySI give one variable for each pair of spans to a SAT solver, which is quadratic.
-//! Here the search starts from the order that real time suggests, which is nearly right for a real database. A pair gets
-//! a variable only when it overlaps in the current order. A choice that closes a cycle becomes a clause, and the
+//! Here the search starts from the order that real time suggests, which is nearly right for a real database. A pair
+//! gets a variable only when it overlaps in the current order. A choice that closes a cycle becomes a clause, and the
 //! search learns from it as a SAT solver does (Marques-Silva and Sakallah, 1999).
 
 mod order;

@@ -13,7 +13,8 @@ use rustc_hash::FxHashMap;
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, BinaryHeap};
 
-/// Returns the verdict, and the number of configurations that it needed. The operations are additions and finished reads.
+/// Returns the verdict, and the number of configurations that it needed. The operations are additions and finished
+/// reads.
 pub fn decide(
     task: &Task<'_>,
     counter: Counter<'_>,

@@ -131,7 +131,8 @@ impl Logs<'_> {
         count
     }
 
-    /// Counts the acknowledged messages that no poll returned: those before a polled one, which are lost, and the others.
+    /// Counts the acknowledged messages that no poll returned: those before a polled one, which are lost, and the
+    /// others.
     fn unpolled(&mut self) -> (u64, u64) {
         let (history, mut later) = (self.history, None);
         let (mut lost, mut unseen, mut first) = (0, 0, None);
@@ -168,7 +169,7 @@ impl Logs<'_> {
             if matches!(one.verb, Verb::Assign | Verb::Subscribe) {
                 client.is_subscribed = one.verb == Verb::Subscribe;
                 client.rereads = (one.is_ok() && one.is_final)
-                    .then(|| Rereading { assign: index, last_poll: None });
+                    .then_some(Rereading { assign: index, last_poll: None });
                 client.keys =
                     one.value.items().iter().map(|key| steps::log(key, &mut self.names)).collect();
             }

@@ -137,11 +137,11 @@ fn draw(rng: &mut Rng) -> Case {
         let response = execute(&mut store, served).filter(|_| rng.below(5) > 0);
         stores.extend((response.is_some() || rng.below(2) == 0).then_some(store));
         let when @ When { start, end } = When::around(rng, turn);
+        let times = format!(r#""Call":{start},"Return":{end}"#);
         let (input, output) =
             (input(request), response.as_deref().unwrap_or(r#""Error":"timed out""#));
-        text += &format!(
-            r#"{{"ClientId":{turn},"Input":{{{input}}},"Call":{start},"Output":{{{output}}},"Return":{end}}}"#
-        );
+        text +=
+            &format!(r#"{{"ClientId":{turn},"Input":{{{input}}},"Output":{{{output}}},{times}}}"#);
         text += "\n";
         let is_required = response.is_some();
         let apply = move |mut store: Store| {

@@ -35,7 +35,7 @@ impl Txn {
     }
 
     /// Whether each known read passes a test of its key, its result, and the own writes before it.
-    fn all_reads(&self, test: &dyn Fn(usize, &[i64], &[i64]) -> bool) -> bool {
+    fn all_reads(&self, test: impl Fn(usize, &[i64], &[i64]) -> bool) -> bool {
         self.steps.iter().enumerate().all(|(at, step)| match step {
             Step::Read(key, seen) if self.status == "ok" => {
                 test(*key, seen, &self.writes(*key, at))
@@ -100,14 +100,14 @@ impl Oracle {
     fn can_commit(&self, one: &Txn, states: &[State]) -> bool {
         let now = &states[states.len() - 1];
         let reads_from =
-            |state: &State| one.all_reads(&|key, seen, own| self.shows(&state[key], own, seen));
+            |state: &State| one.all_reads(|key, seen, own| self.shows(&state[key], own, seen));
         match self.level {
             // The first committer wins: no other transaction has written one of its keys since its snapshot.
             Level::SnapshotIsolation => states.iter().any(|snapshot| {
                 reads_from(snapshot)
                     && (0..3).all(|key| one.all_writes(key).is_empty() || snapshot[key] == now[key])
             }),
-            Level::ReadCommitted => one.all_reads(&|key, seen, own| {
+            Level::ReadCommitted => one.all_reads(|key, seen, own| {
                 self.shows(&now[key], own, seen)
                     || (own.is_empty() && states.iter().any(|old| self.shows(&old[key], own, seen)))
             }),
@@ -118,7 +118,7 @@ impl Oracle {
 
     /// A read may show any write of another transaction, but an own write replaces what was read before.
     fn reads_dirty(&self, order: &[&Txn], at: usize, states: &[State]) -> bool {
-        order[at].all_reads(&|key, seen, own| {
+        order[at].all_reads(|key, seen, own| {
             let dirty: Vec<i64> = self
                 .all
                 .iter()
