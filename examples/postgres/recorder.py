@@ -4,6 +4,7 @@ import json
 import threading
 import time
 from collections.abc import Callable
+from decimal import Decimal
 from typing import Any, TextIO
 
 RETURNS = {"read", "get", "dequeue", "drain", "generate", "txn", "send", "poll"}
@@ -12,6 +13,15 @@ WRITING = threading.Lock()
 
 class Failed(Exception):
     """The operation certainly had no effect. Any other exception leaves its result unknown."""
+
+
+def plain(value: Any) -> Any:
+    """Converts what JSON cannot hold."""
+    if isinstance(value, set | frozenset):
+        return list(value)
+    if isinstance(value, bytes):
+        return value.decode(errors="backslashreplace")
+    return float(value) if isinstance(value, Decimal) else str(value)
 
 
 def record(
@@ -32,4 +42,4 @@ def record(
         line.update(end=time.monotonic_ns(), status="fail")
     finally:
         with WRITING:
-            file.write(json.dumps(line, default=list) + "\n")
+            file.write(json.dumps(line, default=plain) + "\n")

@@ -5,6 +5,8 @@ import json
 import subprocess
 import sys
 from contextlib import suppress
+from decimal import Decimal
+from uuid import UUID
 
 from recorder import Failed, record
 
@@ -21,7 +23,8 @@ HISTORIES = [
     ([("acquire", None, 1), ("release", None, 1), ("acquire", None, 1), ("acquire", None, 0)], 1),
     ([("txn", [["w", 0, 1]], [["w", 0, 1]]), ("txn", [["r", 0, None]], [["r", 0, 1]])], [["r", 0, 2]]),
     ([("read", None, {"a": 1}), ("transfer", {"amount": 0}, None), ("read", None, {"a": 1})], {"a": 2}),
-    ([("generate", None, "a"), ("generate", None, "b")], "a"),
+    ([("generate", None, UUID(int=1)), ("generate", None, UUID(int=2))], UUID(int=1)),
+    ([("write", "a", None), ("read", None, b"a"), ("write", 1.5, None), ("read", None, Decimal("1.50"))], b"a"),
     ([("echo", "a", "a")], "b"),
     ([("send", "a", [0, "a"]), ("send", "b", OSError), ("poll", None, [[0, "a"]])], [[0, "c"]]),
 ]  # fmt: skip

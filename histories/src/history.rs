@@ -238,9 +238,14 @@ impl History {
 
     /// The indices of the operations on each key, without the failed ones.
     pub(crate) fn by_key(&self) -> Vec<Vec<usize>> {
+        self.by_key_with(|_| false)
+    }
+
+    /// The same, with those failed operations that pass a test.
+    pub(crate) fn by_key_with(&self, keeps: fn(&Operation) -> bool) -> Vec<Vec<usize>> {
         let mut keys = vec![Vec::new(); self.keys.values.len()];
         for (index, one) in self.operations.iter().enumerate() {
-            if one.status != Status::Fail {
+            if one.status != Status::Fail || keeps(one) {
                 keys[one.key as usize].push(index);
             }
         }

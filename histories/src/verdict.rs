@@ -125,7 +125,7 @@ fn note_stored_level(task: &Task<'_>) {
             "the stored test allows stale reads".into()
         }
         Some((_, name)) if is_transactional(task.model) && name != level => {
-            format!("the stored test demands {name:.60}, which implies {level}")
+            format!("the stored test demands {name:.60}, of which only the part {level} is checked")
         }
         Some(_) if is_transactional(task.model) => format!("the stored test demands {level}"),
         _ => return,

@@ -195,6 +195,7 @@ fn a_store_is_judged_at_the_level_of_its_test() {
             level,
             "{folder}"
         );
+        room.run(&format!("check store/{folder}/1/history.txt")).ended(code);
         room.run("check store --level linearizable").ended(1);
     }
 }

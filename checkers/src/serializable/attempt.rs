@@ -113,9 +113,10 @@ impl Check<'_> {
             _ => Stage::Data,
         };
         if !is_ordered || (self.demand.lists_allowed && level < Level::RepeatableRead) {
-            for cycle in cycles::search(&graph, level.stage(), self.meter) {
+            for mut cycle in cycles::search(&graph, level.stage(), self.meter) {
+                cycle.stage = cycle.stage.max(stage);
                 let members: Vec<u32> = cycle.steps.iter().map(|step| step.from).collect();
-                findings.add(Name::Cycle(cycle.stage.max(stage), cycle.shape), &members, || {
+                findings.add(Name::Cycle(cycle.stage, cycle.shape), &members, || {
                     prose::describe(&known, &cycle)
                 });
             }

@@ -11,6 +11,7 @@ use std::collections::BTreeSet;
 
 /// The most work for shrinking one conflict, in the units of the meter.
 const EFFORT: usize = 20_000_000;
+const ROUNDS: usize = 3;
 
 /// Completes and shrinks the conflict of a broken history. If `is_proof`, it has an anomaly, whose transactions stay.
 /// Otherwise it gets one.
@@ -41,12 +42,19 @@ pub fn explain(
     others.retain(|txn| kept.binary_search(txn).is_err());
     let limit = check.meter.spent() + EFFORT;
     let goes_on = || check.meter.spend(0).is_some() && check.meter.spent() < limit;
-    judgement.conflict =
-        with_kept(&shrink(others, &mut |fewer| goes_on().then(|| is_broken(fewer))));
-    if !is_proof {
-        judgement.anomalies = check.illustrate(&Excerpt::of(&known, &judgement.conflict))?;
-        let named = judgement.forbidden().next()?.transactions.clone();
-        judgement.conflict = with_kept(&[&judgement.conflict[..], &named].concat());
+    // The anomaly can name a stand-in. As a member, that may make another transaction needless.
+    for _ in 0..ROUNDS {
+        let fewest = with_kept(&shrink(others, &mut |fewer| goes_on().then(|| is_broken(fewer))));
+        judgement.conflict = fewest.clone();
+        if is_proof {
+            break;
+        }
+        judgement.anomalies = check.illustrate(&Excerpt::of(&known, &fewest))?;
+        others = with_kept(&[&fewest[..], &judgement.forbidden().next()?.transactions].concat());
+        judgement.conflict = others.clone();
+        if others == fewest {
+            break;
+        }
     }
     Some(())
 }

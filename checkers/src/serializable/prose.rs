@@ -1,5 +1,6 @@
 //! Describes a cycle in sentences, as Elle does: each dependency with its reason.
 
+use crate::serializable::anomaly::Stage;
 use crate::serializable::cycles::{Cycle, Step};
 use crate::serializable::graph::{Basis, Kind};
 use crate::serializable::known::{At, Known, past};
@@ -33,23 +34,38 @@ fn micros<'h>(known: &Known<'h>, step: &Step) -> [&'h Micro; 2] {
         .map(|(txn, micro)| known.step(At { txn, micro }))
 }
 
-/// The line that says which order of the writes the cycle assumes. Empty if it assumes none.
+/// The lines that say which order of the writes the cycle assumes, and where real time proves it.
 fn assumptions(known: &Known<'_>, cycle: &Cycle) -> String {
-    let assumed = cycle.steps.iter().filter(|step| step.edge.basis == Basis::Assumed);
-    let mut orders = Vec::new();
-    for [before, after] in assumed.map(|step| micros(known, step)) {
+    let (mut facts, mut orders) = (BTreeSet::new(), BTreeSet::new());
+    for step in cycle.steps.iter().filter(|step| step.edge.basis == Basis::Assumed) {
+        let [before, after] = micros(known, step);
         let seen = if let Micro::Register { seen, .. } = before { *seen } else { None };
-        if let (Some(first), Some(second)) = (before.written().or(seen), after.written()) {
-            let order = format!("{first} was written to {} before {second}", before.key());
-            if !orders.contains(&order) {
-                orders.push(order);
+        let (Some(first), Some(second)) = (before.written().or(seen), after.written()) else {
+            continue;
+        };
+        let order = format!("{first} was written to {} before {second}", before.key());
+        match Vec::from_iter(known.key_of(before).writers(first))[..] {
+            [At { txn, .. }]
+                if cycle.stage == Stage::RealTime
+                    && known.original(txn).ret < known.original(step.to).call =>
+            {
+                let (writer, later) = (known.number(txn), known.number(step.to));
+                facts.insert(format!(
+                    "{order}, because T{writer} had ended when T{later} started.\n"
+                ))
             }
-        }
+            _ => orders.insert(order),
+        };
     }
-    if orders.is_empty() {
-        return String::new();
+    let mut text = String::from_iter(facts);
+    if !orders.is_empty() {
+        let every = if text.is_empty() { "every" } else { "Every" };
+        text += &format!(
+            "{every} order of the writes leads to a cycle. If {}:\n",
+            Vec::from_iter(orders).join(", and ")
+        );
     }
-    format!("every order of the writes leads to a cycle. If {}:\n", orders.join(", and "))
+    text
 }
 
 /// One transaction with its process, its times and its steps.

@@ -79,6 +79,10 @@ fn sources(
             .min_by_key(|write| (known.status(write.txn) == Status::Fail, write.txn == reader));
         return Vec::from_iter(nearest.map(Base::Written));
     }
+    // Weak levels allow old values, and the oldest write is least likely to close a cycle.
+    if demand.level <= Level::ReadCommitted {
+        return initial.into_iter().chain(allowed.into_iter().map(Base::Written)).collect();
+    }
     let ended = known.transactions[reader as usize].ret;
     let split =
         allowed.partition_point(|write| known.transactions[write.txn as usize].call < ended);

@@ -162,19 +162,22 @@ impl<'p> Problem<'p> {
 
 /// Adds the dependencies that follow if the writes have this order.
 pub fn assume(graph: &mut Graph, open: &[Vec<Chain>], order: &[Event]) {
+    /// A chain gets edges to this many later ones, so that a short cycle can skip those between.
+    const LATER: usize = 16;
     let mut places = vec![0; graph.transactions];
     order.iter().enumerate().for_each(|(place, event)| places[event.txn] = place);
     for chains in open {
         let mut chains: Vec<&Chain> = chains.iter().collect();
         chains
             .sort_by_key(|chain| (!chain.is_initial).then(|| places[chain.writes[0].txn as usize]));
-        for pair in chains.windows(2) {
-            let next = pair[1].writes[0];
-            if let Some(last) = pair[0].writes.last() {
-                graph.link(*last, next, Kind::WriteWrite, Basis::Assumed);
-            }
-            for read in &pair[0].readers {
-                graph.link(*read, next, Kind::ReadWrite, Basis::Assumed);
+        for (at, chain) in chains.iter().enumerate() {
+            for next in chains[at + 1..].iter().take(LATER).map(|later| later.writes[0]) {
+                if let Some(last) = chain.writes.last() {
+                    graph.link(*last, next, Kind::WriteWrite, Basis::Assumed);
+                }
+                for read in &chain.readers {
+                    graph.link(*read, next, Kind::ReadWrite, Basis::Assumed);
+                }
             }
         }
     }

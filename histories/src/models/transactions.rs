@@ -26,14 +26,18 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let mut demand = Demand::new(isolation(task.level));
     (demand.initial, demand.go_on) = (task.initial_number()?, &go_on);
     (demand.explains, demand.lists_allowed) = (!task.options.no_explain, false);
-    let has_search =
-        task.model == Model::RwRegister && demand.level >= serializable::Level::Serializable;
-    if has_search {
-        demand.guesses = GUESSES;
-    }
-    let judged = serializable::judge_with(&transactions, &demand);
-    if judged.verdict == Verdict::Unknown && has_search && !task.is_stopped() {
-        return serial_order(task, &transactions, demand.initial);
+    let limited = |guesses| {
+        let mut demand = demand;
+        demand.guesses = guesses;
+        serializable::judge_with(&transactions, &demand)
+    };
+    let mut judged = limited(if task.model == Model::RwRegister { GUESSES } else { usize::MAX });
+    if judged.verdict == Verdict::Unknown && task.model == Model::RwRegister && !task.is_stopped() {
+        let serial = serial_order(task, &transactions, demand.initial)?;
+        if serial.verdict != Verdict::Broken || demand.level >= serializable::Level::Serializable {
+            return Ok(serial);
+        }
+        judged = limited(usize::MAX);
     }
     let mut anomalies: Vec<String> = judged.forbidden().map(|one| one.name.to_string()).collect();
     anomalies.dedup();

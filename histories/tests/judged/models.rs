@@ -24,6 +24,13 @@ fn each_model_is_guessed_and_names_the_conflict() {
         ("set", "add 1; add 2; read [2]; read [1 2]", &[1, 3], "write --level eventual"),
         ("broadcast", "broadcast 1; broadcast 2; read [2]", &[1, 3], "lost-element"),
         ("queue", "enqueue 1; enqueue 2; drain [2 1]", &[1, 2, 3], "reordered"),
+        ("queue", "enqueue 1; enqueue 2; drain [1 2 1]", &[3], "duplicate-element"),
+        (
+            "queue",
+            "enqueue 1; enqueue 2; dequeue nil :status :unknown; drain []",
+            &[1, 2, 3, 4],
+            "older values",
+        ),
         ("unique-ids", "generate 1; generate 2; generate 1.0", &[1, 3], "duplicate-id"),
         ("echo", "echo [1 1]; echo [2 {:echo 2}]; echo [3 4]", &[3], "wrong-echo"),
         ("counter", "add 1; read 2", &[1, 2], "at most 1"),
@@ -164,6 +171,9 @@ fn eventual_sets_count_stale_and_lost_elements() {
         (Broken, vec![2, 1, 0, 0, 0, 0, 0, 0])
     );
     assert_eq!(figures("broadcast 1; read []; broadcast 2").0, Unknown);
+    for last in [":status :fail", ":status :unknown :final true"] {
+        assert_eq!(figures(&format!("broadcast 1; read []; read nil {last}")).0, Unknown, "{last}");
+    }
 }
 
 #[test]

@@ -231,7 +231,7 @@ fn writes_without_a_known_order_are_tried_in_every_order() {
     );
     let stale = "0 1-2 ok x=1\n1 3-4 ok x=2\n2 5-6 ok x?1";
     let why = found(stale, Some(Level::StrongSessionSerializable), &["G-single-realtime"]);
-    assert!(why.contains("If 1 was written to x before 2"), "{why}");
+    assert!(why.contains("1 was written to x before 2, because T1 had ended when T2"), "{why}");
 }
 
 #[test]

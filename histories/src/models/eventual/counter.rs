@@ -82,7 +82,11 @@ fn converges(
         "{} is a final read, but the finished additions give {sum}{others}",
         task.history.cite(read)
     );
-    Some(Finding::anomaly("not-converged", [&certain[..], &[read]].concat(), why))
+    Some(Finding::anomaly(
+        "not-converged",
+        adds.iter().copied().filter(|add| counter.number(*add) != 0).chain([read]).collect(),
+        why,
+    ))
 }
 
 /// The sums of all subsets of some numbers, as sorted ranges of multiples of their greatest common divisor.

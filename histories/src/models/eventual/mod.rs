@@ -30,9 +30,8 @@ impl Phases {
         let updates = indices.iter().map(|at| &all[*at]).filter(|one| one.verb != Verb::Read);
         let start = indices.first().map_or(0, |at| all[*at].times[0]);
         let quiet = updates.map(ended).max().unwrap_or((0, start));
-        let reads = Vec::from_iter(
-            indices.iter().copied().filter(|at| all[*at].verb == Verb::Read && all[*at].is_ok()),
-        );
+        let mut reads =
+            Vec::from_iter(indices.iter().copied().filter(|at| all[*at].verb == Verb::Read));
         let mut finals = Vec::from_iter(reads.iter().copied().filter(|at| all[*at].call > quiet.0));
         if finals.iter().any(|at| all[*at].is_final) {
             finals.retain(|at| all[*at].is_final);
@@ -44,6 +43,9 @@ impl Phases {
             let is_late = |at: usize| !history.has_times || all[at].times[0] >= middle;
             finals.retain(|at| *at == last || (lasts[&all[*at].client] == *at && is_late(*at)));
         }
+        // If the final reads have failed, the earlier ones must not take their place.
+        finals.retain(|at| all[*at].is_ok());
+        reads.retain(|at| all[*at].is_ok());
         Phases { reads, quiet, finals }
     }
 }
@@ -51,7 +53,7 @@ impl Phases {
 /// The worst finding on any key.
 fn worst(task: &Task<'_>, judge: &mut dyn FnMut(&[usize]) -> Finding) -> Finding {
     let mut worst = Finding::default();
-    for indices in task.history.by_key() {
+    for indices in task.history.by_key_with(|one| one.verb == Verb::Read) {
         let found =
             if task.spend(indices.len()) { judge(&indices) } else { Finding::undecided("") };
         if found.verdict > worst.verdict {
@@ -66,7 +68,7 @@ fn worst(task: &Task<'_>, judge: &mut dyn FnMut(&[usize]) -> Finding) -> Finding
 
 fn without_final_read() -> Finding {
     Finding::undecided(
-        "no read started after the last update, so an update that is missing may be lost or only late. End the test \
-         with a pause, and then with a read on each node",
+        "no final read has finished after the last update, so an update that is missing may be lost or only late. \
+         End the test with a pause, and then with a read on each node",
     )
 }

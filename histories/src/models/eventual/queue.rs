@@ -70,16 +70,22 @@ fn one_queue(history: &History, indices: &[usize], counts: &mut Counts) -> Findi
         Some((drain, lost)) if lost.len() > unseen => {
             counts.lost += (lost.len() - unseen) as u64;
             let (enqueue, last) = (history.cite(lost[0]), history.cite(drain));
-            let mut why = format!(
-                "{enqueue} had finished before {last} started, but no operation received its value"
-            );
-            if unseen > 0 {
-                why += &format!(
-                    ". {} values are missing, and only {unseen} dequeues have an unknown result",
+            let why = match unseen {
+                0 => format!(
+                    "{enqueue} had finished before {last} started, but no operation received its value"
+                ),
+                _ => format!(
+                    "{} values had been enqueued before {last} started, and no operation returned them. Dequeues \
+                     with an unknown result can have taken only {unseen}",
                     lost.len()
-                );
-            }
-            Finding::anomaly("lost-element", [&lost[..=unseen], &[drain]].concat(), why)
+                ),
+            };
+            let unknown = takers.iter().filter(|at| !all[**at].is_ok());
+            Finding::anomaly(
+                "lost-element",
+                lost[..=unseen].iter().chain(unknown).chain([&drain]).copied().collect(),
+                why,
+            )
         }
         _ if missing(u32::MAX).len() > unseen => Finding::undecided(
             "some values were not received, and no `drain` after them shows whether they are lost",

@@ -10,6 +10,7 @@ use crate::history::{History, NEVER, Status, Verb};
 use crate::search::machine::{Effect, search};
 use crate::value::{Numbering, Value};
 use crate::{Error, Level};
+use results::outcome::Verdict;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
@@ -31,12 +32,15 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     if task.history.operations.iter().all(|one| one.verb != Verb::Drain) {
         return without_drains(task);
     }
-    if let Some(found) = task.by_rules(false, &|indices| drain::reordered(task.history, indices)) {
-        return Ok(found);
-    }
     let (history, origins) = drain::expand(task.history);
     let (notes, figures) = Default::default();
     let mut found = without_drains(&Task { history: &history, notes, figures, ..*task })?;
+    if found.verdict != Verdict::Broken
+        && let Some(found) =
+            task.by_rules(false, &|indices| drain::reordered(task.history, indices))
+    {
+        return Ok(found);
+    }
     for indices in [&mut found.conflict, &mut found.order] {
         let mut met = FxHashSet::default();
         *indices =
@@ -123,7 +127,21 @@ fn violation(history: &History, indices: &[usize]) -> Option<Finding> {
     }
     let mut empty = dequeues.iter().filter(|at| all[**at].is_ok() && all[**at].value.is_nil());
     let overtaken = stays.iter().find_map(|stay| overtakes(history, stay, &longest));
-    overtaken.or_else(|| empty.find_map(|at| never_empty(history, *at, &longest)))
+    let mut found =
+        overtaken.or_else(|| empty.find_map(|at| never_empty(history, *at, &longest)))?;
+    // A value that no client received stays only because the dequeues with an unknown result took older ones.
+    let unreceived = || stays.iter().filter(|stay| stay.dequeue.is_none_or(|at| !all[at].is_ok()));
+    if let Some(blamed) = unreceived().rfind(|stay| found.conflict.contains(&stay.enqueue)) {
+        let older = unreceived().filter(|stay| stay.from < blamed.from && stay.dequeue.is_some());
+        let others: Vec<usize> = older.flat_map(Stay::operations).collect();
+        if !others.is_empty() {
+            found.why += ". The dequeues with an unknown result are needed for still older values";
+            found.conflict.extend(others);
+            found.conflict.sort_unstable();
+            found.conflict.dedup();
+        }
+    }
+    Some(found)
 }
 
 /// Of the values that are certainly in the queue at this position, the one that stays longest.

@@ -148,7 +148,8 @@ fn draw(rng: &mut Rng) -> Case {
             let actual = execute(&mut store, request)?;
             let revision =
                 |fields: &str| fields.rsplit(':').next().and_then(|last| last.parse::<u64>().ok());
-            let is_old = matches!(request, Request::Range { revision: wanted @ 1.. } if Some(wanted) < revision(&actual));
+            let wanted = if let Request::Range { revision } = request { revision } else { 0 };
+            let is_old = wanted > 0 && Some(wanted) < revision(&actual);
             let fits = |recorded: &String| {
                 *recorded == actual || (is_old && revision(recorded) == revision(&actual))
             };

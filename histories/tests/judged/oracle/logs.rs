@@ -105,7 +105,13 @@ fn draw(rng: &mut Rng) -> Case {
     };
     let holds =
         has_log(&all, Log::default(), &Vec::from_iter(all.iter().filter(|one| one.is_send)));
-    Case { text: all.iter().map(line).collect(), holds, may_be_undecided: false }
+    let is_polled = |send: &Op| {
+        all.iter()
+            .any(|one| !one.is_send && one.status == "ok" && one.records.contains(&send.records[0]))
+    };
+    let may_be_undecided =
+        holds && all.iter().any(|one| one.is_send && one.status == "ok" && !is_polled(one));
+    Case { text: all.iter().map(line).collect(), holds, may_be_undecided }
 }
 
 #[test]

@@ -47,7 +47,12 @@ pub fn find(paths: &[PathBuf]) -> Vec<Input> {
         let folder = path.ancestors().nth(2).filter(|_| is_part).unwrap_or(path);
         let folder = if is_part && folder.as_os_str().is_empty() { Path::new(".") } else { folder };
         if !folder.is_dir() {
-            inputs.push(Input::File(path.clone()));
+            let is_stored = STORED.iter().any(|name| starts(path, name));
+            inputs.push(if is_stored {
+                Input::Store(path.clone())
+            } else {
+                Input::File(path.clone())
+            });
             continue;
         }
         match in_folder(folder, DEEPEST) {
@@ -145,7 +150,7 @@ impl Input {
         let _ = fs::File::open(folder.join("jepsen.log"))
             .and_then(|file| file.take(PART as u64).read_to_end(&mut log));
         // A test is stored as NAME/TIME, and `latest` is a link.
-        let real = folder.canonicalize().unwrap_or_default();
+        let real = Path::new(".").join(folder).canonicalize().unwrap_or_default();
         let name = real.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
         let summary =
             results.as_ref().and_then(|(text, _)| text.as_deref().ok()).unwrap_or_default();
