@@ -7,7 +7,7 @@ use sim_core::{SettingWarning, Written};
 pub(crate) type Words = (&'static str, &'static str);
 
 pub(crate) const DURABILITY: Words =
-    ("durability", "a node that has acknowledged an update still has it after a restart");
+    ("durability", "a node that has acknowledged or stored an update still has it after a restart");
 pub(crate) const LIVE_AGAIN: Words =
     ("live-again", "after all faults have healed, clients get answers within the time limit");
 

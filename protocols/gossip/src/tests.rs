@@ -1,12 +1,12 @@
 //! Shows the checks a correct run in which one kind of effect is missing or changed.
 
-use crate::database::{Entries, GossipOptions};
+use crate::database::{Bug, Entries, GossipOptions};
 use crate::node::{Exchange, Gossip};
 use common::Protocol;
 use sim_core::drive::timed;
 use sim_core::{
-    Answer, Cause, Client, ClientSettings, ClientStep, Effect, Nodes, Observer, Safety, Service,
-    Settings, Span, SpanRange, Step, Time, VecSet, World,
+    Answer, Cause, Client, ClientSettings, ClientStep, Effect, NodeId, Nodes, Observer, Process,
+    Request, RequestId, Safety, Service, Settings, Span, SpanRange, Step, Time, VecSet, World,
 };
 
 /// Changes an effect, and returns whether it is hidden.
@@ -96,4 +96,37 @@ fn a_wrong_reply_is_found() {
         }
         false
     });
+}
+
+#[test]
+fn a_node_must_restore_what_it_has_stored_for_others() {
+    type Node = Gossip<Entries>;
+    let forgets = |bugs| {
+        let config = GossipOptions {
+            direct_mail: true,
+            anti_entropy: Exchange::Off,
+            bugs,
+            ..Default::default()
+        };
+        let settings = Settings { nodes: 3, ..Settings::default() };
+        let mut world = World::<Node>::new(settings, config, Vec::new(), Default::default(), 1);
+        let mut checks =
+            Tampered { edit: &|_| false, safety: Default::default(), violated: VecSet::default() };
+        world.start(&mut checks);
+        // n3 writes nothing. It stores the write of n1, and then one of n2 with a lower timestamp.
+        world.clock_jump_now(NodeId(0), Span::secs(60), false, &mut checks);
+        world.crash_now(NodeId(1), Default::default(), &mut checks);
+        for writer in 0..2 {
+            let id = RequestId { client: NodeId::client(writer), number: 1 };
+            let op = <Node as Process>::Service::read_op("put k1 7").unwrap();
+            world.request_now(NodeId(writer), Request { id, oldest: 0, op }, &mut checks);
+            let until = Time::ZERO + Span::secs(1 + u64::from(writer));
+            timed::run(&mut world, until, 1_000, &mut checks);
+            let restarted = NodeId(writer + 1);
+            world.crash_now(restarted, Default::default(), &mut checks);
+            world.boot_now(restarted, &mut checks);
+        }
+        checks.violated.contains(&"durability")
+    };
+    assert_eq!((forgets(Vec::new()), forgets(vec![Bug::LastArrivalWins])), (false, true));
 }

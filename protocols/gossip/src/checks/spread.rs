@@ -257,11 +257,27 @@ impl<R: Inspect> Spread<R> {
             update.is_void = !node.replica.has(&update.data);
         }
         let mut own = self.updates.iter().filter(|update| update.origin == step.machine);
-        let Some(lost) = own.find(|one| one.is_acknowledged && !self.is_at(one, node)) else {
-            return Ok(());
+        let acknowledged = own.find(|one| one.is_acknowledged && !self.is_at(one, node));
+        let (lost, had) = match acknowledged {
+            Some(lost) => (Some(&lost.data), "acknowledged"),
+            None => (self.not_restored(nodes.durable(step.machine), node), "stored"),
         };
-        let why =
-            format!("{} restarted without `{:?}`, which it had acknowledged", step.node, lost.data);
+        let Some(lost) = lost else { return Ok(()) };
+        let why = format!("{} restarted without `{lost:?}`, which it had {had}", step.node);
         Err(Violation { property: "durability", why })
+    }
+
+    /// Updates that are on the disk of a node, but not in its replica. Anti-entropy would soon hide this.
+    fn not_restored<'a>(
+        &self,
+        disk: impl Iterator<Item = &'a Record<R>>,
+        node: &Gossip<R>,
+    ) -> Option<&'a R> {
+        // After a certificate has expired, any older value can come back, also without a restart.
+        if self.updates.iter().any(|one| R::default().may_have_dropped(&one.data, node.policy)) {
+            return None;
+        }
+        let mut stored = disk.map(|(Record::Own(data) | Record::Learned(data))| data);
+        stored.find(|data| !node.replica.has(data))
     }
 }
