@@ -245,9 +245,14 @@ fn a_read_at_a_replica_has_the_state_of_its_zxid() {
 
 #[test]
 fn a_copy_has_only_what_its_client_received() {
-    for (changed, violated) in [(0, ""), (5, "true-copies")] {
+    for (keys, changed, violated) in [
+        (Keys::Prefix(String::new()), 0, ""),
+        (Keys::Prefix(String::new()), 5, "true-copies"),
+        (Keys::Prefix("b".into()), 0, "true-copies"),
+        (Keys::One(String::new()), 0, "true-copies"),
+    ] {
         let mut run = Run::<EtcdService>::new("copies");
-        run.call(EtcdOp::Store(StoreOp::Range { keys: Keys::Prefix(String::new()), at: 0 }));
+        run.call(EtcdOp::Store(StoreOp::Range { keys, at: 0 }));
         let when = vec![store::Compare::Changed("a".into(), changed)];
         run.call(EtcdOp::Store(StoreOp::Txn { when, then: Vec::new(), get: "a".into() }));
         assert_eq!(run.violated(), violated);

@@ -2,20 +2,20 @@
 //! receives all changes that were made before the faults had healed.
 
 use super::service::{EtcdOp, EtcdReply, EtcdService};
-use super::store::{Compare, StoreOp, StoreReply, StoreResult};
+use super::store::{Compare, Keys, StoreOp, StoreReply, StoreResult};
 use crate::properties::faults::Faults;
 use crate::properties::report::Report;
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
 use sim_core::{
     Answer, ClientCause, ClientEffect, Ending, Evidence, FaultStep, Highlight, NodeId, RequestId,
-    Settings, Time, VecMap, VecSet,
+    Settings, Time, VecMap,
 };
 
 #[derive(Default)]
 pub struct Copies {
     copies: VecMap<NodeId, Received>,
     /// The open requests that read all keys.
-    reads: VecSet<RequestId>,
+    reads: VecMap<RequestId, Keys>,
     healed: Time,
     /// The revision of the last change of a copied key that a transaction had returned by then.
     goal: u64,
@@ -26,6 +26,8 @@ pub struct Copies {
 }
 
 struct Received {
+    /// The keys that the client has read.
+    keys: Keys,
     revision: u64,
     /// By key: the revision of its last change, or 0.
     changed: VecMap<String, u64>,
@@ -67,11 +69,20 @@ impl Copies {
 
     fn call(&mut self, id: RequestId, op: &StoreOp) {
         let client = id.client;
-        if let StoreOp::Range { at: 0, .. } = op {
-            self.reads.insert(id);
+        if let StoreOp::Range { keys, at: 0 } = op {
+            self.reads.insert(id, keys.clone());
         } else if let (StoreOp::Txn { when, .. }, Some(copy)) = (op, self.copies.get(&client))
             && let (Some(Compare::Changed(key, used)), false) = (when.first(), copy.is_compacted)
         {
+            let is_copied = match &copy.keys {
+                Keys::One(one) => key == one,
+                Keys::Prefix(prefix) => key.starts_with(prefix),
+            };
+            if !is_copied {
+                let why =
+                    format!("{client} relied on its copy of {key}, but had not read this key");
+                return self.report.judge("true-copies", Some(why));
+            }
             let right = copy.changed.get(key).copied().unwrap_or(0);
             let why = || {
                 format!(
@@ -104,14 +115,15 @@ impl ClientCheck<EtcdService> for Copies {
         for effect in act.effects {
             match effect {
                 ClientEffect::Invoke { id, op: EtcdOp::Store(op) } => self.call(*id, op),
-                ClientEffect::Return { id, ending } if self.reads.remove(id) => {
+                ClientEffect::Return { id, ending } => {
+                    let Some(keys) = self.reads.remove(id) else { continue };
                     let Ending::Ok(EtcdReply::Store(reply)) = ending else { continue };
                     let StoreResult::Found(found) = &reply.result else { continue };
                     let changed =
                         found.iter().map(|(key, entry)| (key.clone(), entry.changed)).collect();
                     self.copies.insert(
                         act.client,
-                        Received { revision: reply.revision, changed, is_compacted: false },
+                        Received { keys, revision: reply.revision, changed, is_compacted: false },
                     );
                 }
                 _ => {}
