@@ -9,7 +9,7 @@ use crate::disk::Disk;
 use crate::fault::Role;
 use crate::observe::Machine;
 use crate::process::{NodeId, Process};
-use crate::time::Time;
+use crate::time::{Span, Time};
 use crate::world::Event;
 use smallvec::SmallVec;
 use std::collections::VecDeque;
@@ -135,15 +135,17 @@ pub struct Nodes<P: Process> {
     pub(crate) list: Vec<Node<P>>,
     /// The identities of the copies.
     pub(crate) copies: Vec<NodeId>,
+    /// What a correct wall clock shows at the start.
+    pub(crate) epoch: Span,
 }
 
 impl<P: Process> Nodes<P> {
-    pub(crate) fn new(count: u32) -> Self {
+    pub(crate) fn new(count: u32, epoch: Span) -> Self {
         let mut list = Vec::with_capacity(count as usize);
         for _ in 0..count {
             list.push(Node::new());
         }
-        Nodes { list, copies: Vec::new() }
+        Nodes { list, copies: Vec::new(), epoch }
     }
 
     /// The number of nodes, without copies.
@@ -188,6 +190,12 @@ impl<P: Process> Nodes<P> {
     pub fn clock(&self, machine: Machine, at: Time) -> Time {
         let extras = self.list[machine as usize].extras.as_ref();
         extras.map_or(at, |extras| extras.clock.now(at))
+    }
+    /// The time of a machine's wall clock at a true time, with all jumps so far.
+    pub fn wall_clock(&self, machine: Machine, at: Time) -> Time {
+        let now = self.clock(machine, at) + self.epoch;
+        let extras = self.list[machine as usize].extras.as_ref();
+        extras.map_or(now, |extras| extras.clock.wall(now))
     }
     /// The role that a live machine claimed last, with its epoch.
     pub fn role(&self, machine: Machine) -> Option<(Role, u64)> {

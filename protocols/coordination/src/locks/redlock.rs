@@ -135,3 +135,60 @@ impl Protocol for Instance {
         ))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::locks::key::Command;
+    use sim_core::context::Kinds;
+    use sim_core::{Answer, Cause, Effect, FaultStep, Invariant, Nodes, RequestId, Step, World};
+
+    /// Whether a server may give this reply to a second client, 1 s after a grant for 5 s and a jump of its clock.
+    fn is_allowed(jump: Span, reply: Reply) -> bool {
+        let (node, settings) = (NodeId(0), Settings { nodes: 1, ..Settings::default() });
+        let mut world =
+            World::<Instance>::new(settings, Default::default(), Vec::new(), Default::default(), 1);
+        world.start(&mut ());
+        sim_core::drive::timed::run(&mut world, Time::ZERO + Span::secs(1), 100, &mut ());
+        let mut answers = Answers::default();
+        let take = |answers: &mut Answers, nodes: &Nodes<Instance>, index: u32, reply| {
+            let id = RequestId { client: NodeId::client(index), number: 1 };
+            let op = Op::Lock(Command::Take((id.client, 1), Span::secs(5)));
+            let effects = [Effect::Reply { id, answer: Answer::Done(reply) }];
+            let step = Step {
+                at: Time::ZERO + Span::secs(2 + u64::from(index)),
+                number: 0,
+                event: 0,
+                next_event: 0,
+                node,
+                machine: 0,
+                cause: Cause::Request(&Request { id, oldest: 0, op }),
+                effects: &effects,
+                kinds: Kinds::of(&effects),
+            };
+            answers.check(nodes, &step).is_ok()
+        };
+        assert!(take(&mut answers, world.nodes(), 0, Reply::Yes(1)));
+        world.clock_jump_now(node, jump, false, &mut ());
+        let fault = FaultStep {
+            at: Time::ZERO + Span::millis(2_500),
+            number: 0,
+            next_event: 0,
+            id: sim_core::fault::FaultId { fault: 1, nth: 1 },
+            kind: FaultKind::ClockJump,
+            phase: sim_core::observe::FaultPhase::Strikes,
+            hit: &[node],
+            words: "",
+        };
+        answers.fault(world.nodes(), &fault);
+        take(&mut answers, world.nodes(), 1, reply)
+    }
+
+    #[test]
+    fn a_key_expires_by_the_wall_clock() {
+        for (seconds, has_expired) in [(3, false), (4, true)] {
+            assert_eq!(is_allowed(Span::secs(seconds), Reply::Yes(2)), has_expired);
+            assert_eq!(is_allowed(Span::secs(seconds), Reply::No), !has_expired);
+        }
+    }
+}

@@ -31,7 +31,7 @@ pub trait KeyServer: Process<Service = Lock<Self::Kind>> {
     }
 }
 
-/// The owner, the expiry, and the end by the server's clock, if it is known.
+/// The owner, the expiry, and the end by the server's wall clock, if it is known.
 type State = Option<(Owner, Span, Option<Time>)>;
 
 enum Event {
@@ -134,6 +134,10 @@ impl<P: KeyServer> Invariant<P> for Answers {
         let Some(process) = nodes.process(step.machine) else { return Ok(()) };
         let server = self.servers.entry(step.node).or_default();
         let copy = process.holder().map(|(owner, expiry)| (owner, expiry, None));
+        // A fault that waits for an effect is shown before the step, but occurs after the node has read its clock.
+        // So the time that the node reads in such a step is not known.
+        let jumps = server.last_jump == Some(step.at);
+        server.waiting.extend(jumps.then_some(Event::ClockJump));
         match step.cause {
             Cause::Boot => server.restart(process.is_durable(), copy),
             Cause::Message { message, .. } if process.has_copied(message) => {
@@ -141,15 +145,13 @@ impl<P: KeyServer> Invariant<P> for Answers {
             }
             Cause::Request(request) => {
                 if let Op::Lock(command) = request.op {
-                    server
-                        .waiting
-                        .push_back(Event::Command(command, nodes.clock(step.machine, step.at)));
+                    let wall = nodes.wall_clock(step.machine, step.at);
+                    server.waiting.push_back(Event::Command(command, wall));
                 }
             }
             _ => {}
         }
-        // A fault that waits for an effect is shown before the step, but occurs after the node has read its clock.
-        server.waiting.extend((server.last_jump == Some(step.at)).then_some(Event::ClockJump));
+        server.waiting.extend(jumps.then_some(Event::ClockJump));
         let mut wrong = None;
         for effect in step.effects {
             if let Effect::Reply { answer, .. } = effect {
@@ -166,9 +168,7 @@ impl<P: KeyServer> Invariant<P> for Answers {
 
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
         for node in step.hit.iter().filter(|_| step.kind == FaultKind::ClockJump) {
-            let server = self.servers.entry(*node).or_default();
-            server.last_jump = Some(step.at);
-            server.waiting.push_back(Event::ClockJump);
+            self.servers.entry(*node).or_default().last_jump = Some(step.at);
         }
     }
 
