@@ -60,7 +60,8 @@ impl Term {
                 Effect::CancelTimer { timer } => _ = self.timers.remove(timer),
                 Effect::Send { message, .. } => sent = Some(message),
                 Effect::Claim(Claim { fact: Fact::Enters { token, .. }, .. }) => {
-                    self.leads = Some(*token)
+                    let last = self.leads.replace(*token);
+                    require(last.is_none(), "starts to lead, but has not ended its last term")?;
                 }
                 Effect::Claim(Claim { fact: Fact::Leaves { .. }, .. }) => self.leads = None,
                 _ => {}
@@ -94,5 +95,44 @@ impl Invariant<Node> for Terms {
             property: VALID_GRANT.0,
             why: format!("{} {what}", step.node),
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::resources::LOCK;
+    use sim_core::context::Kinds;
+
+    #[test]
+    fn a_leader_ends_its_term_before_it_starts_the_next() {
+        let (config, now) = (Config::default(), Time::ZERO);
+        let message = &Message::Granted { epoch: 2, asked: now, deadline: now };
+        let lasts = common::lease::length(config.lease, config.drift_ppm);
+        let claim = |fact| Effect::Claim(Claim { group: 0, fact });
+        let effects = [
+            claim(Fact::Leaves { lock: LOCK, token: 1 }),
+            claim(Fact::Enters { lock: LOCK, token: 2 }),
+            Effect::SetTimer { timer: Timer::Lapse, after: lasts },
+            Effect::SetTimer { timer: Timer::Work, after: Span::ZERO },
+            Effect::SetTimer { timer: Timer::Ask, after: Span::ZERO },
+        ];
+        let is_allowed = |effects| {
+            let step = Step {
+                at: now,
+                number: 0,
+                event: 0,
+                next_event: 0,
+                node: NodeId(1),
+                machine: 1,
+                cause: Cause::Message { from: NodeId(0), message },
+                effects,
+                kinds: Kinds::of(effects),
+            };
+            let mut term = Term { granted: Some(1), leads: Some(1), ..Term::default() };
+            term.step(&step, now, &config).is_ok()
+        };
+        assert!(is_allowed(&effects));
+        assert!(!is_allowed(&effects[1..]));
     }
 }
