@@ -143,6 +143,17 @@ impl Measures {
         asked_since.iter().copied().chain(oldest).min().map_or(Span::ZERO, |from| until.since(from))
     }
 
+    /// `read` or `write`, if clients have waited at least this long for one, and got none since all faults healed.
+    pub fn lacking(&self, now: Time, at_least: Span) -> Option<&'static str> {
+        let lacks = |reads| self.clients.wanting(reads, now).is_some_and(|span| span >= at_least);
+        [("write", false), ("read", true)].into_iter().find(|kind| lacks(kind.1)).map(|kind| kind.0)
+    }
+
+    /// Answers to reads alone, or to writes alone, are no recovery.
+    pub fn deny_recovery(&mut self) {
+        self.clients.recovery.clear();
+    }
+
     /// Whether clients have called this many operations and all of them have ended.
     pub fn all_over(&self, operations: u64) -> bool {
         self.clients.invoked >= operations && self.clients.open.is_empty()

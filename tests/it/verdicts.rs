@@ -216,3 +216,20 @@ fn operations_with_the_same_time_ask_different_nodes() {
     let failed = failed.filter(|one| one["property"] == "read-your-writes").count();
     assert!((170..230).contains(&failed), "{failed} of 300");
 }
+
+#[test]
+fn a_store_that_only_reads_or_only_writes_is_not_live() {
+    for quorum in ["w", "r"] {
+        let scenario = format!(
+            "protocol = 'dynamo'\ndynamo.{quorum} = 3
+             faults = [{{ at = '1s', crash = 'n3', for = 'forever' }}]"
+        );
+        not_judged(&scenario, &["live-again"]);
+        says(&scenario, 0, &["s.toml: the cluster never served again;"]);
+    }
+    // The leader cannot write, but answers reads and keeps its followers from electing another one.
+    let stuck = "protocol = 'raft'\nraft = { reads = 'local', heartbeats-wait-for-disk = false }
+        operations = [{ at = '3.1s', client = 'c1', do = 'put x 1' }, { at = '3.1s', client = 'c2', do = 'get x' }]
+        faults = [{ at = '1s', full-disk = 'leader', for = 'forever' }]";
+    says(stuck, 1, &["no new write succeeded within"]);
+}

@@ -197,7 +197,7 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         ended = until_recovered(sim, (job, rules), go_on, &mut settle);
     }));
     ended.panicked = panicked.is_err();
-    sim.conclude();
+    sim.conclude(ended.lacking.is_some());
     let mut findings = Findings { job, rules, sim, list: Vec::new(), evidence: Vec::new() };
     findings.safety();
     findings.panic(panicked.err());

@@ -39,6 +39,17 @@ pub(super) struct ClientSide {
     pub has_given_up: bool,
     pub last_ok: Time,
     pub longest_idle: Span,
+    /// The writes and the reads after all faults had healed.
+    pub kinds: [AfterFaults; 2],
+}
+
+/// What became of the reads, or of the writes.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct AfterFaults {
+    /// Whether one was answered that started after all faults had healed.
+    is_served: bool,
+    /// From the start of the first that was given up to the end of the last.
+    in_vain: Option<(Time, Time)>,
 }
 
 impl ClientSide {
@@ -80,6 +91,13 @@ impl ClientSide {
         if since > self.healed || in_vain {
             self.answered_last = at;
         }
+        // A write fails only with an answer, such as an abort. A read also fails if all nodes refuse it.
+        let is_answered = ending == Ending::Ok(()) || ending == Ending::Fail && !is_read;
+        let kind = &mut self.kinds[usize::from(is_read)];
+        kind.is_served |= is_answered && since > self.healed;
+        if !is_answered && at > self.healed {
+            kind.in_vain = Some((kind.in_vain.map_or(since, |(first, _)| first.min(since)), at));
+        }
         match ending {
             Ending::Ok(()) => {
                 self.ok += 1;
@@ -99,6 +117,18 @@ impl ClientSide {
         if self.open.is_empty() {
             self.pauses(at);
         }
+    }
+
+    /// How long clients have waited for any read, or for any write. None if they got one, or wanted none.
+    pub fn wanting(&self, reads: bool, now: Time) -> Option<Span> {
+        let AfterFaults { is_served: false, in_vain } = self.kinds[usize::from(reads)] else {
+            return None;
+        };
+        let waiting = self.open.iter().filter(|(id, _)| !self.paused.contains(&id.client));
+        let open = waiting.filter(|(_, call)| call.2 == reads).map(|(_, call)| (call.0, now));
+        let (from, to) =
+            open.chain(in_vain).reduce(|one, other| (one.0.min(other.0), one.1.max(other.1)))?;
+        Some(to.since(from.max(self.healed)))
     }
 
     /// For how long each open operation has waited, in order.

@@ -19,6 +19,8 @@ pub(super) struct Ended {
     /// The cluster had recovered. This may have changed since then: after a membership change, the newest member
     /// may still have to catch up.
     pub recovered: bool,
+    /// `read` or `write`, if clients waited in vain for this kind of operation while the other kind was answered.
+    pub lacking: Option<&'static str>,
     /// A membership change that was open at every check.
     pub open_change: Option<String>,
     /// The code of the protocol panicked.
@@ -92,7 +94,8 @@ pub(super) fn until_recovered(
     let General { measures, catch_up, .. } = sim.observers();
     let is_idle = measures.wanting(at) == Span::ZERO
         && catch_up.lagging_among(&sim.live(false).members()).is_none();
-    let (mut owed, end) = (sim.unfinished_by_clients(job.plan.heal), end + rules.extra_time);
+    let (deadline, end) = (end, end + rules.extra_time);
+    let mut owed = sim.unfinished_by_clients(job.plan.heal);
     let unfinished = sim.unfinished(job.plan.heal);
     let is_due = (recovered || is_idle) && !owed.is_empty() && sim.live(false).can_go_on;
     while is_due && goes_on && !owed.is_empty() && at < end {
@@ -103,7 +106,17 @@ pub(super) fn until_recovered(
         owed = still;
     }
     let owed = (at >= end || owed.is_empty()).then_some(owed);
+    // An answered read does not show that writes work, nor the other way round.
+    let lacking = |sim: &dyn Simulation, at: Time, waited: Span| {
+        let measures = &sim.observers().measures;
+        measures.lacking(at, waited).filter(|_| measures.recovered())
+    };
+    while goes_on && at < deadline && lacking(sim, at, Span::ZERO).is_some() {
+        at = (at + every).min(deadline);
+        goes_on = advance(sim, at);
+    }
     Ended {
+        lacking: lacking(sim, at, Span(settle.0 / 2)),
         at_limit: !goes_on,
         recovered,
         open_change,

@@ -66,7 +66,7 @@ impl Findings<'_> {
     pub(super) fn liveness(&mut self, ended: Ended, settle: Span) {
         let (sim, due, heal) = (self.sim, &Due::of(self), self.job.plan.heal);
         let mut checks = vec![
-            ("live-again", served(sim.observers(), self.job.has_clients(), settle)),
+            ("live-again", served(sim.observers(), self.job.has_clients(), settle, ended.lacking)),
             ("catch-up", caught_up(sim, due, ended.recovered)),
         ];
         checks.retain(|(property, _)| *property != "live-again" || self.rules.can_have_clients);
@@ -151,9 +151,12 @@ impl Findings<'_> {
 }
 
 /// Whether clients were served again.
-fn served(observers: &General, has_clients: bool, settle: Span) -> Recovery {
+fn served(observers: &General, has_clients: bool, settle: Span, lacking: Option<&str>) -> Recovery {
     if !has_clients {
         return Recovery::Open(NO_CLIENTS.to_owned());
+    }
+    if let Some(kind) = lacking {
+        return Recovery::Late(format!("no new {kind} succeeded"));
     }
     if observers.measures.recovered() {
         return Recovery::Held;

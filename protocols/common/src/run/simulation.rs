@@ -76,7 +76,7 @@ pub(super) trait Simulation {
     /// What the clients still owe.
     fn unfinished_by_clients(&self, healed: Time) -> Vec<(&'static str, String)>;
     /// Gives the observers what is known only at the end: the order of the log, and the nodes that are up.
-    fn conclude(&mut self);
+    fn conclude(&mut self, is_half_served: bool);
     fn applies(&self, property: &str) -> bool;
     fn evidence(&self, property: &str) -> Option<Evidence>;
     fn excuses(&self, property: &str, kind: FaultKind) -> bool;
@@ -197,12 +197,15 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
     fn unfinished_by_clients(&self, healed: Time) -> Vec<(&'static str, String)> {
         self.observers.client_check.as_ref().map_or(Vec::new(), |check| check.unfinished(healed))
     }
-    fn conclude(&mut self) {
+    fn conclude(&mut self, is_half_served: bool) {
         let live = self.live(false);
         let Observers { general, history, client_check, .. } = &mut self.observers;
         general.measures.expect_to_catch_up(&live.members());
         if !live.can_go_on {
             general.measures.doubt_recovery(self.world.now());
+        }
+        if is_half_served {
+            general.measures.deny_recovery();
         }
         if let Some(check) = client_check {
             check.see_order(&judged::in_order(history, &general.order.requests));
