@@ -233,3 +233,14 @@ fn a_store_that_only_reads_or_only_writes_is_not_live() {
         faults = [{ at = '1s', full-disk = 'leader', for = 'forever' }]";
     says(stuck, 1, &["no new write succeeded within"]);
 }
+
+#[test]
+fn nothing_converges_across_a_partition_that_never_heals() {
+    let cut = "settle = '3s'\nfaults = [{ at = '0s', cut = 'n3 | rest', for = 'forever' }]";
+    for protocol in ["gossip", "crdt"] {
+        let scenario = format!("protocol = '{protocol}'\n{cut}");
+        not_judged(&scenario, &["convergence"]);
+        let text = says(&scenario, 0, &[]);
+        assert!(!text.contains("3 of 3 nodes") && !text.contains("reached all nodes"), "{text}");
+    }
+}

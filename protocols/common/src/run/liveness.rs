@@ -4,13 +4,14 @@ use super::ending::Ended;
 use super::findings::Findings;
 use super::observers::General;
 use super::simulation::{LiveNodes, Simulation};
-use super::{ALL_END, CHANGE_OVER, highlights};
-use sim_core::fault::{Disturbs, FaultKind, Lasts};
+use super::{ALL_END, CHANGE_OVER, Job, highlights};
+use sim_core::fault::{Disturbs, Fault, FaultKind, Lasts};
 use sim_core::outcome::Verdict;
 use sim_core::words::join;
-use sim_core::{NodeId, Span, Time};
+use sim_core::{Chance, NodeId, Span, Time};
 
 pub(super) const NO_CLIENTS: &str = "there were no clients";
+const AFFECTED: &str = "a fault that never heals affects some nodes";
 
 /// Which part of the cluster must recover.
 enum Due {
@@ -52,6 +53,17 @@ impl Due {
     }
 }
 
+/// Whether a fault of these kinds never heals, and keeps a node that is up from the others.
+pub(super) fn stays_apart(sim: &dyn Simulation, job: &Job<'_>, kinds: &[FaultKind]) -> bool {
+    let mut forever = job.plan.strikes.iter().filter(|one| one.lasts == Lasts::Forever);
+    let kind = |fault: &Fault| match fault {
+        Fault::Loss { rate: Chance::ALWAYS, .. } => FaultKind::Cut,
+        other => other.kind(),
+    };
+    forever.any(|one| kinds.contains(&kind(&one.fault)))
+        && sim.live(true).all != sim.live(false).all
+}
+
 /// The result of one check.
 enum Recovery {
     Held,
@@ -79,9 +91,17 @@ impl Findings<'_> {
             checks.push((ALL_END, ends(end.open())));
         }
         let unfinished = ended.unfinished.unwrap_or_else(|| sim.unfinished(heal));
+        // Nodes can seem to agree across a partition: each side may have overwritten what it lacks.
+        let is_split = !self.rules.endings.is_empty()
+            && stays_apart(sim, self.job, &[FaultKind::Cut, FaultKind::OneWayCut]);
         for property in self.rules.endings {
-            let found = unfinished.iter().find(|(broken, _)| broken == property);
-            checks.push((property, ends(found.map(|(_, what)| what.clone()))));
+            checks.push((
+                property,
+                match unfinished.iter().find(|(broken, _)| broken == property) {
+                    None if is_split => Recovery::Open(AFFECTED.to_owned()),
+                    found => ends(found.map(|(_, what)| what.clone())),
+                },
+            ));
         }
         let is_early = ended.owed.is_none() && !ended.at_limit && !matches!(due, Due::None(_));
         let owed = ended.owed.unwrap_or_else(|| sim.unfinished_by_clients(heal));
@@ -127,9 +147,7 @@ impl Findings<'_> {
                     );
                     (Verdict::Broken, why)
                 }
-                (Recovery::Late(_), Due::Some(_)) => {
-                    (Verdict::NotJudged, "a fault that never heals affects some nodes".to_owned())
-                }
+                (Recovery::Late(_), Due::Some(_)) => (Verdict::NotJudged, AFFECTED.to_owned()),
             };
             let at = (verdict == Verdict::Broken).then(|| heal + settle);
             if at.is_some()

@@ -122,10 +122,17 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
         let highlights = self.made_by(self.due.get()).take(MOST_HIGHLIGHTS).map(|update| {
             let (Update { data, arrivals, .. }, nodes, took) =
                 (update, self.nodes, Span(update.longest));
-            let newer = if self.updates.len() > 1 { ", or a newer update," } else { "" };
+            let (origin, at) = (NodeId(update.origin), update.made + took);
+            // Its arrivals then include those of the newer update, which may have taken another way.
+            let mut others = self.made_by(at).filter(|other| !std::ptr::eq(*other, update));
+            if let Some(newer) = others.find(|other| other.data.has(data) && !data.has(&other.data))
+            {
+                let (at, by) = (newer.made.max(update.made), NodeId(newer.origin));
+                let text = format!("`{data:?}` from {origin} is superseded by an update from {by}");
+                return Highlight { at, text, kind: "updates that were superseded on their way" };
+            }
             let text = format!(
-                "`{data:?}` from {}{newer} has reached {arrivals} of {nodes} nodes after {}",
-                NodeId(update.origin),
+                "`{data:?}` from {origin} has reached {arrivals} of {nodes} nodes after {}",
                 took.short()
             );
             let kind = if *arrivals < nodes {
@@ -133,7 +140,7 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
             } else {
                 "updates that reached all nodes"
             };
-            Highlight { at: update.made + took, text, kind }
+            Highlight { at, text, kind }
         });
         highlights.collect()
     }
