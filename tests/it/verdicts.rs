@@ -244,3 +244,14 @@ fn nothing_converges_across_a_partition_that_never_heals() {
         assert!(!text.contains("3 of 3 nodes") && !text.contains("reached all nodes"), "{text}");
     }
 }
+
+#[test]
+fn a_run_shows_the_deaths_that_a_permanent_fault_causes() {
+    for (fault, deaths) in [("cut = 'n1 | rest'", 3), ("pause = 'n1'", 1)] {
+        let scenario = format!(
+            "protocol = 'swim'\nsettle = '60s'\nfaults = [{{ at = '2.9s', {fault}, for = 'forever' }}]"
+        );
+        let summary = run(&scenario, "run s.toml --format json", 0).json();
+        assert_eq!(summary["measures"]["false-deaths"]["min"], deaths, "{fault}");
+    }
+}

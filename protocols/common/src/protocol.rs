@@ -169,7 +169,7 @@ pub trait Protocol: Process<Service: Model> {
 
     /// What started before this time and has not ended. Each entry has the property from
     /// [`ENDINGS`](Protocol::ENDINGS) that it violates, and a description. Reports append "within 5s after all
-    /// faults had healed" to it.
+    /// faults had healed" to it. An entry with another name violates nothing, and only keeps the run going.
     fn unfinished(
         _safety: &Self::Safety,
         _nodes: &Nodes<Self>,

@@ -1,9 +1,11 @@
 //! How long a run goes on after the last fault has healed.
 
+use super::liveness::stays_apart;
 use super::observers::General;
 use super::simulation::{Rules, Simulation};
 use super::{Job, clients};
 use sim_core::drive::timed::{Stopped, most_pending};
+use sim_core::fault::FaultKind;
 use sim_core::{Span, Time};
 
 /// How often a run checks whether the cluster has recovered, and whether its caller still wants it.
@@ -85,7 +87,10 @@ pub(super) fn until_recovered(
         let lingers = || !sim.unfinished(job.plan.heal).is_empty();
         let all_ended = || all_end.as_ref().is_none_or(|end| end.open().is_none());
         if served && caught_up() && open_change.is_none() && all_ended() && !lingers() {
-            at = (at + rules.afterglow).min(end);
+            // The nodes may not have noticed a permanent fault yet, and would have more to finish then.
+            let apart = [FaultKind::Cut, FaultKind::OneWayCut, FaultKind::Pause];
+            let stays = !rules.endings.is_empty() && stays_apart(sim, job, &apart);
+            at = if stays { end } else { (at + rules.afterglow).min(end) };
             (recovered, goes_on) = (true, advance(sim, at));
             break;
         }

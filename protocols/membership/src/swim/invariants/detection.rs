@@ -31,6 +31,8 @@ pub struct Detection {
     healthy_deaths: u64,
     /// By observer and member: when the observer last started to list the member as dead.
     buried: BTreeMap<(NodeId, NodeId), Time>,
+    /// The same for its current suspicion.
+    suspected: BTreeMap<(NodeId, NodeId), Time>,
     returns: u64,
     are_all_down: bool,
     /// The members whose last event in the story is a death, with its incarnation.
@@ -64,6 +66,7 @@ fn unaware<P: Member>(nodes: &Nodes<P>, member: NodeId) -> Option<NodeId> {
 
 impl Detection {
     /// A crash that some member has missed, and a running node that has been listed as dead since before this time.
+    /// A suspicion from before this time is no violation, but the run must show how it ends.
     pub fn unfinished<P: Member>(
         &self,
         nodes: &Nodes<P>,
@@ -85,7 +88,12 @@ impl Detection {
                 )
             })
         });
-        missed.into_iter().chain(excluded).collect()
+        let is_open = self.suspected.iter().any(|((observer, member), since)| {
+            let listed = nodes.process(observer.0).and_then(|process| status(process, *member));
+            listed == Some(Status::Suspect) && *since <= before
+        });
+        let open = is_open.then(|| ("open-suspicion", String::new()));
+        missed.into_iter().chain(excluded).chain(open).collect()
     }
 
     /// The story has only the first member that declares an incarnation dead, and the first that sees it return.
@@ -149,6 +157,11 @@ impl<P: Member> Invariant<P> for Detection {
                 u64::from(change.old.status == Status::Dead && change.new.status != Status::Dead);
             if change.new.status != Status::Alive {
                 self.note_accusation(nodes, &change, step.at);
+            }
+            if change.new.status == Status::Suspect {
+                self.suspected.insert((step.node, change.member), step.at);
+            } else {
+                self.suspected.remove(&(step.node, change.member));
             }
             if change.new.status == Status::Dead && change.old.status != Status::Dead {
                 self.buried.insert((step.node, change.member), step.at);
