@@ -26,6 +26,8 @@ const BOOTS: u8 = Fact::EVENTS.len() as u8;
 const STRUCK: u8 = BOOTS + 1;
 /// Number of transactions that are followed at the same time. The last digits of their numbers distinguish them.
 const CHAINS: usize = 64;
+/// An event pays for a look at this many nodes. Otherwise the start of a large cluster would take quadratic time.
+const NODES_PER_EVENT: usize = 32;
 
 /// Records the coarse states that a run reaches.
 #[derive(Clone, Debug)]
@@ -40,6 +42,8 @@ pub struct Reach {
     faults: [u8; 2],
     /// The latest summary of all nodes.
     together: u64,
+    /// The events since then that may have changed it.
+    unseen: usize,
 }
 
 impl Default for Reach {
@@ -51,6 +55,7 @@ impl Default for Reach {
             chains: [0; CHAINS],
             faults: [0; 2],
             together: 0,
+            unseen: 0,
         }
     }
 }
@@ -101,7 +106,7 @@ impl Reach {
     fn fact(&mut self, nodes: &dyn Roster, machine: u32, fact: &Fact) {
         let event = fact.event() as u8;
         if matches!(fact, Fact::Leads { .. } | Fact::Campaigns { .. } | Fact::Follows { .. }) {
-            self.look_at_all(nodes);
+            self.look_when_due(nodes);
         }
         if let Some(transaction) = transaction(fact) {
             let place = transaction as usize % CHAINS;
@@ -135,9 +140,17 @@ impl Reach {
         }
     }
 
+    fn look_when_due(&mut self, nodes: &dyn Roster) {
+        self.unseen += 1;
+        if self.unseen * NODES_PER_EVENT >= nodes.len() {
+            self.look_at_all(nodes);
+        }
+    }
+
     /// Summarizes all nodes: how many lead, whether any is a candidate, how many are down, and whether any has an
     /// old epoch. The summary does not depend on which nodes these are, nor on the size of the cluster.
     fn look_at_all(&mut self, nodes: &dyn Roster) {
+        self.unseen = 0;
         let (mut leaders, mut candidates, mut down, mut newest) = (0_u64, 0_u64, 0_u64, 0);
         for node in 0..nodes.len() as u32 {
             match nodes.role(node) {
@@ -179,7 +192,7 @@ impl<P: Process> Observer<P> for Reach {
     fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
         match &step.cause {
             Cause::Boot => {
-                self.look_at_all(nodes);
+                self.look_when_due(nodes);
                 self.event(nodes, step.machine, BOOTS);
             }
             Cause::Message { from, message } => {

@@ -43,3 +43,9 @@ fn a_signal_ends_a_running_seed_and_keeps_the_others() {
         );
     }
 }
+
+#[test]
+fn max_time_ends_the_search_in_a_large_cluster() {
+    let said = Room::new().run("fuzz gossip/million@nodes-100000 -j1 --max-time 200ms").ended(0);
+    assert!(said.took < ENDLESS);
+}
