@@ -189,6 +189,12 @@ fn in_all(outcome: &Outcome, events: &[Event]) -> String {
             parts.push(format!("{} {what}", counted(number(name), "transaction")));
         }
     }
+    // Every run ends while some transactions are on their way. They count only if clients waited in vain.
+    let open = number("transactions").saturating_sub(number("committed") + number("aborted"));
+    if open > 0 && ["recovery", "latency"].iter().any(|name| outcome.open_waits.contains_key(*name))
+    {
+        parts.push(format!("{} unfinished", counted(open, "transaction")));
+    }
     let mut subjects = BTreeMap::<&str, u64>::new();
     events
         .iter()

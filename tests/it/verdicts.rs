@@ -255,3 +255,10 @@ fn a_run_shows_the_deaths_that_a_permanent_fault_causes() {
         assert_eq!(summary["measures"]["false-deaths"]["min"], deaths, "{fault}");
     }
 }
+
+#[test]
+fn a_report_names_the_lost_service_and_counts_the_unfinished_sagas() {
+    let scenario = "protocol = 'saga'\nclients.load = 'good-orders'
+                    faults = [{ at = '1s', crash = 'n3', for = 'forever' }]";
+    says(scenario, 0, &["n3 hosts the payment and shipping services", "transactions unfinished"]);
+}

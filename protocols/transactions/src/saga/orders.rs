@@ -1,10 +1,12 @@
 //! The order saga with the steps create, charge, reserve, ship and confirm.
 
 use super::Saga;
+use super::layout::Layout;
 use super::steps::{Kind, Sagas, Step, Steps, Why};
 use checkers::model::orders::{self, OrderOp, OrderReply, Orders, Rejection};
-use sim_core::context::Kinds;
-use sim_core::{Invariant, Nodes, Violation};
+use sim_core::observe::FaultPhase;
+use sim_core::words::join;
+use sim_core::{FaultStep, Highlight, Invariant, NodeId, Nodes, VecMap, Violation};
 use smallvec::SmallVec;
 
 /// The numbers of the shop's services.
@@ -12,21 +14,44 @@ const ORDERS: u32 = 0;
 const PAYMENTS: u32 = 1;
 const STOCK: u32 = 2;
 const SHIPPING: u32 = 3;
+const NAMES: [&str; orders::SERVICES] = ["order", "payment", "stock", "shipping"];
 
-/// No checks of what clients see: each question goes to a single service.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Unseen;
+/// Names the services of a node at its first fault, for the story of the run. What clients see needs no check: each
+/// question goes to a single service.
+#[derive(Clone, Debug, Default)]
+pub struct Hosts {
+    layout: Option<Layout>,
+    named: VecMap<NodeId, Highlight>,
+}
 
-impl Invariant<Saga<Orders>> for Unseen {
+impl Invariant<Saga<Orders>> for Hosts {
     const PROPERTIES: &'static [&'static str] = &[];
-    const CONCERNS: Option<Kinds> = Some(Kinds::NONE);
 
     fn check(
         &mut self,
-        _: &Nodes<Saga<Orders>>,
-        _: &sim_core::Step<'_, Saga<Orders>>,
+        nodes: &Nodes<Saga<Orders>>,
+        step: &sim_core::Step<'_, Saga<Orders>>,
     ) -> Result<(), Violation> {
+        self.layout = self.layout.or_else(|| nodes.process(step.machine).map(Saga::layout));
         Ok(())
+    }
+
+    fn fault(&mut self, _: &Nodes<Saga<Orders>>, step: &FaultStep<'_>) {
+        let (Some(layout), FaultPhase::Strikes) = (self.layout, step.phase) else { return };
+        for node in step.hit {
+            let own = (0..).zip(NAMES).filter(|(service, _)| layout.host(*service) == *node);
+            let names: Vec<String> = own.map(|(_, name)| name.to_owned()).collect();
+            if !names.is_empty() && !self.named.contains_key(node) {
+                let plural = if names.len() > 1 { "s" } else { "" };
+                let text = format!("{node} hosts the {} service{plural}", join(&names));
+                self.named
+                    .insert(*node, Highlight { at: step.at, text, kind: "hosts with faults" });
+            }
+        }
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        self.named.values().cloned().collect()
     }
 }
 
@@ -34,7 +59,7 @@ impl Invariant<Saga<Orders>> for Unseen {
 /// order only has to be confirmed.
 impl Sagas for Orders {
     const SERVICES: Option<u32> = Some(orders::SERVICES as u32);
-    type Views = Unseen;
+    type Views = Hosts;
 
     fn steps(op: &OrderOp, _: u32) -> Steps {
         let step = |service, kind| Step { service, kind };
