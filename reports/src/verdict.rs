@@ -38,7 +38,7 @@ pub(crate) fn headline(summary: &Summary) -> String {
         parts.join("; ") + &requests(summary) + &faults(summary) + &bugs(summary, &planted);
     if summary.verdict() == Verdict::Holds {
         text += &never_ended(summary);
-        text += &not_judged(summary);
+        text.extend(not_judged(summary).map(|open| format!("; {open}")));
     }
     text
 }
@@ -52,17 +52,21 @@ fn never_ended(summary: &Summary) -> String {
 }
 
 /// The promises that no run judged. The most important one is first, with the reason.
-fn not_judged(summary: &Summary) -> String {
+pub(crate) fn not_judged(summary: &Summary) -> Option<String> {
+    let open = never_judged(summary);
+    let mut names: Vec<String> = open.iter().map(|one| one.property.clone()).collect();
+    *names.first_mut()? += &format!(" ({})", open.first()?.why_not);
+    Some(format!("not judged: {}", listed(&names)))
+}
+
+fn never_judged(summary: &Summary) -> Vec<&PropertyTally> {
     let open =
         summary.properties.iter().filter(|one| one.promised && Runs::of(summary, one).is_open());
     let mut open: Vec<&PropertyTally> = open.collect();
     open.compact_sort_by_key(|one| {
         (one.property != "mutual-exclusion", !is_general(&one.property), one.is_internal)
     });
-    let Some(first) = open.first() else { return String::new() };
-    let mut names: Vec<String> = open.iter().map(|one| one.property.clone()).collect();
-    names[0] += &format!(" ({})", first.why_not);
-    format!("; not judged: {}", listed(&names))
+    open
 }
 
 /// What limits the worth of one run that kept its promises. Empty if nothing does.
@@ -92,15 +96,17 @@ pub(crate) fn standing(summary: &Summary) -> Standing {
     let (seeds, unserved) = (summary.seeds, Caveats::of(summary).unserved);
     let failed = summary.properties.iter().map(|one| Runs::of(summary, one));
     let failed = failed.map(|runs| runs.unpromised + runs.broken).max().unwrap_or(0);
-    let open = with(summary, |one| {
-        one.promised && is_general(&one.property) && Runs::of(summary, one).is_open()
-    });
+    let open: Vec<String> = never_judged(summary).iter().map(|one| one.property.clone()).collect();
     let (state, seeds, properties) = match () {
         () if seeds.broken > 0 => (
             State::Broken,
             seeds.broken,
             with(summary, |one| one.broken > 0 || one.unpromised > 0 && is_required(summary, one)),
         ),
+        () if summary.verdict() == Verdict::Broken => {
+            let missed = summary.expectations.iter().filter(|one| one.met == Some(false));
+            (State::Missed, seeds.run, missed.map(|one| one.text.clone()).collect())
+        }
         () if failed > 0 => {
             (State::Failed, failed, with(summary, |one| one.unpromised + one.broken > 0))
         }

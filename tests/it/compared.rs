@@ -199,3 +199,25 @@ fn the_matrix_tells_what_survives_what() {
     room.run("compare --matrix --protocol nobody").refused();
     room.run("compare --matrix -o m.pdf").refused();
 }
+
+/// The report of `compare` for a scenario with these lines, without its line breaks and columns.
+#[track_caller]
+fn compared(lines: &str, code: i32) -> String {
+    let room = Room::new();
+    room.write("s.toml", format!("title = 'T'\nduration = '3s'\nseeds = 8\n{lines}"));
+    flat(&room.run("compare s.toml").ended(code).out)
+}
+
+#[test]
+fn a_comparison_holds_only_where_a_run_does() {
+    let dead = "protocol = 'swim'\nnodes = 3\nsettle = '5s'\n[variants.up]\n[variants.dead]
+                faults = [{ at = '0s', crash = 'all', for = 'forever' }]";
+    let said = compared(dead, 0);
+    assert!(said.contains("dead not all judged") && !said.contains("all checks"), "{said}");
+    let said = compared(
+        "protocol = 'raft'\nnodes = 3\n[variants.a]\n[variants.b]\nexpect.each.ok = '< 1'",
+        1,
+    );
+    assert!(said.starts_with("b fails a requirement of the scenario."), "{said}");
+    assert!(said.contains("b broken"), "{said}");
+}

@@ -67,7 +67,7 @@ fn state(state: State) -> &'static str {
         State::Unknown => "undecided",
         State::Unserved => "no service",
         State::Failed => "fails",
-        State::Broken => "broken",
+        State::Missed | State::Broken => "broken",
     }
 }
 

@@ -45,7 +45,7 @@ pub(super) fn text(compared: &Compared, layout: Layout) -> String {
         let style = match found {
             State::Passed => GOOD,
             State::Unknown | State::NotJudged => DIM,
-            State::Broken | State::Failed | State::Unserved => BAD,
+            State::Broken | State::Missed | State::Failed | State::Unserved => BAD,
         };
         (state(found).to_owned(), style)
     });

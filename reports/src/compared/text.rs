@@ -4,7 +4,7 @@ use super::{answer, differences, grows, sentence, table, theory};
 use crate::colour::NAME;
 use crate::layout::Layout;
 use crate::text::{Runs, in_runs, warnings};
-use crate::verdict::standing;
+use crate::verdict::{not_judged, standing};
 use crate::words::{counted, join, pad, width, wrap};
 use results::compared::{Compared, Contender};
 use results::json::compared::State;
@@ -161,20 +161,18 @@ fn notes(Contender { summary, .. }: &Contender) -> Vec<String> {
                 .then(|| format!("{name} failed in {}, but is not promised", runs(unpromised))),
         );
         all.extend((unknown > 0).then(|| format!("{name} is undecided in {}", runs(unknown))));
-        if found.state == State::NotJudged && found.properties.contains(name) {
-            all.push(format!("{name} was not judged: {}", tally.why_not));
-        }
     }
+    all.extend(not_judged(summary).filter(|_| found.state == State::NotJudged));
     let unserved = summary.measure("recovery").and_then(|measure| measure.never_ended);
     all.extend(
         unserved.map(|waits| format!("the cluster never served again in {}", runs(waits.count))),
     );
-    let missed = summary
-        .expectations
-        .iter()
-        .filter(|one| one.met == Some(false) && !one.measured.is_empty());
+    let missed = summary.expectations.iter().filter(|one| one.met == Some(false));
+    // A required property that failed has its own note.
+    let missed = missed.filter(|one| one.scope != "holds" || !one.measured.is_empty());
     all.extend(missed.map(|one| {
-        format!("the requirement {} {} was not met: {}", one.scope, one.text, one.measured)
+        let colon = if one.measured.is_empty() { "" } else { ": " };
+        format!("the requirement {} {} was not met{colon}{}", one.scope, one.text, one.measured)
     }));
     all.extend(warnings(summary, false).iter().map(|text| format!("warning: {text}")));
     all

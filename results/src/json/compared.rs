@@ -78,6 +78,8 @@ pub struct Standing {
 pub enum State {
     /// A property failed that is promised or required.
     Broken,
+    /// Another requirement of the scenario was not met.
+    Missed,
     /// Another property failed.
     Failed,
     /// The cluster never served again.

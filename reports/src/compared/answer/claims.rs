@@ -33,8 +33,10 @@ pub(super) fn all(compared: &Compared) -> Vec<Claim> {
     let checks = Checks(compared.contenders.iter().map(|one| standing(&one.summary)).collect());
     let mut claims =
         checks.harm(compared).unwrap_or_else(|| checks.survival(compared).into_iter().collect());
-    let (wordings, mut broken) =
-        (wording::measures(compared), checks.with(&[State::Broken, State::Unserved]));
+    let (wordings, mut broken) = (
+        wording::measures(compared),
+        checks.with(&[State::Broken, State::Missed, State::Unserved]),
+    );
     if !checks.with(&[State::Passed]).is_empty() {
         let untested = checks.with(&[State::NotJudged]);
         broken.extend(&untested);
@@ -74,26 +76,28 @@ impl Checks {
     /// Who causes a harm that a protocol has declared, and who prevents it.
     fn harm(&self, compared: &Compared) -> Option<Vec<Claim>> {
         let own = own_measures(&compared.contenders);
-        own.iter().filter(|_| self.with(&[State::Broken]).is_empty()).find_map(|own| {
-            let Some(Headline::Harm { noun, property }) = &own.headline else { return None };
-            let (mut harmful, mut safe) = (Vec::new(), Vec::new());
-            for (place, one) in compared.contenders.iter().enumerate() {
-                let tally =
-                    one.summary.properties.iter().find(|tally| tally.property == *property)?;
-                if tally.broken + tally.unpromised > 0 {
-                    harmful.push(place);
-                } else if tally.held > 0 {
-                    safe.push(place);
+        own.iter().filter(|_| self.with(&[State::Broken, State::Missed]).is_empty()).find_map(
+            |own| {
+                let Some(Headline::Harm { noun, property }) = &own.headline else { return None };
+                let (mut harmful, mut safe) = (Vec::new(), Vec::new());
+                for (place, one) in compared.contenders.iter().enumerate() {
+                    let tally =
+                        one.summary.properties.iter().find(|tally| tally.property == *property)?;
+                    if tally.broken + tally.unpromised > 0 {
+                        harmful.push(place);
+                    } else if tally.held > 0 {
+                        safe.push(place);
+                    }
                 }
-            }
-            let differ = !harmful.is_empty() && !safe.is_empty();
-            differ.then(|| {
-                vec![
-                    of_checks(harmful, false, &format!("let {noun} through")),
-                    of_checks(safe, true, "stop them"),
-                ]
-            })
-        })
+                let differ = !harmful.is_empty() && !safe.is_empty();
+                differ.then(|| {
+                    vec![
+                        of_checks(harmful, false, &format!("let {noun} through")),
+                        of_checks(safe, true, "stop them"),
+                    ]
+                })
+            },
+        )
     }
 
     /// Who broke a promise, failed a check or never served again.
@@ -104,6 +108,10 @@ impl Checks {
             let on = format!(" on {} of {seeds}", count(self.0[*first].seeds));
             let words = format!("break a promise{}", if others.is_empty() { &on } else { "" });
             return Some(of_checks(broken, false, &words));
+        }
+        let missed = self.with(&[State::Missed]);
+        if !missed.is_empty() {
+            return Some(of_checks(missed, false, "fail a requirement of the scenario"));
         }
         let (failed, passed) = (self.with(&[State::Failed]), self.with(&[State::Passed]));
         if failed.is_empty() {

@@ -57,8 +57,8 @@ export interface Ranking {
 
 /** The worst thing that happened to a contender. */
 export interface Standing {
-  /** `broken` is a broken promise, `failed` a failure of a property that is not promised. */
-  state: "broken" | "failed" | "unserved" | "unknown" | "not-judged" | "passed";
+  /** `broken` is a broken promise, `missed` another requirement, `failed` a property that is not promised. */
+  state: "broken" | "missed" | "failed" | "unserved" | "unknown" | "not-judged" | "passed";
   /** The number of seeds with this state, and their properties. */
   seeds: number;
   properties: string[];

@@ -9,9 +9,10 @@ import { faultsOf, isTradeOff } from "./checks";
 import type { Names } from "./names";
 import { more, ROWS } from "./rows";
 
-const SIGNS: Record<Standing["state"], string> = { passed: "✓", broken: "✗", failed: "✗", unserved: "✗", unknown: "?", "not-judged": "–" };
+const SIGNS: Record<Standing["state"], string> = { passed: "✓", broken: "✗", missed: "✗", failed: "✗", unserved: "✗", unknown: "?", "not-judged": "–" };
 const FAILED: Record<Standing["state"], string> = {
   broken: "Broken: ",
+  missed: "Required by the scenario, but not met: ",
   failed: "Failed, but not promised here: ",
   unserved: "Clients waited in vain after the faults",
   unknown: "Undecided: ",
@@ -22,7 +23,7 @@ const FAILED: Record<Standing["state"], string> = {
 /** `show` shows the failed checks of all. Null if all passed. */
 export function survival(data: Compared, names: Names, show: () => void): HTMLElement | null {
   const checks = data.contenders.map(({ standing }) => standing);
-  const worst = ["broken", "failed", "unserved", "unknown", "not-judged"].flatMap((state) => checks.filter((one) => one.state === state))[0];
+  const worst = ["broken", "missed", "failed", "unserved", "unknown", "not-judged"].flatMap((state) => checks.filter((one) => one.state === state))[0];
   if (worst === undefined) return null;
   const isAny = data.contenders.some(({ fired }) => fired.length > 0);
   const title = make("h3", {}, isAny && !isTradeOff(data) ? `Does it survive ${faultsOf(data)}?` : "Does it pass all checks?");
@@ -60,6 +61,7 @@ function result({ state, seeds }: Standing, all: number): string {
   const on = `on ${count(seeds)} of ${counted(all, "seed")}`;
   if (state === "passed") return "passes all checks";
   if (state === "not-judged") return "was not judged in all checks";
+  if (state === "missed") return "fails a requirement";
   if (state === "unserved") return `never serves again ${on}`;
   return { broken: `breaks a promise ${on}`, failed: `fails ${on}`, unknown: `undecided ${on}` }[state];
 }
