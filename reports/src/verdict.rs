@@ -7,8 +7,9 @@ use results::CompactSort;
 use results::json::compared::{Standing, State};
 use results::outcome::{Finding, Outcome, Verdict};
 use results::summary::{Expectation, PropertyTally, Summary};
+use std::cmp::Reverse;
 
-/// The most properties that a headline names in one list.
+/// The most properties that a headline names in one list. It names all that failed unexpectedly.
 const NAMED: usize = 3;
 
 /// What happened in the runs of a summary. What limits the worth of a HOLDS comes first.
@@ -154,7 +155,7 @@ impl Caveats {
             }
         }
         if !self.unpromised.is_empty() {
-            all.push(format!("{} failed (not promised)", listed(&self.unpromised)));
+            all.push(format!("{} failed (not promised)", join(&self.unpromised)));
         }
         all
     }
@@ -164,9 +165,11 @@ fn is_required(summary: &Summary, tally: &PropertyTally) -> bool {
     summary.expectations.iter().any(|one| one.scope == "holds" && one.text == tally.property)
 }
 
-/// The names of such properties.
+/// The names of such properties. Those that failed most often are first.
 fn with(summary: &Summary, is_it: impl Fn(&PropertyTally) -> bool) -> Vec<String> {
-    summary.properties.iter().filter(|one| is_it(one)).map(|one| one.property.clone()).collect()
+    let mut all: Vec<&PropertyTally> = summary.properties.iter().filter(|one| is_it(one)).collect();
+    all.compact_sort_by_key(|one| Reverse(one.broken.saturating_add(one.unpromised)));
+    all.into_iter().map(|one| one.property.clone()).collect()
 }
 
 fn listed(names: &[String]) -> String {

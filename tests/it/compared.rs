@@ -221,3 +221,14 @@ fn a_comparison_holds_only_where_a_run_does() {
     assert!(said.starts_with("b fails a requirement of the scenario."), "{said}");
     assert!(said.contains("b broken"), "{said}");
 }
+
+#[test]
+fn a_common_failure_does_not_hide_lost_writes() {
+    let scenario = "protocol = 'dynamo'\nnodes = 3\n[variants.siblings]
+                    [variants.lww]\ndynamo.conflicts = 'last-write-wins'";
+    let said = compared(scenario, 0);
+    assert!(
+        said.split("checks ").next().is_some_and(|it| it.contains("lww fails no-lost-write")),
+        "{said}"
+    );
+}

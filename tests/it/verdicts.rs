@@ -262,3 +262,11 @@ fn a_report_names_the_lost_service_and_counts_the_unfinished_sagas() {
                     faults = [{ at = '1s', crash = 'n3', for = 'forever' }]";
     says(scenario, 0, &["n3 hosts the payment and shipping services", "transactions unfinished"]);
 }
+
+#[test]
+fn a_headline_names_every_failed_property() {
+    let scenario = "protocol = 'dynamo'\ndynamo = { conflicts = 'last-write-wins', r = 1, w = 1 }";
+    let summary = run(scenario, "run s.toml --format json", 0).json();
+    let headline = summary["headline"].as_str().expect("a sentence");
+    assert!(headline.contains("no-lost-write") && !headline.contains("others"), "{headline}");
+}

@@ -31,8 +31,7 @@ pub(super) struct Claim {
 /// The most important claims first.
 pub(super) fn all(compared: &Compared) -> Vec<Claim> {
     let checks = Checks(compared.contenders.iter().map(|one| standing(&one.summary)).collect());
-    let mut claims =
-        checks.harm(compared).unwrap_or_else(|| checks.survival(compared).into_iter().collect());
+    let mut claims = checks.harm(compared).unwrap_or_else(|| checks.survival(compared));
     let (wordings, mut broken) = (
         wording::measures(compared),
         checks.with(&[State::Broken, State::Missed, State::Unserved]),
@@ -101,28 +100,25 @@ impl Checks {
     }
 
     /// Who broke a promise, failed a check or never served again.
-    fn survival(&self, compared: &Compared) -> Option<Claim> {
+    fn survival(&self, compared: &Compared) -> Vec<Claim> {
         let broken = self.with(&[State::Broken]);
         if let [first, others @ ..] = broken.as_slice() {
             let seeds = counted(compared.seeds.1 - compared.seeds.0, "seed");
             let on = format!(" on {} of {seeds}", count(self.0[*first].seeds));
             let words = format!("break a promise{}", if others.is_empty() { &on } else { "" });
-            return Some(of_checks(broken, false, &words));
+            return vec![of_checks(broken, false, &words)];
         }
         let missed = self.with(&[State::Missed]);
         if !missed.is_empty() {
-            return Some(of_checks(missed, false, "fail a requirement of the scenario"));
+            return vec![of_checks(missed, false, "fail a requirement of the scenario")];
         }
         let (failed, passed) = (self.with(&[State::Failed]), self.with(&[State::Passed]));
         if failed.is_empty() {
-            return Some(of_checks(
-                self.with(&[State::Unserved]),
-                false,
-                "do not serve again after the faults",
-            ));
+            let unserved = self.with(&[State::Unserved]);
+            return vec![of_checks(unserved, false, "do not serve again after the faults")];
         }
         let only =
-            |words: &str| Some(Claim { is_only: true, ..of_checks(passed.clone(), true, words) });
+            |words: &str| vec![Claim { is_only: true, ..of_checks(passed.clone(), true, words) }];
         let is_split =
             !passed.is_empty() && self.with(&[State::Unknown, State::NotJudged]).is_empty();
         let fails =
@@ -148,9 +144,29 @@ impl Checks {
         let words = match shared.as_slice() {
             [] => "fail different checks".to_owned(),
             [name] => format!("fail the check {}", cut(name, 40)),
-            many => format!("fail {} checks", many.len()),
+            [name, others @ ..] => {
+                format!(
+                    "fail {} and {}",
+                    cut(name, 40),
+                    counted(others.len() as u64, "other check")
+                )
+            }
         };
-        Some(of_checks(failed, false, &words))
+        // What all of them fail must not hide what only some of them fail.
+        let mut own: Vec<Claim> = Vec::new();
+        for place in &failed {
+            let name = self.0[*place].properties.iter().find(|name| !shared.contains(name));
+            let is_named = own.iter().any(|claim| claim.who.contains(place));
+            own.extend(name.filter(|_| !is_named).map(|name| {
+                let who = failed.iter().copied().filter(|place| fails(place, name)).collect();
+                let too = if shared.is_empty() { "" } else { ", too" };
+                of_checks(who, false, &format!("fail {}{too}", cut(name, 40)))
+            }));
+        }
+        if !shared.is_empty() || own.len() > super::SENTENCES {
+            own.insert(0, of_checks(failed, false, &words));
+        }
+        own
     }
 }
 
