@@ -232,3 +232,25 @@ fn a_common_failure_does_not_hide_lost_writes() {
         "{said}"
     );
 }
+
+#[test]
+fn marks_show_only_differences_that_are_known() {
+    let said = compared(
+        "protocols = ['saga', 'saga-choreographed']\nnodes = 5\nclients.load = 'good-orders'
+         faults = [{ at = '1s', crash = 'n4', for = 'forever' }]",
+        0,
+    );
+    let open: Vec<&str> = said.split(' ').filter(|word| word.starts_with('≥')).collect();
+    assert!(open.len() > 2 && !open.iter().any(|word| word.ends_with(['*', '!'])), "{said}");
+    let room = Room::new();
+    room.write(
+        "s.toml",
+        "title = 'T'\nprotocols = ['redis', 'lock-service', 'etcd', 'zookeeper']\nnodes = 3
+         duration = '12s'\nseeds = 8\nclients = { count = 3, expiry = '2s' }
+         faults = [{ on = { event = 'enters', after = '10ms' }, pause = 'doer', for = '6s' }]",
+    );
+    let all = room.run("compare s.toml --format json").ended(0).json();
+    let mut rankings = all["rankings"].as_array().expect("a list").iter();
+    let holders = rankings.find(|one| one["measure"] == "double-holders").expect("a ranking");
+    assert!(!holders["best"].as_array().expect("a list").contains(&0.into()), "{holders}");
+}

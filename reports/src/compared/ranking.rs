@@ -71,12 +71,31 @@ pub(super) fn of(compared: &Compared, measure: &str, places: &[usize]) -> Rankin
             places.iter().copied().filter(|other| sorted.iter().any(|(_, known)| known == other));
         valued.filter(|other| gap(place, *other).is_none()).collect()
     };
-    let (best, mut worst) = (like(first), like(last));
-    worst.retain(|place| !best.contains(place));
+    // A contender that varies much is not clearly worse than the first. That alone does not make it one of the best.
+    let behind = sorted.iter().find(|(_, place)| gap(first, *place).is_some());
+    let ahead = sorted.iter().take_while(|one| behind.is_some_and(|behind| behind.0 != one.0));
+    let ahead: Vec<usize> = ahead.map(|(_, place)| *place).collect();
+    let (mut best, mut worst) = (like(first), like(last));
+    best.retain(|place| *place == first || ahead.contains(place) && gap(*place, last).is_some());
+    worst.retain(|place| is_behind(compared, measure, &best, *place));
     // The first contender is the one that users compare with.
     let [from, to] =
         [(&best, first), (&worst, last)].map(|(all, end)| if all.contains(&0) { 0 } else { end });
     Ranking { best, worst, apart: Some(gap(from, to).unwrap_or(widest)), ..none }
+}
+
+/// Whether a contender differs clearly from each of the best.
+pub(super) fn is_behind(compared: &Compared, measure: &str, best: &[usize], place: usize) -> bool {
+    best.iter().all(|one| clear_gap(compared, measure, *one, place).is_some())
+}
+
+/// Whether the lower of two medians is a wait that never ended. Its true value may then be the higher one.
+pub(super) fn is_open(measure: &str, both: [&Contender; 2]) -> bool {
+    let lowest = both.iter().filter_map(|one| median(one, measure)).min();
+    both.iter().any(|one| {
+        let own = median(one, measure).filter(|own| Some(*own) == lowest);
+        one.summary.measure(name(measure)).zip(own).is_some_and(|(all, own)| all.is_open(own))
+    })
 }
 
 /// The difference between two contenders, if it is clear.
@@ -84,7 +103,7 @@ fn clear_gap(compared: &Compared, measure: &str, from: usize, to: usize) -> Opti
     let [first, other] = [from, to].map(|place| &compared.contenders[place]);
     let both = |seed: &u64| Some((value(first, *seed, measure)?, value(other, *seed, measure)?));
     let pairs: Vec<(u64, u64)> = first.measured.keys().filter_map(both).collect();
-    if pairs.len() < FEWEST {
+    if pairs.len() < FEWEST || is_open(measure, [first, other]) {
         return None;
     }
     // 0, 1 and 2 stand for lower, equal and higher.

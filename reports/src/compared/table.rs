@@ -125,9 +125,11 @@ fn column(compared: &Compared, measure: &str) -> Option<(Column, bool)> {
             let (mark, style) = match (ranked.best.contains(&place), has_best) {
                 _ if ranked.apart.is_none() => (' ', Style::new()),
                 (true, true) => ('*', GOOD),
-                (false, true) => ('!', BAD),
-                (true, false) => (' ', Style::new()),
-                (false, false) => ('^', Style::new()),
+                _ if !ranking::is_behind(compared, measure, &ranked.best, place) => {
+                    (' ', Style::new())
+                }
+                (_, true) => ('!', BAD),
+                (_, false) => ('^', Style::new()),
             };
             (format!("{}{mark}", bound(all, median)), style)
         });

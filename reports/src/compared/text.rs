@@ -1,6 +1,6 @@
 //! A comparison for a terminal.
 
-use super::{answer, differences, grows, sentence, table, theory};
+use super::{answer, differences, grows, ranking, sentence, table, theory};
 use crate::colour::NAME;
 use crate::layout::Layout;
 use crate::text::{Runs, in_runs, warnings};
@@ -109,11 +109,11 @@ impl Report {
                 self.out.push_str("  not compared: at least 6 seeds are needed\n");
             }
             for one in shown {
-                self.hanging(
-                    &format!("  {}", pad(&one.measure, 24)),
-                    26,
-                    &sentence(one, first, &other.name),
-                );
+                let text = match ranking::is_open(&one.measure, [&compared.contenders[0], other]) {
+                    true => "not compared: the shorter wait never ended".to_owned(),
+                    false => sentence(one, first, &other.name),
+                };
+                self.hanging(&format!("  {}", pad(&one.measure, 24)), 26, &text);
             }
         }
     }
