@@ -228,6 +228,10 @@ impl<'a> FailureStore<'a> {
             return summary;
         }
         let stories = self.stories(app, &summary, &failures);
+        let name = match self.runner.scenario.subjects.as_slice() {
+            [_] => summary.scenario.clone(),
+            _ => format!("{} in {}", summary.protocol, summary.scenario),
+        };
         if !app.manner.quiet || summary.verdict() != Verdict::Holds {
             let typical = match stories.is_empty() && !app.manner.quiet {
                 true => self.typical(app, &summary).unwrap_or_default(),
@@ -240,10 +244,11 @@ impl<'a> FailureStore<'a> {
                 about: &|property| about_property(self.runner, property),
                 verbose: app.manner.verbose,
             };
-            app.say(&text::report(&summary, &details, layout(app)));
+            let named = Summary { scenario: name, ..summary.clone() };
+            app.say(&text::report(&named, &details, layout(app)));
         } else {
             for warning in text::warnings(&summary, false) {
-                app.warn(&format!("{}: {warning}", summary.scenario));
+                app.warn(&format!("{name}: {warning}"));
             }
         }
         summary

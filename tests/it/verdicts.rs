@@ -270,3 +270,8 @@ fn a_headline_names_every_failed_property() {
     let headline = summary["headline"].as_str().expect("a sentence");
     assert!(headline.contains("no-lost-write") && !headline.contains("others"), "{headline}");
 }
+
+#[test]
+fn a_headline_names_its_protocol_if_there_are_several() {
+    says("protocols = ['raft', 'zab']", 0, &["HOLDS raft in s.toml:", "HOLDS zab in s.toml:"]);
+}
