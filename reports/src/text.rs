@@ -50,6 +50,10 @@ pub fn run(
 pub fn report(summary: &Summary, details: &Details<'_>, layout: impl Into<Layout>) -> String {
     let mut report = Report { summary, details, layout: layout.into(), out: String::new() };
     report.out += &headline::text(summary, details.planted, report.layout);
+    if summary.seeds.run == 0 {
+        summary.hunt.iter().for_each(|hunt| report.stopped(hunt));
+        return report.out;
+    }
     report.warnings();
     for part in details.stories.iter().map(String::as_str).chain([details.typical]) {
         if !part.is_empty() {
@@ -259,9 +263,16 @@ impl Report<'_> {
             count(hunt.last_new)
         );
         self.paragraph(&text, anstyle::Style::new());
+        self.stopped(hunt);
+    }
+
+    /// Where a search ended before its last seed.
+    fn stopped(&mut self, hunt: &Hunt) {
         if let Some(seed) = hunt.cut {
-            let mut text =
-                format!("Stopped before seed {} of {}.", count(seed), count(hunt.seeds.1));
+            // A search with a time limit has no last seed.
+            let end = Some(hunt.seeds.1).filter(|end| *end < u64::MAX / 2);
+            let of = end.map_or(String::new(), |end| format!(" of {}", count(end)));
+            let mut text = format!("Stopped before seed {}{of}.", count(seed));
             if hunt.after_cut > 0 {
                 let runs = counted(hunt.after_cut, "run");
                 text += &format!(" {runs} of later seeds had already ended and are included.");

@@ -300,7 +300,7 @@ fn shrunk_failures_are_played_first() {
 fn a_campaign_that_time_cuts_says_where() {
     let room = with_swarm();
     let said = room.run("fuzz swarm.toml --max-time 1ms").ended(0);
-    assert!(said.out.contains("cut"), "{}", said.out);
+    assert!(said.out.contains("Stopped before seed"), "{}", said.out);
     let json = room.run("fuzz swarm.toml --max-time 1ms --format json").ended(0).json();
     assert!(json["hunt"]["cut"].is_number(), "{json}");
 }

@@ -14,7 +14,10 @@ fn max_time_ends_a_running_seed() {
     let room = Room::new();
     room.write("s.toml", LONG);
     let said = room.run("fuzz s.toml@long --max-time 200ms --strict").ended(3);
-    assert!(said.out.starts_with("NOT JUDGED s.toml@long: no run was completed"), "{}", said.out);
+    assert_eq!(
+        said.out,
+        "NOT JUDGED s.toml@long: no run was completed\n       T\nStopped before seed 0.\n"
+    );
     assert!(said.took < ENDLESS);
 }
 
