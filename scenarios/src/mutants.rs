@@ -74,14 +74,16 @@ pub fn hunt(
     }
     let runs = seeds.saturating_mul(runners.len() as u64);
     let found = (0..runs).into_par_iter().find_map_first(|run| {
-        if stop.load(Ordering::Relaxed) {
+        let is_stopped = || stop.load(Ordering::Relaxed);
+        if is_stopped() {
             return None;
         }
         let (broken, sound) = &runners[(run % runners.len() as u64) as usize];
         let seed = run / runners.len() as u64;
-        let outcome = broken.run(seed, Extras::default()).outcome;
+        let outcome =
+            broken.run_unless(&broken.case(seed), Extras::default(), &is_stopped)?.outcome;
         let (by, why) = convicts(entry, bug, &outcome)?;
-        let baseline = sound.run(seed, Extras::default()).outcome;
+        let baseline = sound.run_unless(&sound.case(seed), Extras::default(), &is_stopped)?.outcome;
         (baseline.verdict() == Verdict::Holds).then(|| Catch {
             by,
             why,

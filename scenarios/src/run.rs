@@ -402,9 +402,18 @@ impl<'a> Runner<'a> {
         stop: &AtomicBool,
         seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
     ) -> Summary {
-        let first = seeds.start;
+        self.collect(seeds.clone(), stop, seen).sum_up(self, seeds.start)
+    }
+
+    /// The same, with a result to which more seeds can be added.
+    pub(crate) fn collect(
+        &self,
+        seeds: Range<u64>,
+        stop: &AtomicBool,
+        seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
+    ) -> Collector {
         let is_stopped = || stop.load(Ordering::Relaxed);
-        let collected = seeds
+        seeds
             .into_par_iter()
             .take_any_while(|_| !is_stopped())
             .fold(Collector::default, |mut collector, seed| {
@@ -418,8 +427,7 @@ impl<'a> Runner<'a> {
                 }
                 collector
             })
-            .reduce(Collector::default, Collector::merge);
-        collected.sum_up(self, first)
+            .reduce(Collector::default, Collector::merge)
     }
 
     /// Runs every seed twice and returns the first one whose two runs differ.

@@ -52,3 +52,34 @@ fn max_time_ends_the_search_in_a_large_cluster() {
     let said = Room::new().run("fuzz gossip/million@nodes-100000 -j1 --max-time 200ms").ended(0);
     assert!(said.took < ENDLESS);
 }
+
+/// Runs a command, and interrupts it after a second.
+#[cfg(unix)]
+fn interrupted(room: &Room, words: &str) -> crate::room::Said {
+    use std::process::{Command, Stdio};
+    let mut command = Command::new(crate::room::SPLITBRAIN);
+    command.args(words.split(' ')).current_dir(room.path(""));
+    let child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it starts");
+    let kill = format!("sleep 1; kill -INT {}", child.id());
+    assert!(Command::new("sh").args(["-c", &kill]).status().is_ok_and(|status| status.success()));
+    crate::room::Said::of(child.wait_with_output().expect("it ends")).ended(130)
+}
+
+#[cfg(unix)]
+#[test]
+fn an_interrupted_command_reports_only_what_ran() {
+    let room = Room::new();
+    room.write("s.toml", LONG);
+    let said = interrupted(&room, "compare s.toml@long s.toml@long -j1").out;
+    assert!(
+        said.starts_with("Interrupted after 0 of 1 seed.\n") && said.contains("not run"),
+        "{said}"
+    );
+    let said = interrupted(&room, "mutants s.toml@long --protocol raft -j1");
+    assert!(said.out.is_empty() && said.err.contains("Interrupted"), "{}", said.out);
+    let said = interrupted(&room, "compare --matrix --seeds 1000000 -j1");
+    assert!(said.out.is_empty() && said.err.contains("Interrupted after 0 of"), "{}", said.out);
+    room.write("t.toml", "title = 'T'\nprotocols = ['raft', 'zab']\nnodes = 3\nduration = '100ms'");
+    let all = interrupted(&room, "compare t.toml --seeds 100000000 -j1 --format json").json();
+    assert!(all["contenders"][1]["held"].as_u64() > Some(0), "the protocols take turns");
+}

@@ -12,7 +12,7 @@ pub fn markdown(compared: &Compared) -> String {
     let (from, to) = compared.seeds;
     let _ = writeln!(out, "| | verdict | runs that kept their promises |\n|---|---|---|");
     for contender in &compared.contenders {
-        let verdict = state(standing(&contender.summary).state);
+        let verdict = state(&standing(&contender.summary));
         let seeds = &contender.summary.seeds;
         let held = of(seeds.held, seeds.run);
         let _ = writeln!(out, "| {} | {verdict} | {held} |", cell(&contender.name));

@@ -29,7 +29,7 @@ use crate::measured;
 use crate::words::{count, join};
 use results::CompactSort;
 use results::compared::{Between, Compared, Difference, Growth, Line, own_measures};
-use results::json::compared::State;
+use results::json::compared::{Standing, State};
 use results::measure::{OwnMeasure, Unit};
 
 /// The common measures that a short report shows, in this order.
@@ -55,13 +55,19 @@ fn shown(compared: &Compared) -> Vec<String> {
     own.iter().filter(|one| one.is_first).map(main_value).chain(SHOWN.map(String::from)).collect()
 }
 
+/// The number of seeds that all contenders have completed. It is below the requested number after an interruption.
+fn completed(compared: &Compared) -> u64 {
+    compared.contenders.iter().map(|one| one.summary.seeds.run).min().unwrap_or(0)
+}
+
 /// The name of a measure's value in each run, or of its median there.
 fn main_value(OwnMeasure { measure, .. }: &OwnMeasure) -> String {
     format!("{}{}", measure.name, if measure.distribution { ".p50" } else { "" })
 }
 
-fn state(state: State) -> &'static str {
-    match state {
+fn state(standing: &Standing) -> &'static str {
+    match standing.state {
+        State::NotJudged if standing.seeds == 0 => "not run",
         State::Passed => "holds",
         State::NotJudged => "not all judged",
         State::Unknown => "undecided",

@@ -41,13 +41,13 @@ pub(super) fn text(compared: &Compared, layout: Layout) -> String {
     let names =
         compared.contenders.iter().map(|one| (cut(&one.name, layout.width * 2 / 5), Style::new()));
     let checks = compared.contenders.iter().map(|one| {
-        let found = standing(&one.summary).state;
-        let style = match found {
+        let found = standing(&one.summary);
+        let style = match found.state {
             State::Passed => GOOD,
             State::Unknown | State::NotJudged => DIM,
             State::Broken | State::Missed | State::Failed | State::Unserved => BAD,
         };
-        (state(found).to_owned(), style)
+        (state(&found).to_owned(), style)
     });
     let mut columns =
         vec![Column::new(["", ""], names, false), Column::new(["", "checks"], checks, false)];

@@ -1,6 +1,6 @@
 //! A comparison for a terminal.
 
-use super::{answer, differences, grows, ranking, sentence, table, theory};
+use super::{answer, completed, differences, grows, ranking, sentence, table, theory};
 use crate::colour::NAME;
 use crate::layout::Layout;
 use crate::text::{Runs, in_runs, warnings};
@@ -21,11 +21,11 @@ pub fn text(compared: &Compared, all: bool, layout: impl Into<Layout>) -> String
     if all {
         report.pairs(compared);
     }
+    if completed(compared) == 0 {
+        return report.out;
+    }
     let scenarios: Vec<String> = compared.scenarios.iter().map(|(name, _)| name.clone()).collect();
-    let runs = counted(
-        compared.contenders.iter().map(|one| one.summary.seeds.run).min().unwrap_or(0),
-        "run",
-    );
+    let runs = counted(completed(compared), "run");
     let title = match compared.scenarios.as_slice() {
         [(_, title)] => format!(" ({title})"),
         _ => String::new(),

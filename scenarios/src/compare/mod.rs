@@ -13,6 +13,7 @@ pub use matrix::matrix;
 
 use crate::measured;
 use crate::run::Runner;
+use crate::tally::Collector;
 use sim_core::compared::median::{FEWEST, between};
 use sim_core::compared::{Compared, Contender, Difference, Rhythms, own_measures};
 use sim_core::measure::{Measure, Unit, with_own};
@@ -25,6 +26,12 @@ use std::sync::atomic::AtomicBool;
 
 /// The statistics that are compared for measures with many values.
 const STATISTICS: [&str; 2] = ["p50", "p99"];
+
+/// The seeds of the first turn, for each thread.
+const FIRST_TURN: u64 = 8;
+
+/// The runs of a contender: all together, and by seed.
+type Runs = (Collector, Mutex<BTreeMap<u64, Kept>>);
 
 /// The measures of one seed by name.
 type Measured = BTreeMap<String, u64>;
@@ -44,15 +51,10 @@ pub fn compare(
     seen: &(impl Fn(&Outcome) + Sync),
 ) -> Compared {
     let mut contenders = Vec::new();
-    for (name, runner) in runners {
-        let each: Mutex<BTreeMap<u64, Kept>> = Mutex::default();
-        let summary = runner.run_all(seeds.clone(), stop, &|_, outcome| {
-            seen(outcome);
-            if let Ok(mut each) = each.lock() {
-                let (rhythm, predictions) = (outcome.rhythm.clone(), outcome.predictions.clone());
-                each.insert(outcome.seed, Kept { measured: of_one(outcome), rhythm, predictions });
-            }
-        });
+    for ((name, runner), (collected, each)) in
+        runners.iter().zip(in_turns(runners, &seeds, stop, seen))
+    {
+        let summary = collected.sum_up(runner, seeds.start);
         let each = each.into_inner().unwrap_or_default();
         let rhythms = together(each.values().map(|run| &run.rhythm));
         let predictions: Vec<_> = each.values().map(|run| &run.predictions[..]).collect();
@@ -86,6 +88,34 @@ pub fn compare(
     let growth = growth::growth(runners, &contenders);
     let seeds = (seeds.start, seeds.end);
     Compared { seeds, contenders, differences, growth, ..Compared::default() }
+}
+
+/// The contenders take turns, each time with twice as many seeds. After a stop, they therefore have seeds in common.
+fn in_turns(
+    runners: &[(String, Runner<'_>)],
+    seeds: &Range<u64>,
+    stop: &AtomicBool,
+    seen: &(impl Fn(&Outcome) + Sync),
+) -> Vec<Runs> {
+    let mut all: Vec<Runs> = runners.iter().map(|_| Runs::default()).collect();
+    let (mut from, mut count) = (seeds.start, FIRST_TURN * rayon::current_num_threads() as u64);
+    while from < seeds.end {
+        let to = from.saturating_add(count).min(seeds.end);
+        for ((_, runner), (collected, each)) in runners.iter().zip(&mut all) {
+            let each = &*each;
+            let more = runner.collect(from..to, stop, &|_, outcome| {
+                seen(outcome);
+                let (rhythm, predictions) = (outcome.rhythm.clone(), outcome.predictions.clone());
+                let kept = Kept { measured: of_one(outcome), rhythm, predictions };
+                if let Ok(mut each) = each.lock() {
+                    each.insert(outcome.seed, kept);
+                }
+            });
+            *collected = std::mem::take(collected).merge(more);
+        }
+        (from, count) = (to, count.saturating_mul(2));
+    }
+    all
 }
 
 /// Events over time, from the seeds whose time steps are as long as those of the first seed.

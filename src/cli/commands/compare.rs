@@ -48,8 +48,10 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, String> {
     compared.scenarios = sources.iter().map(title).collect();
     compared.reproduce = reproduce;
     add_replays(&mut compared, &runners);
+    // After an interruption, the contenders have run different seeds.
+    let judged = sources.iter().filter(|_| !app.is_stopped());
     let expected: Vec<Vec<Expectation>> =
-        sources.iter().map(|source| expected(source, &runners, &compared.contenders)).collect();
+        judged.map(|source| expected(source, &runners, &compared.contenders)).collect();
     compared.expected = expected.concat();
     let mut exit = compared.contenders.iter().map(|one| one.summary.verdict().into()).max();
     if app.is_json() {

@@ -7,11 +7,11 @@ use crate::cli::files::{is_standard, write_whole};
 use crate::cli::names::bugs_of;
 use crate::cli::progress::Progress;
 use crate::cli::report;
-use crate::cli::sources;
+use crate::cli::{sources, terminal};
 use reports::matrix;
 use scenarios::compare::matrix as survey;
 use scenarios::run::Runner;
-use sim_core::matrix::{Matrix, State};
+use sim_core::matrix::{FaultClass, Matrix, State};
 use sim_core::outcome::{Outcome, Verdict};
 use std::path::Path;
 
@@ -61,6 +61,14 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, String> {
     add_replays(&mut found, &runners);
     let broke = found.rows.iter().flat_map(|row| &row.cells);
     let broke = broke.filter(|cell| !cell.kept && cell.state != State::None).count();
+    let exit = if broke > 0 { Exit::Broken } else { Exit::Held };
+    let exit = if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit };
+    if app.is_stopped() {
+        keep_complete(app, &mut found, &runners);
+        if found.faults.is_empty() {
+            return Ok(exit);
+        }
+    }
     if app.is_json() {
         app.say(&matrix::json(&found));
     } else if !app.manner.quiet || broke > 0 {
@@ -69,8 +77,27 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, String> {
     if let (Some(path), Some(form)) = (&args.output, form) {
         write_whole(path, form(&found).as_bytes())?;
     }
-    let exit = if broke > 0 { Exit::Broken } else { Exit::Held };
-    Ok(if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit })
+    Ok(exit)
+}
+
+/// After an interruption, leaves out the classes of faults with missing runs. It still reports their violations.
+fn keep_complete(app: &App, matrix: &mut Matrix, runners: &[Runner<'_>]) {
+    let Matrix { faults, rows, seeds, .. } = matrix;
+    let is_complete = |(place, class): &(usize, &FaultClass)| {
+        let is_its = |one: &&Runner<'_>| {
+            one.scenario.variant.as_ref().is_some_and(|variant| variant.name == class.name)
+        };
+        let runs: u64 = rows.iter().flat_map(|row| row.cells[*place].seeds).sum();
+        runs == runners.iter().filter(is_its).count() as u64 * (seeds.1 - seeds.0)
+    };
+    let complete = faults.iter().enumerate().take_while(is_complete).count();
+    terminal::note(&format!("Interrupted after {complete} of {} classes of faults", faults.len()));
+    faults.truncate(complete);
+    for cell in rows.iter_mut().flat_map(|row| row.cells.split_off(complete)) {
+        if let Some(found) = cell.shown.filter(|_| !cell.kept) {
+            app.warn(&format!("{} failed. Replay it:  {}", found.property, found.replay));
+        }
+    }
 }
 
 /// Adds the command that replays the violation in each cell.

@@ -2,12 +2,13 @@
 
 use super::{App, Exit, on_cores};
 use crate::cli::args::Mutants;
-use crate::cli::campaign;
 use crate::cli::progress::Progress;
 use crate::cli::sources::{self, Source};
+use crate::cli::{campaign, terminal};
 use protocols::{BugAbout, Entry};
 use rayon::prelude::*;
 use reports::mutants::{self, MutantRow, Race};
+use reports::words::counted;
 use scenarios::campaign::Search;
 use scenarios::library::LIBRARY;
 use scenarios::mutants::{Catch, Stage, chase, hunt, serves};
@@ -23,7 +24,13 @@ pub fn run(app: &App, args: &Mutants) -> Exit {
                 true => reports::json::mutants(&rows),
                 false => mutants::table(&rows, app.manner.verbose, crate::cli::report::layout(app)),
             };
-            app.say(&table);
+            if app.is_json() || !(app.is_stopped() && rows.is_empty()) {
+                app.say(&table);
+            }
+            if app.is_stopped() {
+                let bugs = counted(rows.len() as u64, "planted bug");
+                terminal::note(&format!("Interrupted after the search for {bugs}"));
+            }
             match (all_caught, app.is_stopped()) {
                 (_, true) => Exit::Interrupted,
                 (true, false) => Exit::Held,
@@ -48,6 +55,9 @@ fn hunt_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, String> {
         });
         let stages: Vec<Stage<'_>> = stages.filter(|stage| serves(entry, stage.scenario)).collect();
         let caught = hunt(app.catalogue, entry, &bug, &stages, args.seeds, &app.stop)?;
+        if caught.is_none() && app.is_stopped() {
+            break;
+        }
         progress.step(caught.is_none());
         let tried = args.seeds.saturating_mul(stages.len() as u64);
         rows.push(row(entry, &bug, caught, tried));

@@ -78,7 +78,9 @@ fn run_all(
                 Err(why) => exit = exit.max(app.complain(&why)),
             }
         }
-        exit = exit.max(between(app, source, &judged(source, &summaries)));
+        if !app.is_stopped() {
+            exit = exit.max(between(app, source, &judged(source, &summaries)));
+        }
     }
     exit
 }

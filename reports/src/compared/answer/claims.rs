@@ -103,7 +103,7 @@ impl Checks {
     fn survival(&self, compared: &Compared) -> Vec<Claim> {
         let broken = self.with(&[State::Broken]);
         if let [first, others @ ..] = broken.as_slice() {
-            let seeds = counted(compared.seeds.1 - compared.seeds.0, "seed");
+            let seeds = counted(compared.contenders[*first].summary.seeds.run, "seed");
             let on = format!(" on {} of {seeds}", count(self.0[*first].seeds));
             let words = format!("break a promise{}", if others.is_empty() { &on } else { "" });
             return vec![of_checks(broken, false, &words)];

@@ -23,11 +23,20 @@ pub(super) fn text(compared: &Compared) -> String {
 /// The answer, with what each part refers to.
 pub(super) fn phrases(compared: &Compared) -> Vec<Phrase> {
     let mut answer = Answer { compared, phrases: Vec::new() };
-    for (place, claims) in by_sentence(claims::all(compared)).iter().enumerate() {
-        answer.add(if place > 0 { " " } else { "" });
+    let (done, wanted) = (super::completed(compared), compared.seeds.1 - compared.seeds.0);
+    if done < wanted {
+        answer.add(&format!("Interrupted after {} of {}.", count(done), counted(wanted, "seed")));
+    }
+    if done == 0 && wanted > 0 {
+        return answer.phrases;
+    }
+    let sentences = by_sentence(claims::all(compared));
+    for claims in &sentences {
+        answer.space();
         answer.sentence(claims);
     }
-    if answer.phrases.is_empty() {
+    if sentences.is_empty() {
+        answer.space();
         answer.no_difference();
     }
     answer.phrases
@@ -57,6 +66,10 @@ impl Answer<'_> {
         if !text.is_empty() {
             self.phrases.push(Phrase { text: text.to_owned(), ..Phrase::default() });
         }
+    }
+
+    fn space(&mut self) {
+        self.add(if self.phrases.is_empty() { "" } else { " " });
     }
 
     fn link(&mut self, text: &str, basis: &str) {
@@ -118,7 +131,7 @@ impl Answer<'_> {
             self.names(&all);
             return self.add(&format!(": {}.", crate::verdict::headline(&only.summary)));
         }
-        let seeds = contenders.iter().map(|one| one.summary.seeds.run).min().unwrap_or(0);
+        let seeds = super::completed(self.compared);
         if seeds < FEWEST as u64 {
             self.add(&format!(
                 "{} {} too few to compare ",

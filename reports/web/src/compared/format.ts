@@ -74,6 +74,11 @@ export interface Declared {
   headline: { kind: "cost"; noun: string } | { kind: "harm"; noun: string; property: string } | { kind: "trade-off" } | null;
 }
 
+/** The number of its runs. After an interruption, it is below the number of seeds. */
+export function runsOf({ held, broken, unknown }: Contender): number {
+  return held + broken + unknown;
+}
+
 export interface Contender {
   /** Its name in this comparison: `raft`, `lease`, `pbft@nodes-7`. */
   name: string;

@@ -1,6 +1,6 @@
 // The answer in one or two large sentences, and the verdict below it.
 
-import type { Compared, Phrase, Standing } from "../format";
+import { type Compared, type Phrase, runsOf, type Standing } from "../format";
 import { foreign, make } from "../../page/dom";
 import { verdictBadge } from "../../page/verdicts";
 import { count, counted, shown } from "../../page/words";
@@ -61,7 +61,8 @@ function lead(data: Compared): HTMLElement {
   return make("div", { class: "lead" }, badge, make("p", {}, words.join(" ")));
 }
 
-function seedsOf({ count: seeds }: Compared): string {
+function seedsOf({ contenders }: Compared): string {
+  const seeds = Math.min(...contenders.map(runsOf));
   return seeds === 1 ? "seed" : `${count(seeds)} seeds`;
 }
 

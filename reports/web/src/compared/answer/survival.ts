@@ -1,6 +1,6 @@
 // The panel that shows who passes all checks, and what failed.
 
-import type { Compared, Standing } from "../format";
+import { type Compared, runsOf, type Standing } from "../format";
 import { command } from "../../page/command";
 import { button, foreign, make } from "../../page/dom";
 import { count, counted, label } from "../../page/words";
@@ -28,7 +28,7 @@ export function survival(data: Compared, names: Names, show: () => void): HTMLEl
   const isAny = data.contenders.some(({ fired }) => fired.length > 0);
   const title = make("h3", {}, isAny && !isTradeOff(data) ? `Does it survive ${faultsOf(data)}?` : "Does it pass all checks?");
   const rows = make("div", { class: "rows", role: "list" });
-  for (const place of shown(checks)) rows.append(row(checks[place]!, names.of(place), data.count));
+  for (const place of shown(checks)) rows.append(row(checks[place]!, names.of(place), runsOf(data.contenders[place]!)));
   rows.append(...more(checks.length - ROWS));
   const all = button("Show what failed", "Show the failed checks and how to repeat them", show);
   all.className = "link";
@@ -60,6 +60,7 @@ function row(check: Standing, name: HTMLElement, seeds: number): HTMLElement {
 function result({ state, seeds }: Standing, all: number): string {
   const on = `on ${count(seeds)} of ${counted(all, "seed")}`;
   if (state === "passed") return "passes all checks";
+  if (all === 0) return "did not run";
   if (state === "not-judged") return "was not judged in all checks";
   if (state === "missed") return "fails a requirement";
   if (state === "unserved") return `never serves again ${on}`;
