@@ -7,8 +7,9 @@ use results::CompactSort;
 use results::json::compared::{Standing, State};
 use results::outcome::{Finding, Outcome, Verdict};
 use results::summary::{Expectation, PropertyTally, Summary};
+use std::cmp::Reverse;
 
-/// The most properties that a headline names in one list.
+/// The most properties that a headline names in one list. It names all that failed unexpectedly.
 const NAMED: usize = 3;
 
 /// What happened in the runs of a summary. What limits the worth of a HOLDS comes first.
@@ -38,7 +39,7 @@ pub(crate) fn headline(summary: &Summary) -> String {
         parts.join("; ") + &requests(summary) + &faults(summary) + &bugs(summary, &planted);
     if summary.verdict() == Verdict::Holds {
         text += &never_ended(summary);
-        text += &not_judged(summary);
+        text.extend(not_judged(summary).map(|open| format!("; {open}")));
     }
     text
 }
@@ -52,17 +53,21 @@ fn never_ended(summary: &Summary) -> String {
 }
 
 /// The promises that no run judged. The most important one is first, with the reason.
-fn not_judged(summary: &Summary) -> String {
+pub(crate) fn not_judged(summary: &Summary) -> Option<String> {
+    let open = never_judged(summary);
+    let mut names: Vec<String> = open.iter().map(|one| one.property.clone()).collect();
+    *names.first_mut()? += &format!(" ({})", open.first()?.why_not);
+    Some(format!("not judged: {}", listed(&names)))
+}
+
+fn never_judged(summary: &Summary) -> Vec<&PropertyTally> {
     let open =
         summary.properties.iter().filter(|one| one.promised && Runs::of(summary, one).is_open());
     let mut open: Vec<&PropertyTally> = open.collect();
     open.compact_sort_by_key(|one| {
         (one.property != "mutual-exclusion", !is_general(&one.property), one.is_internal)
     });
-    let Some(first) = open.first() else { return String::new() };
-    let mut names: Vec<String> = open.iter().map(|one| one.property.clone()).collect();
-    names[0] += &format!(" ({})", first.why_not);
-    format!("; not judged: {}", listed(&names))
+    open
 }
 
 /// What limits the worth of one run that kept its promises. Empty if nothing does.
@@ -92,15 +97,17 @@ pub(crate) fn standing(summary: &Summary) -> Standing {
     let (seeds, unserved) = (summary.seeds, Caveats::of(summary).unserved);
     let failed = summary.properties.iter().map(|one| Runs::of(summary, one));
     let failed = failed.map(|runs| runs.unpromised + runs.broken).max().unwrap_or(0);
-    let open = with(summary, |one| {
-        one.promised && is_general(&one.property) && Runs::of(summary, one).is_open()
-    });
+    let open: Vec<String> = never_judged(summary).iter().map(|one| one.property.clone()).collect();
     let (state, seeds, properties) = match () {
         () if seeds.broken > 0 => (
             State::Broken,
             seeds.broken,
             with(summary, |one| one.broken > 0 || one.unpromised > 0 && is_required(summary, one)),
         ),
+        () if summary.verdict() == Verdict::Broken => {
+            let missed = summary.expectations.iter().filter(|one| one.met == Some(false));
+            (State::Missed, seeds.run, missed.map(|one| one.text.clone()).collect())
+        }
         () if failed > 0 => {
             (State::Failed, failed, with(summary, |one| one.unpromised + one.broken > 0))
         }
@@ -148,7 +155,7 @@ impl Caveats {
             }
         }
         if !self.unpromised.is_empty() {
-            all.push(format!("{} failed (not promised)", listed(&self.unpromised)));
+            all.push(format!("{} failed (not promised)", join(&self.unpromised)));
         }
         all
     }
@@ -158,9 +165,11 @@ fn is_required(summary: &Summary, tally: &PropertyTally) -> bool {
     summary.expectations.iter().any(|one| one.scope == "holds" && one.text == tally.property)
 }
 
-/// The names of such properties.
+/// The names of such properties. Those that failed most often are first.
 fn with(summary: &Summary, is_it: impl Fn(&PropertyTally) -> bool) -> Vec<String> {
-    summary.properties.iter().filter(|one| is_it(one)).map(|one| one.property.clone()).collect()
+    let mut all: Vec<&PropertyTally> = summary.properties.iter().filter(|one| is_it(one)).collect();
+    all.compact_sort_by_key(|one| Reverse(one.broken.saturating_add(one.unpromised)));
+    all.into_iter().map(|one| one.property.clone()).collect()
 }
 
 fn listed(names: &[String]) -> String {

@@ -199,3 +199,58 @@ fn the_matrix_tells_what_survives_what() {
     room.run("compare --matrix --protocol nobody").refused();
     room.run("compare --matrix -o m.pdf").refused();
 }
+
+/// The report of `compare` for a scenario with these lines, without its line breaks and columns.
+#[track_caller]
+fn compared(lines: &str, code: i32) -> String {
+    let room = Room::new();
+    room.write("s.toml", format!("title = 'T'\nduration = '3s'\nseeds = 8\n{lines}"));
+    flat(&room.run("compare s.toml").ended(code).out)
+}
+
+#[test]
+fn a_comparison_holds_only_where_a_run_does() {
+    let dead = "protocol = 'swim'\nnodes = 3\nsettle = '5s'\n[variants.up]\n[variants.dead]
+                faults = [{ at = '0s', crash = 'all', for = 'forever' }]";
+    let said = compared(dead, 0);
+    assert!(said.contains("dead not all judged") && !said.contains("all checks"), "{said}");
+    let said = compared(
+        "protocol = 'raft'\nnodes = 3\n[variants.a]\n[variants.b]\nexpect.each.ok = '< 1'",
+        1,
+    );
+    assert!(said.starts_with("b fails a requirement of the scenario."), "{said}");
+    assert!(said.contains("b broken"), "{said}");
+}
+
+#[test]
+fn a_common_failure_does_not_hide_lost_writes() {
+    let scenario = "protocol = 'dynamo'\nnodes = 3\n[variants.siblings]
+                    [variants.lww]\ndynamo.conflicts = 'last-write-wins'";
+    let said = compared(scenario, 0);
+    assert!(
+        said.split("checks ").next().is_some_and(|it| it.contains("lww fails no-lost-write")),
+        "{said}"
+    );
+}
+
+#[test]
+fn marks_show_only_differences_that_are_known() {
+    let said = compared(
+        "protocols = ['saga', 'saga-choreographed']\nnodes = 5\nclients.load = 'good-orders'
+         faults = [{ at = '1s', crash = 'n4', for = 'forever' }]",
+        0,
+    );
+    let open: Vec<&str> = said.split(' ').filter(|word| word.starts_with('≥')).collect();
+    assert!(open.len() > 2 && !open.iter().any(|word| word.ends_with(['*', '!'])), "{said}");
+    let room = Room::new();
+    room.write(
+        "s.toml",
+        "title = 'T'\nprotocols = ['redis', 'lock-service', 'etcd', 'zookeeper']\nnodes = 3
+         duration = '12s'\nseeds = 8\nclients = { count = 3, expiry = '2s' }
+         faults = [{ on = { event = 'enters', after = '10ms' }, pause = 'doer', for = '6s' }]",
+    );
+    let all = room.run("compare s.toml --format json").ended(0).json();
+    let mut rankings = all["rankings"].as_array().expect("a list").iter();
+    let holders = rankings.find(|one| one["measure"] == "double-holders").expect("a ranking");
+    assert!(!holders["best"].as_array().expect("a list").contains(&0.into()), "{holders}");
+}

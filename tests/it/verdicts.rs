@@ -216,3 +216,62 @@ fn operations_with_the_same_time_ask_different_nodes() {
     let failed = failed.filter(|one| one["property"] == "read-your-writes").count();
     assert!((170..230).contains(&failed), "{failed} of 300");
 }
+
+#[test]
+fn a_store_that_only_reads_or_only_writes_is_not_live() {
+    for quorum in ["w", "r"] {
+        let scenario = format!(
+            "protocol = 'dynamo'\ndynamo.{quorum} = 3
+             faults = [{{ at = '1s', crash = 'n3', for = 'forever' }}]"
+        );
+        not_judged(&scenario, &["live-again"]);
+        says(&scenario, 0, &["s.toml: the cluster never served again;"]);
+    }
+    // The leader cannot write, but answers reads and keeps its followers from electing another one.
+    let stuck = "protocol = 'raft'\nraft = { reads = 'local', heartbeats-wait-for-disk = false }
+        operations = [{ at = '3.1s', client = 'c1', do = 'put x 1' }, { at = '3.1s', client = 'c2', do = 'get x' }]
+        faults = [{ at = '1s', full-disk = 'leader', for = 'forever' }]";
+    says(stuck, 1, &["no new write succeeded within"]);
+}
+
+#[test]
+fn nothing_converges_across_a_partition_that_never_heals() {
+    let cut = "settle = '3s'\nfaults = [{ at = '0s', cut = 'n3 | rest', for = 'forever' }]";
+    for protocol in ["gossip", "crdt"] {
+        let scenario = format!("protocol = '{protocol}'\n{cut}");
+        not_judged(&scenario, &["convergence"]);
+        let text = says(&scenario, 0, &[]);
+        assert!(!text.contains("3 of 3 nodes") && !text.contains("reached all nodes"), "{text}");
+    }
+}
+
+#[test]
+fn a_run_shows_the_deaths_that_a_permanent_fault_causes() {
+    for (fault, deaths) in [("cut = 'n1 | rest'", 3), ("pause = 'n1'", 1)] {
+        let scenario = format!(
+            "protocol = 'swim'\nsettle = '60s'\nfaults = [{{ at = '2.9s', {fault}, for = 'forever' }}]"
+        );
+        let summary = run(&scenario, "run s.toml --format json", 0).json();
+        assert_eq!(summary["measures"]["false-deaths"]["min"], deaths, "{fault}");
+    }
+}
+
+#[test]
+fn a_report_names_the_lost_service_and_counts_the_unfinished_sagas() {
+    let scenario = "protocol = 'saga'\nclients.load = 'good-orders'
+                    faults = [{ at = '1s', crash = 'n3', for = 'forever' }]";
+    says(scenario, 0, &["n3 hosts the payment and shipping services", "transactions unfinished"]);
+}
+
+#[test]
+fn a_headline_names_every_failed_property() {
+    let scenario = "protocol = 'dynamo'\ndynamo = { conflicts = 'last-write-wins', r = 1, w = 1 }";
+    let summary = run(scenario, "run s.toml --format json", 0).json();
+    let headline = summary["headline"].as_str().expect("a sentence");
+    assert!(headline.contains("no-lost-write") && !headline.contains("others"), "{headline}");
+}
+
+#[test]
+fn a_headline_names_its_protocol_if_there_are_several() {
+    says("protocols = ['raft', 'zab']", 0, &["HOLDS raft in s.toml:", "HOLDS zab in s.toml:"]);
+}

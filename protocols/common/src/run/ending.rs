@@ -1,9 +1,11 @@
 //! How long a run goes on after the last fault has healed.
 
+use super::liveness::stays_apart;
 use super::observers::General;
 use super::simulation::{Rules, Simulation};
 use super::{Job, clients};
 use sim_core::drive::timed::{Stopped, most_pending};
+use sim_core::fault::FaultKind;
 use sim_core::{Span, Time};
 
 /// How often a run checks whether the cluster has recovered, and whether its caller still wants it.
@@ -19,6 +21,8 @@ pub(super) struct Ended {
     /// The cluster had recovered. This may have changed since then: after a membership change, the newest member
     /// may still have to catch up.
     pub recovered: bool,
+    /// `read` or `write`, if clients waited in vain for this kind of operation while the other kind was answered.
+    pub lacking: Option<&'static str>,
     /// A membership change that was open at every check.
     pub open_change: Option<String>,
     /// The code of the protocol panicked.
@@ -83,7 +87,10 @@ pub(super) fn until_recovered(
         let lingers = || !sim.unfinished(job.plan.heal).is_empty();
         let all_ended = || all_end.as_ref().is_none_or(|end| end.open().is_none());
         if served && caught_up() && open_change.is_none() && all_ended() && !lingers() {
-            at = (at + rules.afterglow).min(end);
+            // The nodes may not have noticed a permanent fault yet, and would have more to finish then.
+            let apart = [FaultKind::Cut, FaultKind::OneWayCut, FaultKind::Pause];
+            let stays = !rules.endings.is_empty() && stays_apart(sim, job, &apart);
+            at = if stays { end } else { (at + rules.afterglow).min(end) };
             (recovered, goes_on) = (true, advance(sim, at));
             break;
         }
@@ -92,7 +99,8 @@ pub(super) fn until_recovered(
     let General { measures, catch_up, .. } = sim.observers();
     let is_idle = measures.wanting(at) == Span::ZERO
         && catch_up.lagging_among(&sim.live(false).members()).is_none();
-    let (mut owed, end) = (sim.unfinished_by_clients(job.plan.heal), end + rules.extra_time);
+    let (deadline, end) = (end, end + rules.extra_time);
+    let mut owed = sim.unfinished_by_clients(job.plan.heal);
     let unfinished = sim.unfinished(job.plan.heal);
     let is_due = (recovered || is_idle) && !owed.is_empty() && sim.live(false).can_go_on;
     while is_due && goes_on && !owed.is_empty() && at < end {
@@ -103,7 +111,17 @@ pub(super) fn until_recovered(
         owed = still;
     }
     let owed = (at >= end || owed.is_empty()).then_some(owed);
+    // An answered read does not show that writes work, nor the other way round.
+    let lacking = |sim: &dyn Simulation, at: Time, waited: Span| {
+        let measures = &sim.observers().measures;
+        measures.lacking(at, waited).filter(|_| measures.recovered())
+    };
+    while goes_on && at < deadline && lacking(sim, at, Span::ZERO).is_some() {
+        at = (at + every).min(deadline);
+        goes_on = advance(sim, at);
+    }
     Ended {
+        lacking: lacking(sim, at, Span(settle.0 / 2)),
         at_limit: !goes_on,
         recovered,
         open_change,

@@ -122,10 +122,17 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
         let highlights = self.made_by(self.due.get()).take(MOST_HIGHLIGHTS).map(|update| {
             let (Update { data, arrivals, .. }, nodes, took) =
                 (update, self.nodes, Span(update.longest));
-            let newer = if self.updates.len() > 1 { ", or a newer update," } else { "" };
+            let (origin, at) = (NodeId(update.origin), update.made + took);
+            // Its arrivals then include those of the newer update, which may have taken another way.
+            let mut others = self.made_by(at).filter(|other| !std::ptr::eq(*other, update));
+            if let Some(newer) = others.find(|other| other.data.has(data) && !data.has(&other.data))
+            {
+                let (at, by) = (newer.made.max(update.made), NodeId(newer.origin));
+                let text = format!("`{data:?}` from {origin} is superseded by an update from {by}");
+                return Highlight { at, text, kind: "updates that were superseded on their way" };
+            }
             let text = format!(
-                "`{data:?}` from {}{newer} has reached {arrivals} of {nodes} nodes after {}",
-                NodeId(update.origin),
+                "`{data:?}` from {origin} has reached {arrivals} of {nodes} nodes after {}",
                 took.short()
             );
             let kind = if *arrivals < nodes {
@@ -133,7 +140,7 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
             } else {
                 "updates that reached all nodes"
             };
-            Highlight { at: update.made + took, text, kind }
+            Highlight { at, text, kind }
         });
         highlights.collect()
     }
@@ -257,11 +264,27 @@ impl<R: Inspect> Spread<R> {
             update.is_void = !node.replica.has(&update.data);
         }
         let mut own = self.updates.iter().filter(|update| update.origin == step.machine);
-        let Some(lost) = own.find(|one| one.is_acknowledged && !self.is_at(one, node)) else {
-            return Ok(());
+        let acknowledged = own.find(|one| one.is_acknowledged && !self.is_at(one, node));
+        let (lost, had) = match acknowledged {
+            Some(lost) => (Some(&lost.data), "acknowledged"),
+            None => (self.not_restored(nodes.durable(step.machine), node), "stored"),
         };
-        let why =
-            format!("{} restarted without `{:?}`, which it had acknowledged", step.node, lost.data);
+        let Some(lost) = lost else { return Ok(()) };
+        let why = format!("{} restarted without `{lost:?}`, which it had {had}", step.node);
         Err(Violation { property: "durability", why })
+    }
+
+    /// Updates that are on the disk of a node, but not in its replica. Anti-entropy would soon hide this.
+    fn not_restored<'a>(
+        &self,
+        disk: impl Iterator<Item = &'a Record<R>>,
+        node: &Gossip<R>,
+    ) -> Option<&'a R> {
+        // After a certificate has expired, any older value can come back, also without a restart.
+        if self.updates.iter().any(|one| R::default().may_have_dropped(&one.data, node.policy)) {
+            return None;
+        }
+        let mut stored = disk.map(|(Record::Own(data) | Record::Learned(data))| data);
+        stored.find(|data| !node.replica.has(data))
     }
 }

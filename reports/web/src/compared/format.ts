@@ -57,8 +57,8 @@ export interface Ranking {
 
 /** The worst thing that happened to a contender. */
 export interface Standing {
-  /** `broken` is a broken promise, `failed` a failure of a property that is not promised. */
-  state: "broken" | "failed" | "unserved" | "unknown" | "not-judged" | "passed";
+  /** `broken` is a broken promise, `missed` another requirement, `failed` a property that is not promised. */
+  state: "broken" | "missed" | "failed" | "unserved" | "unknown" | "not-judged" | "passed";
   /** The number of seeds with this state, and their properties. */
   seeds: number;
   properties: string[];
@@ -72,6 +72,11 @@ export interface Declared {
   first: boolean;
   question: [ask: string, better: "less" | "more"] | null;
   headline: { kind: "cost"; noun: string } | { kind: "harm"; noun: string; property: string } | { kind: "trade-off" } | null;
+}
+
+/** The number of its runs. After an interruption, it is below the number of seeds. */
+export function runsOf({ held, broken, unknown }: Contender): number {
+  return held + broken + unknown;
 }
 
 export interface Contender {
