@@ -79,7 +79,8 @@ fn appends_in(
     let (reader, step) = (known.number(read.at.txn), known.step(read.at));
     let (mut met, mut used) = (FxHashMap::<i64, usize>::default(), FxHashSet::default());
     let mut are_distinct = true;
-    let append_of = |value: &i64| {
+    let list = known.list(read);
+    let append_of = |(place, value): (usize, &i64)| {
         let earlier = *met.entry(*value).and_modify(|count| *count += 1).or_default();
         let mut writers: Vec<At> = key.writers(*value).collect();
         if writers.is_empty() {
@@ -105,12 +106,27 @@ fn appends_in(
         if earlier >= options.len() {
             return Some(writers[earlier]);
         }
-        options.rotate_left(earlier);
+        let is_repeated = options.len() > 1;
+        options.retain(|option| {
+            !is_repeated || matches!(option, Base::Written(at) if fits(known, *at, list, place))
+        });
+        if options.is_empty() {
+            are_distinct = false;
+            findings.add(Name::LostElement, &[read.at.txn], || {
+                format!(
+                    "T{reader} {step}, but each transaction that appended {value} has other \
+                    appends, which are not beside it"
+                )
+            });
+            return None;
+        }
+        let first = earlier % options.len();
+        options.rotate_left(first);
         let Some(Base::Written(append)) = guesses.choose(known, None, &options) else {
             are_distinct = false;
             return None;
         };
-        if options.len() > 1 && !used.insert(append) {
+        if is_repeated && !used.insert(append) {
             are_distinct = false;
             findings.add(Name::DuplicateElement, &[append.txn], || {
                 format!(
@@ -121,8 +137,15 @@ fn appends_in(
         }
         Some(append)
     };
-    let appends = known.list(read).iter().map(append_of).collect();
+    let appends = list.iter().enumerate().map(append_of).collect();
     (appends, are_distinct)
+}
+
+/// Whether an append can be at this place of a list. No level lets anything come between the appends of a transaction.
+fn fits(known: &Known<'_>, append: At, list: &[i64], place: usize) -> bool {
+    let before = known.own_writes(append).take_while(|own| *own < append).count();
+    let Some(start) = place.checked_sub(before) else { return false };
+    known.own_writes(append).zip(&list[start..]).all(|(own, value)| known.value(own) == *value)
 }
 
 /// Infers dependencies from the order of a list. By now it is known which transactions have committed. Returns the
