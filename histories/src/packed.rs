@@ -1,4 +1,4 @@
-//! Values as bytes. The steps of a transaction take about a tenth of the memory in this form.
+//! Values as bytes. As a tree of values, the steps of a million transactions would fill most of the memory.
 
 use crate::value::Value;
 

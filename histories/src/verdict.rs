@@ -55,7 +55,8 @@ pub fn judge(history: &History, options: &Options, watch: Watch<'_>) -> Result<C
         schema: "splitbrain.check/1".into(),
         file: "history".into(),
         format: history.format.into(),
-        model: if all.is_empty() && history.stopped.is_some() { "" } else { model.name() }.into(),
+        model: if all.is_empty() && history.stopped.is_some() { "unknown" } else { model.name() }
+            .into(),
         level: model.invariant().unwrap_or(level.name()).into(),
         verdict: found.verdict,
         why: found.why,
@@ -125,7 +126,7 @@ fn note_stored_level(task: &Task<'_>) {
             "the stored test allows stale reads".into()
         }
         Some((_, name)) if is_transactional(task.model) && name != level => {
-            format!("the stored test demands {name:.60}, of which only the part {level} is checked")
+            format!("the stored test demands {name:.60}, but only {level} is checked")
         }
         Some(_) if is_transactional(task.model) => format!("the stored test demands {level}"),
         _ => return,

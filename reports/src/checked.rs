@@ -50,8 +50,7 @@ pub fn text(checked: &Checked, colour: Colour, columns: usize) -> String {
         lines.extend(listed(order_end, order.len()));
     }
     lines.extend(remarks(checked).iter().flat_map(|remark| wrapped(remark)));
-    let demand = if model.is_empty() { String::new() } else { format!(" ({model}, {level})") };
-    format!("{file}: {verdict}{demand}\n  {}\n", lines.join("\n  "))
+    format!("{file}: {verdict} ({model}, {level})\n  {}\n", lines.join("\n  "))
 }
 
 /// The last line of a report on several histories.

@@ -19,7 +19,7 @@ pub fn is_standard(path: &Path) -> bool {
 /// Whether a file contains a JSON object. A scenario, which is TOML, never starts with a brace.
 pub fn is_json(path: &Path) -> bool {
     let start = match is_standard(path) {
-        true => input().unwrap_or_default(),
+        true => input(&|| true).unwrap_or_default().to_vec(),
         false => {
             let mut start = Vec::new();
             let file = fs::File::open(path).map(|file| file.take(64));
@@ -91,8 +91,18 @@ fn replace(path: &Path, text: &[u8]) -> io::Result<()> {
 ///
 /// If it cannot be read or is longer. The message does not name the file.
 pub fn read_whole(path: &Path, most: usize) -> Result<Vec<u8>, String> {
+    read_while(path, most, &|| true)
+}
+
+/// Like [`read_whole`], but asks `go_on` after each megabyte.
+///
+/// # Errors
+///
+/// Also if `go_on` returns false.
+pub fn read_while(path: &Path, most: usize, go_on: &dyn Fn() -> bool) -> Result<Vec<u8>, String> {
     if is_standard(path) {
-        return input().and_then(|bytes| read(bytes.as_slice(), most));
+        let bytes = input(go_on)?;
+        return read(bytes, bytes.len(), most, go_on);
     }
     let known = fs::metadata(path).map_err(|e| e.to_string())?;
     if known.is_dir() {
@@ -101,18 +111,30 @@ pub fn read_whole(path: &Path, most: usize) -> Result<Vec<u8>, String> {
     if known.len() > most as u64 {
         return Err(format!("it has {} bytes; the maximum is {most}", known.len()));
     }
-    read(fs::File::open(path).map_err(|e| e.to_string())?, most)
+    read(fs::File::open(path).map_err(|e| e.to_string())?, known.len() as usize, most, go_on)
 }
 
 /// Standard input. It can be read only once, but several arguments may be `-`.
-fn input() -> Result<Vec<u8>, String> {
+fn input(go_on: &dyn Fn() -> bool) -> Result<&'static [u8], &'static String> {
     static INPUT: OnceLock<Result<Vec<u8>, String>> = OnceLock::new();
-    INPUT.get_or_init(|| read(io::stdin().lock(), MOST_INPUT)).clone()
+    INPUT.get_or_init(|| read(io::stdin().lock(), 0, MOST_INPUT, go_on)).as_deref()
 }
 
-fn read(from: impl io::Read, most: usize) -> Result<Vec<u8>, String> {
-    let mut bytes = Vec::new();
-    from.take(most as u64 + 1).read_to_end(&mut bytes).map_err(|e| e.to_string())?;
+fn read(
+    from: impl io::Read,
+    expected: usize,
+    most: usize,
+    go_on: &dyn Fn() -> bool,
+) -> Result<Vec<u8>, String> {
+    const PART: u64 = 1 << 20;
+    let (mut from, mut bytes) = (from.take(most as u64 + 1), Vec::new());
+    // If this fails, the vector grows in steps, and `go_on` can end the reading in time.
+    let _ = bytes.try_reserve_exact(expected);
+    while from.by_ref().take(PART).read_to_end(&mut bytes).map_err(|e| e.to_string())? > 0 {
+        if bytes.len() as u64 >= PART && !go_on() {
+            return Err("the reading was stopped".into());
+        }
+    }
     if bytes.len() > most {
         return Err(format!("it has more than {most} bytes"));
     }

@@ -54,7 +54,7 @@ impl Limits {
             }
             if let Some((limit, _)) = space.filter(|(_, most)| used.virtual_mem as u64 > *most) {
                 return Some(format!(
-                    "the memory limit of the process, {} MB, was too near (ulimit)",
+                    "the memory limit of the process ({} MB, ulimit) allows no more",
                     limit / 1_000_000
                 ));
             }

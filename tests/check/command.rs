@@ -63,6 +63,20 @@ fn verdicts_have_their_exit_codes() {
 }
 
 #[test]
+fn standard_input_can_be_named_twice() {
+    let mut command = Command::new(SPLITBRAIN);
+    let mut child = command
+        .args(["check", "-", "-"])
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .unwrap();
+    child.stdin.take().unwrap().write_all(STALE.as_bytes()).unwrap();
+    let out = Said::of(child.wait_with_output().unwrap()).ended(1).out;
+    assert!(out.contains("2 histories (broken: 2)"), "{out}");
+}
+
+#[test]
 fn limits_leave_a_history_undecided() {
     let room = Room::new();
     room.write("hard", hard());
@@ -173,6 +187,14 @@ fn a_store_is_judged_at_the_level_of_its_test() {
             "{:workload {:stable-count 1 :valid? true}}".into(),
             "eventual",
             0,
+        ),
+        (
+            "full",
+            stale,
+            "results.edn",
+            "{:stable-count 1 :lost-count 0 :valid? false}".into(),
+            "linearizable",
+            1,
         ),
         ("other", stale, "jepsen.log", log("[:read-committed]"), "linearizable", 1),
         ("a", lost, "jepsen.log", log("(:read-uncommitted)"), "read-uncommitted", 0),

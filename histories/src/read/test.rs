@@ -37,12 +37,21 @@ impl Test {
                 .min_by_key(|(level, _)| *level as u8),
             is_eventual: is_eventual(name)
                 || setting(log, ":workload").is_some_and(|workload| is_eventual(workload.text()))
-                || EVENTUAL_RESULTS.iter().any(|key| results.contains(key)),
+                || (EVENTUAL_RESULTS.iter().any(|key| results.contains(key))
+                    && !forbids_stale_reads(results)),
             total: setting(log, ":total-amount").and_then(|total| total.int()),
             allows_negative: setting(log, ":negative-balances?")
                 .is_some_and(|allows| allows.text() == "true"),
         }
     }
+}
+
+/// `set-full` can also demand linearizability. Its results show this only if they are invalid without a lost element.
+fn forbids_stale_reads(results: &str) -> bool {
+    let lost = setting(results, ":lost-count").and_then(|count| count.int());
+    results.contains(":stable-count")
+        && lost == Some(0)
+        && recorded_verdict(results).ok() == Some(Verdict::Broken)
 }
 
 /// The value after a key. The settings as a whole contain objects of Java, and are no EDN.

@@ -134,6 +134,27 @@ fn a_retry_after_a_timeout_may_write_its_value_again() {
     }
 }
 
+#[test]
+fn weak_levels_are_decided_if_all_values_are_repeated() {
+    let (mut rng, mut state, mut text) = (Rng::named(6, 0), [0; 3], String::new());
+    text += &line(0, "txn", r#"[["w",0,0],["w",1,0],["w",2,0]]"#, [0, 1], "ok");
+    for turn in 1..300 {
+        let (read, written, value) = (rng.index(3), rng.index(3), rng.below(5));
+        let steps = format!(r#"[["r",{read},{}],["w",{written},{value}]]"#, state[read]);
+        state[written] = value;
+        text += &line(
+            turn,
+            "txn",
+            &steps,
+            [10 * turn + 40 - rng.below(40), 10 * turn + 41 + rng.below(40)],
+            "ok",
+        );
+    }
+    for level in [Level::SnapshotIsolation, Level::ReadCommitted] {
+        assert_eq!(judged(&text, level, 20_000).verdict, Holds, "{level:?}");
+    }
+}
+
 /// Every tenth addition times out, and half of those take effect. One read is too small by `error`.
 fn counter(amounts: &[i64], error: i64) -> String {
     let (mut rng, mut value, mut text) = (Rng::named(5, 0), 0, String::new());

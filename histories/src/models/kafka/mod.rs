@@ -56,8 +56,8 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     Ok(match logs.found.into_iter().next() {
         Some(first) => Finding { anomalies, ..first },
         None if unseen > 0 => Finding::undecided(
-            "no poll returned some acknowledged messages, which may be lost or only late. End the test by polling each \
-             log from its start. Only EDN and JSON can mark these final polls",
+            "some acknowledged messages were never polled, and may be lost or only late. End the test by polling \
+             each log from its start. Only EDN and JSON can mark these final polls",
         ),
         None if polled == 0 => Finding::nothing_to_judge(),
         None => Finding::default(),

@@ -6,7 +6,7 @@ use histories::{Error, History, Watch};
 use sim_core::outcome::Verdict;
 use std::cell::Cell;
 use std::fs;
-use std::io::{self, Read};
+use std::io::Read;
 use std::path::{Path, PathBuf};
 
 /// The histories in the folder of a Jepsen test, the most exact first.
@@ -16,8 +16,8 @@ const OPERATIONS: &str = "operations.json";
 /// How many levels of folders are searched.
 const DEEPEST: usize = 4;
 
-/// Files are read in parts of this size. The settings of a test are in the first part of its log.
-const PART: usize = 1 << 20;
+/// The settings of a test are within this many bytes from the start of its log.
+const SETTINGS: u64 = 1 << 20;
 
 /// What a test stored beside its history.
 #[derive(Default)]
@@ -148,7 +148,7 @@ impl Input {
         let mut log = Vec::new();
         // Without a log, the other sources are used.
         let _ = fs::File::open(folder.join("jepsen.log"))
-            .and_then(|file| file.take(PART as u64).read_to_end(&mut log));
+            .and_then(|file| file.take(SETTINGS).read_to_end(&mut log));
         // A test is stored as NAME/TIME, and `latest` is a link.
         let real = Path::new(".").join(folder).canonicalize().unwrap_or_default();
         let name = real.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
@@ -163,30 +163,9 @@ impl Input {
 }
 
 fn text(path: &Path, go_on: &dyn Fn() -> bool) -> Result<String, String> {
-    let bytes = bytes(path, go_on).map_err(|error| error.to_string());
+    let bytes = files::read_while(path, MOST_BYTES, go_on);
     let text = bytes.and_then(|bytes| read::decode_while(bytes, go_on));
     text.map_err(|why| format!("cannot read {}: {why}", path.display()))
-}
-
-fn bytes(path: &Path, go_on: &dyn Fn() -> bool) -> io::Result<Vec<u8>> {
-    let (mut source, size): (Box<dyn Read>, u64) = match files::is_standard(path) {
-        true => (Box::new(io::stdin().lock()), 0),
-        false => (Box::new(fs::File::open(path)?), fs::metadata(path)?.len()),
-    };
-    if size > MOST_BYTES as u64 {
-        return Err(io::Error::other(format!("it has {size} bytes; the maximum is {MOST_BYTES}")));
-    }
-    let mut bytes = Vec::new();
-    // If this fails, the memory limit ends the reading.
-    let _ = bytes.try_reserve_exact(size as usize);
-    while source.by_ref().take(PART as u64).read_to_end(&mut bytes)? == PART {
-        if bytes.len() > MOST_BYTES {
-            return Err(io::Error::other(format!("it has more than {MOST_BYTES} bytes")));
-        } else if !go_on() {
-            return Err(io::ErrorKind::Interrupted.into());
-        }
-    }
-    Ok(bytes)
 }
 
 /// An error with its file and line.
