@@ -27,6 +27,8 @@ const MAX_HOPS: usize = 6;
 const MAX_FAULTS: usize = 6;
 /// How many restarts are more important than elections.
 const MAX_BOOTS: usize = 4;
+/// How many restarts with lost files are more important than messages.
+const MAX_LOSSES: usize = 2;
 
 /// The steps that explain a violation, and their nodes.
 pub(crate) struct Matters {
@@ -55,6 +57,7 @@ pub(crate) struct Row {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Weight {
     Violation,
+    Loss,
     Chain,
     Struck,
     Role,
@@ -76,6 +79,7 @@ pub(crate) fn matters(trace: &Trace, breach: &SeedViolation) -> Matters {
     past.operations(&involved(trace, breach));
     past.roles(&named);
     past.faults();
+    past.losses();
     past.forget_early_roles();
     past.pick(&named)
 }
@@ -310,10 +314,35 @@ impl<'a> Past<'a> {
             }
             if client_acts {
                 self.weigh(place, Weight::Chain);
+                self.reply_to_library(place);
             } else if replies {
                 self.weigh(place, Weight::Request);
             }
         }
+    }
+
+    /// The message from which a client library has made the result at this place.
+    fn reply_to_library(&mut self, place: usize) {
+        let origin = self.origin(place);
+        if origin != place
+            && let (Some((sender, kind)), Some(client)) =
+                (self.sender(origin), self.step(place).node)
+        {
+            self.arrows.entry(sender).or_insert_with(|| (client, kind.to_owned()));
+            self.weigh(sender, Weight::Request);
+            self.step(sender).node.into_iter().for_each(|node| self.concerns(node));
+        }
+    }
+
+    /// The last restarts at which nodes missed some of their files.
+    fn losses(&mut self) {
+        let has_lost = |place: &usize| {
+            let step = self.step(*place);
+            step.effects.iter().any(|one| matches!(one, TraceEffect::File { lost: true, .. }))
+                && step.node.is_some_and(|node| self.about.contains(&node))
+        };
+        let places: Vec<usize> = (0..=self.end).rev().filter(has_lost).take(MAX_LOSSES).collect();
+        places.into_iter().for_each(|place| self.weigh(place, Weight::Loss));
     }
 
     /// Elections and other changes of roles that could influence the violation.

@@ -47,16 +47,42 @@ impl<'a> Senders<'a> {
     }
 
     /// The place of the step whose work a step continues: a finished disk sync continues what an earlier step began.
-    /// Any other step begins its own work.
+    /// So does a client that gets a result from its library. Any other step begins its own work.
     pub(crate) fn origin(&self, place: usize) -> usize {
         let step = &self.trace.steps[place];
+        if step.cause == TraceCause::Client {
+            let is_library = |maker: &usize| {
+                matches!(self.trace.steps[*maker].cause, TraceCause::Message { .. })
+            };
+            return self.maker(place).filter(is_library).unwrap_or(place);
+        }
         let (TraceCause::Synced, Some(node)) = (&step.cause, step.node) else { return place };
+        let asked = self.sync_of_file(place);
+        if asked != place {
+            return asked;
+        }
         let waits = |earlier: &usize| {
             let step = &self.trace.steps[*earlier];
             step.cause != TraceCause::Synced
                 && step.effects.iter().any(|effect| matches!(effect, TraceEffect::Sync))
         };
         self.before(node, place).find(waits).unwrap_or(place)
+    }
+
+    /// The step that started the sync of a file which ends at this place, or the first of a series of such syncs.
+    fn sync_of_file(&self, mut place: usize) -> usize {
+        let uses_files = |maker: &usize| {
+            self.trace.steps[*maker]
+                .effects
+                .iter()
+                .any(|one| matches!(one, TraceEffect::File { .. }))
+        };
+        while self.trace.steps[place].cause == TraceCause::Synced
+            && let Some(maker) = self.maker(place).filter(uses_files)
+        {
+            place = maker;
+        }
+        place
     }
 
     /// The place of the step that caused another one: the sender of its message, an earlier step of its own node, or

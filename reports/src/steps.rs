@@ -58,7 +58,8 @@ fn line(before: &str, (who, style): (&str, Style), text: &str, layout: Layout) -
 pub(crate) fn told(step: &TraceStep) -> String {
     let mut told = caused(&step.cause);
     for effect in &step.effects {
-        let _ = write!(told, "  {}", show(effect));
+        let gap = if matches!(effect, TraceEffect::Log { .. }) { "\n" } else { "  " };
+        let _ = write!(told, "{gap}{}", show(effect));
     }
     told
 }
@@ -82,6 +83,7 @@ pub(crate) fn caused(cause: &TraceCause) -> String {
         TraceCause::Answer { from, text } => format!("◄ {from} answers {text}"),
         TraceCause::Timer { text } => format!("timer {text}"),
         TraceCause::Synced => "synced".to_owned(),
+        TraceCause::Killed => "is killed".to_owned(),
         TraceCause::Client => "acts".to_owned(),
         TraceCause::Fault { id, phase: "heals" | "strikes", text, .. } => format!("{id}  {text}"),
         TraceCause::Fault { id, phase, text, .. } => format!("{id}  {text} ({phase})"),
@@ -96,6 +98,8 @@ pub(crate) fn show(effect: &TraceEffect) -> String {
         TraceEffect::Claim { fact } => format!("[{}]", claim(fact)),
         TraceEffect::Write { text } => format!("writes {text}"),
         TraceEffect::Sync => "syncs".to_owned(),
+        TraceEffect::File { text, .. } => text.clone(),
+        TraceEffect::Log { text } => format!("logs {text}"),
         TraceEffect::Timer { text } => format!("sets {text}"),
         TraceEffect::Invoke { text } => format!("starts {text}"),
         TraceEffect::Ask { to, text } => format!("► {to} {text}"),

@@ -7,13 +7,14 @@ use crate::layout::Layout;
 use crate::past::{involved, matters};
 use crate::words::{self, count, counted, cut, width, wrap};
 use results::summary::SeedViolation;
-use results::trace::{Trace, TraceEffect};
-use results::{CompactSort, Time};
+use results::trace::{Trace, TraceEffect, TraceStep};
+use results::{CompactSort, NodeId, Time};
 use std::fmt::Write;
 
 /// The maximum number of operations that are listed.
 const MAX_OPERATIONS: usize = 12;
 const MAX_HIGHLIGHTS: usize = 4;
+const MAX_LOG_LINES: usize = 10;
 
 /// The story of a violation, and the command that replays it. `about_property` says in one line what the property
 /// means.
@@ -68,7 +69,24 @@ pub fn tale(
         }
     };
     out.push_str(&draw(trace, &matters, explain, layout));
-    out + &highlights(breach, trace, layout)
+    out + &highlights(breach, trace, layout) + &log(&trace.steps[..=end], &matters.columns, layout)
+}
+
+/// The last lines that these nodes and clients have logged.
+fn log(steps: &[TraceStep], nodes: &[NodeId], layout: Layout) -> String {
+    let mut lines = Vec::new();
+    for step in steps.iter().rev() {
+        let Some(node) = step.node.filter(|node| nodes.contains(node)) else { continue };
+        for effect in step.effects.iter().rev() {
+            if let (TraceEffect::Log { text }, ..MAX_LOG_LINES) = (effect, lines.len()) {
+                lines.insert(0, crate::typical::line(step.at, &format!("{node} {text}"), layout));
+            }
+        }
+    }
+    if lines.is_empty() {
+        return String::new();
+    }
+    format!("\n{}\n{}", layout.colour.paint(NAME, "The end of the log"), lines.concat())
 }
 
 /// The last main events before the violation. If it names nodes or clients, only those about them.

@@ -86,6 +86,7 @@ fn cause(cause: &TraceCause) -> Value {
         }
         TraceCause::Timer { text: says } => object("timer", [("text", text(says))]),
         TraceCause::Synced => object("synced", []),
+        TraceCause::Killed => object("killed", []),
         TraceCause::Client => object("client", []),
         TraceCause::Fault { id, kind, phase, hit, text: says } => object(
             "fault",
@@ -112,6 +113,10 @@ fn effect(effect: &TraceEffect) -> Value {
         TraceEffect::Claim { fact } => claim(fact),
         TraceEffect::Write { text: says } => object("write", [("text", text(says))]),
         TraceEffect::Sync => object("sync", []),
+        TraceEffect::File { text: says, lost } => {
+            object("file", [("text", text(says)), ("lost", Value::Bool(*lost))])
+        }
+        TraceEffect::Log { text: says } => object("log", [("text", text(says))]),
         TraceEffect::Timer { text: says } => object("timer", [("text", text(says))]),
         TraceEffect::Invoke { text: says } => object("invoke", [("text", text(says))]),
         TraceEffect::Ask { to, text: says } => {

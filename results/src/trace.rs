@@ -130,6 +130,8 @@ pub enum TraceCause {
         hit: Vec<NodeId>,
         text: String,
     },
+    /// The operating system kills the process, and resets its connections.
+    Killed,
 }
 
 /// An effect of a step.
@@ -137,15 +139,45 @@ pub enum TraceCause {
 #[serde(rename_all = "kebab-case")]
 #[allow(missing_docs)]
 pub enum TraceEffect {
-    Send { to: Option<NodeId>, kind: &'static str, text: String },
-    Reply { client: NodeId, text: String },
-    Claim { fact: Fact },
-    Write { text: String },
+    Send {
+        to: Option<NodeId>,
+        kind: &'static str,
+        text: String,
+    },
+    Reply {
+        client: NodeId,
+        text: String,
+    },
+    Claim {
+        fact: Fact,
+    },
+    Write {
+        text: String,
+    },
     Sync,
-    Timer { text: String },
-    Invoke { text: String },
-    Ask { to: NodeId, text: String },
-    Return { text: String, ok: bool },
+    Timer {
+        text: String,
+    },
+    Invoke {
+        text: String,
+    },
+    Ask {
+        to: NodeId,
+        text: String,
+    },
+    Return {
+        text: String,
+        ok: bool,
+    },
+    /// A change of files. `lost`: the text says what the last crash undid.
+    File {
+        text: String,
+        lost: bool,
+    },
+    /// A line of the log of foreign code.
+    Log {
+        text: String,
+    },
 }
 
 /// A message that never arrived.

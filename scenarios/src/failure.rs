@@ -4,12 +4,14 @@ use crate::campaign::corpus::Input;
 use crate::format::{Choices, limits};
 use crate::library;
 use crate::run::{Case, Runner};
+use common::Entry;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::drive::replay::{Departure, departure, text_hash};
 use sim_core::fault::Plan;
 use sim_core::outcome::{Finding, Outcome};
 use sim_core::{Span, Time};
+use std::collections::BTreeMap;
 use std::path::Path;
 
 /// The name and version of the format.
@@ -26,6 +28,9 @@ pub struct Failure {
     pub schema: String,
     /// The version of splitbrain that ran it.
     pub engine: String,
+    /// The versions of other software on which the run depends, by name.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty", default)]
+    pub depends_on: BTreeMap<String, String>,
     /// The program that wrote the file.
     pub written_by: String,
     /// The protocol.
@@ -124,6 +129,7 @@ impl Failure {
         let mut failure = Failure {
             schema: SCHEMA.into(),
             engine: env!("CARGO_PKG_VERSION").into(),
+            depends_on: runner.entry().versions().into_iter().collect(),
             written_by: "splitbrain".into(),
             protocol: runner.entry().name().into(),
             seed: case.seed,
@@ -248,6 +254,20 @@ impl Failure {
         parts.into_iter().filter_map(|(is_changed, part)| is_changed.then_some(part)).collect()
     }
 
+    /// [`why_it_departs`](Failure::why_it_departs), or the versions of other software that have changed since.
+    pub fn why_it_departs_in(&self, entry: &dyn Entry) -> String {
+        let changed = |(name, now): &(String, String)| {
+            let then = self.depends_on.get(name).filter(|then| *then != now)?;
+            Some(format!("{name} was {then} and is now {now}"))
+        };
+        let changed: Vec<String> = entry.versions().iter().filter_map(changed).collect();
+        if changed.is_empty() || !self.is_as_written() {
+            self.why_it_departs()
+        } else {
+            changed.join(", ")
+        }
+    }
+
     /// Why a replay differs, as far as the file shows it. The text ends a sentence.
     pub fn why_it_departs(&self) -> String {
         let changed = self.changed();
@@ -335,6 +355,7 @@ pub fn schema() -> serde_json::Value {
         "properties": {
             "schema": { "const": SCHEMA },
             "engine": text(), "written-by": text(), "protocol": text(), "seed": number(),
+            "depends-on": { "type": "object", "additionalProperties": text() },
             "name": text(), "scenario": text(), "overrides": overrides,
             "plan": {
                 "type": "object",

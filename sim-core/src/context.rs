@@ -6,6 +6,8 @@
 use crate::drive::replay::Fold;
 use crate::drive::stable::add;
 use crate::fact::{Claim, Fact};
+use crate::files::FileSystem;
+use crate::foreign::{ForeignEffect, is_foreign};
 use crate::process::{NodeId, Op, Process, Reply};
 use crate::random::Rng;
 use crate::seal::{Seal, Spoiled};
@@ -80,6 +82,8 @@ pub enum Effect<P: Process> {
         /// The operation.
         op: Op<P>,
     },
+    /// Something that only [foreign code](crate::foreign) does.
+    Foreign(Box<ForeignEffect>),
 }
 
 /// The kinds of effect that occur in a list of effects.
@@ -110,9 +114,10 @@ impl Kinds {
                 Effect::Sync => Kinds::SYNCS,
                 Effect::Claim(_) => Kinds::CLAIMS,
                 Effect::Propose { .. } => Kinds::PROPOSALS,
-                Effect::Reply { .. } | Effect::SetTimer { .. } | Effect::CancelTimer { .. } => {
-                    Kinds::NONE
-                }
+                Effect::Reply { .. }
+                | Effect::SetTimer { .. }
+                | Effect::CancelTimer { .. }
+                | Effect::Foreign(_) => Kinds::NONE,
             })
         })
     }
@@ -186,6 +191,15 @@ impl<P: Process> Effect<P> {
                 word(9, u64::from(id.client.0) << 32 ^ u64::from(id.number));
                 add(op, fold);
             }
+            // Log lines and the text of a panic can contain paths and addresses.
+            Effect::Foreign(effect) => {
+                if const { is_foreign::<P>() }
+                    && let ForeignEffect::File(change) = &**effect
+                {
+                    word(10, 0);
+                    add(change, fold);
+                }
+            }
         }
     }
 }
@@ -228,6 +242,7 @@ impl<P: Process> Hash for Effect<P> {
                 word(9, u64::from(id.client.0) << 32 ^ u64::from(id.number));
                 op.hash(state);
             }
+            Effect::Foreign(effect) => effect.hash(state),
         }
     }
 }
@@ -243,6 +258,8 @@ pub struct Context<P: Process> {
     pub(crate) effects: Vec<Effect<P>>,
     /// The client's signature on the request that is being handled.
     pub(crate) request_seal: Option<Seal>,
+    /// The files of the machine, for foreign code.
+    pub(crate) files: Option<Box<FileSystem>>,
 }
 
 impl<P: Process> Context<P> {
@@ -256,6 +273,7 @@ impl<P: Process> Context<P> {
             rng: Rng::at(0),
             effects: Vec::new(),
             request_seal: None,
+            files: None,
         })
     }
     /// The node's own address.
@@ -356,6 +374,20 @@ impl<P: Process> Context<P> {
         self.effects.push(Effect::Propose { id, op });
     }
 
+    /// The files of this machine. Only a process with [`Process::FOREIGN`] keeps them from step to step.
+    pub fn files(&mut self) -> &mut Box<FileSystem> {
+        self.files.get_or_insert_default()
+    }
+    /// Adds a line of [foreign code](crate::foreign) to the trace. It does not change the digest of the run.
+    pub fn log(&mut self, line: String) {
+        self.effects.push(Effect::Foreign(Box::new(ForeignEffect::Log(line))));
+    }
+    /// Ends the run after this step, because [foreign code](crate::foreign) cannot continue. `no-panic` then fails
+    /// with this sentence.
+    pub fn abort(&mut self, why: String) {
+        self.effects.push(Effect::Foreign(Box::new(ForeignEffect::Abort(why))));
+    }
+
     /// Lends this context to a process inside this one, and translates the effects that it requests.
     pub fn lend<Q: Process, R>(
         &mut self,
@@ -382,6 +414,7 @@ impl<P: Process> Context<P> {
             rng: self.rng.clone(),
             effects: Vec::new(),
             request_seal: self.request_seal,
+            files: None,
         };
         let result = inner(&mut lent);
         self.rng = lent.rng;

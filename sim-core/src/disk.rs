@@ -7,6 +7,7 @@
 //! but stores nothing. The writes stay in the buffer until a correct sync.
 
 use crate::fault::DiskLoss;
+use crate::files::FileSystem;
 use crate::random::Rng;
 use crate::sorted::VecMap;
 
@@ -39,6 +40,30 @@ pub(crate) struct DiskFaults {
     pub lying: u16,
 }
 
+/// What a machine with foreign code has in addition to records.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct System {
+    /// None while the process has them for a step.
+    pub files: Option<Box<FileSystem>>,
+    /// Whether the operating system survived the last crash.
+    pub is_up: bool,
+}
+
+impl System {
+    fn crash(&mut self, loss: DiskLoss, rng: &mut Rng) {
+        self.is_up = loss == DiskLoss::Kept;
+        self.files.iter_mut().for_each(|files| files.crash(loss, rng));
+    }
+
+    fn rot(&mut self, rng: &mut Rng) {
+        self.files.iter_mut().for_each(|files| files.rot(rng));
+    }
+
+    pub fn has_data(&self) -> bool {
+        self.files.as_ref().is_some_and(|files| !files.stored().is_empty())
+    }
+}
+
 #[derive(Clone, Debug)]
 pub(crate) struct Disk<R> {
     files: VecMap<u16, File<R>>,
@@ -51,6 +76,7 @@ pub(crate) struct Disk<R> {
     /// The number of syncs started since the beginning of the run. It identifies the current sync.
     begun: u64,
     pub faults: DiskFaults,
+    pub system: System,
 }
 
 impl<R> Default for Disk<R> {
@@ -63,6 +89,7 @@ impl<R> Default for Disk<R> {
             syncing: None,
             begun: 0,
             faults: DiskFaults { slow: 1, full: 0, lying: 0 },
+            system: System::default(),
         }
     }
 }
@@ -137,6 +164,7 @@ impl<R: Clone> Disk<R> {
 
     /// The process ends. The disk keeps the records that the process will restart from.
     pub fn crash(&mut self, loss: DiskLoss, rng: &mut Rng) {
+        self.system.crash(loss, rng);
         match loss {
             DiskLoss::Kept => self.store(self.buffer.len()),
             DiskLoss::Synced => {}
@@ -154,6 +182,7 @@ impl<R: Clone> Disk<R> {
 
     /// Makes a random synced record unreadable. Returns false if there is none.
     pub fn rot(&mut self, rng: &mut Rng) -> bool {
+        self.system.rot(rng);
         let mut files = Vec::new();
         for (name, file) in &self.files {
             if !file.records.is_empty() {

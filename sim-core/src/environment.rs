@@ -2,6 +2,7 @@
 
 use crate::clock::Clock;
 use crate::fault::{Disturbance, Fault, FaultKind, Fired, Plan};
+use crate::foreign::KindNames;
 use crate::injection::{Liars, Schedule};
 use crate::network::Network;
 use crate::process::NodeId;
@@ -14,7 +15,7 @@ use crate::time::{Span, Time};
 pub struct Environment {
     pub(crate) settings: Settings,
     /// The protocol's kinds of message.
-    pub(crate) kinds: &'static [&'static str],
+    pub(crate) kinds: KindNames,
     pub(crate) network: Network,
     pub(crate) faults: Schedule,
     pub(crate) fired: Fired,
@@ -67,12 +68,7 @@ fn epoch(settings: &Settings, plan: &Plan) -> Span {
 }
 
 impl Environment {
-    pub(crate) fn new(
-        settings: Settings,
-        mut plan: Plan,
-        seed: u64,
-        kinds: &'static [&'static str],
-    ) -> Self {
+    pub(crate) fn new(settings: Settings, mut plan: Plan, seed: u64, kinds: KindNames) -> Self {
         let messages = std::mem::take(&mut plan.messages);
         let streams = |stream, count: u32| {
             let key = key(seed, stream);

@@ -7,6 +7,7 @@
 //! |---|---|
 //! | [`process`] [`context`] [`service`] [`seal`] [`fact`] | the interface between a protocol and the simulator |
 //! | [`world`] [`environment`] [`nodes`] [`settings`] | the simulated system |
+//! | [`foreign`] [`files`] | what adapters need to run code that was not written for the simulator |
 //! | [`fault`] | the faults that can occur |
 //! | [`observe`] [`invariant`] [`history`] [`measure`] [`trace`] | observers and what they record |
 //! | [`outcome`] [`measured`] [`summary`] [`compared`] [`matrix`] | results as plain data, from the crate [`results`] |
@@ -20,6 +21,8 @@
 pub mod context;
 pub mod drive;
 pub mod environment;
+pub mod files;
+pub mod foreign;
 pub mod history;
 pub mod invariant;
 pub mod measure;

@@ -17,6 +17,8 @@ pub use results::measure::{Better, Headline, MEASURES, Measure, OwnMeasure, Unit
 use crate::context::{Effect, Target};
 use crate::fact::{Claim, Fact, ReadPath};
 use crate::fault::{FaultKind, Role};
+use crate::files::Change;
+use crate::foreign::{ForeignEffect, is_foreign};
 use crate::nodes::{Nodes, Roster};
 use crate::observe::{Cause, ClientStep, FaultPhase, FaultStep, Observer, Step};
 use crate::outcome::{Outcome, Samples};
@@ -515,6 +517,13 @@ impl<P: Process> Observer<P> for Measures {
         }
         for effect in step.effects {
             match effect {
+                // As for other protocols, what clients get does not count as a message.
+                Effect::Send { to: Target::One(to), .. }
+                    if const { is_foreign::<P>() } && to.is_client() => {}
+                Effect::Foreign(effect) if const { is_foreign::<P>() } => {
+                    let syncs = matches!(**effect, ForeignEffect::File(Change::Sync { .. }));
+                    self.counts.syncs += u64::from(syncs);
+                }
                 Effect::Send { to, message } => {
                     let copies = match to {
                         Target::One(to) => u64::from(*to != step.node),

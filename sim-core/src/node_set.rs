@@ -1,11 +1,11 @@
 //! Small sets of nodes that are cheap to copy.
 
 use crate::process::NodeId;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// A set of nodes. It can contain the first [`NodeSet::ROOM`] nodes of a cluster.
-#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct NodeSet([u64; 2]);
 
 impl NodeSet {

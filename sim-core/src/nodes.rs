@@ -7,6 +7,7 @@ use crate::clock::Clock;
 use crate::context::Effect;
 use crate::disk::Disk;
 use crate::fault::Role;
+use crate::files::FileSystem;
 use crate::observe::Machine;
 use crate::process::{NodeId, Process};
 use crate::time::{Span, Time};
@@ -185,6 +186,10 @@ impl<P: Process> Nodes<P> {
         let extras = self.list[machine as usize].extras.as_ref();
         extras.into_iter().flat_map(|extras| extras.disk.readable())
     }
+    /// The files of a machine that runs [foreign code](crate::foreign).
+    pub fn files(&self, machine: Machine) -> Option<&FileSystem> {
+        self.list[machine as usize].extras.as_ref()?.disk.system.files.as_deref()
+    }
     /// The time of a machine's monotonic clock at a true time.
     #[inline]
     pub fn clock(&self, machine: Machine, at: Time) -> Time {
@@ -250,7 +255,7 @@ impl<P: Process> Roster for Nodes<P> {
     }
     fn has_records(&self, machine: Machine) -> bool {
         let extras = self.list[machine as usize].extras.as_ref();
-        extras.is_some_and(|extras| !extras.disk.read().is_empty())
+        extras.is_some_and(|extras| !extras.disk.read().is_empty() || extras.disk.system.has_data())
     }
     fn life(&self, node: NodeId) -> u32 {
         if node.is_client() { 0 } else { self.list[node.index()].life }

@@ -195,7 +195,7 @@ impl<P: Process> Observer<P> for Reach {
                 self.look_when_due(nodes);
                 self.event(nodes, step.machine, BOOTS);
             }
-            Cause::Message { from, message } => {
+            Cause::Message { from, message } if !from.is_client() => {
                 self.message(nodes, from.0, step.machine, P::kind(message));
             }
             _ => {}

@@ -173,7 +173,8 @@ fn replay_one(app: &App, path: PathBuf) -> Result<Known, String> {
         }
         (None, Replayed::Same) => (Fate::Holds, "the same run now passes this check".to_owned()),
         (None, Replayed::Departs(place)) => {
-            let (after, by, why) = (place.after, place.by, failure.why_it_departs());
+            let (after, by, why) =
+                (place.after, place.by, failure.why_it_departs_in(runner.entry()));
             let place = format!("the run has changed between steps {after} and {by}");
             (Fate::Holds, format!("{place}: {why}"))
         }

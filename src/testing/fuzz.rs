@@ -26,6 +26,7 @@ use scenarios::failure::Failure;
 use scenarios::format::{self, Count, Nemesis, Scenario};
 use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{Task, shrink};
+use sim_core::foreign::is_foreign;
 use sim_core::outcome::Verdict;
 use sim_core::settings::NetworkSettings;
 use sim_core::summary::SeedViolation;
@@ -62,7 +63,10 @@ where
     P::Config: Send + Sync,
     Load<P>: Send + Sync,
 {
-    let name = kebab(std::any::type_name::<P>());
+    let name = std::any::type_name::<P>();
+    // An adapter has the name of the code that it runs.
+    let inner = name.split_once('<').filter(|_| is_foreign::<P>());
+    let name = kebab(inner.map_or(name, |(_, inner)| inner));
     // A catalogue lives as long as the program, and a test creates only one or two.
     let name: &'static str = Box::leak(name.into_boxed_str());
     let entry: &'static dyn Entry = Box::leak(Box::new(Named::<P>::new(name)));
@@ -104,6 +108,18 @@ where
     pub fn clients(mut self, count: u32, think: SpanRange) -> Self {
         self.scenario.clients.count = count;
         self.scenario.clients.think = think;
+        self
+    }
+    /// Sets the operations of the clients, by the name of a load, such as `register` for only reads and writes.
+    pub fn load(mut self, name: &str) -> Self {
+        self.scenario.clients.load = Some(name.to_owned());
+        self.scenario.subjects[0].load = None;
+        self
+    }
+    /// Sets how long a client waits for an answer.
+    pub fn timeout(mut self, timeout: Span) -> Self {
+        let clients = &mut self.scenario.clients;
+        (clients.timeout, clients.patience) = (timeout, clients.patience.max(timeout * 2));
         self
     }
     /// Sets the network.

@@ -32,6 +32,18 @@ pub trait Entry: Send + Sync {
     fn about(&self) -> &'static str;
     /// The kinds of message that its nodes send to each other.
     fn kinds(&self) -> &'static [&'static str];
+    /// Whether it runs [foreign code](sim_core::foreign). Any other name can then be a kind of message, too.
+    fn is_foreign(&self) -> bool {
+        false
+    }
+    /// Why a kind of fault cannot be injected. None if it can.
+    fn refuses(&self, _kind: FaultKind) -> Option<&'static str> {
+        None
+    }
+    /// The versions of other software on which its runs depend, by name.
+    fn versions(&self) -> Vec<(String, String)> {
+        Vec::new()
+    }
     /// The roles that faults can target.
     fn roles(&self) -> Vec<(&'static str, Target)>;
     /// The events that faults can wait for.

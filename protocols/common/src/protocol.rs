@@ -1,12 +1,15 @@
 //! What a protocol defines in addition to its [`Process`]: promises, checkers, planted bugs, targets and limits.
 
 use crate::promise::Promise;
+use crate::run::{Job, RunOutput, Simulate};
 use checkers::Model;
 pub use checkers::model::BugAbout;
 use checkers::model::ClientsOf;
-use sim_core::fault::{Role, Target};
+use sim_core::fault::{FaultKind, Role, Target};
+use sim_core::foreign::{NO_TWINS, is_foreign};
 use sim_core::history::History;
 use sim_core::measure::OwnMeasure;
+use sim_core::trace::Trace;
 use sim_core::{Matching, NodeSet, Nodes, Process, Safety, SettingWarning, Settings, Span, Time};
 use std::ops::RangeInclusive;
 
@@ -59,6 +62,9 @@ pub trait Protocol: Process<Service: Model> {
 
     /// Formulas for the cost of operations without faults.
     const CLOSED_FORMS: &'static [ClosedForm] = &[];
+
+    /// For [foreign code](sim_core::foreign): what usually makes two runs of one seed differ, as a sentence.
+    const USUAL_CAUSES: &'static str = "";
 
     /// What the protocol is, in one sentence.
     fn about() -> &'static str;
@@ -225,5 +231,25 @@ pub trait Protocol: Process<Service: Model> {
     /// Why the protocol cannot run with this configuration. None if it can.
     fn complaint(_config: &Self::Config) -> Option<String> {
         None
+    }
+
+    /// Why a kind of fault cannot be injected into this protocol. None if it can.
+    fn refuses(kind: FaultKind) -> Option<&'static str> {
+        (kind == FaultKind::Twins && is_foreign::<Self>()).then_some(NO_TWINS)
+    }
+
+    /// For [foreign code](sim_core::foreign): calls `simulate`, for example on a new thread.
+    fn around_run(
+        job: &Job<'_>,
+        trace: Option<Trace>,
+        go_on: &dyn Fn(Time) -> bool,
+        simulate: Simulate,
+    ) -> RunOutput {
+        simulate(job, trace, go_on)
+    }
+
+    /// The versions of other software on which its runs depend, by name. Failure files record them.
+    fn versions() -> Vec<(String, String)> {
+        Vec::new()
     }
 }

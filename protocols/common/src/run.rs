@@ -9,8 +9,10 @@
 //! | `judged` | the check of the clients' history |
 //! | `liveness` | the checks of the time after the faults |
 //! | `findings` | which properties hold, and which of them are promised under the faults that occurred |
+//! | `again` | the second run that confirms a failure of foreign code |
 //! | `highlights` `warnings` | events for the story of the run; settings without an effect |
 
+mod again;
 mod clients;
 mod ending;
 mod findings;
@@ -21,6 +23,8 @@ mod observers;
 mod simulation;
 mod warnings;
 
+pub use again::Simulate;
+
 use crate::protocol::Protocol;
 use checkers::model::{Judged, Model, ServicePromise};
 use ending::{Ended, until_recovered};
@@ -28,6 +32,7 @@ use findings::Findings;
 use liveness::NO_CLIENTS;
 use sim_core::drive::replay::Recording;
 use sim_core::fault::{Disturbance, Plan};
+use sim_core::foreign::is_foreign;
 use sim_core::measure::OwnMeasure;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::reach::Reach;
@@ -123,6 +128,9 @@ pub struct WrittenOut {
 /// The properties that are checked for all protocols.
 pub const GENERAL: [&str; 3] = ["live-again", "catch-up", "no-panic"];
 
+/// The property that a failure repeats. It exists for foreign code, and a run lists it only if it fails.
+pub const DETERMINISTIC: &str = "deterministic";
+
 /// The property that membership changes end. It exists for protocols that support them.
 pub const CHANGE_OVER: &str = "change-over";
 
@@ -184,6 +192,14 @@ pub fn run_into<P: Protocol>(
     trace: Option<Trace>,
     go_on: &dyn Fn(Time) -> bool,
 ) -> RunOutput {
+    if const { is_foreign::<P>() } {
+        let once: Simulate = |job, trace, go_on| {
+            P::around_run(job, trace, go_on, |job, trace, go_on| {
+                simulate(&mut Typed::<P>::new(job, trace), job, go_on)
+            })
+        };
+        return again::confirmed(once, (job, trace), go_on, P::USUAL_CAUSES);
+    }
     simulate(&mut Typed::<P>::new(job, trace), job, go_on)
 }
 

@@ -231,6 +231,7 @@ impl Columns {
             TraceCause::Answer { text, .. } => (3, 0, text.as_str()),
             TraceCause::Timer { text } => (4, 0, text.as_str()),
             TraceCause::Synced => (5, 0, ""),
+            TraceCause::Killed => (10, 0, ""),
             TraceCause::Client => (6, 0, ""),
             TraceCause::Fault { phase: "strikes", .. } => (7, fault.unwrap_or_default(), ""),
             TraceCause::Fault { phase: "heals", .. } => (8, fault.unwrap_or_default(), ""),
@@ -355,6 +356,8 @@ fn told(effect: &TraceEffect) -> (u8, Option<NodeId>, String) {
         TraceEffect::Invoke { text } => (6, None, text.clone()),
         TraceEffect::Ask { to, text } => (7, Some(*to), text.clone()),
         TraceEffect::Return { text, .. } => (8, None, text.clone()),
+        TraceEffect::File { text, .. } => (9, None, text.clone()),
+        TraceEffect::Log { text } => (10, None, text.clone()),
     }
 }
 

@@ -42,10 +42,12 @@ pub struct Step {
     pub event: u64,
     /// The number of the first event that it creates.
     pub next_event: u64,
-    /// The cause: its kind under `is` (boot, message, request, answer, timer, synced, client, fault), and its details.
+    /// The cause: its kind under `is` (boot, message, request, answer, timer, synced, client, fault, killed), and its
+    /// details.
     #[schemars(with = "std::collections::BTreeMap<String, Value>")]
     pub cause: Value,
-    /// The effects, each with its kind under `is` (send, reply, claim, write, sync, timer, invoke, ask, return).
+    /// The effects, each with its kind under `is` (send, reply, claim, write, sync, timer, invoke, ask, return,
+    /// file, log).
     #[schemars(with = "Vec<std::collections::BTreeMap<String, Value>>")]
     pub effects: Vec<Value>,
 }

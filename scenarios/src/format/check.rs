@@ -126,6 +126,10 @@ pub(super) fn nemesis(
             let wrong = "a nemesis restarts crashed nodes by itself, when `for` has passed";
             found.say(Draft::at(kinds.clone(), wrong).help("remove `restart` from the list"));
         }
+        let protocols: Vec<&dyn Entry> = subjects.iter().map(|(entry, _)| *entry).collect();
+        if let Some(wrong) = these.iter().find_map(|kind| refusal(&protocols, *kind)) {
+            return found.say(Draft::at(kinds.clone(), wrong).help("remove it from the list"));
+        }
         if !these.iter().any(drawn) {
             let wrong = Draft::at(kinds.clone(), "no kind of fault is left for the nemesis");
             found.say(
@@ -172,11 +176,24 @@ pub(super) fn nemesis(
     }
 }
 
+/// Whether faults can wait for this event.
+pub(super) fn has_event(entry: &dyn Entry, event: &str) -> bool {
+    let names_a_kind = event.starts_with("sends ") || event.starts_with("receives ");
+    (names_a_kind && entry.is_foreign()) || entry.events().iter().any(|known| known == event)
+}
+
+/// Why one of the protocols cannot take a kind of fault.
+pub(super) fn refusal(protocols: &[&dyn Entry], kind: FaultKind) -> Option<String> {
+    protocols.iter().find_map(|entry| {
+        Some(format!("{} cannot take the fault `{kind}`: {}", entry.name(), entry.refuses(kind)?))
+    })
+}
+
 /// Checks the events that a nemesis waits for.
 fn moments(nemesis: &Nemesis, place: &Range<usize>, subjects: &[Chosen], found: &mut Drafts) {
     for (entry, _) in subjects {
         let events = entry.events();
-        let strange = nemesis.moments.iter().find(|moment| !events.contains(moment));
+        let strange = nemesis.moments.iter().find(|moment| !has_event(*entry, moment));
         if let Some(event) = strange {
             let message = format!("{} has no event `{}`", entry.name(), clip(event, 60));
             found.say(Draft::at(place.clone(), message).help(event_suggestion(event, &events)));

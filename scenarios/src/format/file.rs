@@ -326,6 +326,7 @@ impl<'t> File<'t> {
         let lies = protocols.iter().flat_map(|entry| entry.lies()).map(|(lie, _)| lie.to_string());
         let mut meaning = Meaning {
             kinds: kinds.collect(),
+            entries: protocols,
             lies: lies.collect(),
             text,
             nodes: nodes.map(|nodes| nodes.least),
@@ -339,8 +340,7 @@ impl<'t> File<'t> {
             givers: BTreeMap::new(),
             names,
         };
-        let events = protocols.iter().map(|entry| (entry.name(), entry.events())).collect();
-        let mut bounds = Bounds { duration, events, strikes: 0, ids: BTreeMap::new() };
+        let mut bounds = Bounds { duration, protocols, strikes: 0, ids: BTreeMap::new() };
         let mut faults = Vec::new();
         for line in lines {
             if found.full() {

@@ -1,11 +1,13 @@
 //! Reads a `[[faults]]` table: when the fault occurs, and exactly one verb.
 
+use super::check::has_event;
 use super::fault::{FaultLine, LineLasts, Repeat, Wait, What};
 use super::limits;
 use super::problem::{Draft, Drafts, clip};
 use super::target::{Meaning, Nodes};
 use super::value::{Value, event_suggestion, parse, section, unknown};
 use super::verb::{Verb, verbs};
+use common::Entry;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
 use sim_core::fault::FaultKind;
@@ -93,8 +95,8 @@ pub(super) struct Unresolved<'t> {
 pub(super) struct Bounds<'a> {
     /// How long faults may occur, and the place of `duration`.
     pub(super) duration: Option<(Span, Range<usize>)>,
-    /// The name and the events of each protocol.
-    pub(super) events: Vec<(&'a str, Vec<String>)>,
+    /// The protocols of the scenario.
+    pub(super) protocols: &'a [&'a dyn Entry],
     /// How often the faults so far occur, with all repetitions.
     pub(super) strikes: u64,
     /// For each id so far: its repetitions, whether it repeats by itself, and its place.
@@ -365,8 +367,9 @@ impl Moment {
         found: &mut Drafts,
     ) -> Option<Wait> {
         let (event, place) = (self.event.get_ref(), self.event.span());
-        let missing = bounds.events.iter().find(|(_, events)| !events.contains(event));
-        if let Some((protocol, events)) = missing {
+        let missing = bounds.protocols.iter().find(|entry| !has_event(**entry, event));
+        if let Some(entry) = missing {
+            let (protocol, events) = (entry.name(), &entry.events());
             let wrong = Draft::at(place, format!("{protocol} has no event `{}`", clip(event, 60)));
             found.say(wrong.help(event_suggestion(event, events)));
         }

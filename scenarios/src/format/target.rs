@@ -2,6 +2,7 @@
 
 use super::problem::{Draft, Drafts, clip};
 use super::value::{plain, suggestion};
+use common::Entry;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
 use sim_core::NodeId;
@@ -51,6 +52,8 @@ pub(super) struct Meaning<'t> {
     pub(super) foreign: BTreeMap<String, String>,
     /// The protocols, for messages. Empty if none of them is known: then any word may be a role.
     pub(super) protocols: String,
+    /// The same protocols.
+    pub(super) entries: &'t [&'t dyn Entry],
     /// The kinds of message that the protocols of the scenario have.
     pub(super) kinds: Vec<String>,
     /// The false messages that their Byzantine nodes can send.
@@ -148,7 +151,8 @@ impl Meaning<'_> {
         kinds: Vec<Spanned<String>>,
         found: &mut Drafts,
     ) -> Option<Vec<String>> {
-        for kind in &kinds {
+        let are_declared = !self.entries.iter().any(|entry| entry.is_foreign());
+        for kind in kinds.iter().filter(|_| are_declared) {
             known("message kind", kind, &self.kinds, found)?;
         }
         Some(kinds.into_iter().map(Spanned::into_inner).collect())

@@ -1,6 +1,7 @@
 //! Reads what a fault does: `crash = "leader"`, `loss = { links = "all", rate = "10%" }`. The arguments of each fault
 //! are declared in `sim_core::fault`.
 
+use super::check::refusal;
 use super::fault::{Leap, What};
 use super::limits;
 use super::problem::{Draft, Drafts};
@@ -46,6 +47,10 @@ impl<'t> Verb<'t> {
     /// The fault, with the names of nodes and messages looked up.
     pub(super) fn resolve(self, meaning: &Meaning<'_>, found: &mut Drafts) -> Option<What> {
         let kind = self.kind;
+        if let Some(wrong) = refusal(meaning.entries, kind) {
+            found.say(Draft::at(self.key, wrong).help("remove this fault"));
+            return None;
+        }
         let place = self.value.span();
         let mut fault = kind.fault();
         let mut arguments = fault.arguments();

@@ -183,7 +183,7 @@ pub fn allowed(nemesis: &Nemesis, field: &Field<'_>) -> Vec<FaultKind> {
         .into_iter()
         .filter(|kind| kind.random() != Random::Never && named(kind))
         .filter(|kind| nemesis.beyond || survives.contains(kind))
-        .filter(|kind| !nemesis.except.contains(kind))
+        .filter(|kind| !nemesis.except.contains(kind) && field.words.refuses(*kind).is_none())
         .filter(|kind| field.nodes > 1 || !cuts(kind))
         .filter(|kind| {
             nemesis.beyond
@@ -199,7 +199,14 @@ pub fn moments(nemesis: &Nemesis, words: &dyn Entry) -> Vec<String> {
         true => event.contains(' ') || ["syncs", "boots"].contains(&event.as_str()),
         false => nemesis.moments.iter().any(|moment| moment == event),
     };
-    words.events().into_iter().filter(known).collect()
+    let mut events: Vec<String> = words.events().into_iter().filter(known).collect();
+    // Foreign code has kinds of message that only the file names.
+    for moment in nemesis.moments.iter().filter(|_| words.is_foreign()) {
+        if !events.contains(moment) {
+            events.push(moment.clone());
+        }
+    }
+    events
 }
 
 /// The kinds that a seed uses: a single one in one of four seeds, otherwise each with a probability of one half.

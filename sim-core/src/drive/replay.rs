@@ -169,6 +169,9 @@ impl<P: Process> Observer<P> for Digest {
     fn lost(&mut self, lost: &Lost) {
         self.fold.write_u64(lost.event << 3 | lost.why as u64);
     }
+    fn aside(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
+        self.observe(nodes, step);
+    }
 }
 
 /// Where a run differs from its recording: after step `after`, and at step `by` at the latest.
@@ -226,6 +229,9 @@ impl<P: Process> Observer<P> for Recording {
     }
     fn lost(&mut self, lost: &Lost) {
         Observer::<P>::lost(&mut self.digest, lost);
+    }
+    fn aside(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
+        self.observe(nodes, step);
     }
 }
 

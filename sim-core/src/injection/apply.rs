@@ -7,7 +7,7 @@ use super::{Cluster, Hardware, Hit};
 use crate::CompactSort;
 use crate::environment::Environment;
 use crate::fault::{
-    Disturbs, Fault, FaultId, FaultKind, Lasts, Links, Messages, PlannedFault, words,
+    DiskLoss, Disturbs, Fault, FaultId, FaultKind, Lasts, Links, Messages, PlannedFault, words,
 };
 use crate::network::{LinkFault, LinkSet, Traffic};
 use crate::observe::{FaultPhase, FaultStep, Lost, LostTo};
@@ -78,6 +78,9 @@ impl dyn Cluster + '_ {
         let (kind, crashes) = (fault.kind(), matches!(fault, Fault::Crash { .. }));
         if crashes {
             all.iter().for_each(|node| self.lose_inbox(*node));
+        }
+        if let Fault::Crash { disk: DiskLoss::Kept, .. } = fault {
+            all.iter().for_each(|node| self.kill(*node));
         }
         self.apply_fault(fault, number, hit, all, rng);
         if kind.hurts_disks() && self.makes_liars(kind) {

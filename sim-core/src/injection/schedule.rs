@@ -8,6 +8,8 @@ use super::no_effect::{NO_EVENT, absent};
 use crate::context::Effect;
 use crate::fact::Fact;
 use crate::fault::{FaultId, FaultKind, Moment, Plan, PlannedFault, Target};
+use crate::files::Change;
+use crate::foreign::{ForeignEffect, KindNames, is_foreign, kind_of};
 use crate::nodes::Roster;
 use crate::observe::{Cause, Machine};
 use crate::process::{NodeId, Process};
@@ -26,8 +28,8 @@ pub(crate) enum Pattern {
 }
 
 impl Pattern {
-    fn read(event: &str, kinds: &[&str]) -> Option<Pattern> {
-        let kind = |name: &str| kinds.iter().position(|kind| *kind == name);
+    fn read(event: &str, kinds: KindNames) -> Option<Pattern> {
+        let kind = |name: &str| kinds.number(name);
         match event.split_once(' ') {
             Some(("sends", name)) => kind(name).map(Pattern::Sends),
             Some(("receives", name)) => kind(name).map(Pattern::Receives),
@@ -40,15 +42,20 @@ impl Pattern {
     /// How often the event occurs in a step.
     pub fn count<P: Process>(self, cause: &Cause<'_, P>, effects: &[Effect<P>]) -> u32 {
         let mut count = u32::from(match cause {
-            Cause::Message { message, .. } => self == Pattern::Receives(P::kind(message)),
+            Cause::Message { message, .. } => self == Pattern::Receives(kind_of::<P>(message)),
             Cause::Boot => self == Pattern::Boots,
             _ => false,
         });
         for effect in effects {
             count += u32::from(match (self, effect) {
                 (Pattern::Fact(event), Effect::Claim(claim)) => claim.fact.event() == event,
-                (Pattern::Sends(kind), Effect::Send { message, .. }) => P::kind(message) == kind,
+                (Pattern::Sends(kind), Effect::Send { message, .. }) => {
+                    kind_of::<P>(message) == kind
+                }
                 (Pattern::Syncs, Effect::Sync) => true,
+                (Pattern::Syncs, Effect::Foreign(effect)) if const { is_foreign::<P>() } => {
+                    matches!(**effect, ForeignEffect::File(Change::Sync { .. }))
+                }
                 _ => false,
             });
         }
@@ -103,7 +110,7 @@ pub(crate) struct Schedule {
 }
 
 impl Schedule {
-    pub fn new(plan: Plan, seed: u64, kinds: &[&str]) -> Schedule {
+    pub fn new(plan: Plan, seed: u64, kinds: KindNames) -> Schedule {
         let pattern = |fault: &PlannedFault| Pattern::read(&fault.on.as_ref()?.event, kinds);
         let patterns = plan.strikes.iter().map(pattern).collect();
         Schedule { key: key(seed, Stream::Fault), patterns, plan, ..Schedule::default() }

@@ -3,6 +3,7 @@
 use super::{Hit, View};
 use crate::CompactSort;
 use crate::fault::{Fault, Links, Role, Sides, Target, Targets};
+use crate::foreign::{KindNames, NO_TWINS};
 use crate::process::NodeId;
 use crate::random::Rng;
 use crate::seal::Spoiled;
@@ -54,6 +55,7 @@ impl View<'_> {
             | Fault::ClockDrift { nodes, .. } => {
                 self.find_nodes(nodes, |_, n| !n.is_client(), "it affects nodes only", rng)
             }
+            Fault::Twins { .. } if self.env.kinds.is_foreign() => Err(Miss::Immune(NO_TWINS)),
             Fault::Lie { nodes, .. } | Fault::Twins { nodes } => {
                 self.find_nodes(nodes, Self::is_up, DOWN, rng)
             }
@@ -196,8 +198,8 @@ impl View<'_> {
 }
 
 /// The numbers of these kinds of message; none if the list is empty.
-pub(super) fn kinds_named(kinds: &[&str], names: &[String]) -> Option<Vec<usize>> {
-    let known = |name: &String| kinds.iter().position(|kind| kind == name);
+pub(super) fn kinds_named(kinds: KindNames, names: &[String]) -> Option<Vec<usize>> {
+    let known = |name: &String| kinds.number(name);
     (!names.is_empty()).then(|| names.iter().filter_map(known).collect())
 }
 

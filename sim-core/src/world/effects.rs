@@ -4,6 +4,7 @@ use super::{Event, Stalled, World, copy};
 use crate::context::{Context, Effect, Kinds, Target};
 use crate::fact::Fact;
 use crate::fault::Role;
+use crate::foreign::{is_foreign, kind_of};
 use crate::injection::Pattern;
 use crate::network::{Fate, Sent};
 use crate::nodes::{Alarm, Barrier, NodeExtras};
@@ -25,6 +26,9 @@ impl<P: Process> World<P> {
         observer: &mut dyn Observer<P>,
     ) {
         self.env.node_streams[machine as usize] = ctx.rng.clone();
+        if const { is_foreign::<P>() } {
+            self.take_files(machine, &mut ctx);
+        }
         self.release(machine, event, cause, leaves, &mut ctx.effects, observer);
         self.context = Some(ctx);
     }
@@ -95,6 +99,9 @@ impl<P: Process> World<P> {
         leaves: Time,
         observer: &mut dyn Observer<P>,
     ) {
+        if const { is_foreign::<P>() } && to.is_client() {
+            return self.send_foreign(NodeId(machine), to, message, leaves, observer);
+        }
         if !self.env.liars.is_empty() {
             return self.send_among_liars(machine, to, message, leaves, observer);
         }
@@ -146,7 +153,7 @@ impl<P: Process> World<P> {
                     written += 1;
                     false
                 }
-                Effect::SetTimer { .. } | Effect::CancelTimer { .. } => false,
+                Effect::SetTimer { .. } | Effect::CancelTimer { .. } | Effect::Foreign(_) => false,
                 // The write of the operation may survive a crash before the sync ends.
                 Effect::Propose { .. } => false,
                 Effect::Send { message, .. } => !goes_ahead(message),
@@ -268,7 +275,10 @@ impl<P: Process> World<P> {
                 self.nodes.list[machine as usize].extras().disk.rewrite(file, records);
             }
             Effect::Sync => self.start_sync(machine),
-            Effect::Claim(_) | Effect::Propose { .. } => {}
+            Effect::Foreign(effect) if const { is_foreign::<P>() } => {
+                self.apply_foreign(machine, *effect);
+            }
+            Effect::Claim(_) | Effect::Propose { .. } | Effect::Foreign(_) => {}
         }
     }
 
@@ -350,7 +360,7 @@ impl<P: Process> World<P> {
             return self.stalled.push(Stalled { from, to, event, size });
         }
         let kind = match &event {
-            Event::Message { message, .. } => Some(P::kind(message)),
+            Event::Message { message, .. } => Some(kind_of::<P>(message)),
             _ => None,
         };
         let sent = Sent { from: source, to: target, now: self.env.now, leaves, size, kind };

@@ -3,6 +3,7 @@
 use super::{Event, Stalled, World};
 use crate::environment::Environment;
 use crate::fault::{DiskLoss, FaultId, FaultKind, Role};
+use crate::foreign::is_foreign;
 use crate::injection::{Cluster, Hardware, Pattern, View};
 use crate::nodes::{NodeExtras, Nodes};
 use crate::observe::{FaultStep, Lost, Machine, Observer};
@@ -102,6 +103,11 @@ impl<P: Process> Cluster for Observed<'_, P> {
             self.0.lost_to_crash(event_id, &event, self.1);
         }
     }
+    fn kill(&mut self, node: NodeId) {
+        if const { is_foreign::<P>() } {
+            self.0.kill(node, self.1);
+        }
+    }
     fn stop(&mut self, machine: Machine) {
         let node = &mut self.0.nodes.list[machine as usize];
         node.process = None;
@@ -129,6 +135,9 @@ impl<P: Process> Cluster for Observed<'_, P> {
     fn sync(&mut self, node: NodeId, restart: bool) {
         if restart {
             self.extras(node).disk.give_up_sync();
+            if const { is_foreign::<P>() } {
+                self.0.restart_file_syncs(node.0);
+            }
         }
         self.0.start_sync(node.0);
     }

@@ -132,7 +132,7 @@ impl<P: Process> World<P> {
         mut leaves: Time,
         observer: &mut dyn Observer<P>,
     ) {
-        let (me, kind) = (self.nodes.identity(machine), P::kind(&message));
+        let (me, kind) = (self.nodes.identity(machine), crate::foreign::kind_of::<P>(&message));
         let (mut messages, mut targets) = (vec![message], [Some(machine), None]);
         // Messages of a node to itself are never changed, and stay on the same machine.
         if to != me {

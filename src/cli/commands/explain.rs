@@ -302,6 +302,7 @@ pub fn about_general(property: &str) -> &'static str {
              limit"
         }
         "no-panic" => "the protocol's code does not panic",
+        "deterministic" => "a seed that fails gives the same run again",
         "monotonic-reads" => "a read reflects everything that its client has read before",
         "lease-disjointness" => "two nodes never hold a lease at the same time",
         _ => "",

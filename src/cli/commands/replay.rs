@@ -277,7 +277,7 @@ pub(super) fn departs(
         failure.seed,
         place.after,
         place.by,
-        failure.why_it_departs(),
+        failure.why_it_departs_in(runner.entry()),
     ));
     true
 }

@@ -11,7 +11,7 @@ pub use workload::KvClient;
 
 use super::{ClientsOf, Specification};
 use crate::model::{Access, Act, ListAct, Model, Quotient};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use sim_core::{NodeId, NodeSet, Rng, Service};
 use sim_core::{SettingWarning, Settings};
 use smallvec::{SmallVec, smallvec};
@@ -22,7 +22,7 @@ use std::collections::BTreeSet;
 pub type Value = SmallVec<[u64; 2]>;
 
 /// The contents of the store. Keys with an empty value are left out, so that equal stores compare as equal.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Kv {
     values: BTreeMap<u32, Value>,
 }
@@ -36,7 +36,7 @@ pub const MEMBERS: u32 = u32::MAX;
 pub const LEADER: u32 = u32::MAX - 1;
 
 /// An operation of the store.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum KvOp {
     /// Returns the value of the key.
     Get {
@@ -74,7 +74,7 @@ pub enum KvOp {
 }
 
 /// The replies of the store.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum KvReply {
     /// The value of the key.
     Value(Value),

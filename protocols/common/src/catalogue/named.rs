@@ -3,12 +3,13 @@
 use super::{Entry, Section};
 use crate::promise::{self, Promise};
 use crate::protocol::{BugAbout, ClosedForm, Protocol};
-use crate::run::{self, ALL_END, CHANGE_OVER, GENERAL, Job, Options, RunOutput};
+use crate::run::{self, ALL_END, CHANGE_OVER, DETERMINISTIC, GENERAL, Job, Options, RunOutput};
 use checkers::model::{Model, ServicePromise};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use sim_core::fault::{FaultKind, Target};
+use sim_core::foreign::is_foreign;
 use sim_core::measure::OwnMeasure;
 use sim_core::trace::Trace;
 use sim_core::{
@@ -112,6 +113,15 @@ where
     fn kinds(&self) -> &'static [&'static str] {
         P::KINDS
     }
+    fn is_foreign(&self) -> bool {
+        const { is_foreign::<P>() }
+    }
+    fn refuses(&self, kind: FaultKind) -> Option<&'static str> {
+        P::refuses(kind)
+    }
+    fn versions(&self) -> Vec<(String, String)> {
+        P::versions()
+    }
     fn roles(&self) -> Vec<(&'static str, Target)> {
         P::roles()
     }
@@ -134,6 +144,7 @@ where
         properties.extend(run::does_transactions::<P>().then_some(ALL_END));
         properties.extend(P::ENDINGS);
         properties.extend(P::CHANGES_MEMBERS.then_some(CHANGE_OVER));
+        properties.extend(self.is_foreign().then_some(DETERMINISTIC));
         properties
     }
     fn endings(&self) -> Vec<&'static str> {

@@ -5,6 +5,7 @@ use super::simulation::{Rules, Simulation};
 use checkers::model::TimedViolation;
 use sim_core::Time;
 use sim_core::fault::FaultKind;
+use sim_core::foreign::Aborted;
 use sim_core::outcome::{Evidence, Finding, Verdict};
 use std::any::Any;
 
@@ -115,7 +116,12 @@ impl Findings<'_> {
         };
         let words = payload.downcast_ref::<String>().map(String::as_str);
         let words = words.or_else(|| payload.downcast_ref::<&str>().copied());
-        let why = format!("the protocol's code panicked: {}", words.unwrap_or("without a message"));
+        let why = match payload.downcast_ref() {
+            Some(Aborted(why)) => why.clone(),
+            None => {
+                format!("the protocol's code panicked: {}", words.unwrap_or("without a message"))
+            }
+        };
         let (at, step) = (self.sim.environment().now(), self.sim.environment().steps());
         self.add("no-panic", Verdict::Broken, why, Some(at), Some(step));
     }

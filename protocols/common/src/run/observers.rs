@@ -8,6 +8,7 @@ use checkers::liveness::{AllEnd, CatchUp};
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::context::Kinds;
 use sim_core::drive::replay::{Digest, Recording};
+use sim_core::foreign::is_foreign;
 use sim_core::history::History;
 use sim_core::measure::Measures;
 use sim_core::observe::Lost;
@@ -161,6 +162,13 @@ impl<P: Protocol> Observer<P> for Observers<P> {
     fn lost(&mut self, lost: &Lost) {
         Observer::<P>::lost(&mut self.general.digest, lost);
         Observer::<P>::lost(&mut self.general.records, lost);
+    }
+
+    fn aside(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
+        if const { is_foreign::<P>() } {
+            self.general.digest.aside(nodes, step);
+            self.general.records.aside(nodes, step);
+        }
     }
 }
 

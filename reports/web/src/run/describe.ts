@@ -15,6 +15,7 @@ const CAUSES: Record<Cause, string> = {
   [Cause.Strikes]: "occurs",
   [Cause.Heals]: "heals",
   [Cause.Idle]: "finds no target",
+  [Cause.Killed]: "is killed",
 };
 
 const EFFECTS: Record<Effect, string> = {
@@ -27,6 +28,8 @@ const EFFECTS: Record<Effect, string> = {
   [Effect.Invoke]: "starts an operation",
   [Effect.Ask]: "sends a request",
   [Effect.Return]: "completes an operation",
+  [Effect.File]: "files",
+  [Effect.Log]: "logs",
 };
 
 export function laneName(run: Run, lane: number): string {

@@ -169,6 +169,8 @@ export const enum Cause {
   Heals,
   /** A fault had no effect. */
   Idle,
+  /** The operating system kills the process. */
+  Killed,
 }
 
 /** The effects of all steps, one after another. */
@@ -190,6 +192,10 @@ export const enum Effect {
   Invoke,
   Ask,
   Return,
+  /** Foreign code changes its files. */
+  File,
+  /** Foreign code writes to its log. */
+  Log,
 }
 
 /** Messages that never arrived. */

@@ -251,6 +251,7 @@ impl<P: Process> Observer<P> for Notes {
             }
             Cause::Timer(timer) => self.line(format_args!("{me} times out: {timer:?}")),
             Cause::Synced => self.line(format_args!("{me} has synced")),
+            Cause::Killed => {}
         }
         for effect in step.effects {
             match effect {
@@ -280,7 +281,7 @@ impl<P: Process> Observer<P> for Notes {
                 Effect::SetTimer { timer, after } if self.show_timers => {
                     self.line(format_args!("    {me} sets {timer:?} for {after}"));
                 }
-                Effect::SetTimer { .. } | Effect::CancelTimer { .. } => {}
+                Effect::SetTimer { .. } | Effect::CancelTimer { .. } | Effect::Foreign(_) => {}
             }
         }
     }

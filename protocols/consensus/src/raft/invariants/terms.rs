@@ -165,9 +165,12 @@ impl Known {
             }
             Some(Effect::SetTimer { .. } | Effect::CancelTimer { .. }) => Some("set a timer"),
             Some(Effect::Send { .. }) => Some("sent more than an answer"),
-            Some(Effect::Claim(_) | Effect::Reply { .. } | Effect::Propose { .. }) => {
-                Some("acted on it")
-            }
+            Some(
+                Effect::Claim(_)
+                | Effect::Reply { .. }
+                | Effect::Propose { .. }
+                | Effect::Foreign(_),
+            ) => Some("acted on it"),
             // An answer may wait for the disk.
             None if step.effects.is_empty()
                 && is_to_be_answered(message)

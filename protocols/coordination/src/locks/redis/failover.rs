@@ -85,7 +85,7 @@ impl Seen {
                 self.vote(from, epoch, now);
             }
             Cause::Message { from, message } => self.receive(redis, from, message, now, nodes)?,
-            Cause::Synced => {}
+            Cause::Synced | Cause::Killed => {}
         }
         self.version = redis.key.version();
         require(

@@ -74,6 +74,7 @@ impl Group {
             Effect::Append { file, record } => Effect::Append { file, record },
             Effect::Rewrite { file, records } => Effect::Rewrite { file, records },
             Effect::Sync => Effect::Sync,
+            Effect::Foreign(effect) => Effect::Foreign(effect),
         }]
     }
 

@@ -1,0 +1,70 @@
+//! Runs a failure of foreign code again before it is reported. Such code can read what the seed does not decide.
+
+use super::{DETERMINISTIC, Job, RunOutput};
+use sim_core::Time;
+use sim_core::drive::replay::departure;
+use sim_core::outcome::{Finding, Outcome, Verdict};
+use sim_core::trace::Trace;
+use std::cell::Cell;
+
+/// One run of a job.
+pub type Simulate = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool) -> RunOutput;
+
+/// Runs a job. If it fails and a second run differs, `deterministic` fails too. `causes` ends that finding.
+pub(super) fn confirmed(
+    simulate: Simulate,
+    (job, trace): (&Job<'_>, Option<Trace>),
+    go_on: &dyn Fn(Time) -> bool,
+    causes: &str,
+) -> RunOutput {
+    let was_stopped = Cell::new(false);
+    let go_on = |at| {
+        was_stopped.set(was_stopped.get() || !go_on(at));
+        !was_stopped.get()
+    };
+    let mut output = simulate(job, trace, &go_on);
+    let fails = output.outcome.findings.iter().any(|one| one.verdict == Verdict::Broken);
+    // Brief runs are the attempts of shrinking, which are not reported.
+    if !fails || !job.digest || job.brief || was_stopped.get() {
+        return output;
+    }
+    // The story of the failure comes from a run with a trace, so that is the run which must agree.
+    let recorded = Job { record: true, ..job.clone() };
+    let again = || simulate(&recorded, Some(Trace::default()), &go_on);
+    let second = again();
+    if second.outcome.digest == output.outcome.digest || was_stopped.get() {
+        return output;
+    }
+    let (place, at, step) = difference(&output.outcome, &second, &again());
+    let finding = Finding {
+        property: DETERMINISTIC.to_owned(),
+        verdict: Verdict::Broken,
+        promised: true,
+        why: format!("two runs of this seed differ, first {place}. {causes}"),
+        at,
+        step: Some(step),
+        beyond: Vec::new(),
+    };
+    output.outcome.findings.insert(0, finding);
+    output
+}
+
+/// Where the runs first differ: in words, and its time and step. Only the later two have a digest for each step.
+fn difference(
+    first: &Outcome,
+    second: &RunOutput,
+    third: &RunOutput,
+) -> (String, Option<Time>, u64) {
+    let both = second.recording.as_ref().zip(third.recording.as_ref());
+    let exact = both.and_then(|(second, third)| second.first_difference(third));
+    let steps = second.trace.as_ref().map_or(&[][..], |trace| &trace.steps);
+    if let Some(step) = exact.and_then(|exact| steps.iter().find(|step| step.number == exact)) {
+        let of = step.node.map_or(String::new(), |node| format!(", a step of {node}"));
+        return (format!("in step {}{of}", step.number), Some(step.at), step.number);
+    }
+    let Outcome { waypoints, steps, .. } = &second.outcome;
+    let last = first.waypoints.last().map_or(0, |(step, _)| *step);
+    let (after, by) = departure(&first.waypoints, waypoints, *steps)
+        .map_or((last, first.steps), |found| (found.after, found.by));
+    (format!("between the steps {} and {}", after + 1, by.max(after + 1)), None, by)
+}

@@ -1,0 +1,327 @@
+//! The file system of a machine, for [foreign code](crate::foreign).
+//!
+//! **The fault model** is the weakest one that POSIX allows (Pillai and others, "All File Systems Are Not Created
+//! Equal", OSDI 2014):
+//!
+//! - The content of a file is safe when a sync *of this file* has ended that started after the write.
+//! - A name is safe when a sync *of its directory* has ended. This includes new files, new directories, renames and
+//!   removals. A rename is atomic.
+//! - A power loss undoes everything else. A torn crash keeps a random part of it.
+//! - A killed process loses nothing, but its writes do not become safe either.
+//! - On a full disk, whatever needs new space fails. A lying sync stores nothing. Bit rot flips one stored bit, which
+//!   shows after the next power loss.
+//!
+//! There are no links, owners, permissions or times. Relative paths start at the root.
+
+mod change;
+mod content;
+mod crash;
+
+pub use change::Change;
+
+use crate::drive::replay::Fold;
+use content::Content;
+use std::collections::BTreeMap;
+use std::hash::Hasher;
+use std::io::ErrorKind;
+use std::sync::Arc;
+
+/// The maximum size of a file in bytes. The simulation keeps each file in memory twice.
+pub const LARGEST_FILE: u64 = 256 << 20;
+
+/// Identifies a file or a directory, whatever its name. It is valid until the process ends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct FileId(u64);
+
+const ROOT: FileId = FileId(0);
+
+/// The result of an operation, with the error that Linux would give.
+pub type Result<T> = std::result::Result<T, ErrorKind>;
+
+/// The files and directories of one machine: what its process sees, and what would survive a power loss.
+#[derive(Clone, Debug)]
+pub struct FileSystem {
+    files: BTreeMap<FileId, Content>,
+    directories: BTreeMap<FileId, Directory>,
+    /// The latest path of each file and directory, for people.
+    paths: BTreeMap<FileId, Arc<str>>,
+    /// The changes of names that are not safe yet, in order.
+    journal: Vec<Relink>,
+    /// The syncs that are running, by their numbers.
+    syncs: BTreeMap<u64, FileId>,
+    /// Numbers files, writes and syncs. A sync covers the writes with lower numbers.
+    clock: u64,
+    /// What observers have not seen yet.
+    pub(crate) changes: Vec<Change>,
+    pub(crate) is_full: bool,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Directory {
+    visible: BTreeMap<String, FileId>,
+    durable: BTreeMap<String, FileId>,
+}
+
+/// A name in a directory.
+type Name = (FileId, String);
+
+/// An atomic change of names.
+#[derive(Clone, Debug)]
+struct Relink {
+    number: u64,
+    removes: Option<Name>,
+    adds: Option<(Name, FileId)>,
+    change: Change,
+}
+
+impl Relink {
+    fn directories(&self) -> impl Iterator<Item = FileId> {
+        self.removes.iter().chain(self.adds.iter().map(|(name, _)| name)).map(|name| name.0)
+    }
+}
+
+impl Default for FileSystem {
+    fn default() -> Self {
+        FileSystem {
+            files: BTreeMap::new(),
+            directories: BTreeMap::from([(ROOT, Directory::default())]),
+            paths: BTreeMap::from([(ROOT, ".".into())]),
+            journal: Vec::new(),
+            syncs: BTreeMap::new(),
+            clock: 0,
+            changes: Vec::new(),
+            is_full: false,
+        }
+    }
+}
+
+/// The names in a path, without `.` and `..`.
+fn parts(path: &str) -> Vec<&str> {
+    let mut parts = Vec::new();
+    for part in path.split('/') {
+        match part {
+            "" | "." => {}
+            ".." => drop(parts.pop()),
+            name => parts.push(name),
+        }
+    }
+    parts
+}
+
+fn normal(path: &str) -> Arc<str> {
+    parts(path).join("/").into()
+}
+
+#[allow(clippy::missing_errors_doc)] // see `Result`
+impl FileSystem {
+    /// The file or directory at a path.
+    pub fn find(&self, path: &str) -> Result<FileId> {
+        if path.is_empty() { Err(ErrorKind::NotFound) } else { self.walk(&parts(path)) }
+    }
+
+    /// Whether this is a directory.
+    pub fn is_directory(&self, id: FileId) -> bool {
+        self.directories.contains_key(&id)
+    }
+
+    /// The entries of a directory, in the order of their names.
+    pub fn list(&self, id: FileId) -> Result<impl Iterator<Item = (&str, FileId)>> {
+        let directory = self.directories.get(&id).ok_or(ErrorKind::NotADirectory)?;
+        Ok(directory.visible.iter().map(|(name, id)| (name.as_str(), *id)))
+    }
+
+    /// The bytes of a file.
+    pub fn read(&self, id: FileId) -> Result<&[u8]> {
+        self.files.get(&id).map(Content::visible).ok_or(ErrorKind::IsADirectory)
+    }
+
+    /// The bytes that a file would have after a power loss. None if it would not exist.
+    pub fn durable(&self, path: &str) -> Option<&[u8]> {
+        let inside = |id, name| self.directories.get(&id)?.durable.get(name).copied();
+        self.files.get(&parts(path).into_iter().try_fold(ROOT, inside)?).map(Content::durable)
+    }
+
+    /// Creates an empty file under a new name.
+    pub fn create(&mut self, path: &str) -> Result<FileId> {
+        let id = self.add(path)?;
+        self.files.insert(id, Content::default());
+        Ok(id)
+    }
+
+    /// Creates an empty directory under a new name.
+    pub fn create_directory(&mut self, path: &str) -> Result<FileId> {
+        let id = self.add(path)?;
+        self.directories.insert(id, Directory::default());
+        Ok(id)
+    }
+
+    /// Writes all bytes at an offset. A gap before it is filled with zeros.
+    pub fn write(&mut self, id: FileId, offset: u64, bytes: &[u8]) -> Result<()> {
+        if bytes.is_empty() {
+            return Ok(());
+        }
+        let (number, length) = (self.tick(), bytes.len() as u64);
+        self.with_room(id, offset.saturating_add(length))?.write(number, offset as usize, bytes);
+        let mut hash = Fold::default();
+        hash.write(bytes);
+        let path = self.path(id);
+        self.changes.push(Change::Write { path, offset, length, hash: hash.finish() });
+        Ok(())
+    }
+
+    /// Cuts a file, or extends it with zeros.
+    pub fn resize(&mut self, id: FileId, length: u64) -> Result<()> {
+        if self.read(id)?.len() as u64 != length {
+            let number = self.tick();
+            self.with_room(id, length)?.resize(number, length as usize);
+            self.changes.push(Change::Resize { path: self.path(id), length });
+        }
+        Ok(())
+    }
+
+    /// Removes the name of a file or of an empty directory. The file stays open.
+    pub fn remove(&mut self, path: &str) -> Result<()> {
+        self.check_empty(self.find(path)?)?;
+        self.relink(Some(self.name(path)?), None, Change::Remove { path: normal(path) });
+        Ok(())
+    }
+
+    /// Gives a file or a directory another name, and replaces what had this name.
+    pub fn rename(&mut self, from: &str, to: &str) -> Result<()> {
+        let (id, old, new) = (self.find(from)?, self.name(from)?, self.name(to)?);
+        if old == new {
+            return Ok(());
+        }
+        if parts(to).starts_with(&parts(from)) {
+            return Err(ErrorKind::InvalidInput);
+        }
+        if let Ok(replaced) = self.find(to) {
+            match (self.is_directory(id), self.is_directory(replaced)) {
+                (false, true) => return Err(ErrorKind::IsADirectory),
+                (true, false) => return Err(ErrorKind::NotADirectory),
+                _ => self.check_empty(replaced)?,
+            }
+        }
+        self.paths.insert(id, normal(to));
+        let change = Change::Rename { from: normal(from), to: normal(to) };
+        self.relink(Some(old), Some((new, id)), change);
+        Ok(())
+    }
+
+    /// Starts a sync of one file or directory, and returns its number. Nothing waits for it. When it has ended, the
+    /// world calls [`on_synced`](crate::foreign::Foreign::on_synced).
+    pub fn sync(&mut self, id: FileId) -> u64 {
+        let number = self.tick();
+        self.syncs.insert(number, id);
+        self.changes.push(Change::Sync { path: self.path(id), number });
+        number
+    }
+
+    /// The numbers of the syncs that are running.
+    pub(crate) fn running(&self) -> Vec<u64> {
+        self.syncs.keys().copied().collect()
+    }
+
+    /// Ends a sync. Returns false if it was not running.
+    pub(crate) fn end_sync(&mut self, number: u64, lies: bool) -> bool {
+        let Some(id) = self.syncs.remove(&number) else { return false };
+        match self.files.get_mut(&id) {
+            _ if lies => {}
+            Some(file) => file.store_until(number),
+            None => self.store_names(id, number),
+        }
+        true
+    }
+
+    /// Stores the names of a directory. A rename also needs the earlier changes of its other directory.
+    fn store_names(&mut self, directory: FileId, until: u64) {
+        let (mut needed, mut stored) = (vec![directory], Vec::new());
+        for place in (0..self.journal.len()).rev() {
+            let relink = &self.journal[place];
+            if relink.number < until && relink.directories().any(|id| needed.contains(&id)) {
+                needed.extend(relink.directories());
+                needed.sort_unstable();
+                needed.dedup();
+                stored.push(self.journal.remove(place));
+            }
+        }
+        stored.iter().rev().for_each(|relink| self.apply(relink, |it| &mut it.durable));
+    }
+
+    fn tick(&mut self) -> u64 {
+        self.clock += 1;
+        self.clock
+    }
+
+    fn path(&self, id: FileId) -> Arc<str> {
+        self.paths.get(&id).cloned().unwrap_or_default()
+    }
+
+    fn walk(&self, parts: &[&str]) -> Result<FileId> {
+        parts.iter().try_fold(ROOT, |id, name| {
+            let directory = self.directories.get(&id).ok_or(ErrorKind::NotADirectory)?;
+            directory.visible.get(*name).copied().ok_or(ErrorKind::NotFound)
+        })
+    }
+
+    /// The directory and the name of a path. Only the directory must exist.
+    fn name(&self, path: &str) -> Result<Name> {
+        let parts = parts(path);
+        let (name, parents) = parts.split_last().ok_or(ErrorKind::InvalidInput)?;
+        let parent = self.walk(parents)?;
+        self.is_directory(parent).then(|| (parent, (*name).into())).ok_or(ErrorKind::NotADirectory)
+    }
+
+    fn check_empty(&self, id: FileId) -> Result<()> {
+        let has_entries = self.list(id).is_ok_and(|mut entries| entries.next().is_some());
+        if has_entries { Err(ErrorKind::DirectoryNotEmpty) } else { Ok(()) }
+    }
+
+    fn add(&mut self, path: &str) -> Result<FileId> {
+        if self.find(path).is_ok() {
+            return Err(ErrorKind::AlreadyExists);
+        }
+        let (name, id) = (self.name(path)?, FileId(self.tick()));
+        if self.is_full {
+            return Err(ErrorKind::StorageFull);
+        }
+        self.paths.insert(id, normal(path));
+        self.relink(None, Some((name, id)), Change::Create { path: normal(path) });
+        Ok(id)
+    }
+
+    /// A file, if it may have at least this length.
+    fn with_room(&mut self, id: FileId, length: u64) -> Result<&mut Content> {
+        let file = self.files.get_mut(&id).ok_or(ErrorKind::IsADirectory)?;
+        match length {
+            _ if length > LARGEST_FILE => Err(ErrorKind::FileTooLarge),
+            _ if self.is_full && length > file.visible().len() as u64 => {
+                Err(ErrorKind::StorageFull)
+            }
+            _ => Ok(file),
+        }
+    }
+
+    fn relink(&mut self, removes: Option<Name>, adds: Option<(Name, FileId)>, change: Change) {
+        let relink = Relink { number: self.tick(), removes, adds, change: change.clone() };
+        self.apply(&relink, |it| &mut it.visible);
+        self.journal.push(relink);
+        self.changes.push(change);
+    }
+
+    fn apply(
+        &mut self,
+        relink: &Relink,
+        view: fn(&mut Directory) -> &mut BTreeMap<String, FileId>,
+    ) {
+        if let Some((directory, name)) = &relink.removes {
+            view(self.directories.entry(*directory).or_default()).remove(name);
+        }
+        if let Some(((directory, name), id)) = &relink.adds {
+            view(self.directories.entry(*directory).or_default()).insert(name.clone(), *id);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

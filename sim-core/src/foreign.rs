@@ -1,0 +1,178 @@
+//! Foreign code: programs that were not written for the simulator. An adapter runs them inside a [`Process`].
+//!
+//! Such code needs more of an operating system than a state machine does: [files](crate::files), connections that
+//! are reset when it is killed, and a log. The adapter implements [`Foreign`], and sets [`Process::FOREIGN`]. For all
+//! other protocols, nothing of this is compiled.
+
+use crate::context::Context;
+use crate::drive::replay::text_hash;
+use crate::files::Change;
+use crate::process::{NodeId, Process};
+use crate::service::Request;
+use serde::{Serialize, Serializer};
+use std::borrow::Cow;
+use std::cell::{RefCell, RefMut};
+use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::rc::Rc;
+
+/// A process that runs foreign code.
+pub trait Foreign: Process {
+    /// The kind of a message, if it is known only at run time. None: [`Process::kind`] decides.
+    fn kind_name(message: &Self::Message) -> Option<Cow<'static, str>>;
+
+    /// A message as text for people.
+    fn show(message: &Self::Message) -> String;
+
+    /// Handles the end of a [sync](crate::files::FileSystem::sync).
+    fn on_synced(&mut self, sync: u64, ctx: &mut Context<Self>);
+
+    /// The messages that the operating system sends when it kills the process, such as resets. A crash that keeps
+    /// all writes is a kill. After any other crash, the machine is silent.
+    fn on_kill(&mut self) -> Vec<(NodeId, Self::Message)> {
+        Vec::new()
+    }
+
+    /// The operating system's answer to a message for a process that it has killed.
+    fn reject(_message: &Self::Message) -> Option<Self::Message> {
+        None
+    }
+
+    /// Starts the client library on a client's machine. It exchanges messages with the nodes and has timers, but no
+    /// disk. None: clients send their requests directly to the nodes.
+    fn boot_library(_config: &Self::Config, _ctx: &mut Context<Self>) -> Option<Self> {
+        None
+    }
+
+    /// Handles a request that the library's client wants the node `to` to execute. The library answers it like a
+    /// node.
+    fn on_call(&mut self, _to: NodeId, _request: &Request<Self::Service>, _: &mut Context<Self>) {}
+}
+
+/// The methods of [`Foreign`], in a form that the world can call for any [`Process`].
+#[allow(clippy::type_complexity)] // the signatures of the trait
+pub struct Hooks<P: Process> {
+    pub(crate) kind_name: fn(&P::Message) -> Option<Cow<'static, str>>,
+    pub(crate) show: fn(&P::Message) -> String,
+    pub(crate) on_synced: fn(&mut P, u64, &mut Context<P>),
+    pub(crate) on_kill: fn(&mut P) -> Vec<(NodeId, P::Message)>,
+    pub(crate) reject: fn(&P::Message) -> Option<P::Message>,
+    pub(crate) boot_library: fn(&P::Config, &mut Context<P>) -> Option<P>,
+    pub(crate) on_call: fn(&mut P, NodeId, &Request<P::Service>, &mut Context<P>),
+}
+
+impl<P: Foreign> Hooks<P> {
+    /// The value for [`Process::FOREIGN`].
+    pub const ALL: Option<Hooks<P>> = Some(Hooks {
+        kind_name: P::kind_name,
+        show: P::show,
+        on_synced: P::on_synced,
+        on_kill: P::on_kill,
+        reject: P::reject,
+        boot_library: P::boot_library,
+        on_call: P::on_call,
+    });
+}
+
+/// Why the fault `twins` is refused.
+pub const NO_TWINS: &str = "a running program cannot be copied";
+
+/// Whether a process runs foreign code. Write `if const { is_foreign::<P>() }`, so that other protocols get no code.
+pub const fn is_foreign<P: Process>() -> bool {
+    P::FOREIGN.is_some()
+}
+
+pub(crate) fn hooks<P: Process>() -> Hooks<P> {
+    P::FOREIGN.expect("only called for foreign code")
+}
+
+/// The number of a message's kind, by which faults select messages.
+#[inline(always)]
+pub(crate) fn kind_of<P: Process>(message: &P::Message) -> usize {
+    if const { is_foreign::<P>() }
+        && let Some(name) = (hooks::<P>().kind_name)(message)
+    {
+        return KindNames::of::<P>().number(&name).unwrap_or_default();
+    }
+    P::kind(message)
+}
+
+/// The kinds of message of a protocol.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct KindNames {
+    declared: &'static [&'static str],
+    /// Whether any other name can be a kind, too.
+    is_open: bool,
+}
+
+impl KindNames {
+    pub const fn of<P: Process>() -> KindNames {
+        KindNames { declared: P::KINDS, is_open: is_foreign::<P>() }
+    }
+
+    pub fn is_foreign(self) -> bool {
+        self.is_open
+    }
+
+    /// A kind that is not declared has its hash as its number, so that no table must grow during a run.
+    pub fn number(self, name: &str) -> Option<usize> {
+        let declared = self.declared.iter().position(|kind| *kind == name);
+        declared.or_else(|| self.is_open.then(|| (text_hash(name) as u32 | 1 << 31) as usize))
+    }
+}
+
+/// An effect that only foreign code has.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum ForeignEffect {
+    /// It changed its files. The world adds these effects before all others of the step.
+    File(Change),
+    /// It wrote a line to its log. This is not part of the digest.
+    Log(String),
+    /// It cannot continue, for this reason. The run ends after this step.
+    Abort(String),
+}
+
+/// The payload of the unwinding with which [`ForeignEffect::Abort`] ends a run: the reason, as a sentence.
+#[derive(Debug)]
+pub struct Aborted(pub String);
+
+/// Makes state that cannot be copied, compared or hashed [`Data`](crate::Data). A clone is the same process, not a
+/// copy. Therefore the fault `twins` is refused, and clones of a world are not independent.
+pub struct Shared<T>(Rc<RefCell<T>>);
+
+impl<T> Shared<T> {
+    /// Wraps the state.
+    pub fn new(state: T) -> Shared<T> {
+        Shared(Rc::new(RefCell::new(state)))
+    }
+
+    /// The state, for one step.
+    pub fn get(&self) -> RefMut<'_, T> {
+        self.0.borrow_mut()
+    }
+}
+
+impl<T> Clone for Shared<T> {
+    fn clone(&self) -> Self {
+        Shared(self.0.clone())
+    }
+}
+impl<T> PartialEq for Shared<T> {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+impl<T> Eq for Shared<T> {}
+impl<T> Hash for Shared<T> {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+impl<T> fmt::Debug for Shared<T> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("foreign code")
+    }
+}
+impl<T> Serialize for Shared<T> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_unit()
+    }
+}
