@@ -1,0 +1,136 @@
+//! What a user implements.
+
+use crate::{Client, Message, Node, Tokio};
+use checkers::Model;
+use common::{BugAbout, Promise};
+use sim_core::fault::FaultKind;
+use sim_core::{Config, Safety, Span};
+use std::any::TypeId;
+use std::borrow::Cow;
+use std::ops::RangeInclusive;
+use std::pin::Pin;
+use std::task::{Context, Poll};
+
+/// A result with any error, so that `?` works on everything.
+pub type Result<T = ()> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
+
+/// [`CRASH_RECOVERY`](common::promise::CRASH_RECOVERY) without a full disk, on which many services stop on purpose.
+pub const DEFAULT_FAULTS: &[FaultKind] = &[
+    FaultKind::Crash,
+    FaultKind::TornCrash,
+    FaultKind::Restart,
+    FaultKind::Pause,
+    FaultKind::SlowNode,
+    FaultKind::Cut,
+    FaultKind::OneWayCut,
+    FaultKind::Loss,
+    FaultKind::Delay,
+    FaultKind::Duplicate,
+    FaultKind::Reorder,
+    FaultKind::Corrupt,
+    FaultKind::SlowDisk,
+    FaultKind::ClockJump,
+    FaultKind::ClockDrift,
+];
+
+/// A service that is written for tokio. The three types and [`node`](App::node) are required.
+pub trait App: Sized + 'static {
+    /// What clients ask, and what correct replies are. Usually `Kv`.
+    type Service: Model;
+    /// The options of a scenario, or `NoOptions`.
+    type Config: Config;
+    /// The invariants that are checked at every step, as a tuple; `()` for none.
+    type Safety: Safety<Tokio<Self>>;
+
+    /// What the service is, in one sentence.
+    const ABOUT: &'static str = "a service on tokio";
+    /// The minimum and maximum number of nodes.
+    const NODES: RangeInclusive<u32> = 1..=1_000;
+    /// The kinds of fault that it must tolerate.
+    const FAULTS: &'static [FaultKind] = DEFAULT_FAULTS;
+    /// The maximum time, after all faults have healed, until it answers again.
+    const RECOVERY: Span = Span::secs(10);
+    /// Whether it recognises a repeated request by its id. Clients then repeat a write until it is answered.
+    /// Otherwise each write is attempted at most once, and its result is unknown after a timeout.
+    const DEDUPLICATES: bool = false;
+    /// Whether it executes changes of membership. Its nodes then call [`claim_members`](crate::claim_members).
+    const CHANGES_MEMBERS: bool = false;
+
+    /// The `main` function of a node. It starts again after each crash.
+    ///
+    /// An error fails the run. After `Ok`, the tasks that it has spawned continue.
+    fn node(node: Node<Self>) -> impl Future<Output = Result> + 'static;
+
+    /// The `main` function of a client: it sets up the service's client library, and calls [`Client::run`].
+    ///
+    /// Without it, requests arrive at [`Node::request`].
+    fn client(_client: Client<Self>) -> impl Future<Output = Result> + 'static {
+        BuiltIn
+    }
+
+    /// The kind of a message, such as `vote`. Reports show it, and faults can select it. By default, HTTP/1 messages
+    /// have their method or their status.
+    fn kind(message: Message<'_>) -> Option<Cow<'static, str>> {
+        message.http_kind()
+    }
+
+    /// The content of a message, for people.
+    fn show(message: Message<'_>) -> String {
+        message.to_string()
+    }
+
+    /// By default: a correct history, recovery, and the properties of [`Safety`](App::Safety), all under
+    /// [`FAULTS`](App::FAULTS).
+    fn promises(_config: &Self::Config) -> Vec<Promise> {
+        let mut properties = Self::Safety::properties();
+        let decides = properties.contains(&"agreement");
+        properties.extend(Self::Service::judged().property());
+        properties.push("live-again");
+        properties.extend(decides.then_some("catch-up"));
+        Promise::all_under(Self::FAULTS, properties.into_iter().map(|name| (name, meaning(name))))
+    }
+
+    /// The bugs that can be planted.
+    fn bugs() -> Vec<BugAbout> {
+        Vec::new()
+    }
+
+    /// Plants a bug. Returns false if there is no such bug.
+    fn plant(_config: &mut Self::Config, _bug: &str) -> bool {
+        false
+    }
+}
+
+fn meaning(property: &str) -> &'static str {
+    match property {
+        "linearizable" => {
+            "every operation takes effect at one instant between its call and its return"
+        }
+        "serializable" => {
+            "every transaction takes effect at one instant between its call and its return"
+        }
+        "live-again" => "after all faults have healed, new requests succeed within the time limit",
+        "catch-up" => "after all faults have healed, every member learns all decisions in time",
+        "single-leader" => "at most one node leads in each epoch",
+        "agreement" => "all nodes decide the same value for each slot",
+        _ => "the service's own invariant with this name holds at every step",
+    }
+}
+
+/// What the default of [`App::client`] returns.
+struct BuiltIn;
+
+impl Future for BuiltIn {
+    type Output = Result;
+    fn poll(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<Result> {
+        Poll::Ready(Ok(()))
+    }
+}
+
+/// Whether an app has its own [`App::client`]. A separate switch could be forgotten.
+pub(crate) fn has_client<A: App>() -> bool {
+    fn result_of<T, R: 'static>(_: fn(T) -> R) -> TypeId {
+        TypeId::of::<R>()
+    }
+    result_of(A::client) != TypeId::of::<BuiltIn>()
+}

@@ -1,0 +1,183 @@
+//! The simulated kernel of a machine. Sockets and files are only numbers in its tables, so they are `Send`.
+
+mod connection;
+mod packet;
+pub(crate) mod tcp;
+pub(crate) mod udp;
+
+pub use packet::Packet;
+
+use sim_core::files::FileSystem;
+use sim_core::{Fact, NodeId, NodeSet, RequestId, Rng, Time};
+use std::any::Any;
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::io;
+use std::task::{Context, Poll, Waker};
+use tokio::task::coop;
+
+pub(crate) struct Kernel {
+    pub id: NodeId,
+    pub nodes: u32,
+    /// The monotonic clock.
+    pub now: Time,
+    pub rng: Rng,
+    pub tcp: tcp::Tcp,
+    pub udp: udp::Udp,
+    /// The machine's files during a step, and otherwise an empty stand-in.
+    pub files: Box<FileSystem>,
+    /// The syncs that are running, with the tasks that wait for them.
+    pub syncs: BTreeMap<u64, Waiters>,
+    /// The members that the node claimed last, with their slot.
+    pub members: Option<(u64, NodeSet)>,
+    pub output: Vec<Output>,
+    /// The tasks that can continue.
+    pub woken: Vec<Waker>,
+}
+
+/// What leaves a machine at the end of a step.
+pub(crate) enum Output {
+    Send(NodeId, Packet),
+    /// An `Answer` of the app's service.
+    Answer(RequestId, Box<dyn Any>),
+    Claim(Fact),
+    Log(String),
+}
+
+/// What sockets need from the kernel.
+pub(crate) struct Wire<'a> {
+    pub now: Time,
+    pub output: &'a mut Vec<Output>,
+    pub woken: &'a mut Vec<Waker>,
+}
+
+/// The tasks that wait for one thing.
+#[derive(Default)]
+pub(crate) struct Waiters(Vec<Waker>);
+
+impl Waiters {
+    pub fn wait<T>(&mut self, waker: &Waker) -> Poll<T> {
+        if !self.0.iter().any(|known| known.will_wake(waker)) {
+            self.0.push(waker.clone());
+        }
+        Poll::Pending
+    }
+
+    pub fn wake(&mut self, woken: &mut Vec<Waker>) {
+        woken.append(&mut self.0);
+    }
+}
+
+impl Kernel {
+    pub fn new(id: NodeId, nodes: u32, mut rng: Rng) -> Kernel {
+        Kernel {
+            id,
+            nodes,
+            now: Time::ZERO,
+            tcp: tcp::Tcp::new(&mut rng),
+            udp: udp::Udp::default(),
+            rng,
+            files: Box::default(),
+            syncs: BTreeMap::new(),
+            members: None,
+            output: Vec::new(),
+            woken: Vec::new(),
+        }
+    }
+
+    pub fn tcp(&mut self) -> (&mut tcp::Tcp, Wire<'_>) {
+        (&mut self.tcp, Wire { now: self.now, output: &mut self.output, woken: &mut self.woken })
+    }
+
+    pub fn receive(&mut self, from: NodeId, packet: &Packet) {
+        let is_local = from == self.id;
+        match packet {
+            Packet::Tcp(segment) => {
+                let (tcp, mut wire) = self.tcp();
+                tcp.receive(from, is_local, segment, &mut wire);
+            }
+            Packet::Udp(datagram) => self.udp.receive(from, is_local, datagram, &mut self.woken),
+        }
+    }
+
+    /// Sends the acknowledgements and repetitions whose time has come.
+    pub fn send_due(&mut self) {
+        let (tcp, mut wire) = self.tcp();
+        tcp.send_due(&mut wire);
+    }
+
+    pub fn end_sync(&mut self, sync: u64) {
+        self.syncs.remove(&sync).unwrap_or_default().wake(&mut self.woken);
+    }
+}
+
+/// A port that is not in use, from the range that systems keep for this.
+fn free_port(rng: &mut Rng, is_used: impl Fn(u16) -> bool) -> io::Result<u16> {
+    const FIRST: u16 = 49_152;
+    let start = FIRST + rng.below(u64::from(u16::MAX - FIRST)) as u16;
+    let mut ports = (start..=u16::MAX).chain(FIRST..start);
+    ports.find(|port| !is_used(*port)).ok_or(io::ErrorKind::AddrInUse.into())
+}
+
+thread_local! {
+    static KERNEL: RefCell<Option<Box<Kernel>>> = const { RefCell::new(None) };
+    static IS_LENT: Cell<bool> = const { Cell::new(false) };
+    static FAILURE: Cell<Option<String>> = const { Cell::new(None) };
+}
+
+/// Lets `code`, which must not panic, reach this kernel. Also returns the first failure in it.
+pub(crate) fn lend<R>(
+    kernel: &mut Option<Box<Kernel>>,
+    code: impl FnOnce() -> R,
+) -> (R, Option<String>) {
+    KERNEL.set(kernel.take());
+    IS_LENT.set(true);
+    let result = code();
+    IS_LENT.set(false);
+    *kernel = KERNEL.take();
+    (result, FAILURE.take())
+}
+
+/// Whether the code of a node or client is running on this thread.
+pub(crate) fn is_lent() -> bool {
+    IS_LENT.get()
+}
+
+/// Ends the run after this step. The text continues a sentence that starts with the name of the node.
+pub(crate) fn fail(what: String) {
+    FAILURE.set(FAILURE.take().or(Some(what)));
+}
+
+/// Calls the kernel of the machine whose code is running.
+pub(crate) fn with<R>(code: impl FnOnce(&mut Kernel) -> R) -> io::Result<R> {
+    let result =
+        if is_lent() { KERNEL.with_borrow_mut(|it| it.as_deref_mut().map(code)) } else { None };
+    result.ok_or_else(|| {
+        io::Error::other("simulated sockets and files work only inside a node or client")
+    })
+}
+
+/// The same for an operation that can wait. Like tokio's own I/O, it lets other tasks run from time to time.
+pub(crate) fn poll<R>(
+    context: &mut Context<'_>,
+    code: impl FnOnce(&mut Kernel, &Waker) -> Poll<io::Result<R>>,
+) -> Poll<io::Result<R>> {
+    let budget = std::task::ready!(coop::poll_proceed(context));
+    let result = std::task::ready!(with(|kernel| code(kernel, context.waker()))?);
+    budget.made_progress();
+    Poll::Ready(result)
+}
+
+/// The same for an operation that fails if it would have to wait.
+pub(crate) fn attempt<R>(
+    code: impl FnOnce(&mut Kernel, &Waker) -> Poll<io::Result<R>>,
+) -> io::Result<R> {
+    match with(|kernel| code(kernel, Waker::noop()))? {
+        Poll::Ready(result) => result,
+        Poll::Pending => Err(io::ErrorKind::WouldBlock.into()),
+    }
+}
+
+pub(crate) fn output(output: Output) {
+    let _ = with(|kernel| kernel.output.push(output));
+}

@@ -1,0 +1,119 @@
+//! What travels over the simulated network.
+
+use crate::Message;
+use serde::{Serialize, Serializer};
+use std::fmt;
+use std::rc::Rc;
+
+/// A TCP segment or a UDP datagram.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum Packet {
+    Tcp(Segment),
+    Udp(Datagram),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Bytes(pub Rc<[u8]>);
+
+impl Serialize for Bytes {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_bytes(&self.0)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Datagram {
+    pub from_port: u16,
+    pub to_port: u16,
+    pub bytes: Bytes,
+}
+
+/// Identifies one end of a connection. No later connection has the same number, so late copies cannot enter it.
+pub type SocketId = u64;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Segment {
+    pub from: SocketId,
+    /// 0 until the connection is accepted.
+    pub to: SocketId,
+    /// The port of the listener.
+    pub port: u16,
+    /// Whether the end that accepted sends it.
+    pub is_reply: bool,
+    /// Its place in the stream. It counts segments, not bytes.
+    pub number: u32,
+    /// The sender has received this many segments.
+    pub ack: u32,
+    pub body: Body,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum Body {
+    Connect {
+        from_port: u16,
+    },
+    Accept,
+    Data(Bytes),
+    /// The application has read this many bytes.
+    Window(u32),
+    Close,
+    Ack,
+    Reset,
+}
+
+impl Segment {
+    /// The answer of a machine that does not know this connection.
+    pub(super) fn reset(&self) -> Option<Packet> {
+        let (from, to, is_reply) = (self.to, self.from, !self.is_reply);
+        let reset = Segment { from, to, is_reply, number: 0, ack: 0, body: Body::Reset, ..*self };
+        (self.body != Body::Reset).then_some(Packet::Tcp(reset))
+    }
+}
+
+/// The bytes of the IP and TCP headers.
+const HEADERS: u32 = 40;
+
+impl Packet {
+    pub(crate) const KINDS: &[&str] = &["data", "connect", "accept", "ack", "close", "reset"];
+
+    pub(crate) fn kind(&self) -> usize {
+        let Packet::Tcp(segment) = self else { return 0 };
+        match segment.body {
+            Body::Data(_) => 0,
+            Body::Connect { .. } => 1,
+            Body::Accept => 2,
+            Body::Ack | Body::Window(_) => 3,
+            Body::Close => 4,
+            Body::Reset => 5,
+        }
+    }
+
+    /// The bytes of the application.
+    pub(crate) fn message(&self) -> Option<Message<'_>> {
+        match self {
+            Packet::Tcp(Segment { port, is_reply, body: Body::Data(bytes), .. }) => {
+                Some(Message { bytes: &bytes.0, port: *port, is_reply: *is_reply })
+            }
+            Packet::Udp(Datagram { to_port, bytes, .. }) => {
+                Some(Message { bytes: &bytes.0, port: *to_port, is_reply: false })
+            }
+            Packet::Tcp(_) => None,
+        }
+    }
+
+    pub(crate) fn size(&self) -> u32 {
+        HEADERS + self.message().map_or(0, |message| message.bytes.len() as u32)
+    }
+
+    pub(crate) fn reset(&self) -> Option<Packet> {
+        if let Packet::Tcp(segment) = self { segment.reset() } else { None }
+    }
+}
+
+impl fmt::Display for Packet {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (Packet::Tcp(Segment { port, .. }) | Packet::Udp(Datagram { to_port: port, .. })) =
+            self;
+        write!(f, "port {port}")
+    }
+}

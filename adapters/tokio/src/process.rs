@@ -1,0 +1,249 @@
+//! An [`App`] as a protocol: events of the world go to its machine, and the output of its tasks becomes effects.
+
+use crate::app::has_client;
+use crate::kernel::{self, Kernel, Output, Packet};
+use crate::machine::Machine;
+use crate::{App, Client, Node, Result, log, run, runtime, versions};
+use common::run::Simulate;
+use common::{BugAbout, Job, Promise, Protocol, RunOutput, Setup};
+use serde::Serialize;
+use sim_core::foreign::{Foreign, Hooks, Shared};
+use sim_core::trace::Trace;
+use sim_core::{
+    Answer, Context, NodeId, NodeSet, Nodes, Process, Reply, Request, Settings, Span, Time,
+};
+use std::any::TypeId;
+use std::borrow::Cow;
+use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::ops::RangeInclusive;
+use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
+
+/// The protocol that runs an [`App`]: `fuzz::<Tokio<Store>>()`, or `catalogue! { "store" => Tokio<Store> }`.
+#[derive(Serialize)]
+#[serde(bound = "")]
+pub struct Tokio<A: App>(Shared<Running<A>>);
+
+/// A request, and the node that should execute it.
+type Asked<A> = (NodeId, Request<<A as App>::Service>);
+
+struct Running<A: App> {
+    machine: Machine,
+    requests: UnboundedSender<Asked<A>>,
+    /// When the timer of the process expires.
+    alarm: Time,
+}
+
+/// The only timer of a process. It stands for the timers of tokio and of TCP.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Wake;
+
+/// What a step calls inside the runtime, before the tasks run.
+type Event<'a> = Option<Box<dyn FnOnce() + 'a>>;
+
+impl<A: App> Tokio<A> {
+    fn start<F: Future<Output = Result> + 'static>(
+        ctx: &mut Context<Self>,
+        main: impl FnOnce(UnboundedReceiver<Asked<A>>) -> F,
+    ) -> Self {
+        let (requests, received) = mpsc::unbounded_channel();
+        let machine = Machine::new(ctx.id(), ctx.nodes(), ctx.rng());
+        let process = Tokio(Shared::new(Running { machine, requests, alarm: Time::NEVER }));
+        let spawn = || {
+            let main = Box::pin(main(received));
+            tokio::task::spawn_local(async {
+                if let Err(error) = main.await {
+                    kernel::fail(format!("ended with an error: {}", log::with_causes(&*error)));
+                }
+            });
+        };
+        process.step(ctx, |_| (), Some(Box::new(spawn)));
+        process
+    }
+
+    fn pass_on(&self, asked: Asked<A>, ctx: &mut Context<Self>) {
+        let requests = self.0.get().requests.clone();
+        self.step(ctx, |_| (), Some(Box::new(move || drop(requests.send(asked)))));
+    }
+
+    fn step(&self, ctx: &mut Context<Self>, receive: impl FnOnce(&mut Kernel), event: Event<'_>) {
+        let Running { machine, alarm, .. } = &mut *self.0.get();
+        let now = ctx.now();
+        machine.kernel().now = now;
+        receive(machine.kernel());
+        std::mem::swap(&mut machine.kernel().files, ctx.files());
+        let mut failure = event.and_then(|event| machine.run(ctx.wall(), event));
+        // TCP can end a connection, and tasks can wake each other through the kernel.
+        loop {
+            machine.kernel().send_due();
+            if failure.is_some() || !machine.has_work() {
+                break;
+            }
+            failure = machine.run(ctx.wall(), || ());
+        }
+        std::mem::swap(&mut machine.kernel().files, ctx.files());
+        let due = machine.next_due();
+        // A timer that is too early costs one step. Moving it would cost an effect in each step.
+        if due < *alarm {
+            *alarm = due;
+            ctx.set_timer(Wake, due.since(now));
+        }
+        machine.kernel().output.drain(..).for_each(|output| Self::apply(output, ctx));
+        if let Some(why) = failure {
+            ctx.abort(why);
+        }
+    }
+
+    fn apply(output: Output, ctx: &mut Context<Self>) {
+        match output {
+            Output::Send(to, packet) => ctx.send(to, packet),
+            Output::Claim(fact) => ctx.claim(fact),
+            Output::Log(line) => ctx.log(line),
+            Output::Answer(id, answer) => {
+                match *answer.downcast::<Answer<Reply<Self>>>().expect("an answer of its service") {
+                    Answer::Done(reply) => ctx.reply(id, reply),
+                    Answer::Refused(hint) => {
+                        ctx.refuse(id, hint.filter(|node| node.0 < ctx.nodes()));
+                    }
+                    Answer::Expired => ctx.expire(id),
+                }
+            }
+        }
+    }
+}
+
+impl<A: App> Process for Tokio<A> {
+    type Message = Packet;
+    type Timer = Wake;
+    type Record = ();
+    type Service = A::Service;
+    type Config = A::Config;
+
+    const KINDS: &'static [&'static str] = Packet::KINDS;
+    const CHANGES_MEMBERS: bool = A::CHANGES_MEMBERS;
+    const FOREIGN: Option<Hooks<Self>> = Hooks::ALL;
+
+    fn boot(config: &A::Config, _: &[()], ctx: &mut Context<Self>) -> Self {
+        let (id, nodes, config) = (ctx.id(), ctx.nodes(), config.clone());
+        Self::start(ctx, |requests| A::node(Node { id, nodes, config, requests }))
+    }
+    fn on_message(&mut self, from: NodeId, packet: &Packet, ctx: &mut Context<Self>) {
+        self.step(ctx, |kernel| kernel.receive(from, packet), None);
+    }
+    fn on_timer(&mut self, _: Wake, ctx: &mut Context<Self>) {
+        self.0.get().alarm = Time::NEVER;
+        self.step(ctx, |_| (), None);
+    }
+    fn on_request(&mut self, request: &Request<A::Service>, ctx: &mut Context<Self>) {
+        self.pass_on((ctx.id(), request.clone()), ctx);
+    }
+    fn kind(packet: &Packet) -> usize {
+        packet.kind()
+    }
+    fn size(packet: &Packet) -> u32 {
+        packet.size()
+    }
+}
+
+impl<A: App> Foreign for Tokio<A> {
+    fn kind_name(packet: &Packet) -> Option<Cow<'static, str>> {
+        A::kind(packet.message()?)
+    }
+    fn show(packet: &Packet) -> String {
+        packet.message().map_or_else(|| packet.to_string(), A::show)
+    }
+    fn on_synced(&mut self, sync: u64, ctx: &mut Context<Self>) {
+        self.step(ctx, |kernel| kernel.end_sync(sync), None);
+    }
+    fn on_kill(&mut self) -> Vec<(NodeId, Packet)> {
+        self.0.get().machine.kernel().tcp.resets()
+    }
+    fn reject(packet: &Packet) -> Option<Packet> {
+        packet.reset()
+    }
+    fn boot_library(config: &A::Config, ctx: &mut Context<Self>) -> Option<Self> {
+        let (id, nodes, config) = (ctx.id(), ctx.nodes(), config.clone());
+        let main = |calls| A::client(Client { id, nodes, config, calls });
+        has_client::<A>().then(|| Self::start(ctx, main))
+    }
+    fn on_call(&mut self, to: NodeId, request: &Request<A::Service>, ctx: &mut Context<Self>) {
+        self.pass_on((to, request.clone()), ctx);
+    }
+}
+
+impl<A: App> Protocol for Tokio<A> {
+    type Safety = A::Safety;
+
+    const USUAL_CAUSES: &'static str = "The usual causes are a `static` that keeps state between runs, \
+        `futures::select!`, ids of tasks, addresses in memory, and maps with `ahash` or `foldhash`. Without the \
+        shims, also `HashMap`, `rand` and `std::time`";
+
+    fn about() -> &'static str {
+        A::ABOUT
+    }
+    fn promises(config: &A::Config) -> Vec<Promise> {
+        A::promises(config)
+    }
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        let is_promised = || A::promises(setup.config).iter().any(|one| one.property == property);
+        property != "catch-up" || is_promised()
+    }
+    fn bugs() -> Vec<BugAbout> {
+        A::bugs()
+    }
+    fn plant(config: &mut A::Config, bug: &str) -> bool {
+        A::plant(config, bug)
+    }
+    /// Planting a bug changes nothing if the options already have it.
+    fn is_mutated(config: &A::Config) -> bool {
+        A::bugs().iter().any(|bug| {
+            let mut planted = config.clone();
+            A::plant(&mut planted, bug.id) && planted == *config
+        })
+    }
+    fn sizes() -> RangeInclusive<u32> {
+        A::NODES
+    }
+    fn members(nodes: &Nodes<Self>) -> Option<NodeSet> {
+        let claims = nodes.live().filter_map(|(_, node)| node.0.get().machine.kernel().members);
+        claims.max_by_key(|(slot, _)| *slot).map(|(_, members)| members)
+    }
+    fn settle(_: &A::Config, _: &Settings) -> Span {
+        A::RECOVERY
+    }
+    fn complaint(_: &A::Config) -> Option<String> {
+        runtime::COMPLAINT.map(str::to_owned)
+    }
+    fn around_run(
+        job: &Job<'_>,
+        trace: Option<Trace>,
+        go_on: &dyn Fn(Time) -> bool,
+        simulate: Simulate,
+    ) -> RunOutput {
+        run::isolated(TypeId::of::<A>(), (job, trace), go_on, simulate)
+    }
+    fn versions() -> Vec<(String, String)> {
+        versions::VERSIONS.clone()
+    }
+}
+
+// Derived traits would demand the same of `A`.
+impl<A: App> Clone for Tokio<A> {
+    fn clone(&self) -> Self {
+        Tokio(self.0.clone())
+    }
+}
+impl<A: App> PartialEq for Tokio<A> {
+    fn eq(&self, other: &Self) -> bool {
+        self.0 == other.0
+    }
+}
+impl<A: App> Eq for Tokio<A> {}
+impl<A: App> Hash for Tokio<A> {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+impl<A: App> fmt::Debug for Tokio<A> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
