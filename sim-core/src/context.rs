@@ -7,7 +7,7 @@ use crate::drive::replay::Fold;
 use crate::drive::stable::add;
 use crate::fact::{Claim, Fact};
 use crate::files::FileSystem;
-use crate::foreign::{ForeignEffect, is_foreign};
+use crate::foreign::{Foreign, ForeignEffect, is_foreign};
 use crate::process::{NodeId, Op, Process, Reply};
 use crate::random::Rng;
 use crate::seal::{Seal, Spoiled};
@@ -374,20 +374,6 @@ impl<P: Process> Context<P> {
         self.effects.push(Effect::Propose { id, op });
     }
 
-    /// The files of this machine. Only a process with [`Process::FOREIGN`] keeps them from step to step.
-    pub fn files(&mut self) -> &mut Box<FileSystem> {
-        self.files.get_or_insert_default()
-    }
-    /// Adds a line of [foreign code](crate::foreign) to the trace. It does not change the digest of the run.
-    pub fn log(&mut self, line: String) {
-        self.effects.push(Effect::Foreign(Box::new(ForeignEffect::Log(line))));
-    }
-    /// Ends the run after this step, because [foreign code](crate::foreign) cannot continue. `no-panic` then fails
-    /// with this sentence.
-    pub fn abort(&mut self, why: String) {
-        self.effects.push(Effect::Foreign(Box::new(ForeignEffect::Abort(why))));
-    }
-
     /// Lends this context to a process inside this one, and translates the effects that it requests.
     pub fn lend<Q: Process, R>(
         &mut self,
@@ -420,5 +406,21 @@ impl<P: Process> Context<P> {
         self.rng = lent.rng;
         self.effects.extend(lent.effects.into_iter().flat_map(translate));
         result
+    }
+}
+
+impl<P: Foreign> Context<P> {
+    /// The files of this machine.
+    pub fn files(&mut self) -> &mut Box<FileSystem> {
+        self.files.get_or_insert_default()
+    }
+    /// Adds a line of [foreign code](crate::foreign) to the trace. It does not change the digest of the run.
+    pub fn log(&mut self, line: String) {
+        self.effects.push(Effect::Foreign(Box::new(ForeignEffect::Log(line))));
+    }
+    /// Ends the run after this step, because [foreign code](crate::foreign) cannot continue. `no-panic` then fails
+    /// with this sentence.
+    pub fn abort(&mut self, why: String) {
+        self.effects.push(Effect::Foreign(Box::new(ForeignEffect::Abort(why))));
     }
 }

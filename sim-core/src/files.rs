@@ -20,8 +20,8 @@ mod crash;
 pub use change::Change;
 
 use crate::drive::replay::Fold;
+use crate::sorted::{VecMap, VecSet};
 use content::Content;
-use std::collections::BTreeMap;
 use std::hash::Hasher;
 use std::io::ErrorKind;
 use std::sync::Arc;
@@ -29,7 +29,7 @@ use std::sync::Arc;
 /// The maximum size of a file in bytes. The simulation keeps each file in memory twice.
 pub const LARGEST_FILE: u64 = 256 << 20;
 
-/// Identifies a file or a directory, whatever its name. It is valid until the process ends.
+/// Identifies a file or a directory, whatever its name. It is valid while it has a name or is open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FileId(u64);
 
@@ -41,14 +41,14 @@ pub type Result<T> = std::result::Result<T, ErrorKind>;
 /// The files and directories of one machine: what its process sees, and what would survive a power loss.
 #[derive(Clone, Debug)]
 pub struct FileSystem {
-    files: BTreeMap<FileId, Content>,
-    directories: BTreeMap<FileId, Directory>,
+    files: VecMap<FileId, Content>,
+    directories: VecMap<FileId, Directory>,
     /// The latest path of each file and directory, for people.
-    paths: BTreeMap<FileId, Arc<str>>,
+    paths: VecMap<FileId, Arc<str>>,
     /// The changes of names that are not safe yet, in order.
     journal: Vec<Relink>,
     /// The syncs that are running, by their numbers.
-    syncs: BTreeMap<u64, FileId>,
+    syncs: VecMap<u64, FileId>,
     /// Numbers files, writes and syncs. A sync covers the writes with lower numbers.
     clock: u64,
     /// What observers have not seen yet.
@@ -58,8 +58,8 @@ pub struct FileSystem {
 
 #[derive(Clone, Debug, Default)]
 struct Directory {
-    visible: BTreeMap<String, FileId>,
-    durable: BTreeMap<String, FileId>,
+    visible: VecMap<String, FileId>,
+    durable: VecMap<String, FileId>,
 }
 
 /// A name in a directory.
@@ -83,11 +83,11 @@ impl Relink {
 impl Default for FileSystem {
     fn default() -> Self {
         FileSystem {
-            files: BTreeMap::new(),
-            directories: BTreeMap::from([(ROOT, Directory::default())]),
-            paths: BTreeMap::from([(ROOT, ".".into())]),
+            files: VecMap::new(),
+            directories: VecMap::from([(ROOT, Directory::default())]),
+            paths: VecMap::from([(ROOT, ".".into())]),
             journal: Vec::new(),
-            syncs: BTreeMap::new(),
+            syncs: VecMap::new(),
             clock: 0,
             changes: Vec::new(),
             is_full: false,
@@ -179,7 +179,7 @@ impl FileSystem {
         Ok(())
     }
 
-    /// Removes the name of a file or of an empty directory. The file stays open.
+    /// Removes the name of a file or of an empty directory.
     pub fn remove(&mut self, path: &str) -> Result<()> {
         self.check_empty(self.find(path)?)?;
         self.relink(Some(self.name(path)?), None, Change::Remove { path: normal(path) });
@@ -206,6 +206,20 @@ impl FileSystem {
         let change = Change::Rename { from: normal(from), to: normal(to) };
         self.relink(Some(old), Some((new, id)), change);
         Ok(())
+    }
+
+    /// Keeps a file until [`close`](FileSystem::close), even if it loses its name.
+    pub fn open(&mut self, id: FileId) {
+        self.files.get_mut(&id).into_iter().for_each(|file| file.handles += 1);
+    }
+
+    /// Undoes one [`open`](FileSystem::open).
+    pub fn close(&mut self, id: FileId) {
+        let Some(file) = self.files.get_mut(&id) else { return };
+        file.handles = file.handles.saturating_sub(1);
+        if file.is_removed {
+            self.forget_unless_named(id);
+        }
     }
 
     /// Starts a sync of one file or directory, and returns its number. Nothing waits for it. When it has ended, the
@@ -235,17 +249,33 @@ impl FileSystem {
 
     /// Stores the names of a directory. A rename also needs the earlier changes of its other directory.
     fn store_names(&mut self, directory: FileId, until: u64) {
-        let (mut needed, mut stored) = (vec![directory], Vec::new());
+        let (mut needed, mut stored) = (VecSet::new(), Vec::new());
+        needed.insert(directory);
         for place in (0..self.journal.len()).rev() {
             let relink = &self.journal[place];
             if relink.number < until && relink.directories().any(|id| needed.contains(&id)) {
                 needed.extend(relink.directories());
-                needed.sort_unstable();
-                needed.dedup();
                 stored.push(self.journal.remove(place));
             }
         }
-        stored.iter().rev().for_each(|relink| self.apply(relink, |it| &mut it.durable));
+        let mut displaced = Vec::new();
+        for relink in stored.iter().rev() {
+            displaced.extend(self.apply(relink, |it| &mut it.durable));
+        }
+        displaced.into_iter().for_each(|id| self.forget_unless_named(id));
+    }
+
+    /// Frees the memory of a file that no process and no crash can bring back.
+    fn forget_unless_named(&mut self, id: FileId) {
+        let mut names = self.directories.values().flat_map(|it| it.durable.values());
+        let mut new_names = self.journal.iter().filter_map(|relink| relink.adds.as_ref());
+        if names.any(|named| *named == id) || new_names.any(|(_, named)| *named == id) {
+            return;
+        }
+        match self.files.get_mut(&id) {
+            Some(file) if file.handles > 0 => file.is_removed = true,
+            _ => drop((self.files.remove(&id), self.paths.remove(&id))),
+        }
     }
 
     fn tick(&mut self) -> u64 {
@@ -309,17 +339,17 @@ impl FileSystem {
         self.changes.push(change);
     }
 
+    /// Returns the file that has lost its name by this, if any.
     fn apply(
         &mut self,
         relink: &Relink,
-        view: fn(&mut Directory) -> &mut BTreeMap<String, FileId>,
-    ) {
-        if let Some((directory, name)) = &relink.removes {
-            view(self.directories.entry(*directory).or_default()).remove(name);
-        }
-        if let Some(((directory, name), id)) = &relink.adds {
-            view(self.directories.entry(*directory).or_default()).insert(name.clone(), *id);
-        }
+        view: fn(&mut Directory) -> &mut VecMap<String, FileId>,
+    ) -> Option<FileId> {
+        let removed = relink.removes.as_ref().and_then(|(directory, name)| {
+            view(self.directories.entry(*directory).or_default()).remove(name)
+        });
+        let Some(((directory, name), id)) = &relink.adds else { return removed };
+        view(self.directories.entry(*directory).or_default()).insert(name.clone(), *id)
     }
 }
 

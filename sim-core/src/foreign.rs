@@ -101,23 +101,23 @@ pub(crate) fn kind_of<P: Process>(message: &P::Message) -> usize {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct KindNames {
     declared: &'static [&'static str],
-    /// Whether any other name can be a kind, too.
-    is_open: bool,
+    /// For foreign code, any other name can be a kind, too.
+    is_foreign: bool,
 }
 
 impl KindNames {
     pub const fn of<P: Process>() -> KindNames {
-        KindNames { declared: P::KINDS, is_open: is_foreign::<P>() }
+        KindNames { declared: P::KINDS, is_foreign: is_foreign::<P>() }
     }
 
     pub fn is_foreign(self) -> bool {
-        self.is_open
+        self.is_foreign
     }
 
     /// A kind that is not declared has its hash as its number, so that no table must grow during a run.
     pub fn number(self, name: &str) -> Option<usize> {
         let declared = self.declared.iter().position(|kind| *kind == name);
-        declared.or_else(|| self.is_open.then(|| (text_hash(name) as u32 | 1 << 31) as usize))
+        declared.or_else(|| self.is_foreign.then(|| (text_hash(name) as u32 | 1 << 31) as usize))
     }
 }
 

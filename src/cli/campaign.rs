@@ -113,7 +113,7 @@ pub fn tell(
     }
     summary.hunt = Some(hunt);
     let summary = store.tell(app, summary);
-    let mut exit = Exit::from(summary.verdict());
+    let mut exit = Exit::of(&summary);
     if is_empty {
         exit = exit.and(nothing_to_do(app, runner, is_strict));
     }

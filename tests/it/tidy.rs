@@ -11,7 +11,7 @@ const FAMILY: &[&str] = &["sim-core", "checkers", "common"];
 const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "common", "consensus"];
 
 /// The folder of each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 21] = [
+const MAY_USE: [(&str, &[&str]); 23] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
@@ -41,6 +41,8 @@ const MAY_USE: [(&str, &[&str]); 21] = [
             "leaderless",
         ],
     ),
+    ("adapters/shims", &[]),
+    ("adapters/tokio", &["sim-core", "checkers", "common", "shims"]),
     ("scenarios", &["results", "sim-core", "checkers", "common"]),
     ("reports", &["results"]),
     ("live", &["sim-core", "common", "scenarios", "reports"]),
@@ -56,6 +58,7 @@ const MAY_USE: [(&str, &[&str]); 21] = [
             "scenarios",
             "reports",
             "live",
+            "tokio-adapter",
         ],
     ),
     ("examples/failover", &["splitbrain"]),
@@ -63,11 +66,16 @@ const MAY_USE: [(&str, &[&str]); 21] = [
 ];
 
 /// Dependencies that only tests may have, so that a change to a protocol does not rebuild these crates.
-const TESTS_MAY_USE: [(&str, &str); 2] = [("scenarios", "protocols"), ("live", "protocols")];
+const TESTS_MAY_USE: [(&str, &str); 3] =
+    [("scenarios", "protocols"), ("live", "protocols"), ("tokio-adapter", "scenarios")];
 
 /// The name of the crate in a folder.
 fn crate_in(folder: &str) -> &str {
-    folder.rsplit('/').find(|name| !name.is_empty()).unwrap_or("splitbrain")
+    match folder {
+        "" => "splitbrain",
+        "adapters/tokio" => "tokio-adapter",
+        _ => folder.rsplit('/').next().unwrap_or(folder),
+    }
 }
 
 /// Folders whose code runs inside a simulation. It may depend only on the scenario and the seed.
@@ -87,7 +95,7 @@ fn root() -> &'static Path {
 /// Every source file and manifest of the workspace, in order.
 pub fn files() -> Vec<PathBuf> {
     let mut found = vec![root().join("Cargo.toml"), root().join("Cargo.lock")];
-    for folder in ["results", "sim-core", "checkers", "protocols", "scenarios"] {
+    for folder in ["results", "sim-core", "checkers", "protocols", "adapters", "scenarios"] {
         gather(&root().join(folder), &mut found);
     }
     for folder in ["histories", "reports", "live", "src", "tests/it", "tests/check", "examples"] {
@@ -378,6 +386,24 @@ fn no_unfinished_work_is_left() {
         }
     }
     none("unfinished work", &found);
+}
+
+#[test]
+fn only_the_shims_may_have_unsafe_code() {
+    let forbids = |folder: &&str| {
+        let manifest = fs::read_to_string(root().join(folder).join("Cargo.toml"));
+        manifest.expect("a manifest").contains("[lints]\nworkspace = true")
+    };
+    let others = MAY_USE.iter().map(|(folder, _)| *folder).filter(|folder| !forbids(folder));
+    assert_eq!(others.collect::<Vec<_>>(), ["adapters/shims"]);
+}
+
+#[test]
+fn the_guide_for_tokio_shows_a_test_that_runs_and_has_at_most_30_lines() {
+    let read = |path: &str| fs::read_to_string(root().join(path)).expect("readable");
+    let test = read("examples/tokio/kv/tests/short.rs");
+    let (_, code) = test.split_once("\n\n").expect("a comment, and the code");
+    assert!(read("docs/tokio.md").contains(code) && code.lines().count() <= 30);
 }
 
 #[test]

@@ -154,6 +154,18 @@ unsafe extern "C" fn open64(path: *const c_char, flags: c_int, mode: mode_t) -> 
     real!(c"open64" as unsafe extern "C" fn(*const c_char, c_int, ...) -> c_int, path, flags, mode)
 }
 
+/// Code inside a simulation would end all runs, and with the status 0 they would seem to have passed.
+#[unsafe(no_mangle)]
+unsafe extern "C" fn exit(mut status: c_int) -> ! {
+    if CURRENT.take().is_some() {
+        const WHY: &str = "error: a simulated node called `exit`; let it return an error instead\n";
+        // SAFETY: The pointer and the length are those of one constant text.
+        unsafe { libc::write(libc::STDERR_FILENO, WHY.as_ptr().cast(), WHY.len()) };
+        status = 1;
+    }
+    real!(c"exit" as unsafe extern "C" fn(c_int) -> !, status)
+}
+
 #[unsafe(no_mangle)]
 unsafe extern "C" fn mkdir(path: *const c_char, mode: mode_t) -> c_int {
     if refuses(Escape::File) {

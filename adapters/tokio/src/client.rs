@@ -1,5 +1,6 @@
 //! Clients that use the service's own client library.
 
+use crate::node::Asked;
 use crate::{App, Request, Result, log};
 use sim_core::{NodeId, RequestId, Service};
 use std::collections::VecDeque;
@@ -16,9 +17,6 @@ pub struct Client<A: App> {
     pub config: A::Config,
     pub(crate) calls: UnboundedReceiver<Asked<A::Service>>,
 }
-
-/// A request, and the node that should execute it.
-type Asked<S> = (NodeId, sim_core::Request<S>);
 
 /// An operation that the client library should execute.
 #[derive(Debug)]

@@ -89,8 +89,12 @@ impl Machine {
         self.progress.enter(id, self.turns);
         let runtime = &mut self.runtime;
         let (escape, failure) = kernel::lend(&mut self.kernel, || {
-            // The hook has recorded a panic.
-            let code = || drop(catch_unwind(AssertUnwindSafe(|| code(runtime))));
+            let code = || {
+                if catch_unwind(AssertUnwindSafe(|| code(runtime))).is_err() {
+                    // Usually the hook has already recorded a better description.
+                    kernel::fail("panicked".into());
+                }
+            };
             if run::has_shims() {
                 return shims::inside(Virtual { monotonic, wall, seed }, code).1;
             }

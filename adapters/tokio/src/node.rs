@@ -6,6 +6,9 @@ use crate::run;
 use sim_core::{Answer, Fact, NodeId, NodeSet, RequestId, Service};
 use tokio::sync::mpsc::UnboundedReceiver;
 
+/// A request, and the node that should execute it.
+pub(crate) type Asked<S> = (NodeId, sim_core::Request<S>);
+
 /// One start of a node.
 pub struct Node<A: App> {
     /// Its identity. As text, it is the host name: `n1`.
@@ -14,7 +17,7 @@ pub struct Node<A: App> {
     pub nodes: u32,
     /// The options of the scenario.
     pub config: A::Config,
-    pub(crate) requests: UnboundedReceiver<(NodeId, sim_core::Request<A::Service>)>,
+    pub(crate) requests: UnboundedReceiver<Asked<A::Service>>,
 }
 
 impl<A: App> Node<A> {

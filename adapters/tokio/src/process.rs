@@ -3,6 +3,7 @@
 use crate::app::has_client;
 use crate::kernel::{self, Kernel, Output, Packet};
 use crate::machine::Machine;
+use crate::node::Asked;
 use crate::{App, Client, Node, Result, log, run, runtime, versions};
 use common::run::Simulate;
 use common::{BugAbout, Job, Promise, Protocol, RunOutput, Setup};
@@ -24,12 +25,9 @@ use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 #[serde(bound = "")]
 pub struct Tokio<A: App>(Shared<Running<A>>);
 
-/// A request, and the node that should execute it.
-type Asked<A> = (NodeId, Request<<A as App>::Service>);
-
 struct Running<A: App> {
     machine: Machine,
-    requests: UnboundedSender<Asked<A>>,
+    requests: UnboundedSender<Asked<A::Service>>,
     /// When the timer of the process expires.
     alarm: Time,
 }
@@ -44,7 +42,7 @@ type Event<'a> = Option<Box<dyn FnOnce() + 'a>>;
 impl<A: App> Tokio<A> {
     fn start<F: Future<Output = Result> + 'static>(
         ctx: &mut Context<Self>,
-        main: impl FnOnce(UnboundedReceiver<Asked<A>>) -> F,
+        main: impl FnOnce(UnboundedReceiver<Asked<A::Service>>) -> F,
     ) -> Self {
         let (requests, received) = mpsc::unbounded_channel();
         let machine = Machine::new(ctx.id(), ctx.nodes(), ctx.rng());
@@ -61,7 +59,7 @@ impl<A: App> Tokio<A> {
         process
     }
 
-    fn pass_on(&self, asked: Asked<A>, ctx: &mut Context<Self>) {
+    fn pass_on(&self, asked: Asked<A::Service>, ctx: &mut Context<Self>) {
         let requests = self.0.get().requests.clone();
         self.step(ctx, |_| (), Some(Box::new(move || drop(requests.send(asked)))));
     }

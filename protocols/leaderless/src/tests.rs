@@ -29,6 +29,7 @@ impl<P: Protocol> Observer<P> for Tampered<'_, P> {
             Cause::Request(request) => Cause::Request(request),
             Cause::Timer(timer) => Cause::Timer(timer),
             Cause::Synced => Cause::Synced,
+            Cause::Killed => Cause::Killed,
         };
         let step = Step { cause, effects: &effects, ..*step };
         self.safety.check(nodes, &step, &mut |one| _ = self.violated.insert(one.property));

@@ -11,6 +11,10 @@ pub(super) struct Content {
     durable: Vec<u8>,
     /// The edits that only `visible` has, with their numbers.
     unsynced: Vec<(u64, Edit)>,
+    /// How often the process has it open.
+    pub handles: u32,
+    /// Whether only these handles keep it.
+    pub is_removed: bool,
 }
 
 #[derive(Clone, Debug)]

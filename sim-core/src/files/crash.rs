@@ -3,19 +3,23 @@
 use super::{Change, FileId, FileSystem, ROOT, Relink};
 use crate::fault::DiskLoss;
 use crate::random::Rng;
-use std::collections::BTreeSet;
+use crate::sorted::VecSet;
 
 impl FileSystem {
     /// The process ends. The next one finds what the disk has kept.
     pub(crate) fn crash(&mut self, loss: DiskLoss, rng: &mut Rng) {
         self.syncs.clear();
+        self.files.retain(|_, file| !file.is_removed);
+        self.files.values_mut().for_each(|file| file.handles = 0);
         match loss {
             DiskLoss::Kept => {}
             DiskLoss::Synced => self.lose_power(),
             DiskLoss::Torn => {
                 let kept: Vec<_> =
                     self.journal.drain(..rng.index(self.journal.len() + 1)).collect();
-                kept.iter().for_each(|relink| self.apply(relink, |it| &mut it.durable));
+                for relink in &kept {
+                    self.apply(relink, |it| &mut it.durable);
+                }
                 self.files.values_mut().for_each(|file| file.tear(rng));
                 self.lose_power();
             }
@@ -26,7 +30,7 @@ impl FileSystem {
 
     fn lose_power(&mut self) {
         let journal = std::mem::take(&mut self.journal);
-        let mut known = BTreeSet::new();
+        let mut known = VecSet::new();
         let what = journal.iter().map(|relink| self.describe(relink));
         let mut what: Vec<String> = what.filter(|one| known.insert(one.clone())).collect();
         self.directories.values_mut().for_each(|it| it.visible.clone_from(&it.durable));
@@ -56,8 +60,8 @@ impl FileSystem {
     }
 
     /// Sets the paths to the current names. Returns everything that has a name.
-    fn name_all(&mut self) -> BTreeSet<FileId> {
-        let (mut named, mut open) = (BTreeSet::from([ROOT]), vec![(ROOT, String::new())]);
+    fn name_all(&mut self) -> VecSet<FileId> {
+        let (mut named, mut open) = (VecSet::from_iter([ROOT]), vec![(ROOT, String::new())]);
         while let Some((id, prefix)) = open.pop() {
             for (name, id) in self.directories.get(&id).into_iter().flat_map(|it| &it.visible) {
                 if named.insert(*id) {

@@ -139,6 +139,24 @@ fn a_sector_is_overwritten_as_a_whole() {
 }
 
 #[test]
+fn a_replaced_file_is_freed_when_it_is_closed_and_no_crash_can_bring_it_back() {
+    let (mut files, old) = with_safe(b"old");
+    let replace = |files: &mut FileSystem| {
+        let id = files.put("b", b"new");
+        files.rename("b", "a").unwrap();
+        id
+    };
+    let open = replace(&mut files);
+    files.open(open);
+    replace(&mut files);
+    assert_eq!(files.survivor("a").unwrap(), b"old");
+    files.sync_now(".");
+    assert!(files.read(old).is_err() && files.read(open) == Ok(b"new"));
+    files.close(open);
+    assert_eq!(files.files.len(), 1);
+}
+
+#[test]
 fn a_full_disk_refuses_only_what_needs_space() {
     let (mut files, id) = with_safe(b"12");
     files.is_full = true;

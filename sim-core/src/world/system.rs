@@ -6,14 +6,14 @@ use crate::files::Change;
 use crate::foreign::{Aborted, ForeignEffect, hooks};
 use crate::observe::{Cause, Machine, Observer, Step};
 use crate::process::{NodeId, Process};
-use crate::time::Span;
+use crate::time::{Span, Time};
 
 impl<P: Process> World<P> {
     /// Moves the files of a machine into the context of its step.
     pub(super) fn lend_files(&mut self, machine: Machine, ctx: &mut Context<P>) {
         let disk = &mut self.nodes.list[machine as usize].extras().disk;
         ctx.files = disk.system.files.take();
-        ctx.files().is_full = disk.faults.full > 0;
+        ctx.files.get_or_insert_default().is_full = disk.faults.full > 0;
     }
 
     /// Takes the files back, and adds their changes to the effects.
@@ -111,7 +111,7 @@ impl<P: Process> World<P> {
         from: NodeId,
         to: NodeId,
         message: P::Message,
-        leaves: crate::time::Time,
+        leaves: Time,
         observer: &mut dyn Observer<P>,
     ) {
         let count = if to.is_client() { self.clients.len() } else { self.nodes.len() };

@@ -144,6 +144,7 @@ impl Observer<Puppet> for Notes {
             Cause::Message { message, .. } => format!("hears {message}"),
             Cause::Timer(timer) => format!("rings {timer}"),
             Cause::Synced => "synced".to_owned(),
+            Cause::Killed => "is killed".to_owned(),
             Cause::Request(_) => "is asked".to_owned(),
         };
         self.0.push(format!("{} {} {what}", Span(step.at.0), step.node));

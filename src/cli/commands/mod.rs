@@ -23,6 +23,7 @@ use protocols::Catalogue;
 use reports::Colour;
 use scenarios::run::Runner;
 use sim_core::outcome::Verdict;
+use sim_core::summary::Summary;
 use std::any::Any;
 use std::io::Write as _;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -60,6 +61,13 @@ impl From<Verdict> for Exit {
 }
 
 impl Exit {
+    /// The result of many runs. A failure that did not repeat is worse than one that did.
+    pub fn of(summary: &Summary) -> Exit {
+        let differs =
+            summary.broken.iter().any(|one| one.property == protocols::run::DETERMINISTIC);
+        if differs { Exit::Unsteady } else { summary.verdict().into() }
+    }
+
     /// The result of two things. An invalid file does not hide a violated promise.
     pub fn and(self, other: Exit) -> Exit {
         match (self, other) {

@@ -208,7 +208,7 @@ fn run_one(
         let name = |path: &Path| path_of_one(args, source, runner, path);
         wanted.write(app, &One { runner, case, outcome, trace, reproduce }, &name)?;
     }
-    let mut exit = Exit::from(summary.verdict());
+    let mut exit = Exit::of(&summary);
     if args.twice {
         exit = exit.max(twice(app, runner, unsteady.into_inner().unwrap_or_default().first()));
     }

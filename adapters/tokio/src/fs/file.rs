@@ -54,8 +54,10 @@ impl OpenOptions {
 
     /// Opens a file, or a directory for reading.
     pub async fn open(&self, path: impl AsRef<Path>) -> io::Result<File> {
-        let id = on(path, |files, path| self.find(files, path)).await?;
-        Ok(File { id, options: self.clone(), position: Arc::default() })
+        let open = |files: &mut FileSystem, path: &str| {
+            self.find(files, path).inspect(|id| files.open(*id))
+        };
+        Ok(File { id: on(path, open).await?, options: self.clone(), position: Arc::default() })
     }
 
     fn find(&self, files: &mut FileSystem, path: &str) -> files::Result<FileId> {
@@ -140,7 +142,14 @@ impl File {
 
     /// Another handle with the same position.
     pub async fn try_clone(&self) -> io::Result<File> {
+        kernel::with(|kernel| kernel.files.open(self.id))?;
         Ok(File { id: self.id, options: self.options.clone(), position: self.position.clone() })
+    }
+}
+
+impl Drop for File {
+    fn drop(&mut self) {
+        let _ = kernel::with(|kernel| kernel.files.close(self.id));
     }
 }
 

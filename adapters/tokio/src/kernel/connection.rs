@@ -230,7 +230,10 @@ impl Connection {
     }
 
     pub fn consume(&mut self, count: usize, wire: &mut Wire<'_>) {
-        self.incoming.bytes.drain(..count);
+        match count == self.incoming.bytes.len() {
+            true => self.incoming.bytes.clear(),
+            false => drop(self.incoming.bytes.drain(..count)),
+        }
         self.incoming.read += count;
         if self.incoming.read >= WINDOW / 4 {
             let read = std::mem::take(&mut self.incoming.read);

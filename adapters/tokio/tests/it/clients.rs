@@ -1,6 +1,7 @@
 //! Built-in clients and client libraries.
 
-use crate::runs::{Simple, run, sleep};
+use crate::Probe;
+use crate::runs::{run, sleep};
 use checkers::model::kv::{Kv, KvOp};
 use sim_core::outcome::Verdict;
 use sim_core::{NodeId, Service};
@@ -14,7 +15,7 @@ const UNRELIABLE: &str = "nodes = 2\nclients.count = 3\nnetwork.duplicate = '5%'
     nemesis = { kinds = ['loss', 'delay', 'cut', 'pause'], every = '200ms..500ms' }\n\
     faults = [{ at = '1s', for = '700ms', pause = 'c1' }]";
 
-fn failures<A: Simple>() -> usize {
+fn failures<A: Probe>() -> usize {
     let fails = |seed: &u64| {
         let run = run::<A>(UNRELIABLE, *seed);
         let verdict = |property| run.0.outcome.finding(property).unwrap().verdict;

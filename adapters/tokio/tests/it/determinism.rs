@@ -1,6 +1,7 @@
 //! The seed decides everything that ordinary code can see.
 
-use crate::runs::{Simple, in_new_process, log, run, run_with, sleep};
+use crate::Probe;
+use crate::runs::{in_new_process, log, run, run_with, sleep};
 use std::collections::{BTreeSet, HashSet};
 use std::future::ready;
 use std::sync::Arc;
@@ -10,7 +11,7 @@ use tokio_adapter::fs;
 use tracing::info;
 
 #[track_caller]
-fn repeats_and_varies<A: Simple>() {
+fn repeats_and_varies<A: Probe>() {
     let [first, other, again] = [1, 2, 1].map(|seed| log::<A>("nodes = 2", seed));
     assert_eq!(first, again);
     assert_ne!(first, other);
@@ -32,7 +33,8 @@ app!(Hashes, |_| {
     static LAZY: std::sync::OnceLock<HashSet<u8>> = std::sync::OnceLock::new();
     LAZY.get_or_init(HashSet::new);
     info!("{:?}", (0..20).collect::<HashSet<_>>());
-});
+}
+const ABOUT: &str = "an app of its own, so that its first run is the one that warms up";);
 
 app!(Draws, |_| {
     info!("{:?}", getrandom::u64());

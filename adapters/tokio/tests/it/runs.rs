@@ -1,33 +1,28 @@
 //! Runs apps, and reads their results.
 
-use checkers::model::kv::Kv;
+use crate::Probe;
 use common::RunOutput;
 use scenarios::run::{Extras, Runner};
-use sim_core::NoOptions;
 use sim_core::outcome::Verdict;
 use sim_core::trace::TraceEffect;
 use std::process::{Command, Output};
 use std::time::Duration;
-use tokio_adapter::App;
-
-pub trait Simple: App<Service = Kv, Config = NoOptions> {}
-impl<A: App<Service = Kv, Config = NoOptions>> Simple for A {}
 
 pub struct Run(pub RunOutput);
 
-pub fn run_with<A: Simple>(lines: &str, seed: u64, trace: bool) -> Run {
+pub fn run_with<A: Probe>(lines: &str, seed: u64, trace: bool) -> Run {
     let (catalogue, scenario) = crate::read::<A>(lines).unwrap_or_else(|wrong| panic!("{wrong}"));
     let runner = Runner::new(catalogue, "test", &scenario, &scenario.subjects[0], &[]).unwrap();
     Run(runner.run(seed, Extras { trace, show: trace, ..Extras::default() }))
 }
 
-pub fn run<A: Simple>(lines: &str, seed: u64) -> Run {
+pub fn run<A: Probe>(lines: &str, seed: u64) -> Run {
     run_with::<A>(lines, seed, true)
 }
 
 /// The log of a run in which nothing fails.
 #[track_caller]
-pub fn log<A: Simple>(lines: &str, seed: u64) -> Vec<String> {
+pub fn log<A: Probe>(lines: &str, seed: u64) -> Vec<String> {
     let run = run::<A>(lines, seed);
     assert_eq!(run.failures(), [""; 0], "seed {seed}");
     run.log()

@@ -1,9 +1,12 @@
 //! Code that cannot be simulated ends the run with a clear sentence.
 
-use crate::runs::{Simple, in_new_process, run, sleep};
+use crate::Probe;
+use crate::runs::{in_new_process, run, sleep};
+use scenarios::failure::Failure;
+use scenarios::run::Runner;
 
 #[track_caller]
-fn ends_with<A: Simple>(parts: &[&str]) {
+fn ends_with<A: Probe>(parts: &[&str]) {
     let failures = run::<A>("nodes = 1", 0).failures();
     let [failure] = &failures[..] else { panic!("{failures:?}") };
     assert!(parts.iter().all(|part| failure.contains(part)), "{failure}");
@@ -59,6 +62,47 @@ fn the_watchdog_names_the_node_and_the_seed_and_ends_the_process() {
     let said = String::from_utf8_lossy(&child.stderr);
     assert!(said.contains("in seed 7, a task of n2 has not reached an `await` for 1 s"), "{said}");
     assert_eq!(child.status.code(), Some(1));
+}
+
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs the shims")]
+fn a_node_cannot_end_the_process_with_success() {
+    app!(Exits, |_| { std::process::exit(0) });
+    let test = "traps::a_node_cannot_end_the_process_with_success";
+    let Some(child) = in_new_process(test, ("RUST_LOG", "info")) else {
+        return drop(run::<Exits>("nodes = 1", 0));
+    };
+    assert!(String::from_utf8_lossy(&child.stderr).contains("a simulated node called `exit`"));
+    assert_eq!(child.status.code(), Some(1));
+}
+
+#[test]
+fn a_panic_fails_the_run_also_if_the_service_has_its_own_hook() {
+    app!(Hooks, |_| {
+        std::panic::set_hook(Box::new(|_| {}));
+        tokio::spawn(async { panic!() });
+    });
+    let test = "traps::a_panic_fails_the_run_also_if_the_service_has_its_own_hook";
+    match in_new_process(test, ("RUST_LOG", "info")) {
+        Some(child) => assert!(child.status.success()),
+        None => ends_with::<Hooks>(&["no-panic: n1 panicked"]),
+    }
+}
+
+#[test]
+fn a_failure_file_records_versions_and_names_those_that_have_changed() {
+    app!(Panics, |_| { panic!() });
+    let (catalogue, scenario) = crate::read::<Panics>("nodes = 1").unwrap();
+    let runner = Runner::new(catalogue, "test", &scenario, &scenario.subjects[0], &[]).unwrap();
+    let (case, outcome) = (runner.case(0), runner.run(0, Default::default()).outcome);
+    let failure = Failure::of(&runner, &case, "", &outcome, outcome.finding("no-panic").unwrap());
+    let mut stored = Failure::read(&serde_json::to_vec(&failure).unwrap()).unwrap();
+    assert!(stored.depends_on["rustc"].starts_with("1."));
+    let now = stored.depends_on.insert("tokio".into(), "1.0.0".into()).unwrap();
+    assert_eq!(
+        stored.why_it_departs_in(runner.entry()),
+        format!("tokio was 1.0.0 and is now {now}")
+    );
 }
 
 #[test]

@@ -24,6 +24,12 @@ pub struct Options {
     pub bug: Option<Bug>,
 }
 
+const BUGS: [(&str, Bug, &str); 3] = [
+    ("sync-not-awaited", Bug::SyncNotAwaited, "the server replies before its sync has ended"),
+    ("wrong-file-synced", Bug::WrongFileSynced, "the server syncs the directory, not the log"),
+    ("directory-not-synced", Bug::DirectoryNotSynced, "the rename of the new log is not synced"),
+];
+
 pub struct KvServer;
 
 impl App for KvServer {
@@ -42,6 +48,17 @@ impl App for KvServer {
     async fn client(client: Client<Self>) -> Result {
         let mut kv = KvClient::new("n1:80");
         client.run(async |call: Call<Kv>| execute(&mut kv, call.op).await).await
+    }
+
+    fn bugs() -> Vec<BugAbout> {
+        let origin = "Pillai and others, \"All File Systems Are Not Created Equal\", OSDI 2014";
+        let (breaks, needs) = (&["linearizable"], &[FaultKind::Crash]);
+        BUGS.map(|(id, _, about)| BugAbout { id, about, origin, breaks, needs }).into()
+    }
+
+    fn plant(options: &mut Options, id: &str) -> bool {
+        options.bug = BUGS.iter().find(|bug| bug.0 == id).map(|bug| bug.1);
+        options.bug.is_some()
     }
 }
 

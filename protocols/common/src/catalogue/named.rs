@@ -144,7 +144,9 @@ where
         properties.extend(run::does_transactions::<P>().then_some(ALL_END));
         properties.extend(P::ENDINGS);
         properties.extend(P::CHANGES_MEMBERS.then_some(CHANGE_OVER));
-        properties.extend(self.is_foreign().then_some(DETERMINISTIC));
+        if const { is_foreign::<P>() } {
+            properties.push(DETERMINISTIC);
+        }
         properties
     }
     fn endings(&self) -> Vec<&'static str> {
