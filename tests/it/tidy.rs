@@ -395,7 +395,8 @@ fn only_the_shims_may_have_unsafe_code() {
         manifest.expect("a manifest").contains("[lints]\nworkspace = true")
     };
     let others = MAY_USE.iter().map(|(folder, _)| *folder).filter(|folder| !forbids(folder));
-    assert_eq!(others.collect::<Vec<_>>(), ["adapters/shims"]);
+    // The engine inside a page must name the functions that it exports, which counts as unsafe.
+    assert_eq!(others.collect::<Vec<_>>(), ["adapters/shims", "live/in-page"]);
 }
 
 #[test]

@@ -63,8 +63,11 @@ impl Waiters {
         Poll::Pending
     }
 
+    #[inline]
     pub fn wake(&mut self, woken: &mut Vec<Waker>) {
-        woken.append(&mut self.0);
+        if !self.0.is_empty() {
+            woken.append(&mut self.0);
+        }
     }
 }
 
@@ -85,10 +88,12 @@ impl Kernel {
         }
     }
 
+    #[inline]
     pub fn tcp(&mut self) -> (&mut tcp::Tcp, Wire<'_>) {
         (&mut self.tcp, Wire { now: self.now, output: &mut self.output, woken: &mut self.woken })
     }
 
+    #[inline]
     pub fn receive(&mut self, from: NodeId, packet: &Packet) {
         let is_local = from == self.id;
         match packet {
@@ -101,6 +106,7 @@ impl Kernel {
     }
 
     /// Sends the acknowledgements and repetitions whose time has come.
+    #[inline]
     pub fn send_due(&mut self) {
         let (tcp, mut wire) = self.tcp();
         tcp.send_due(&mut wire);
@@ -139,6 +145,7 @@ pub(crate) fn lend<R>(
 }
 
 /// Whether the code of a node or client is running on this thread.
+#[inline]
 pub(crate) fn is_lent() -> bool {
     IS_LENT.get()
 }

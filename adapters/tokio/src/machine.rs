@@ -44,16 +44,19 @@ impl Machine {
         }
     }
 
+    #[inline]
     pub fn kernel(&mut self) -> &mut Kernel {
         self.kernel.as_mut().expect("the tasks do not run")
     }
 
     /// When the tasks or the kernel have something to do next.
+    #[inline]
     pub fn next_due(&mut self) -> Time {
         self.due.min(self.kernel().tcp.next_due())
     }
 
     /// Whether a task can continue.
+    #[inline]
     pub fn has_work(&mut self) -> bool {
         let due = self.due;
         due <= self.kernel().now || !self.kernel().woken.is_empty()
@@ -65,17 +68,16 @@ impl Machine {
         let (before, _) = std::mem::replace(&mut self.clocks, (now, wall));
         let passed = if self.runtime.is_some() { now.since(before) } else { Span::ZERO };
         let (seed, mut sleep) = (self.seeds.bits(), None);
-        let mut woken = std::mem::take(&mut self.kernel().woken);
+        self.kernel().woken.reverse();
         let failure = self.enter(|runtime| {
             let runtime = runtime.get_or_insert_with(|| Runtime::new(seed));
             sleep = runtime.run(Duration::from_nanos(passed.0), || {
-                woken.drain(..).for_each(std::task::Waker::wake);
+                while let Ok(Some(task)) = kernel::with(|kernel| kernel.woken.pop()) {
+                    task.wake();
+                }
                 event();
             });
         });
-        // The list keeps its memory.
-        woken.append(&mut self.kernel().woken);
-        self.kernel().woken = woken;
         let sleep = sleep.and_then(|sleep| u64::try_from(sleep.as_nanos()).ok());
         self.due = sleep.map_or(Time::NEVER, |sleep| Time(now.0.saturating_add(sleep)));
         failure

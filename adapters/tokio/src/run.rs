@@ -44,9 +44,11 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
+    #[inline]
     pub fn enter(&self, node: NodeId, step: u32) {
         self.step.store(u64::from(step.max(1)) << 32 | u64::from(node.0), Relaxed);
     }
+    #[inline]
     pub fn leave(&self) {
         self.step.store(0, Relaxed);
     }
@@ -68,6 +70,7 @@ const STACK: usize = 32 << 20;
 const WARM_UP: u64 = 20_000;
 
 /// Whether the standard clocks and random numbers are simulated. Warns once if not.
+#[inline]
 pub(crate) fn has_shims() -> bool {
     static HAS_SHIMS: LazyLock<bool> = LazyLock::new(|| {
         let why = match std::env::var("SPLITBRAIN_SHIMS") {

@@ -83,21 +83,25 @@ impl Connection {
     }
 
     /// Whether the peer has acknowledged the first segment.
+    #[inline]
     pub(super) fn is_established(&self) -> bool {
         self.error.is_none() && self.outgoing.sent as usize > self.outgoing.unacknowledged.len()
     }
 
     /// Whether the kernel can forget it.
+    #[inline]
     pub(super) fn is_over(&self) -> bool {
         !self.is_open && self.outgoing.unacknowledged.is_empty()
     }
 
+    #[inline]
     pub(super) fn next_due(&self) -> Time {
         let never = |time: Option<Time>| time.unwrap_or(Time::NEVER);
         never(self.outgoing.resend_at).min(never(self.incoming.ack_at))
     }
 
     /// Whether a segment from this socket belongs to the connection.
+    #[inline]
     pub(super) fn expects(&self, segment: &Segment) -> bool {
         self.error.is_none() && [0, segment.from].contains(&self.ends.peer_id)
     }
@@ -136,7 +140,9 @@ impl Connection {
         let outgoing = &mut self.outgoing;
         let left = outgoing.sent.saturating_sub(ack) as usize;
         if left < outgoing.unacknowledged.len() {
-            outgoing.unacknowledged.drain(..outgoing.unacknowledged.len() - left);
+            while outgoing.unacknowledged.len() > left {
+                outgoing.unacknowledged.pop_front();
+            }
             (outgoing.tries, outgoing.resend_at) = (0, (left > 0).then_some(wire.now + RESEND));
             outgoing.writers.wake(wire.woken);
         }
@@ -173,6 +179,7 @@ impl Connection {
         }
     }
 
+    #[inline]
     fn send(&mut self, body: Body, wire: &mut Wire<'_>) {
         if self.error.is_none() {
             self.outgoing.unacknowledged.push_back(body.clone());
@@ -182,11 +189,13 @@ impl Connection {
         }
     }
 
+    #[inline]
     fn transmit(&mut self, number: u32, body: Body, wire: &mut Wire<'_>) {
         (self.incoming.ack_at, self.incoming.acknowledged) = (None, self.incoming.received);
         wire.output.push(Output::Send(self.ends.peer, self.packet(number, body)));
     }
 
+    #[inline]
     fn packet(&self, number: u32, body: Body) -> Packet {
         let Ends { id: from, peer_id: to, is_server: is_reply, .. } = self.ends;
         let port = if is_reply { self.ends.port } else { self.ends.peer_port };
@@ -219,6 +228,7 @@ impl Connection {
     }
 
     /// The next bytes, without removing them. They are empty at the end of the stream.
+    #[inline]
     pub fn poll_peek(&mut self, waker: &Waker) -> Poll<io::Result<&[u8]>> {
         match self.error {
             _ if !self.incoming.bytes.is_empty() || self.incoming.is_closed => {
@@ -229,6 +239,7 @@ impl Connection {
         }
     }
 
+    #[inline]
     pub fn consume(&mut self, count: usize, wire: &mut Wire<'_>) {
         match count == self.incoming.bytes.len() {
             true => self.incoming.bytes.clear(),
@@ -242,6 +253,7 @@ impl Connection {
     }
 
     /// The number of bytes that can be written.
+    #[inline]
     pub fn poll_room(&mut self, waker: &Waker) -> Poll<io::Result<usize>> {
         let outgoing = &mut self.outgoing;
         if let Some(error) = self.error.or(outgoing.is_closed.then_some(ErrorKind::BrokenPipe)) {

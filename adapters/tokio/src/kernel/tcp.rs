@@ -158,10 +158,12 @@ impl Tcp {
         self.with(segment.to, wire, |_, _| ()).is_ok()
     }
 
+    #[inline]
     pub fn next_due(&self) -> Time {
         self.timers.peek().map_or(Time::NEVER, |Reverse((due, _))| *due)
     }
 
+    #[inline]
     pub fn send_due(&mut self, wire: &mut Wire<'_>) {
         while self.next_due() <= wire.now
             && let Some(Reverse((due, id))) = self.timers.pop()

@@ -163,7 +163,10 @@ fn kind(message: Message<'_>) -> Option<Cow<'static, str>> {
 fn messages_have_the_names_that_the_app_gives_them_and_faults_select_these() {
     let (ping, vote) = ("ping from 10.0.0.1:9", "vote from 10.0.0.1:9");
     assert_eq!(log::<Datagrams>("nodes = 2", 0), [ping, vote]);
-    let sent = |effect: &TraceEffect| matches!(effect, TraceEffect::Send { kind: "vote", text, .. } if text == "vote for me");
+    let sent = |effect: &TraceEffect| match effect {
+        TraceEffect::Send { kind: "vote", text, .. } => text == "vote for me",
+        _ => false,
+    };
     assert!(run::<Datagrams>("nodes = 2", 0).effects().any(sent));
     let with = |fault: &str| log::<Datagrams>(&format!("nodes = 2\nfaults = [{fault}]"), 0);
     let loses = |kind| {
