@@ -133,3 +133,29 @@ impl Invariant<Tokio<OpenRaft>> for OnMajority {
         (property == PROPERTY).then(|| Evidence::new(self.checked, "entries"))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn set(nodes: &[u64]) -> NodeSet {
+        nodes.iter().copied().map(node_id).collect()
+    }
+
+    #[test]
+    fn a_majority_is_counted_in_the_configurations_that_can_be_in_force() {
+        let (old, new) = (set(&[1, 2, 3]), set(&[3, 4, 5]));
+        let configurations = [
+            ((0, 0), vec![old]),
+            ((1, 11), vec![old, new]),
+            ((2, 11), vec![set(&[1])]),
+            ((4, 22), vec![new]),
+        ];
+        let mut check = OnMajority { configurations: configurations.into(), ..Default::default() };
+        check.apply((1, 11));
+        check.apply((2, 22));
+        assert!(!check.is_majority(set(&[1, 2])), "one configuration has ended, one was replaced");
+        assert!(check.is_majority(set(&[4, 5])), "the leader can have the next configuration");
+        assert_eq!(check.describe(set(&[1, 2])), "only 2 of 3 and 0 of 3 voters have it on disk");
+    }
+}
