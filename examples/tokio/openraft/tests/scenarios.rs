@@ -44,6 +44,7 @@ fn the_store_survives_random_faults_and_installs_snapshots() {
     assert_eq!(property(&result, "catch-up")["held"], 40);
 }
 
+/// A few seeds in a thousand fail as `removed.toml` does. These seeds do not.
 #[test]
 fn the_members_change_under_random_faults() {
     let result = passes("members.toml", 40, &[]);
@@ -84,4 +85,11 @@ fn a_purge_before_the_snapshot_is_stored_is_found() {
     passes("install.toml@waits", 40, &[]);
     let result = run("install.toml@at-once", 40, &[]);
     assert!(result["broken"].to_string().contains("Failed to get log entries"), "{result}");
+}
+
+/// If this test fails after an update of openraft, its issue 2091 may be fixed.
+#[test]
+fn a_cluster_without_a_leader_is_found() {
+    let result = run("removed.toml", 5, &[]);
+    assert_ne!(property(&result, "live-again")["broken"], 0);
 }
