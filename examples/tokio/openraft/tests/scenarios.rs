@@ -44,7 +44,7 @@ fn the_store_survives_random_faults_and_installs_snapshots() {
     assert_eq!(property(&result, "catch-up")["held"], 40);
 }
 
-/// A few seeds in a thousand fail as `removed.toml` does. These seeds do not.
+/// A few seeds in a thousand fail because of the problems of openraft that the README lists. These do not.
 #[test]
 fn the_members_change_under_random_faults() {
     let result = passes("members.toml", 40, &[]);
