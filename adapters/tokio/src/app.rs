@@ -53,7 +53,8 @@ pub trait App: Sized + 'static {
     /// Whether it recognises a repeated request by its id. Clients then repeat a write until it is answered.
     /// Otherwise each write is attempted at most once, and its result is unknown after a timeout.
     const DEDUPLICATES: bool = false;
-    /// Whether it executes changes of membership. Its nodes then call [`claim_members`](crate::claim_members).
+    /// Whether it executes changes of membership. Its nodes then call [`claim_members`](crate::claim_members) and
+    /// [`claim_quorums`](crate::claim_quorums).
     const CHANGES_MEMBERS: bool = false;
 
     /// The `main` function of a node. It starts again after each crash.

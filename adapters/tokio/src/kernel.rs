@@ -30,6 +30,8 @@ pub(crate) struct Kernel {
     pub syncs: BTreeMap<u64, Waiters>,
     /// The members that the node claimed last, with their slot.
     pub members: Option<(u64, NodeSet)>,
+    /// The sets in which it claimed last to need a majority.
+    pub quorums: Vec<NodeSet>,
     pub output: Vec<Output>,
     /// The tasks that can continue.
     pub woken: Vec<Waker>,
@@ -83,6 +85,7 @@ impl Kernel {
             files: Box::default(),
             syncs: BTreeMap::new(),
             members: None,
+            quorums: Vec::new(),
             output: Vec::new(),
             woken: Vec::new(),
         }

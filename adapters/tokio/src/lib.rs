@@ -29,5 +29,5 @@ mod versions;
 pub use app::{App, DEFAULT_FAULTS, Result};
 pub use client::{Call, Client, Refused};
 pub use message::Message;
-pub use node::{Node, Request, claim, claim_members};
+pub use node::{Node, Request, claim, claim_members, claim_quorums};
 pub use process::Tokio;

@@ -84,6 +84,13 @@ pub fn claim(fact: Fact) {
     kernel::output(Output::Claim(fact));
 }
 
+/// Reports the sets of voters in each of which this node needs a majority: one, or two in a joint configuration. If
+/// the nodes that stay down leave no such majority, recovery is not judged.
+pub fn claim_quorums(sets: impl IntoIterator<Item = NodeSet>) {
+    let sets = sets.into_iter().collect();
+    let _ = kernel::with(|kernel| kernel.quorums = sets);
+}
+
 /// Reports the members that were decided in a slot of the log. Only the newest members must recover after the faults.
 pub fn claim_members(slot: u64, members: NodeSet) {
     let _ = kernel::with(|kernel| kernel.members = Some((slot, members)));

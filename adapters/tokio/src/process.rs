@@ -206,6 +206,16 @@ impl<A: App> Protocol for Tokio<A> {
         let claims = nodes.live().filter_map(|(_, node)| node.0.get().machine.kernel().members);
         claims.max_by_key(|(slot, _)| *slot).map(|(_, members)| members)
     }
+    fn can_go_on(nodes: &Nodes<Self>) -> bool {
+        let Some(members) = Self::members(nodes) else {
+            return nodes.live().count() > nodes.len() / 2;
+        };
+        let live: NodeSet = nodes.live().map(|(machine, _)| nodes.identity(machine)).collect();
+        let has_quorums = |node: &Self| {
+            node.0.get().machine.kernel().quorums.iter().all(|set| set.has_majority_in(live))
+        };
+        members.has_majority_in(live) && nodes.live().all(|(_, node)| has_quorums(node))
+    }
     fn settle(_: &A::Config, _: &Settings) -> Span {
         A::RECOVERY
     }

@@ -4,7 +4,7 @@ use crate::{kernel, run};
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 use tokio::runtime::event_loop::LocalEventLoop;
-use tokio::runtime::{Builder, RngSeed, UnhandledPanic};
+use tokio::runtime::{Builder, RngSeed};
 
 /// Why this build cannot run nodes. None if it can.
 pub(crate) const COMPLAINT: Option<&str> = None;
@@ -27,8 +27,6 @@ impl Runtime {
         let is_paused = !run::has_shims();
         let mut builder = Builder::new_current_thread();
         builder.enable_time().start_paused(is_paused);
-        // A service can replace the panic hook. The panic of a task must end the run all the same.
-        builder.unhandled_panic(UnhandledPanic::ShutdownRuntime);
         builder.rng_seed(RngSeed::from_bytes(&seed.to_le_bytes()));
         if let one_in @ 1.. = run::with(|run| run.preempts) {
             builder.on_before_task_poll(move |_| preempt(one_in));

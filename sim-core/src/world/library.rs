@@ -160,7 +160,8 @@ impl<P: Process> World<P> {
                     self.push(now, Event::Answer { client: index, from: client, id, answer });
                 }
                 Effect::SetTimer { timer, after } => {
-                    if library.alarm(timer).set(now + after) {
+                    let needs_event = library.alarm(timer).set(now + after);
+                    if needs_event {
                         self.push(now + after, Event::Timer { node: client.0, timer });
                     }
                 }

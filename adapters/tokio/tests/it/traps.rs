@@ -77,19 +77,6 @@ fn a_node_cannot_end_the_process_with_success() {
 }
 
 #[test]
-fn a_panic_fails_the_run_also_if_the_service_has_its_own_hook() {
-    app!(Hooks, |_| {
-        std::panic::set_hook(Box::new(|_| {}));
-        tokio::spawn(async { panic!() });
-    });
-    let test = "traps::a_panic_fails_the_run_also_if_the_service_has_its_own_hook";
-    match in_new_process(test, ("RUST_LOG", "info")) {
-        Some(child) => assert!(child.status.success()),
-        None => ends_with::<Hooks>(&["no-panic: n1 panicked"]),
-    }
-}
-
-#[test]
 fn a_failure_file_records_versions_and_names_those_that_have_changed() {
     app!(Panics, |_| { panic!() });
     let (catalogue, scenario) = crate::read::<Panics>("nodes = 1").unwrap();

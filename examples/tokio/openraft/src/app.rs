@@ -7,11 +7,11 @@ use crate::on_majority::OnMajority;
 use crate::options::Options;
 use crate::requests;
 use crate::state_machine::StateMachine;
-use crate::types::{MAX_NODES, Raft, epoch, raft_id};
+use crate::types::{MAX_NODES, Raft, epoch, node_id, raft_id};
 use openraft::ServerState;
 use openraft::error::{InitializeError, RaftError};
 use splitbrain::prelude::{Agreement, BugAbout, Fact, FaultKind, Kv, SingleLeader};
-use splitbrain::tokio::{self as simulated, App, Node, Result, claim};
+use splitbrain::tokio::{self as simulated, App, Node, Result, claim, claim_quorums};
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -87,13 +87,15 @@ impl App for OpenRaft {
     }
 }
 
-/// Reports each change of the node's role. It fails if openraft stops.
+/// Reports each change of the node's role and voters. It fails if openraft stops.
 async fn claim_roles(raft: Raft) -> Result {
     let (mut metrics, mut claimed) = (raft.metrics(), None);
     loop {
         let role = {
             let metrics = metrics.borrow_and_update();
             metrics.running_state.clone()?;
+            let sets = metrics.membership_config.membership().get_joint_config().iter();
+            claim_quorums(sets.map(|set| set.iter().copied().map(node_id).collect()));
             let epoch = epoch(&metrics.vote.leader_id);
             match metrics.state {
                 ServerState::Leader => Fact::Leads { epoch },

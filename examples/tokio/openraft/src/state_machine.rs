@@ -5,8 +5,8 @@ use crate::types::{Entry, LogId, Members, SnapshotMeta, Stored, Types, epoch, no
 use openraft::storage::RaftStateMachine;
 use openraft::{EntryPayload, RaftSnapshotBuilder, Snapshot, StorageIOError};
 use serde::{Deserialize, Serialize};
-use splitbrain::checkers::model::kv::MEMBERS;
 use splitbrain::prelude::{Fact, KvOp, KvReply};
+use splitbrain::service::MEMBERS;
 use splitbrain::simulation::replay::stable_hash;
 use splitbrain::tokio::{claim, claim_members};
 use std::collections::BTreeMap;
