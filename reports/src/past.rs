@@ -294,6 +294,8 @@ impl<'a> Past<'a> {
         if requests.is_empty() {
             return;
         }
+        // A large conflict would fill the story, and leave no room for the faults.
+        let requests = if requests.len() > MAX_ROWS { &requests[..1] } else { requests };
         for place in 0..=self.end {
             let step = self.step(place);
             let is = |text: &str| requests.iter().any(|request| is_of(text, request));

@@ -24,6 +24,7 @@ mod process;
 mod run;
 #[cfg_attr(not(tokio_unstable), path = "runtime_without_flag.rs")]
 mod runtime;
+mod served;
 mod versions;
 
 pub use app::{App, DEFAULT_FAULTS, Result};

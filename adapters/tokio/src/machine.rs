@@ -126,7 +126,8 @@ fn advice(escape: Escape) -> &'static str {
              `splitbrain::tokio`, and `spawn_blocking` or `thread::spawn` by `tokio::spawn`"
         }
         Escape::Socket => {
-            "uses a real socket. Replace `tokio::net` and `std::net` by `splitbrain::tokio::net`"
+            "uses a real socket, a signal or a child process. Replace `tokio::net` and `std::net` by \
+             `splitbrain::tokio::net`, and leave out `tokio::signal` and `tokio::process`"
         }
         Escape::File => "writes to a real file. Replace `std::fs` by `splitbrain::tokio::fs`",
     }
@@ -150,6 +151,10 @@ fn describe(panic: &PanicHookInfo<'_>) -> String {
     let text = text.or(payload.downcast_ref::<&str>().copied()).unwrap_or("without a message");
     if text.contains("IO is disabled") {
         return advice(Escape::Socket).to_owned();
+    }
+    if text.contains("SetGlobalDefaultError") {
+        return "installs a `tracing` subscriber. Leave this out: the simulation has its own"
+            .into();
     }
     let place = panic.location().map(|at| format!(" at {}:{}", short(at.file()), at.line()));
     format!("panicked{}: {}", place.unwrap_or_default(), text.replace('\n', " "))

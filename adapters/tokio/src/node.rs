@@ -1,6 +1,7 @@
 //! What the `main` function of a node gets, and what it can report.
 
 use crate::App;
+use crate::app::has_client;
 use crate::kernel::{self, Output};
 use crate::run;
 use sim_core::{Answer, Fact, NodeId, NodeSet, RequestId, Service};
@@ -29,6 +30,10 @@ impl<A: App> Node<A> {
 
     /// Waits for the next request of a built-in client. It is safe to cancel, for example in `select!`.
     pub async fn request(&mut self) -> Request<A::Service> {
+        if has_client::<A>() {
+            let why = "waits in `Node::request`, but with `App::client`, no request arrives there";
+            kernel::fail(why.into());
+        }
         while let Some((_, request)) = self.requests.recv().await {
             if let Some(request) = Request::admit::<A>(request) {
                 return request;
@@ -78,7 +83,8 @@ impl<S: Service> Request<S> {
     }
 }
 
-/// Reports a fact to the checkers, such as "leads term 3". Faults can then target the leader. Outside a simulation,
+/// Reports a fact to the checkers, such as "leads term 3". With `SingleLeader` in
+/// [`App::Safety`], faults can then target the leader. Outside a simulation,
 /// this does nothing.
 pub fn claim(fact: Fact) {
     kernel::output(Output::Claim(fact));

@@ -4,14 +4,15 @@ use crate::app::has_client;
 use crate::kernel::{self, Kernel, Output, Packet};
 use crate::machine::Machine;
 use crate::node::Asked;
-use crate::{App, Client, Node, Result, log, run, runtime, versions};
+use crate::{App, Client, Node, Result, log, run, runtime, served, versions};
 use common::run::Simulate;
 use common::{BugAbout, Job, Promise, Protocol, RunOutput, Setup};
 use serde::Serialize;
+use sim_core::fault::Target;
 use sim_core::foreign::{Foreign, Hooks, Shared};
 use sim_core::trace::Trace;
 use sim_core::{
-    Answer, Context, NodeId, NodeSet, Nodes, Process, Reply, Request, Settings, Span, Time,
+    Answer, Context, NodeId, NodeSet, Nodes, Process, Reply, Request, Safety, Settings, Span, Time,
 };
 use std::any::TypeId;
 use std::borrow::Cow;
@@ -61,7 +62,13 @@ impl<A: App> Tokio<A> {
 
     fn pass_on(&self, asked: Asked<A::Service>, ctx: &mut Context<Self>) {
         let requests = self.0.get().requests.clone();
-        self.step(ctx, |_| (), Some(Box::new(move || drop(requests.send(asked)))));
+        let is_client = ctx.id().is_client();
+        let send = move || {
+            if requests.send(asked).is_err() && is_client {
+                kernel::fail("has ended; `App::client` must await `Client::run`".into());
+            }
+        };
+        self.step(ctx, |_| (), Some(Box::new(send)));
     }
 
     fn step(&self, ctx: &mut Context<Self>, receive: impl FnOnce(&mut Kernel), event: Event<'_>) {
@@ -99,7 +106,12 @@ impl<A: App> Tokio<A> {
             Output::Log(line) => ctx.log(line),
             Output::Answer(id, answer) => {
                 match *answer.downcast::<Answer<Reply<Self>>>().expect("an answer of its service") {
-                    Answer::Done(reply) => ctx.reply(id, reply),
+                    Answer::Done(reply) => {
+                        if ctx.id().is_client() {
+                            run::with(|run| run.served.succeeds(ctx.id(), ctx.now()));
+                        }
+                        ctx.reply(id, reply);
+                    }
                     Answer::Refused(hint) => {
                         ctx.refuse(id, hint.filter(|node| node.0 < ctx.nodes()));
                     }
@@ -165,6 +177,7 @@ impl<A: App> Foreign for Tokio<A> {
         has_client::<A>().then(|| Self::start(ctx, main))
     }
     fn on_call(&mut self, to: NodeId, request: &Request<A::Service>, ctx: &mut Context<Self>) {
+        run::with(|run| run.served.attempts(ctx.id(), ctx.now()));
         self.pass_on((to, request.clone()), ctx);
     }
 }
@@ -172,6 +185,7 @@ impl<A: App> Foreign for Tokio<A> {
 impl<A: App> Protocol for Tokio<A> {
     type Safety = A::Safety;
 
+    const ENDINGS: &'static [&'static str] = &[served::PROPERTY];
     const USUAL_CAUSES: &'static str = "The usual causes are a `static` that keeps state between runs, \
         `futures::select!`, ids of tasks, addresses in memory, and maps with `ahash` or `foldhash`. Without the \
         shims, also `HashMap`, `rand` and `std::time`";
@@ -184,7 +198,19 @@ impl<A: App> Protocol for Tokio<A> {
     }
     fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
         let is_promised = || A::promises(setup.config).iter().any(|one| one.property == property);
-        property != "catch-up" || is_promised()
+        match property {
+            "catch-up" => is_promised(),
+            served::PROPERTY => has_client::<A>() && setup.clients.is_some(),
+            _ => true,
+        }
+    }
+    fn unfinished(_: &A::Safety, _: &Nodes<Self>, healed: Time) -> Vec<(&'static str, String)> {
+        run::with(|run| run.served.unfinished(healed))
+    }
+    /// Random faults that aim at a leader would be wasted on a service without one.
+    fn roles() -> Vec<(&'static str, Target)> {
+        let elects = A::Safety::properties().contains(&"single-leader");
+        if elects { common::protocol::election_roles() } else { Vec::new() }
     }
     fn bugs() -> Vec<BugAbout> {
         A::bugs()
@@ -228,7 +254,7 @@ impl<A: App> Protocol for Tokio<A> {
         go_on: &dyn Fn(Time) -> bool,
         simulate: Simulate,
     ) -> RunOutput {
-        run::isolated(TypeId::of::<A>(), (job, trace), go_on, simulate)
+        run::isolated((TypeId::of::<A>(), A::RECOVERY), (job, trace), go_on, simulate)
     }
     fn versions() -> Vec<(String, String)> {
         versions::VERSIONS.clone()

@@ -5,10 +5,11 @@
 #![allow(clippy::disallowed_methods)] // the environment configures what surrounds a run
 
 use crate::log;
+use crate::served::Served;
 use common::run::Simulate;
 use common::{Job, RunOutput};
 use sim_core::trace::Trace;
-use sim_core::{NodeId, RequestId, Rng, Time};
+use sim_core::{NodeId, RequestId, Rng, Span, Time};
 use std::any::TypeId;
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -24,6 +25,7 @@ use std::time::Duration;
 pub(crate) struct Run {
     /// The writes that may have had an effect.
     pub attempted: BTreeSet<RequestId>,
+    pub served: Served,
     /// Whether a trace keeps log lines.
     pub logs: bool,
     /// One in this many polls of a task is cut short; 0 for none.
@@ -93,7 +95,7 @@ pub(crate) fn has_shims() -> bool {
 /// Before the first job of each app, a short run is thrown away. Libraries fill their statics in it. This can create
 /// hash maps, which changes the order of all later ones on the thread.
 pub(crate) fn isolated(
-    app: TypeId,
+    (app, recovery): (TypeId, Span),
     (job, trace): (&Job<'_>, Option<Trace>),
     go_on: &dyn Fn(Time) -> bool,
     simulate: Simulate,
@@ -102,14 +104,15 @@ pub(crate) fn isolated(
     let mut warm = WARM.lock().unwrap_or_else(PoisonError::into_inner);
     if warm.insert(app) {
         let short = Job { limit: job.limit.min(WARM_UP), budget: 0, ..job.clone() };
-        on_new_thread((&short, None), go_on, simulate);
+        on_new_thread((&short, None), recovery, go_on, simulate);
     }
     drop(warm);
-    on_new_thread((job, trace), go_on, simulate)
+    on_new_thread((job, trace), recovery, go_on, simulate)
 }
 
 fn on_new_thread(
     (job, trace): (&Job<'_>, Option<Trace>),
+    recovery: Span,
     go_on: &dyn Fn(Time) -> bool,
     simulate: Simulate,
 ) -> RunOutput {
@@ -119,6 +122,7 @@ fn on_new_thread(
     let run = move || {
         let _running = running;
         prepare(job.seed, trace.as_ref().is_some_and(|trace| !trace.is_outline()), progress);
+        with(|run| run.served.patience = Span(job.settle.unwrap_or(recovery).0 / 2));
         let go_on = |now: Time| {
             progress.now.store(now.0, Relaxed);
             !progress.is_stopped.load(Relaxed)

@@ -44,6 +44,16 @@ impl<P: Process> Setup<'_, P> {
     }
 }
 
+/// The default of [`Protocol::roles`]: leader, followers and candidate.
+pub fn election_roles() -> Vec<(&'static str, Target)> {
+    vec![
+        ("leader", Target::The(Role::Leader)),
+        ("a-follower", Target::A(Role::Follower)),
+        ("followers", Target::Every(Role::Follower)),
+        ("candidate", Target::A(Role::Candidate)),
+    ]
+}
+
 /// A protocol: a process, its promises, and the checks of these promises.
 ///
 /// Only [`Safety`](Protocol::Safety), [`about`](Protocol::about) and [`promises`](Protocol::promises) are required.
@@ -119,12 +129,7 @@ pub trait Protocol: Process<Service: Model> {
 
     /// The roles that faults can target.
     fn roles() -> Vec<(&'static str, Target)> {
-        vec![
-            ("leader", Target::The(Role::Leader)),
-            ("a-follower", Target::A(Role::Follower)),
-            ("followers", Target::Every(Role::Follower)),
-            ("candidate", Target::A(Role::Candidate)),
-        ]
+        election_roles()
     }
 
     /// The minimum and maximum number of nodes.

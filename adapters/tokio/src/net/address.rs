@@ -1,6 +1,7 @@
 //! Host names and IP addresses.
 
 use crate::kernel::{self, udp::Endpoint};
+use crate::log;
 use sim_core::NodeId;
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV4, SocketAddrV6};
@@ -122,6 +123,9 @@ pub(super) fn route(to: SocketAddr) -> io::Result<Endpoint> {
 pub(super) fn own(address: impl ToSocketAddrs) -> io::Result<SocketAddr> {
     let (address, own) = (address.resolve()?, kernel::with(|kernel| kernel.id)?);
     if route(address).is_ok_and(|(machine, _)| machine == own) {
+        if address.ip().is_loopback() {
+            log::line(|| format!("binds to {address}, which other machines cannot reach"));
+        }
         return Ok(address);
     }
     Err(io::Error::new(ErrorKind::AddrNotAvailable, format!("{own} cannot bind to {address}")))

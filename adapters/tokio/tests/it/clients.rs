@@ -24,6 +24,7 @@ fn failures<A: Probe>() -> usize {
             [Verdict::Holds; 2],
             "seed {seed}"
         );
+        assert!(run.failures().iter().all(|one| !one.starts_with("each-client-served")));
         assert!(run.0.outcome.operations > 20);
         verdict("linearizable") != Verdict::Holds
     };
@@ -93,6 +94,32 @@ fn a_client_library_executes_the_load_and_its_own_retries_are_checked() {
         client.run(retry).await
     });
     assert!(failures::<Retries>() > 0);
+}
+
+#[test]
+fn one_client_that_never_recovers_is_found() {
+    app!(GivesUp, |node| { listen(node.id).await? }
+    async fn client(client: Client<Self>) -> Result {
+        let (id, mut is_dead) = (client.id, false);
+        if id == NodeId::client(2) {
+            return Ok(());
+        }
+        let execute = async |call| {
+            let result = if is_dead { Err("dead".into()) } else { ask(&call).await };
+            is_dead = result.is_err() && id == NodeId::client(0);
+            result
+        };
+        client.run(execute).await
+    });
+    let with = |count| {
+        let kill = "faults = [{ at = '1s', for = '1s', crash = { nodes = 'n1', disk = 'kept' } }]";
+        format!("nodes = 1\nclients.count = {count}\n{kill}")
+    };
+    let late = "each-client-served: no call of c1 succeeded within 10s after all faults had healed";
+    assert!(run::<GivesUp>(&with(2), 0).failures().iter().any(|one| one == late));
+    assert!(run::<Library>(&with(2), 0).failures().iter().all(|one| one != late));
+    let ended = "no-panic: c3 has ended; `App::client` must await `Client::run`";
+    assert_eq!(run::<GivesUp>(&with(3), 0).failures(), [ended]);
 }
 
 #[test]

@@ -52,8 +52,8 @@ impl<const PAUSE: u64> App for Ring<PAUSE> {
     type Service = Kv;
     type Config = NoOptions;
     type Safety = ();
-    fn node(node: Node<Self>) -> impl Future<Output = Result> + 'static {
-        node!(splitbrain::tokio::net, node.id.0, PAUSE)
+    async fn node(node: Node<Self>) -> Result {
+        node!(splitbrain::tokio::net, node.id.0, PAUSE).await
     }
 }
 
