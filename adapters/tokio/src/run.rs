@@ -29,6 +29,7 @@ pub(crate) struct Run {
     /// Whether a trace keeps log lines.
     pub logs: bool,
     /// One in this many polls of a task is cut short; 0 for none.
+    #[cfg_attr(not(tokio_unstable), allow(dead_code))]
     pub preempts: u64,
     /// Whether a read from a stream can return only a part of what has arrived.
     pub splits_reads: bool,
