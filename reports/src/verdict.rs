@@ -77,7 +77,7 @@ pub fn caveats(outcome: &Outcome) -> String {
     };
     let unpromised = with(|one| one.verdict == Verdict::Broken && !one.promised);
     let unserved = outcome.open_waits.contains_key("recovery").into();
-    let mut parts = Caveats { runs: 1, unserved, unpromised }.phrases();
+    let mut parts = Caveats { runs: 1, unserved, unpromised, is_real_time: outcome.is_real_time }.phrases();
     let open = with(|one| one.verdict == Verdict::NotJudged && one.promised);
     parts.extend((!open.is_empty()).then(|| format!("not judged: {}", listed(&open))));
     parts.join("; ")
@@ -121,12 +121,13 @@ pub(crate) fn standing(summary: &Summary) -> Standing {
     Standing { state, seeds, properties, headline: headline(summary) }
 }
 
-/// What went wrong although it violates no promise.
+/// What limits the worth of a verdict, such as what went wrong although it violates no promise.
 struct Caveats {
     runs: u64,
     /// The runs in which clients waited in vain after the faults.
     unserved: u64,
     unpromised: Vec<String>,
+    is_real_time: bool,
 }
 
 impl Caveats {
@@ -142,11 +143,15 @@ impl Caveats {
             runs: summary.seeds.run,
             unserved: waits.map_or(0, |waits| waits.count),
             unpromised,
+            is_real_time: summary.is_real_time,
         }
     }
 
     fn phrases(&self) -> Vec<String> {
         let mut all = Vec::new();
+        if self.is_real_time {
+            all.push("real time: the seed repeats the faults, not the run".to_owned());
+        }
         match self.unserved {
             0 => {}
             some if some == self.runs => all.push("the cluster never served again".to_owned()),

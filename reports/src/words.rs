@@ -217,14 +217,12 @@ pub(crate) fn named(text: &str) -> Vec<NodeId> {
     let mut found = Vec::new();
     for word in text.split(|c: char| !c.is_alphanumeric()) {
         let Some(number) = word.strip_prefix(['n', 'c']) else { continue };
-        let Ok(place @ 1..=1_000_000) = number.parse::<u32>() else { continue };
+        let Ok(number @ ..=1_000_000) = number.parse::<u32>() else { continue };
         let node = match word.starts_with('c') {
-            true => NodeId::client(place - 1),
-            false => NodeId(place - 1),
+            true => number.checked_sub(1).map(NodeId::client),
+            false => NodeId::numbered(number),
         };
-        if !found.contains(&node) {
-            found.push(node);
-        }
+        found.extend(node.filter(|node| !found.contains(node)));
     }
     found
 }

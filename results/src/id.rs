@@ -2,7 +2,23 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use std::cell::Cell;
 use std::fmt;
+
+thread_local!(static FIRST_NODE: Cell<u32> = const { Cell::new(1) });
+
+/// The number in the name of the first node: 1, or 0 for programs that call it `n0` themselves.
+///
+/// Names are printed in many places that know no protocol. Therefore this is a setting of the thread: the code that
+/// reads, writes or runs a scenario sets it for this scenario.
+pub fn first_node() -> u32 {
+    FIRST_NODE.get()
+}
+
+/// Sets [`first_node`].
+pub fn name_nodes_from(first: u32) {
+    FIRST_NODE.set(first);
+}
 
 /// The address of a node (`n1`, `n2`, …) or of a client (`c1`, `c2`, …).
 #[derive(
@@ -19,6 +35,10 @@ impl NodeId {
     #[inline]
     pub const fn client(index: u32) -> NodeId {
         NodeId(index | NodeId::CLIENT)
+    }
+    /// The node with this number in its name.
+    pub fn numbered(number: u32) -> Option<NodeId> {
+        number.checked_sub(first_node()).map(NodeId)
     }
     /// Whether this is the address of a client.
     #[inline]
@@ -46,7 +66,8 @@ impl fmt::Display for NodeId {
         if self.names_a_leader() {
             return write!(f, "leader-{}", self.0 & (NodeId::LEADER - 1));
         }
-        write!(f, "{}{}", if self.is_client() { 'c' } else { 'n' }, self.index() + 1)
+        let (letter, first) = if self.is_client() { ('c', 1) } else { ('n', first_node()) };
+        write!(f, "{letter}{}", self.index() + first as usize)
     }
 }
 impl fmt::Debug for NodeId {

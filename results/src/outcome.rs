@@ -194,6 +194,9 @@ pub struct Outcome {
     pub reached: Option<Reached>,
     /// The time in which the cluster had to recover after all faults had healed.
     pub settle: Span,
+    /// Whether a program ran in real time. The seed then repeats only the faults.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_real_time: bool,
     /// What theory predicts for runs with these options. Comparisons show it beside what was measured.
     #[serde(skip)]
     pub predictions: Vec<Prediction>,

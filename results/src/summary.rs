@@ -72,6 +72,9 @@ pub struct Summary {
     pub digest: u64,
     /// The coverage of a search for failures, if this is the summary of one.
     pub hunt: Option<Hunt>,
+    /// Whether a program ran in real time. A seed then repeats only the faults.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_real_time: bool,
     /// The measures that the protocol declares.
     #[serde(skip)]
     pub own_measures: Vec<OwnMeasure>,

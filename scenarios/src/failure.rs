@@ -129,7 +129,7 @@ impl Failure {
         let mut failure = Failure {
             schema: SCHEMA.into(),
             engine: env!("CARGO_PKG_VERSION").into(),
-            depends_on: runner.entry().versions().into_iter().collect(),
+            depends_on: runner.versions().into_iter().collect(),
             written_by: "splitbrain".into(),
             protocol: runner.entry().name().into(),
             seed: case.seed,
@@ -256,16 +256,17 @@ impl Failure {
 
     /// [`why_it_departs`](Failure::why_it_departs), or the versions of other software that have changed since.
     pub fn why_it_departs_in(&self, entry: &dyn Entry) -> String {
+        self.changed_versions(&entry.versions()).unwrap_or_else(|| self.why_it_departs())
+    }
+
+    /// Which of these versions differ from the recorded ones, if any does and the file is as it was written.
+    pub fn changed_versions(&self, versions: &[(String, String)]) -> Option<String> {
         let changed = |(name, now): &(String, String)| {
             let then = self.depends_on.get(name).filter(|then| *then != now)?;
             Some(format!("{name} was {then} and is now {now}"))
         };
-        let changed: Vec<String> = entry.versions().iter().filter_map(changed).collect();
-        if changed.is_empty() || !self.is_as_written() {
-            self.why_it_departs()
-        } else {
-            changed.join(", ")
-        }
+        let changed: Vec<String> = versions.iter().filter_map(changed).collect();
+        (!changed.is_empty() && self.is_as_written()).then(|| changed.join(", "))
     }
 
     /// Why a replay differs, as far as the file shows it. The text ends a sentence.

@@ -4,16 +4,17 @@
 //! the order in which they finish, so the summary is the same for any number of threads.
 
 use crate::campaign::corpus::Input;
-use crate::format::{self, Bound, Choices, Clients, Expect, Scenario, Subject, Wanted};
+use crate::format::{self, Bound, Choices, Clients, Expect, FaultKinds, Scenario, Subject, Wanted};
 use crate::nemesis::{self, Field};
 use crate::plan;
 use crate::tally::Collector;
-use common::{Catalogue, Entry, Job, Options, RunOutput};
+use common::run::DETERMINISTIC;
+use common::{Catalogue, Entry, External, Job, Options, RunOutput};
 use rayon::prelude::*;
 use sim_core::fault::{FaultKind, Plan};
 use sim_core::outcome::Outcome;
 use sim_core::summary::Summary;
-use sim_core::{ClientSettings, Settings, Time, Written};
+use sim_core::{ClientSettings, Settings, Span, Time, Written};
 use std::borrow::Cow;
 use std::cell::Cell;
 use std::ops::Range;
@@ -38,6 +39,7 @@ pub struct Runner<'a> {
     change: Change,
     options: Options,
     catalogue: Catalogue,
+    external: Option<External>,
 }
 
 #[doc(hidden)]
@@ -176,12 +178,29 @@ fn written(clients: &Clients, listed: Option<&[Written]>) -> Option<Vec<Written>
     Some(listed.chain(random).chain(guests.map(Written::guest)).collect())
 }
 
+/// Why a program cannot take the faults of a scenario.
+fn refusal(scenario: &Scenario, external: &External) -> Option<String> {
+    let mut kinds = Vec::from_iter(scenario.faults.iter().map(|line| line.what.kind()));
+    match scenario.nemesis.as_ref().map(|nemesis| &nemesis.kinds) {
+        Some(FaultKinds::These(these)) => kinds.extend(these),
+        Some(_) => {
+            let help = "write them in [nemesis], for example kinds = [\"cut\"]";
+            return Some(format!("a program gets only the faults that are named; {help}"));
+        }
+        None => {}
+    }
+    kinds.extend((scenario.clocks.skew != Span::ZERO).then_some(FaultKind::ClockJump));
+    kinds.extend((scenario.clocks.drift_ppm != 0).then_some(FaultKind::ClockDrift));
+    let (kind, why) = external.refused.iter().find(|(kind, _)| kinds.contains(kind))?;
+    Some(format!("this program cannot take the fault `{kind}`: {why}"))
+}
+
 impl<'a> Runner<'a> {
     /// Prepares the protocol of a scenario, with bugs planted in addition to those of the scenario.
     ///
     /// # Errors
     ///
-    /// If the protocol has no such bug.
+    /// If the protocol has no such bug, or the program that it runs cannot start.
     pub fn new(
         catalogue: Catalogue,
         name: &str,
@@ -227,7 +246,32 @@ impl<'a> Runner<'a> {
             Some(variant) => format!("{name}@{}", variant.name),
             None => name.to_owned(),
         };
-        Ok(Runner { name, scenario, subject, planted, entry, change, options, catalogue })
+        sim_core::id::name_nodes_from(entry.first_node());
+        let external = entry.external(&options).transpose()?;
+        if let Some(why) = external.as_ref().and_then(|external| refusal(scenario, external)) {
+            return Err(why);
+        }
+        Ok(Runner { name, scenario, subject, planted, entry, change, options, catalogue, external })
+    }
+
+    /// The program that runs as the nodes, if it is not part of splitbrain.
+    pub fn external(&self) -> Option<&External> {
+        self.external.as_ref()
+    }
+
+    /// Whether it runs in real time. A seed then repeats only the faults.
+    pub fn is_real_time(&self) -> bool {
+        self.external().is_some_and(|external| external.is_real_time)
+    }
+
+    /// The versions of other software on which its runs depend, by name.
+    pub fn versions(&self) -> Vec<(String, String)> {
+        self.external().map_or_else(|| self.entry.versions(), |external| external.versions.clone())
+    }
+
+    /// Lets this thread print the names of nodes as the protocol has them. Drawing a case does this, too.
+    pub fn name_nodes(&self) {
+        sim_core::id::name_nodes_from(self.entry.first_node());
     }
 
     /// The protocol.
@@ -299,6 +343,7 @@ impl<'a> Runner<'a> {
 
     /// The scenario with the values that were chosen for the keys of `[swarm]`, and the choices that fit together.
     fn lay(&self, choices: Choices) -> (Cow<'a, Scenario>, Choices) {
+        self.name_nodes();
         let swarm = &self.scenario.swarm;
         let drawn = match choices.is_empty() {
             true => None,
@@ -402,7 +447,17 @@ impl<'a> Runner<'a> {
         stop: &AtomicBool,
         seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
     ) -> Summary {
-        self.collect(seeds.clone(), stop, seen).sum_up(self, seeds.start)
+        if self.external.is_none() {
+            return self.collect(seeds.clone(), stop, seen).sum_up(self, seeds.start);
+        }
+        // A program is slow, and often does not work at all. Its first seed shows this before the others run.
+        let second = seeds.end.min(seeds.start.saturating_add(1));
+        let first = self.collect(seeds.start..second, stop, seen);
+        let summary = first.sum_up(self, seeds.start);
+        if summary.broken.iter().any(|one| ["no-panic", DETERMINISTIC].contains(&&*one.property)) {
+            return summary;
+        }
+        first.merge(self.collect(second..seeds.end, stop, seen)).sum_up(self, seeds.start)
     }
 
     /// The same, with a result to which more seeds can be added.

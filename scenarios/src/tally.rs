@@ -280,6 +280,7 @@ impl Collector {
 
     /// The summary of all runs.
     pub fn sum_up(&self, runner: &Runner<'_>, first_seed: u64) -> Summary {
+        runner.name_nodes();
         // If seeds draw different numbers of nodes, a formula has no single value.
         let expect = match self.nodes.iter().copied().collect::<Vec<u32>>()[..] {
             [nodes] => runner.expect(nodes),
@@ -319,6 +320,7 @@ impl Collector {
             protocol: runner.subject.protocol.clone(),
             planted: runner.planted.clone(),
             own_bugs: Vec::new(),
+            is_real_time: runner.is_real_time(),
             nodes: self.nodes.iter().copied().collect(),
             duration: runner.scenario.duration,
             settle: self.settle,

@@ -7,6 +7,7 @@
 use crate::context::Context;
 use crate::drive::replay::text_hash;
 use crate::files::Change;
+pub use crate::network::delay::Delays;
 use crate::process::{NodeId, Process};
 use crate::service::Request;
 use serde::{Serialize, Serializer};
@@ -18,6 +19,9 @@ use std::rc::Rc;
 
 /// A process that runs foreign code.
 pub trait Foreign: Process {
+    /// Whether clients run on the machines of the nodes: their messages take no time, and no fault affects them.
+    const LOCAL_CLIENTS: bool = false;
+
     /// The kind of a message, if it is known only at run time. None: [`Process::kind`] decides.
     fn kind_name(message: &Self::Message) -> Option<Cow<'static, str>>;
 
@@ -32,6 +36,9 @@ pub trait Foreign: Process {
     fn on_kill(&mut self) -> Vec<(NodeId, Self::Message)> {
         Vec::new()
     }
+
+    /// Called when a pause starts. The process gets no event until the pause has ended.
+    fn on_pause(&mut self) {}
 
     /// The operating system's answer to a message for a process that it has killed.
     fn reject(_message: &Self::Message) -> Option<Self::Message> {
@@ -56,6 +63,8 @@ pub struct Hooks<P: Process> {
     pub(crate) show: fn(&P::Message) -> String,
     pub(crate) on_synced: fn(&mut P, u64, &mut Context<P>),
     pub(crate) on_kill: fn(&mut P) -> Vec<(NodeId, P::Message)>,
+    pub(crate) on_pause: fn(&mut P),
+    pub(crate) local_clients: bool,
     pub(crate) reject: fn(&P::Message) -> Option<P::Message>,
     pub(crate) boot_library: fn(&P::Config, &mut Context<P>) -> Option<P>,
     pub(crate) on_call: fn(&mut P, NodeId, &Request<P::Service>, &mut Context<P>),
@@ -68,6 +77,8 @@ impl<P: Foreign> Hooks<P> {
         show: P::show,
         on_synced: P::on_synced,
         on_kill: P::on_kill,
+        on_pause: P::on_pause,
+        local_clients: P::LOCAL_CLIENTS,
         reject: P::reject,
         boot_library: P::boot_library,
         on_call: P::on_call,
@@ -80,6 +91,13 @@ pub const NO_TWINS: &str = "a running program cannot be copied";
 /// Whether a process runs foreign code. Write `if const { is_foreign::<P>() }`, so that other protocols get no code.
 pub const fn is_foreign<P: Process>() -> bool {
     P::FOREIGN.is_some()
+}
+
+/// Whether a message between these two bypasses the network; see [`Foreign::LOCAL_CLIENTS`].
+#[inline(always)]
+pub(crate) fn is_local<P: Process>(from: NodeId, to: NodeId) -> bool {
+    let has_local_clients = const { matches!(P::FOREIGN, Some(Hooks { local_clients: true, .. })) };
+    has_local_clients && (from.is_client() || to.is_client())
 }
 
 pub(crate) fn hooks<P: Process>() -> Hooks<P> {

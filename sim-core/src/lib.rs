@@ -47,7 +47,7 @@ mod network;
 mod queue;
 
 /// The plain data that describes runs, under its earlier paths.
-pub use results::{compared, fact, fault, matrix, measured, outcome, summary, time, words};
+pub use results::{compared, fact, fault, id, matrix, measured, outcome, summary, time, words};
 
 pub use context::{Context, Effect};
 pub use fact::{Claim, Fact, ReadPath};

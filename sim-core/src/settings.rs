@@ -45,7 +45,7 @@ pub struct NetworkSettings {
 }
 
 impl NetworkSettings {
-    /// The longest delay of a message before faults. For a log-normal delay, this is the 99th percentile.
+    /// The longest delay of a message before faults. For a delay without a bound, this is the 99th percentile.
     pub fn longest_delay(&self) -> Span {
         if let Some(topology) = self.topology.as_deref().and_then(Topology::named) {
             return topology.delays().iter().map(|delay| delay.to).max().unwrap_or_default();
@@ -53,6 +53,7 @@ impl NetworkSettings {
         match self.delay {
             Delay::Uniform(range) => range.to,
             Delay::LogNormal(curve) => curve.p99,
+            Delay::Exponential(mean) => Span(mean.0.saturating_mul(461) / 100),
         }
     }
 }
@@ -65,6 +66,26 @@ pub enum Delay {
     Uniform(SpanRange),
     /// Log-normal, which is close to measurements of real networks.
     LogNormal(LogNormal),
+    /// Exponential, with this mean.
+    Exponential(Span),
+}
+
+/// An exponential distribution.
+#[derive(JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[allow(dead_code, reason = "only its schema is needed")]
+struct Exponential {
+    /// The average delay.
+    mean: Span,
+}
+
+/// The keys of all distributions.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Distribution {
+    median: Option<Span>,
+    p99: Option<Span>,
+    mean: Option<Span>,
 }
 
 /// A log-normal distribution, given by two of its quantiles.
@@ -153,7 +174,14 @@ impl<'de> Deserialize<'de> for Delay {
                 text.parse().map(Delay::Uniform).map_err(E::custom)
             }
             fn visit_map<A: de::MapAccess<'de>>(self, map: A) -> Result<Delay, A::Error> {
-                let curve = LogNormal::deserialize(de::value::MapAccessDeserializer::new(map))?;
+                let keys = Distribution::deserialize(de::value::MapAccessDeserializer::new(map))?;
+                let curve = match (keys.median, keys.p99, keys.mean) {
+                    (Some(median), Some(p99), None) => LogNormal { median, p99 },
+                    (None, None, Some(mean)) => return Ok(Delay::Exponential(mean)),
+                    (None, _, None) => return Err(de::Error::missing_field("median")),
+                    (_, None, None) => return Err(de::Error::missing_field("p99")),
+                    _ => return Err(de::Error::custom("write `mean`, or `median` and `p99`")),
+                };
                 if curve.median.0 == 0 || curve.median > curve.p99 {
                     return Err(de::Error::custom(
                         "a log-normal delay needs 0 < median <= p99; for a constant delay, write \"5ms\"",
@@ -173,6 +201,7 @@ impl JsonSchema for Delay {
     fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
         let range = generator.subschema_for::<SpanRange>();
         let curve = generator.subschema_for::<LogNormal>();
-        schemars::json_schema!({ "anyOf": [range, curve] })
+        let exponential = generator.subschema_for::<Exponential>();
+        schemars::json_schema!({ "anyOf": [range, curve, exponential] })
     }
 }

@@ -1,6 +1,7 @@
 //! `run --dry-run`: the planned faults of one seed, in the words of a scenario file.
 
 use crate::cli::commands::{App, Exit};
+use sim_core::NodeId;
 use scenarios::explicit::explicit;
 use scenarios::run::{Case, Runner};
 
@@ -17,7 +18,7 @@ pub fn dry_run(app: &App, runner: &Runner<'_>, seed: u64) -> Result<Exit, String
     }
     let nodes = match case.nodes {
         1 => "1 node: n1".to_owned(),
-        nodes => format!("{nodes} nodes: n1 to n{nodes}"),
+        nodes => format!("{nodes} nodes: {} to {}", NodeId(0), NodeId(nodes - 1)),
     };
     let mut lines = format!("{} · seed {seed} · {nodes}\n", runner.name);
     for drawn in runner.scenario.swarm.told(&case.choices) {

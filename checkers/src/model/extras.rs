@@ -1,9 +1,10 @@
 //! What a service can add to its model: promises of its own, checks of its clients, and planted bugs.
 
 use sim_core::fault::FaultKind;
-use sim_core::history::Operation;
+use sim_core::history::{History, Operation};
 use sim_core::observe::ClientCause;
-use sim_core::outcome::Outcome;
+use sim_core::outcome::{Outcome, Verdict};
+use sim_core::trace::TraceBlame;
 use sim_core::{
     Client, ClientEffect, ClientSettings, Evidence, FaultStep, Highlight, NodeId, RequestId,
     Service, Settings, Span, Time, Violation,
@@ -66,6 +67,27 @@ pub struct TimedViolation {
     pub step: u64,
 }
 
+/// The result of checking a history.
+#[derive(Clone, Debug, Default)]
+pub struct HistoryVerdict {
+    /// The checked property. None if the service has no property to check.
+    pub property: Option<&'static str>,
+    /// The verdict.
+    pub verdict: Verdict,
+    /// The reason, unless the property holds.
+    pub why: String,
+    /// When the problem became visible.
+    pub at: Option<Time>,
+    /// The number of operations that were checked.
+    pub operations: u64,
+    /// The number of their keys.
+    pub keys: u64,
+    /// Whether an operation has succeeded.
+    pub has_replies: bool,
+    /// The operations that conflict.
+    pub blame: Option<TraceBlame>,
+}
+
 /// The settings of a service's clients, with the options of their load.
 pub type ClientsOf<S> = ClientSettings<<<S as Service>::Client as Client>::Load>;
 
@@ -96,6 +118,12 @@ pub trait ClientCheck<S: Service> {
     /// Called after the last step, with the operations in the order in which the log executed them. This includes
     /// timeouts, but not reads that bypass the log.
     fn see_order(&mut self, _order: &[&Operation<S>]) {}
+
+    /// For [`Judged::ByLoad`](super::Judged::ByLoad): checks the whole history. A search examines at most `budget`
+    /// states for each key, and ends when `go_on` returns false.
+    fn judge(&self, _: &History<S>, _budget: u64, _go_on: &dyn Fn() -> bool) -> HistoryVerdict {
+        HistoryVerdict::default()
+    }
 
     /// The first violation of each property so far.
     fn found(&self) -> Vec<TimedViolation>;

@@ -6,7 +6,7 @@ mod named;
 pub use named::Named;
 
 use crate::promise::Promise;
-use crate::protocol::{BugAbout, ClosedForm};
+use crate::protocol::{BugAbout, ClosedForm, External};
 use crate::run::{Job, Options, RunOutput};
 use schemars::{Schema, SchemaGenerator};
 use serde_json::Value;
@@ -43,6 +43,14 @@ pub trait Entry: Send + Sync {
     /// The versions of other software on which its runs depend, by name.
     fn versions(&self) -> Vec<(String, String)> {
         Vec::new()
+    }
+    /// The number in the name of its first node.
+    fn first_node(&self) -> u32 {
+        1
+    }
+    /// Prepares the program that these options name, if it runs one. The error says why it cannot run.
+    fn external(&self, _options: &Options) -> Option<Result<External, String>> {
+        None
     }
     /// The roles that faults can target.
     fn roles(&self) -> Vec<(&'static str, Target)>;

@@ -31,7 +31,7 @@ pub use lock_measures::lock_measures;
 pub use measured::Measured;
 pub use options::first_complaint;
 pub use promise::Promise;
-pub use protocol::{BugAbout, ClosedForm, Protocol, Setup};
+pub use protocol::{BugAbout, ClosedForm, External, Protocol, Setup};
 pub use run::{Job, Options, RunOutput, WrittenOut};
 
 #[doc(hidden)]

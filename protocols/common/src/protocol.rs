@@ -26,6 +26,17 @@ pub struct ClosedForm {
     pub about: &'static str,
 }
 
+/// A program outside of splitbrain that runs as the nodes.
+#[derive(Clone, Debug)]
+pub struct External {
+    /// The hash of the program and the version of its interpreter, by name. Failure files record them.
+    pub versions: Vec<(String, String)>,
+    /// Whether it runs in real time. A seed then repeats only the faults.
+    pub is_real_time: bool,
+    /// The kinds of fault that cannot be injected into it, each with the reason.
+    pub refused: Vec<(FaultKind, &'static str)>,
+}
+
 /// All settings of a run.
 pub struct Setup<'a, P: Process> {
     /// The options of the protocol.
@@ -75,6 +86,9 @@ pub trait Protocol: Process<Service: Model> {
 
     /// For [foreign code](sim_core::foreign): what usually makes two runs of one seed differ, as a sentence.
     const USUAL_CAUSES: &'static str = "";
+
+    /// The number in the name of the first node.
+    const FIRST_NODE: u32 = 1;
 
     /// What the protocol is, in one sentence.
     fn about() -> &'static str;
@@ -251,6 +265,17 @@ pub trait Protocol: Process<Service: Model> {
         simulate: Simulate,
     ) -> RunOutput {
         simulate(job, trace, go_on)
+    }
+
+    /// For [foreign code](sim_core::foreign): whether to run this job twice even if it does not fail.
+    fn runs_twice(_job: &Job<'_>) -> bool {
+        false
+    }
+
+    /// For [foreign code](sim_core::foreign): prepares the program that the options name, if it runs one. The error
+    /// says why it cannot run.
+    fn external(_config: &Self::Config) -> Option<Result<External, String>> {
+        None
     }
 
     /// The versions of other software on which its runs depend, by name. Failure files record them.

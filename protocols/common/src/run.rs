@@ -198,7 +198,7 @@ pub fn run_into<P: Protocol>(
                 simulate(&mut Typed::<P>::new(job, trace), job, go_on)
             })
         };
-        return again::confirmed(once, (job, trace), go_on, P::USUAL_CAUSES);
+        return again::confirmed(once, (job, trace), go_on, P::runs_twice(job), P::USUAL_CAUSES);
     }
     simulate(&mut Typed::<P>::new(job, trace), job, go_on)
 }

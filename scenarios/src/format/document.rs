@@ -152,6 +152,7 @@ fn document<'t>(
     let seeds = file.seeds(found);
     let seed = file.seed(found);
     let (protocols, names_at) = file.protocols(catalogue, found);
+    sim_core::id::name_nodes_from(protocols.first().map_or(1, |entry| entry.first_node()));
     let subjects = file.options(&protocols, &names_at, found);
     let nodes = file.nodes(&subjects, found);
     let network = file.network(found);

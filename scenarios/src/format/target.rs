@@ -260,8 +260,8 @@ impl Meaning<'_> {
     fn node(&self, word: &str, number: Option<u32>) -> Result<Target, Draft> {
         // If the number of nodes is missing or wrong, only that is reported.
         let nodes = self.nodes.unwrap_or(u32::MAX);
-        match number {
-            Some(n) if (1..=nodes).contains(&n) => Ok(Target::Node(NodeId(n - 1))),
+        match number.and_then(NodeId::numbered) {
+            Some(node) if node.0 < nodes => Ok(Target::Node(node)),
             _ => Err(Draft::at(0..0, format!("there is no node `{}`", clip(word, 60)))
                 .also(self.nodes_at.clone(), format!("{nodes} nodes"))
                 .help(range_help("nodes", 'n', nodes))),
@@ -283,10 +283,11 @@ impl Meaning<'_> {
 }
 
 pub(super) fn range_help(what: &str, letter: char, count: u32) -> String {
+    let first = if letter == 'n' { sim_core::id::first_node() } else { 1 };
     match count {
         0 => format!("the scenario has no {what}"),
-        1 => format!("{letter}1 is the only one"),
-        count => format!("the {what} are {letter}1 to {letter}{count}"),
+        1 => format!("{letter}{first} is the only one"),
+        count => format!("the {what} are {letter}{first} to {letter}{}", count - 1 + first),
     }
 }
 

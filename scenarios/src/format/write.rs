@@ -37,6 +37,7 @@ pub fn write(
             .push(entry.ok_or_else(|| format!("there is no protocol `{}`", subject.protocol))?);
     }
     let first = *protocols.first().ok_or("the scenario runs no protocol")?;
+    sim_core::id::name_nodes_from(first.first_node());
     let mut out = String::new();
     for line in comment {
         let _ = writeln!(out, "{}", format!("# {line}").trim_end());
@@ -175,6 +176,7 @@ fn network(network: &NetworkSettings, out: &mut String) {
     if keys.remove("delay").is_some() {
         match network.delay {
             Delay::Uniform(range) => block.text("delay", &range.to_string()),
+            Delay::Exponential(mean) => block.value("delay", format!("{{ mean = \"{mean}\" }}")),
             Delay::LogNormal(curve) => {
                 let (median, p99) = (curve.median, curve.p99);
                 block.value("delay", format!("{{ median = \"{median}\", p99 = \"{p99}\" }}"));

@@ -146,8 +146,8 @@ impl Around<'_> {
         let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
         let clients = self.clients.count;
         let (node, client) = (numbered(word, 'n'), numbered(word, 'c'));
-        match (node.flatten(), client.flatten()) {
-            (Some(n), _) if (1..=nodes).contains(&n) => return Some(NodeId(n - 1)),
+        match (node.flatten().and_then(NodeId::numbered), client.flatten()) {
+            (Some(node), _) if node.0 < nodes => return Some(node),
             (_, Some(n)) if (1..=clients).contains(&n) => return Some(NodeId::client(n - 1)),
             _ => {}
         }

@@ -127,7 +127,7 @@ impl dyn Cluster + '_ {
                 self.env().faults.roles_changed = true;
             }
             Fault::Restart { .. } => {}
-            Fault::Pause { .. } => nodes.for_each(|node| *self.pauses(node) += 1),
+            Fault::Pause { .. } => nodes.for_each(|node| self.pause(node)),
             Fault::SlowNode { .. } | Fault::SlowDisk { .. } => self.slow_down(fault, all),
             Fault::FullDisk { .. } => self.each(all, |it| it.disk.full += 1),
             Fault::LyingSync { .. } => self.each(all, |it| it.disk.lying += 1),

@@ -60,6 +60,8 @@ pub(crate) trait Cluster {
     fn lose_inbox(&mut self, node: NodeId);
     /// Lets the operating system close the connections of a process that it kills.
     fn kill(&mut self, node: NodeId);
+    /// Starts a pause of a node or a client.
+    fn pause(&mut self, node: NodeId);
     /// Ends a process. Its timers, its inbox and the effects that waited for a sync are lost.
     fn stop(&mut self, machine: Machine);
     fn crash_disk(&mut self, node: NodeId, loss: DiskLoss, rng: &mut Rng);

@@ -4,7 +4,7 @@ use super::{Event, Stalled, World, copy};
 use crate::context::{Context, Effect, Kinds, Target};
 use crate::fact::Fact;
 use crate::fault::Role;
-use crate::foreign::{is_foreign, kind_of};
+use crate::foreign::{is_foreign, is_local, kind_of};
 use crate::injection::Pattern;
 use crate::network::{Fate, Sent};
 use crate::nodes::{Alarm, Barrier, NodeExtras};
@@ -353,6 +353,9 @@ impl<P: Process> World<P> {
         leaves: Time,
         observer: &mut dyn Observer<P>,
     ) {
+        if const { is_foreign::<P>() } && is_local::<P>(from, to) {
+            return self.push(leaves, event);
+        }
         let (source, target) = (self.env.network.address(from), self.env.network.address(to));
         if self.env.network.transport == Transport::Stream
             && self.env.network.is_cut(source, target)

@@ -3,7 +3,7 @@
 use super::{Event, Stalled, World};
 use crate::environment::Environment;
 use crate::fault::{DiskLoss, FaultId, FaultKind, Role};
-use crate::foreign::is_foreign;
+use crate::foreign::{hooks, is_foreign};
 use crate::injection::{Cluster, Hardware, Pattern, View};
 use crate::nodes::{NodeExtras, Nodes};
 use crate::observe::{FaultStep, Lost, Machine, Observer};
@@ -88,6 +88,15 @@ impl<P: Process> Cluster for Observed<'_, P> {
         match node.is_client() {
             true => &mut self.0.clients[node.index()].paused,
             false => &mut self.0.nodes.list[node.index()].paused,
+        }
+    }
+    fn pause(&mut self, node: NodeId) {
+        *self.pauses(node) += 1;
+        if const { is_foreign::<P>() }
+            && !node.is_client()
+            && let Some(process) = &mut self.0.nodes.list[node.index()].process
+        {
+            (hooks::<P>().on_pause)(process);
         }
     }
     fn resume(&mut self, node: NodeId) {

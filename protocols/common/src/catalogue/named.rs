@@ -2,9 +2,9 @@
 
 use super::{Entry, Section};
 use crate::promise::{self, Promise};
-use crate::protocol::{BugAbout, ClosedForm, Protocol};
+use crate::protocol::{BugAbout, ClosedForm, External, Protocol};
 use crate::run::{self, ALL_END, CHANGE_OVER, DETERMINISTIC, GENERAL, Job, Options, RunOutput};
-use checkers::model::{Model, ServicePromise};
+use checkers::model::{Judged, Model, ServicePromise};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -122,6 +122,12 @@ where
     fn versions(&self) -> Vec<(String, String)> {
         P::versions()
     }
+    fn first_node(&self) -> u32 {
+        P::FIRST_NODE
+    }
+    fn external(&self, options: &Options) -> Option<Result<External, String>> {
+        if const { is_foreign::<P>() } { P::external(Self::config(options)) } else { None }
+    }
     fn roles(&self) -> Vec<(&'static str, Target)> {
         P::roles()
     }
@@ -140,6 +146,9 @@ where
     fn properties(&self) -> Vec<&'static str> {
         let mut properties = run::safety::<P>();
         properties.extend(<P::Service as Model>::judged().property());
+        if let Judged::ByLoad(names) = <P::Service as Model>::JUDGED {
+            properties.extend(names);
+        }
         properties.extend(GENERAL);
         properties.extend(run::does_transactions::<P>().then_some(ALL_END));
         properties.extend(P::ENDINGS);

@@ -10,11 +10,13 @@ use std::cell::Cell;
 /// One run of a job.
 pub type Simulate = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool) -> RunOutput;
 
-/// Runs a job. If it fails and a second run differs, `deterministic` fails too. `causes` ends that finding.
+/// Runs a job. If it fails, or `always`, it runs again, and `deterministic` fails if that run differs. `causes` ends
+/// this finding.
 pub(super) fn confirmed(
     simulate: Simulate,
     (job, trace): (&Job<'_>, Option<Trace>),
     go_on: &dyn Fn(Time) -> bool,
+    always: bool,
     causes: &str,
 ) -> RunOutput {
     let was_stopped = Cell::new(false);
@@ -25,7 +27,7 @@ pub(super) fn confirmed(
     let mut output = simulate(job, trace, &go_on);
     let fails = output.outcome.findings.iter().any(|one| one.verdict == Verdict::Broken);
     // Brief runs are the attempts of shrinking, which are not reported.
-    if !fails || !job.digest || job.brief || was_stopped.get() {
+    if !(fails || always) || !job.digest || job.brief || output.outcome.is_real_time || was_stopped.get() {
         return output;
     }
     // The story of the failure comes from a run with a trace, so that is the run which must agree.

@@ -1,7 +1,7 @@
 //! Checks the history of the clients, with the checker that fits the service.
 
 use checkers::linearizable::{check_told_while, points};
-use checkers::model::{Judged, Model};
+use checkers::model::{ClientCheck, HistoryVerdict, Judged, Model};
 use checkers::serializable::{self, Level, Transaction};
 use sim_core::history::{History, Operation};
 use sim_core::outcome::Verdict;
@@ -9,36 +9,21 @@ use sim_core::trace::{TraceBlame, TraceOperation};
 use sim_core::{Ending, RequestId, Time};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The result of checking a history.
-#[derive(Default)]
-pub(super) struct Verdicts {
-    /// The checked property. None if the service has no property to check.
-    pub property: Option<&'static str>,
-    pub verdict: Verdict,
-    pub why: String,
-    /// When the problem became visible.
-    pub at: Option<Time>,
-    pub operations: u64,
-    pub keys: u64,
-    pub has_replies: bool,
-    /// Why no order explains the history, if there is none.
-    pub blame: Option<TraceBlame>,
-}
-
 /// Checks a history. `order` is a first guess for the order in which the requests took effect. `budget` limits the
 /// search for a valid order.
 pub(super) fn judge<S: Model>(
     history: &History<S>,
     order: &[RequestId],
+    client_check: Option<&dyn ClientCheck<S>>,
     budget: u64,
     go_on: &dyn Fn() -> bool,
-) -> Verdicts {
+) -> HistoryVerdict {
     let judged = S::judged();
     let verdicts = match judged {
-        _ if !go_on() => Verdicts {
+        _ if !go_on() => HistoryVerdict {
             verdict: Verdict::Unknown,
             why: "the run was stopped".to_owned(),
-            ..Verdicts::default()
+            ..HistoryVerdict::default()
         },
         Judged::Linearizable if const { is_ordered::<S>() } => {
             as_operations(check_told_while(&history.operations, order, budget, go_on))
@@ -47,11 +32,14 @@ pub(super) fn judge<S: Model>(
         Judged::Transactions(micros) => {
             as_transactions(serializable::from_history(history, micros))
         }
-        Judged::Beliefs => Verdicts::default(),
+        Judged::ByLoad(_) if const { matches!(S::JUDGED, Judged::ByLoad(_)) } => {
+            client_check.map(|check| check.judge(history, budget, go_on)).unwrap_or_default()
+        }
+        Judged::Beliefs | Judged::ByLoad(_) => HistoryVerdict::default(),
     };
     let has_replies =
         history.operations.iter().any(|one| matches!(one.returned, Some((_, Ending::Ok(_)))));
-    Verdicts { property: judged.property(), has_replies, ..verdicts }
+    HistoryVerdict { property: judged.property().or(verdicts.property), has_replies, ..verdicts }
 }
 
 /// The operations of these requests. A request that occurs twice counts at its first place.
@@ -73,8 +61,8 @@ const fn is_ordered<S: Model>() -> bool {
     matches!(S::JUDGED, Judged::Linearizable)
 }
 
-fn as_operations(judgement: checkers::Judgement) -> Verdicts {
-    Verdicts {
+fn as_operations(judgement: checkers::Judgement) -> HistoryVerdict {
+    HistoryVerdict {
         verdict: judgement.verdict,
         why: judgement.why(),
         at: judgement.explanation.as_ref().map(|explanation| explanation.at),
@@ -86,11 +74,11 @@ fn as_operations(judgement: checkers::Judgement) -> Verdicts {
             at: explanation.at,
             sentence: explanation.sentence.clone(),
         }),
-        ..Verdicts::default()
+        ..HistoryVerdict::default()
     }
 }
 
-fn as_transactions(mut transactions: Vec<Transaction>) -> Verdicts {
+fn as_transactions(mut transactions: Vec<Transaction>) -> HistoryVerdict {
     transactions.retain(|one| !one.micros.is_empty());
     let judgement = serializable::judge(&transactions, Level::StrictSerializable);
     let seen = |worst: &serializable::Anomaly| {
@@ -98,13 +86,13 @@ fn as_transactions(mut transactions: Vec<Transaction>) -> Verdicts {
     };
     let keys: BTreeSet<&str> =
         transactions.iter().flat_map(|one| &one.micros).map(serializable::Micro::key).collect();
-    Verdicts {
+    HistoryVerdict {
         verdict: judgement.verdict,
         why: judgement.why(),
         at: judgement.forbidden().next().and_then(seen),
         operations: transactions.len() as u64,
         keys: keys.len() as u64,
-        ..Verdicts::default()
+        ..HistoryVerdict::default()
     }
 }
 

@@ -1,12 +1,12 @@
 //! A world with its observers, behind a trait without type parameters. The rest of a run is compiled only once.
 
-use super::judged::{self, Verdicts};
+use super::judged;
 use super::observers::{General, Observers};
 use super::{Job, TestedBy, clients};
 use crate::promise::{self, Promise};
 use crate::protocol::{Protocol, Setup};
 use checkers::liveness::live;
-use checkers::model::{ClientsOf, Model, TimedViolation};
+use checkers::model::{ClientsOf, HistoryVerdict, Model, TimedViolation};
 use sim_core::drive::timed::{self, Stopped};
 use sim_core::environment::Environment;
 use sim_core::fault::FaultKind;
@@ -82,7 +82,7 @@ pub(super) trait Simulation {
     fn excuses(&self, property: &str, kind: FaultKind) -> bool;
     fn highlights(&self) -> Vec<Highlight>;
     fn warnings(&self) -> Vec<SettingWarning>;
-    fn judge_history(&self, budget: u64, go_on: &dyn Fn() -> bool) -> Verdicts;
+    fn judge_history(&self, budget: u64, go_on: &dyn Fn() -> bool) -> HistoryVerdict;
     fn show_history(&self) -> Vec<TraceOperation>;
     /// Adds the measures to the outcome, and gives access to the records of the run.
     fn finish(&mut self, outcome: &mut Outcome) -> &mut General;
@@ -239,10 +239,11 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         }
         all
     }
-    fn judge_history(&self, budget: u64, go_on: &dyn Fn() -> bool) -> Verdicts {
+    fn judge_history(&self, budget: u64, go_on: &dyn Fn() -> bool) -> HistoryVerdict {
         judged::judge(
             &self.observers.history,
             &self.observers.general.order.requests,
+            self.observers.client_check.as_deref(),
             budget,
             go_on,
         )
