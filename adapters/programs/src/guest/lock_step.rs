@@ -1,0 +1,180 @@
+//! Python and Node.js in virtual time. The launchers in `launchers/` describe the lines that start and end a turn.
+
+#![allow(clippy::disallowed_types, clippy::disallowed_methods)] // only real time shows that a process is stuck
+
+use super::Guest;
+use super::child::Child;
+use sim_core::drive::replay::Fold;
+use sim_core::files::FileSystem;
+use std::collections::BTreeMap;
+use std::hash::Hasher as _;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+use wasi_host::{Clocks, End, Input, Turn};
+
+/// The exit code of a launcher whose program would leave virtual time.
+pub const UNSUPPORTED: i32 = 86;
+
+/// The limits of one turn. The processor time does not depend on the load of the machine.
+const MOST_WORK: Duration = Duration::from_secs(5);
+const LONGEST_TURN: Duration = Duration::from_secs(30);
+/// Memory and time are checked this often in a long turn, and otherwise after this many turns.
+const CHECK_AFTER: Duration = Duration::from_millis(50);
+const CHECK_EVERY: u64 = 16;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Language {
+    Python,
+    JavaScript,
+}
+
+impl Language {
+    /// The variable of the environment that names the interpreter, and its usual name.
+    pub fn interpreter(self) -> (&'static str, &'static str) {
+        match self {
+            Language::Python => ("SPLITBRAIN_PYTHON", "python3"),
+            Language::JavaScript => ("SPLITBRAIN_NODE", "node"),
+        }
+    }
+
+    /// Writes the launcher into a directory, unless it is there.
+    fn launcher(self, directory: &Path) -> Result<PathBuf, String> {
+        let (name, text) = match self {
+            Language::Python => ("lockstep.py", include_str!("../../launchers/lockstep.py")),
+            Language::JavaScript => ("lockstep.cjs", include_str!("../../launchers/lockstep.cjs")),
+        };
+        let path = directory.join(name);
+        if !path.exists() {
+            std::fs::write(&path, text).map_err(|why| format!("cannot write {}: {why}", path.display()))?;
+        }
+        Ok(path)
+    }
+}
+
+/// An interpreter that the launcher supports.
+pub struct Interpreter {
+    pub language: Language,
+    pub version: String,
+    path: PathBuf,
+    /// Whether `setarch` can turn off random addresses, on which the order of some sets depends.
+    fixes_addresses: bool,
+    /// The turns that reached a limit, by the hash of all input until then. Reports run a seed again, which must end
+    /// in the same turn, and need not wait for it again.
+    stuck: Mutex<BTreeMap<u64, Turn>>,
+}
+
+impl Interpreter {
+    /// Asks the launcher whether it supports the interpreter with this name or path.
+    pub fn check(language: Language, name: &Path) -> Result<Interpreter, String> {
+        let (variable, shown) = (language.interpreter().0, name.display());
+        let help = format!("Set {variable} to the path of another interpreter");
+        let directory = tempfile::tempdir().map_err(|why| format!("cannot create a temporary directory: {why}"))?;
+        let launcher = language.launcher(directory.path())?;
+        let output = Command::new(name).arg(launcher).arg("--check").stdin(Stdio::null()).output();
+        let output = output.map_err(|why| format!("cannot start {shown}: {why}. {help}"))?;
+        let text = String::from_utf8_lossy(&output.stdout);
+        let Some((version, path)) = text.trim().split_once('\n').filter(|_| output.status.success()) else {
+            let why = String::from_utf8_lossy(&output.stderr);
+            let why = why.lines().last().unwrap_or("it printed no version").trim_end_matches('.');
+            return Err(format!("{shown} cannot run in virtual time: {why}. {help}, or add `--real-time`"));
+        };
+        let setarch = Command::new("setarch").args(["-R", "true"]).stdin(Stdio::null()).output();
+        Ok(Interpreter {
+            language,
+            version: version.to_owned(),
+            path: path.into(),
+            fixes_addresses: setarch.is_ok_and(|output| output.status.success()),
+            stuck: Mutex::default(),
+        })
+    }
+
+    /// The command that needs only the program and its arguments. The launcher is written to `directory`.
+    pub fn command(&self, directory: &Path, seed: u64) -> Result<Command, String> {
+        let mut command = Command::new(if self.fixes_addresses { Path::new("setarch") } else { &self.path });
+        if self.fixes_addresses {
+            command.arg("-R").arg(&self.path);
+        }
+        let option = if self.language == Language::Python { "-B" } else { "--require" };
+        command.arg(option).arg(self.language.launcher(directory)?);
+        command.env("PYTHONHASHSEED", (seed as u32).to_string()).env("TZ", "UTC");
+        Ok(command)
+    }
+}
+
+pub struct LockStep {
+    child: Child,
+    interpreter: Arc<Interpreter>,
+    seed: u64,
+    turns: u64,
+    input: Fold,
+}
+
+impl LockStep {
+    pub fn start(command: Command, seed: u64, interpreter: Arc<Interpreter>) -> Result<LockStep, String> {
+        Ok(LockStep { child: Child::start(command)?, interpreter, seed, turns: 0, input: Fold::default() })
+    }
+
+    /// Collects output until the launcher ends the turn.
+    fn wait(&mut self) -> Turn {
+        let (mut turn, started) = (Turn::default(), Instant::now());
+        let (mut checked, mut first_work) = (started, None);
+        while turn.end.is_none() {
+            self.child.exchange(CHECK_AFTER, &mut turn);
+            if let Some(wake) = take_mark(&mut turn.stdout) {
+                turn.wake = (wake > 0).then_some(wake);
+                if self.turns.is_multiple_of(CHECK_EVERY) {
+                    self.child.check(&mut turn);
+                }
+                break;
+            }
+            if checked.elapsed() >= CHECK_AFTER && turn.end.is_none() {
+                checked = Instant::now();
+                let work = self.child.check(&mut turn);
+                let worked = work.map(|work| work.saturating_sub(*first_work.get_or_insert(work)));
+                if worked > Some(MOST_WORK) || started.elapsed() > LONGEST_TURN {
+                    turn.end.get_or_insert(End::NeverWaits);
+                }
+            }
+        }
+        turn
+    }
+}
+
+impl Guest for LockStep {
+    fn turn(&mut self, Clocks { now, wall }: Clocks, input: Input<'_>, _: &mut FileSystem) -> Turn {
+        let text = match input {
+            _ if self.turns == 0 => format!("{} {now} {wall}\n", self.seed),
+            Input::Line(line) => format!("{now} {wall} {line}\n"),
+            Input::Time | Input::Synced(_) => format!("{now} {wall} \n"),
+        };
+        self.turns += 1;
+        self.input.write(text.as_bytes());
+        let stuck = self.interpreter.stuck.lock().ok();
+        if let Some(turn) = stuck.and_then(|stuck| stuck.get(&self.input.finish()).cloned()) {
+            return turn;
+        }
+        self.child.write(&text);
+        let mut turn = self.wait();
+        if let Some(End::NeverWaits | End::OutOfMemory | End::TooMuchOutput) = turn.end
+            && let Ok(mut stuck) = self.interpreter.stuck.lock()
+        {
+            turn.stdout = Vec::new();
+            stuck.insert(self.input.finish(), turn.clone());
+        }
+        turn
+    }
+}
+
+/// Removes the mark that ends a turn: a zero byte, the time of the next timer, and a line break.
+fn take_mark(output: &mut Vec<u8>) -> Option<u64> {
+    let text = output.strip_suffix(b"\n")?;
+    let digits = text.iter().rev().take_while(|byte| byte.is_ascii_digit()).count();
+    let (before, number) = text.split_at(text.len() - digits);
+    let length = before.strip_suffix(b"\0").filter(|_| digits > 0)?.len();
+    // A program may sleep for centuries.
+    let wake = String::from_utf8_lossy(number).parse().unwrap_or(0);
+    output.truncate(length);
+    Some(wake)
+}

@@ -1,0 +1,174 @@
+//! A message of Maelstrom's protocol, and the names in it.
+
+use crate::services::Service;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use serde_json::value::RawValue;
+use sim_core::NodeId;
+use std::fmt;
+use std::rc::Rc;
+
+/// The most characters of a message or a value that reports show.
+const SHOWN: usize = 300;
+/// The most characters of a `type`. Reports count the messages of each type.
+const KIND: usize = 60;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Message {
+    /// As the program wrote it: a node may pass on a request in the name of its client.
+    pub src: Address,
+    pub dest: Address,
+    /// The `type` of the body.
+    pub kind: String,
+    /// A JSON object.
+    pub body: Rc<str>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Address {
+    /// A node or a client.
+    Id(NodeId),
+    /// The client `c0`, which sends `init` and `topology`.
+    Greeter,
+    Service(Service),
+}
+
+impl fmt::Display for Address {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Address::Id(id) => id.fmt(f),
+            Address::Greeter => f.write_str("c0"),
+            Address::Service(service) => f.write_str(service.name()),
+        }
+    }
+}
+
+impl Address {
+    fn named(name: &str, nodes: u32) -> Option<Address> {
+        let number = name.get(1..).and_then(|digits| digits.parse::<u16>().ok()).map(u32::from);
+        let address = match (name.get(..1)?, number) {
+            ("n", Some(number)) if number < nodes => Address::Id(NodeId(number)),
+            ("c", Some(0)) => Address::Greeter,
+            ("c", Some(number)) => Address::Id(NodeId::client(number - 1)),
+            _ => Address::Service(Service::named(name)?),
+        };
+        Some(address)
+    }
+}
+
+#[derive(Deserialize)]
+struct Envelope<'a> {
+    src: Option<Value>,
+    dest: Option<Value>,
+    #[serde(borrow)]
+    body: Option<&'a RawValue>,
+}
+
+#[derive(Deserialize)]
+struct Head {
+    #[serde(rename = "type")]
+    kind: Option<Value>,
+}
+
+impl Message {
+    pub fn new(src: Address, dest: Address, body: &Value) -> Message {
+        let kind = body["type"].as_str().unwrap_or("message").to_owned();
+        Message { src, dest, kind, body: body.to_string().into() }
+    }
+
+    /// Reads a line that a program wrote. The error continues the sentence "n1 wrote …".
+    pub fn read(line: &str, nodes: u32) -> Result<Message, String> {
+        const LOGS: &str = "Standard output is only for messages, one in each line; write logs to standard error";
+        let is_object = line.starts_with('{');
+        let Some(Envelope { src, dest, body }) = serde_json::from_str(line).ok().filter(|_| is_object) else {
+            return Err(format!("a line that is not a JSON object: {}. {LOGS}", quoted(line)));
+        };
+        let wrong = |what: &str, help: &str| format!("a message {what}: {}. {help}", quoted(line));
+        let address = |key: &str, name: Option<Value>| {
+            let name = name.ok_or_else(|| {
+                wrong(&format!("without \"{key}\""), "A message has \"src\", \"dest\" and \"body\"")
+            })?;
+            name.as_str().and_then(|name| Address::named(name, nodes)).ok_or_else(|| {
+                let known = format!("The nodes are n0 to n{}, and the services {}", nodes - 1, Service::names());
+                wrong(&format!("whose \"{key}\" does not exist"), &known)
+            })
+        };
+        let (src, dest) = (address("src", src)?, address("dest", dest)?);
+        let body = body.map(RawValue::get).filter(|body| body.starts_with('{'));
+        let body = body.ok_or_else(|| wrong("without a body", "\"body\" must be an object"))?;
+        let kind = serde_json::from_str(body).ok().and_then(|head: Head| head.kind);
+        let kind = kind.as_ref().and_then(Value::as_str).unwrap_or("message");
+        Ok(Message { src, dest, kind: printable(kind, KIND), body: body.into() })
+    }
+
+    /// The line that a program reads.
+    pub fn line(&self, id: u64) -> String {
+        let Message { src, dest, body, .. } = self;
+        format!(r#"{{"id":{id},"src":"{src}","dest":"{dest}","body":{body}}}"#)
+    }
+
+    pub fn fields(&self) -> Value {
+        serde_json::from_str(&self.body).unwrap_or_default()
+    }
+
+    pub fn show(&self) -> String {
+        match (self.src, self.dest) {
+            (_, Address::Service(service)) => format!("to {}: {}", service.name(), shown(&self.body)),
+            (Address::Service(service), _) => format!("from {}: {}", service.name(), shown(&self.body)),
+            _ => shown(&self.body),
+        }
+    }
+}
+
+/// A text of a program, for reports.
+pub fn shown(text: &str) -> String {
+    printable(text, SHOWN)
+}
+
+/// The same inside a sentence. Fingerprints of failures leave out what stands in backticks.
+pub fn quoted(text: &str) -> String {
+    format!("`{}`", shown(text).replace('`', "'"))
+}
+
+/// At most this many characters, and none that controls a terminal.
+fn printable(text: &str, most: usize) -> String {
+    let mut all = text.chars().map(|c| if c.is_control() { ' ' } else { c });
+    let mut start: String = all.by_ref().take(most).collect();
+    start.extend(all.next().map(|_| '…'));
+    start
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wrong_line_is_explained() {
+        for (line, why) in [
+            ("hello", "not a JSON object"),
+            (r#"["n0","n1",{}]"#, "not a JSON object"),
+            (r#"{"dest":"n1","body":{}}"#, "without \"src\""),
+            (r#"{"src":"n0","dest":"n3","body":{}}"#, "The nodes are n0 to n2"),
+            (r#"{"src":"","dest":"n1","body":{}}"#, "\"src\" does not exist"),
+            (r#"{"src":"n0","dest":"é","body":{}}"#, "\"dest\" does not exist"),
+            (r#"{"src":"n0","dest":"lin-kv","body":[]}"#, "without a body"),
+        ] {
+            assert!(Message::read(line, 3).unwrap_err().contains(why), "{line}");
+        }
+    }
+
+    #[test]
+    fn damaged_lines_never_panic() {
+        let line = r#"{"src":"c1","dest":"n2","body":{"type":"read\u001b","key":[1,{"é":2e9}]}}"#;
+        assert_eq!(Message::read(line, 3).unwrap().kind, "read ");
+        let mut rng = sim_core::Rng::named(1, 1);
+        for _ in 0..20_000 {
+            let mut bytes = line.as_bytes().to_vec();
+            let (to, from) = (rng.index(bytes.len()), rng.index(bytes.len()));
+            bytes[to] = bytes[from];
+            if let Ok(message) = Message::read(&String::from_utf8_lossy(&bytes), 3) {
+                assert!(serde_json::from_str::<Value>(&message.line(1)).is_ok());
+            }
+        }
+    }
+}

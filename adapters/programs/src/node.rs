@@ -1,0 +1,335 @@
+//! A running program as a node: events of the world become its lines, and its lines become effects.
+
+use crate::guest::{self, Guest};
+use crate::message::{Address, Message, quoted};
+use crate::options::Options;
+use crate::output::{Allowance, Lines, Log};
+use crate::run;
+use crate::workload::{Op, Requests, Workload, check_reply};
+use serde::Serialize;
+use serde_json::{Value, json};
+use sim_core::foreign::{Foreign, Hooks, Shared};
+use sim_core::{Context, NodeId, Process, Request, RequestId, Span, Time};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, VecDeque};
+use wasi_host::{Clocks, Input};
+
+/// Wall clocks start in November 2023, in nanoseconds since 1970.
+const EPOCH: u64 = 1_700_000_000_000_000_000;
+/// Timers are as coarse as those of a real system, so that a program which polls does not fill the run.
+const SHORTEST_SLEEP: Span = Span::millis(1);
+/// How long a program may take to answer `init` and `topology`, in seconds in which it is not paused.
+const GREETING_SECONDS: u32 = 10;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Node(Shared<Running>);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub enum Timer {
+    /// The next timer of the program.
+    Wake,
+    /// A message to or from a service arrives.
+    Service,
+    /// The program has not answered a greeting for another second.
+    Greeting,
+}
+
+struct Running {
+    /// None after it has failed.
+    guest: Option<Box<dyn Guest>>,
+    /// What its wall clock adds to that of the world. Programs seed generators with the time, so no two are equal.
+    epoch: u64,
+    wake: Option<Time>,
+    stdout: Lines,
+    log: Log,
+    allowance: Allowance,
+    /// The number of lines that it has read.
+    delivered: u64,
+    /// The bodies of `init` and `topology` that have no answer yet. The first one was sent.
+    greetings: VecDeque<Value>,
+    seconds_waited: u32,
+    /// The messages that it reads next.
+    inbox: VecDeque<Message>,
+    /// The messages that wait until the greetings have an answer.
+    held: Vec<Message>,
+    /// The messages to and from services that are on their way, by their arrival.
+    travelling: BTreeMap<(Time, u64), Message>,
+    travelled: u64,
+}
+
+type Ctx = Context<Node>;
+/// The error continues a sentence that starts with the name of the node.
+type Step = Result<(), String>;
+
+impl Node {
+    /// Handles an event, and then lets the program read all that is ready.
+    fn step(&self, ctx: &mut Ctx, event: impl FnOnce(&mut Running, &mut Ctx) -> Step) {
+        let node = &mut *self.0.get();
+        if let Err(why) = event(node, ctx).and_then(|()| node.read_inbox(ctx)) {
+            node.guest = None;
+            run::with(|run| run.last_output = node.log.last_output());
+            ctx.abort(format!("{} {why}", ctx.id()));
+        }
+    }
+}
+
+impl Running {
+    fn read_inbox(&mut self, ctx: &mut Ctx) -> Step {
+        while let Some(message) = self.inbox.pop_front() {
+            self.delivered += 1;
+            let line = message.line(self.delivered);
+            self.turn(Input::Line(&line), ctx)?;
+        }
+        Ok(())
+    }
+
+    fn turn(&mut self, input: Input<'_>, ctx: &mut Ctx) -> Step {
+        let Some(guest) = &mut self.guest else { return Ok(()) };
+        let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
+        let turn = guest.turn(clocks, input, ctx.files());
+        let soonest = ctx.now() + if guest.is_polled() { Span::ZERO } else { SHORTEST_SLEEP };
+        self.set_alarm(turn.wake.map(Time), soonest, ctx);
+        self.log.add(&turn.stderr, turn.end.is_some()).into_iter().for_each(|line| ctx.log(line));
+        if let Some(end) = &turn.end {
+            let after = match input {
+                Input::Line(line) => format!(" after it read {}", quoted(line)),
+                _ if self.delivered == 0 => " at its start".to_owned(),
+                _ => String::new(),
+            };
+            return Err(guest::describe(end, &after));
+        }
+        for line in self.stdout.add(&turn.stdout).ok_or_else(Lines::too_long)? {
+            let message = Message::read(line.trim_start(), ctx.nodes());
+            let message = message.map_err(|why| format!("wrote {why}"))?;
+            self.allowance.spend(&message, ctx.now())?;
+            self.send(message, ctx)?;
+        }
+        Ok(())
+    }
+
+    fn set_alarm(&mut self, wake: Option<Time>, soonest: Time, ctx: &mut Ctx) {
+        // A timer that is too early costs one turn. Moving it would cost an effect in each step.
+        let wake = wake.map(|wake| wake.max(soonest));
+        if let Some(wake) = wake.filter(|wake| self.wake.is_none_or(|set| *wake < set)) {
+            self.wake = Some(wake);
+            ctx.set_timer(Timer::Wake, wake.since(ctx.now()));
+        }
+    }
+
+    fn send(&mut self, message: Message, ctx: &mut Ctx) -> Step {
+        match message.dest {
+            Address::Id(client) if client.is_client() => return self.reply(client, &message, ctx),
+            Address::Id(node) => ctx.send(node, message),
+            // A message to the node itself is counted and shown, and no fault affects it.
+            Address::Service(_) => ctx.send(ctx.id(), message),
+            Address::Greeter => return self.on_greeted(&message, ctx),
+        }
+        Ok(())
+    }
+
+    fn reply(&mut self, client: NodeId, message: &Message, ctx: &mut Ctx) -> Step {
+        let asked = run::with(|run| run.clients.asked(client).cloned());
+        let body = message.fields();
+        match asked {
+            Some(asked) if is_answer(message, &body, &asked)? => {
+                let number = asked["msg_id"].as_u64().unwrap_or_default() as u32;
+                ctx.reply(RequestId { client, number }, message.body.to_string());
+            }
+            _ => ctx.log(format!("({client} does not wait for {})", message.show())),
+        }
+        Ok(())
+    }
+
+    fn on_greeted(&mut self, message: &Message, ctx: &mut Ctx) -> Step {
+        let Some(greeting) = self.greetings.front() else { return Ok(()) };
+        if !is_answer(message, &message.fields(), greeting)? {
+            return Ok(());
+        }
+        if message.kind == "error" {
+            return Err(format!("answered {} with {}", greeting["type"], quoted(&message.body)));
+        }
+        self.greetings.pop_front();
+        self.greet(ctx);
+        Ok(())
+    }
+
+    /// Sends the next greeting, or else the messages that have waited.
+    fn greet(&mut self, ctx: &mut Ctx) {
+        if let Some(body) = self.greetings.front() {
+            ctx.set_timer(Timer::Greeting, Span::secs(1));
+            return self.inbox.push_back(Message::new(Address::Greeter, Address::Id(ctx.id()), body));
+        }
+        ctx.cancel_timer(Timer::Greeting);
+        self.inbox.extend(self.held.drain(..));
+    }
+
+    fn wait_for_greeting(&mut self, ctx: &mut Ctx) -> Step {
+        self.seconds_waited += 1;
+        if let Some(greeting) = self.greetings.front().filter(|_| self.seconds_waited >= GREETING_SECONDS) {
+            let unfinished = self.stdout.take().map(|line| format!(" It wrote {} without one.", quoted(&line)));
+            return Err(format!(
+                "did not answer {} within {GREETING_SECONDS} s. Each message must end with a line break.{} Flush \
+                 standard output after each message",
+                quoted(&greeting.to_string()),
+                unfinished.unwrap_or_default(),
+            ));
+        }
+        ctx.set_timer(Timer::Greeting, Span::secs(1));
+        // It may need the other nodes to answer.
+        let held = std::mem::take(&mut self.held);
+        held.into_iter().for_each(|message| self.receive(message));
+        Ok(())
+    }
+
+    fn receive(&mut self, message: Message) {
+        let must_wait = match message.src {
+            Address::Id(sender) => sender.is_client() || self.seconds_waited == 0,
+            _ => false,
+        };
+        match must_wait && !self.greetings.is_empty() {
+            true => self.held.push(message),
+            false => self.inbox.push_back(message),
+        }
+    }
+
+    /// Starts a message on its way to or from a service.
+    fn travel(&mut self, message: Message, ctx: &mut Ctx) {
+        let delay = run::with(|run| run.delays.draw(ctx.rng()));
+        self.travelled += 1;
+        self.travelling.insert((ctx.now() + delay, self.travelled), message);
+    }
+
+    fn arrive(&mut self, ctx: &mut Ctx) -> Step {
+        while let Some(next) = self.travelling.first_entry() {
+            if next.key().0 > ctx.now() {
+                ctx.set_timer(Timer::Service, next.key().0.since(ctx.now()));
+                break;
+            }
+            let message = next.remove();
+            let Address::Service(service) = message.dest else {
+                self.send(message, ctx)?;
+                continue;
+            };
+            let answer = run::with(|run| run.services.answer(service, message.src, &message.fields(), ctx.rng()));
+            if !matches!(message.src, Address::Service(_)) {
+                self.travel(Message::new(message.dest, message.src, &answer), ctx);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Whether a message answers a request. It is an error if it does so in the wrong form.
+fn is_answer(message: &Message, body: &Value, request: &Value) -> Result<bool, String> {
+    let wrong = |why: &str| {
+        format!("answered {} with {}: {why}", quoted(&request.to_string()), quoted(&message.body))
+    };
+    if body["in_reply_to"] == request["msg_id"] {
+        return check_reply(request, body).map(|()| true).map_err(|why| wrong(&why));
+    }
+    let is_meant = message.kind.strip_suffix("_ok").is_some_and(|kind| request["type"] == kind);
+    if is_meant && body["in_reply_to"].as_u64().is_none_or(|number| number == 0) {
+        return Err(wrong("\"in_reply_to\" must be the number in \"msg_id\" of the request"));
+    }
+    Ok(false)
+}
+
+fn greetings(ctx: &Ctx) -> VecDeque<Value> {
+    let names = Vec::from_iter((0..ctx.nodes()).map(|node| NodeId(node).to_string()));
+    let me = ctx.id().to_string();
+    let init = json!({ "type": "init", "msg_id": 1, "node_id": me, "node_ids": names });
+    let topology = run::with(|run| (run.workload == Workload::Broadcast).then_some(run.topology));
+    let topology = topology
+        .map(|topology| json!({ "type": "topology", "msg_id": 2, "topology": topology.of(&names) }));
+    [init].into_iter().chain(topology).collect()
+}
+
+impl Process for Node {
+    type Message = Message;
+    type Timer = Timer;
+    type Record = ();
+    type Service = Requests;
+    type Config = Options;
+
+    const FOREIGN: Option<Hooks<Self>> = Hooks::ALL;
+
+    fn boot(options: &Options, _: &[()], ctx: &mut Ctx) -> Self {
+        let node = Node(Shared::new(Running {
+            guest: None,
+            epoch: EPOCH + ctx.rng().below(1_000_000),
+            wake: None,
+            stdout: Lines::default(),
+            log: Log::default(),
+            allowance: Allowance::new(options.max_messages, ctx.now()),
+            delivered: 0,
+            greetings: greetings(ctx),
+            seconds_waited: 0,
+            inbox: VecDeque::new(),
+            held: Vec::new(),
+            travelling: BTreeMap::new(),
+            travelled: 0,
+        }));
+        node.step(ctx, |node, ctx| {
+            let guest = run::with(|run| run.stage.start(ctx.id(), ctx.rng().bits()));
+            node.guest = Some(guest.map_err(|why| format!("did not start: {why}"))?);
+            node.greet(ctx);
+            node.turn(Input::Time, ctx)
+        });
+        node
+    }
+    fn on_message(&mut self, _: NodeId, message: &Message, ctx: &mut Ctx) {
+        self.step(ctx, |node, ctx| {
+            if let Address::Service(_) = message.dest {
+                node.travel(message.clone(), ctx);
+                return node.arrive(ctx);
+            }
+            node.receive(message.clone());
+            Ok(())
+        });
+    }
+    fn on_request(&mut self, request: &Request<Requests>, ctx: &mut Ctx) {
+        let Op::Wire(body) = &request.op else { return };
+        let message = Message::new(Address::Id(request.id.client), Address::Id(ctx.id()), body);
+        self.step(ctx, |node, _| {
+            node.allowance.add_request();
+            node.receive(message);
+            Ok(())
+        });
+    }
+    fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx) {
+        self.step(ctx, |node, ctx| match timer {
+            Timer::Wake => {
+                node.wake = None;
+                node.turn(Input::Time, ctx)
+            }
+            Timer::Service => node.arrive(ctx),
+            Timer::Greeting => node.wait_for_greeting(ctx),
+        });
+    }
+    fn glance(&self) -> String {
+        String::new()
+    }
+    fn revision(&self) -> Option<u64> {
+        Some(0)
+    }
+    fn size(message: &Message) -> u32 {
+        message.body.len() as u32
+    }
+}
+
+impl Foreign for Node {
+    const LOCAL_CLIENTS: bool = true;
+
+    fn kind_name(message: &Message) -> Option<Cow<'static, str>> {
+        Some(message.kind.clone().into())
+    }
+    fn show(message: &Message) -> String {
+        message.show()
+    }
+    fn on_synced(&mut self, sync: u64, ctx: &mut Ctx) {
+        self.step(ctx, |node, ctx| node.turn(Input::Synced(sync), ctx));
+    }
+    fn on_pause(&mut self) {
+        self.0.get().guest.iter_mut().for_each(|guest| guest.pause());
+    }
+}

@@ -1,0 +1,137 @@
+//! The output of a program: its lines, their limits, and what it wrote last.
+
+use crate::message::{Message, shown};
+use sim_core::{Span, Time};
+use std::collections::{BTreeMap, VecDeque};
+
+/// The maximum length of a line, in bytes.
+const LONGEST_LINE: usize = 16 << 20;
+/// The most lines of standard error that the trace keeps of one step.
+const LOGGED: usize = 40;
+/// The number of lines that the report of a broken program shows.
+const LAST: usize = 12;
+
+/// Splits the bytes of a stream into lines.
+#[derive(Default)]
+pub struct Lines {
+    unfinished: Vec<u8>,
+}
+
+impl Lines {
+    /// The lines that these bytes finish, without the empty ones. None if a line is too long.
+    pub fn add(&mut self, bytes: &[u8]) -> Option<Vec<String>> {
+        let mut lines = Vec::new();
+        for part in bytes.split_inclusive(|byte| *byte == b'\n') {
+            self.unfinished.extend_from_slice(part);
+            if self.unfinished.len() > LONGEST_LINE {
+                self.unfinished.clear();
+                return None;
+            }
+            if part.ends_with(b"\n") {
+                lines.extend(self.take());
+            }
+        }
+        Some(lines)
+    }
+
+    /// The line that has no line break yet.
+    pub fn take(&mut self) -> Option<String> {
+        let bytes = std::mem::take(&mut self.unfinished);
+        let line = String::from_utf8_lossy(bytes.trim_ascii_end());
+        (!line.is_empty()).then(|| line.into_owned())
+    }
+
+    pub fn too_long() -> String {
+        format!("wrote a line of more than {} MiB. End each message with a line break", LONGEST_LINE >> 20)
+    }
+}
+
+/// Standard error.
+#[derive(Default)]
+pub struct Log {
+    lines: Lines,
+    last: VecDeque<String>,
+}
+
+impl Log {
+    /// The lines that these bytes add to the trace.
+    pub fn add(&mut self, bytes: &[u8], has_ended: bool) -> Vec<String> {
+        let mut lines = self.lines.add(bytes).unwrap_or_default();
+        lines.extend(has_ended.then(|| self.lines.take()).flatten());
+        if lines.len() > LOGGED {
+            let left_out = format!("… {} more lines", lines.len() - LOGGED);
+            lines.splice(LOGGED / 2..lines.len() - LOGGED / 2, [left_out]);
+        }
+        let lines = Vec::from_iter(lines.iter().map(|line| shown(line)));
+        // Go prints the reason of a panic first, and then the stacks of its goroutines.
+        let is_reason = |line: &String| line.starts_with("panic: ") || line.starts_with("fatal error: ");
+        let from = lines.iter().position(is_reason).filter(|_| has_ended);
+        self.last.extend(from.map_or(&lines[..], |from| &lines[from..lines.len().min(from + LAST)]).to_vec());
+        self.last.drain(..self.last.len().saturating_sub(LAST));
+        lines
+    }
+
+    /// The end of a sentence about a broken program.
+    pub fn last_output(&self) -> String {
+        if self.last.is_empty() {
+            return ". It wrote nothing to standard error".into();
+        }
+        let lines = Vec::from_iter(self.last.iter().map(|line| line.replace('`', "'")));
+        format!(". Its last lines on standard error:\n`{}`", lines.join("\n"))
+    }
+}
+
+/// How many messages a node may still send. Only the speed of a real processor limits nodes that answer each answer,
+/// so their run would never end in virtual time.
+pub struct Allowance {
+    per_second: u64,
+    /// In billionths of a message, so that each nanosecond adds a whole number.
+    left: u64,
+    updated: Time,
+    sent: BTreeMap<String, u64>,
+}
+
+impl Allowance {
+    const MESSAGE: u64 = 1_000_000_000;
+    /// A client's request allows this many more messages.
+    const PER_REQUEST: u64 = 100;
+    /// A long message counts once more for each this many bytes.
+    const BYTES: usize = 4_096;
+    /// A node saves up for at most this many seconds.
+    const SAVED: u64 = 10;
+    const KINDS: usize = 100;
+
+    pub fn new(per_second: u32, now: Time) -> Allowance {
+        let per_second = u64::from(per_second);
+        Allowance { per_second, left: per_second * Self::MESSAGE, updated: now, sent: BTreeMap::new() }
+    }
+
+    pub fn add_request(&mut self) {
+        self.left = self.left.saturating_add(Self::PER_REQUEST * Self::MESSAGE);
+    }
+
+    /// Counts a message. The error continues a sentence about the node.
+    pub fn spend(&mut self, message: &Message, now: Time) -> Result<(), String> {
+        let passed = now.since(std::mem::replace(&mut self.updated, now));
+        let earned = |span: Span| span.0.saturating_mul(self.per_second);
+        self.left = self.left.saturating_add(earned(passed)).min(earned(Span::secs(Self::SAVED)));
+        let has_room = self.sent.len() < Self::KINDS;
+        match self.sent.get_mut(&message.kind) {
+            Some(count) => *count += 1,
+            None => self.sent.extend(has_room.then(|| (message.kind.clone(), 1))),
+        }
+        let cost = (1 + message.body.len() / Self::BYTES) as u64 * Self::MESSAGE;
+        self.left = self.left.checked_sub(cost).ok_or_else(|| self.flood())?;
+        Ok(())
+    }
+
+    fn flood(&self) -> String {
+        let most = self.sent.iter().max_by_key(|(_, count)| **count);
+        let (kind, count) = most.map_or(("", 0), |(kind, count)| (kind, *count));
+        format!(
+            "floods the network with more than {} messages a second. It has sent {count} of the type `{kind}`. Check \
+             whether nodes pass on what they already know, or answer each answer. `--max-messages` raises the limit",
+            self.per_second
+        )
+    }
+}

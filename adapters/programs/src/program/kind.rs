@@ -1,0 +1,120 @@
+//! Finds out what a path contains, from its name and its first bytes.
+
+#![allow(clippy::disallowed_methods)] // the user can name the interpreter in the environment
+
+use crate::guest::Language;
+use std::io::Read as _;
+use std::path::{Path, PathBuf};
+
+#[derive(Debug, PartialEq, Eq)]
+pub enum Kind {
+    Wasi,
+    /// A package or a single file of Go.
+    Go,
+    /// A script or a package, with the name or path of its interpreter.
+    Script(Language, PathBuf),
+    Executable,
+}
+
+impl Kind {
+    pub fn of(path: &Path) -> Result<Kind, String> {
+        let name = crate::message::shown(&path.to_string_lossy());
+        let unreadable = |why| format!("cannot read the program {name}: {why}");
+        let data = path.metadata().map_err(|why| match why.kind() {
+            std::io::ErrorKind::NotFound => {
+                format!("there is no program {name}; write its path from the current directory")
+            }
+            _ => unreadable(why),
+        })?;
+        if data.is_dir() {
+            return Kind::of_directory(path).ok_or_else(|| {
+                format!("the directory {name} has no __main__.py, package.json or Go file; name the file to run")
+            });
+        }
+        // Reading a pipe or a device could take forever.
+        if !data.is_file() {
+            return Err(format!("{name} is not a regular file"));
+        }
+        let mut start = Vec::new();
+        std::fs::File::open(path).and_then(|file| file.take(256).read_to_end(&mut start)).map_err(unreadable)?;
+        let named = named_interpreter(&String::from_utf8_lossy(&start));
+        let script = |language| Ok(Kind::script(language, named.clone()));
+        match ending(path).as_str() {
+            _ if start.starts_with(b"\0asm") => Ok(Kind::Wasi),
+            "wasm" => Err(format!("{name} is not a WebAssembly module")),
+            "go" => Ok(Kind::Go),
+            "py" | "pyz" => script(Language::Python),
+            "js" | "mjs" | "cjs" => script(Language::JavaScript),
+            _ => match &named {
+                Some((language, _)) => script(*language),
+                None if is_executable(&data) => Ok(Kind::Executable),
+                None => Err(format!("{name} is not executable; make it so with `chmod +x`")),
+            },
+        }
+    }
+
+    fn of_directory(path: &Path) -> Option<Kind> {
+        let mut files = path.read_dir().ok()?.flatten();
+        match () {
+            () if path.join("__main__.py").is_file() => Some(Kind::script(Language::Python, None)),
+            () if files.any(|file| ending(&file.path()) == "go") => Some(Kind::Go),
+            () if path.join("package.json").is_file() => Some(Kind::script(Language::JavaScript, None)),
+            () => None,
+        }
+    }
+
+    fn script(language: Language, named: Option<(Language, PathBuf)>) -> Kind {
+        let (variable, usual) = language.interpreter();
+        let chosen = std::env::var_os(variable).filter(|path| !path.is_empty()).map(PathBuf::from);
+        let named = named.filter(|(its, path)| *its == language && is_installed(path));
+        let path = chosen.or(named.map(|(_, path)| path)).unwrap_or_else(|| usual.into());
+        // Nodes run in other directories.
+        let has_directory = path.components().count() > 1;
+        Kind::Script(language, std::path::absolute(&path).ok().filter(|_| has_directory).unwrap_or(path))
+    }
+}
+
+/// The ending of a file's name, in small letters.
+pub fn ending(path: &Path) -> String {
+    path.extension().unwrap_or_default().to_string_lossy().to_lowercase()
+}
+
+/// The interpreter in a first line such as `#!/usr/bin/env python3`, if it has a launcher.
+fn named_interpreter(start: &str) -> Option<(Language, PathBuf)> {
+    let line = start.trim_start_matches('\u{feff}').strip_prefix("#!")?.lines().next()?;
+    let mut words = line.split_whitespace().filter(|word| !word.ends_with("/env") && !word.starts_with('-'));
+    let path = Path::new(words.next()?);
+    match path.file_name()?.to_str()?.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.') {
+        "python" => Some((Language::Python, path.into())),
+        "node" | "nodejs" => Some((Language::JavaScript, path.into())),
+        _ => None,
+    }
+}
+
+fn is_installed(interpreter: &Path) -> bool {
+    let directories = std::env::var_os("PATH").unwrap_or_default();
+    std::env::split_paths(&directories).any(|directory| directory.join(interpreter).is_file())
+}
+
+#[cfg(unix)]
+fn is_executable(data: &std::fs::Metadata) -> bool {
+    std::os::unix::fs::MetadataExt::mode(data) & 0o111 != 0
+}
+
+#[cfg(not(unix))]
+fn is_executable(_: &std::fs::Metadata) -> bool {
+    true
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_line_names_the_interpreter() {
+        let python = |path: &str| Some((Language::Python, path.into()));
+        assert_eq!(named_interpreter("#!/usr/bin/env -S python3.12 -u\r\n"), python("python3.12"));
+        assert_eq!(named_interpreter("#! /v/bin/python\n"), python("/v/bin/python"));
+        assert_eq!(named_interpreter("#!/bin/sh\npython3 node.py"), None);
+    }
+}

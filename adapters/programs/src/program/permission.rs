@@ -1,0 +1,49 @@
+//! A file cannot start a program by itself. People share scenarios and failures, so only the command line can allow a
+//! native program or a build. A WASI module needs no permission, because it reaches nothing outside the simulation.
+
+use crate::message::shown;
+use crate::options::Options;
+use std::path::{Path, PathBuf};
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+static ALLOWED: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
+static IS_SEALED: AtomicBool = AtomicBool::new(false);
+
+/// Lets scenarios start or build the program at this path.
+pub fn allow(path: &Path) {
+    if let (Ok(mut allowed), Ok(path)) = (ALLOWED.lock(), path.canonicalize()) {
+        allowed.push(path);
+    }
+}
+
+/// Whether [`allow`] was called for this program.
+pub fn is_allowed(path: &Path) -> bool {
+    path.canonicalize().is_ok_and(|path| ALLOWED.lock().is_ok_and(|allowed| allowed.contains(&path)))
+}
+
+/// From now on, only the programs that are already prepared can start, and only with the same arguments.
+pub fn seal() {
+    IS_SEALED.store(true, Ordering::Relaxed);
+}
+
+pub(super) fn check_unsealed() -> Result<(), String> {
+    match IS_SEALED.load(Ordering::Relaxed) {
+        true => Err("the page cannot choose a program or change [program]; only the command line can".into()),
+        false => Ok(()),
+    }
+}
+
+pub(super) fn check(Options { bin, args, .. }: &Options) -> Result<(), String> {
+    if is_allowed(Path::new(bin)) {
+        return Ok(());
+    }
+    let is_plain = bin.chars().all(|c| c.is_alphanumeric() || "-_./".contains(c));
+    let word = if is_plain { bin.clone() } else { format!("'{}'", shown(bin).replace('\'', r"'\''")) };
+    // The user decides with this text, so nothing of it is left out.
+    let with = if args.is_empty() { String::new() } else { format!(" with the arguments {args:?}") };
+    Err(format!(
+        "this file would start the program {bin:?}{with}, which can do all that you can. If you trust both, add: \
+         --allow {word}"
+    ))
+}

@@ -1,0 +1,127 @@
+//! The workloads of Maelstrom: what clients ask, and how the answers are judged.
+//!
+//! | module | its job |
+//! |---|---|
+//! | `load` | the workloads and their options |
+//! | `op` `wire` | the operations: as text, and as requests and replies |
+//! | `draw` | random operations |
+//! | `caller` `clients` | one client; what all clients share |
+//! | `history` `check` | the verdict of the checkers of `splitbrain check`; availability |
+//! | `topology` | the neighbours that `broadcast` suggests |
+
+mod caller;
+mod check;
+mod clients;
+mod draw;
+mod history;
+mod load;
+mod op;
+mod topology;
+mod wire;
+
+pub use clients::Clients;
+pub use load::{Consistency, Load, Workload};
+pub use op::Op;
+pub use topology::Topology;
+pub use wire::check_reply;
+
+use checkers::model::{ClientCheck, ClientsOf, Judged, Model, ServicePromise};
+use serde::Serialize;
+use sim_core::measure::{Better, OwnMeasure};
+use sim_core::{Service, SettingWarning, Settings, own_measure};
+
+pub const FINAL_READS: &str = "final-reads";
+const AVAILABLE: &str = "available";
+const EACH_KIND: &str = "each-kind-served";
+
+/// The properties of histories, with the names that `splitbrain check` has for them.
+const JUDGED: [(&str, &str); 11] = [
+    ("same-value", "an echo returns what it was sent"),
+    ("no-duplicates", "no two requests get the same id"),
+    ("eventual", "reads show only updates that were made, and the final reads show all that succeeded"),
+    ("linearizable", "each operation takes effect at one instant between its call and its return"),
+    ("ordered-logs", "each offset has one message, and polls return all messages in order"),
+    ("strict-serializable", "each transaction takes effect at one instant between its call and its return"),
+    ("strong-session-serializable", "one order of the transactions explains all reads, and keeps each client's order"),
+    ("serializable", "one order of the transactions explains all reads"),
+    ("snapshot-isolation", "each transaction reads one snapshot, and concurrent ones do not write the same key"),
+    ("read-committed", "transactions read only committed data"),
+    ("read-uncommitted", "the writes of different transactions are not interleaved"),
+];
+
+/// All promises that do not belong to the service itself.
+pub fn promises() -> impl Iterator<Item = (&'static str, &'static str)> {
+    JUDGED.into_iter().chain([
+        (FINAL_READS, "each node answers the final reads, after all faults have healed"),
+        ("live-again", "clients get answers again after all faults have healed"),
+    ])
+}
+
+/// The operations of all workloads. Only a program executes them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+pub struct Requests;
+
+impl Service for Requests {
+    type Op = Op;
+    /// JSON: the body of a reply, and in the history the result in it.
+    type Reply = String;
+    type Client = caller::Caller;
+
+    fn apply(&mut self, _: &Op) -> String {
+        String::new()
+    }
+    fn is_read(op: &Op) -> bool {
+        op.is_read()
+    }
+    fn show_op(op: &Op) -> String {
+        op.to_string()
+    }
+    fn show_reply(reply: &String) -> String {
+        if reply.is_empty() { "ok".into() } else { crate::message::shown(reply) }
+    }
+    fn read_op(text: &str) -> Option<Op> {
+        Op::read(text)
+    }
+}
+
+impl Model for Requests {
+    const JUDGED: Judged<Self> = Judged::ByLoad(&{
+        let (mut names, mut place) = ([""; JUDGED.len()], 0);
+        while place < names.len() {
+            names[place] = JUDGED[place].0;
+            place += 1;
+        }
+        names
+    });
+
+    fn promises() -> &'static [ServicePromise] {
+        const fn always(property: &'static str, words: &'static str) -> ServicePromise {
+            ServicePromise { property, except: &[], drift: None, words }
+        }
+        const {
+            &[
+                always(EACH_KIND, "each kind of operation succeeds at least once"),
+                always(AVAILABLE, "the required share of the operations succeeds"),
+            ]
+        }
+    }
+    fn client_check() -> Option<Box<dyn ClientCheck<Self>>> {
+        Some(Box::<check::Check>::default())
+    }
+    fn warnings(_: &ClientsOf<Self>, _: &Settings) -> Vec<SettingWarning> {
+        let why = "these clients give up after `timeout`";
+        Vec::from_iter(SettingWarning::all_ignored(&[(true, "clients.patience", why)]))
+    }
+    fn own_measures() -> Vec<OwnMeasure> {
+        vec![
+            own_measure!("availability", Ratio, "share of the operations that succeeded, until all faults healed")
+                .labelled("availability")
+                .asks("Which share of the operations succeeds?", Better::More),
+            own_measure!("stable-latency-median", Time, "median time until all later reads contain a new value")
+                .labelled("median stable latency")
+                .asks("How soon do all reads contain a new value?", Better::Less),
+            own_measure!("stable-latency-max", Time, "longest time until all later reads contain a new value")
+                .labelled("max stable latency"),
+        ]
+    }
+}

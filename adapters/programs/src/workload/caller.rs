@@ -1,0 +1,278 @@
+//! A client like those of Maelstrom: it keeps to one node, has one open request, and never sends a request again.
+
+use super::clients::Left;
+use super::wire::{self, Offsets};
+use super::{Load, Op, Requests, Workload};
+use crate::run;
+use checkers::client::Agenda;
+use serde::Serialize;
+use serde_json::{Value, json};
+use sim_core::{
+    Answer, Client, ClientContext, ClientSettings, Ending, NodeId, Request, RequestId, Service as _, Span, Time,
+};
+
+/// Its only timer: for the next operation, or for the end of the open one.
+const TIMER: u32 = 0;
+/// The pause before a final read is tried again.
+const RETRY: Span = Span::millis(200);
+
+type Ctx = ClientContext<Requests>;
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Caller {
+    settings: ClientSettings<Load>,
+    index: u32,
+    agenda: Option<Agenda<Requests>>,
+    /// The number of its last request, and of its operations.
+    number: u32,
+    called: u32,
+    last_call: Time,
+    /// When the last update of any client can start.
+    last_update: Time,
+    open: Option<Open>,
+    offsets: Offsets,
+    phase: Phase,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+struct Open {
+    id: RequestId,
+    op: Op,
+    /// The result of a poll, while its offsets are committed.
+    polled: Option<String>,
+}
+
+/// What the client does at its next timer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+enum Phase {
+    Main,
+    FinalRead,
+    /// It polls all logs from their start, at most until this time if messages are missing.
+    FinalPolls(Time),
+    Done,
+}
+
+impl Caller {
+    fn node(&self, ctx: &Ctx) -> NodeId {
+        NodeId(self.index % ctx.nodes())
+    }
+
+    fn healed(&self) -> Time {
+        self.settings.persists_from
+    }
+
+    fn set_left(&self, left: Option<Left>, ctx: &Ctx) {
+        run::with(|run| match left {
+            Some(left) => run.clients.left.insert(ctx.id(), (self.node(ctx), left)),
+            None => run.clients.left.remove(&ctx.id()),
+        });
+    }
+
+    /// Sets the timer for the next operation before the final ones.
+    fn plan(&mut self, ctx: &mut Ctx) {
+        let ClientSettings { operations, interval, think, load, .. } = &self.settings;
+        let has_final_reads = load.workload.has_final_reads();
+        let pause = match (&self.agenda, interval) {
+            (Some(agenda), _) => agenda.wait(ctx.now()),
+            _ if *operations > 0 && self.called >= *operations => None,
+            (None, Some(interval)) => {
+                Some((self.last_call + ctx.rng().within(Span::ZERO, *interval * 2)).since(ctx.now()))
+            }
+            (None, None) => Some(think.draw(ctx.rng())),
+        };
+        let pause = match pause {
+            Some(pause) if has_final_reads && self.agenda.is_none() && ctx.now() + pause > self.healed() => {
+                // One read shows how soon the cluster answers again, and the quiet time does not count as an outage.
+                let probes = self.index == 0 && self.last_call <= self.healed();
+                probes.then(|| (self.healed() + Span::millis(1)).since(ctx.now()))
+            }
+            pause => pause,
+        };
+        self.set_left(has_final_reads.then_some(Left::Work), ctx);
+        match pause {
+            Some(pause) => ctx.set_timer(TIMER, pause),
+            None if has_final_reads => {
+                self.phase = Phase::FinalRead;
+                let quiet = run::with(|run| run.quiet);
+                ctx.set_timer(TIMER, (self.last_update + quiet).since(ctx.now()));
+            }
+            None => ctx.cancel_timer(TIMER),
+        }
+    }
+
+    fn next_op(&mut self, ctx: &mut Ctx) -> Option<Op> {
+        let load = &self.settings.load;
+        let is_kafka = load.workload == Workload::Kafka;
+        let is_late = load.workload.has_final_reads() && ctx.now() > self.healed();
+        Some(match (self.phase, &mut self.agenda) {
+            (Phase::Main, Some(agenda)) => agenda.take(ctx)?,
+            (Phase::Main, None) if is_late && is_kafka => Op::Poll,
+            (Phase::Main, None) if is_late => Op::Read,
+            (Phase::Main, None) => run::with(|run| run.clients.drawn.op(load, !self.offsets.is_empty(), ctx.rng())),
+            (Phase::FinalRead, _) if is_kafka => {
+                Op::FinalAssign(run::with(|run| run.clients.sent.keys().copied().collect()))
+            }
+            (Phase::FinalRead, _) => Op::FinalRead,
+            (Phase::FinalPolls(_), _) => Op::FinalPoll,
+            (Phase::Done, _) => return None,
+        })
+    }
+
+    fn call(&mut self, op: Op, ctx: &mut Ctx) {
+        (self.called, self.last_call) = (self.called + 1, ctx.now());
+        let id = RequestId { client: ctx.id(), number: self.number + 1 };
+        if ctx.now() <= self.healed() {
+            self.set_left(Some(Left::Work), ctx);
+        }
+        ctx.invoke(id, op.clone());
+        let request = wire::request(&op, self.settings.load.workload, &self.offsets);
+        self.open = Some(Open { id, op, polled: None });
+        match request {
+            Some(body) => self.ask(body, ctx),
+            None => {
+                self.number += 1;
+                self.on_ending(Ending::Ok(String::new()), ctx);
+            }
+        }
+    }
+
+    fn ask(&mut self, mut body: Value, ctx: &mut Ctx) {
+        self.number += 1;
+        body["msg_id"] = self.number.into();
+        run::with(|run| run.clients.asked.insert(ctx.id(), body.clone()));
+        let id = RequestId { client: ctx.id(), number: self.number };
+        ctx.ask(self.node(ctx), Request { id, oldest: self.number, op: Op::Wire(body) });
+        ctx.set_timer(TIMER, self.settings.timeout);
+    }
+
+    /// Handles the end of a request.
+    fn on_ending(&mut self, ending: Ending<String>, ctx: &mut Ctx) {
+        let Some(Open { id, op, polled }) = self.open.take() else { return };
+        run::with(|run| run.clients.asked.remove(&ctx.id()));
+        let ending = match (ending, polled) {
+            (Ending::Ok(_), Some(polled)) => Ending::Ok(polled),
+            (Ending::Ok(result), None) => {
+                let commits = self.follow_logs(&op, &result);
+                if !commits.is_empty() && op == Op::Poll {
+                    self.open = Some(Open { id, op, polled: Some(result) });
+                    return self.ask(json!({ "type": "commit_offsets", "offsets": commits }), ctx);
+                }
+                if op == Op::FinalPoll {
+                    self.after_final_poll(commits.is_empty(), ctx);
+                }
+                Ending::Ok(result)
+            }
+            (ending, _) => ending,
+        };
+        match (&op, &ending) {
+            (op, _) if !op.is_final() => self.plan(ctx),
+            (Op::FinalRead, Ending::Ok(_)) => self.finish(ctx),
+            (Op::FinalAssign(_), Ending::Ok(_)) => {
+                self.phase = Phase::FinalPolls(ctx.now() + run::with(|run| run.quiet));
+                ctx.set_timer(TIMER, Span::micros(1));
+            }
+            (_, Ending::Ok(_)) => {}
+            _ => {
+                self.set_left(Some(Left::Retry), ctx);
+                ctx.set_timer(TIMER, RETRY);
+            }
+        }
+        ctx.ret(id, ending);
+    }
+
+    /// Updates the offsets after an operation on logs. Returns the highest offsets that a poll has seen.
+    fn follow_logs(&mut self, op: &Op, result: &str) -> Offsets {
+        let (mut seen, value) = (Offsets::new(), || serde_json::from_str(result).unwrap_or(Value::Null));
+        match op {
+            Op::Send { key, .. } => run::with(|run| {
+                let highest = run.clients.sent.entry(*key).or_insert(i64::MIN);
+                *highest = value().as_i64().unwrap_or(0).max(*highest);
+            }),
+            Op::Assign(keys) | Op::Resume(keys) | Op::FinalAssign(keys) => {
+                let (own, committed) = (std::mem::take(&mut self.offsets), value());
+                for key in keys.iter().map(i64::to_string) {
+                    let own = own.get(&key).copied().filter(|_| matches!(op, Op::Assign(_)));
+                    let offset = own.or(committed[&key].as_i64()).unwrap_or(0);
+                    self.offsets.insert(key, offset);
+                }
+            }
+            Op::Poll | Op::FinalPoll => {
+                for (key, log) in value().as_object().into_iter().flatten() {
+                    let offsets = log.as_array().into_iter().flatten().filter_map(|pair| pair[0].as_i64());
+                    let Some(highest) = offsets.max() else { continue };
+                    let next = self.offsets.entry(key.clone()).or_default();
+                    *next = highest.saturating_add(1).max(*next);
+                    seen.insert(key.clone(), highest);
+                }
+            }
+            _ => {}
+        }
+        seen
+    }
+
+    /// The final polls end with an empty one. While messages are missing, they go on for a while.
+    fn after_final_poll(&mut self, was_empty: bool, ctx: &mut Ctx) {
+        let lacks = |(key, highest): (&i64, &i64)| self.offsets.get(&key.to_string()) <= Some(highest);
+        let is_behind = run::with(|run| run.clients.sent.iter().any(lacks));
+        let is_over = matches!(self.phase, Phase::FinalPolls(until) if ctx.now() >= until);
+        self.set_left(Some(Left::Work), ctx);
+        match (was_empty, is_behind) {
+            (true, false) => self.finish(ctx),
+            (true, true) | (false, false) if is_over => self.finish(ctx),
+            (true, true) => ctx.set_timer(TIMER, RETRY),
+            (false, _) => ctx.set_timer(TIMER, Span::millis(10)),
+        }
+    }
+
+    fn finish(&mut self, ctx: &mut Ctx) {
+        self.phase = Phase::Done;
+        self.set_left(None, ctx);
+        ctx.cancel_timer(TIMER);
+    }
+}
+
+impl Client for Caller {
+    type Service = Requests;
+    type Load = Load;
+
+    fn loads() -> Vec<(&'static str, Load)> {
+        Workload::ALL.map(|(name, workload)| (name, Load::of(workload))).into()
+    }
+    fn load_complaint(load: &Load) -> Option<String> {
+        load.complaint()
+    }
+    fn new(settings: &ClientSettings<Load>, index: u32, _: u32) -> Self {
+        let written = settings.written.iter().flatten();
+        let updates = written.filter(|one| Requests::read_op(&one.op).is_some_and(|op| !op.is_read()));
+        Caller {
+            settings: settings.alone(),
+            index,
+            agenda: Agenda::of(settings, index),
+            number: 0,
+            called: 0,
+            last_call: Time::ZERO,
+            last_update: updates.map(|one| one.at).fold(settings.persists_from, Time::max),
+            open: None,
+            offsets: Offsets::new(),
+            phase: Phase::Main,
+        }
+    }
+    fn start(&mut self, ctx: &mut Ctx) {
+        self.agenda.iter_mut().for_each(|agenda| agenda.start(ctx));
+        self.plan(ctx);
+    }
+    fn on_answer(&mut self, _: NodeId, id: RequestId, answer: &Answer<String>, ctx: &mut Ctx) {
+        let asked = run::with(|run| run.clients.asked(ctx.id()).filter(|_| id.number == self.number).cloned());
+        if let (Some(request), Answer::Done(reply)) = (asked, answer) {
+            self.on_ending(wire::ending(&request, &serde_json::from_str(reply).unwrap_or_default()), ctx);
+        }
+    }
+    fn on_timer(&mut self, _: u32, ctx: &mut Ctx) {
+        if self.open.is_some() {
+            return self.on_ending(Ending::Unknown, ctx);
+        }
+        if let Some(op) = self.next_op(ctx) {
+            self.call(op, ctx);
+        }
+    }
+}

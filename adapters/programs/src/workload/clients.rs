@@ -1,0 +1,43 @@
+//! What the clients of a run share with each other and with the nodes.
+
+use super::FINAL_READS;
+use super::draw::Drawn;
+use serde_json::Value;
+use sim_core::NodeId;
+use std::collections::BTreeMap;
+
+#[derive(Default)]
+pub struct Clients {
+    pub(super) drawn: Drawn,
+    /// For each log, the highest offset that a `send` got.
+    pub(super) sent: BTreeMap<i64, i64>,
+    /// The body of the request that each client waits for.
+    pub(super) asked: BTreeMap<NodeId, Value>,
+    /// For each client that has not finished, its node and what is left.
+    pub(super) left: BTreeMap<NodeId, (NodeId, Left)>,
+}
+
+/// What a client must do before the run ends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Left {
+    /// It must start its final reads, or get the result of an operation.
+    Work,
+    /// A final read has failed, and it tries again.
+    Retry,
+}
+
+impl Clients {
+    pub fn asked(&self, client: NodeId) -> Option<&Value> {
+        self.asked.get(&client)
+    }
+
+    /// What keeps the run going. A node that stays down owes nothing.
+    pub fn unfinished(&self, is_up: &dyn Fn(NodeId) -> bool) -> Vec<(&'static str, String)> {
+        let left = self.left.values().filter(|(node, _)| is_up(*node));
+        let described = left.map(|(node, left)| match left {
+            Left::Work => ("", String::new()),
+            Left::Retry => (FINAL_READS, format!("{node} did not answer a final read")),
+        });
+        described.collect()
+    }
+}

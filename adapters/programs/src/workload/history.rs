@@ -1,0 +1,116 @@
+//! Judges the history of a run with the checkers of `splitbrain check`. They read it as a recorded file.
+
+use super::wire::FOUND_OTHER;
+use super::{Load, Op, Requests};
+use checkers::model::HistoryVerdict;
+use histories::{Checked, Figure, Options};
+use serde_json::json;
+use sim_core::history::Operation;
+use sim_core::outcome::Verdict;
+use sim_core::trace::TraceBlame;
+use sim_core::{Ending, Time};
+use std::cell::Cell;
+
+/// The verdict, and figures such as the stable latencies.
+pub fn judge(
+    load: &Load,
+    operations: &[Operation<Requests>],
+    budget: u64,
+    go_on: &dyn Fn() -> bool,
+) -> (HistoryVerdict, Vec<Figure>) {
+    let (property, model, level) = load.demand();
+    let mut verdict =
+        HistoryVerdict { property: Some(property), operations: operations.len() as u64, ..Default::default() };
+    let mut options = Options::default();
+    (options.model, options.level) = (Some(model), level);
+    // The checkers ask after every few thousand steps, so this limit does not depend on the machine.
+    let (asked, most) = (Cell::new(0), budget / 100 + verdict.operations);
+    let watch = |_| match asked.replace(asked.get() + 1) {
+        _ if !go_on() => Some("the run was stopped".to_owned()),
+        asked => (asked > most).then(|| "the search for an order reached its limit".to_owned()),
+    };
+    if operations.is_empty() {
+        return (verdict, Vec::new());
+    }
+    let text: String = operations.iter().map(line).collect();
+    let history = histories::read::history(&text, &Default::default());
+    let checked = match history.and_then(|history| histories::judge(&history, &options, &watch)) {
+        Ok(checked) => checked,
+        Err(error) => {
+            let one = operations.get(error.line.wrapping_sub(1));
+            let what = one.map_or("the history".to_owned(), |one| format!("`{}` ({})", one.op, one.id));
+            verdict.why = format!("{what} does not fit the workload {}", load.workload.name());
+            return (HistoryVerdict { verdict: Verdict::Unknown, ..verdict }, Vec::new());
+        }
+    };
+    (verdict.verdict, verdict.keys) = (checked.verdict, checked.keys);
+    verdict.why = with_requests(&checked.why, operations);
+    // Without final reads, the checker takes the last reads for them.
+    let has_ended = !load.workload.has_final_reads() || operations.iter().any(|one| one.op.is_final());
+    let is_certain = |name: &String| !name.starts_with("lost") && !name.starts_with("wrong");
+    if !has_ended && !(checked.verdict == Verdict::Broken && checked.anomalies.iter().any(is_certain)) {
+        verdict.why = "the run ended before the final reads".into();
+        return (HistoryVerdict { verdict: Verdict::NotJudged, ..verdict }, Vec::new());
+    }
+    if checked.verdict == Verdict::Broken {
+        verdict.blame = blame(&checked, operations, &verdict.why);
+        verdict.at = verdict.blame.as_ref().map(|blame| blame.at);
+    }
+    (verdict, checked.figures)
+}
+
+/// An operation in the format `splitbrain.history/1`.
+fn line(one: &Operation<Requests>) -> String {
+    let (status, end, result) = match &one.returned {
+        Some((at, Ending::Ok(result))) if result == FOUND_OTHER => ("mismatch", Some(at.0), None),
+        Some((at, Ending::Ok(result))) => ("ok", Some(at.0), Some(result.as_str())),
+        Some((at, Ending::Fail)) => ("fail", Some(at.0), None),
+        Some((_, Ending::Unknown)) | None => ("unknown", None, None),
+    };
+    let known = result.unwrap_or("null");
+    let (key, value) = match &one.op {
+        Op::Echo(text) => (None, format!("[{},{known}]", json!(text))),
+        Op::Generate | Op::Read | Op::FinalRead | Op::Wire(_) => (None, known.to_owned()),
+        Op::Broadcast(value) | Op::Add(value) => (None, value.to_string()),
+        Op::Get { key } => (Some(key), known.to_owned()),
+        Op::Write { key, value } => (Some(key), value.to_string()),
+        Op::Cas { key, from, to } => (Some(key), format!("[{from},{to}]")),
+        Op::Txn(_) if result.is_some() => (None, known.to_owned()),
+        Op::Txn(steps) => (None, json!(Vec::from_iter(steps.iter().map(|step| step.parts()))).to_string()),
+        Op::Send { key, message } if result.is_some() => (Some(key), format!("[{known},{message}]")),
+        Op::Send { key, message } => (Some(key), message.to_string()),
+        Op::Poll | Op::FinalPoll => (None, format!(r#"[["poll",{known}]]"#)),
+        Op::Assign(keys) | Op::Resume(keys) | Op::FinalAssign(keys) => (None, json!(keys).to_string()),
+    };
+    let (client, name, start, is_final) = (one.id.client.index() + 1, one.op.name(), one.invoked.0, one.op.is_final());
+    let (key, end) = (json!(key), json!(end));
+    format!(
+        "{{\"client\":{client},\"op\":\"{name}\",\"key\":{key},\"value\":{value},\"start\":{start},\"end\":{end},\
+         \"status\":\"{status}\",\"final\":{is_final}}}\n"
+    )
+}
+
+/// The reason with the names of requests in place of line numbers, and without advice about the options of `check`.
+fn with_requests(why: &str, operations: &[Operation<Requests>]) -> String {
+    let lines = why.lines().filter(|line| !line.starts_with("The history holds"));
+    let why = Vec::from_iter(lines).join("\n");
+    let mut parts = why.split("line ");
+    let mut text = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let rest = part.trim_start_matches(|c: char| c.is_ascii_digit());
+        let line = part[..part.len() - rest.len()].parse::<usize>().ok();
+        text = match (line.and_then(|line| operations.get(line.wrapping_sub(1))), text.strip_suffix("on ")) {
+            (Some(one), Some(before)) => format!("{before}({}){rest}", one.id),
+            (Some(one), None) => format!("{text}{}{rest}", one.id),
+            (None, _) => format!("{text}line {part}"),
+        };
+    }
+    text
+}
+
+fn blame(checked: &Checked, operations: &[Operation<Requests>], why: &str) -> Option<TraceBlame> {
+    let cited = checked.conflict.iter().filter_map(|one| operations.get(one.line as usize - 1));
+    let end = |one: &Operation<Requests>| one.returned.as_ref().map_or(one.invoked, |(at, _)| *at);
+    let at: Time = cited.clone().map(end).max()?;
+    Some(TraceBlame { key: 0, operations: cited.map(|one| one.id).collect(), at, sentence: why.to_owned() })
+}

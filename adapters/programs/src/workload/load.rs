@@ -1,0 +1,172 @@
+//! The workloads, and their options in `[clients]`.
+
+use super::Topology;
+use histories::{Level, Model};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use sim_core::Chance;
+
+/// What clients ask for.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[allow(missing_docs)] // `docs/programs.md` describes them
+pub enum Workload {
+    #[default]
+    LinKv,
+    Echo,
+    UniqueIds,
+    Broadcast,
+    GSet,
+    GCounter,
+    PnCounter,
+    Kafka,
+    TxnListAppend,
+    TxnRwRegister,
+}
+
+impl Workload {
+    /// All workloads, with their names.
+    pub const ALL: [(&str, Workload); 10] = [
+        ("lin-kv", Workload::LinKv),
+        ("echo", Workload::Echo),
+        ("unique-ids", Workload::UniqueIds),
+        ("broadcast", Workload::Broadcast),
+        ("g-set", Workload::GSet),
+        ("g-counter", Workload::GCounter),
+        ("pn-counter", Workload::PnCounter),
+        ("kafka", Workload::Kafka),
+        ("txn-list-append", Workload::TxnListAppend),
+        ("txn-rw-register", Workload::TxnRwRegister),
+    ];
+
+    /// Its name.
+    pub fn name(self) -> &'static str {
+        Self::ALL[self as usize].0
+    }
+
+    /// Whether its operations are transactions.
+    pub fn has_transactions(self) -> bool {
+        matches!(self, Workload::TxnListAppend | Workload::TxnRwRegister)
+    }
+
+    /// Whether its operations have keys.
+    pub fn has_keys(self) -> bool {
+        self.has_transactions() || matches!(self, Workload::LinKv | Workload::Kafka)
+    }
+
+    /// Whether reads may be stale, so that only the reads after a quiet time must show all updates.
+    pub(crate) fn has_final_reads(self) -> bool {
+        use Workload::*;
+        matches!(self, Broadcast | GSet | GCounter | PnCounter | Kafka)
+    }
+}
+
+/// What transactions must guarantee. The strictest one is first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[allow(missing_docs)] // the promises describe them
+pub enum Consistency {
+    #[default]
+    StrictSerializable,
+    StrongSessionSerializable,
+    Serializable,
+    SnapshotIsolation,
+    ReadCommitted,
+    ReadUncommitted,
+}
+
+impl Consistency {
+    /// All of them, with their names.
+    pub const ALL: [(&str, Consistency); 6] = [
+        ("strict-serializable", Consistency::StrictSerializable),
+        ("strong-session-serializable", Consistency::StrongSessionSerializable),
+        ("serializable", Consistency::Serializable),
+        ("snapshot-isolation", Consistency::SnapshotIsolation),
+        ("read-committed", Consistency::ReadCommitted),
+        ("read-uncommitted", Consistency::ReadUncommitted),
+    ];
+
+    /// Its name, which is also that of its property.
+    pub fn name(self) -> &'static str {
+        Self::ALL[self as usize].0
+    }
+
+    fn level(self) -> Level {
+        match self {
+            Consistency::StrictSerializable => Level::StrictSerializable,
+            Consistency::StrongSessionSerializable => Level::Sequential,
+            Consistency::Serializable => Level::Serializable,
+            Consistency::SnapshotIsolation => Level::SnapshotIsolation,
+            Consistency::ReadCommitted => Level::ReadCommitted,
+            Consistency::ReadUncommitted => Level::ReadUncommitted,
+        }
+    }
+}
+
+/// The options of a workload.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
+pub struct Load {
+    /// The workload; `load` sets it.
+    pub workload: Workload,
+    /// The share of the operations that must succeed.
+    pub availability: Option<Chance>,
+    /// What transactions must guarantee.
+    pub consistency: Consistency,
+    /// The neighbours that `broadcast` suggests to the nodes.
+    pub topology: Topology,
+    /// The number of keys that are in use at the same time.
+    pub key_count: u32,
+    /// A new key replaces one that has had this many writes.
+    pub max_writes_per_key: u32,
+    /// The maximum number of reads and writes in a transaction.
+    pub max_txn_length: u32,
+}
+
+impl Default for Load {
+    fn default() -> Self {
+        Load::of(Workload::default())
+    }
+}
+
+impl Load {
+    pub fn of(workload: Workload) -> Load {
+        Load {
+            workload,
+            availability: None,
+            consistency: Consistency::default(),
+            topology: Topology::default(),
+            key_count: if workload.has_transactions() { 10 } else { 3 },
+            max_writes_per_key: 16,
+            max_txn_length: 4,
+        }
+    }
+
+    pub fn complaint(&self) -> Option<String> {
+        let limits = [
+            ("key-count", self.key_count, 10_000),
+            ("max-writes-per-key", self.max_writes_per_key, 1_000_000),
+            ("max-txn-length", self.max_txn_length, 1_000),
+        ];
+        let (key, _, most) = limits.into_iter().find(|(_, value, most)| !(1..=*most).contains(value))?;
+        Some(format!("`{key}` must be from 1 to {most}"))
+    }
+
+    /// The property of the history, and the model and level that judge it.
+    pub fn demand(&self) -> (&'static str, Model, Option<Level>) {
+        let eventual = |model| ("eventual", model, Some(Level::Eventual));
+        let isolated = |model| (self.consistency.name(), model, Some(self.consistency.level()));
+        match self.workload {
+            Workload::LinKv => ("linearizable", Model::CasRegister, Some(Level::Linearizable)),
+            Workload::Echo => ("same-value", Model::Echo, None),
+            Workload::UniqueIds => ("no-duplicates", Model::UniqueIds, None),
+            Workload::Broadcast => eventual(Model::Broadcast),
+            Workload::GSet => eventual(Model::GSet),
+            Workload::GCounter => eventual(Model::GCounter),
+            Workload::PnCounter => eventual(Model::PnCounter),
+            Workload::Kafka => ("ordered-logs", Model::Kafka, None),
+            Workload::TxnListAppend => isolated(Model::ListAppend),
+            Workload::TxnRwRegister => isolated(Model::RwRegister),
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! Operations as requests, and the form of their replies. The source is `doc/workloads.md` of Maelstrom.
+
+use super::{Op, Workload};
+use serde_json::{Value, json};
+use sim_core::Ending;
+use std::collections::BTreeMap;
+
+/// For each log, the next offset to poll.
+pub type Offsets = BTreeMap<String, i64>;
+
+/// The codes of errors after which a request certainly had no effect.
+const DEFINITE: [i64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
+const NO_SUCH_KEY: i64 = 20;
+const MISMATCH: i64 = 22;
+
+/// The result of a `cas` that found another value.
+pub const FOUND_OTHER: &str = "mismatch";
+
+/// The body of the first request of an operation. None if it needs none.
+pub fn request(op: &Op, workload: Workload, offsets: &Offsets) -> Option<Value> {
+    Some(match op {
+        Op::Echo(text) => json!({ "type": "echo", "echo": text }),
+        Op::Generate => json!({ "type": "generate" }),
+        Op::Broadcast(message) => json!({ "type": "broadcast", "message": message }),
+        Op::Add(element) if workload == Workload::GSet => json!({ "type": "add", "element": element }),
+        Op::Add(delta) => json!({ "type": "add", "delta": delta }),
+        Op::Read | Op::FinalRead => json!({ "type": "read" }),
+        Op::Get { key } => json!({ "type": "read", "key": key }),
+        Op::Write { key, value } => json!({ "type": "write", "key": key, "value": value }),
+        Op::Cas { key, from, to } => json!({ "type": "cas", "key": key, "from": from, "to": to }),
+        Op::Txn(steps) => json!({ "type": "txn", "txn": Vec::from_iter(steps.iter().map(|step| step.parts())) }),
+        Op::Send { key, message } => json!({ "type": "send", "key": key.to_string(), "msg": message }),
+        Op::Poll | Op::FinalPoll => json!({ "type": "poll", "offsets": offsets }),
+        Op::Assign(keys) | Op::Resume(keys) => {
+            json!({ "type": "list_committed_offsets", "keys": Vec::from_iter(keys.iter().map(i64::to_string)) })
+        }
+        Op::FinalAssign(_) | Op::Wire(_) => return None,
+    })
+}
+
+/// The field of a reply that has its result.
+fn result_field(request: &Value) -> Option<&'static str> {
+    match request["type"].as_str()? {
+        "echo" => Some("echo"),
+        "generate" => Some("id"),
+        "read" if crate::run::with(|run| run.workload) == Workload::Broadcast => Some("messages"),
+        "read" => Some("value"),
+        "txn" => Some("txn"),
+        "send" => Some("offset"),
+        "poll" => Some("msgs"),
+        "list_committed_offsets" => Some("offsets"),
+        _ => None,
+    }
+}
+
+/// Checks the form of a reply. The error says what it must be.
+pub fn check_reply(request: &Value, reply: &Value) -> Result<(), String> {
+    let kind = request["type"].as_str().unwrap_or_default();
+    if reply["type"] == "error" {
+        return if reply["code"].is_i64() { Ok(()) } else { Err("an error needs a number in \"code\"".into()) };
+    }
+    if reply["type"] != format!("{kind}_ok") {
+        return Err(format!("\"type\" must be \"{kind}_ok\" or \"error\""));
+    }
+    let Some(field) = result_field(request) else { return Ok(()) };
+    let value = reply.get(field).ok_or_else(|| format!("\"{field}\" is missing"))?;
+    let is_pair = |pair: &Value| pair.as_array().is_some_and(|pair| pair.len() == 2 && pair[0].is_i64());
+    let (fits, form) = match (kind, crate::run::with(|run| run.workload)) {
+        ("read", Workload::Broadcast | Workload::GSet) => (is_list(value, &|_| true), "a list"),
+        ("read", Workload::GCounter | Workload::PnCounter) | ("send", _) => (value.is_i64(), "a whole number"),
+        ("poll", _) => (is_map(value, &|log| is_list(log, &is_pair)), "a map from keys to lists of [offset, message]"),
+        ("list_committed_offsets", _) => (is_map(value, &Value::is_i64), "a map from keys to whole numbers"),
+        ("txn", workload) => (
+            completes(&request["txn"], value, workload),
+            "the steps of the request, with the results of the reads in place of null",
+        ),
+        _ => (true, ""),
+    };
+    if fits { Ok(()) } else { Err(format!("\"{field}\" must be {form}")) }
+}
+
+/// Go writes an empty list or map as null.
+fn is_list(value: &Value, fits: &dyn Fn(&Value) -> bool) -> bool {
+    value.is_null() || value.as_array().is_some_and(|items| items.iter().all(fits))
+}
+
+fn is_map(value: &Value, fits: &dyn Fn(&Value) -> bool) -> bool {
+    value.is_null() || value.as_object().is_some_and(|map| map.values().all(fits))
+}
+
+fn completes(asked: &Value, done: &Value, workload: Workload) -> bool {
+    let is_result = |value: &Value| match workload {
+        Workload::TxnListAppend => is_list(value, &Value::is_i64),
+        _ => value.is_null() || value.is_i64(),
+    };
+    let fits = |(asked, done): (&Value, &Value)| match done.as_array().map(Vec::as_slice) {
+        Some([name, key, value]) if name == "r" => asked[0] == *name && asked[1] == *key && is_result(value),
+        _ => asked == done,
+    };
+    let steps = asked.as_array().zip(done.as_array());
+    steps.is_some_and(|(asked, done)| asked.len() == done.len() && asked.iter().zip(done).all(fits))
+}
+
+/// How a request ends with a reply of the right form. The result is JSON, or empty if there is none.
+pub fn ending(request: &Value, reply: &Value) -> Ending<String> {
+    if reply["type"] != "error" {
+        return Ending::Ok(result_field(request).map(|field| reply[field].to_string()).unwrap_or_default());
+    }
+    let has_key = request.get("key").is_some();
+    match (request["type"].as_str(), reply["code"].as_i64().unwrap_or(0)) {
+        (Some("read"), NO_SUCH_KEY) if has_key => Ending::Ok("null".into()),
+        (Some("cas"), NO_SUCH_KEY | MISMATCH) => Ending::Ok(FOUND_OTHER.into()),
+        (_, code) if DEFINITE.contains(&code) => Ending::Fail,
+        _ => Ending::Unknown,
+    }
+}
