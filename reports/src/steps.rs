@@ -38,6 +38,43 @@ pub fn steps(trace: &Trace, from: Time, until: Time, layout: impl Into<Layout>) 
     out
 }
 
+/// Which events a [`log`] has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Logged {
+    /// The messages that nodes and clients receive.
+    pub received: bool,
+    /// The lines that foreign code writes to its log.
+    pub written: bool,
+    /// The messages that nodes and clients send.
+    pub sent: bool,
+}
+
+/// One line for each such event of a run.
+pub fn log(trace: &Trace, logged: Logged) -> impl Iterator<Item = String> {
+    trace.steps.iter().flat_map(move |step| {
+        let is_receipt = matches!(
+            step.cause,
+            TraceCause::Message { .. } | TraceCause::Request { .. } | TraceCause::Answer { .. }
+        );
+        let cause = (logged.received && is_receipt).then(|| caused(&step.cause));
+        let effects = step.effects.iter().filter_map(move |effect| match effect {
+            TraceEffect::Log { text } => logged.written.then(|| text.clone()),
+            TraceEffect::Send { .. } | TraceEffect::Reply { .. } | TraceEffect::Ask { .. } => {
+                logged.sent.then(|| show(effect))
+            }
+            _ => None,
+        });
+        let start = move |text| {
+            format!(
+                "{:>13} {:<4} {text}",
+                clock(step.at),
+                step.node.unwrap_or_default().to_string()
+            )
+        };
+        cause.into_iter().chain(effects).map(start)
+    })
+}
+
 /// One step. A long text continues on the next lines, below where it started.
 fn line(before: &str, (who, style): (&str, Style), text: &str, layout: Layout) -> String {
     let lines = wrap(text, layout.width - LEFT);

@@ -77,7 +77,8 @@ pub fn caveats(outcome: &Outcome) -> String {
     };
     let unpromised = with(|one| one.verdict == Verdict::Broken && !one.promised);
     let unserved = outcome.open_waits.contains_key("recovery").into();
-    let mut parts = Caveats { runs: 1, unserved, unpromised, is_real_time: outcome.is_real_time }.phrases();
+    let mut parts =
+        Caveats { runs: 1, unserved, unpromised, is_real_time: outcome.is_real_time }.phrases();
     let open = with(|one| one.verdict == Verdict::NotJudged && one.promised);
     parts.extend((!open.is_empty()).then(|| format!("not judged: {}", listed(&open))));
     parts.join("; ")

@@ -8,6 +8,20 @@ use std::hash::Hasher;
 /// how to add lines.
 const REWORDED: &str = include_str!("fingerprints.txt");
 
+/// The properties whose reasons start with the name of an anomaly and a colon.
+const NAME_ANOMALIES: [&str; 10] = [
+    "serializable",
+    "strict-serializable",
+    "strong-session-serializable",
+    "snapshot-isolation",
+    "read-committed",
+    "read-uncommitted",
+    "eventual",
+    "ordered-logs",
+    "no-duplicates",
+    "same-value",
+];
+
 /// The fingerprint of a violation. It depends on the property and on the words of the reason, but not on numbers and
 /// names of nodes. For a history that no order explains, only the first operation counts, and for an anomaly only its
 /// name.
@@ -15,7 +29,9 @@ pub fn fingerprint(property: &str, why: &str) -> String {
     const BLAMES: &str = ", which no order";
     let reason = match (why.split_once(BLAMES), property) {
         (Some((operation, _)), _) => operation,
-        (None, "serializable") => why.split(':').next().unwrap_or(why),
+        (None, property) if NAME_ANOMALIES.contains(&property) => {
+            why.split(':').next().unwrap_or(why)
+        }
         _ => why,
     };
     let reason_without_values = without_values(reason);

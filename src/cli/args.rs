@@ -1,6 +1,8 @@
 //! Every command and option, with its help text.
 
 mod check;
+#[cfg(feature = "programs")]
+mod test;
 mod values;
 
 pub use check::Check;
@@ -9,6 +11,8 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 use scenarios::campaign::Search;
 use sim_core::Span;
 use std::path::PathBuf;
+#[cfg(feature = "programs")]
+pub use test::{Concurrency, Distribution, Nemesis, Test};
 pub use values::{Export, Seeds, Shard};
 
 /// The exit codes, printed below the list of commands.
@@ -36,6 +40,10 @@ pub struct Cli {
     /// Options of every command.
     #[command(flatten)]
     pub manner: Manner,
+    /// Let scenario and failure files start or build this program
+    #[cfg(feature = "programs")]
+    #[arg(long, global = true, value_name = "PATH")]
+    pub allow: Vec<String>,
 }
 
 /// How results are printed.
@@ -81,6 +89,9 @@ pub enum Format {
 pub enum Command {
     /// Run scenarios over many seeds and check every run
     Run(Run),
+    /// Test your own program in Python, JavaScript, Go or another language; takes the options of `maelstrom test`
+    #[cfg(feature = "programs")]
+    Test(Box<Test>),
     /// Run several protocols or scenarios on the same seeds and show how they differ
     Compare(Compare),
     /// Run one failure or one seed again and show how it happened

@@ -138,7 +138,7 @@ impl<'a> FailureStore<'a> {
     pub fn keep(&self, mut find: Find) {
         let verdict = &find.failure.verdict;
         let shape = (verdict.property.clone(), verdict.fingerprint.clone());
-        find.failure.replay = replay_file(program::name(), &self.path(&shape));
+        find.failure.replay = replay_file(program::stored(), &self.path(&shape));
         let Ok(mut kept) = self.kept.lock() else { return };
         if kept.failures.get(&shape).is_some_and(|known| known.seed <= find.seed) {
             return;
@@ -182,6 +182,7 @@ impl<'a> FailureStore<'a> {
         let text = std::fs::read(path).ok().filter(|_| length <= LARGEST as u64)?;
         let failure = Failure::read(&text).ok().filter(|failure| {
             failure.scenario == self.text
+                && !self.runner.is_real_time()
                 && failure.overrides.bugs == self.runner.planted
                 && failure.duration() == self.runner.scenario.duration
         });
@@ -218,6 +219,7 @@ impl<'a> FailureStore<'a> {
     /// Prints a summary with the story of a failure, or with what happened in a typical run. Writes the stories to
     /// files.
     pub fn tell(&self, app: &App, mut summary: Summary) -> Summary {
+        self.runner.name_nodes();
         let failures = self.all();
         summary.own_bugs = self.runner.own_bugs();
         for breach in summary.broken.iter_mut().chain(&mut summary.undecided) {

@@ -6,6 +6,7 @@ pub mod campaign;
 pub mod commands;
 pub mod corpus;
 pub mod dry_run;
+pub mod external;
 pub mod failure_store;
 pub mod files;
 pub mod measures;

@@ -13,6 +13,11 @@ use std::sync::OnceLock;
 
 static STARTED: OnceLock<Started> = OnceLock::new();
 
+/// The name and the start of a command line, each with the option `--allow` of this one.
+static ALLOWING: OnceLock<Started> = OnceLock::new();
+/// What stands before and after `--seed` in [`seed_command`].
+static SEED_COMMAND: OnceLock<(String, String)> = OnceLock::new();
+
 struct Started {
     name: String,
     typed: String,
@@ -25,7 +30,43 @@ pub fn name() -> &'static str {
 
 /// The start of a command line that runs this program again.
 pub fn typed() -> &'static str {
-    STARTED.get().map_or("splitbrain", |started| &started.typed)
+    ALLOWING.get().or(STARTED.get()).map_or("splitbrain", |started| &started.typed)
+}
+
+/// The same for a file, which must not depend on where the program lies.
+pub fn stored() -> &'static str {
+    ALLOWING.get().map_or(name(), |allowing| &allowing.name)
+}
+
+/// Lets all printed commands allow these programs.
+#[cfg(feature = "programs")]
+pub fn repeat_allowed(paths: &[String]) {
+    let options: String = paths.iter().map(|path| format!(" --allow {}", quoted(path))).collect();
+    let _ = ALLOWING
+        .set(Started { name: name().to_owned() + &options, typed: typed().to_owned() + &options });
+}
+
+/// The command that runs one seed again. None if `replay` does this.
+pub fn seed_command(seed: u64) -> Option<String> {
+    SEED_COMMAND.get().map(|(start, end)| format!("{start} --seed {seed}{end}"))
+}
+
+/// For a command whose scenario is no file: it runs a seed again itself.
+#[cfg(feature = "programs")]
+pub fn repeat_seeds_with_this_command() {
+    let mut words = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned());
+    let mut command = STARTED.get().map_or("splitbrain", |started| &started.typed).to_owned();
+    while let Some(word) = words.next().filter(|word| word != "--") {
+        let (option, value) =
+            word.split_once('=').map_or((word.as_str(), None), |(a, b)| (a, Some(b)));
+        match ["--seed", "--seeds", "--test-count"].contains(&option) {
+            true if value.is_none() => drop(words.next()),
+            true => {}
+            false => command += &format!(" {}", quoted(&word)),
+        }
+    }
+    let rest: String = words.map(|word| format!(" {}", quoted(&word))).collect();
+    let _ = SEED_COMMAND.set((command, if rest.is_empty() { rest } else { format!(" --{rest}") }));
 }
 
 /// A text in which hints start with `splitbrain`, with what the user types instead.

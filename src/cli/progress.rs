@@ -93,6 +93,13 @@ impl Progress {
         }
     }
 
+    /// Prints a line above the bar.
+    pub fn note(&self, line: &str) {
+        if !self.quiet {
+            self.bar.suspend(|| terminal::note(line));
+        }
+    }
+
     /// Removes the bar.
     pub fn clear(&self) {
         self.bar.finish_and_clear();

@@ -1,11 +1,11 @@
 //! Known failures, which run before anything else: the failure files of a directory, and the regression scenarios that
 //! `shrink` has written.
 
-use crate::cli::commands::replay::Kept;
+use crate::cli::commands::replay::{Kept, why_it_departs};
 use crate::cli::commands::{App, Exit, on_cores};
 use crate::cli::report::layout;
 use crate::cli::sources::{self, Source};
-use crate::cli::{names, program};
+use crate::cli::{external, names, program};
 use protocols::Entry;
 use reports::known::{Fate, Kind, Known};
 use scenarios::failure::Replayed;
@@ -57,7 +57,9 @@ impl Regressions<'_> {
     fn play_one(&self, app: &App, source: &Source) -> Result<Vec<Known>, String> {
         let mut all = Vec::new();
         for (scenario, subject) in source.scenario.members() {
-            if !self.protocols.contains(subject.protocol.as_str()) {
+            if !self.protocols.contains(subject.protocol.as_str())
+                || external::is_other_program(&subject.options)
+            {
                 continue;
             }
             let bugs = names::bugs_of(app.catalogue, &subject.protocol, self.bugs);
@@ -173,8 +175,7 @@ fn replay_one(app: &App, path: PathBuf) -> Result<Known, String> {
         }
         (None, Replayed::Same) => (Fate::Holds, "the same run now passes this check".to_owned()),
         (None, Replayed::Departs(place)) => {
-            let (after, by, why) =
-                (place.after, place.by, failure.why_it_departs_in(runner.entry()));
+            let (after, by, why) = (place.after, place.by, why_it_departs(failure, &runner));
             let place = format!("the run has changed between steps {after} and {by}");
             (Fate::Holds, format!("{place}: {why}"))
         }

@@ -150,7 +150,7 @@ pub fn by_seed(runner: &Runner<'_>, seed: u64) -> String {
         [] => String::new(),
         bugs => format!(" --bug {}", bugs.join(",")),
     };
-    format!("{}{seed}{bugs}", before_seed(runner))
+    program::seed_command(seed).unwrap_or_else(|| format!("{}{seed}{bugs}", before_seed(runner)))
 }
 
 /// The same command without the seed at its end, and without planted bugs.

@@ -49,7 +49,9 @@ impl Guest for Instance {
 pub fn describe(end: &End, when: &str) -> String {
     match end {
         End::Exited(lock_step::UNSUPPORTED) => {
-            format!("used something that cannot run in virtual time{when}. Test it with `--real-time`")
+            format!(
+                "used something that cannot run in virtual time{when}. Test it with `--real-time`"
+            )
         }
         End::Exited(0) => format!("exited{when}. A node must read its input until it is killed"),
         End::Exited(code) => format!("exited with code {code}{when}"),
@@ -59,7 +61,9 @@ pub fn describe(end: &End, when: &str) -> String {
              for an endless loop, or for a loop that polls without a sleep"
         ),
         End::OutOfMemory => format!("needs more than {} MiB of memory{when}", MOST_MEMORY >> 20),
-        End::TooMuchOutput => format!("wrote more than {} MiB without waiting{when}", MOST_OUTPUT >> 20),
+        End::TooMuchOutput => {
+            format!("wrote more than {} MiB without waiting{when}", MOST_OUTPUT >> 20)
+        }
     }
 }
 
@@ -74,7 +78,11 @@ pub struct Stage {
 
 impl Default for Stage {
     fn default() -> Self {
-        Stage { program: Err("a program runs only in a scenario".into()), directory: None, pace: None }
+        Stage {
+            program: Err("a program runs only in a scenario".into()),
+            directory: None,
+            pace: None,
+        }
     }
 }
 
@@ -97,7 +105,9 @@ impl Stage {
         let program = self.program.clone()?;
         let args = &program.options.args;
         Ok(match (&program.form, self.pace.clone()) {
-            (Form::Wasi(module), _) => Box::new(module.start(&[&["node".into()], &args[..]].concat(), seed)),
+            (Form::Wasi(module), _) => {
+                Box::new(module.start(&[&["node".into()], &args[..]].concat(), seed))
+            }
             (Form::LockStep(interpreter), _) => {
                 let home = self.home(node)?;
                 let shared = home.parent().unwrap_or(Path::new(""));
@@ -106,8 +116,12 @@ impl Stage {
                 Box::new(lock_step::LockStep::start(command, seed, interpreter.clone())?)
             }
             (Form::RealTime { interpreter, .. }, pace) => {
-                let mut command = std::process::Command::new(interpreter.as_ref().unwrap_or(&program.path));
-                command.args(interpreter.as_ref().map(|_| &program.path)).args(args).current_dir(self.home(node)?);
+                let mut command =
+                    std::process::Command::new(interpreter.as_ref().unwrap_or(&program.path));
+                command
+                    .args(interpreter.as_ref().map(|_| &program.path))
+                    .args(args)
+                    .current_dir(self.home(node)?);
                 Box::new(real_time::RealTime::start(command, pace.expect("set for this form"))?)
             }
         })

@@ -78,9 +78,12 @@ impl Message {
 
     /// Reads a line that a program wrote. The error continues the sentence "n1 wrote …".
     pub fn read(line: &str, nodes: u32) -> Result<Message, String> {
-        const LOGS: &str = "Standard output is only for messages, one in each line; write logs to standard error";
+        const LOGS: &str =
+            "Standard output is only for messages, one in each line; write logs to standard error";
         let is_object = line.starts_with('{');
-        let Some(Envelope { src, dest, body }) = serde_json::from_str(line).ok().filter(|_| is_object) else {
+        let Some(Envelope { src, dest, body }) =
+            serde_json::from_str(line).ok().filter(|_| is_object)
+        else {
             return Err(format!("a line that is not a JSON object: {}. {LOGS}", quoted(line)));
         };
         let wrong = |what: &str, help: &str| format!("a message {what}: {}. {help}", quoted(line));
@@ -89,7 +92,11 @@ impl Message {
                 wrong(&format!("without \"{key}\""), "A message has \"src\", \"dest\" and \"body\"")
             })?;
             name.as_str().and_then(|name| Address::named(name, nodes)).ok_or_else(|| {
-                let known = format!("The nodes are n0 to n{}, and the services {}", nodes - 1, Service::names());
+                let known = format!(
+                    "The nodes are n0 to n{}, and the services {}",
+                    nodes - 1,
+                    Service::names()
+                );
                 wrong(&format!("whose \"{key}\" does not exist"), &known)
             })
         };
@@ -113,8 +120,12 @@ impl Message {
 
     pub fn show(&self) -> String {
         match (self.src, self.dest) {
-            (_, Address::Service(service)) => format!("to {}: {}", service.name(), shown(&self.body)),
-            (Address::Service(service), _) => format!("from {}: {}", service.name(), shown(&self.body)),
+            (_, Address::Service(service)) => {
+                format!("to {}: {}", service.name(), shown(&self.body))
+            }
+            (Address::Service(service), _) => {
+                format!("from {}: {}", service.name(), shown(&self.body))
+            }
             _ => shown(&self.body),
         }
     }

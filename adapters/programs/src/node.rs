@@ -157,7 +157,11 @@ impl Running {
     fn greet(&mut self, ctx: &mut Ctx) {
         if let Some(body) = self.greetings.front() {
             ctx.set_timer(Timer::Greeting, Span::secs(1));
-            return self.inbox.push_back(Message::new(Address::Greeter, Address::Id(ctx.id()), body));
+            return self.inbox.push_back(Message::new(
+                Address::Greeter,
+                Address::Id(ctx.id()),
+                body,
+            ));
         }
         ctx.cancel_timer(Timer::Greeting);
         self.inbox.extend(self.held.drain(..));
@@ -165,8 +169,11 @@ impl Running {
 
     fn wait_for_greeting(&mut self, ctx: &mut Ctx) -> Step {
         self.seconds_waited += 1;
-        if let Some(greeting) = self.greetings.front().filter(|_| self.seconds_waited >= GREETING_SECONDS) {
-            let unfinished = self.stdout.take().map(|line| format!(" It wrote {} without one.", quoted(&line)));
+        if let Some(greeting) =
+            self.greetings.front().filter(|_| self.seconds_waited >= GREETING_SECONDS)
+        {
+            let unfinished =
+                self.stdout.take().map(|line| format!(" It wrote {} without one.", quoted(&line)));
             return Err(format!(
                 "did not answer {} within {GREETING_SECONDS} s. Each message must end with a line break.{} Flush \
                  standard output after each message",
@@ -210,7 +217,9 @@ impl Running {
                 self.send(message, ctx)?;
                 continue;
             };
-            let answer = run::with(|run| run.services.answer(service, message.src, &message.fields(), ctx.rng()));
+            let answer = run::with(|run| {
+                run.services.answer(service, message.src, &message.fields(), ctx.rng())
+            });
             if !matches!(message.src, Address::Service(_)) {
                 self.travel(Message::new(message.dest, message.src, &answer), ctx);
             }
@@ -239,8 +248,9 @@ fn greetings(ctx: &Ctx) -> VecDeque<Value> {
     let me = ctx.id().to_string();
     let init = json!({ "type": "init", "msg_id": 1, "node_id": me, "node_ids": names });
     let topology = run::with(|run| (run.workload == Workload::Broadcast).then_some(run.topology));
-    let topology = topology
-        .map(|topology| json!({ "type": "topology", "msg_id": 2, "topology": topology.of(&names) }));
+    let topology = topology.map(
+        |topology| json!({ "type": "topology", "msg_id": 2, "topology": topology.of(&names) }),
+    );
     [init].into_iter().chain(topology).collect()
 }
 

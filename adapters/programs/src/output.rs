@@ -42,7 +42,10 @@ impl Lines {
     }
 
     pub fn too_long() -> String {
-        format!("wrote a line of more than {} MiB. End each message with a line break", LONGEST_LINE >> 20)
+        format!(
+            "wrote a line of more than {} MiB. End each message with a line break",
+            LONGEST_LINE >> 20
+        )
     }
 }
 
@@ -64,9 +67,12 @@ impl Log {
         }
         let lines = Vec::from_iter(lines.iter().map(|line| shown(line)));
         // Go prints the reason of a panic first, and then the stacks of its goroutines.
-        let is_reason = |line: &String| line.starts_with("panic: ") || line.starts_with("fatal error: ");
+        let is_reason =
+            |line: &String| line.starts_with("panic: ") || line.starts_with("fatal error: ");
         let from = lines.iter().position(is_reason).filter(|_| has_ended);
-        self.last.extend(from.map_or(&lines[..], |from| &lines[from..lines.len().min(from + LAST)]).to_vec());
+        self.last.extend(
+            from.map_or(&lines[..], |from| &lines[from..lines.len().min(from + LAST)]).to_vec(),
+        );
         self.last.drain(..self.last.len().saturating_sub(LAST));
         lines
     }
@@ -103,7 +109,12 @@ impl Allowance {
 
     pub fn new(per_second: u32, now: Time) -> Allowance {
         let per_second = u64::from(per_second);
-        Allowance { per_second, left: per_second * Self::MESSAGE, updated: now, sent: BTreeMap::new() }
+        Allowance {
+            per_second,
+            left: per_second * Self::MESSAGE,
+            updated: now,
+            sent: BTreeMap::new(),
+        }
     }
 
     pub fn add_request(&mut self) {

@@ -64,7 +64,8 @@ pub fn needs_permission(bin: &str) -> bool {
 
 /// How a program that runs in real time could run in virtual time, if it can.
 pub fn advice(bin: &str) -> Option<&'static str> {
-    let is_go = matches!(Kind::of(Path::new(bin)), Ok(Kind::Executable)) && go::is_binary(Path::new(bin));
+    let is_go =
+        matches!(Kind::of(Path::new(bin)), Ok(Kind::Executable)) && go::is_binary(Path::new(bin));
     is_go.then_some(
         "this Go binary runs in real time. For virtual time, replay and a simulated disk, name the directory of its \
          package in `--bin`",
@@ -86,10 +87,16 @@ impl Program {
         let real_time = |interpreter| Form::RealTime { interpreter, tapes: Tapes::default() };
         let (form, hash) = match kind {
             Kind::Wasi | Kind::Go if options.real_time => {
-                return Err(format!("{bin} runs only in virtual time; for real time, name an executable"));
+                return Err(format!(
+                    "{bin} runs only in virtual time; for real time, name an executable"
+                ));
             }
-            Kind::Wasi => wasi(read_module(&path).map_err(|why| format!("cannot read {bin}: {why}"))?)?,
-            Kind::Go => wasi(go::build(&path).map_err(|why| format!("cannot build {bin}: {why}"))?)?,
+            Kind::Wasi => {
+                wasi(read_module(&path).map_err(|why| format!("cannot read {bin}: {why}"))?)?
+            }
+            Kind::Go => {
+                wasi(go::build(&path).map_err(|why| format!("cannot build {bin}: {why}"))?)?
+            }
             Kind::Script(language, interpreter) => {
                 let form = match options.real_time {
                     true => real_time(Some(interpreter)),
@@ -99,7 +106,13 @@ impl Program {
             }
             Kind::Executable => (real_time(None), hash::of_file(&path)),
         };
-        Ok(Program { options: options.clone(), path, form, hash, has_run_twice: AtomicBool::new(false) })
+        Ok(Program {
+            options: options.clone(),
+            path,
+            form,
+            hash,
+            has_run_twice: AtomicBool::new(false),
+        })
     }
 
     /// True for the first run in lock step. A launcher cannot replace everything, so two runs must show that it works.
@@ -113,7 +126,8 @@ impl Program {
             let name = if interpreter.language == Language::Python { "Python" } else { "Node.js" };
             versions.push((name.to_owned(), interpreter.version.clone()));
         }
-        let refused = FaultKind::ALL.into_iter().filter_map(|kind| Some((kind, self.refuses(kind)?)));
+        let refused =
+            FaultKind::ALL.into_iter().filter_map(|kind| Some((kind, self.refuses(kind)?)));
         let is_real_time = matches!(self.form, Form::RealTime { .. });
         External { versions, is_real_time, refused: refused.collect() }
     }
@@ -124,7 +138,9 @@ impl Program {
         match self.form {
             Form::Wasi(_) => None,
             _ if needs_disk => Some("only Go packages and WASI modules have a simulated disk"),
-            Form::RealTime { .. } if kind.disturbs() == Disturbs::Clock => Some("it reads the real clock"),
+            Form::RealTime { .. } if kind.disturbs() == Disturbs::Clock => {
+                Some("it reads the real clock")
+            }
             _ => None,
         }
     }
@@ -132,7 +148,10 @@ impl Program {
 
 fn read_module(path: &Path) -> std::io::Result<Vec<u8>> {
     if path.metadata()?.len() > LARGEST_MODULE {
-        return Err(std::io::Error::other(format!("it is larger than {} MiB", LARGEST_MODULE >> 20)));
+        return Err(std::io::Error::other(format!(
+            "it is larger than {} MiB",
+            LARGEST_MODULE >> 20
+        )));
     }
     std::fs::read(path)
 }

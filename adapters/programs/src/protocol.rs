@@ -32,7 +32,8 @@ impl Protocol for Node {
         Promise::all_under(&kinds, workload::promises())
     }
     fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        let ends_with_reads = setup.clients.is_some() && run::with(|run| run.workload.has_final_reads());
+        let ends_with_reads =
+            setup.clients.is_some() && run::with(|run| run.workload.has_final_reads());
         match property {
             "catch-up" => false,
             "live-again" => !ends_with_reads,
@@ -54,9 +55,9 @@ impl Protocol for Node {
     }
     fn complaint(options: &Options) -> Option<String> {
         match options {
-            _ if options.bin.is_empty() => {
-                Some("`bin` is missing; write the path of the program, such as bin = \"node.py\"".into())
-            }
+            _ if options.bin.is_empty() => Some(
+                "`bin` is missing; write the path of the program, such as bin = \"node.py\"".into(),
+            ),
             Options { max_messages: 0, .. } => Some("`max-messages` must be at least 1".into()),
             _ => None,
         }

@@ -46,7 +46,13 @@ pub struct Services {
 
 impl Services {
     /// The body of the answer to a request.
-    pub fn answer(&mut self, service: Service, caller: Address, request: &Value, rng: &mut Rng) -> Value {
+    pub fn answer(
+        &mut self,
+        service: Service,
+        caller: Address,
+        request: &Value,
+        rng: &mut Rng,
+    ) -> Value {
         let key = request["key"].to_string();
         let mut answer = match service {
             Service::LinKv => {
@@ -69,7 +75,9 @@ impl Services {
 
 /// The answer to a request if its key has this value, and the new value if it changes.
 fn execute(request: &Value, old: Option<&Value>) -> (Value, Option<Value>) {
-    let done = |kind: &str, new: &Value| (json!({ "type": kind }), (old != Some(new)).then(|| new.clone()));
+    let done = |kind: &str, new: &Value| {
+        (json!({ "type": kind }), (old != Some(new)).then(|| new.clone()))
+    };
     match (request["type"].as_str().unwrap_or_default(), old) {
         ("read", Some(value)) => (json!({ "type": "read_ok", "value": value }), None),
         ("write", _) => done("write_ok", &request["value"]),
@@ -98,7 +106,8 @@ struct Sequential {
 
 impl Sequential {
     fn answer(&mut self, caller: Address, key: String, request: &Value, rng: &mut Rng) -> Value {
-        let (seen, versions) = (self.seen.entry(caller).or_default(), self.versions.entry(key).or_default());
+        let (seen, versions) =
+            (self.seen.entry(caller).or_default(), self.versions.entry(key).or_default());
         let oldest = self.newest.saturating_sub(STATES - 1);
         let started = |state: u64| versions.partition_point(|(since, _)| *since <= state);
         let value_in = |state: u64| versions[..started(state)].last().map(|(_, value)| value);
@@ -130,7 +139,8 @@ impl LastWriteWins {
     fn answer(&mut self, key: String, request: &Value, rng: &mut Rng) -> Value {
         let replicas = self.values.entry(key).or_default();
         let [from, to, asked] = [(); 3].map(|()| rng.index(REPLICAS));
-        let timestamp = |replica: usize| replicas[replica].as_ref().map(|(timestamp, _)| *timestamp);
+        let timestamp =
+            |replica: usize| replicas[replica].as_ref().map(|(timestamp, _)| *timestamp);
         if timestamp(from) > timestamp(to) {
             replicas[to] = replicas[from].clone();
         }
@@ -188,7 +198,8 @@ mod tests {
 
     #[test]
     fn cas_creates_a_key_only_on_request() {
-        let cas = |create| json!({ "type": "cas", "from": 1, "to": 2, "create_if_not_exists": create });
+        let cas =
+            |create| json!({ "type": "cas", "from": 1, "to": 2, "create_if_not_exists": create });
         assert_eq!(execute(&cas(false), None).0["code"], 20);
         assert_eq!(execute(&cas(true), None).1, Some(json!(2)));
         assert_eq!(execute(&cas(true), Some(&json!(3))).0["code"], 22);

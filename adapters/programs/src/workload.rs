@@ -38,13 +38,25 @@ const EACH_KIND: &str = "each-kind-served";
 const JUDGED: [(&str, &str); 11] = [
     ("same-value", "an echo returns what it was sent"),
     ("no-duplicates", "no two requests get the same id"),
-    ("eventual", "reads show only updates that were made, and the final reads show all that succeeded"),
+    (
+        "eventual",
+        "reads show only updates that were made, and the final reads show all that succeeded",
+    ),
     ("linearizable", "each operation takes effect at one instant between its call and its return"),
     ("ordered-logs", "each offset has one message, and polls return all messages in order"),
-    ("strict-serializable", "each transaction takes effect at one instant between its call and its return"),
-    ("strong-session-serializable", "one order of the transactions explains all reads, and keeps each client's order"),
+    (
+        "strict-serializable",
+        "each transaction takes effect at one instant between its call and its return",
+    ),
+    (
+        "strong-session-serializable",
+        "one order of the transactions explains all reads, and keeps each client's order",
+    ),
     ("serializable", "one order of the transactions explains all reads"),
-    ("snapshot-isolation", "each transaction reads one snapshot, and concurrent ones do not write the same key"),
+    (
+        "snapshot-isolation",
+        "each transaction reads one snapshot, and concurrent ones do not write the same key",
+    ),
     ("read-committed", "transactions read only committed data"),
     ("read-uncommitted", "the writes of different transactions are not interleaved"),
 ];
@@ -114,14 +126,26 @@ impl Model for Requests {
     }
     fn own_measures() -> Vec<OwnMeasure> {
         vec![
-            own_measure!("availability", Ratio, "share of the operations that succeeded, until all faults healed")
-                .labelled("availability")
-                .asks("Which share of the operations succeeds?", Better::More),
-            own_measure!("stable-latency-median", Time, "median time until all later reads contain a new value")
-                .labelled("median stable latency")
-                .asks("How soon do all reads contain a new value?", Better::Less),
-            own_measure!("stable-latency-max", Time, "longest time until all later reads contain a new value")
-                .labelled("max stable latency"),
+            own_measure!(
+                "availability",
+                Ratio,
+                "share of the operations that succeeded, until all faults healed"
+            )
+            .labelled("availability")
+            .asks("Which share of the operations succeeds?", Better::More),
+            own_measure!(
+                "stable-latency-median",
+                Time,
+                "median time until all later reads contain a new value"
+            )
+            .labelled("median stable latency")
+            .asks("How soon do all reads contain a new value?", Better::Less),
+            own_measure!(
+                "stable-latency-max",
+                Time,
+                "longest time until all later reads contain a new value"
+            )
+            .labelled("max stable latency"),
         ]
     }
 }

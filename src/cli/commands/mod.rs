@@ -15,9 +15,11 @@ mod run;
 mod schema;
 mod shell;
 mod shrink;
+#[cfg(feature = "programs")]
+mod test;
 
 use crate::cli::args::{Cli, Command, Format, Manner};
-use crate::cli::{files, names, program, terminal};
+use crate::cli::{external, files, names, program, terminal};
 use anstyle::AnsiColor;
 use protocols::Catalogue;
 use reports::Colour;
@@ -193,7 +195,9 @@ impl App {
 
 /// Runs the command that the user has typed.
 pub fn run(catalogue: Catalogue, cli: Cli) -> ExitCode {
-    let Cli { mut command, manner } = cli;
+    external::allow(&cli);
+    let Cli { mut command, manner, .. } = cli;
+    let catalogue = external::catalogue(catalogue, &command);
     let stop = Arc::new(AtomicBool::new(false));
     let outputs = outputs(&command);
     let to_out = outputs.iter().filter(|path| files::is_standard(path)).count();
@@ -224,6 +228,8 @@ pub fn run(catalogue: Catalogue, cli: Cli) -> ExitCode {
 fn dispatch(app: &App, command: Command) -> Exit {
     match command {
         Command::Run(args) => run::run(app, &args),
+        #[cfg(feature = "programs")]
+        Command::Test(args) => test::run(app, &args),
         Command::Compare(args) => compare::run(app, &args),
         Command::Replay(args) => replay::run(app, &args),
         Command::Play(args) => play::run(app, &args),
@@ -245,6 +251,8 @@ fn dispatch(app: &App, command: Command) -> Exit {
 fn outputs(command: &Command) -> Vec<&Path> {
     let (files, exports) = match command {
         Command::Run(args) => (vec![&args.trace, &args.report, &args.measures], &*args.export),
+        #[cfg(feature = "programs")]
+        Command::Test(args) => (vec![&args.save, &args.report], &*args.export),
         Command::Replay(args) => (vec![&args.trace, &args.report], &*args.export),
         Command::Fuzz(args) => (vec![&args.junit, &args.json], &[][..]),
         Command::Merge(args) => (vec![&args.output, &args.junit], &[][..]),
@@ -261,6 +269,8 @@ fn outputs(command: &Command) -> Vec<&Path> {
 fn warn_of_report(app: &App, command: &Command) {
     let path = match command {
         Command::Run(args) => &args.report,
+        #[cfg(feature = "programs")]
+        Command::Test(args) => &args.report,
         Command::Replay(args) => &args.report,
         Command::Check(args) => &args.report,
         _ => return,

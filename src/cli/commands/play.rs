@@ -8,7 +8,7 @@ use super::{App, Exit};
 use crate::cli::args::Play;
 use crate::cli::serve::{Server, Site};
 use crate::cli::sources::{self, Source};
-use crate::cli::{program, terminal};
+use crate::cli::{external, program, terminal};
 use live::lessons;
 use reports::page::live::Start;
 use scenarios::run::{Case, Runner};
@@ -34,6 +34,7 @@ fn play(app: &App, args: &Play) -> Result<Exit, String> {
         );
     }
     let scenario = first_scenario(app, args, args.what.as_deref().filter(|_| lesson.is_none()))?;
+    external::seal();
     // The first run shows whether the page can show the scenario.
     let asked = serde_json::json!({ "scenario": scenario, "lesson": lesson }).to_string();
     let program = program::typed();
@@ -65,8 +66,10 @@ fn play(app: &App, args: &Play) -> Result<Exit, String> {
 
 /// The scenario with which the page starts.
 fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, String> {
-    let written =
-        |runner: &Runner<'_>, case: &Case<'_>| live::first_scenario(app.catalogue, runner, case);
+    let written = |runner: &Runner<'_>, case: &Case<'_>| match runner.is_real_time() {
+        true => Err("this program runs in real time; `play` needs runs that repeat".to_owned()),
+        false => live::first_scenario(app.catalogue, runner, case),
+    };
     let Source { name, scenario, .. } = match what {
         None => {
             let wanted = args.protocol.as_deref().unwrap_or("raft");

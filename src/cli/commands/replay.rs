@@ -261,6 +261,26 @@ pub(super) fn departs(
     outcome: &Outcome,
 ) -> bool {
     let Replayed::Departs(place) = failure.compare(outcome) else { return false };
+    let versions =
+        runner.external().and_then(|program| failure.changed_versions(&program.versions));
+    if versions.is_some() || runner.is_real_time() {
+        let why = versions.unwrap_or_else(|| "the program runs in real time".into());
+        let property = &failure.verdict.property;
+        let result = match outcome.finding(property).map(|finding| finding.verdict) {
+            Some(Verdict::Broken) => "still violate",
+            Some(Verdict::Holds) if runner.is_real_time() => "did not violate, this time,",
+            Some(Verdict::Holds) => "no longer violate",
+            _ => "no longer lead to a verdict on",
+        };
+        let text =
+            format!("The same faults {result} {property}. This is not the recorded run: {why}.");
+        if app.is_json() {
+            app.warn(&text)
+        } else {
+            app.say(&text)
+        }
+        return false;
+    }
     if failure.is_from_another_version() && failure.is_as_written() {
         let this = env!("CARGO_PKG_VERSION");
         app.warn(&format!(
@@ -277,9 +297,14 @@ pub(super) fn departs(
         failure.seed,
         place.after,
         place.by,
-        failure.why_it_departs_in(runner.entry()),
+        why_it_departs(failure, runner),
     ));
     true
+}
+
+/// Why a run differs from the recorded one. The text ends a sentence.
+pub(crate) fn why_it_departs(failure: &Failure, runner: &Runner<'_>) -> String {
+    failure.changed_versions(&runner.versions()).unwrap_or_else(|| failure.why_it_departs())
 }
 
 /// Everything that failed or was not decided. The property of the failure file comes first.

@@ -45,7 +45,7 @@ pub fn run(app: &App, args: &Run) -> Exit {
         Ok(measures) => measures,
         Err(why) => return app.complain(&why),
     };
-    let exit = run_all(app, args, &sources, measures.as_mut());
+    let exit = run_all(app, args, &sources, measures.as_mut(), &|_, _| ());
     // After an interruption, the file contains what was measured until then.
     match measures.map(|measures| measures.write()) {
         Some(Err(why)) => exit.and(app.complain(&why)),
@@ -53,12 +53,13 @@ pub fn run(app: &App, args: &Run) -> Exit {
     }
 }
 
-/// Runs the scenarios, one protocol after the other.
-fn run_all(
+/// Runs the scenarios, one protocol after the other. `after` is called after the report of each.
+pub(super) fn run_all(
     app: &App,
     args: &Run,
     sources: &[Source],
     mut measures: Option<&mut Measures<'_>>,
+    after: &dyn Fn(&Runner<'_>, &Summary),
 ) -> Exit {
     let mut exit = regressions(app, args, sources).unwrap_or_else(|why| app.complain(&why));
     for source in sources {
@@ -68,8 +69,13 @@ fn run_all(
                 return exit.max(Exit::Interrupted);
             }
             let bugs = names::bugs_of(app.catalogue, &subject.protocol, &args.bug);
-            let done = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)
-                .and_then(|runner| run_one(app, args, source, &runner, measures.as_deref_mut()));
+            let done = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs).and_then(
+                |runner| {
+                    let done = run_one(app, args, source, &runner, measures.as_deref_mut())?;
+                    done.1.iter().for_each(|summary| after(&runner, summary));
+                    Ok(done)
+                },
+            );
             match done {
                 Ok((one, summary)) => {
                     exit = exit.max(one);
@@ -151,6 +157,12 @@ fn run_one(
     if args.dry_run {
         return dry_run(app, runner, seeds.start).map(|exit| (exit, None));
     }
+    if args.twice && runner.is_real_time() {
+        return Err(
+            "--twice cannot apply: this program runs in real time, so no two runs are the same"
+                .into(),
+        );
+    }
     if args.trace.is_some() || args.report.is_some() || !args.export.is_empty() {
         report::warn_if_huge(app, &runner.case(seeds.start));
     }
@@ -161,6 +173,9 @@ fn run_one(
     let seen = |case: &Case<'_>, outcome: &Outcome| {
         let failed = outcome.verdict() != Verdict::Holds;
         progress.step(failed);
+        if runner.external().is_some() && case.seed == seeds.start && count > 1 {
+            progress.note(&first_verdict(outcome));
+        }
         store.see(case, outcome);
         store.see_undecided(case, outcome);
         if args.twice
@@ -217,6 +232,19 @@ fn run_one(
     }
     let exit = if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit };
     Ok((exit, Some(summary)))
+}
+
+/// The result of a program's first seed, which is known long before that of all seeds.
+fn first_verdict(outcome: &Outcome) -> String {
+    let verdict = outcome.verdict();
+    let found = outcome.findings.iter().find(|one| one.verdict == verdict && one.promised);
+    match (verdict, found) {
+        (Verdict::Broken, Some(one)) => format!("Seed {} violates {}", outcome.seed, one.property),
+        (Verdict::Unknown, Some(one)) => {
+            format!("Seed {} leaves {} undecided", outcome.seed, one.property)
+        }
+        _ => format!("Seed {} passed", outcome.seed),
+    }
 }
 
 /// The kinds of random fault that were possible and occurred in no run. Written faults are reported one by one.

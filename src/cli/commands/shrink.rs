@@ -31,6 +31,9 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, String> {
     if let Some(bug) = args.bug.iter().find(|bug| !failure.overrides.bugs.contains(bug)) {
         return Err(other_bug(&kept, bug));
     }
+    if runner.is_real_time() {
+        return Err("this program runs in real time; `shrink` needs runs that repeat".into());
+    }
     let case = kept.case(&runner)?;
     let again = runner.run_case(&case, Extras::default());
     if departs(app, &runner, failure, &again.outcome) {

@@ -33,7 +33,12 @@ impl Group {
     fn start() -> std::io::Result<Group> {
         let mut watchdog = Command::new("/bin/sh");
         watchdog.args(["-c", WATCHDOG]).env_clear().process_group(0);
-        watchdog.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn().map(Group)
+        watchdog
+            .stdin(Stdio::piped())
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .spawn()
+            .map(Group)
     }
 
     fn signal(&self, signal: Signal) {
@@ -53,7 +58,9 @@ impl Child {
         allow_many_pipes();
         let name = command.get_program().to_string_lossy().into_owned();
         let wrong = |why: std::io::Error| match why.kind() {
-            ErrorKind::NotFound => format!("the interpreter in the first line of {name} does not exist"),
+            ErrorKind::NotFound => {
+                format!("the interpreter in the first line of {name} does not exist")
+            }
             _ => format!("cannot execute {name}: {why}"),
         };
         let group = Group::start().map_err(|why| format!("cannot start /bin/sh: {why}"))?;
@@ -125,7 +132,8 @@ impl Child {
     pub fn check(&mut self, turn: &mut Turn) -> Option<Duration> {
         if let Ok(Some(status)) = self.process.try_wait() {
             self.read_errors(turn);
-            let killed = || End::Crashed(format!("it got the signal {}", status.signal().unwrap_or(0)));
+            let killed =
+                || End::Crashed(format!("it got the signal {}", status.signal().unwrap_or(0)));
             turn.end = Some(status.code().map_or_else(killed, End::Exited));
             return None;
         }

@@ -47,7 +47,8 @@ impl Language {
         };
         let path = directory.join(name);
         if !path.exists() {
-            std::fs::write(&path, text).map_err(|why| format!("cannot write {}: {why}", path.display()))?;
+            std::fs::write(&path, text)
+                .map_err(|why| format!("cannot write {}: {why}", path.display()))?;
         }
         Ok(path)
     }
@@ -70,15 +71,20 @@ impl Interpreter {
     pub fn check(language: Language, name: &Path) -> Result<Interpreter, String> {
         let (variable, shown) = (language.interpreter().0, name.display());
         let help = format!("Set {variable} to the path of another interpreter");
-        let directory = tempfile::tempdir().map_err(|why| format!("cannot create a temporary directory: {why}"))?;
+        let directory = tempfile::tempdir()
+            .map_err(|why| format!("cannot create a temporary directory: {why}"))?;
         let launcher = language.launcher(directory.path())?;
         let output = Command::new(name).arg(launcher).arg("--check").stdin(Stdio::null()).output();
         let output = output.map_err(|why| format!("cannot start {shown}: {why}. {help}"))?;
         let text = String::from_utf8_lossy(&output.stdout);
-        let Some((version, path)) = text.trim().split_once('\n').filter(|_| output.status.success()) else {
+        let Some((version, path)) =
+            text.trim().split_once('\n').filter(|_| output.status.success())
+        else {
             let why = String::from_utf8_lossy(&output.stderr);
             let why = why.lines().last().unwrap_or("it printed no version").trim_end_matches('.');
-            return Err(format!("{shown} cannot run in virtual time: {why}. {help}, or add `--real-time`"));
+            return Err(format!(
+                "{shown} cannot run in virtual time: {why}. {help}, or add `--real-time`"
+            ));
         };
         let setarch = Command::new("setarch").args(["-R", "true"]).stdin(Stdio::null()).output();
         Ok(Interpreter {
@@ -92,7 +98,8 @@ impl Interpreter {
 
     /// The command that needs only the program and its arguments. The launcher is written to `directory`.
     pub fn command(&self, directory: &Path, seed: u64) -> Result<Command, String> {
-        let mut command = Command::new(if self.fixes_addresses { Path::new("setarch") } else { &self.path });
+        let mut command =
+            Command::new(if self.fixes_addresses { Path::new("setarch") } else { &self.path });
         if self.fixes_addresses {
             command.arg("-R").arg(&self.path);
         }
@@ -112,8 +119,18 @@ pub struct LockStep {
 }
 
 impl LockStep {
-    pub fn start(command: Command, seed: u64, interpreter: Arc<Interpreter>) -> Result<LockStep, String> {
-        Ok(LockStep { child: Child::start(command)?, interpreter, seed, turns: 0, input: Fold::default() })
+    pub fn start(
+        command: Command,
+        seed: u64,
+        interpreter: Arc<Interpreter>,
+    ) -> Result<LockStep, String> {
+        Ok(LockStep {
+            child: Child::start(command)?,
+            interpreter,
+            seed,
+            turns: 0,
+            input: Fold::default(),
+        })
     }
 
     /// Collects output until the launcher ends the turn.

@@ -45,7 +45,14 @@ impl Pace {
     pub fn new(tapes: Tapes, inputs: &str) -> Pace {
         let name = text_hash(inputs);
         let playing = tapes.lock().ok().and_then(|tapes| tapes.get(&name).cloned());
-        Pace { zero: Cell::new(None), tapes, name, recorded: RefCell::default(), playing, played: Cell::new(0) }
+        Pace {
+            zero: Cell::new(None),
+            tapes,
+            name,
+            recorded: RefCell::default(),
+            playing,
+            played: Cell::new(0),
+        }
     }
 
     /// Stores the tape.
@@ -79,7 +86,14 @@ pub struct RealTime {
 impl RealTime {
     pub fn start(command: Command, pace: Rc<Pace>) -> Result<RealTime, String> {
         let child = pace.playing.is_none().then(|| Child::start(command)).transpose()?;
-        Ok(RealTime { child, pace, poll: POLLS[0], is_paused: false, has_spoken: false, checked: 0 })
+        Ok(RealTime {
+            child,
+            pace,
+            poll: POLLS[0],
+            is_paused: false,
+            has_spoken: false,
+            checked: 0,
+        })
     }
 }
 
@@ -102,7 +116,11 @@ impl Guest for RealTime {
             child.write(&format!("{line}\n"));
             // Clients must not wait for the start of a virtual machine.
             let started = Instant::now();
-            while now == 0 && !self.has_spoken && turn.end.is_none() && started.elapsed() < LONGEST_START {
+            while now == 0
+                && !self.has_spoken
+                && turn.end.is_none()
+                && started.elapsed() < LONGEST_START
+            {
                 child.exchange(Duration::from_millis(50), &mut turn);
                 self.has_spoken = !turn.stdout.is_empty();
             }

@@ -8,17 +8,24 @@ const SHOWN_LINES: usize = 20;
 
 /// The module of a package, or of a single file.
 pub fn build(path: &Path) -> Result<Vec<u8>, String> {
-    let directory = tempfile::tempdir().map_err(|why| format!("cannot create a temporary directory: {why}"))?;
+    let directory =
+        tempfile::tempdir().map_err(|why| format!("cannot create a temporary directory: {why}"))?;
     let module = directory.path().join("node.wasm");
     let package = if path.is_dir() { path } else { path.parent().unwrap_or(path) };
     let overlay = overlay_without_signals(package, directory.path());
     let build = |tags: &[&str]| {
         let mut build = go(package);
-        build.args(["build", "-trimpath", "-buildvcs=false", "-o"]).arg(&module).args(&overlay).args(tags);
+        build
+            .args(["build", "-trimpath", "-buildvcs=false", "-o"])
+            .arg(&module)
+            .args(&overlay)
+            .args(tags);
         output_of(build.arg(if path.is_dir() { Path::new(".") } else { path }))
     };
     // logrus 1.9.0 and earlier know no terminal on WASI, and leave it out only with this tag.
-    build(&[]).or_else(|why| if why.contains("logrus") { build(&["-tags", "appengine"]) } else { Err(why) })?;
+    build(&[]).or_else(|why| {
+        if why.contains("logrus") { build(&["-tags", "appengine"]) } else { Err(why) }
+    })?;
     let bytes = std::fs::read(&module).map_err(|why| why.to_string())?;
     match bytes.starts_with(b"\0asm") {
         true => Ok(bytes),
@@ -30,7 +37,9 @@ pub fn build(path: &Path) -> Result<Vec<u8>, String> {
 pub fn is_binary(path: &Path) -> bool {
     const MARK: &[u8] = b"\xff Go buildinf:";
     let is_small = path.metadata().is_ok_and(|data| data.len() < 100 << 20);
-    is_small && std::fs::read(path).is_ok_and(|bytes| bytes.chunks(16).any(|aligned| aligned.starts_with(MARK)))
+    is_small
+        && std::fs::read(path)
+            .is_ok_and(|bytes| bytes.chunks(16).any(|aligned| aligned.starts_with(MARK)))
 }
 
 fn go(package: &Path) -> Command {
@@ -41,7 +50,8 @@ fn go(package: &Path) -> Command {
 }
 
 fn output_of(go: &mut Command) -> Result<String, String> {
-    let output = go.output().map_err(|why| format!("cannot start `go`: {why}. Install Go 1.21 or later"))?;
+    let output =
+        go.output().map_err(|why| format!("cannot start `go`: {why}. Install Go 1.21 or later"))?;
     if output.status.success() {
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
     }
@@ -68,7 +78,12 @@ fn overlay_without_signals(package: &Path, directory: &Path) -> Option<String> {
     let original = Path::new(root.trim()).join("src/os/signal/signal_unix.go");
     let text = std::fs::read_to_string(&original).ok()?;
     let (changed, overlay) = (directory.join("signal.go"), directory.join("overlay.json"));
-    std::fs::write(&changed, text.replace("watchSignalLoop = loop", "watchSignalLoop = func() {}")).ok()?;
-    std::fs::write(&overlay, serde_json::json!({ "Replace": { original.to_str()?: changed } }).to_string()).ok()?;
+    std::fs::write(&changed, text.replace("watchSignalLoop = loop", "watchSignalLoop = func() {}"))
+        .ok()?;
+    std::fs::write(
+        &overlay,
+        serde_json::json!({ "Replace": { original.to_str()?: changed } }).to_string(),
+    )
+    .ok()?;
     Some(format!("-overlay={}", overlay.display()))
 }

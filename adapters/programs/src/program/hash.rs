@@ -28,7 +28,8 @@ pub fn of_file(path: &Path) -> String {
 
 /// The hash of a script and of the modules beside and below it: a fix may change any of them.
 pub fn of_sources(path: &Path, language: Language) -> String {
-    let endings: &[&str] = if language == Language::Python { &["py"] } else { &["js", "mjs", "cjs"] };
+    let endings: &[&str] =
+        if language == Language::Python { &["py"] } else { &["js", "mjs", "cjs"] };
     let (mut hashes, root) = match path.is_dir() {
         true => (String::new(), path),
         false => (of_file(path), path.parent().unwrap_or(path)),

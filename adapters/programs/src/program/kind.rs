@@ -36,7 +36,9 @@ impl Kind {
             return Err(format!("{name} is not a regular file"));
         }
         let mut start = Vec::new();
-        std::fs::File::open(path).and_then(|file| file.take(256).read_to_end(&mut start)).map_err(unreadable)?;
+        std::fs::File::open(path)
+            .and_then(|file| file.take(256).read_to_end(&mut start))
+            .map_err(unreadable)?;
         let named = named_interpreter(&String::from_utf8_lossy(&start));
         let script = |language| Ok(Kind::script(language, named.clone()));
         match ending(path).as_str() {
@@ -58,7 +60,9 @@ impl Kind {
         match () {
             () if path.join("__main__.py").is_file() => Some(Kind::script(Language::Python, None)),
             () if files.any(|file| ending(&file.path()) == "go") => Some(Kind::Go),
-            () if path.join("package.json").is_file() => Some(Kind::script(Language::JavaScript, None)),
+            () if path.join("package.json").is_file() => {
+                Some(Kind::script(Language::JavaScript, None))
+            }
             () => None,
         }
     }
@@ -70,7 +74,10 @@ impl Kind {
         let path = chosen.or(named.map(|(_, path)| path)).unwrap_or_else(|| usual.into());
         // Nodes run in other directories.
         let has_directory = path.components().count() > 1;
-        Kind::Script(language, std::path::absolute(&path).ok().filter(|_| has_directory).unwrap_or(path))
+        Kind::Script(
+            language,
+            std::path::absolute(&path).ok().filter(|_| has_directory).unwrap_or(path),
+        )
     }
 }
 
@@ -82,7 +89,8 @@ pub fn ending(path: &Path) -> String {
 /// The interpreter in a first line such as `#!/usr/bin/env python3`, if it has a launcher.
 fn named_interpreter(start: &str) -> Option<(Language, PathBuf)> {
     let line = start.trim_start_matches('\u{feff}').strip_prefix("#!")?.lines().next()?;
-    let mut words = line.split_whitespace().filter(|word| !word.ends_with("/env") && !word.starts_with('-'));
+    let mut words =
+        line.split_whitespace().filter(|word| !word.ends_with("/env") && !word.starts_with('-'));
     let path = Path::new(words.next()?);
     match path.file_name()?.to_str()?.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.') {
         "python" => Some((Language::Python, path.into())),

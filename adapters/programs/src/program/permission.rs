@@ -19,7 +19,8 @@ pub fn allow(path: &Path) {
 
 /// Whether [`allow`] was called for this program.
 pub fn is_allowed(path: &Path) -> bool {
-    path.canonicalize().is_ok_and(|path| ALLOWED.lock().is_ok_and(|allowed| allowed.contains(&path)))
+    path.canonicalize()
+        .is_ok_and(|path| ALLOWED.lock().is_ok_and(|allowed| allowed.contains(&path)))
 }
 
 /// From now on, only the programs that are already prepared can start, and only with the same arguments.
@@ -29,7 +30,10 @@ pub fn seal() {
 
 pub(super) fn check_unsealed() -> Result<(), String> {
     match IS_SEALED.load(Ordering::Relaxed) {
-        true => Err("the page cannot choose a program or change [program]; only the command line can".into()),
+        true => {
+            Err("the page cannot choose a program or change [program]; only the command line can"
+                .into())
+        }
         false => Ok(()),
     }
 }
@@ -39,9 +43,11 @@ pub(super) fn check(Options { bin, args, .. }: &Options) -> Result<(), String> {
         return Ok(());
     }
     let is_plain = bin.chars().all(|c| c.is_alphanumeric() || "-_./".contains(c));
-    let word = if is_plain { bin.clone() } else { format!("'{}'", shown(bin).replace('\'', r"'\''")) };
+    let word =
+        if is_plain { bin.clone() } else { format!("'{}'", shown(bin).replace('\'', r"'\''")) };
     // The user decides with this text, so nothing of it is left out.
-    let with = if args.is_empty() { String::new() } else { format!(" with the arguments {args:?}") };
+    let with =
+        if args.is_empty() { String::new() } else { format!(" with the arguments {args:?}") };
     Err(format!(
         "this file would start the program {bin:?}{with}, which can do all that you can. If you trust both, add: \
          --allow {word}"

@@ -8,7 +8,8 @@ use checkers::client::Agenda;
 use serde::Serialize;
 use serde_json::{Value, json};
 use sim_core::{
-    Answer, Client, ClientContext, ClientSettings, Ending, NodeId, Request, RequestId, Service as _, Span, Time,
+    Answer, Client, ClientContext, ClientSettings, Ending, NodeId, Request, RequestId,
+    Service as _, Span, Time,
 };
 
 /// Its only timer: for the next operation, or for the end of the open one.
@@ -75,13 +76,17 @@ impl Caller {
         let pause = match (&self.agenda, interval) {
             (Some(agenda), _) => agenda.wait(ctx.now()),
             _ if *operations > 0 && self.called >= *operations => None,
-            (None, Some(interval)) => {
-                Some((self.last_call + ctx.rng().within(Span::ZERO, *interval * 2)).since(ctx.now()))
-            }
+            (None, Some(interval)) => Some(
+                (self.last_call + ctx.rng().within(Span::ZERO, *interval * 2)).since(ctx.now()),
+            ),
             (None, None) => Some(think.draw(ctx.rng())),
         };
         let pause = match pause {
-            Some(pause) if has_final_reads && self.agenda.is_none() && ctx.now() + pause > self.healed() => {
+            Some(pause)
+                if has_final_reads
+                    && self.agenda.is_none()
+                    && ctx.now() + pause > self.healed() =>
+            {
                 // One read shows how soon the cluster answers again, and the quiet time does not count as an outage.
                 let probes = self.index == 0 && self.last_call <= self.healed();
                 probes.then(|| (self.healed() + Span::millis(1)).since(ctx.now()))
@@ -108,7 +113,9 @@ impl Caller {
             (Phase::Main, Some(agenda)) => agenda.take(ctx)?,
             (Phase::Main, None) if is_late && is_kafka => Op::Poll,
             (Phase::Main, None) if is_late => Op::Read,
-            (Phase::Main, None) => run::with(|run| run.clients.drawn.op(load, !self.offsets.is_empty(), ctx.rng())),
+            (Phase::Main, None) => {
+                run::with(|run| run.clients.drawn.op(load, !self.offsets.is_empty(), ctx.rng()))
+            }
             (Phase::FinalRead, _) if is_kafka => {
                 Op::FinalAssign(run::with(|run| run.clients.sent.keys().copied().collect()))
             }
@@ -182,7 +189,8 @@ impl Caller {
 
     /// Updates the offsets after an operation on logs. Returns the highest offsets that a poll has seen.
     fn follow_logs(&mut self, op: &Op, result: &str) -> Offsets {
-        let (mut seen, value) = (Offsets::new(), || serde_json::from_str(result).unwrap_or(Value::Null));
+        let (mut seen, value) =
+            (Offsets::new(), || serde_json::from_str(result).unwrap_or(Value::Null));
         match op {
             Op::Send { key, .. } => run::with(|run| {
                 let highest = run.clients.sent.entry(*key).or_insert(i64::MIN);
@@ -198,7 +206,8 @@ impl Caller {
             }
             Op::Poll | Op::FinalPoll => {
                 for (key, log) in value().as_object().into_iter().flatten() {
-                    let offsets = log.as_array().into_iter().flatten().filter_map(|pair| pair[0].as_i64());
+                    let offsets =
+                        log.as_array().into_iter().flatten().filter_map(|pair| pair[0].as_i64());
                     let Some(highest) = offsets.max() else { continue };
                     let next = self.offsets.entry(key.clone()).or_default();
                     *next = highest.saturating_add(1).max(*next);
@@ -212,7 +221,8 @@ impl Caller {
 
     /// The final polls end with an empty one. While messages are missing, they go on for a while.
     fn after_final_poll(&mut self, was_empty: bool, ctx: &mut Ctx) {
-        let lacks = |(key, highest): (&i64, &i64)| self.offsets.get(&key.to_string()) <= Some(highest);
+        let lacks =
+            |(key, highest): (&i64, &i64)| self.offsets.get(&key.to_string()) <= Some(highest);
         let is_behind = run::with(|run| run.clients.sent.iter().any(lacks));
         let is_over = matches!(self.phase, Phase::FinalPolls(until) if ctx.now() >= until);
         self.set_left(Some(Left::Work), ctx);
@@ -220,7 +230,7 @@ impl Caller {
             (true, false) => self.finish(ctx),
             (true, true) | (false, false) if is_over => self.finish(ctx),
             (true, true) => ctx.set_timer(TIMER, RETRY),
-            (false, _) => ctx.set_timer(TIMER, Span::millis(10)),
+            (false, _) => ctx.set_timer(TIMER, Span::millis(1)),
         }
     }
 
@@ -243,7 +253,8 @@ impl Client for Caller {
     }
     fn new(settings: &ClientSettings<Load>, index: u32, _: u32) -> Self {
         let written = settings.written.iter().flatten();
-        let updates = written.filter(|one| Requests::read_op(&one.op).is_some_and(|op| !op.is_read()));
+        let updates =
+            written.filter(|one| Requests::read_op(&one.op).is_some_and(|op| !op.is_read()));
         Caller {
             settings: settings.alone(),
             index,
@@ -262,9 +273,14 @@ impl Client for Caller {
         self.plan(ctx);
     }
     fn on_answer(&mut self, _: NodeId, id: RequestId, answer: &Answer<String>, ctx: &mut Ctx) {
-        let asked = run::with(|run| run.clients.asked(ctx.id()).filter(|_| id.number == self.number).cloned());
+        let asked = run::with(|run| {
+            run.clients.asked(ctx.id()).filter(|_| id.number == self.number).cloned()
+        });
         if let (Some(request), Answer::Done(reply)) = (asked, answer) {
-            self.on_ending(wire::ending(&request, &serde_json::from_str(reply).unwrap_or_default()), ctx);
+            self.on_ending(
+                wire::ending(&request, &serde_json::from_str(reply).unwrap_or_default()),
+                ctx,
+            );
         }
     }
     fn on_timer(&mut self, _: u32, ctx: &mut Ctx) {

@@ -6,7 +6,8 @@ use checkers::model::{ClientAct, ClientCheck, ClientsOf, HistoryVerdict, TimedVi
 use histories::Figure;
 use sim_core::history::History;
 use sim_core::{
-    Answer, Chance, ClientCause, ClientEffect, Ending, Evidence, RequestId, Settings, Span, Time, Violation,
+    Answer, Chance, ClientCause, ClientEffect, Ending, Evidence, RequestId, Settings, Span, Time,
+    Violation,
 };
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -39,7 +40,11 @@ struct Tally {
 impl Tally {
     fn violation(&self, property: &'static str, what: &str) -> Option<TimedViolation> {
         let (first, at, step) = self.first_failure.clone()?;
-        Some(TimedViolation { violation: Violation { property, why: format!("{what}; {first}") }, at, step })
+        Some(TimedViolation {
+            violation: Violation { property, why: format!("{what}; {first}") },
+            at,
+            step,
+        })
     }
 }
 
@@ -56,7 +61,9 @@ impl ClientCheck<Requests> for Check {
                     let Some((name, called)) = self.open.remove(id) else { continue };
                     let has_succeeded = matches!(ending, Ending::Ok(_));
                     let failure = || match act.cause {
-                        ClientCause::Answer(Answer::Done(reply)) => format!("{id} got {}", quoted(reply)),
+                        ClientCause::Answer(Answer::Done(reply)) => {
+                            format!("{id} got {}", quoted(reply))
+                        }
                         _ => format!("{id} got no answer in {}", act.at.since(called)),
                     };
                     let all = (called <= self.healed).then_some(&mut self.all);
@@ -74,21 +81,32 @@ impl ClientCheck<Requests> for Check {
         }
     }
 
-    fn judge(&self, history: &History<Requests>, budget: u64, go_on: &dyn Fn() -> bool) -> HistoryVerdict {
+    fn judge(
+        &self,
+        history: &History<Requests>,
+        budget: u64,
+        go_on: &dyn Fn() -> bool,
+    ) -> HistoryVerdict {
         let (verdict, figures) = history::judge(&self.load, &history.operations, budget, go_on);
         self.figures.replace(figures);
         verdict
     }
 
     fn found(&self) -> Vec<TimedViolation> {
-        let is_unserved = |one: &Tally| one.succeeded == 0 && (one.ended >= CALLS || one.waited >= WAITED);
-        let unserved = self.kinds.iter().find(|(_, tally)| is_unserved(tally)).and_then(|(name, tally)| {
-            tally.violation(EACH_KIND, &format!("no {name} succeeded in {} calls", tally.ended))
-        });
+        let is_unserved =
+            |one: &Tally| one.succeeded == 0 && (one.ended >= CALLS || one.waited >= WAITED);
+        let unserved =
+            self.kinds.iter().find(|(_, tally)| is_unserved(tally)).and_then(|(name, tally)| {
+                tally.violation(EACH_KIND, &format!("no {name} succeeded in {} calls", tally.ended))
+            });
         let Tally { ended, succeeded, .. } = self.all;
-        let is_short = |share: &Chance| succeeded * u64::from(Chance::ALWAYS.0) < ended * u64::from(share.0);
+        let is_short =
+            |share: &Chance| succeeded * u64::from(Chance::ALWAYS.0) < ended * u64::from(share.0);
         let short = self.load.availability.filter(is_short).and_then(|share| {
-            self.all.violation(AVAILABLE, &format!("{succeeded} of {ended} operations succeeded, and {share} must"))
+            self.all.violation(
+                AVAILABLE,
+                &format!("{succeeded} of {ended} operations succeeded, and {share} must"),
+            )
         });
         unserved.into_iter().chain(short).collect()
     }
@@ -102,7 +120,10 @@ impl ClientCheck<Requests> for Check {
             AVAILABLE => Some(Evidence::new(self.all.ended, "operations")),
             EACH_KIND => {
                 let fewest = self.kinds.values().map(|tally| tally.succeeded).min();
-                Some(Evidence::new(fewest.unwrap_or(0), "successes of the rarest kind of operation"))
+                Some(Evidence::new(
+                    fewest.unwrap_or(0),
+                    "successes of the rarest kind of operation",
+                ))
             }
             _ => None,
         }
@@ -114,7 +135,7 @@ impl ClientCheck<Requests> for Check {
         let all = [
             ("availability", (1_000 * self.all.succeeded).checked_div(self.all.ended)),
             ("stable-latency-median", figure("stable-latency.p50")),
-            ("stable-latency-max", figure("stable-latency.max")),
+            ("stable-latency-max", figure("stable-latency.max").or(figure("stable-latency"))),
         ];
         all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
     }

@@ -29,7 +29,11 @@ impl Drawn {
                 let (key, value) = self.write(load, rng);
                 // One of the last values, so that about half of them succeed.
                 let from = value - 1 - rng.below(3) as i64 / 2;
-                if rng.below(2) == 0 { Op::Write { key, value } } else { Op::Cas { key, from, to: value } }
+                if rng.below(2) == 0 {
+                    Op::Write { key, value }
+                } else {
+                    Op::Cas { key, from, to: value }
+                }
             }
             Workload::Kafka => self.on_logs(load, reads, is_assigned, rng),
             Workload::TxnListAppend | Workload::TxnRwRegister => {
@@ -63,7 +67,11 @@ impl Drawn {
             return Step::Read(self.key(rng));
         }
         let (key, value) = self.write(load, rng);
-        if load.workload == Workload::TxnListAppend { Step::Append(key, value) } else { Step::Write(key, value) }
+        if load.workload == Workload::TxnListAppend {
+            Step::Append(key, value)
+        } else {
+            Step::Write(key, value)
+        }
     }
 
     fn value(&mut self) -> i64 {

@@ -19,8 +19,11 @@ pub fn judge(
     go_on: &dyn Fn() -> bool,
 ) -> (HistoryVerdict, Vec<Figure>) {
     let (property, model, level) = load.demand();
-    let mut verdict =
-        HistoryVerdict { property: Some(property), operations: operations.len() as u64, ..Default::default() };
+    let mut verdict = HistoryVerdict {
+        property: Some(property),
+        operations: operations.len() as u64,
+        ..Default::default()
+    };
     let mut options = Options::default();
     (options.model, options.level) = (Some(model), level);
     // The checkers ask after every few thousand steps, so this limit does not depend on the machine.
@@ -38,7 +41,8 @@ pub fn judge(
         Ok(checked) => checked,
         Err(error) => {
             let one = operations.get(error.line.wrapping_sub(1));
-            let what = one.map_or("the history".to_owned(), |one| format!("`{}` ({})", one.op, one.id));
+            let what =
+                one.map_or("the history".to_owned(), |one| format!("`{}` ({})", one.op, one.id));
             verdict.why = format!("{what} does not fit the workload {}", load.workload.name());
             return (HistoryVerdict { verdict: Verdict::Unknown, ..verdict }, Vec::new());
         }
@@ -46,9 +50,12 @@ pub fn judge(
     (verdict.verdict, verdict.keys) = (checked.verdict, checked.keys);
     verdict.why = with_requests(&checked.why, operations);
     // Without final reads, the checker takes the last reads for them.
-    let has_ended = !load.workload.has_final_reads() || operations.iter().any(|one| one.op.is_final());
-    let is_certain = |name: &String| !name.starts_with("lost") && !name.starts_with("wrong");
-    if !has_ended && !(checked.verdict == Verdict::Broken && checked.anomalies.iter().any(is_certain)) {
+    let has_ended =
+        !load.workload.has_final_reads() || operations.iter().any(|one| one.op.is_final());
+    let is_certain = |name: &String| !name.starts_with("lost-") && name != "not-converged";
+    if !has_ended
+        && !(checked.verdict == Verdict::Broken && checked.anomalies.iter().any(is_certain))
+    {
         verdict.why = "the run ended before the final reads".into();
         return (HistoryVerdict { verdict: Verdict::NotJudged, ..verdict }, Vec::new());
     }
@@ -76,13 +83,20 @@ fn line(one: &Operation<Requests>) -> String {
         Op::Write { key, value } => (Some(key), value.to_string()),
         Op::Cas { key, from, to } => (Some(key), format!("[{from},{to}]")),
         Op::Txn(_) if result.is_some() => (None, known.to_owned()),
-        Op::Txn(steps) => (None, json!(Vec::from_iter(steps.iter().map(|step| step.parts()))).to_string()),
-        Op::Send { key, message } if result.is_some() => (Some(key), format!("[{known},{message}]")),
+        Op::Txn(steps) => {
+            (None, json!(Vec::from_iter(steps.iter().map(|step| step.parts()))).to_string())
+        }
+        Op::Send { key, message } if result.is_some() => {
+            (Some(key), format!("[{known},{message}]"))
+        }
         Op::Send { key, message } => (Some(key), message.to_string()),
         Op::Poll | Op::FinalPoll => (None, format!(r#"[["poll",{known}]]"#)),
-        Op::Assign(keys) | Op::Resume(keys) | Op::FinalAssign(keys) => (None, json!(keys).to_string()),
+        Op::Assign(keys) | Op::Resume(keys) | Op::FinalAssign(keys) => {
+            (None, json!(keys).to_string())
+        }
     };
-    let (client, name, start, is_final) = (one.id.client.index() + 1, one.op.name(), one.invoked.0, one.op.is_final());
+    let (client, name, start, is_final) =
+        (one.id.client.index() + 1, one.op.name(), one.invoked.0, one.op.is_final());
     let (key, end) = (json!(key), json!(end));
     format!(
         "{{\"client\":{client},\"op\":\"{name}\",\"key\":{key},\"value\":{value},\"start\":{start},\"end\":{end},\
@@ -99,7 +113,10 @@ fn with_requests(why: &str, operations: &[Operation<Requests>]) -> String {
     for part in parts {
         let rest = part.trim_start_matches(|c: char| c.is_ascii_digit());
         let line = part[..part.len() - rest.len()].parse::<usize>().ok();
-        text = match (line.and_then(|line| operations.get(line.wrapping_sub(1))), text.strip_suffix("on ")) {
+        text = match (
+            line.and_then(|line| operations.get(line.wrapping_sub(1))),
+            text.strip_suffix("on "),
+        ) {
             (Some(one), Some(before)) => format!("{before}({}){rest}", one.id),
             (Some(one), None) => format!("{text}{}{rest}", one.id),
             (None, _) => format!("{text}line {part}"),
@@ -112,5 +129,10 @@ fn blame(checked: &Checked, operations: &[Operation<Requests>], why: &str) -> Op
     let cited = checked.conflict.iter().filter_map(|one| operations.get(one.line as usize - 1));
     let end = |one: &Operation<Requests>| one.returned.as_ref().map_or(one.invoked, |(at, _)| *at);
     let at: Time = cited.clone().map(end).max()?;
-    Some(TraceBlame { key: 0, operations: cited.map(|one| one.id).collect(), at, sentence: why.to_owned() })
+    Some(TraceBlame {
+        key: 0,
+        operations: cited.map(|one| one.id).collect(),
+        at,
+        sentence: why.to_owned(),
+    })
 }

@@ -62,7 +62,20 @@ impl Workload {
 }
 
 /// What transactions must guarantee. The strictest one is first.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    JsonSchema,
+)]
 #[serde(rename_all = "kebab-case")]
 #[allow(missing_docs)] // the promises describe them
 pub enum Consistency {
@@ -148,7 +161,8 @@ impl Load {
             ("max-writes-per-key", self.max_writes_per_key, 1_000_000),
             ("max-txn-length", self.max_txn_length, 1_000),
         ];
-        let (key, _, most) = limits.into_iter().find(|(_, value, most)| !(1..=*most).contains(value))?;
+        let (key, _, most) =
+            limits.into_iter().find(|(_, value, most)| !(1..=*most).contains(value))?;
         Some(format!("`{key}` must be from 1 to {most}"))
     }
 

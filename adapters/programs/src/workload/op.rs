@@ -14,11 +14,23 @@ pub enum Op {
     Add(i64),
     /// Reads a set or a counter.
     Read,
-    Get { key: i64 },
-    Write { key: i64, value: i64 },
-    Cas { key: i64, from: i64, to: i64 },
+    Get {
+        key: i64,
+    },
+    Write {
+        key: i64,
+        value: i64,
+    },
+    Cas {
+        key: i64,
+        from: i64,
+        to: i64,
+    },
     Txn(Vec<Step>),
-    Send { key: i64, message: i64 },
+    Send {
+        key: i64,
+        message: i64,
+    },
     /// Reads the assigned logs from the client's offsets on, and then commits these.
     Poll,
     /// Chooses the logs to poll. The client continues at its own offsets, or else at the committed ones.
@@ -126,11 +138,14 @@ impl fmt::Display for Op {
             Op::Echo(text) => format!("echo {text}"),
             Op::Generate | Op::Read | Op::Poll => self.name().to_owned(),
             Op::Broadcast(one) | Op::Add(one) | Op::Get { key: one } => with(self.name(), &[*one]),
-            Op::Write { key, value } | Op::Send { key, message: value } => with(self.name(), &[*key, *value]),
+            Op::Write { key, value } | Op::Send { key, message: value } => {
+                with(self.name(), &[*key, *value])
+            }
             Op::Cas { key, from, to } => with("cas", &[*key, *from, *to]),
             Op::Txn(steps) => {
                 let steps = steps.iter().map(|step| step.parts());
-                let steps = steps.map(|(name, key, value)| with(&with(name, &[key]), value.as_slice()));
+                let steps =
+                    steps.map(|(name, key, value)| with(&with(name, &[key]), value.as_slice()));
                 format!("txn {}", Vec::from_iter(steps).join(", "))
             }
             Op::Assign(keys) => with("assign", keys),

@@ -22,14 +22,20 @@ pub fn request(op: &Op, workload: Workload, offsets: &Offsets) -> Option<Value> 
         Op::Echo(text) => json!({ "type": "echo", "echo": text }),
         Op::Generate => json!({ "type": "generate" }),
         Op::Broadcast(message) => json!({ "type": "broadcast", "message": message }),
-        Op::Add(element) if workload == Workload::GSet => json!({ "type": "add", "element": element }),
+        Op::Add(element) if workload == Workload::GSet => {
+            json!({ "type": "add", "element": element })
+        }
         Op::Add(delta) => json!({ "type": "add", "delta": delta }),
         Op::Read | Op::FinalRead => json!({ "type": "read" }),
         Op::Get { key } => json!({ "type": "read", "key": key }),
         Op::Write { key, value } => json!({ "type": "write", "key": key, "value": value }),
         Op::Cas { key, from, to } => json!({ "type": "cas", "key": key, "from": from, "to": to }),
-        Op::Txn(steps) => json!({ "type": "txn", "txn": Vec::from_iter(steps.iter().map(|step| step.parts())) }),
-        Op::Send { key, message } => json!({ "type": "send", "key": key.to_string(), "msg": message }),
+        Op::Txn(steps) => {
+            json!({ "type": "txn", "txn": Vec::from_iter(steps.iter().map(|step| step.parts())) })
+        }
+        Op::Send { key, message } => {
+            json!({ "type": "send", "key": key.to_string(), "msg": message })
+        }
         Op::Poll | Op::FinalPoll => json!({ "type": "poll", "offsets": offsets }),
         Op::Assign(keys) | Op::Resume(keys) => {
             json!({ "type": "list_committed_offsets", "keys": Vec::from_iter(keys.iter().map(i64::to_string)) })
@@ -57,19 +63,31 @@ fn result_field(request: &Value) -> Option<&'static str> {
 pub fn check_reply(request: &Value, reply: &Value) -> Result<(), String> {
     let kind = request["type"].as_str().unwrap_or_default();
     if reply["type"] == "error" {
-        return if reply["code"].is_i64() { Ok(()) } else { Err("an error needs a number in \"code\"".into()) };
+        return if reply["code"].is_i64() {
+            Ok(())
+        } else {
+            Err("an error needs a number in \"code\"".into())
+        };
     }
     if reply["type"] != format!("{kind}_ok") {
         return Err(format!("\"type\" must be \"{kind}_ok\" or \"error\""));
     }
     let Some(field) = result_field(request) else { return Ok(()) };
     let value = reply.get(field).ok_or_else(|| format!("\"{field}\" is missing"))?;
-    let is_pair = |pair: &Value| pair.as_array().is_some_and(|pair| pair.len() == 2 && pair[0].is_i64());
+    let is_pair =
+        |pair: &Value| pair.as_array().is_some_and(|pair| pair.len() == 2 && pair[0].is_i64());
     let (fits, form) = match (kind, crate::run::with(|run| run.workload)) {
         ("read", Workload::Broadcast | Workload::GSet) => (is_list(value, &|_| true), "a list"),
-        ("read", Workload::GCounter | Workload::PnCounter) | ("send", _) => (value.is_i64(), "a whole number"),
-        ("poll", _) => (is_map(value, &|log| is_list(log, &is_pair)), "a map from keys to lists of [offset, message]"),
-        ("list_committed_offsets", _) => (is_map(value, &Value::is_i64), "a map from keys to whole numbers"),
+        ("read", Workload::GCounter | Workload::PnCounter) | ("send", _) => {
+            (value.is_i64(), "a whole number")
+        }
+        ("poll", _) => (
+            is_map(value, &|log| is_list(log, &is_pair)),
+            "a map from keys to lists of [offset, message]",
+        ),
+        ("list_committed_offsets", _) => {
+            (is_map(value, &Value::is_i64), "a map from keys to whole numbers")
+        }
         ("txn", workload) => (
             completes(&request["txn"], value, workload),
             "the steps of the request, with the results of the reads in place of null",
@@ -94,7 +112,9 @@ fn completes(asked: &Value, done: &Value, workload: Workload) -> bool {
         _ => value.is_null() || value.is_i64(),
     };
     let fits = |(asked, done): (&Value, &Value)| match done.as_array().map(Vec::as_slice) {
-        Some([name, key, value]) if name == "r" => asked[0] == *name && asked[1] == *key && is_result(value),
+        Some([name, key, value]) if name == "r" => {
+            asked[0] == *name && asked[1] == *key && is_result(value)
+        }
         _ => asked == done,
     };
     let steps = asked.as_array().zip(done.as_array());
@@ -104,7 +124,9 @@ fn completes(asked: &Value, done: &Value, workload: Workload) -> bool {
 /// How a request ends with a reply of the right form. The result is JSON, or empty if there is none.
 pub fn ending(request: &Value, reply: &Value) -> Ending<String> {
     if reply["type"] != "error" {
-        return Ending::Ok(result_field(request).map(|field| reply[field].to_string()).unwrap_or_default());
+        return Ending::Ok(
+            result_field(request).map(|field| reply[field].to_string()).unwrap_or_default(),
+        );
     }
     let has_key = request.get("key").is_some();
     match (request["type"].as_str(), reply["code"].as_i64().unwrap_or(0)) {

@@ -27,7 +27,12 @@ pub(super) fn confirmed(
     let mut output = simulate(job, trace, &go_on);
     let fails = output.outcome.findings.iter().any(|one| one.verdict == Verdict::Broken);
     // Brief runs are the attempts of shrinking, which are not reported.
-    if !(fails || always) || !job.digest || job.brief || output.outcome.is_real_time || was_stopped.get() {
+    if !(fails || always)
+        || !job.digest
+        || job.brief
+        || output.outcome.is_real_time
+        || was_stopped.get()
+    {
         return output;
     }
     // The story of the failure comes from a run with a trace, so that is the run which must agree.

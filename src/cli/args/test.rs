@@ -1,0 +1,248 @@
+//! The arguments of `test`. Those without a heading in the help are the ones of `maelstrom test`.
+
+use super::check::one_of;
+use super::{Export, Seeds, values};
+use clap::builder::PossibleValuesParser;
+use clap::{Args, ValueEnum};
+use programs::{Consistency, Topology, Workload};
+use scenarios::near;
+use sim_core::fault::FaultKind;
+use sim_core::{Chance, Span};
+use std::path::PathBuf;
+
+const OWN: &str = "Options that Maelstrom does not have";
+
+/// Arguments of `test`.
+#[derive(Debug, Args)]
+pub struct Test {
+    /// The program: a script or package in Python or JavaScript, a Go package, a .wasm file, or any executable
+    #[arg(long, value_name = "PATH")]
+    pub bin: String,
+    /// Arguments of the program; write `--` before them if one starts with `-`
+    #[arg(value_name = "ARGUMENT")]
+    pub args: Vec<String>,
+    /// What clients ask for
+    #[arg(short, long, value_name = "NAME", default_value = "lin-kv")]
+    #[arg(value_parser = one_of(&Workload::ALL), ignore_case = true)]
+    pub workload: Workload,
+    /// Number of nodes: n0, n1, …
+    #[arg(long, value_name = "N", default_value_t = 5)]
+    #[arg(value_parser = clap::value_parser!(u32).range(1..=100))]
+    pub node_count: u32,
+    /// Seconds in which clients send requests and faults occur
+    #[arg(long, value_name = "SECONDS", default_value = "60", value_parser = seconds)]
+    pub time_limit: Span,
+    /// Requests per second, of all clients together
+    #[arg(long, value_name = "N", default_value_t = 5.0, value_parser = rate)]
+    pub rate: f64,
+    /// Number of clients; `2n` means two for each node
+    #[arg(long, value_name = "N", default_value = "1n", value_parser = concurrency)]
+    pub concurrency: Concurrency,
+    /// Mean delay of messages between nodes, and to and from services
+    #[arg(long, value_name = "MILLISECONDS", default_value_t = 0)]
+    pub latency: u32,
+    /// Distribution of this delay
+    #[arg(long, value_name = "NAME", value_enum, default_value_t, ignore_case = true)]
+    pub latency_dist: Distribution,
+    /// Faults to inject: `partition`, `kill`, `pause`, or others from `splitbrain list faults` [default: none]
+    #[arg(long, value_name = "FAULT", value_delimiter = ',', value_parser = nemesis)]
+    pub nemesis: Vec<Nemesis>,
+    /// Mean time for which a fault lasts, and until the next one [default: 10, at most a quarter of the time limit]
+    #[arg(long, value_name = "SECONDS", value_parser = seconds)]
+    pub nemesis_interval: Option<Span>,
+    /// Share of the operations that must succeed: `total`, or a number from 0 to 1
+    #[arg(long, value_name = "SHARE", value_parser = availability)]
+    pub availability: Option<Chance>,
+    /// What transactions must guarantee; the strictest one counts [default: strict-serializable]
+    #[arg(long, value_name = "MODEL", value_delimiter = ',', value_parser = consistency)]
+    pub consistency_models: Vec<Consistency>,
+    /// The neighbours that `broadcast` suggests to the nodes [default: grid]
+    #[arg(long, value_name = "NAME", value_parser = PossibleValuesParser::new(Topology::NAMES))]
+    pub topology: Option<String>,
+    /// Number of keys that are in use at the same time [default: 10 for transactions, otherwise 3]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
+    pub key_count: Option<u32>,
+    /// Maximum number of reads and writes in a transaction [default: 4]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
+    pub max_txn_length: Option<u32>,
+    /// Number of writes after which a new key replaces a key [default: 16]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
+    pub max_writes_per_key: Option<u32>,
+    /// Print what the nodes write to standard error, for the first run that failed, or else the first run
+    #[arg(long)]
+    pub log_stderr: bool,
+    /// Print each message of this run when it is sent
+    #[arg(long)]
+    pub log_net_send: bool,
+    /// Print each message of this run when it arrives
+    #[arg(long)]
+    pub log_net_recv: bool,
+    /// Seeds to run, as for `run` [default: 10; 1 in real time]
+    #[arg(long, value_name = "SEEDS", env = "SPLITBRAIN_SEEDS", visible_alias = "test-count")]
+    pub seeds: Option<Seeds>,
+    #[command(flatten)]
+    pub jepsen: Jepsen,
+
+    /// Run only this seed
+    #[arg(long, value_name = "N", env = "SPLITBRAIN_SEED", conflicts_with = "seeds")]
+    #[arg(value_parser = values::one_seed, help_heading = OWN)]
+    pub seed: Option<u64>,
+    /// Also write the test as a scenario, for `run`, `fuzz`, `compare` and `play`
+    #[arg(long, value_name = "FILE", help_heading = OWN)]
+    pub save: Option<PathBuf>,
+    /// Run a program in Python or JavaScript in real time, like any other executable
+    #[arg(long, help_heading = OWN)]
+    pub real_time: bool,
+    /// Number of messages that a node may send in each second, on average [default: 10000]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), help_heading = OWN)]
+    pub max_messages: Option<u32>,
+    /// Run every seed twice and fail if the two runs differ
+    #[arg(long, help_heading = OWN)]
+    pub twice: bool,
+    /// Fail also if a fault never had an effect, or a promise was never judged
+    #[arg(long, help_heading = OWN)]
+    pub strict: bool,
+    /// Print the planned faults of the first seed without running it
+    #[arg(long, help_heading = OWN)]
+    pub dry_run: bool,
+    /// Write an HTML page about one run: the first that failed, or the first run if all passed
+    #[arg(long, value_name = "FILE", conflicts_with = "dry_run", help_heading = OWN)]
+    pub report: Option<PathBuf>,
+    /// Write the same run for another tool, for example `shiviz=run.log`
+    #[arg(long, value_name = "FORM=FILE", conflicts_with = "dry_run", help_heading = OWN)]
+    pub export: Vec<Export>,
+    /// Number of worker threads [default: all cores]
+    #[arg(short, long, value_name = "N", env = "SPLITBRAIN_JOBS", value_parser = values::threads)]
+    #[arg(help_heading = OWN)]
+    pub jobs: Option<usize>,
+    /// Directory for failure files
+    #[arg(long, value_name = "DIR", env = "SPLITBRAIN_FAILURES", default_value = "failures")]
+    #[arg(help_heading = OWN)]
+    pub failures: PathBuf,
+    /// Directory of stored regression scenarios; those of the same program run first
+    #[arg(long, value_name = "DIR", env = "SPLITBRAIN_REGRESSIONS", default_value = "regressions")]
+    #[arg(help_heading = OWN)]
+    pub regressions: PathBuf,
+}
+
+/// The options that Maelstrom has from Jepsen, for real machines.
+#[derive(Debug, Args)]
+pub struct Jepsen {
+    #[arg(short, long, hide = true, aliases = ["nodes", "nodes-file"])]
+    node: Vec<String>,
+    #[arg(long, hide = true)]
+    username: Option<String>,
+    #[arg(long, hide = true)]
+    password: Option<String>,
+    #[arg(long, hide = true)]
+    ssh_private_key: Option<String>,
+    #[arg(long, hide = true)]
+    no_ssh: bool,
+    #[arg(long, hide = true)]
+    strict_host_key_checking: bool,
+    #[arg(long, hide = true)]
+    leave_db_running: bool,
+    #[arg(long, hide = true)]
+    logging_json: bool,
+}
+
+impl Jepsen {
+    /// Whether the command line gives the nodes names.
+    pub fn names_nodes(&self) -> bool {
+        !self.node.is_empty()
+    }
+
+    /// The other options that were given, each with the reason why it cannot apply.
+    pub fn given(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
+        const NO_SSH: &str = "the nodes are simulated, so nothing uses SSH";
+        let all = [
+            (self.username.is_some(), "--username", NO_SSH),
+            (self.password.is_some(), "--password", NO_SSH),
+            (self.ssh_private_key.is_some(), "--ssh-private-key", NO_SSH),
+            (self.no_ssh, "--no-ssh", NO_SSH),
+            (self.strict_host_key_checking, "--strict-host-key-checking", NO_SSH),
+            (self.leave_db_running, "--leave-db-running", "no node outlives its run"),
+            (self.logging_json, "--logging-json", "`--format json` prints the result as JSON"),
+        ];
+        all.into_iter().filter_map(|(is_given, option, why)| is_given.then_some((option, why)))
+    }
+}
+
+/// The distribution of delays.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+#[allow(missing_docs)]
+pub enum Distribution {
+    #[default]
+    Constant,
+    Uniform,
+    Exponential,
+}
+
+/// The number of clients.
+#[derive(Clone, Copy, Debug)]
+pub enum Concurrency {
+    /// This many.
+    Total(u32),
+    /// This many for each node.
+    PerNode(u32),
+}
+
+/// A value of `--nemesis`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Nemesis {
+    /// Crashes of some nodes, and one of all nodes at once.
+    Kill,
+    /// Random faults of this kind.
+    Kind(FaultKind),
+}
+
+fn seconds(text: &str) -> Result<Span, String> {
+    let span = text.parse::<Span>().or_else(|_| format!("{text}s").parse());
+    span.ok()
+        .filter(|span| *span >= Span::millis(1))
+        .ok_or("write seconds above 0, such as 20 or 0.5".into())
+}
+
+fn rate(text: &str) -> Result<f64, String> {
+    let rate = text.parse().ok().filter(|rate| *rate == 0.0 || (0.001..=100_000.0).contains(rate));
+    rate.ok_or("write 0, or a number from 0.001 to 100000".into())
+}
+
+fn concurrency(text: &str) -> Result<Concurrency, String> {
+    let number = |digits: &str| digits.parse().ok().filter(|number| (1..=10_000).contains(number));
+    let read = match text.strip_suffix(['n', 'N']) {
+        Some(digits) => number(digits).map(Concurrency::PerNode),
+        None => number(text).map(Concurrency::Total),
+    };
+    read.ok_or("write a number from 1 to 10000, or one for each node, such as 2n".into())
+}
+
+fn availability(text: &str) -> Result<Chance, String> {
+    let share = if near::is_same(text, "total") { Ok(Chance::ALWAYS) } else { text.parse() };
+    share.map_err(|_| "write `total`, or a number from 0 to 1".into())
+}
+
+fn nemesis(text: &str) -> Result<Nemesis, String> {
+    let own = [("partition", Nemesis::Kind(FaultKind::Cut)), ("kill", Nemesis::Kill)];
+    let kinds =
+        FaultKind::ALL.into_iter().filter(|kind| !kind.is_lie() && *kind != FaultKind::Restart);
+    let all = own.into_iter().chain(kinds.map(|kind| (kind.name(), Nemesis::Kind(kind))));
+    named(text, all.collect(), "a program cannot take this fault")
+}
+
+fn consistency(text: &str) -> Result<Consistency, String> {
+    let text = if near::is_same(text.trim(), "strong-serializable") {
+        "strict-serializable"
+    } else {
+        text
+    };
+    named(text, Consistency::ALL.into(), "splitbrain cannot check this model")
+}
+
+fn named<T: Copy>(text: &str, all: Vec<(&str, T)>, problem: &str) -> Result<T, String> {
+    let found = all.iter().find(|(name, _)| near::is_same(name, text.trim()));
+    let names = || Vec::from_iter(all.iter().map(|(name, _)| (*name).to_owned()));
+    found
+        .map(|(_, value)| *value)
+        .ok_or_else(|| format!("{problem}; use {}", sim_core::words::either(&names())))
+}

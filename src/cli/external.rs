@@ -1,0 +1,54 @@
+//! What the commands need for the protocol `program`, which runs a program of the user. Without the feature
+//! `programs`, there is no such protocol.
+
+use crate::cli::args::{Cli, Command};
+use protocols::Catalogue;
+
+/// The protocols of a command. `program` needs a path, so commands that go through all protocols do not get it.
+pub fn catalogue(own: Catalogue, command: &Command) -> Catalogue {
+    let names_scenarios = match command {
+        Command::Fuzz(args) => !args.scenarios.is_empty(),
+        Command::Explain(args) => args.what.starts_with("program"),
+        Command::List(args) => args.protocol.as_deref() == Some("program"),
+        Command::Mutants(_) | Command::New(_) => false,
+        _ => true,
+    };
+    match names_scenarios {
+        #[cfg(feature = "programs")]
+        true => own.and(programs::catalogue()),
+        _ => own,
+    }
+}
+
+/// Lets the programs start that the command line names, and repeats this in the commands that are printed.
+#[cfg(feature = "programs")]
+pub fn allow(cli: &Cli) {
+    let mut allowed = cli.allow.clone();
+    if let Command::Test(args) = &cli.command {
+        programs::allow(args.bin.as_ref());
+        allowed.extend(programs::needs_permission(&args.bin).then(|| args.bin.clone()));
+    }
+    allowed.iter().for_each(|path| programs::allow(path.as_ref()));
+    crate::cli::program::repeat_allowed(&allowed);
+}
+
+/// Whether a scenario runs a program that the command line does not name.
+#[cfg(feature = "programs")]
+pub fn is_other_program(options: &protocols::Options) -> bool {
+    let options = options.downcast_ref::<programs::Options>();
+    options.is_some_and(|options| !programs::is_allowed(options.bin.as_ref()))
+}
+
+#[cfg(feature = "programs")]
+pub use programs::seal;
+
+#[cfg(not(feature = "programs"))]
+mod without_programs {
+    pub fn allow(_: &super::Cli) {}
+    pub fn seal() {}
+    pub fn is_other_program(_: &protocols::Options) -> bool {
+        false
+    }
+}
+#[cfg(not(feature = "programs"))]
+pub use without_programs::*;
