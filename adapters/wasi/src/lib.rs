@@ -1,14 +1,41 @@
 //! Runs a WASI module (preview 1) in virtual time. Its clocks, random numbers and files are simulated.
+//!
+//! `host` answers the calls of a module, and sees only numbers and memory. `engine` executes its code.
 
+mod engine;
+mod host;
+
+use engine::{Process, Program};
+use host::Host;
 use sim_core::files::FileSystem;
 
 /// The maximum memory of an instance, in bytes.
 pub const MOST_MEMORY: u64 = 1 << 30;
 /// The maximum number of bytes that one turn writes to standard output.
 pub const MOST_OUTPUT: usize = 64 << 20;
+/// The maximum work of one turn. One unit is about one instruction, or one nanosecond in the interpreter.
+pub const MOST_WORK: u64 = 10_000_000_000;
+
+/// What executes the code of a module.
+///
+/// All engines give the same turns, with two exceptions: they stop an endless loop and a very deep recursion at
+/// different points.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Engine {
+    /// An interpreter. It loads a module quickly.
+    #[cfg_attr(not(feature = "wasmtime"), default)]
+    Wasmi,
+    /// A compiler. It needs seconds to load a module, which then runs faster. It is the default if it is built.
+    #[cfg(feature = "wasmtime")]
+    #[default]
+    Wasmtime,
+}
 
 /// A module that is ready to start. All nodes and threads share it.
-pub struct Module;
+pub struct Module {
+    program: Box<dyn Program>,
+    most_work: u64,
+}
 
 impl Module {
     /// Validates and translates a module.
@@ -16,23 +43,45 @@ impl Module {
     /// # Errors
     ///
     /// Why it cannot run, as the rest of a sentence that starts with the name of its file.
-    pub fn load(_bytes: &[u8]) -> Result<Module, String> {
-        Err("cannot run".into())
+    pub fn load(bytes: &[u8]) -> Result<Module, String> {
+        Module::load_with(bytes, Engine::default())
+    }
+
+    /// Validates and translates a module for this engine.
+    ///
+    /// # Errors
+    ///
+    /// The same as for [`load`](Module::load).
+    pub fn load_with(bytes: &[u8], engine: Engine) -> Result<Module, String> {
+        Ok(Module { program: engine::load(bytes, engine)?, most_work: MOST_WORK })
+    }
+
+    /// Replaces the limit [`MOST_WORK`]. With a low limit, a test of an endless loop ends quickly.
+    #[must_use]
+    pub fn with_most_work(self, most_work: u64) -> Module {
+        Module { most_work, ..self }
     }
 
     /// Prepares a process with these arguments, of which the first is its name. The first turn starts it.
-    pub fn start(&self, _arguments: &[String], _seed: u64) -> Instance {
-        Instance
+    pub fn start(&self, arguments: &[String], seed: u64) -> Instance {
+        Instance(self.program.start(Host::new(arguments, seed, self.most_work)))
     }
 }
 
 /// A running module.
-pub struct Instance;
+pub struct Instance(Result<Box<dyn Process>, End>);
 
 impl Instance {
-    /// Lets the module run until it must wait.
-    pub fn turn(&mut self, _clocks: Clocks, _input: Input<'_>, _files: &mut FileSystem) -> Turn {
-        Turn::default()
+    /// Lets the module run until it must wait. After its end, each turn only repeats that end.
+    pub fn turn(&mut self, clocks: Clocks, input: Input<'_>, files: &mut FileSystem) -> Turn {
+        let turn = match &mut self.0 {
+            Ok(process) => process.turn(clocks, input, files),
+            Err(end) => Turn { end: Some(end.clone()), ..Turn::default() },
+        };
+        if let Some(end) = &turn.end {
+            self.0 = Err(end.clone());
+        }
+        turn
     }
 }
 
@@ -61,7 +110,7 @@ pub enum Input<'a> {
 pub struct Turn {
     /// The bytes that it wrote to standard output.
     pub stdout: Vec<u8>,
-    /// The bytes that it wrote to standard error.
+    /// The bytes that it wrote to standard error. Of more than 128 KiB, only the start and the end are kept.
     pub stderr: Vec<u8>,
     /// When it needs the next turn even without input, on its monotonic clock.
     pub wake: Option<u64>,
