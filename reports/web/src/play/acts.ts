@@ -39,11 +39,11 @@ export function lasts({ verb }: Deed): boolean {
   return ["crash", "wipe", "pause", "cut", "slow"].includes(verb);
 }
 
-function names(addresses: Address[]): string {
-  return addresses.map((address) => (address < CLIENT ? `n${address + 1}` : `c${address - CLIENT + 1}`)).join(" ");
-}
-
-export function inWords(deed: Deed): string {
+/** `first` is the name of the first node. Programs call it n0. */
+export function inWords(deed: Deed, first: string): string {
+  const from = first === "n0" ? 0 : 1;
+  const name = (address: Address) => (address < CLIENT ? `n${address + from}` : `c${address - CLIENT + 1}`);
+  const names = (addresses: Address[]) => addresses.map(name).join(" ");
   switch (deed.verb) {
     case "crash": return `${names(deed.nodes)} crashes`;
     case "wipe": return `${names(deed.nodes)} crashes and loses its disk`;

@@ -3,6 +3,7 @@
 import { button, make } from "../page/dom";
 import { label, moment, visibleLines } from "../page/words";
 import { copyButton } from "../page/command";
+import { laneName } from "../run/describe";
 import { type Act, inWords, lasts } from "./acts";
 import { type Session, whatIfNot } from "./session";
 
@@ -51,8 +52,9 @@ async function plant(session: Session, id: string): Promise<void> {
 /** What the user did: it can be taken back. */
 function own(session: Session, act: Act): HTMLElement {
   const until = act.until === null || !lasts(act) ? "" : `, until ${moment(act.until)}`;
-  const remove = button("Remove", `Run again without this: ${inWords(act)}`, () => void session.change(session.withoutAct(act)));
-  return line(session, act.at, `${inWords(act)}${until}`, remove, whatIf(session, whatIfNot(act), () => session.withoutAct(act)));
+  const words = inWords(act, laneName(session.scene.run, 0));
+  const remove = button("Remove", `Run again without this: ${words}`, () => void session.change(session.withoutAct(act)));
+  return line(session, act.at, `${words}${until}`, remove, whatIf(session, whatIfNot(words), () => session.withoutAct(act)));
 }
 
 /** The faults of the scenario. */

@@ -2,7 +2,7 @@
 //
 // Each change asks for the whole run again. It is equal up to the change, so the moment stays the same.
 
-import { type Act, type Deed, inWords } from "./acts";
+import type { Act, Deed } from "./acts";
 import { type Choice, compute, Refused, type Scene } from "./engine";
 import { brokenPromises } from "./promises";
 
@@ -245,6 +245,6 @@ export class Session {
 }
 
 /** The title of a run without an act or a fault. */
-export function whatIfNot(what: string | Act): string {
-  return `What if not: ${typeof what === "string" ? what : inWords(what)}`;
+export function whatIfNot(what: string): string {
+  return `What if not: ${what}`;
 }

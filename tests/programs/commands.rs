@@ -1,0 +1,115 @@
+//! The options of Maelstrom keep their meaning, and the other commands work with a program.
+
+use crate::room::Room;
+use crate::{Test, has, room_with, tests};
+
+pub fn all() -> Vec<Test> {
+    tests![
+        Python the_exercises_of_gossip_glomers_become_scenarios,
+        Python options_that_cannot_apply_are_named,
+        Python a_failure_replays_shrinks_and_is_known_to_be_fixed,
+        Python a_saved_test_runs_fuzzes_and_compares,
+        Python latency_and_rate_are_those_of_the_command_line,
+        Python logs_show_errors_and_messages_with_the_names_of_the_program,
+        Python a_program_in_real_time_says_so_and_refuses_what_needs_repetition,
+    ]
+}
+
+const LOSSY: &str = "test -w broadcast --bin lossy.py --node-count 3 --time-limit 8 --rate 10 --nemesis partition";
+
+fn examples() -> Room {
+    room_with("examples/programs/broadcast")
+}
+
+fn the_exercises_of_gossip_glomers_become_scenarios() {
+    let room = examples();
+    let txn = "-w txn-rw-register --concurrency 2n --time-limit 20 --rate 1000 --consistency-models";
+    for options in [
+        "-w echo --node-count 1 --time-limit 10",
+        "-w unique-ids --time-limit 30 --rate 1000 --node-count 3 --availability total --nemesis partition",
+        "-w broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100",
+        "-w g-counter --node-count 3 --rate 100 --time-limit 20 --nemesis partition",
+        "-w kafka --node-count 2 --concurrency 2n --time-limit 20 --rate 1000",
+        &format!("{txn} read-uncommitted --node-count 1 --availability total"),
+        &format!("{txn} read-committed --node-count 2 --availability total --nemesis partition"),
+    ] {
+        assert_eq!(room.run(&format!("test --bin fixed.py {options} --dry-run")).ended(0).err, "");
+    }
+}
+
+fn options_that_cannot_apply_are_named() {
+    let room = examples();
+    let test = |options: &str| room.run(&format!("test -w echo --bin fixed.py --dry-run {options}"));
+    let warnings = test("--no-ssh --topology line --key-count 2 --nemesis-interval 1").ended(0).err;
+    has(&warnings, &["--no-ssh has no", "--topology has no", "--key-count has no", "--nemesis-interval has no"]);
+    has(&test("--nodes a,b").refused().err, &["use --node-count"]);
+    has(&test("--consistency-models causal").refused().err, &["cannot check this model", "read-committed"]);
+    has(&test("--nemesis twins").refused().err, &["cannot take this fault", "partition"]);
+    has(&test("--nemesis bit-rot").refused().err, &["only Go packages and WASI modules have a simulated disk"]);
+}
+
+fn a_failure_replays_shrinks_and_is_known_to_be_fixed() {
+    let room = examples();
+    let failed = room.run(&format!("{LOSSY} --seeds 2")).ended(1);
+    has(&failed.err, &["Seed 0 violates eventual"]);
+    has(&failed.out, &["lost-element", "n0", "splitbrain --allow lossy.py replay failures/"]);
+    assert!(!failed.out.contains("n3"), "{}", failed.out);
+    has(&room.run("--allow lossy.py replay last --report page.html").ended(1).out, &["lost-element"]);
+    room.run("shrink last -o regressions --allow lossy.py").ended(0);
+    let shrunk = room.read(&format!("regressions/{}", room.files("regressions")[0]));
+    assert_eq!(shrunk.matches("do = ").count(), 1, "{shrunk}");
+
+    room.write("lossy.py", room.read("fixed.py"));
+    let fixed = room.run("replay last --allow lossy.py").ended(0).out;
+    has(&fixed, &["The same faults no longer violate eventual", "the hash of the program was"]);
+    has(&room.run(&format!("{LOSSY} --seeds 1")).ended(0).out, &["regression"]);
+}
+
+fn a_saved_test_runs_fuzzes_and_compares() {
+    let room = examples();
+    let tested = room.run(&format!("{LOSSY} --seeds 2 --save lossy.toml --format json")).ended(1).out;
+    assert_eq!(room.run("--allow lossy.py run lossy.toml --format json").ended(1).out, tested);
+    room.run("--allow lossy.py fuzz lossy.toml --junit result.xml").ended(1);
+    has(&room.read("result.xml"), &["<failure", "--allow lossy.py"]);
+    room.write("fixed.toml", room.read("lossy.toml").replace("lossy.py", "fixed.py"));
+    let compared = room.run("--allow lossy.py --allow fixed.py compare fixed.toml lossy.toml");
+    has(&compared.out, &["fixed.toml", "lossy.toml", "eventual"]);
+    let faults = "\n[[faults]]\nat = \"1s\"\ncut = \"n0 | n3\"\n";
+    room.write("wrong.toml", room.read("lossy.toml") + faults);
+    has(&room.run("run wrong.toml").refused().err, &["there is no node `n3`", "the nodes are n0 to n2"]);
+}
+
+fn latency_and_rate_are_those_of_the_command_line() {
+    let test = "test -w broadcast --bin fixed.py --node-count 3 --topology line --time-limit 10 --rate 100";
+    let result = examples().run(&format!("{test} --latency 100 --seeds 1 --format json")).ended(0).json();
+    let measure = |name: &str| {
+        let found = result["measures"].as_array().expect("a list").iter().find(|one| one["name"] == name);
+        found.and_then(|one| one["max"].as_u64()).unwrap_or_else(|| panic!("{name} in {result}"))
+    };
+    assert!((900..1_100).contains(&measure("ok")));
+    // A value needs two hops, and clients need none.
+    assert!((150_000_000..=201_000_000).contains(&measure("stable-latency-max")));
+    assert!(measure("latency") < 1_000_000);
+    assert_eq!(measure("availability"), 1_000);
+}
+
+fn logs_show_errors_and_messages_with_the_names_of_the_program() {
+    let room = examples();
+    room.write("loud.py", format!("import sys\nprint('hello', file=sys.stderr)\n{}", room.read("fixed.py")));
+    let test = "test -w broadcast --bin loud.py --node-count 2 --time-limit 2 --seeds 1";
+    let logged = room.run(&format!("{test} --log-stderr --log-net-send --report page.html")).ended(0);
+    has(&logged.err, &["0.000000s n0 hello", "n0 ► n1 broadcast"]);
+    assert!(!logged.err.contains('◄'));
+}
+
+fn a_program_in_real_time_says_so_and_refuses_what_needs_repetition() {
+    let room = room_with("tests/programs/nodes");
+    let test = "test -w echo --bin echo.py --real-time --node-count 1 --time-limit 1 --rate 50";
+    let passed = room.run(&format!("{test} --nemesis pause")).ended(0).out;
+    has(&passed, &["real time: the seed repeats the faults, not the run", "1 run"]);
+    has(&room.run(&format!("{test} --twice")).refused().err, &["--twice cannot apply"]);
+    has(&room.run(&format!("{test} --nemesis clock-jump")).refused().err, &["real clock"]);
+    has(&room.run(&format!("{test} wrong")).ended(1).out, &["wrong-echo"]);
+    has(&room.run("--allow echo.py replay last").ended(1).out, &["The same faults still violate same-value"]);
+    has(&room.run("--allow echo.py shrink last").refused().err, &["runs in real time"]);
+}

@@ -1,0 +1,99 @@
+//! Tests of `splitbrain test`, and of the other commands with a program. A test is skipped if its interpreter or
+//! compiler is missing. With `SPLITBRAIN_ALL_PROGRAMS` set, it fails then.
+//!
+//! | module | tests |
+//! |---|---|
+//! | [`workloads`] | a right and a wrong node for each workload; the examples |
+//! | [`commands`] | the options of Maelstrom; `replay`, `shrink`, `fuzz` and `compare` |
+//! | [`broken`] | programs that do not work |
+//! | [`safety`] | who may start a program, and that none outlives the command |
+
+#![allow(clippy::disallowed_methods)] // tests may look at their environment
+
+mod broken;
+mod commands;
+#[path = "../it/room.rs"]
+#[allow(dead_code)]
+mod room;
+mod safety;
+mod workloads;
+
+use libtest_mimic::{Arguments, Trial};
+use room::Room;
+use std::path::Path;
+use std::process::{Command, ExitCode};
+
+/// What a test needs besides Rust.
+#[derive(Clone, Copy)]
+enum Needs {
+    Nothing,
+    Shell,
+    Python,
+    Node,
+    /// Go, and Debian's package of HashiCorp's Raft.
+    Go,
+}
+
+const GOPATH: &str = "/usr/share/gocode";
+
+impl Needs {
+    fn is_met(self) -> bool {
+        let runs = |words: &[&str]| {
+            let output = Command::new(words[0]).args(&words[1..]).current_dir(root()).output();
+            cfg!(unix) && output.is_ok_and(|output| output.status.success())
+        };
+        match self {
+            Needs::Nothing => true,
+            Needs::Shell => cfg!(target_os = "linux"),
+            Needs::Python => runs(&["python3", "-B", "adapters/programs/launchers/lockstep.py", "--check"]),
+            Needs::Node => runs(&["node", "adapters/programs/launchers/lockstep.cjs", "--check"]),
+            Needs::Go => Path::new(GOPATH).join("src/github.com/hashicorp/raft").is_dir() && runs(&["go", "version"]),
+        }
+    }
+}
+
+type Test = (String, Needs, Box<dyn FnOnce() + Send>);
+
+/// Lists functions as tests.
+macro_rules! tests {
+    ($($needs:ident $test:ident),* $(,)?) => {
+        vec![$((stringify!($test).to_owned(), crate::Needs::$needs, Box::new($test) as _)),*]
+    };
+}
+use tests;
+
+fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+/// A directory with the files of this directory of the repository.
+fn room_with(directory: &str) -> Room {
+    let room = Room::new();
+    for file in root().join(directory).read_dir().expect("a directory").flatten() {
+        if let Ok(bytes) = std::fs::read(file.path()) {
+            room.write(&file.file_name().to_string_lossy(), bytes);
+        }
+    }
+    room
+}
+
+/// Checks that a text has all these parts, wherever its lines break.
+#[track_caller]
+fn has(text: &str, parts: &[&str]) {
+    let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    parts.iter().for_each(|part| assert!(words.contains(part), "no `{part}` in:\n{text}"));
+}
+
+fn main() -> ExitCode {
+    let are_required = std::env::var_os("SPLITBRAIN_ALL_PROGRAMS").is_some();
+    let are_met = [Needs::Nothing, Needs::Shell, Needs::Python, Needs::Node, Needs::Go].map(Needs::is_met);
+    let trial = |(name, needs, test): Test| {
+        let test = move || {
+            test();
+            Ok(())
+        };
+        Trial::test(name, test).with_ignored_flag(!are_required && !are_met[needs as usize])
+    };
+    let tests = [workloads::all(), commands::all(), broken::all(), safety::all()];
+    libtest_mimic::run(&Arguments::from_args(), tests.into_iter().flatten().map(trial).collect()).exit_code()
+}

@@ -1,0 +1,145 @@
+//! A file cannot start a program by itself, and no program outlives the command.
+
+#![allow(clippy::disallowed_types)] // tests may look at the real clock
+
+use crate::room::{ENDLESS, Room, SPLITBRAIN};
+use crate::{Test, broken, has, tests};
+use serde_json::json;
+use std::io::{BufRead as _, BufReader, Read as _, Write as _};
+use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
+
+pub fn all() -> Vec<Test> {
+    tests![
+        Shell no_command_starts_the_program_of_a_file_without_permission,
+        Shell arguments_do_not_pass_through_a_shell,
+        Shell no_process_outlives_the_command,
+        Nothing a_module_needs_no_permission,
+        Python the_live_page_cannot_choose_a_program,
+    ]
+}
+
+fn scenario(bin: &str) -> String {
+    format!(
+        "title = \"A program\"\nprotocol = \"program\"\nnodes = 1\nduration = \"1s\"\nseeds = 1\n\
+         [clients]\nload = \"echo\"\ncount = 1\n[program]\nbin = \"{bin}\"\n"
+    )
+}
+
+/// Writes a script that runs in the room.
+fn script(room: &Room, name: &str, commands: &str) {
+    room.write("script", format!("#!/bin/sh\ncd '{}'\n{commands}\n", room.path("").display()));
+    // Another thread may fork while the file is open for writing, and it could not be executed then.
+    assert!(Command::new("install").arg(room.path("script")).arg(room.path(name)).status().expect("it runs").success());
+}
+
+fn no_command_starts_the_program_of_a_file_without_permission() {
+    let room = Room::new();
+    script(&room, "node.sh", "touch started");
+    script(&room, "other.sh", "exit 1");
+    room.run("test -w echo --bin node.sh").ended(1);
+    std::fs::remove_file(room.path("started")).expect("it has started");
+    room.write("s.toml", scenario("node.sh"));
+    room.write("regressions/r.toml", scenario("node.sh"));
+    for command in [
+        "run s.toml",
+        "run s.toml --dry-run",
+        "run s.toml --allow other.sh",
+        "fuzz s.toml",
+        "compare s.toml s.toml",
+        "replay s.toml --seed 0",
+        "replay last",
+        "shrink last",
+        "play s.toml --no-open",
+        "play last --no-open",
+    ] {
+        has(&room.run(command).ended(2).err, &["would start the program \"node.sh\"", "--allow node.sh"]);
+    }
+    room.write("drawn.toml", scenario("other.sh") + "[swarm]\n\"program.bin\" = [\"node.sh\"]\n");
+    room.run("run drawn.toml --allow other.sh");
+    room.run("fuzz --corpus failures --protocol raft --seeds 1");
+    room.run("test -w echo --bin other.sh").ended(1);
+    assert!(!room.path("started").exists());
+}
+
+fn arguments_do_not_pass_through_a_shell() {
+    let room = Room::new();
+    script(&room, "node.sh", "printf '%s\\n' \"$@\" > arguments");
+    let arguments = ["$(touch made)", "a b; \"c\"\\", "-x", "*"];
+    room.run_words(&[&["test", "--bin", "node.sh", "--"], &arguments[..]].concat()).ended(1);
+    assert_eq!(Vec::from_iter(room.read("arguments").lines()), arguments);
+}
+
+/// A running command. It ends with the test.
+struct Running(Child);
+
+impl Running {
+    fn start(room: &Room, words: &str) -> Running {
+        let mut command = Command::new(SPLITBRAIN);
+        command.args(words.split(' ')).current_dir(room.path("")).stdout(Stdio::piped()).stderr(Stdio::null());
+        Running(command.spawn().expect("it starts"))
+    }
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        let _ = (self.0.kill(), self.0.wait());
+    }
+}
+
+#[track_caller]
+fn wait_until(is_true: impl Fn() -> bool) {
+    let begun = Instant::now();
+    while !is_true() {
+        assert!(begun.elapsed() < ENDLESS);
+        std::thread::sleep(Duration::from_millis(20));
+    }
+}
+
+fn no_process_outlives_the_command() {
+    for signal in ["INT", "KILL"] {
+        let room = Room::new();
+        let greets = r#"echo '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}'"#;
+        script(&room, "node.sh", &format!("trap '' INT TERM HUP\nsleep 300 &\necho $$ $! > ids\n{greets}\nwait"));
+        let mut running = Running::start(&room, "test -w echo --bin node.sh --node-count 1");
+        wait_until(|| std::fs::read_to_string(room.path("ids")).is_ok_and(|ids| ids.ends_with('\n')));
+        let kill = format!("kill -s {signal} {}", running.0.id());
+        Command::new("sh").args(["-c", &kill]).status().expect("it runs");
+        running.0.wait().expect("it ends");
+        for id in room.read("ids").split_whitespace() {
+            let state = || std::fs::read_to_string(format!("/proc/{id}/stat"));
+            wait_until(|| !state().is_ok_and(|state| !state.contains(") Z ")));
+        }
+    }
+}
+
+fn a_module_needs_no_permission() {
+    let room = Room::new();
+    room.write("node.wasm", broken::module(2, ""));
+    let report = room.run("test --bin node.wasm").ended(1).out;
+    has(&report, &["splitbrain replay failures/"]);
+    has(&room.run("replay last").ended(1).out, &["n0 exited at its start"]);
+}
+
+fn the_live_page_cannot_choose_a_program() {
+    let room = crate::room_with("tests/programs/nodes");
+    room.write("node.wasm", broken::module(2, ""));
+    room.write("s.toml", scenario("echo.py"));
+    let mut running = Running::start(&room, "play s.toml --no-open --allow echo.py --allow kafka.py");
+    let mut line = String::new();
+    BufReader::new(running.0.stdout.take().expect("a pipe")).read_line(&mut line).expect("text");
+    let (host, path) = line.trim().split_once("http://").and_then(|(_, at)| at.split_once('/')).expect("an address");
+    let post = |scenario: String| {
+        let body = json!({ "scenario": scenario }).to_string();
+        let mut stream = std::net::TcpStream::connect(host).expect("a connection");
+        let head = format!("POST /{path}run HTTP/1.1\r\nHost: {host}\r\nOrigin: http://{host}\r\n");
+        write!(stream, "{head}Content-Length: {}\r\n\r\n{body}", body.len()).expect("sent");
+        let mut answer = Vec::new();
+        let _ = stream.read_to_end(&mut answer);
+        String::from_utf8_lossy(&answer).into_owned()
+    };
+    has(&post(scenario("echo.py").replace("nodes = 1", "nodes = 2")), &["HTTP/1.1 200"]);
+    for other in [scenario("kafka.py"), scenario("node.wasm"), scenario("echo.py") + "args = [\"wrong\"]\n"] {
+        has(&post(other), &["cannot choose a program"]);
+    }
+}
