@@ -11,7 +11,7 @@ const FAMILY: &[&str] = &["sim-core", "checkers", "common"];
 const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "common", "consensus"];
 
 /// The folder of each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 23] = [
+const MAY_USE: [(&str, &[&str]); 25] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
@@ -41,7 +41,9 @@ const MAY_USE: [(&str, &[&str]); 23] = [
             "leaderless",
         ],
     ),
+    ("adapters/programs", &["sim-core", "checkers", "histories", "common", "wasi-host"]),
     ("adapters/shims", &[]),
+    ("adapters/wasi", &["sim-core"]),
     ("adapters/tokio", &["sim-core", "checkers", "common", "shims"]),
     ("scenarios", &["results", "sim-core", "checkers", "common"]),
     ("reports", &["results"]),
@@ -58,7 +60,9 @@ const MAY_USE: [(&str, &[&str]); 23] = [
             "scenarios",
             "reports",
             "live",
+            "programs",
             "tokio-adapter",
+            "wasi-host",
         ],
     ),
     ("examples/failover", &["splitbrain"]),
@@ -74,6 +78,7 @@ fn crate_in(folder: &str) -> &str {
     match folder {
         "" => "splitbrain",
         "adapters/tokio" => "tokio-adapter",
+        "adapters/wasi" => "wasi-host",
         _ => folder.rsplit('/').next().unwrap_or(folder),
     }
 }
@@ -101,6 +106,7 @@ pub fn files() -> Vec<PathBuf> {
     for folder in ["histories", "reports", "live", "src", "tests/it", "tests/check", "examples"] {
         gather(&root().join(folder), &mut found);
     }
+    gather(&root().join("tests/programs"), &mut found);
     found.sort();
     found
 }

@@ -53,8 +53,14 @@ fn a_path_that_is_no_program_is_refused() {
     let room = Room::new();
     room.write("empty/notes.txt", "");
     room.write("text.wasm", "text");
-    has(&room.run(&format!("{TEST} missing.py")).refused().err, &["there is no program missing.py"]);
-    has(&room.run(&format!("{TEST} empty")).refused().err, &["has no __main__.py, package.json or Go file"]);
+    has(
+        &room.run(&format!("{TEST} missing.py")).refused().err,
+        &["there is no program missing.py"],
+    );
+    has(
+        &room.run(&format!("{TEST} empty")).refused().err,
+        &["has no __main__.py, package.json or Go file"],
+    );
     has(&room.run(&format!("{TEST} text.wasm")).refused().err, &["not a WebAssembly module"]);
 }
 
@@ -77,25 +83,39 @@ fn a_module_that_prints_other_text_or_traps_is_reported() {
     let room = Room::new();
     let reads = "(drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 16)))";
     room.write("prints.wasm", module(1, reads));
-    has(&room.run(&format!("{TEST} prints.wasm")).ended(1).out, &["n0 wrote a line that is not a JSON object: `hello`"]);
+    has(
+        &room.run(&format!("{TEST} prints.wasm")).ended(1).out,
+        &["n0 wrote a line that is not a JSON object: `hello`"],
+    );
     room.write("traps.wasm", module(2, "unreachable"));
-    has(&room.run(&format!("{TEST} traps.wasm")).ended(1).out, &["n0 crashed at its start: unreachable", "hello"]);
+    has(
+        &room.run(&format!("{TEST} traps.wasm")).ended(1).out,
+        &["n0 crashed at its start: unreachable", "hello"],
+    );
 }
 
 fn an_unknown_interpreter_is_refused() {
     let room = Room::new();
     room.write("node.py", "");
     let words = Vec::from_iter(TEST.split(' ').chain(["node.py"]));
-    let said = room.run_with(SPLITBRAIN.as_ref(), &words, &[("SPLITBRAIN_PYTHON", "/bin/false")]).refused();
+    let said = room
+        .run_with(SPLITBRAIN.as_ref(), &words, &[("SPLITBRAIN_PYTHON", "/bin/false")])
+        .refused();
     has(&said.err, &["/bin/false cannot run in virtual time", "SPLITBRAIN_PYTHON"]);
 }
 
 fn a_program_that_does_not_start_shows_its_error() {
-    has(&report("import missing_module\n"), &["n0 exited with code 1 at its start", "No module named"]);
+    has(
+        &report("import missing_module\n"),
+        &["n0 exited with code 1 at its start", "No module named"],
+    );
 }
 
 fn a_program_that_exits_shows_the_line_that_it_read() {
-    has(&report(&node("1 / 0")), &["exited with code 1 after it read", "Please echo", "working", "ZeroDivisionError"]);
+    has(
+        &report(&node("1 / 0")),
+        &["exited with code 1 after it read", "Please echo", "working", "ZeroDivisionError"],
+    );
 }
 
 fn other_text_and_malformed_replies_are_explained() {
@@ -113,7 +133,10 @@ fn other_text_and_malformed_replies_are_explained() {
 }
 
 fn a_program_that_does_not_flush_is_reported() {
-    has(&report(&node("pass").replace(", flush=True", "")), &["n0 did not answer", "init", "Flush"]);
+    has(
+        &report(&node("pass").replace(", flush=True", "")),
+        &["n0 did not answer", "init", "Flush"],
+    );
 }
 
 fn a_program_that_never_waits_is_stopped() {
@@ -127,7 +150,10 @@ fn a_flood_names_its_type_of_message() {
 
 fn a_program_that_grows_is_stopped() {
     if cfg!(target_os = "linux") {
-        has(&report(&node("kept = [b'x' * (1 << 20) for _ in range(4000)]")), &["needs more than 1024 MiB"]);
+        has(
+            &report(&node("kept = [b'x' * (1 << 20) for _ in range(4000)]")),
+            &["needs more than 1024 MiB"],
+        );
     }
 }
 

@@ -15,7 +15,8 @@ pub fn all() -> Vec<Test> {
     ]
 }
 
-const LOSSY: &str = "test -w broadcast --bin lossy.py --node-count 3 --time-limit 8 --rate 10 --nemesis partition";
+const LOSSY: &str =
+    "test -w broadcast --bin lossy.py --node-count 3 --time-limit 8 --rate 10 --nemesis partition";
 
 fn examples() -> Room {
     room_with("examples/programs/broadcast")
@@ -23,7 +24,8 @@ fn examples() -> Room {
 
 fn the_exercises_of_gossip_glomers_become_scenarios() {
     let room = examples();
-    let txn = "-w txn-rw-register --concurrency 2n --time-limit 20 --rate 1000 --consistency-models";
+    let txn =
+        "-w txn-rw-register --concurrency 2n --time-limit 20 --rate 1000 --consistency-models";
     for options in [
         "-w echo --node-count 1 --time-limit 10",
         "-w unique-ids --time-limit 30 --rate 1000 --node-count 3 --availability total --nemesis partition",
@@ -39,13 +41,28 @@ fn the_exercises_of_gossip_glomers_become_scenarios() {
 
 fn options_that_cannot_apply_are_named() {
     let room = examples();
-    let test = |options: &str| room.run(&format!("test -w echo --bin fixed.py --dry-run {options}"));
+    let test =
+        |options: &str| room.run(&format!("test -w echo --bin fixed.py --dry-run {options}"));
     let warnings = test("--no-ssh --topology line --key-count 2 --nemesis-interval 1").ended(0).err;
-    has(&warnings, &["--no-ssh has no", "--topology has no", "--key-count has no", "--nemesis-interval has no"]);
+    has(
+        &warnings,
+        &[
+            "--no-ssh has no",
+            "--topology has no",
+            "--key-count has no",
+            "--nemesis-interval has no",
+        ],
+    );
     has(&test("--nodes a,b").refused().err, &["use --node-count"]);
-    has(&test("--consistency-models causal").refused().err, &["cannot check this model", "read-committed"]);
+    has(
+        &test("--consistency-models causal").refused().err,
+        &["cannot check this model", "read-committed"],
+    );
     has(&test("--nemesis twins").refused().err, &["cannot take this fault", "partition"]);
-    has(&test("--nemesis bit-rot").refused().err, &["only Go packages and WASI modules have a simulated disk"]);
+    has(
+        &test("--nemesis bit-rot").refused().err,
+        &["only Go packages and WASI modules have a simulated disk"],
+    );
 }
 
 fn a_failure_replays_shrinks_and_is_known_to_be_fixed() {
@@ -54,7 +71,10 @@ fn a_failure_replays_shrinks_and_is_known_to_be_fixed() {
     has(&failed.err, &["Seed 0 violates eventual"]);
     has(&failed.out, &["lost-element", "n0", "splitbrain --allow lossy.py replay failures/"]);
     assert!(!failed.out.contains("n3"), "{}", failed.out);
-    has(&room.run("--allow lossy.py replay last --report page.html").ended(1).out, &["lost-element"]);
+    has(
+        &room.run("--allow lossy.py replay last --report page.html").ended(1).out,
+        &["lost-element"],
+    );
     room.run("shrink last -o regressions --allow lossy.py").ended(0);
     let shrunk = room.read(&format!("regressions/{}", room.files("regressions")[0]));
     assert_eq!(shrunk.matches("do = ").count(), 1, "{shrunk}");
@@ -67,7 +87,8 @@ fn a_failure_replays_shrinks_and_is_known_to_be_fixed() {
 
 fn a_saved_test_runs_fuzzes_and_compares() {
     let room = examples();
-    let tested = room.run(&format!("{LOSSY} --seeds 2 --save lossy.toml --format json")).ended(1).out;
+    let tested =
+        room.run(&format!("{LOSSY} --seeds 2 --save lossy.toml --format json")).ended(1).out;
     assert_eq!(room.run("--allow lossy.py run lossy.toml --format json").ended(1).out, tested);
     room.run("--allow lossy.py fuzz lossy.toml --junit result.xml").ended(1);
     has(&room.read("result.xml"), &["<failure", "--allow lossy.py"]);
@@ -76,28 +97,37 @@ fn a_saved_test_runs_fuzzes_and_compares() {
     has(&compared.out, &["fixed.toml", "lossy.toml", "eventual"]);
     let faults = "\n[[faults]]\nat = \"1s\"\ncut = \"n0 | n3\"\n";
     room.write("wrong.toml", room.read("lossy.toml") + faults);
-    has(&room.run("run wrong.toml").refused().err, &["there is no node `n3`", "the nodes are n0 to n2"]);
+    has(
+        &room.run("run wrong.toml").refused().err,
+        &["there is no node `n3`", "the nodes are n0 to n2"],
+    );
 }
 
 fn latency_and_rate_are_those_of_the_command_line() {
     let test = "test -w broadcast --bin fixed.py --node-count 3 --topology line --time-limit 10 --rate 100";
-    let result = examples().run(&format!("{test} --latency 100 --seeds 1 --format json")).ended(0).json();
+    let result =
+        examples().run(&format!("{test} --latency 100 --seeds 1 --format json")).ended(0).json();
     let measure = |name: &str| {
-        let found = result["measures"].as_array().expect("a list").iter().find(|one| one["name"] == name);
+        let found =
+            result["measures"].as_array().expect("a list").iter().find(|one| one["name"] == name);
         found.and_then(|one| one["max"].as_u64()).unwrap_or_else(|| panic!("{name} in {result}"))
     };
     assert!((900..1_100).contains(&measure("ok")));
     // A value needs two hops, and clients need none.
-    assert!((150_000_000..=201_000_000).contains(&measure("stable-latency-max")));
+    assert!((150_000_000..=201_000_000).contains(&measure("stable-max")));
     assert!(measure("latency") < 1_000_000);
     assert_eq!(measure("availability"), 1_000);
 }
 
 fn logs_show_errors_and_messages_with_the_names_of_the_program() {
     let room = examples();
-    room.write("loud.py", format!("import sys\nprint('hello', file=sys.stderr)\n{}", room.read("fixed.py")));
+    room.write(
+        "loud.py",
+        format!("import sys\nprint('hello', file=sys.stderr)\n{}", room.read("fixed.py")),
+    );
     let test = "test -w broadcast --bin loud.py --node-count 2 --time-limit 2 --seeds 1";
-    let logged = room.run(&format!("{test} --log-stderr --log-net-send --report page.html")).ended(0);
+    let logged =
+        room.run(&format!("{test} --log-stderr --log-net-send --report page.html")).ended(0);
     has(&logged.err, &["0.000000s n0 hello", "n0 ► n1 broadcast"]);
     assert!(!logged.err.contains('◄'));
 }
@@ -110,6 +140,9 @@ fn a_program_in_real_time_says_so_and_refuses_what_needs_repetition() {
     has(&room.run(&format!("{test} --twice")).refused().err, &["--twice cannot apply"]);
     has(&room.run(&format!("{test} --nemesis clock-jump")).refused().err, &["real clock"]);
     has(&room.run(&format!("{test} wrong")).ended(1).out, &["wrong-echo"]);
-    has(&room.run("--allow echo.py replay last").ended(1).out, &["The same faults still violate same-value"]);
+    has(
+        &room.run("--allow echo.py replay last").ended(1).out,
+        &["The same faults still violate same-value"],
+    );
     has(&room.run("--allow echo.py shrink last").refused().err, &["runs in real time"]);
 }

@@ -45,9 +45,14 @@ impl Needs {
         match self {
             Needs::Nothing => true,
             Needs::Shell => cfg!(target_os = "linux"),
-            Needs::Python => runs(&["python3", "-B", "adapters/programs/launchers/lockstep.py", "--check"]),
+            Needs::Python => {
+                runs(&["python3", "-B", "adapters/programs/launchers/lockstep.py", "--check"])
+            }
             Needs::Node => runs(&["node", "adapters/programs/launchers/lockstep.cjs", "--check"]),
-            Needs::Go => Path::new(GOPATH).join("src/github.com/hashicorp/raft").is_dir() && runs(&["go", "version"]),
+            Needs::Go => {
+                Path::new(GOPATH).join("src/github.com/hashicorp/raft").is_dir()
+                    && runs(&["go", "version"])
+            }
         }
     }
 }
@@ -86,7 +91,8 @@ fn has(text: &str, parts: &[&str]) {
 
 fn main() -> ExitCode {
     let are_required = std::env::var_os("SPLITBRAIN_ALL_PROGRAMS").is_some();
-    let are_met = [Needs::Nothing, Needs::Shell, Needs::Python, Needs::Node, Needs::Go].map(Needs::is_met);
+    let are_met =
+        [Needs::Nothing, Needs::Shell, Needs::Python, Needs::Node, Needs::Go].map(Needs::is_met);
     let trial = |(name, needs, test): Test| {
         let test = move || {
             test();
@@ -95,5 +101,6 @@ fn main() -> ExitCode {
         Trial::test(name, test).with_ignored_flag(!are_required && !are_met[needs as usize])
     };
     let tests = [workloads::all(), commands::all(), broken::all(), safety::all()];
-    libtest_mimic::run(&Arguments::from_args(), tests.into_iter().flatten().map(trial).collect()).exit_code()
+    libtest_mimic::run(&Arguments::from_args(), tests.into_iter().flatten().map(trial).collect())
+        .exit_code()
 }

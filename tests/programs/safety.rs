@@ -30,7 +30,14 @@ fn scenario(bin: &str) -> String {
 fn script(room: &Room, name: &str, commands: &str) {
     room.write("script", format!("#!/bin/sh\ncd '{}'\n{commands}\n", room.path("").display()));
     // Another thread may fork while the file is open for writing, and it could not be executed then.
-    assert!(Command::new("install").arg(room.path("script")).arg(room.path(name)).status().expect("it runs").success());
+    assert!(
+        Command::new("install")
+            .arg(room.path("script"))
+            .arg(room.path(name))
+            .status()
+            .expect("it runs")
+            .success()
+    );
 }
 
 fn no_command_starts_the_program_of_a_file_without_permission() {
@@ -53,7 +60,10 @@ fn no_command_starts_the_program_of_a_file_without_permission() {
         "play s.toml --no-open",
         "play last --no-open",
     ] {
-        has(&room.run(command).ended(2).err, &["would start the program \"node.sh\"", "--allow node.sh"]);
+        has(
+            &room.run(command).ended(2).err,
+            &["would start the program \"node.sh\"", "--allow node.sh"],
+        );
     }
     room.write("drawn.toml", scenario("other.sh") + "[swarm]\n\"program.bin\" = [\"node.sh\"]\n");
     room.run("run drawn.toml --allow other.sh");
@@ -76,7 +86,11 @@ struct Running(Child);
 impl Running {
     fn start(room: &Room, words: &str) -> Running {
         let mut command = Command::new(SPLITBRAIN);
-        command.args(words.split(' ')).current_dir(room.path("")).stdout(Stdio::piped()).stderr(Stdio::null());
+        command
+            .args(words.split(' '))
+            .current_dir(room.path(""))
+            .stdout(Stdio::piped())
+            .stderr(Stdio::null());
         Running(command.spawn().expect("it starts"))
     }
 }
@@ -100,9 +114,15 @@ fn no_process_outlives_the_command() {
     for signal in ["INT", "KILL"] {
         let room = Room::new();
         let greets = r#"echo '{"src":"n0","dest":"c0","body":{"type":"init_ok","in_reply_to":1}}'"#;
-        script(&room, "node.sh", &format!("trap '' INT TERM HUP\nsleep 300 &\necho $$ $! > ids\n{greets}\nwait"));
+        script(
+            &room,
+            "node.sh",
+            &format!("trap '' INT TERM HUP\nsleep 300 &\necho $$ $! > ids\n{greets}\nwait"),
+        );
         let mut running = Running::start(&room, "test -w echo --bin node.sh --node-count 1");
-        wait_until(|| std::fs::read_to_string(room.path("ids")).is_ok_and(|ids| ids.ends_with('\n')));
+        wait_until(|| {
+            std::fs::read_to_string(room.path("ids")).is_ok_and(|ids| ids.ends_with('\n'))
+        });
         let kill = format!("kill -s {signal} {}", running.0.id());
         Command::new("sh").args(["-c", &kill]).status().expect("it runs");
         running.0.wait().expect("it ends");
@@ -125,10 +145,15 @@ fn the_live_page_cannot_choose_a_program() {
     let room = crate::room_with("tests/programs/nodes");
     room.write("node.wasm", broken::module(2, ""));
     room.write("s.toml", scenario("echo.py"));
-    let mut running = Running::start(&room, "play s.toml --no-open --allow echo.py --allow kafka.py");
+    let mut running =
+        Running::start(&room, "play s.toml --no-open --allow echo.py --allow kafka.py");
     let mut line = String::new();
     BufReader::new(running.0.stdout.take().expect("a pipe")).read_line(&mut line).expect("text");
-    let (host, path) = line.trim().split_once("http://").and_then(|(_, at)| at.split_once('/')).expect("an address");
+    let (host, path) = line
+        .trim()
+        .split_once("http://")
+        .and_then(|(_, at)| at.split_once('/'))
+        .expect("an address");
     let post = |scenario: String| {
         let body = json!({ "scenario": scenario }).to_string();
         let mut stream = std::net::TcpStream::connect(host).expect("a connection");
@@ -139,7 +164,9 @@ fn the_live_page_cannot_choose_a_program() {
         String::from_utf8_lossy(&answer).into_owned()
     };
     has(&post(scenario("echo.py").replace("nodes = 1", "nodes = 2")), &["HTTP/1.1 200"]);
-    for other in [scenario("kafka.py"), scenario("node.wasm"), scenario("echo.py") + "args = [\"wrong\"]\n"] {
+    for other in
+        [scenario("kafka.py"), scenario("node.wasm"), scenario("echo.py") + "args = [\"wrong\"]\n"]
+    {
         has(&post(other), &["cannot choose a program"]);
     }
 }

@@ -11,17 +11,23 @@ const WORKLOADS: [(&str, &str, [&str; 2]); 10] = [
     ("g-set", "", ["eventual", "lost-element"]),
     ("g-counter", "", ["eventual", "not-converged"]),
     ("pn-counter", "", ["eventual", "not-converged"]),
-    ("lin-kv", "", ["linearizable", "which no order"]),
+    ("lin-kv", "", ["linearizable", "read"]),
     ("kafka", "", ["ordered-logs", "offset"]),
-    ("txn-list-append", "", ["strict-serializable", "T"]),
-    ("txn-rw-register", "--consistency-models read-committed --availability total", ["read-committed", "G1"]),
+    ("txn-list-append", "", ["strict-serializable", "G-single-realtime: c"]),
+    (
+        "txn-rw-register",
+        "--consistency-models read-committed --availability total",
+        ["read-committed", "G1"],
+    ),
 ];
 
 pub fn all() -> Vec<Test> {
-    let of_workload = |(workload, options, reason): (&'static str, &'static str, [&'static str; 2])| -> Test {
-        let name = format!("a_right_node_passes_{workload}_and_a_wrong_one_fails").replace('-', "_");
-        (name, Needs::Python, Box::new(move || right_and_wrong(workload, options, reason)))
-    };
+    let of_workload =
+        |(workload, options, reason): (&'static str, &'static str, [&'static str; 2])| -> Test {
+            let name =
+                format!("a_right_node_passes_{workload}_and_a_wrong_one_fails").replace('-', "_");
+            (name, Needs::Python, Box::new(move || right_and_wrong(workload, options, reason)))
+        };
     let others = tests![
         Python the_weak_services_return_old_values,
         Python a_node_that_stops_answering_fails_the_final_reads,
@@ -34,8 +40,11 @@ pub fn all() -> Vec<Test> {
 
 fn right_and_wrong(workload: &str, options: &str, [property, reason]: [&str; 2]) {
     let (room, file) = (room_with("tests/programs/nodes"), workload.replace('-', "_"));
-    let test = format!("test -w {workload} --bin {file}.py --node-count 3 --time-limit 5 --rate 20 {options}");
-    let right = room.run(&format!("{test} --nemesis partition --latency 5 --seeds 2 --strict")).ended(0);
+    let test = format!(
+        "test -w {workload} --bin {file}.py --node-count 3 --time-limit 5 --rate 20 {options}"
+    );
+    let right =
+        room.run(&format!("{test} --nemesis partition --latency 5 --seeds 2 --strict")).ended(0);
     has(&right.out, &["HOLDS", property]);
     let wrong = room.run(&format!("{test} --seeds 2 --format json wrong")).ended(1).json();
     let broken = wrong["broken"].as_array().expect("a list");
@@ -47,7 +56,9 @@ fn right_and_wrong(workload: &str, options: &str, [property, reason]: [&str; 2])
 fn the_weak_services_return_old_values() {
     let room = room_with("tests/programs/nodes");
     for service in ["seq-kv", "lww-kv"] {
-        let test = format!("test --bin lin_kv.py --node-count 3 --time-limit 5 --rate 20 --seeds 1 {service}");
+        let test = format!(
+            "test --bin lin_kv.py --node-count 3 --time-limit 5 --rate 20 --seeds 1 {service}"
+        );
         has(&room.run(&test).ended(1).out, &["linearizable"]);
     }
 }
@@ -69,20 +80,29 @@ for line in sys.stdin:
 fn counter_that_skips(skips: &str) -> String {
     let room = crate::Room::new();
     room.write("counter.py", COUNTER.replace("{skips}", skips));
-    room.run("test -w g-counter --bin counter.py --node-count 1 --time-limit 5 --seeds 1").ended(1).out
+    room.run("test -w g-counter --bin counter.py --node-count 1 --time-limit 5 --seeds 1")
+        .ended(1)
+        .out
 }
 
 fn a_node_that_stops_answering_fails_the_final_reads() {
-    has(&counter_that_skips("time.monotonic() > 7"), &["final-reads", "n0 did not answer a final read"]);
+    has(
+        &counter_that_skips("time.monotonic() > 7"),
+        &["final-reads", "n0 did not answer a final read"],
+    );
 }
 
 fn a_kind_of_operation_that_never_succeeds_fails() {
-    has(&counter_that_skips("kind == 'add'"), &["each-kind-served", "no add succeeded", "got no answer in 5s"]);
+    has(
+        &counter_that_skips("kind == 'add'"),
+        &["each-kind-served", "no add succeeded", "got no answer in 5s"],
+    );
 }
 
 fn the_counter_example_tolerates_partitions_and_repeats_its_runs() {
     let room = room_with("examples/programs/counter");
-    let test = "test -w pn-counter --bin counter.mjs --node-count 3 --time-limit 10 --rate 20 --seeds 2";
+    let test =
+        "test -w pn-counter --bin counter.mjs --node-count 3 --time-limit 10 --rate 20 --seeds 2";
     let test = format!("{test} --nemesis partition,pause --strict --format json");
     let first = room.run(&format!("{test} --jobs 1")).ended(0).out;
     assert_eq!(first, room.run(&format!("{test} --jobs 2 --twice")).ended(0).out);
@@ -91,10 +111,14 @@ fn the_counter_example_tolerates_partitions_and_repeats_its_runs() {
 fn the_raft_example_holds_and_needs_its_fsync() {
     let room = room_with("examples/programs/raft");
     let test = |more: &str| {
-        let test = format!("test --bin . --node-count 3 --time-limit 10 --rate 30 --seeds 3 {more}");
+        let test =
+            format!("test --bin . --node-count 3 --time-limit 10 --rate 30 --seeds 3 {more}");
         let words = Vec::from_iter(test.split_whitespace());
         room.run_with(SPLITBRAIN.as_ref(), &words, &[("GO111MODULE", "off"), ("GOPATH", GOPATH)])
     };
-    has(&test("--nemesis partition,kill,pause,torn-crash --twice").ended(0).out, &["HOLDS", "linearizable"]);
+    has(
+        &test("--nemesis partition,kill,pause,torn-crash --twice").ended(0).out,
+        &["HOLDS", "linearizable"],
+    );
     has(&test("--nemesis kill -- -no-sync").ended(1).out, &["linearizable"]);
 }

@@ -5,7 +5,7 @@ use crate::message::{Address, Message, quoted};
 use crate::options::Options;
 use crate::output::{Allowance, Lines, Log};
 use crate::run;
-use crate::workload::{Op, Requests, Workload, check_reply};
+use crate::workload::{Json, Op, Requests, Workload, check_reply};
 use serde::Serialize;
 use serde_json::{Value, json};
 use sim_core::foreign::{Foreign, Hooks, Shared};
@@ -133,7 +133,7 @@ impl Running {
         match asked {
             Some(asked) if is_answer(message, &body, &asked)? => {
                 let number = asked["msg_id"].as_u64().unwrap_or_default() as u32;
-                ctx.reply(RequestId { client, number }, message.body.to_string());
+                ctx.reply(RequestId { client, number }, Json(message.body.to_string()));
             }
             _ => ctx.log(format!("({client} does not wait for {})", message.show())),
         }

@@ -1,15 +1,15 @@
 //! The output of a program: its lines, their limits, and what it wrote last.
 
-use crate::message::{Message, shown};
+use crate::message::{Message, quoted, shown};
 use sim_core::{Span, Time};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 
 /// The maximum length of a line, in bytes.
 const LONGEST_LINE: usize = 16 << 20;
 /// The most lines of standard error that the trace keeps of one step.
 const LOGGED: usize = 40;
-/// The number of lines that the report of a broken program shows.
-const LAST: usize = 12;
+/// The number of lines that it keeps from the reason of a crash on.
+const STACK_LINES: usize = 8;
 
 /// Splits the bytes of a stream into lines.
 #[derive(Default)]
@@ -53,7 +53,8 @@ impl Lines {
 #[derive(Default)]
 pub struct Log {
     lines: Lines,
-    last: VecDeque<String>,
+    /// The line that is most likely to say why the program has failed.
+    telling: Option<String>,
 }
 
 impl Log {
@@ -61,30 +62,31 @@ impl Log {
     pub fn add(&mut self, bytes: &[u8], has_ended: bool) -> Vec<String> {
         let mut lines = self.lines.add(bytes).unwrap_or_default();
         lines.extend(has_ended.then(|| self.lines.take()).flatten());
+        // Python prints the reason of a crash last. Go and Node.js print it first, and then their stacks.
+        let reason = lines.iter().rposition(|line| has_ended && is_reason(line));
+        if let Some(line) = reason.map_or(lines.last(), |place| lines.get(place)) {
+            self.telling = Some(quoted(line));
+        }
+        lines.truncate(reason.map_or(usize::MAX, |place| place + STACK_LINES));
         if lines.len() > LOGGED {
             let left_out = format!("… {} more lines", lines.len() - LOGGED);
             lines.splice(LOGGED / 2..lines.len() - LOGGED / 2, [left_out]);
         }
-        let lines = Vec::from_iter(lines.iter().map(|line| shown(line)));
-        // Go prints the reason of a panic first, and then the stacks of its goroutines.
-        let is_reason =
-            |line: &String| line.starts_with("panic: ") || line.starts_with("fatal error: ");
-        let from = lines.iter().position(is_reason).filter(|_| has_ended);
-        self.last.extend(
-            from.map_or(&lines[..], |from| &lines[from..lines.len().min(from + LAST)]).to_vec(),
-        );
-        self.last.drain(..self.last.len().saturating_sub(LAST));
-        lines
+        lines.iter().map(|line| shown(line)).collect()
     }
 
     /// The end of a sentence about a broken program.
     pub fn last_output(&self) -> String {
-        if self.last.is_empty() {
-            return ". It wrote nothing to standard error".into();
+        match &self.telling {
+            Some(line) => format!(". On standard error, it wrote {line}"),
+            None => ". It wrote nothing to standard error".into(),
         }
-        let lines = Vec::from_iter(self.last.iter().map(|line| line.replace('`', "'")));
-        format!(". Its last lines on standard error:\n`{}`", lines.join("\n"))
     }
+}
+
+fn is_reason(line: &str) -> bool {
+    let name = line.split([':', '[']).next().unwrap_or_default().trim_end();
+    ["panic", "fatal error"].contains(&name) || name.ends_with("Error") && !name.contains(' ')
 }
 
 /// How many messages a node may still send. Only the speed of a real processor limits nodes that answer each answer,

@@ -23,7 +23,7 @@ pub use clients::Clients;
 pub use load::{Consistency, Load, Workload};
 pub use op::Op;
 pub use topology::Topology;
-pub use wire::check_reply;
+pub use wire::{Json, check_reply};
 
 use checkers::model::{ClientCheck, ClientsOf, Judged, Model, ServicePromise};
 use serde::Serialize;
@@ -75,12 +75,12 @@ pub struct Requests;
 
 impl Service for Requests {
     type Op = Op;
-    /// JSON: the body of a reply, and in the history the result in it.
-    type Reply = String;
+    /// The body of a reply, and in the history the result in it.
+    type Reply = Json;
     type Client = caller::Caller;
 
-    fn apply(&mut self, _: &Op) -> String {
-        String::new()
+    fn apply(&mut self, _: &Op) -> Json {
+        Json::default()
     }
     fn is_read(op: &Op) -> bool {
         op.is_read()
@@ -88,8 +88,8 @@ impl Service for Requests {
     fn show_op(op: &Op) -> String {
         op.to_string()
     }
-    fn show_reply(reply: &String) -> String {
-        if reply.is_empty() { "ok".into() } else { crate::message::shown(reply) }
+    fn show_reply(reply: &Json) -> String {
+        if reply.0.is_empty() { "ok".into() } else { format!("{reply:?}") }
     }
     fn read_op(text: &str) -> Option<Op> {
         Op::read(text)
@@ -131,21 +131,21 @@ impl Model for Requests {
                 Ratio,
                 "share of the operations that succeeded, until all faults healed"
             )
-            .labelled("availability")
+            .labelled("share of the operations that succeeded")
             .asks("Which share of the operations succeeds?", Better::More),
             own_measure!(
-                "stable-latency-median",
+                "stable-median",
                 Time,
                 "median time until all later reads contain a new value"
             )
-            .labelled("median stable latency")
+            .labelled("stable latency: until all reads have a new value")
             .asks("How soon do all reads contain a new value?", Better::Less),
             own_measure!(
-                "stable-latency-max",
+                "stable-max",
                 Time,
                 "longest time until all later reads contain a new value"
             )
-            .labelled("max stable latency"),
+            .labelled("the longest stable latency"),
         ]
     }
 }

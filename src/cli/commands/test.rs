@@ -110,7 +110,7 @@ fn scenario(args: &Test, seeds: u64) -> String {
     let Test { bin, node_count, time_limit, .. } = args;
     let seeds =
         args.seeds.as_ref().filter(|seeds| seeds.0.start == 0).map_or(seeds, |seeds| seeds.0.end);
-    let title = format!("{bin} serves the workload {}", args.workload.name());
+    let title = format!("A program serves the workload {}", args.workload.name());
     let mut text = format!(
         "title    = {}\nprotocol = \"program\"\nnodes    = {node_count}\nduration = \"{time_limit}\"\n\
          seeds    = {seeds}\n",

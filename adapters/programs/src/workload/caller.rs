@@ -1,7 +1,7 @@
 //! A client like those of Maelstrom: it keeps to one node, has one open request, and never sends a request again.
 
 use super::clients::Left;
-use super::wire::{self, Offsets};
+use super::wire::{self, Json, Offsets};
 use super::{Load, Op, Requests, Workload};
 use crate::run;
 use checkers::client::Agenda;
@@ -40,7 +40,7 @@ struct Open {
     id: RequestId,
     op: Op,
     /// The result of a poll, while its offsets are committed.
-    polled: Option<String>,
+    polled: Option<Json>,
 }
 
 /// What the client does at its next timer.
@@ -138,7 +138,7 @@ impl Caller {
             Some(body) => self.ask(body, ctx),
             None => {
                 self.number += 1;
-                self.on_ending(Ending::Ok(String::new()), ctx);
+                self.on_ending(Ending::Ok(Json::default()), ctx);
             }
         }
     }
@@ -153,7 +153,7 @@ impl Caller {
     }
 
     /// Handles the end of a request.
-    fn on_ending(&mut self, ending: Ending<String>, ctx: &mut Ctx) {
+    fn on_ending(&mut self, ending: Ending<Json>, ctx: &mut Ctx) {
         let Some(Open { id, op, polled }) = self.open.take() else { return };
         run::with(|run| run.clients.asked.remove(&ctx.id()));
         let ending = match (ending, polled) {
@@ -188,16 +188,15 @@ impl Caller {
     }
 
     /// Updates the offsets after an operation on logs. Returns the highest offsets that a poll has seen.
-    fn follow_logs(&mut self, op: &Op, result: &str) -> Offsets {
-        let (mut seen, value) =
-            (Offsets::new(), || serde_json::from_str(result).unwrap_or(Value::Null));
+    fn follow_logs(&mut self, op: &Op, result: &Json) -> Offsets {
+        let mut seen = Offsets::new();
         match op {
             Op::Send { key, .. } => run::with(|run| {
                 let highest = run.clients.sent.entry(*key).or_insert(i64::MIN);
-                *highest = value().as_i64().unwrap_or(0).max(*highest);
+                *highest = result.value().as_i64().unwrap_or(0).max(*highest);
             }),
             Op::Assign(keys) | Op::Resume(keys) | Op::FinalAssign(keys) => {
-                let (own, committed) = (std::mem::take(&mut self.offsets), value());
+                let (own, committed) = (std::mem::take(&mut self.offsets), result.value());
                 for key in keys.iter().map(i64::to_string) {
                     let own = own.get(&key).copied().filter(|_| matches!(op, Op::Assign(_)));
                     let offset = own.or(committed[&key].as_i64()).unwrap_or(0);
@@ -205,7 +204,7 @@ impl Caller {
                 }
             }
             Op::Poll | Op::FinalPoll => {
-                for (key, log) in value().as_object().into_iter().flatten() {
+                for (key, log) in result.value().as_object().into_iter().flatten() {
                     let offsets =
                         log.as_array().into_iter().flatten().filter_map(|pair| pair[0].as_i64());
                     let Some(highest) = offsets.max() else { continue };
@@ -272,15 +271,12 @@ impl Client for Caller {
         self.agenda.iter_mut().for_each(|agenda| agenda.start(ctx));
         self.plan(ctx);
     }
-    fn on_answer(&mut self, _: NodeId, id: RequestId, answer: &Answer<String>, ctx: &mut Ctx) {
+    fn on_answer(&mut self, _: NodeId, id: RequestId, answer: &Answer<Json>, ctx: &mut Ctx) {
         let asked = run::with(|run| {
             run.clients.asked(ctx.id()).filter(|_| id.number == self.number).cloned()
         });
         if let (Some(request), Answer::Done(reply)) = (asked, answer) {
-            self.on_ending(
-                wire::ending(&request, &serde_json::from_str(reply).unwrap_or_default()),
-                ctx,
-            );
+            self.on_ending(wire::ending(&request, &reply.value()), ctx);
         }
     }
     fn on_timer(&mut self, _: u32, ctx: &mut Ctx) {

@@ -1,6 +1,6 @@
 //! Checks what clients see: that enough operations succeed, and that the results fit the workload.
 
-use super::{AVAILABLE, EACH_KIND, Load, Requests, history};
+use super::{AVAILABLE, EACH_KIND, FINAL_READS, Load, Requests, history};
 use crate::message::quoted;
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, HistoryVerdict, TimedViolation};
 use histories::Figure;
@@ -25,6 +25,7 @@ pub struct Check {
     kinds: BTreeMap<&'static str, Tally>,
     /// The operations that started before all faults had healed.
     all: Tally,
+    final_reads: u64,
     figures: RefCell<Vec<Figure>>,
 }
 
@@ -56,13 +57,16 @@ impl ClientCheck<Requests> for Check {
     fn see(&mut self, act: &ClientAct<'_, Requests>) {
         for effect in act.effects {
             match effect {
-                ClientEffect::Invoke { id, op } => drop(self.open.insert(*id, (op.name(), act.at))),
+                ClientEffect::Invoke { id, op } => {
+                    self.open.insert(*id, (op.name(), act.at));
+                    self.final_reads += u64::from(op.is_final());
+                }
                 ClientEffect::Return { id, ending } => {
                     let Some((name, called)) = self.open.remove(id) else { continue };
                     let has_succeeded = matches!(ending, Ending::Ok(_));
                     let failure = || match act.cause {
                         ClientCause::Answer(Answer::Done(reply)) => {
-                            format!("{id} got {}", quoted(reply))
+                            format!("{id} got {}", quoted(&reply.0))
                         }
                         _ => format!("{id} got no answer in {}", act.at.since(called)),
                     };
@@ -120,11 +124,13 @@ impl ClientCheck<Requests> for Check {
             AVAILABLE => Some(Evidence::new(self.all.ended, "operations")),
             EACH_KIND => {
                 let fewest = self.kinds.values().map(|tally| tally.succeeded).min();
-                Some(Evidence::new(
-                    fewest.unwrap_or(0),
-                    "successes of the rarest kind of operation",
-                ))
+                Some(Evidence::new(fewest.unwrap_or(0), "successes of the rarest kind"))
             }
+            FINAL_READS => Some(Evidence::new(self.final_reads, "final reads")),
+            _ if property == self.load.demand().0 => Some(Evidence::new(
+                self.kinds.values().map(|tally| tally.ended).sum(),
+                "operations",
+            )),
             _ => None,
         }
     }
@@ -134,8 +140,8 @@ impl ClientCheck<Requests> for Check {
         let figure = |name: &str| figures.iter().find(|one| one.name == name).map(|one| one.value);
         let all = [
             ("availability", (1_000 * self.all.succeeded).checked_div(self.all.ended)),
-            ("stable-latency-median", figure("stable-latency.p50")),
-            ("stable-latency-max", figure("stable-latency.max").or(figure("stable-latency"))),
+            ("stable-median", figure("stable-latency.p50")),
+            ("stable-max", figure("stable-latency.max").or(figure("stable-latency"))),
         ];
         all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
     }

@@ -48,7 +48,7 @@ pub fn judge(
         }
     };
     (verdict.verdict, verdict.keys) = (checked.verdict, checked.keys);
-    verdict.why = with_requests(&checked.why, operations);
+    verdict.why = with_requests(&checked.why, load, operations);
     // Without final reads, the checker takes the last reads for them.
     let has_ended =
         !load.workload.has_final_reads() || operations.iter().any(|one| one.op.is_final());
@@ -69,8 +69,8 @@ pub fn judge(
 /// An operation in the format `splitbrain.history/1`.
 fn line(one: &Operation<Requests>) -> String {
     let (status, end, result) = match &one.returned {
-        Some((at, Ending::Ok(result))) if result == FOUND_OTHER => ("mismatch", Some(at.0), None),
-        Some((at, Ending::Ok(result))) => ("ok", Some(at.0), Some(result.as_str())),
+        Some((at, Ending::Ok(result))) if result.0 == FOUND_OTHER => ("mismatch", Some(at.0), None),
+        Some((at, Ending::Ok(result))) => ("ok", Some(at.0), Some(result.0.as_str())),
         Some((at, Ending::Fail)) => ("fail", Some(at.0), None),
         Some((_, Ending::Unknown)) | None => ("unknown", None, None),
     };
@@ -104,25 +104,25 @@ fn line(one: &Operation<Requests>) -> String {
     )
 }
 
-/// The reason with the names of requests in place of line numbers, and without advice about the options of `check`.
-fn with_requests(why: &str, operations: &[Operation<Requests>]) -> String {
+/// The reason with the names of requests in place of the numbers of lines and transactions, and without advice about
+/// the options of `check`.
+fn with_requests(why: &str, load: &Load, operations: &[Operation<Requests>]) -> String {
     let lines = why.lines().filter(|line| !line.starts_with("The history holds"));
-    let why = Vec::from_iter(lines).join("\n");
-    let mut parts = why.split("line ");
-    let mut text = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let rest = part.trim_start_matches(|c: char| c.is_ascii_digit());
-        let line = part[..part.len() - rest.len()].parse::<usize>().ok();
-        text = match (
-            line.and_then(|line| operations.get(line.wrapping_sub(1))),
-            text.strip_suffix("on "),
-        ) {
-            (Some(one), Some(before)) => format!("{before}({}){rest}", one.id),
-            (Some(one), None) => format!("{text}{}{rest}", one.id),
-            (None, _) => format!("{text}line {part}"),
-        };
-    }
-    text
+    let rename = |text: String, prefix: &str, [before, after]: [&str; 2]| {
+        let mut parts = text.split(prefix);
+        let start = parts.next().unwrap_or_default().to_owned();
+        parts.fold(start, |text, part| {
+            let rest = part.trim_start_matches(|c: char| c.is_ascii_digit());
+            let number = part[..part.len() - rest.len()].parse::<usize>().ok();
+            match number.and_then(|number| operations.get(number.wrapping_sub(1))) {
+                Some(one) => format!("{text}{before}{}{after}{rest}", one.id),
+                None => format!("{text}{prefix}{part}"),
+            }
+        })
+    };
+    let why = rename(Vec::from_iter(lines).join("\n"), "on line ", ["(", ")"]);
+    let why = rename(why, "(line ", ["(", ""]);
+    if load.workload.has_transactions() { rename(why, "T", ["", ""]) } else { why }
 }
 
 fn blame(checked: &Checked, operations: &[Operation<Requests>], why: &str) -> Option<TraceBlame> {

@@ -1,12 +1,32 @@
 //! Operations as requests, and the form of their replies. The source is `doc/workloads.md` of Maelstrom.
 
 use super::{Op, Workload};
+use crate::message::shown;
+use serde::Serialize;
 use serde_json::{Value, json};
 use sim_core::Ending;
 use std::collections::BTreeMap;
+use std::fmt;
 
 /// For each log, the next offset to poll.
 pub type Offsets = BTreeMap<String, i64>;
+
+/// The text of a JSON value. It is empty for an operation without a result.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Serialize)]
+pub struct Json(pub String);
+
+impl Json {
+    pub fn value(&self) -> Value {
+        serde_json::from_str(&self.0).unwrap_or_default()
+    }
+}
+
+/// Traces show answers in this form.
+impl fmt::Debug for Json {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&shown(&self.0))
+    }
+}
 
 /// The codes of errors after which a request certainly had no effect.
 const DEFINITE: [i64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
@@ -121,18 +141,17 @@ fn completes(asked: &Value, done: &Value, workload: Workload) -> bool {
     steps.is_some_and(|(asked, done)| asked.len() == done.len() && asked.iter().zip(done).all(fits))
 }
 
-/// How a request ends with a reply of the right form. The result is JSON, or empty if there is none.
-pub fn ending(request: &Value, reply: &Value) -> Ending<String> {
-    if reply["type"] != "error" {
-        return Ending::Ok(
-            result_field(request).map(|field| reply[field].to_string()).unwrap_or_default(),
-        );
-    }
+/// How a request ends with a reply of the right form.
+pub fn ending(request: &Value, reply: &Value) -> Ending<Json> {
     let has_key = request.get("key").is_some();
-    match (request["type"].as_str(), reply["code"].as_i64().unwrap_or(0)) {
-        (Some("read"), NO_SUCH_KEY) if has_key => Ending::Ok("null".into()),
-        (Some("cas"), NO_SUCH_KEY | MISMATCH) => Ending::Ok(FOUND_OTHER.into()),
-        (_, code) if DEFINITE.contains(&code) => Ending::Fail,
-        _ => Ending::Unknown,
-    }
+    let code = (reply["type"] == "error").then(|| reply["code"].as_i64().unwrap_or(0));
+    Ending::Ok(Json(match (request["type"].as_str(), code) {
+        (_, None) => {
+            result_field(request).map(|field| reply[field].to_string()).unwrap_or_default()
+        }
+        (Some("read"), Some(NO_SUCH_KEY)) if has_key => "null".into(),
+        (Some("cas"), Some(NO_SUCH_KEY | MISMATCH)) => FOUND_OTHER.into(),
+        (_, Some(code)) if DEFINITE.contains(&code) => return Ending::Fail,
+        _ => return Ending::Unknown,
+    }))
 }

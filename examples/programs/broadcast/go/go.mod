@@ -1,0 +1,3 @@
+module splitbrain/examples/broadcast
+
+go 1.21
