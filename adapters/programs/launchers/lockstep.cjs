@@ -7,7 +7,7 @@
 'use strict';
 
 const OLDEST = 18;
-const NEWEST = 24;
+const NEWEST = 26;
 const major = parseInt(process.versions.node, 10);
 if (major < OLDEST || major > NEWEST) {
   console.error(`splitbrain supports Node.js ${OLDEST} to ${NEWEST}, but this is Node.js ${process.versions.node}.`);
@@ -124,14 +124,35 @@ function clock() {
   return now;
 }
 
+const wall = () => Number((BigInt(clock()) + wallOffset) / 1000000n);
+
+/** Covers the other ways to read the date. */
+function installCalendars() {
+  const formats = Intl.DateTimeFormat.prototype;
+  const { get } = Object.getOwnPropertyDescriptor(formats, 'format') ?? {};
+  const { formatToParts } = formats;
+  Object.defineProperty(formats, 'format', {
+    get: function () { return (date = wall()) => get?.call(this)(date); },
+  });
+  formats.formatToParts = function (date = wall()) { return formatToParts.call(this, date); };
+
+  const Temporal = Reflect.get(globalThis, 'Temporal');
+  if (!Temporal) return;
+  const instant = () => new Temporal.Instant(BigInt(clock()) + wallOffset);
+  const zoned = (zone = Temporal.Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  patch(Temporal.Now, { instant, zonedDateTimeISO: zoned });
+  for (const kind of ['Date', 'Time', 'DateTime']) {
+    Temporal.Now[`plain${kind}ISO`] = (/** @type {unknown} */ zone) => zoned(zone)[`toPlain${kind}`]();
+  }
+}
+
 function installClocks() {
-  const wall = () => Number((BigInt(clock()) + wallOffset) / 1000000n);
   const VirtualDate = new Proxy(Date, {
     construct: (Real, args, target) => Reflect.construct(Real, args.length ? args : [wall()], target),
     apply: (Real) => new Real(wall()).toString(),
   });
   Date.now = wall;
-  Date.prototype.constructor = VirtualDate;
+  Reflect.defineProperty(Date.prototype, 'constructor', { value: VirtualDate });
   globalThis.Date = VirtualDate;
 
   const bigint = () => started + BigInt(clock());
@@ -548,6 +569,7 @@ function installEventLoop() {
 }
 
 installClocks();
+installCalendars();
 installRandom();
 installStreams();
 installProcess();

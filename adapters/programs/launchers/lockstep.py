@@ -56,7 +56,7 @@ class Simulator:
         self.turns, self.answers = real_open(os.dup(0), "rb"), os.dup(1)
         self.seed, self.now, wall = map(int, self.read_turn().split())
         self.started, self.wall_offset = self.now, wall - self.now
-        self.unread = bytearray()
+        self.unread, self.turns_taken = bytearray(), 0
         stdin, self.feeder = os.pipe()  # Standard input stays a real pipe, so that select and asyncio accept it.
         os.dup2(stdin, 0)
         os.set_blocking(self.feeder, False)
@@ -75,6 +75,7 @@ class Simulator:
                 real_select([], [self.answers], [])
         now, wall, line = self.read_turn().split(b" ", 2)
         self.now, self.wall_offset = max(self.now, int(now)), int(wall) - int(now)
+        self.turns_taken += 1
         if line != b"\n":
             self.unread += line
         return line != b"\n"
@@ -176,7 +177,7 @@ def suspend(ready: Callable[[], object], seconds: float | None) -> None:
     me = current
     me.ready, me.deadline = ready, None
     if seconds is not None and seconds < 1e9:  # A wait of more than 30 years needs no timer.
-        me.deadline = simulator.now + max(round(seconds * 1e9), seconds > 0)
+        me.deadline = simulator.now + (max(round(seconds * 1e9), 1) if seconds > 0 else 0)
     chosen = choose()
     if chosen is not me:
         chosen.resume()
@@ -186,14 +187,14 @@ def suspend(ready: Callable[[], object], seconds: float | None) -> None:
 def wait(ready: Callable[[], object], seconds: float | None = None) -> None:
     """Lets other threads run until the condition holds or the time is over."""
     global events
-    if ready() or (seconds is not None and seconds <= 0):
+    started = simulator.turns_taken
+    if seconds is not None and seconds <= 0:
         spend(YIELD)
-        suspend(ready, 0)
-        if ready() or seconds is not None and seconds <= 0:
-            return
-    events += 1
+    else:
+        events += 1
     suspend(ready, seconds)
-    current.budget = BUDGET
+    if simulator.turns_taken != started:  # Threads that only wake each other also poll.
+        current.budget = BUDGET
 
 
 def spend(cost: int) -> None:
@@ -214,7 +215,9 @@ class Lock:
     held, waiting, cost = False, 0, CALL
 
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
-        spend(self.cost)
+        current.budget -= self.cost
+        if current.budget < 0:
+            spend(0)
         if blocking and (self.held or self.waiting):  # A thread that takes a lock again must not starve the others.
             self.waiting += 1
             wait(lambda: not self.held, None if timeout < 0 else timeout)
@@ -239,8 +242,8 @@ class Lock:
     __enter__, __exit__ = acquire, release
 
 
-class ImportLock(Lock):
-    cost = 0  # Installations differ in the modules that they load at the start. That must not change a run.
+class FreeLock(Lock):
+    cost = 0  # For imports and buffers. Their use differs between installations, which must not change a run.
 
 
 def start_thread(function: Callable[[], object], handle: Task | None = None, daemon: bool = True) -> Task:
@@ -265,7 +268,7 @@ def install_threads() -> None:
         return event._flag
 
     for_imports = type(sys)("_thread")
-    patch(for_imports, allocate_lock=ImportLock, RLock=_thread.RLock, get_ident=_thread.get_ident)
+    patch(for_imports, allocate_lock=FreeLock, RLock=_thread.RLock, get_ident=_thread.get_ident)
     patch(sys.modules["_frozen_importlib"], _thread=for_imports)
     patch(_thread, allocate_lock=Lock, allocate=Lock, LockType=Lock, start_new_thread=start_new, start_new=start_new)
     patch(_thread, get_ident=lambda: current.ident, get_native_id=lambda: current.ident)
@@ -372,16 +375,17 @@ def virtual_select(readers: Any, writers: Any, errors: Any, timeout: float | Non
 
 
 class Poller:
-    """Wraps a poll or epoll object. The unit of its timeouts is given in seconds."""
+    """Wraps a poll or epoll object."""
 
-    def __init__(self, real: Any, unit: float) -> None:
-        self.real, self.unit = real, unit
+    def __init__(self, real: Any) -> None:
+        self.real = real
 
     def poll(self, timeout: float | None = None, maxevents: int = -1) -> object:
-        if self.unit == 1:  # Asking epoll itself would consume edge-triggered events.
-            poll(lambda: readable(self.real), None if timeout is None or timeout < 0 else timeout)
+        timeout = None if timeout is None or timeout < 0 else timeout
+        if hasattr(self.real, "fileno"):  # Asking epoll itself would consume edge-triggered events.
+            poll(lambda: readable(self.real), timeout)
             return self.real.poll(0, maxevents)
-        poll(lambda: self.real.poll(0), None if timeout is None or timeout < 0 else timeout * self.unit)
+        poll(lambda: self.real.poll(0), timeout and timeout / 1000)
         return self.real.poll(0)
 
     def __getattr__(self, name: str) -> Any:
@@ -399,11 +403,9 @@ def readable(fd: int) -> list[int]:
 
 
 def before_read(fd: int) -> None:
-    while True:
-        blocking = os.get_blocking(fd)
-        poll(lambda: readable(fd), None if blocking else 0)
-        if not blocking or readable(fd) or sys.is_finalizing():  # Another thread may have taken the data.
-            return
+    simulator.feed()
+    if not readable(fd):
+        wait(lambda: readable(fd)) if os.get_blocking(fd) else spend(EMPTY_POLL)
 
 
 def reading(read: Callable[..., object]) -> Callable[..., Any]:
@@ -425,7 +427,8 @@ def exclusive(read: Callable[..., object]) -> Callable[..., Any]:
 
 
 class File(io.FileIO):
-    readinto, read, readall = reading(io.FileIO.readinto), io.RawIOBase.read, io.RawIOBase.readall
+    readinto, readall = reading(io.FileIO.readinto), io.RawIOBase.readall
+    read: Any = io.RawIOBase.read  # Unlike the methods of FileIO, these two call readinto.
 
 
 class Reader(io.BufferedReader):
@@ -433,7 +436,11 @@ class Reader(io.BufferedReader):
 
     def __init__(self, raw: File) -> None:
         super().__init__(raw)
-        self.lock = Lock()
+        self.lock = FreeLock()
+
+    def close(self) -> None:
+        if not sys.is_finalizing():  # A daemon thread may still be reading.
+            exclusive(io.BufferedReader.close)(self)
 
     read, read1 = exclusive(io.BufferedReader.read), exclusive(io.BufferedReader.read1)
     readline, readinto = exclusive(io.BufferedReader.readline), exclusive(io.BufferedReader.readinto)
@@ -470,9 +477,9 @@ def install_input() -> None:
     patch(io, open=virtual_open, FileIO=File)
     patch(os, read=reading(os.read), readv=reading(os.readv), set_blocking=set_blocking)
     real = dict(vars(select))
-    patch(select, select=virtual_select, poll=lambda: Poller(real["poll"](), 0.001))
+    patch(select, select=virtual_select, poll=lambda: Poller(real["poll"]()))
     if "epoll" in real:
-        patch(select, epoll=lambda *args, **kwargs: Poller(real["epoll"](*args, **kwargs), 1))
+        patch(select, epoll=lambda *args, **kwargs: Poller(real["epoll"](*args, **kwargs)))
     for name in ("kqueue", "devpoll"):
         vars(select).pop(name, None)
     sys.modules.pop("selectors", None)
