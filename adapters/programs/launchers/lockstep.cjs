@@ -503,14 +503,15 @@ function installProcess() {
   };
   const spawners = ['exec', 'execFile', 'execFileSync', 'execSync', 'fork', 'spawn', 'spawnSync'];
   refuse(require('node:child_process'), 'child_process.', spawners);
-  refuse(require('node:worker_threads'), 'worker_threads.', ['Worker']);
+  refuse(require('node:worker_threads'), 'worker_threads.', ['Worker', 'MessageChannel', 'BroadcastChannel']);
   refuse(require('node:net').Socket.prototype, 'net.', ['connect']);
+  patch(require('node:net').Socket.prototype, { _read: () => unsupported('net.Socket') });
   refuse(require('node:net').Server.prototype, 'net.', ['listen']);
   refuse(require('node:dgram').Socket.prototype, 'dgram.', ['bind', 'connect', 'send']);
   refuse(require('node:dns'), 'dns.', ['lookup', 'resolve']);
   refuse(require('node:module'), 'module.', ['register']);
   refuse(fs, 'fs.', ['watch', 'watchFile']);
-  refuse(globalThis, '', ['fetch']);
+  refuse(globalThis, '', ['fetch', 'WebSocket', 'MessageChannel', 'BroadcastChannel']);
 
   const { pid: realPid, kill: realKill } = process;
   const pid = 2 ** 22 + 1 + (randomBits() >>> 10); // No real process has such a high number.

@@ -66,13 +66,9 @@ class Simulator:
 
     def next_turn(self, wake: int) -> bool:
         """Ends this turn and waits for the next. Returns whether that one has a line."""
-        flush(sys.__stderr__)
-        while True:
-            try:
-                real_write(self.answers, b"\0%d\n" % wake)
-                break
-            except BlockingIOError:
-                real_select([], [self.answers], [])
+        flush_stderr()
+        real_set_blocking(self.answers, True)  # The program shares this setting, and fcntl can change it.
+        real_write(self.answers, b"\0%d\n" % wake)
         now, wall, line = self.read_turn().split(b" ", 2)
         self.now, self.wall_offset = max(self.now, int(now)), int(wall) - int(now)
         self.turns_taken += 1
@@ -86,15 +82,15 @@ class Simulator:
             del self.unread[: real_write(self.feeder, self.unread)]
 
 
-def flush(stream: Any) -> None:
+def flush_stderr(stream: Any = sys.stderr) -> None:
     try:
         stream.flush()
-    except (AttributeError, OSError, ValueError):  # The program has closed or removed it.
+    except (OSError, ValueError):  # The program has closed it.
         return
 
 
 def unsupported(what: str) -> NoReturn:
-    flush(sys.__stderr__)
+    flush_stderr()
     real_write(2, f"splitbrain: unsupported: {what}\n".encode())
     os._exit(86)
 
@@ -134,8 +130,8 @@ class Task:
             self.baton.release()
 
     def run(self) -> None:
-        global events
-        body, self.body = self.body, None
+        global events, switching
+        body, self.body, switching = self.body, None, False
         try:
             if body:
                 body()
@@ -145,7 +141,7 @@ class Task:
             report(error)
         del body
         tasks.remove(self)
-        self.done, events = True, events + 1
+        self.done, events, switching = True, events + 1, True
         if self.sentinel:
             self.sentinel.held = False
         choose().resume()
@@ -155,7 +151,7 @@ simulator = Simulator()
 order, entropy = _random.Random(simulator.seed), _random.Random(simulator.seed + 2**64)
 pid = 2**22 + 1 + entropy.getrandbits(22)  # No real process has such a high number.
 current = Task(pid)
-tasks, last_ident = [current], pid
+tasks, last_ident, switching = [current], pid, False
 events = 0  # Counts what can end a nap: lines that arrived, and threads that ran.
 
 
@@ -172,9 +168,10 @@ def choose() -> Task:
 
 
 def suspend(ready: Callable[[], object], seconds: float | None) -> None:
-    if sys.is_finalizing():  # Other threads can no longer run.
+    global switching
+    if switching or sys.is_finalizing():  # A destructor has called this at a time when no other thread can run.
         return
-    me = current
+    me, switching = current, True
     me.ready, me.deadline = ready, None
     if seconds is not None and seconds < 1e9:  # A wait of more than 30 years needs no timer.
         me.deadline = simulator.now + (max(round(seconds * 1e9), 1) if seconds > 0 else 0)
@@ -182,6 +179,7 @@ def suspend(ready: Callable[[], object], seconds: float | None) -> None:
     if chosen is not me:
         chosen.resume()
         me.baton.acquire()
+    switching = False
 
 
 def wait(ready: Callable[[], object], seconds: float | None = None) -> None:
@@ -203,6 +201,14 @@ def spend(cost: int) -> None:
         # The budget varies, so that a loop does not always sleep at the same place, such as inside a lock.
         current.budget, seen = BUDGET - order.getrandbits(4), events
         suspend(lambda: events != seen, NAP)
+
+
+def polling(ask: Callable[[Any], bool]) -> Callable[[Any], bool]:
+    def wrapper(self: object) -> bool:
+        spend(CALL)
+        return ask(self)
+
+    return wrapper
 
 
 def sleep(seconds: float) -> None:
@@ -232,14 +238,10 @@ class Lock:
             raise RuntimeError("release unlocked lock")
         self.held = False
 
-    def locked(self) -> bool:
-        spend(CALL)
-        return self.held
-
     def _at_fork_reinit(self) -> None:
         self.held = False
 
-    __enter__, __exit__ = acquire, release
+    __enter__, __exit__, locked = acquire, release, polling(lambda self: self.held)
 
 
 class FreeLock(Lock):
@@ -263,10 +265,6 @@ def install_threads() -> None:
         current.sentinel = Lock()
         return current.sentinel
 
-    def is_set(event: Any) -> object:
-        spend(CALL)
-        return event._flag
-
     for_imports = type(sys)("_thread")
     patch(for_imports, allocate_lock=FreeLock, RLock=_thread.RLock, get_ident=_thread.get_ident)
     patch(sys.modules["_frozen_importlib"], _thread=for_imports)
@@ -281,19 +279,28 @@ def install_threads() -> None:
     sys.modules.pop("threading", None)  # A .pth file may have imported it with the real functions.
     threading: Any = __import__("threading")
     patch(threading, _CRLock=None)
-    patch(threading.Event, is_set=is_set)
+    patch(threading.Event, is_set=polling(threading.Event.is_set))
     patch(_thread, RLock=threading._PyRLock)
     patch(sys.modules.get("functools", for_imports), RLock=threading._PyRLock)
     sys.setswitchinterval(1000)  # A thread that ends must free its memory before the next one runs.
 
 
 def patch_queue(queue: Any) -> None:
-    def empty(error: Exception, *args: object) -> None:
-        error.args = args
-        current.budget -= EMPTY_QUEUE
+    def put(self: Any, item: object, block: bool = True, timeout: float | None = None) -> None:
+        self._queue.append(item)
 
+    def get(self: Any, block: bool = True, timeout: float | None = None) -> object:
+        if block and not self._queue:
+            wait(lambda: self._queue, timeout)
+        if self._queue:
+            return self._queue.popleft()
+        spend(CALL)
+        raise queue.Empty
+
+    # Every call of a thread pool passes through a SimpleQueue, so it gets fast methods without locks.
+    patch(queue._PySimpleQueue, put=put, get=get, empty=polling(queue._PySimpleQueue.empty))
     patch(queue, SimpleQueue=queue._PySimpleQueue)
-    patch(queue.Empty, __init__=empty)
+    patch(queue.Empty, __init__=lambda *_: patch(current, budget=current.budget - EMPTY_QUEUE))
 
 
 def monotonic_ns() -> int:

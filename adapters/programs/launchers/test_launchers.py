@@ -197,6 +197,7 @@ class Python(Launcher):
             "while True:\n if select.select([0], [], [], 0)[0]: echo(input())",
             "os.set_blocking(0, False)\nwhile True:\n try: echo(os.read(0, 9).decode())\n except OSError: pass",
             reader + "while True:\n try: echo(q.get_nowait())\n except queue.Empty: pass",
+            "q = queue.SimpleQueue()\n" + reader + "while True:\n if not q.empty(): echo(q.get())",
             reader + "while True:\n if not q.empty(): echo(q.get())",
             reader + "while True: echo(q.get()) if q.queue else time.sleep(0)",
             reader + "while True: echo(q.get()) if q.queue else time.time()",
@@ -245,10 +246,26 @@ class Python(Launcher):
         """
         self.twice(source, limit=60000)
 
+    def test_destructors_use_locks(self) -> None:
+        source = """
+            import threading, time
+            local = threading.local()
+            class Busy:
+                def __del__(self):
+                    for _ in range(1500):
+                        with threading.Lock(): pass
+            def work():
+                local.busy, cycle = Busy(), Busy()
+                cycle.cycle = cycle
+                time.sleep(1)
+            for _ in range(40): threading.Thread(target=work).start()
+            time.sleep(5)
+            print(int(time.monotonic()))
+        """
+        self.assertEqual(self.twice(source).texts, ["5"])
+
     def test_import_that_waits(self) -> None:
-        main = (
-            "import threading\nthreading.Thread(target=__import__, args=['slow']).start()\nimport slow; print(slow.x)"
-        )
+        main = "import threading as t\nt.Thread(target=__import__, args=['slow']).start()\nimport slow; print(slow.x)"
         run = self.twice({"main.py": main, "slow.py": "import time; time.sleep(1); x = 7"})
         self.assertEqual(run.lines, [(1000, "7")])
 
@@ -293,7 +310,9 @@ class Python(Launcher):
         self.assertRegex(run.stderr, r"(?s)^Traceback.*main.py.*ValueError: bad\n$")
         self.assertNotIn("lockstep", run.stderr)
         self.assertIn("SyntaxError", self.twice("def", code=1).stderr)
-        source = "import sys, threading; threading.Thread(target=sys.stdin.buffer.readline, daemon=True).start(); sys.exit(3)"
+        source = (
+            "import sys, threading as t; t.Thread(target=sys.stdin.buffer.readline, daemon=True).start(); sys.exit(3)"
+        )
         self.twice(source, code=3)
         self.twice("import os, time; os.kill(os.getpid(), 15); time.sleep(1)", code=-15)
 
@@ -345,14 +364,14 @@ class Node(Launcher):
         sources = [
             "createInterface({ input }).on('line', echo)",
             "for await (const line of createInterface({ input })) echo(line)",
-            "const r = (await import('readline/promises')).createInterface({ input }); for (;;) echo(await r.question(''))",
+            "for (const r = promises.createInterface({ input }); ; ) echo(await r.question(''))",
             "input.on('data', echo)",
             "input.on('readable', () => { for (let data; (data = input.read()); ) echo(data) })",
             "for await (const data of input) echo(data)",
             "for (const b = Buffer.alloc(99); ; ) fs.writeSync(1, b.subarray(0, readSync(0, b)))",
             "fs.createReadStream('/dev/stdin').pipe(process.stdout)",
         ]
-        prelude = "import fs, { readSync } from 'fs'; import { createInterface } from 'readline';"
+        prelude = "import fs, { readSync } from 'fs'; import { createInterface, promises } from 'readline';"
         prelude += "const input = process.stdin, echo = (data) => console.log(String(data).trim());"
         self.assert_echoes(sources, prelude, "main.mjs")
 
@@ -416,7 +435,8 @@ class Node(Launcher):
             setTimeout(() => {
               console.log(new Date().toISOString(), Date.now(), new Date(0) instanceof Date, Date().slice(16, 21));
               console.log(performance.now() | 0, process.hrtime()[0], process.uptime() | 0);
-              console.log(process.hrtime.bigint() < process.hrtime.bigint(), require('perf_hooks').performance.now() | 0);
+              const { bigint } = process.hrtime;
+              console.log(bigint() < bigint(), require('perf_hooks').performance.now() | 0);
               console.log(new Intl.DateTimeFormat('en-US').format());
               console.log(globalThis.Temporal?.Now.plainDateISO().year ?? 2023);
             }, 3600e3);
