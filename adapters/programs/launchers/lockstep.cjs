@@ -44,6 +44,7 @@ const exitNow = Reflect.get(process, 'reallyExit').bind(process);
 /** Replaces properties, also those that have only a getter. @param {object} owner @param {object} values */
 function patch(owner, values) {
   for (const [name, value] of Object.entries(values)) {
+    Reflect.deleteProperty(owner, name); // Redefining a lazy global would first load its module.
     Object.defineProperty(owner, name, { value, writable: true, configurable: true, enumerable: true });
   }
 }
