@@ -7,7 +7,7 @@
 'use strict';
 
 const OLDEST = 18;
-const NEWEST = 24;
+const NEWEST = 26;
 const major = parseInt(process.versions.node, 10);
 if (major < OLDEST || major > NEWEST) {
   console.error(`splitbrain supports Node.js ${OLDEST} to ${NEWEST}, but this is Node.js ${process.versions.node}.`);
@@ -44,6 +44,7 @@ const exitNow = Reflect.get(process, 'reallyExit').bind(process);
 /** Replaces properties, also those that have only a getter. @param {object} owner @param {object} values */
 function patch(owner, values) {
   for (const [name, value] of Object.entries(values)) {
+    Reflect.deleteProperty(owner, name); // Redefining a lazy global would first load its module.
     Object.defineProperty(owner, name, { value, writable: true, configurable: true, enumerable: true });
   }
 }
@@ -124,14 +125,35 @@ function clock() {
   return now;
 }
 
+const wall = () => Number((BigInt(clock()) + wallOffset) / 1000000n);
+
+/** Covers the other ways to read the date. */
+function installCalendars() {
+  const formats = Intl.DateTimeFormat.prototype;
+  const { get } = Object.getOwnPropertyDescriptor(formats, 'format') ?? {};
+  const { formatToParts } = formats;
+  Object.defineProperty(formats, 'format', {
+    get: function () { return (date = wall()) => get?.call(this)(date); },
+  });
+  formats.formatToParts = function (date = wall()) { return formatToParts.call(this, date); };
+
+  const Temporal = Reflect.get(globalThis, 'Temporal');
+  if (!Temporal) return;
+  const instant = () => new Temporal.Instant(BigInt(clock()) + wallOffset);
+  const zoned = (zone = Temporal.Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  patch(Temporal.Now, { instant, zonedDateTimeISO: zoned });
+  for (const kind of ['Date', 'Time', 'DateTime']) {
+    Temporal.Now[`plain${kind}ISO`] = (/** @type {unknown} */ zone) => zoned(zone)[`toPlain${kind}`]();
+  }
+}
+
 function installClocks() {
-  const wall = () => Number((BigInt(clock()) + wallOffset) / 1000000n);
   const VirtualDate = new Proxy(Date, {
     construct: (Real, args, target) => Reflect.construct(Real, args.length ? args : [wall()], target),
     apply: (Real) => new Real(wall()).toString(),
   });
   Date.now = wall;
-  Date.prototype.constructor = VirtualDate;
+  Reflect.defineProperty(Date.prototype, 'constructor', { value: VirtualDate });
   globalThis.Date = VirtualDate;
 
   const bigint = () => started + BigInt(clock());
@@ -482,14 +504,15 @@ function installProcess() {
   };
   const spawners = ['exec', 'execFile', 'execFileSync', 'execSync', 'fork', 'spawn', 'spawnSync'];
   refuse(require('node:child_process'), 'child_process.', spawners);
-  refuse(require('node:worker_threads'), 'worker_threads.', ['Worker']);
+  refuse(require('node:worker_threads'), 'worker_threads.', ['Worker', 'MessageChannel', 'BroadcastChannel']);
   refuse(require('node:net').Socket.prototype, 'net.', ['connect']);
+  patch(require('node:net').Socket.prototype, { _read: () => unsupported('net.Socket') });
   refuse(require('node:net').Server.prototype, 'net.', ['listen']);
   refuse(require('node:dgram').Socket.prototype, 'dgram.', ['bind', 'connect', 'send']);
   refuse(require('node:dns'), 'dns.', ['lookup', 'resolve']);
   refuse(require('node:module'), 'module.', ['register']);
   refuse(fs, 'fs.', ['watch', 'watchFile']);
-  refuse(globalThis, '', ['fetch']);
+  refuse(globalThis, '', ['fetch', 'WebSocket', 'MessageChannel', 'BroadcastChannel']);
 
   const { pid: realPid, kill: realKill } = process;
   const pid = 2 ** 22 + 1 + (randomBits() >>> 10); // No real process has such a high number.
@@ -548,6 +571,7 @@ function installEventLoop() {
 }
 
 installClocks();
+installCalendars();
 installRandom();
 installStreams();
 installProcess();

@@ -56,7 +56,7 @@ class Simulator:
         self.turns, self.answers = real_open(os.dup(0), "rb"), os.dup(1)
         self.seed, self.now, wall = map(int, self.read_turn().split())
         self.started, self.wall_offset = self.now, wall - self.now
-        self.unread = bytearray()
+        self.unread, self.turns_taken = bytearray(), 0
         stdin, self.feeder = os.pipe()  # Standard input stays a real pipe, so that select and asyncio accept it.
         os.dup2(stdin, 0)
         os.set_blocking(self.feeder, False)
@@ -66,15 +66,12 @@ class Simulator:
 
     def next_turn(self, wake: int) -> bool:
         """Ends this turn and waits for the next. Returns whether that one has a line."""
-        flush(sys.__stderr__)
-        while True:
-            try:
-                real_write(self.answers, b"\0%d\n" % wake)
-                break
-            except BlockingIOError:
-                real_select([], [self.answers], [])
+        flush_stderr()
+        real_set_blocking(self.answers, True)  # The program shares this setting, and fcntl can change it.
+        real_write(self.answers, b"\0%d\n" % wake)
         now, wall, line = self.read_turn().split(b" ", 2)
         self.now, self.wall_offset = max(self.now, int(now)), int(wall) - int(now)
+        self.turns_taken += 1
         if line != b"\n":
             self.unread += line
         return line != b"\n"
@@ -85,15 +82,15 @@ class Simulator:
             del self.unread[: real_write(self.feeder, self.unread)]
 
 
-def flush(stream: Any) -> None:
+def flush_stderr(stream: Any = sys.stderr) -> None:
     try:
         stream.flush()
-    except (AttributeError, OSError, ValueError):  # The program has closed or removed it.
+    except (OSError, ValueError):  # The program has closed it.
         return
 
 
 def unsupported(what: str) -> NoReturn:
-    flush(sys.__stderr__)
+    flush_stderr()
     real_write(2, f"splitbrain: unsupported: {what}\n".encode())
     os._exit(86)
 
@@ -133,8 +130,8 @@ class Task:
             self.baton.release()
 
     def run(self) -> None:
-        global events
-        body, self.body = self.body, None
+        global events, switching
+        body, self.body, switching = self.body, None, False
         try:
             if body:
                 body()
@@ -144,7 +141,7 @@ class Task:
             report(error)
         del body
         tasks.remove(self)
-        self.done, events = True, events + 1
+        self.done, events, switching = True, events + 1, True
         if self.sentinel:
             self.sentinel.held = False
         choose().resume()
@@ -154,7 +151,7 @@ simulator = Simulator()
 order, entropy = _random.Random(simulator.seed), _random.Random(simulator.seed + 2**64)
 pid = 2**22 + 1 + entropy.getrandbits(22)  # No real process has such a high number.
 current = Task(pid)
-tasks, last_ident = [current], pid
+tasks, last_ident, switching = [current], pid, False
 events = 0  # Counts what can end a nap: lines that arrived, and threads that ran.
 
 
@@ -171,29 +168,31 @@ def choose() -> Task:
 
 
 def suspend(ready: Callable[[], object], seconds: float | None) -> None:
-    if sys.is_finalizing():  # Other threads can no longer run.
+    global switching
+    if switching or sys.is_finalizing():  # A destructor has called this at a time when no other thread can run.
         return
-    me = current
+    me, switching = current, True
     me.ready, me.deadline = ready, None
     if seconds is not None and seconds < 1e9:  # A wait of more than 30 years needs no timer.
-        me.deadline = simulator.now + max(round(seconds * 1e9), seconds > 0)
+        me.deadline = simulator.now + (max(round(seconds * 1e9), 1) if seconds > 0 else 0)
     chosen = choose()
     if chosen is not me:
         chosen.resume()
         me.baton.acquire()
+    switching = False
 
 
 def wait(ready: Callable[[], object], seconds: float | None = None) -> None:
     """Lets other threads run until the condition holds or the time is over."""
     global events
-    if ready() or (seconds is not None and seconds <= 0):
+    started = simulator.turns_taken
+    if seconds is not None and seconds <= 0:
         spend(YIELD)
-        suspend(ready, 0)
-        if ready() or seconds is not None and seconds <= 0:
-            return
-    events += 1
+    else:
+        events += 1
     suspend(ready, seconds)
-    current.budget = BUDGET
+    if simulator.turns_taken != started:  # Threads that only wake each other also poll.
+        current.budget = BUDGET
 
 
 def spend(cost: int) -> None:
@@ -202,6 +201,14 @@ def spend(cost: int) -> None:
         # The budget varies, so that a loop does not always sleep at the same place, such as inside a lock.
         current.budget, seen = BUDGET - order.getrandbits(4), events
         suspend(lambda: events != seen, NAP)
+
+
+def polling(ask: Callable[[Any], bool]) -> Callable[[Any], bool]:
+    def wrapper(self: object) -> bool:
+        spend(CALL)
+        return ask(self)
+
+    return wrapper
 
 
 def sleep(seconds: float) -> None:
@@ -214,7 +221,9 @@ class Lock:
     held, waiting, cost = False, 0, CALL
 
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
-        spend(self.cost)
+        current.budget -= self.cost
+        if current.budget < 0:
+            spend(0)
         if blocking and (self.held or self.waiting):  # A thread that takes a lock again must not starve the others.
             self.waiting += 1
             wait(lambda: not self.held, None if timeout < 0 else timeout)
@@ -229,18 +238,14 @@ class Lock:
             raise RuntimeError("release unlocked lock")
         self.held = False
 
-    def locked(self) -> bool:
-        spend(CALL)
-        return self.held
-
     def _at_fork_reinit(self) -> None:
         self.held = False
 
-    __enter__, __exit__ = acquire, release
+    __enter__, __exit__, locked = acquire, release, polling(lambda self: self.held)
 
 
-class ImportLock(Lock):
-    cost = 0  # Installations differ in the modules that they load at the start. That must not change a run.
+class FreeLock(Lock):
+    cost = 0  # For imports and buffers. Their use differs between installations, which must not change a run.
 
 
 def start_thread(function: Callable[[], object], handle: Task | None = None, daemon: bool = True) -> Task:
@@ -260,12 +265,8 @@ def install_threads() -> None:
         current.sentinel = Lock()
         return current.sentinel
 
-    def is_set(event: Any) -> object:
-        spend(CALL)
-        return event._flag
-
     for_imports = type(sys)("_thread")
-    patch(for_imports, allocate_lock=ImportLock, RLock=_thread.RLock, get_ident=_thread.get_ident)
+    patch(for_imports, allocate_lock=FreeLock, RLock=_thread.RLock, get_ident=_thread.get_ident)
     patch(sys.modules["_frozen_importlib"], _thread=for_imports)
     patch(_thread, allocate_lock=Lock, allocate=Lock, LockType=Lock, start_new_thread=start_new, start_new=start_new)
     patch(_thread, get_ident=lambda: current.ident, get_native_id=lambda: current.ident)
@@ -278,19 +279,28 @@ def install_threads() -> None:
     sys.modules.pop("threading", None)  # A .pth file may have imported it with the real functions.
     threading: Any = __import__("threading")
     patch(threading, _CRLock=None)
-    patch(threading.Event, is_set=is_set)
+    patch(threading.Event, is_set=polling(threading.Event.is_set))
     patch(_thread, RLock=threading._PyRLock)
     patch(sys.modules.get("functools", for_imports), RLock=threading._PyRLock)
     sys.setswitchinterval(1000)  # A thread that ends must free its memory before the next one runs.
 
 
 def patch_queue(queue: Any) -> None:
-    def empty(error: Exception, *args: object) -> None:
-        error.args = args
-        current.budget -= EMPTY_QUEUE
+    def put(self: Any, item: object, block: bool = True, timeout: float | None = None) -> None:
+        self._queue.append(item)
 
+    def get(self: Any, block: bool = True, timeout: float | None = None) -> object:
+        if block and not self._queue:
+            wait(lambda: self._queue, timeout)
+        if self._queue:
+            return self._queue.popleft()
+        spend(CALL)
+        raise queue.Empty
+
+    # Every call of a thread pool passes through a SimpleQueue, so it gets fast methods without locks.
+    patch(queue._PySimpleQueue, put=put, get=get, empty=polling(queue._PySimpleQueue.empty))
     patch(queue, SimpleQueue=queue._PySimpleQueue)
-    patch(queue.Empty, __init__=empty)
+    patch(queue.Empty, __init__=lambda *_: patch(current, budget=current.budget - EMPTY_QUEUE))
 
 
 def monotonic_ns() -> int:
@@ -372,16 +382,17 @@ def virtual_select(readers: Any, writers: Any, errors: Any, timeout: float | Non
 
 
 class Poller:
-    """Wraps a poll or epoll object. The unit of its timeouts is given in seconds."""
+    """Wraps a poll or epoll object."""
 
-    def __init__(self, real: Any, unit: float) -> None:
-        self.real, self.unit = real, unit
+    def __init__(self, real: Any) -> None:
+        self.real = real
 
     def poll(self, timeout: float | None = None, maxevents: int = -1) -> object:
-        if self.unit == 1:  # Asking epoll itself would consume edge-triggered events.
-            poll(lambda: readable(self.real), None if timeout is None or timeout < 0 else timeout)
+        timeout = None if timeout is None or timeout < 0 else timeout
+        if hasattr(self.real, "fileno"):  # Asking epoll itself would consume edge-triggered events.
+            poll(lambda: readable(self.real), timeout)
             return self.real.poll(0, maxevents)
-        poll(lambda: self.real.poll(0), None if timeout is None or timeout < 0 else timeout * self.unit)
+        poll(lambda: self.real.poll(0), timeout and timeout / 1000)
         return self.real.poll(0)
 
     def __getattr__(self, name: str) -> Any:
@@ -399,11 +410,9 @@ def readable(fd: int) -> list[int]:
 
 
 def before_read(fd: int) -> None:
-    while True:
-        blocking = os.get_blocking(fd)
-        poll(lambda: readable(fd), None if blocking else 0)
-        if not blocking or readable(fd) or sys.is_finalizing():  # Another thread may have taken the data.
-            return
+    simulator.feed()
+    if not readable(fd):
+        wait(lambda: readable(fd)) if os.get_blocking(fd) else spend(EMPTY_POLL)
 
 
 def reading(read: Callable[..., object]) -> Callable[..., Any]:
@@ -425,7 +434,8 @@ def exclusive(read: Callable[..., object]) -> Callable[..., Any]:
 
 
 class File(io.FileIO):
-    readinto, read, readall = reading(io.FileIO.readinto), io.RawIOBase.read, io.RawIOBase.readall
+    readinto, readall = reading(io.FileIO.readinto), io.RawIOBase.readall
+    read: Any = io.RawIOBase.read  # Unlike the methods of FileIO, these two call readinto.
 
 
 class Reader(io.BufferedReader):
@@ -433,7 +443,11 @@ class Reader(io.BufferedReader):
 
     def __init__(self, raw: File) -> None:
         super().__init__(raw)
-        self.lock = Lock()
+        self.lock = FreeLock()
+
+    def close(self) -> None:
+        if not sys.is_finalizing():  # A daemon thread may still be reading.
+            exclusive(io.BufferedReader.close)(self)
 
     read, read1 = exclusive(io.BufferedReader.read), exclusive(io.BufferedReader.read1)
     readline, readinto = exclusive(io.BufferedReader.readline), exclusive(io.BufferedReader.readinto)
@@ -470,9 +484,9 @@ def install_input() -> None:
     patch(io, open=virtual_open, FileIO=File)
     patch(os, read=reading(os.read), readv=reading(os.readv), set_blocking=set_blocking)
     real = dict(vars(select))
-    patch(select, select=virtual_select, poll=lambda: Poller(real["poll"](), 0.001))
+    patch(select, select=virtual_select, poll=lambda: Poller(real["poll"]()))
     if "epoll" in real:
-        patch(select, epoll=lambda *args, **kwargs: Poller(real["epoll"](*args, **kwargs), 1))
+        patch(select, epoll=lambda *args, **kwargs: Poller(real["epoll"](*args, **kwargs)))
     for name in ("kqueue", "devpoll"):
         vars(select).pop(name, None)
     sys.modules.pop("selectors", None)
