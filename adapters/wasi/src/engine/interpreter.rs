@@ -84,14 +84,23 @@ struct Interpreted {
 impl Process for Interpreted {
     fn turn(&mut self, clocks: Clocks, input: Input<'_>, files: &mut FileSystem) -> Turn {
         self.host.begin(clocks, input, files);
-        let stop = self.run().unwrap_or_else(|error| {
-            Stop::End(error.as_trap_code().map_or_else(|| End::Crashed(error.to_string()), end_by))
-        });
+        let stop = self.run().unwrap_or_else(|error| Stop::End(self.end_after(&error)));
         self.host.finish(stop, files)
     }
 }
 
 impl Interpreted {
+    fn end_after(&self, error: &Error) -> End {
+        match error.as_trap_code() {
+            Some(trap) => end_by(trap),
+            // wasmi cannot suspend a tail call of `_start`. Only `proc_exit` has the right type for such a call.
+            None if error.i32_exit_status().is_some() => {
+                End::Exited(self.store.data().call.1[0] as i32)
+            }
+            None => End::Crashed(error.to_string()),
+        }
+    }
+
     fn run(&mut self) -> Result<Stop, Error> {
         let mut fuel_left = self.host.most_work() / WORK_PER_FUEL;
         self.store.set_fuel(SLICE)?;

@@ -1,0 +1,33 @@
+;; For each line: appends it to a file, syncs, sleeps 1 ms, and writes the line back.
+;; Then it writes random bytes, the time and a NaN to standard error.
+(module
+  (import "wasi_snapshot_preview1" "fd_read" (func $read (param i32 i32 i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "fd_write" (func $write (param i32 i32 i32 i32) (result i32)))
+  ;; Go also imports some functions twice.
+  (import "wasi_snapshot_preview1" "fd_write" (func $log (param i32 i32 i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "fd_sync" (func $sync (param i32) (result i32)))
+  (import "wasi_snapshot_preview1" "path_open" (func $open (param i32 i32 i32 i32 i32 i64 i64 i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "poll_oneoff" (func $poll (param i32 i32 i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "random_get" (func $random (param i32 i32) (result i32)))
+  (import "wasi_snapshot_preview1" "clock_time_get" (func $clock (param i32 i64 i32) (result i32)))
+  (memory (export "memory") 1)
+  (data (i32.const 32) "log")
+  (func (export "_start")
+    (drop (call $open (i32.const 3) (i32.const 0) (i32.const 32) (i32.const 3) (i32.const 1)
+      (i64.const 64) (i64.const 0) (i32.const 0) (i32.const 40)))
+    (i32.store (i32.const 0) (i32.const 1024))
+    (i32.store (i32.const 8) (i32.const 512))
+    (i32.store (i32.const 12) (i32.const 24))
+    (i64.store (i32.const 88) (i64.const 1000000))
+    (loop $lines
+      (i32.store (i32.const 4) (i32.const 1024))
+      (drop (call $read (i32.const 0) (i32.const 0) (i32.const 1) (i32.const 4)))
+      (drop (call $write (i32.load (i32.const 40)) (i32.const 0) (i32.const 1) (i32.const 16)))
+      (drop (call $sync (i32.load (i32.const 40))))
+      (drop (call $poll (i32.const 64) (i32.const 128) (i32.const 1) (i32.const 16)))
+      (drop (call $write (i32.const 1) (i32.const 0) (i32.const 1) (i32.const 16)))
+      (drop (call $random (i32.const 512) (i32.const 8)))
+      (drop (call $clock (i32.const 0) (i64.const 0) (i32.const 520)))
+      (f64.store (i32.const 528) (f64.div (f64.load (i32.const 256)) (f64.load (i32.const 256))))
+      (drop (call $log (i32.const 2) (i32.const 8) (i32.const 1) (i32.const 16)))
+      (br $lines))))
