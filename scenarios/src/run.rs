@@ -429,9 +429,18 @@ impl<'a> Runner<'a> {
         extras: Extras,
         is_stopped: &dyn Fn() -> bool,
     ) -> Option<RunOutput> {
+        self.run_until(case, extras, &|_| is_stopped())
+    }
+
+    fn run_until(
+        &self,
+        case: &Case<'_>,
+        extras: Extras,
+        is_stopped: &dyn Fn(Time) -> bool,
+    ) -> Option<RunOutput> {
         let was_stopped = Cell::new(false);
-        let output = self.entry.run_while(&case.job(extras), &|_| {
-            was_stopped.set(was_stopped.get() || is_stopped());
+        let output = self.entry.run_while(&case.job(extras), &|at| {
+            was_stopped.set(was_stopped.get() || is_stopped(at));
             !was_stopped.get()
         });
         (!was_stopped.get()).then_some(output)
@@ -447,17 +456,38 @@ impl<'a> Runner<'a> {
         stop: &AtomicBool,
         seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
     ) -> Summary {
-        if self.external.is_none() {
+        self.run_all_watched(seeds, stop, seen, &|_| ())
+    }
+
+    /// The same. A program is slow, so `first_at` gets the virtual time of its first seed from time to time.
+    pub fn run_all_watched(
+        &self,
+        seeds: Range<u64>,
+        stop: &AtomicBool,
+        seen: &(impl Fn(&Case<'_>, &Outcome) + Sync),
+        first_at: &dyn Fn(Time),
+    ) -> Summary {
+        if self.external.is_none() || seeds.is_empty() {
             return self.collect(seeds.clone(), stop, seen).sum_up(self, seeds.start);
         }
-        // A program is slow, and often does not work at all. Its first seed shows this before the others run.
-        let second = seeds.end.min(seeds.start.saturating_add(1));
-        let first = self.collect(seeds.start..second, stop, seen);
+        // A program often does not work at all. Its first seed shows this before the others run.
+        let (case, mut first) = (self.case(seeds.start), Collector::default());
+        let is_stopped = |at| {
+            first_at(at);
+            stop.load(Ordering::Relaxed)
+        };
+        if let Some(RunOutput { outcome, .. }) =
+            self.run_until(&case, Extras::default(), &is_stopped)
+        {
+            seen(&case, &outcome);
+            let expect = self.expect(outcome.nodes);
+            first.add(outcome, &expect);
+        }
         let summary = first.sum_up(self, seeds.start);
         if summary.broken.iter().any(|one| ["no-panic", DETERMINISTIC].contains(&&*one.property)) {
             return summary;
         }
-        first.merge(self.collect(second..seeds.end, stop, seen)).sum_up(self, seeds.start)
+        first.merge(self.collect(seeds.start + 1..seeds.end, stop, seen)).sum_up(self, seeds.start)
     }
 
     /// The same, with a result to which more seeds can be added.

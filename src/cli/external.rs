@@ -25,27 +25,31 @@ pub fn catalogue(own: Catalogue, command: &Command) -> Catalogue {
 pub fn allow(cli: &Cli) {
     let mut allowed = cli.allow.clone();
     if let Command::Test(args) = &cli.command {
-        programs::allow(args.bin.as_ref());
         allowed.extend(programs::needs_permission(&args.bin).then(|| args.bin.clone()));
     }
     allowed.iter().for_each(|path| programs::allow(path.as_ref()));
     crate::cli::program::repeat_allowed(&allowed);
 }
 
-/// Whether a scenario runs a program that the command line does not name.
+/// Whether a scenario runs a program that the command line does not allow.
 #[cfg(feature = "programs")]
 pub fn is_other_program(options: &protocols::Options) -> bool {
     let options = options.downcast_ref::<programs::Options>();
-    options.is_some_and(|options| !programs::is_allowed(options.bin.as_ref()))
+    options.is_some_and(|options| {
+        programs::needs_permission(&options.bin) && !programs::is_allowed(options.bin.as_ref())
+    })
 }
 
 #[cfg(feature = "programs")]
-pub use programs::seal;
+pub use programs::{is_building, seal};
 
 #[cfg(not(feature = "programs"))]
 mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
+    pub fn is_building() -> bool {
+        false
+    }
     pub fn is_other_program(_: &protocols::Options) -> bool {
         false
     }

@@ -30,6 +30,9 @@ const MOST_CANDIDATES: usize = 1_000;
 /// After an interruption, only a run with at most this many steps still gets its story.
 const QUICK_STORY: u64 = 50_000;
 
+/// A typical run is simulated again. For a program, that is worth the wait only up to this many operations.
+const QUICK_PROGRAM: u64 = 1_500;
+
 /// A kind of failure: the property, and the fingerprint of the failure.
 pub type Shape = (String, String);
 
@@ -258,7 +261,9 @@ impl<'a> FailureStore<'a> {
 
     /// What happened in a typical run. None when the runs are not determined by their seeds, or when there are none.
     fn typical(&self, app: &App, summary: &Summary) -> Option<String> {
-        if !self.by_seed || summary.hunt.is_some() || app.is_stopped() {
+        let is_slow = self.runner.external().is_some()
+            && summary.operations > QUICK_PROGRAM * summary.seeds.run;
+        if !self.by_seed || summary.hunt.is_some() || app.is_stopped() || is_slow {
             return None;
         }
         let candidates = self.candidates.lock().ok()?;

@@ -74,6 +74,9 @@ impl Progress {
     /// Counts one more finished part.
     pub fn step(&self, failed: bool) {
         let done = self.done.fetch_add(1, Ordering::Relaxed) + 1;
+        if done == 1 {
+            self.bar.set_message("");
+        }
         if failed {
             let failures = self.failures.fetch_add(1, Ordering::Relaxed) + 1;
             self.bar.set_message(format!("{failures} failed"));
@@ -90,6 +93,18 @@ impl Progress {
                 0 => terminal::note(&format!("{done} runs, {failures} failed")),
                 _ => terminal::note(&format!("{done} of {all} runs, {failures} failed")),
             }
+        }
+    }
+
+    /// Shows how far a long part has come.
+    pub fn within(&self, words: impl FnOnce() -> String) {
+        if self.is_terminal {
+            return self.bar.set_message(words());
+        }
+        let Ok(mut said) = self.said.try_lock() else { return };
+        if !self.quiet && said.elapsed() >= NOW_AND_THEN {
+            *said = Instant::now();
+            terminal::note(&words());
         }
     }
 

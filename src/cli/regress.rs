@@ -5,7 +5,7 @@ use crate::cli::commands::replay::{Kept, why_it_departs};
 use crate::cli::commands::{App, Exit, on_cores};
 use crate::cli::report::layout;
 use crate::cli::sources::{self, Source};
-use crate::cli::{external, names, program};
+use crate::cli::{external, names, program, terminal};
 use protocols::Entry;
 use reports::known::{Fate, Kind, Known};
 use scenarios::failure::Replayed;
@@ -57,9 +57,16 @@ impl Regressions<'_> {
     fn play_one(&self, app: &App, source: &Source) -> Result<Vec<Known>, String> {
         let mut all = Vec::new();
         for (scenario, subject) in source.scenario.members() {
-            if !self.protocols.contains(subject.protocol.as_str())
-                || external::is_other_program(&subject.options)
-            {
+            if !self.protocols.contains(subject.protocol.as_str()) {
+                continue;
+            }
+            if external::is_other_program(&subject.options) {
+                if !app.manner.quiet {
+                    terminal::note(&format!(
+                        "Skipped {}: no --allow names its program",
+                        source.name
+                    ));
+                }
                 continue;
             }
             let bugs = names::bugs_of(app.catalogue, &subject.protocol, self.bugs);

@@ -45,7 +45,7 @@ fn report(program: &str) -> String {
     let room = Room::new();
     room.write("node.py", program);
     let report = room.run(&format!("{TEST} node.py")).ended(1).out;
-    has(&report, &["no-panic", "1 run"]);
+    has(&report, &["no-panic", "the only run"]);
     report
 }
 

@@ -82,7 +82,7 @@ fn a_failure_replays_shrinks_and_is_known_to_be_fixed() {
     room.write("lossy.py", room.read("fixed.py"));
     let fixed = room.run("replay last --allow lossy.py").ended(0).out;
     has(&fixed, &["The same faults no longer violate eventual", "the hash of the program was"]);
-    has(&room.run(&format!("{LOSSY} --seeds 1")).ended(0).out, &["regression"]);
+    has(&room.run(&format!("{LOSSY} --seeds 1")).ended(0).out, &["REGRESSIONS 1 of 1 pass"]);
 }
 
 fn a_saved_test_runs_fuzzes_and_compares() {
@@ -107,11 +107,7 @@ fn latency_and_rate_are_those_of_the_command_line() {
     let test = "test -w broadcast --bin fixed.py --node-count 3 --topology line --time-limit 10 --rate 100";
     let result =
         examples().run(&format!("{test} --latency 100 --seeds 1 --format json")).ended(0).json();
-    let measure = |name: &str| {
-        let found =
-            result["measures"].as_array().expect("a list").iter().find(|one| one["name"] == name);
-        found.and_then(|one| one["max"].as_u64()).unwrap_or_else(|| panic!("{name} in {result}"))
-    };
+    let measure = |name: &str| result["measures"][name]["max"].as_u64().expect("a measure");
     assert!((900..1_100).contains(&measure("ok")));
     // A value needs two hops, and clients need none.
     assert!((150_000_000..=201_000_000).contains(&measure("stable-max")));
@@ -136,7 +132,7 @@ fn a_program_in_real_time_says_so_and_refuses_what_needs_repetition() {
     let room = room_with("tests/programs/nodes");
     let test = "test -w echo --bin echo.py --real-time --node-count 1 --time-limit 1 --rate 50";
     let passed = room.run(&format!("{test} --nemesis pause")).ended(0).out;
-    has(&passed, &["real time: the seed repeats the faults, not the run", "1 run"]);
+    has(&passed, &["real time: the seed repeats the faults, not the run", "the only run"]);
     has(&room.run(&format!("{test} --twice")).refused().err, &["--twice cannot apply"]);
     has(&room.run(&format!("{test} --nemesis clock-jump")).refused().err, &["real clock"]);
     has(&room.run(&format!("{test} wrong")).ended(1).out, &["wrong-echo"]);

@@ -13,15 +13,19 @@ mod child;
 mod lock_step;
 mod real_time;
 
+pub use child::output_of;
 pub use lock_step::{Interpreter, Language};
 pub use real_time::Tapes;
 
 use crate::options::Options;
 use crate::program::{self, Form, Program};
-use real_time::Pace;
+use child::Child;
+use lock_step::LockStep;
+use real_time::{Pace, RealTime};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
+use std::process::Command;
 use std::rc::Rc;
 use std::sync::Arc;
 use tempfile::TempDir;
@@ -104,38 +108,44 @@ impl Stage {
     pub fn start(&mut self, node: NodeId, seed: u64) -> Result<Box<dyn Guest>, String> {
         let program = self.program.clone()?;
         let args = &program.options.args;
-        Ok(match (&program.form, self.pace.clone()) {
-            (Form::Wasi(module), _) => {
+        Ok(match &program.form {
+            Form::Wasi(module) => {
                 Box::new(module.start(&[&["node".into()], &args[..]].concat(), seed))
             }
-            (Form::LockStep(interpreter), _) => {
-                let home = self.home(node)?;
-                let shared = home.parent().unwrap_or(Path::new(""));
-                let mut command = interpreter.command(shared, seed)?;
+            Form::LockStep(interpreter) => {
+                let (directory, home) = self.directories(node)?;
+                let mut command = interpreter.command(&directory, seed)?;
                 command.arg(&program.path).args(args).current_dir(home);
-                Box::new(lock_step::LockStep::start(command, seed, interpreter.clone())?)
+                Box::new(LockStep::new(
+                    Child::start(command, &directory)?,
+                    seed,
+                    interpreter.clone(),
+                ))
             }
-            (Form::RealTime { interpreter, .. }, pace) => {
-                let mut command =
-                    std::process::Command::new(interpreter.as_ref().unwrap_or(&program.path));
+            Form::RealTime { interpreter, .. } => {
+                let (directory, home) = self.directories(node)?;
+                let mut command = Command::new(interpreter.as_ref().unwrap_or(&program.path));
                 command
                     .args(interpreter.as_ref().map(|_| &program.path))
                     .args(args)
-                    .current_dir(self.home(node)?);
-                Box::new(real_time::RealTime::start(command, pace.expect("set for this form"))?)
+                    .current_dir(home);
+                let pace = self.pace.clone().expect("set for this form");
+                Box::new(RealTime::start(|| Child::start(command, &directory), pace)?)
             }
         })
     }
 
-    fn home(&mut self, node: NodeId) -> Result<PathBuf, String> {
+    /// The directory of the run, and that of a node inside it.
+    fn directories(&mut self, node: NodeId) -> Result<(PathBuf, PathBuf), String> {
         let wrong = |why| format!("cannot create a temporary directory: {why}");
         let directory = match self.directory.take() {
             Some(directory) => directory,
             None => TempDir::with_prefix("splitbrain-").map_err(wrong)?,
         };
-        let home = self.directory.insert(directory).path().join(node.to_string());
+        let directory = self.directory.insert(directory).path();
+        let home = directory.join(node.to_string());
         std::fs::create_dir_all(&home).map_err(wrong)?;
-        Ok(home)
+        Ok((directory.to_owned(), home))
     }
 
     /// Ends the run.

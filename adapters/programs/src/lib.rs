@@ -24,7 +24,7 @@ mod workload;
 
 pub use options::Options;
 pub use program::permission::{allow, is_allowed, seal};
-pub use program::{advice, needs_permission};
+pub use program::{is_building, needs_permission, note};
 pub use workload::{Consistency, Topology, Workload};
 
 /// The name of the protocol in scenario files.

@@ -12,6 +12,8 @@ mod hash;
 mod kind;
 pub mod permission;
 
+pub use go::is_building;
+
 use crate::guest::{Interpreter, Language, Tapes};
 use crate::options::Options;
 use common::External;
@@ -62,14 +64,16 @@ pub fn needs_permission(bin: &str) -> bool {
     !matches!(Kind::of(Path::new(bin)), Ok(Kind::Wasi))
 }
 
-/// How a program that runs in real time could run in virtual time, if it can.
-pub fn advice(bin: &str) -> Option<&'static str> {
-    let is_go =
-        matches!(Kind::of(Path::new(bin)), Ok(Kind::Executable)) && go::is_binary(Path::new(bin));
-    is_go.then_some(
-        "this Go binary runs in real time. For virtual time, replay and a simulated disk, name the directory of its \
-         package in `--bin`",
-    )
+/// What the user should know before the program at this path is prepared.
+pub fn note(bin: &str) -> Option<&'static str> {
+    match Kind::of(Path::new(bin)).ok()? {
+        Kind::Go => Some("Building the package for WASI. The first build can take a minute."),
+        Kind::Executable if go::is_binary(Path::new(bin)) => Some(
+            "This Go binary runs in real time. For virtual time, replay and a simulated disk, name the directory of \
+             its package in `--bin`.",
+        ),
+        _ => None,
+    }
 }
 
 impl Program {

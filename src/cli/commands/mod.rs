@@ -210,10 +210,10 @@ pub fn run(catalogue: Catalogue, cli: Cli) -> ExitCode {
         return ExitCode::from(app.complain(&why).code());
     }
     warn_of_report(&app, &command);
-    // The second Ctrl-C ends the process, in case the first one takes long. A replay has nothing to keep.
+    // The second Ctrl-C ends the process, in case the first one takes long. A replay or a build has nothing to keep.
     let is_replay = matches!(command, Command::Replay(_));
     let _ = ctrlc::set_handler(move || {
-        if stop.swap(true, Ordering::Relaxed) || is_replay {
+        if stop.swap(true, Ordering::Relaxed) || is_replay || external::is_building() {
             std::process::exit(130);
         }
         // `timeout` sends its signal twice. The next one waits until the finished seeds are reported.

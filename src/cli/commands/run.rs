@@ -16,6 +16,7 @@ use reports::{json, text};
 use scenarios::between::Side;
 use scenarios::format::Variant;
 use scenarios::run::{Case, Extras, Runner};
+use sim_core::Time;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::{Expectation, Summary};
@@ -189,8 +190,11 @@ fn run_one(
             measures.see(outcome);
         }
     };
-    let (mut summary, jobs) =
-        on_cores(args.jobs, |jobs| (runner.run_all(seeds.clone(), &app.stop, &seen), jobs))?;
+    let first_at =
+        |at: Time| progress.within(|| format!("seed {} is at {}", seeds.start, at.short()));
+    let (mut summary, jobs) = on_cores(args.jobs, |jobs| {
+        (runner.run_all_watched(seeds.clone(), &app.stop, &seen, &first_at), jobs)
+    })?;
     progress.clear();
     if app.is_stopped() {
         terminal::note(&format!("Interrupted after {} of {count} runs", summary.seeds.run));

@@ -27,6 +27,9 @@ fn test(app: &App, args: &Test) -> Result<Exit, String> {
     for (option, why) in without_effect(args) {
         app.warn(&format!("{option} has no effect: {why}"));
     }
+    if let Some(note) = programs::note(&args.bin).filter(|_| !app.manner.quiet) {
+        terminal::note(note);
+    }
     let saved = args.save.as_ref().filter(|path| !files::is_standard(path));
     let name = saved.map_or(args.bin.clone(), |path| path.display().to_string());
     let read = |seeds| {
@@ -34,9 +37,6 @@ fn test(app: &App, args: &Test) -> Result<Exit, String> {
     };
     let is_real_time = runner(app, &read(1)?)?.is_real_time();
     let source = read(if is_real_time { 1 } else { 10 })?;
-    if let Some(advice) = programs::advice(&args.bin).filter(|_| !app.manner.quiet) {
-        terminal::note(&format!("Note: {advice}."));
-    }
     if let Some(path) = &args.save {
         write_whole(path, source.text.as_bytes())?;
     }

@@ -5,13 +5,14 @@ use rustix::process::{self, Pid, Resource, Rlimit, Signal};
 use std::collections::VecDeque;
 use std::io::{ErrorKind, Read, Write};
 use std::os::unix::process::{CommandExt as _, ExitStatusExt as _};
-use std::process::{ChildStderr, ChildStdin, ChildStdout, Command, Stdio};
+use std::path::Path;
+use std::process::{ChildStderr, ChildStdin, ChildStdout, Command, Output, Stdio};
 use std::sync::Once;
 use std::time::Duration;
 use wasi_host::{End, MOST_MEMORY, MOST_OUTPUT, Turn};
 
-/// Kills its process group when its input ends. The input ends with splitbrain, even if that is killed.
-const WATCHDOG: &str = "trap '' HUP; read -r line; kill -s KILL 0";
+/// Its input ends with splitbrain, even if that is killed. It then removes a temporary directory, and kills its group.
+const WATCHDOG: &str = r#"trap '' HUP; read -r line; rm -rf -- "$1"; kill -s KILL 0"#;
 /// A turn keeps about this many bytes of standard error: the last ones.
 const MOST_ERRORS: usize = 1 << 20;
 
@@ -30,9 +31,9 @@ pub struct Child {
 struct Group(std::process::Child);
 
 impl Group {
-    fn start() -> std::io::Result<Group> {
+    fn start(temporary: &Path) -> std::io::Result<Group> {
         let mut watchdog = Command::new("/bin/sh");
-        watchdog.args(["-c", WATCHDOG]).env_clear().process_group(0);
+        watchdog.args(["-c", WATCHDOG, "watchdog"]).arg(temporary).process_group(0);
         watchdog
             .stdin(Stdio::piped())
             .stdout(Stdio::null())
@@ -53,8 +54,15 @@ impl Drop for Group {
     }
 }
 
+/// Runs a command to its end, or to the end of splitbrain.
+pub fn output_of(command: &mut Command, temporary: &Path) -> std::io::Result<Output> {
+    let group = Group::start(temporary)?;
+    command.process_group(group.0.id() as i32).output()
+}
+
 impl Child {
-    pub fn start(mut command: Command) -> Result<Child, String> {
+    /// `temporary` is a directory that nothing needs after the end of splitbrain.
+    pub fn start(mut command: Command, temporary: &Path) -> Result<Child, String> {
         allow_many_pipes();
         let name = command.get_program().to_string_lossy().into_owned();
         let wrong = |why: std::io::Error| match why.kind() {
@@ -63,7 +71,8 @@ impl Child {
             }
             _ => format!("cannot execute {name}: {why}"),
         };
-        let group = Group::start().map_err(|why| format!("cannot start /bin/sh: {why}"))?;
+        let group =
+            Group::start(temporary).map_err(|why| format!("cannot start /bin/sh: {why}"))?;
         command.process_group(group.0.id() as i32);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut process = command.spawn().map_err(wrong)?;
@@ -108,7 +117,7 @@ impl Child {
     }
 
     /// Adds what is in the pipe of standard error.
-    pub fn read_errors(&mut self, turn: &mut Turn) {
+    fn read_errors(&mut self, turn: &mut Turn) {
         self.stderr.take_if(|stderr| !read(stderr, &mut turn.stderr));
         if turn.stderr.len() > 2 * MOST_ERRORS {
             turn.stderr.drain(..turn.stderr.len() - MOST_ERRORS);

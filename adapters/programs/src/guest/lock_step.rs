@@ -106,6 +106,8 @@ impl Interpreter {
         let option = if self.language == Language::Python { "-B" } else { "--require" };
         command.arg(option).arg(self.language.launcher(directory)?);
         command.env("PYTHONHASHSEED", (seed as u32).to_string()).env("TZ", "UTC");
+        // The first would hide a missing flush on some machines. The second only slows down each start.
+        command.env_remove("PYTHONUNBUFFERED").env_remove("NODE_EXTRA_CA_CERTS");
         Ok(command)
     }
 }
@@ -119,18 +121,8 @@ pub struct LockStep {
 }
 
 impl LockStep {
-    pub fn start(
-        command: Command,
-        seed: u64,
-        interpreter: Arc<Interpreter>,
-    ) -> Result<LockStep, String> {
-        Ok(LockStep {
-            child: Child::start(command)?,
-            interpreter,
-            seed,
-            turns: 0,
-            input: Fold::default(),
-        })
+    pub fn new(child: Child, seed: u64, interpreter: Arc<Interpreter>) -> LockStep {
+        LockStep { child, interpreter, seed, turns: 0, input: Fold::default() }
     }
 
     /// Collects output until the launcher ends the turn.

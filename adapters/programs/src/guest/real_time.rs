@@ -11,7 +11,6 @@ use sim_core::drive::replay::text_hash;
 use sim_core::files::FileSystem;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
-use std::process::Command;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -84,8 +83,11 @@ pub struct RealTime {
 }
 
 impl RealTime {
-    pub fn start(command: Command, pace: Rc<Pace>) -> Result<RealTime, String> {
-        let child = pace.playing.is_none().then(|| Child::start(command)).transpose()?;
+    pub fn start(
+        child: impl FnOnce() -> Result<Child, String>,
+        pace: Rc<Pace>,
+    ) -> Result<RealTime, String> {
+        let child = pace.playing.is_none().then(child).transpose()?;
         Ok(RealTime {
             child,
             pace,

@@ -1,13 +1,29 @@
 //! Builds a Go package as a WASI module.
 
+use crate::guest::output_of;
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 /// The most lines of the compiler that an error shows.
 const SHOWN_LINES: usize = 20;
 
+static IS_BUILDING: AtomicBool = AtomicBool::new(false);
+
+/// Whether the Go compiler runs. It does not get the Ctrl-C of a terminal, and ends with this process.
+pub fn is_building() -> bool {
+    IS_BUILDING.load(Ordering::Relaxed)
+}
+
 /// The module of a package, or of a single file.
 pub fn build(path: &Path) -> Result<Vec<u8>, String> {
+    IS_BUILDING.store(true, Ordering::Relaxed);
+    let built = compile(path);
+    IS_BUILDING.store(false, Ordering::Relaxed);
+    built
+}
+
+fn compile(path: &Path) -> Result<Vec<u8>, String> {
     let directory =
         tempfile::tempdir().map_err(|why| format!("cannot create a temporary directory: {why}"))?;
     let module = directory.path().join("node.wasm");
@@ -20,7 +36,7 @@ pub fn build(path: &Path) -> Result<Vec<u8>, String> {
             .arg(&module)
             .args(&overlay)
             .args(tags);
-        output_of(build.arg(if path.is_dir() { Path::new(".") } else { path }))
+        run(build.arg(if path.is_dir() { Path::new(".") } else { path }), directory.path())
     };
     // logrus 1.9.0 and earlier know no terminal on WASI, and leave it out only with this tag.
     build(&[]).or_else(|why| {
@@ -49,9 +65,9 @@ fn go(package: &Path) -> Command {
     go
 }
 
-fn output_of(go: &mut Command) -> Result<String, String> {
-    let output =
-        go.output().map_err(|why| format!("cannot start `go`: {why}. Install Go 1.21 or later"))?;
+fn run(go: &mut Command, directory: &Path) -> Result<String, String> {
+    let output = output_of(go, directory)
+        .map_err(|why| format!("cannot start `go`: {why}. Install Go 1.21 or later"))?;
     if output.status.success() {
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
     }
@@ -69,7 +85,7 @@ fn output_of(go: &mut Command) -> Result<String, String> {
 
 /// The option that builds `signal.Notify` without its goroutine. WASI has no signals, and that goroutine never waits.
 fn overlay_without_signals(package: &Path, directory: &Path) -> Option<String> {
-    let places = output_of(go(package).args(["env", "GOROOT", "GOMODCACHE"])).ok()?;
+    let places = run(go(package).args(["env", "GOROOT", "GOMODCACHE"]), directory).ok()?;
     let (root, cache) = places.split_once('\n')?;
     // Go refuses to replace the files of a toolchain that it has downloaded.
     if !cache.trim().is_empty() && root.starts_with(cache.trim()) {

@@ -53,9 +53,7 @@ pub fn judge(
     let has_ended =
         !load.workload.has_final_reads() || operations.iter().any(|one| one.op.is_final());
     let is_certain = |name: &String| !name.starts_with("lost-") && name != "not-converged";
-    if !has_ended
-        && !(checked.verdict == Verdict::Broken && checked.anomalies.iter().any(is_certain))
-    {
+    if !has_ended && !checked.anomalies.iter().any(is_certain) {
         verdict.why = "the run ended before the final reads".into();
         return (HistoryVerdict { verdict: Verdict::NotJudged, ..verdict }, Vec::new());
     }
