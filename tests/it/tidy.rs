@@ -387,7 +387,11 @@ fn no_unfinished_work_is_left() {
     for path in files() {
         let Ok(text) = fs::read_to_string(&path) else { continue };
         for (at, line) in text.lines().enumerate() {
-            let words = words.iter().filter(|word| line.contains(word.as_str()));
+            // The simulated machine of a WASI module has a directory with this name.
+            let is_simulated =
+                |word: &str| word.contains("tmp") && path.starts_with(root().join("adapters/wasi"));
+            let words =
+                words.iter().filter(|word| line.contains(word.as_str()) && !is_simulated(word));
             found.extend(words.map(|word| format!("{}:{}: {word}", path.display(), at + 1)));
         }
     }

@@ -67,7 +67,7 @@ impl Node {
         let node = &mut *self.0.get();
         if let Err(why) = event(node, ctx).and_then(|()| node.read_inbox(ctx)) {
             node.guest = None;
-            run::with(|run| run.last_output = node.log.last_output());
+            run::with(|run| run.last_output = Some(node.log.last_output()));
             ctx.abort(format!("{} {why}", ctx.id()));
         }
     }

@@ -25,7 +25,7 @@ pub struct Run {
     pub delays: Delays,
     pub stage: Stage,
     /// The last output of the node that ended the run. It may contain real paths, so it is not part of the digest.
-    pub last_output: String,
+    pub last_output: Option<String>,
 }
 
 impl Default for Run {
@@ -38,7 +38,7 @@ impl Default for Run {
             services: Services::default(),
             delays: Delays::of(&NetworkSettings::default()),
             stage: Stage::default(),
-            last_output: String::new(),
+            last_output: None,
         }
     }
 }
@@ -72,7 +72,7 @@ pub fn around(job: &Job<'_>, simulate: impl FnOnce() -> RunOutput) -> RunOutput 
     let run = RUN.take().unwrap_or_default();
     let mut findings = output.outcome.findings.iter_mut();
     if let Some(finding) = findings.find(|one| one.property == "no-panic") {
-        finding.why += &run.last_output;
+        finding.why += &run.last_output.unwrap_or_default();
     }
     if let Some(written) = &mut output.written {
         // Clients add the final reads by themselves, wherever a shorter run ends.

@@ -22,7 +22,8 @@ pub fn run(app: &App, args: &Test) -> Exit {
 
 fn test(app: &App, args: &Test) -> Result<Exit, String> {
     if args.jepsen.names_nodes() {
-        return Err("--node, --nodes and --nodes-file cannot apply: nodes are called n0, n1, …; use --node-count".into());
+        let why = "the nodes are called n0, n1 and so on; use --node-count";
+        return Err(format!("--node, --nodes and --nodes-file cannot apply: {why}"));
     }
     for (option, why) in without_effect(args) {
         app.warn(&format!("{option} has no effect: {why}"));

@@ -49,6 +49,11 @@ impl Tally {
     }
 }
 
+/// Operations that fail are then only a consequence, and must not hide the cause.
+fn has_broken_node() -> bool {
+    crate::run::with(|run| run.last_output.is_some())
+}
+
 impl ClientCheck<Requests> for Check {
     fn start(&mut self, clients: &ClientsOf<Requests>, _: &Settings) {
         (self.load, self.healed) = (clients.load.clone(), clients.persists_from);
@@ -97,6 +102,9 @@ impl ClientCheck<Requests> for Check {
     }
 
     fn found(&self) -> Vec<TimedViolation> {
+        if has_broken_node() {
+            return Vec::new();
+        }
         let is_unserved =
             |one: &Tally| one.succeeded == 0 && (one.ended >= CALLS || one.waited >= WAITED);
         let unserved =
@@ -116,7 +124,7 @@ impl ClientCheck<Requests> for Check {
     }
 
     fn concerns(&self, property: &str) -> bool {
-        property != AVAILABLE || self.load.availability.is_some()
+        !has_broken_node() && (property != AVAILABLE || self.load.availability.is_some())
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
