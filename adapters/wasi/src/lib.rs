@@ -13,8 +13,9 @@ use sim_core::files::FileSystem;
 pub const MOST_MEMORY: u64 = 1 << 30;
 /// The maximum number of bytes that one turn writes to standard output.
 pub const MOST_OUTPUT: usize = 64 << 20;
-/// The maximum work of one turn. One unit is about one instruction, or one nanosecond in the interpreter.
-pub const MOST_WORK: u64 = 10_000_000_000;
+/// The maximum work of one turn. One unit is roughly one instruction. Go needs about half of this to build 100,000
+/// small maps and encode them as 6 MB of JSON.
+pub const MOST_WORK: u64 = 8_000_000_000;
 
 /// What executes the code of a module.
 ///

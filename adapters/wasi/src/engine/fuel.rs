@@ -14,8 +14,8 @@ use wasmparser::{BinaryReader, FunctionBody, Operator, Result};
 
 /// The maximum number of instructions between two checkpoints.
 const FARTHEST: u32 = 40;
-/// The fuel of one slice. If each instruction leaves the largest frame (240 bytes on x86-64), the stack stays below
-/// 1 MB.
+/// The fuel of one slice. Even if each instruction leaves the largest frame (about 250 bytes on x86-64), the stack
+/// grows by only 1 MB.
 pub(super) const SLICE: u64 = 100;
 /// The typical work from one checkpoint to the next.
 pub(super) const WORK_PER_FUEL: u64 = 8;
