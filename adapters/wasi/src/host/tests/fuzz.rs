@@ -65,9 +65,7 @@ fn random_calls_never_panic_and_repeat() {
     }
     let names = FUNCTIONS.iter().map(|function| function.name);
     let others = names.filter(|name| !succeeded.contains(name));
-    let can_succeed = |name: &&str| {
-        !(name.starts_with("sock_") || name.starts_with("proc_"))
-            && !["path_link", "path_readlink", "path_symlink"].contains(name)
-    };
+    let never = ["sock_", "proc_", "path_link", "path_readlink", "path_symlink"];
+    let can_succeed = |name: &&str| !never.iter().any(|start| name.starts_with(start));
     assert_eq!(others.filter(can_succeed).collect::<Vec<_>>(), [""; 0], "these never succeeded");
 }
