@@ -38,10 +38,20 @@ pub(crate) fn headline(summary: &Summary) -> String {
     let mut text =
         parts.join("; ") + &requests(summary) + &faults(summary) + &bugs(summary, &planted);
     if summary.verdict() == Verdict::Holds {
+        text += &unanswered(summary);
         text += &never_ended(summary);
         text.extend(not_judged(summary).map(|open| format!("; {open}")));
     }
     text
+}
+
+/// The operations that a program did not answer although no fault can explain it.
+fn unanswered(summary: &Summary) -> String {
+    let has_faults = summary.fired.iter().any(|fired| fired.times > 0);
+    match summary.measure("unanswered").filter(|one| one.total > 0 && !has_faults) {
+        Some(one) => format!("; {} got no answer", counted(one.total, "operation")),
+        None => String::new(),
+    }
 }
 
 /// The protocol's own waits, if most of them never ended.

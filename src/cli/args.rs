@@ -12,7 +12,7 @@ use scenarios::campaign::Search;
 use sim_core::Span;
 use std::path::PathBuf;
 #[cfg(feature = "programs")]
-pub use test::{Concurrency, Distribution, Nemesis, Test};
+pub use test::{Distribution, Nemesis, Test};
 pub use values::{Export, Seeds, Shard};
 
 /// The exit codes, printed below the list of commands.

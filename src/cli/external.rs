@@ -10,7 +10,8 @@ pub fn catalogue(own: Catalogue, command: &Command) -> Catalogue {
         Command::Fuzz(args) => !args.scenarios.is_empty(),
         Command::Explain(args) => args.what.starts_with("program"),
         Command::List(args) => args.protocol.as_deref() == Some("program"),
-        Command::Mutants(_) | Command::New(_) => false,
+        Command::Mutants(args) => !args.scenarios.is_empty(),
+        Command::New(_) => false,
         _ => true,
     };
     match names_scenarios {
@@ -24,10 +25,11 @@ pub fn catalogue(own: Catalogue, command: &Command) -> Catalogue {
 #[cfg(feature = "programs")]
 pub fn allow(cli: &Cli) {
     let mut allowed = cli.allow.clone();
+    allowed.iter().for_each(|path| programs::allow(path.as_ref(), None));
     if let Command::Test(args) = &cli.command {
+        programs::allow(args.bin.as_ref(), Some(&args.arguments()));
         allowed.extend(programs::needs_permission(&args.bin).then(|| args.bin.clone()));
     }
-    allowed.iter().for_each(|path| programs::allow(path.as_ref()));
     crate::cli::program::repeat_allowed(&allowed);
 }
 
@@ -36,17 +38,20 @@ pub fn allow(cli: &Cli) {
 pub fn is_other_program(options: &protocols::Options) -> bool {
     let options = options.downcast_ref::<programs::Options>();
     options.is_some_and(|options| {
-        programs::needs_permission(&options.bin) && !programs::is_allowed(options.bin.as_ref())
+        programs::needs_permission(&options.bin) && !programs::is_allowed(options)
     })
 }
 
 #[cfg(feature = "programs")]
-pub use programs::{is_building, seal};
+pub use programs::{is_building, is_stuck, seal};
 
 #[cfg(not(feature = "programs"))]
 mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
+    pub fn is_stuck() -> bool {
+        false
+    }
     pub fn is_building() -> bool {
         false
     }

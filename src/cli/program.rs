@@ -15,8 +15,7 @@ static STARTED: OnceLock<Started> = OnceLock::new();
 
 /// The name and the start of a command line, each with the option `--allow` of this one.
 static ALLOWING: OnceLock<Started> = OnceLock::new();
-/// What stands before and after `--seed` in [`seed_command`].
-static SEED_COMMAND: OnceLock<(String, String)> = OnceLock::new();
+static SEED_COMMAND: OnceLock<String> = OnceLock::new();
 
 struct Started {
     name: String,
@@ -48,7 +47,7 @@ pub fn repeat_allowed(paths: &[String]) {
 
 /// The command that runs one seed again. None if `replay` does this.
 pub fn seed_command(seed: u64) -> Option<String> {
-    SEED_COMMAND.get().map(|(start, end)| format!("{start} --seed {seed}{end}"))
+    SEED_COMMAND.get().map(|start| format!("{start} --seed {seed}"))
 }
 
 /// For a command whose scenario is no file: it runs a seed again itself.
@@ -59,14 +58,15 @@ pub fn repeat_seeds_with_this_command() {
     while let Some(word) = words.next().filter(|word| word != "--") {
         let (option, value) =
             word.split_once('=').map_or((word.as_str(), None), |(a, b)| (a, Some(b)));
-        match ["--seed", "--seeds", "--test-count"].contains(&option) {
+        match ["--seed", "--seeds", "--test-count", "--report"].contains(&option) {
             true if value.is_none() => drop(words.next()),
             true => {}
             false => command += &format!(" {}", quoted(&word)),
         }
     }
-    let rest: String = words.map(|word| format!(" {}", quoted(&word))).collect();
-    let _ = SEED_COMMAND.set((command, if rest.is_empty() { rest } else { format!(" --{rest}") }));
+    // Hints add options at the end, so `--` cannot stay.
+    command.extend(words.map(|word| format!(" --arg {}", quoted(&word))));
+    let _ = SEED_COMMAND.set(command);
 }
 
 /// A text in which hints start with `splitbrain`, with what the user types instead.

@@ -63,7 +63,7 @@ impl Regressions<'_> {
             if external::is_other_program(&subject.options) {
                 if !app.manner.quiet {
                     terminal::note(&format!(
-                        "Skipped {}: no --allow names its program",
+                        "Skipped {}: it needs --allow for its program",
                         source.name
                     ));
                 }

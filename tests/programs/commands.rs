@@ -126,6 +126,11 @@ fn logs_show_errors_and_messages_with_the_names_of_the_program() {
         room.run(&format!("{test} --log-stderr --log-net-send --report page.html")).ended(0);
     has(&logged.err, &["0.000000s n0 hello", "n0 ► n1 broadcast"]);
     assert!(!logged.err.contains('◄'));
+    let hinted = room.run(&format!("{test} -- -x")).ended(0).out;
+    let hint =
+        hinted.lines().find_map(|line| line.split_once("page:  splitbrain ")).expect("a hint").1;
+    room.run(hint).ended(0);
+    has(&room.read("run.html"), &["<html"]);
 }
 
 fn a_program_in_real_time_says_so_and_refuses_what_needs_repetition() {

@@ -70,6 +70,8 @@ fn no_command_starts_the_program_of_a_file_without_permission() {
     room.run("fuzz --corpus failures --protocol raft --seeds 1");
     room.run("test -w echo --bin other.sh").ended(1);
     assert!(!room.path("started").exists());
+    // `--bin` allows the program only with the arguments of the command line.
+    has(&room.run("test -w echo --bin node.sh x").ended(1).err, &["Skipped regressions/r.toml"]);
 }
 
 fn arguments_do_not_pass_through_a_shell() {

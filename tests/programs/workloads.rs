@@ -1,6 +1,6 @@
 //! For each workload, a right node passes and a wrong one fails with the reason. The examples do what the guide says.
 
-use crate::room::SPLITBRAIN;
+use crate::room::{SPLITBRAIN, Said};
 use crate::{GOPATH, Needs, Test, has, room_with, tests};
 
 /// Each workload with its options, and what the report says about its wrong node.
@@ -32,6 +32,10 @@ pub fn all() -> Vec<Test> {
         Python the_weak_services_return_old_values,
         Python a_node_that_stops_answering_fails_the_final_reads,
         Python a_kind_of_operation_that_never_succeeds_fails,
+        Python nodes_without_a_client_get_final_reads_too,
+        Python missing_answers_without_a_fault_are_reported,
+        Python committed_offsets_must_not_skip_messages,
+        Python ids_of_more_than_64_bits_stay_exact,
         Node the_counter_example_tolerates_partitions_and_repeats_its_runs,
         Go the_raft_example_holds_and_needs_its_fsync,
     ];
@@ -97,6 +101,54 @@ fn a_kind_of_operation_that_never_succeeds_fails() {
         &counter_that_skips("kind == 'add'"),
         &["each-kind-served", "no add succeeded", "got no answer in 5s"],
     );
+}
+
+fn nodes_without_a_client_get_final_reads_too() {
+    let room = crate::Room::new();
+    room.write("counter.py", COUNTER.replace("{skips}", "False"));
+    let test = "test -w g-counter --bin counter.py --node-count 2 --concurrency 1 --time-limit 5 --seeds 1";
+    let said = room.run(test).ended(1);
+    has(&said.err, &["only 1 of 2 nodes have a client"]);
+    has(&said.out, &["not-converged"]);
+}
+
+/// Runs a node for `echo` or `unique-ids` that ignores these requests. Its ids have 65 bits.
+fn answering(workload: &str, skips: &str) -> Said {
+    let answer = r#""echo": m["body"].get("echo"), "id": (1 << 64) + 2 * m["body"]["msg_id"] + int(m["dest"][1])"#;
+    let room = crate::Room::new();
+    room.write("node.py", COUNTER.replace("{skips}", skips).replace(r#""value": total"#, answer));
+    room.run(&format!("test -w {workload} --bin node.py --node-count 2 --time-limit 5 --seeds 1"))
+}
+
+fn missing_answers_without_a_fault_are_reported() {
+    let (silent, one) = ("kind != 'init' and m['dest'] == 'n1'", "m['body']['msg_id'] == 3");
+    has(&answering("unique-ids", silent).ended(1).out, &["n1 answered no operation"]);
+    has(
+        &answering("unique-ids", one).ended(0).out,
+        &["without faults; 2 operations got no answer"],
+    );
+    has(&answering("echo", one).ended(1).out, &["available", "100% must"]);
+}
+
+fn ids_of_more_than_64_bits_stay_exact() {
+    answering("unique-ids", "False").ended(0);
+}
+
+fn committed_offsets_must_not_skip_messages() {
+    let room = room_with("tests/programs/nodes");
+    let ahead = r#"
+import json, runpy
+dumps = json.dumps
+def ahead(message, **options):
+    if isinstance(message, dict) and message.get("body", {}).get("type") == "list_committed_offsets_ok":
+        message["body"]["offsets"] = {key: offset + 3 for key, offset in message["body"]["offsets"].items()}
+    return dumps(message, **options)
+json.dumps = ahead
+runpy.run_path(__file__.replace("ahead.py", "kafka.py"), run_name="__main__")
+"#;
+    room.write("ahead.py", ahead);
+    let test = "test -w kafka --bin ahead.py --node-count 2 --time-limit 10 --rate 30 --seeds 1";
+    has(&room.run(test).ended(1).out, &["committed-offsets", "which no client has committed"]);
 }
 
 fn the_counter_example_tolerates_partitions_and_repeats_its_runs() {

@@ -7,15 +7,18 @@
 //! | `lock_step` | in its own interpreter, with a launcher that replaces clocks, timers and random numbers |
 //! | `real_time` | as it is; the simulation waits for the real clock |
 //! | `child` | the process under the last two |
+//! | `stuck` | turns that reach a limit |
 
 #[cfg_attr(not(unix), path = "guest/no_child.rs")]
 mod child;
 mod lock_step;
 mod real_time;
+mod stuck;
 
 pub use child::output_of;
 pub use lock_step::{Interpreter, Language};
 pub use real_time::Tapes;
+pub use stuck::is_stuck;
 
 use crate::options::Options;
 use crate::program::{self, Form, Program};
@@ -28,6 +31,7 @@ use std::path::PathBuf;
 use std::process::Command;
 use std::rc::Rc;
 use std::sync::Arc;
+use stuck::Watched;
 use tempfile::TempDir;
 use wasi_host::{Clocks, End, Input, Instance, MOST_MEMORY, MOST_OUTPUT, Turn};
 
@@ -74,6 +78,8 @@ pub fn describe(end: &End, when: &str) -> String {
 /// Where the programs of one run start.
 pub struct Stage {
     program: Result<Arc<Program>, String>,
+    /// The hash of everything that determines the run.
+    name: u64,
     /// The real files of the run. Each node has its own directory, which survives its crashes.
     directory: Option<TempDir>,
     /// For a run in real time.
@@ -84,6 +90,7 @@ impl Default for Stage {
     fn default() -> Self {
         Stage {
             program: Err("a program runs only in a scenario".into()),
+            name: 0,
             directory: None,
             pace: None,
         }
@@ -91,14 +98,13 @@ impl Default for Stage {
 }
 
 impl Stage {
-    /// `inputs` returns a text that identifies the run.
-    pub fn new(options: &Options, inputs: &dyn Fn() -> String) -> Stage {
+    pub fn new(options: &Options, name: u64) -> Stage {
         let program = program::load(options);
         let pace = match program.as_ref().map(|program| &program.form) {
-            Ok(Form::RealTime { tapes, .. }) => Some(Rc::new(Pace::new(tapes.clone(), &inputs()))),
+            Ok(Form::RealTime { tapes, .. }) => Some(Rc::new(Pace::new(tapes.clone(), name))),
             _ => None,
         };
-        Stage { program, directory: None, pace }
+        Stage { program, name, directory: None, pace }
     }
 
     pub fn is_real_time(&self) -> bool {
@@ -110,17 +116,15 @@ impl Stage {
         let args = &program.options.args;
         Ok(match &program.form {
             Form::Wasi(module) => {
-                Box::new(module.start(&[&["node".into()], &args[..]].concat(), seed))
+                let instance = module.start(&[&["node".into()], &args[..]].concat(), seed);
+                Box::new(Watched::new(instance, (self.name, seed)))
             }
             Form::LockStep(interpreter) => {
                 let (directory, home) = self.directories(node)?;
                 let mut command = interpreter.command(&directory, seed)?;
                 command.arg(&program.path).args(args).current_dir(home);
-                Box::new(LockStep::new(
-                    Child::start(command, &directory)?,
-                    seed,
-                    interpreter.clone(),
-                ))
+                let process = LockStep::new(Child::start(command, &directory)?, seed);
+                Box::new(Watched::new(process, (self.name, seed)))
             }
             Form::RealTime { interpreter, .. } => {
                 let (directory, home) = self.directories(node)?;

@@ -6,12 +6,13 @@
 //! | `options` `protocol` | the protocol `program`: its section in a scenario, and its promises |
 //! | `program` | finds out what a program is, builds it, and decides whether it may start |
 //! | `guest` | a running program: as WebAssembly, in lock step, or in real time |
-//! | `node` `message` `output` | a guest as a node: its messages, and what is wrong with its output |
+//! | `node` `message` `json` `output` | a guest as a node: its messages, and what is wrong with its output |
 //! | `services` | `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso` |
 //! | `workload` | the clients, and the check of their history |
 //! | `run` | what the nodes and clients of one run share |
 
 mod guest;
+mod json;
 mod message;
 mod node;
 mod options;
@@ -22,6 +23,7 @@ mod run;
 mod services;
 mod workload;
 
+pub use guest::is_stuck;
 pub use options::Options;
 pub use program::permission::{allow, is_allowed, seal};
 pub use program::{is_building, needs_permission, note};

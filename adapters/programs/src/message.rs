@@ -1,5 +1,6 @@
 //! A message of Maelstrom's protocol, and the names in it.
 
+use crate::json;
 use crate::services::Service;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -73,7 +74,7 @@ struct Head {
 impl Message {
     pub fn new(src: Address, dest: Address, body: &Value) -> Message {
         let kind = body["type"].as_str().unwrap_or("message").to_owned();
-        Message { src, dest, kind, body: body.to_string().into() }
+        Message { src, dest, kind, body: json::text(body).into() }
     }
 
     /// Reads a line that a program wrote. The error continues the sentence "n1 wrote …".
@@ -115,7 +116,7 @@ impl Message {
     }
 
     pub fn fields(&self) -> Value {
-        serde_json::from_str(&self.body).unwrap_or_default()
+        json::parse(&self.body)
     }
 
     pub fn show(&self) -> String {

@@ -1,11 +1,12 @@
 //! A running program as a node: events of the world become its lines, and its lines become effects.
 
 use crate::guest::{self, Guest};
+use crate::json::Json;
 use crate::message::{Address, Message, quoted};
 use crate::options::Options;
 use crate::output::{Allowance, Lines, Log};
 use crate::run;
-use crate::workload::{Json, Op, Requests, Workload, check_reply};
+use crate::workload::{Op, Requests, Workload, check_reply};
 use serde::Serialize;
 use serde_json::{Value, json};
 use sim_core::foreign::{Foreign, Hooks, Shared};

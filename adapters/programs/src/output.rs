@@ -143,7 +143,8 @@ impl Allowance {
         let (kind, count) = most.map_or(("", 0), |(kind, count)| (kind, *count));
         format!(
             "floods the network with more than {} messages a second. It has sent {count} of the type `{kind}`. Check \
-             whether nodes pass on what they already know, or answer each answer. `--max-messages` raises the limit",
+             whether nodes pass on what they already know, or answer each answer. `--latency` slows such an exchange \
+             down, and `--max-messages` raises the limit",
             self.per_second
         )
     }

@@ -43,7 +43,7 @@ pub struct Program {
 /// How a program runs.
 pub enum Form {
     Wasi(Module),
-    LockStep(Arc<Interpreter>),
+    LockStep(Interpreter),
     RealTime { interpreter: Option<PathBuf>, tapes: Tapes },
 }
 
@@ -104,7 +104,7 @@ impl Program {
             Kind::Script(language, interpreter) => {
                 let form = match options.real_time {
                     true => real_time(Some(interpreter)),
-                    false => Form::LockStep(Arc::new(Interpreter::check(language, &interpreter)?)),
+                    false => Form::LockStep(Interpreter::check(language, &interpreter)?),
                 };
                 (form, hash::of_sources(&path, language))
             }

@@ -19,9 +19,9 @@ impl Protocol for Node {
 
     const FIRST_NODE: u32 = 0;
     const ENDINGS: &'static [&'static str] = &[FINAL_READS];
-    const USUAL_CAUSES: &'static str = "The usual causes are files outside of the current directory, addresses in \
-        memory, such as in the order of a set of objects, and native libraries with their own threads or clocks. \
-        `--real-time` tests such a program without repeating its runs";
+    const USUAL_CAUSES: &'static str = "The usual causes are files outside of the current directory, the name of \
+        that directory, addresses in memory, such as in the order of a set of objects, and native libraries with \
+        their own threads or clocks. `--real-time` tests such a program without repeating its runs";
 
     fn about() -> &'static str {
         "your own program, which speaks the protocol of Maelstrom; see `splitbrain test --help`"

@@ -6,6 +6,7 @@ use crate::protocol::RECOVERY;
 use crate::services::Services;
 use crate::workload::{Clients, Load, Requests, Topology, Workload};
 use common::{Job, RunOutput};
+use sim_core::drive::replay::text_hash;
 use sim_core::foreign::Delays;
 use sim_core::outcome::Verdict;
 use sim_core::settings::NetworkSettings;
@@ -57,15 +58,16 @@ pub fn around(job: &Job<'_>, simulate: impl FnOnce() -> RunOutput) -> RunOutput 
     sim_core::id::name_nodes_from(0);
     let load = job.clients.as_ref().and_then(|clients| clients.load.downcast_ref::<Load>());
     let load = load.cloned().unwrap_or_default();
+    // In the job, the options and the load print only as "Any".
+    let inputs =
+        (job.seed, &job.settings, &job.plan, &job.clients, job.settle, options(job), &load);
+    let inputs = format!("{inputs:?}");
     RUN.set(Some(Run {
         workload: load.workload,
         topology: load.topology,
         quiet: Span(job.settle.unwrap_or(RECOVERY).0 / 3),
         delays: Delays::of(&job.settings.network),
-        // The options and the load print only as "Any".
-        stage: Stage::new(options(job), &|| {
-            format!("{:?}", (job.seed, &job.settings, &job.plan, &job.clients, job.settle, &load))
-        }),
+        stage: Stage::new(options(job), text_hash(&inputs)),
         ..Run::default()
     }));
     let mut output = simulate();

@@ -1,5 +1,6 @@
 //! The services that nodes can call. No fault affects them.
 
+use crate::json::text;
 use crate::message::Address;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -42,6 +43,8 @@ pub struct Services {
     sequential: Sequential,
     last_write_wins: LastWriteWins,
     timestamps: u64,
+    /// The number of all requests.
+    pub calls: u64,
 }
 
 impl Services {
@@ -53,6 +56,7 @@ impl Services {
         request: &Value,
         rng: &mut Rng,
     ) -> Value {
+        self.calls += 1;
         let key = request["key"].to_string();
         let mut answer = match service {
             Service::LinKv => {
@@ -83,16 +87,17 @@ fn execute(request: &Value, old: Option<&Value>) -> (Value, Option<Value>) {
         ("write", _) => done("write_ok", &request["value"]),
         ("cas", None) if request["create_if_not_exists"] == true => done("cas_ok", &request["to"]),
         ("cas", Some(value)) if *value == request["from"] => done("cas_ok", &request["to"]),
-        ("cas", Some(value)) => {
-            (error(22, &format!("current value {value} is not {}", request["from"])), None)
-        }
+        ("cas", Some(value)) => (
+            error(22, &format!("current value {} is not {}", text(value), text(&request["from"]))),
+            None,
+        ),
         ("read" | "cas", None) => (error(20, "key does not exist"), None),
         _ => (error(10, "this service supports only read, write and cas"), None),
     }
 }
 
-fn error(code: u32, text: &str) -> Value {
-    json!({ "type": "error", "code": code, "text": text })
+fn error(code: u32, why: &str) -> Value {
+    json!({ "type": "error", "code": code, "text": why })
 }
 
 /// A request that changes nothing may see any recent state that is not older than the last one of its caller.

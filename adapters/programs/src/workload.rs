@@ -6,12 +6,13 @@
 //! | `op` `wire` | the operations: as text, and as requests and replies |
 //! | `draw` | random operations |
 //! | `caller` `clients` | one client; what all clients share |
-//! | `history` `check` | the verdict of the checkers of `splitbrain check`; availability |
+//! | `history` `check` `commits` | the verdict of the checkers of `splitbrain check`; availability; committed offsets |
 //! | `topology` | the neighbours that `broadcast` suggests |
 
 mod caller;
 mod check;
 mod clients;
+mod commits;
 mod draw;
 mod history;
 mod load;
@@ -23,8 +24,9 @@ pub use clients::Clients;
 pub use load::{Consistency, Load, Workload};
 pub use op::Op;
 pub use topology::Topology;
-pub use wire::{Json, check_reply};
+pub use wire::check_reply;
 
+use crate::json::Json;
 use checkers::model::{ClientCheck, ClientsOf, Judged, Model, ServicePromise};
 use serde::Serialize;
 use sim_core::measure::{Better, OwnMeasure};
@@ -32,6 +34,7 @@ use sim_core::{Service, SettingWarning, Settings, own_measure};
 
 pub const FINAL_READS: &str = "final-reads";
 const AVAILABLE: &str = "available";
+const COMMITS: &str = "committed-offsets";
 const EACH_KIND: &str = "each-kind-served";
 
 /// The properties of histories, with the names that `splitbrain check` has for them.
@@ -113,6 +116,7 @@ impl Model for Requests {
         const {
             &[
                 always(EACH_KIND, "each kind of operation succeeds at least once"),
+                always(COMMITS, "a consumer that resumes skips no message that was not committed"),
                 always(AVAILABLE, "the required share of the operations succeeds"),
             ]
         }
@@ -133,6 +137,13 @@ impl Model for Requests {
             )
             .labelled("share of the operations that succeeded")
             .asks("Which share of the operations succeeds?", Better::More),
+            own_measure!("unanswered", Count, "operations that got no answer before their timeout"),
+            own_measure!(
+                "service-calls",
+                Ratio,
+                "requests to services such as lin-kv, per successful operation"
+            )
+            .labelled("requests to services, per operation"),
             own_measure!(
                 "stable-median",
                 Time,

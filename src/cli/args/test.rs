@@ -20,7 +20,7 @@ pub struct Test {
     pub bin: String,
     /// Arguments of the program; write `--` before them if one starts with `-`
     #[arg(value_name = "ARGUMENT")]
-    pub args: Vec<String>,
+    args: Vec<String>,
     /// What clients ask for
     #[arg(short, long, value_name = "NAME", default_value = "lin-kv")]
     #[arg(value_parser = one_of(&Workload::ALL), ignore_case = true)]
@@ -37,7 +37,7 @@ pub struct Test {
     pub rate: f64,
     /// Number of clients; `2n` means two for each node
     #[arg(long, value_name = "N", default_value = "1n", value_parser = concurrency)]
-    pub concurrency: Concurrency,
+    concurrency: Concurrency,
     /// Mean delay of messages between nodes, and to and from services
     #[arg(long, value_name = "MILLISECONDS", default_value_t = 0)]
     pub latency: u32,
@@ -87,6 +87,9 @@ pub struct Test {
     #[arg(long, value_name = "N", env = "SPLITBRAIN_SEED", conflicts_with = "seeds")]
     #[arg(value_parser = values::one_seed, help_heading = OWN)]
     pub seed: Option<u64>,
+    /// One more argument of the program, which may start with `-`
+    #[arg(long, value_name = "ARGUMENT", allow_hyphen_values = true, help_heading = OWN)]
+    arg: Vec<String>,
     /// Also write the test as a scenario, for `run`, `fuzz`, `compare` and `play`
     #[arg(long, value_name = "FILE", help_heading = OWN)]
     pub save: Option<PathBuf>,
@@ -123,6 +126,21 @@ pub struct Test {
     #[arg(long, value_name = "DIR", env = "SPLITBRAIN_REGRESSIONS", default_value = "regressions")]
     #[arg(help_heading = OWN)]
     pub regressions: PathBuf,
+}
+
+impl Test {
+    /// The arguments of the program.
+    pub fn arguments(&self) -> Vec<String> {
+        [&self.args[..], &self.arg].concat()
+    }
+
+    /// The number of clients.
+    pub fn clients(&self) -> u32 {
+        match self.concurrency {
+            Concurrency::Total(count) => count,
+            Concurrency::PerNode(count) => count * self.node_count,
+        }
+    }
 }
 
 /// The options that Maelstrom has from Jepsen, for real machines.
@@ -180,7 +198,7 @@ pub enum Distribution {
 
 /// The number of clients.
 #[derive(Clone, Copy, Debug)]
-pub enum Concurrency {
+enum Concurrency {
     /// This many.
     Total(u32),
     /// This many for each node.

@@ -218,6 +218,9 @@ pub fn run(catalogue: Catalogue, cli: Cli) -> ExitCode {
         }
         // `timeout` sends its signal twice. The next one waits until the finished seeds are reported.
         std::thread::sleep(std::time::Duration::from_secs(2));
+        if external::is_stuck() {
+            std::process::exit(130);
+        }
     });
     // If the code of a protocol panics, the report of the run says so. The usual message would repeat it.
     std::panic::set_hook(Box::new(|_| {}));

@@ -49,7 +49,7 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, String> {
     let counter = Counter::new(app.manner.quiet || app.is_json());
     let seen = |scenario: &Scenario, runs: u64| {
         let Size { faults, operations, messages, .. } = Size::of(scenario);
-        counter.tell(|| {
+        counter.show(|| {
             format!("{runs} runs: {faults} faults, {operations} operations, {messages} messages")
         });
     };

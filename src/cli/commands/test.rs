@@ -2,7 +2,7 @@
 
 use super::run::run_all;
 use super::{App, Exit};
-use crate::cli::args::{Concurrency, Distribution, Nemesis, Run, Test};
+use crate::cli::args::{Distribution, Nemesis, Run, Test};
 use crate::cli::files::{self, write_whole};
 use crate::cli::sources::{self, Source};
 use crate::cli::{program, terminal};
@@ -27,6 +27,12 @@ fn test(app: &App, args: &Test) -> Result<Exit, String> {
     }
     for (option, why) in without_effect(args) {
         app.warn(&format!("{option} has no effect: {why}"));
+    }
+    if args.clients() < args.node_count {
+        let (clients, nodes) = (args.clients(), args.node_count);
+        app.warn(&format!(
+            "only {clients} of {nodes} nodes have a client, because each client keeps to one node"
+        ));
     }
     if let Some(note) = programs::note(&args.bin).filter(|_| !app.manner.quiet) {
         terminal::note(note);
@@ -120,13 +126,14 @@ fn scenario(args: &Test, seeds: u64) -> String {
     if args.rate == 0.0 {
         text += "operations = []\n";
     }
-    let arguments = Vec::from_iter(args.args.iter().map(|argument| string(argument))).join(", ");
+    let arguments =
+        Vec::from_iter(args.arguments().iter().map(|argument| string(argument))).join(", ");
     section(
         &mut text,
         "[program]",
         &[
             ("bin", Some(string(bin))),
-            ("args", (!args.args.is_empty()).then(|| format!("[{arguments}]"))),
+            ("args", (!arguments.is_empty()).then(|| format!("[{arguments}]"))),
             ("real-time", args.real_time.then(|| "true".into())),
             ("max-messages", args.max_messages.map(|most| most.to_string())),
         ],
@@ -144,10 +151,7 @@ fn scenario(args: &Test, seeds: u64) -> String {
 }
 
 fn clients(args: &Test, text: &mut String) {
-    let count = match args.concurrency {
-        Concurrency::Total(count) => count,
-        Concurrency::PerNode(count) => count * args.node_count,
-    };
+    let count = args.clients();
     let interval =
         (args.rate > 0.0).then(|| Span::micros((1e6 * f64::from(count) / args.rate) as u64));
     let timeout = match args.workload {

@@ -4,13 +4,9 @@
 
 use super::Guest;
 use super::child::Child;
-use sim_core::drive::replay::Fold;
 use sim_core::files::FileSystem;
-use std::collections::BTreeMap;
-use std::hash::Hasher as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 use wasi_host::{Clocks, End, Input, Turn};
 
@@ -61,9 +57,6 @@ pub struct Interpreter {
     path: PathBuf,
     /// Whether `setarch` can turn off random addresses, on which the order of some sets depends.
     fixes_addresses: bool,
-    /// The turns that reached a limit, by the hash of all input until then. Reports run a seed again, which must end
-    /// in the same turn, and need not wait for it again.
-    stuck: Mutex<BTreeMap<u64, Turn>>,
 }
 
 impl Interpreter {
@@ -92,7 +85,6 @@ impl Interpreter {
             version: version.to_owned(),
             path: path.into(),
             fixes_addresses: setarch.is_ok_and(|output| output.status.success()),
-            stuck: Mutex::default(),
         })
     }
 
@@ -114,15 +106,13 @@ impl Interpreter {
 
 pub struct LockStep {
     child: Child,
-    interpreter: Arc<Interpreter>,
     seed: u64,
     turns: u64,
-    input: Fold,
 }
 
 impl LockStep {
-    pub fn new(child: Child, seed: u64, interpreter: Arc<Interpreter>) -> LockStep {
-        LockStep { child, interpreter, seed, turns: 0, input: Fold::default() }
+    pub fn new(child: Child, seed: u64) -> LockStep {
+        LockStep { child, seed, turns: 0 }
     }
 
     /// Collects output until the launcher ends the turn.
@@ -159,20 +149,8 @@ impl Guest for LockStep {
             Input::Time | Input::Synced(_) => format!("{now} {wall} \n"),
         };
         self.turns += 1;
-        self.input.write(text.as_bytes());
-        let stuck = self.interpreter.stuck.lock().ok();
-        if let Some(turn) = stuck.and_then(|stuck| stuck.get(&self.input.finish()).cloned()) {
-            return turn;
-        }
         self.child.write(&text);
-        let mut turn = self.wait();
-        if let Some(End::NeverWaits | End::OutOfMemory | End::TooMuchOutput) = turn.end
-            && let Ok(mut stuck) = self.interpreter.stuck.lock()
-        {
-            turn.stdout = Vec::new();
-            stuck.insert(self.input.finish(), turn.clone());
-        }
-        turn
+        self.wait()
     }
 }
 

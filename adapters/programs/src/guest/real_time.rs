@@ -7,7 +7,6 @@
 
 use super::Guest;
 use super::child::Child;
-use sim_core::drive::replay::text_hash;
 use sim_core::files::FileSystem;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -41,8 +40,7 @@ pub struct Pace {
 }
 
 impl Pace {
-    pub fn new(tapes: Tapes, inputs: &str) -> Pace {
-        let name = text_hash(inputs);
+    pub fn new(tapes: Tapes, name: u64) -> Pace {
         let playing = tapes.lock().ok().and_then(|tapes| tapes.get(&name).cloned());
         Pace {
             zero: Cell::new(None),

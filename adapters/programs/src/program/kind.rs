@@ -40,6 +40,8 @@ impl Kind {
             .and_then(|file| file.take(256).read_to_end(&mut start))
             .map_err(unreadable)?;
         let named = named_interpreter(&String::from_utf8_lossy(&start));
+        let first_line = start.split(|byte| *byte == b'\n').next().unwrap_or_default();
+        let has_wrong_line_break = first_line.starts_with(b"#!") && first_line.ends_with(b"\r");
         let script = |language| Ok(Kind::script(language, named.clone()));
         match ending(path).as_str() {
             _ if start.starts_with(b"\0asm") => Ok(Kind::Wasi),
@@ -49,8 +51,13 @@ impl Kind {
             "js" | "mjs" | "cjs" => script(Language::JavaScript),
             _ => match &named {
                 Some((language, _)) => script(*language),
+                None if has_wrong_line_break => Err(format!(
+                    "the lines of {name} end with CRLF, so it cannot start; save it with LF"
+                )),
                 None if is_executable(&data) => Ok(Kind::Executable),
-                None => Err(format!("{name} is not executable; make it so with `chmod +x`")),
+                None => Err(format!(
+                    "{name} is not executable; compile it, or run `chmod +x` if it is a script"
+                )),
             },
         }
     }

@@ -7,20 +7,25 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-static ALLOWED: Mutex<Vec<PathBuf>> = Mutex::new(Vec::new());
+/// Each program, with the only arguments that it may get.
+static ALLOWED: Mutex<Vec<(PathBuf, Option<Vec<String>>)>> = Mutex::new(Vec::new());
 static IS_SEALED: AtomicBool = AtomicBool::new(false);
 
-/// Lets scenarios start or build the program at this path.
-pub fn allow(path: &Path) {
+/// Lets scenarios start or build the program at this path: with these arguments, or else with any.
+pub fn allow(path: &Path, args: Option<&[String]>) {
     if let (Ok(mut allowed), Ok(path)) = (ALLOWED.lock(), path.canonicalize()) {
-        allowed.push(path);
+        allowed.push((path, args.map(Vec::from)));
     }
 }
 
-/// Whether [`allow`] was called for this program.
-pub fn is_allowed(path: &Path) -> bool {
-    path.canonicalize()
-        .is_ok_and(|path| ALLOWED.lock().is_ok_and(|allowed| allowed.contains(&path)))
+/// Whether [`allow`] was called for this program and its arguments.
+pub fn is_allowed(Options { bin, args, .. }: &Options) -> bool {
+    let (Ok(allowed), Ok(path)) = (ALLOWED.lock(), Path::new(bin).canonicalize()) else {
+        return false;
+    };
+    allowed
+        .iter()
+        .any(|(known, only)| *known == path && only.as_ref().is_none_or(|only| only == args))
 }
 
 /// From now on, only the programs that are already prepared can start, and only with the same arguments.
@@ -38,8 +43,8 @@ pub(super) fn check_unsealed() -> Result<(), String> {
     }
 }
 
-pub(super) fn check(Options { bin, args, .. }: &Options) -> Result<(), String> {
-    if is_allowed(Path::new(bin)) {
+pub(super) fn check(options @ Options { bin, args, .. }: &Options) -> Result<(), String> {
+    if is_allowed(options) {
         return Ok(());
     }
     let is_plain = bin.chars().all(|c| c.is_alphanumeric() || "-_./".contains(c));

@@ -1,8 +1,9 @@
 //! A client like those of Maelstrom: it keeps to one node, has one open request, and never sends a request again.
 
 use super::clients::Left;
-use super::wire::{self, Json, Offsets};
+use super::wire::{self, Offsets};
 use super::{Load, Op, Requests, Workload};
+use crate::json::Json;
 use crate::run;
 use checkers::client::Agenda;
 use serde::Serialize;
@@ -23,6 +24,9 @@ type Ctx = ClientContext<Requests>;
 pub struct Caller {
     settings: ClientSettings<Load>,
     index: u32,
+    count: u32,
+    /// Its node, before it is reduced to their number. Only the final reads go on to the nodes without a client.
+    node: u32,
     agenda: Option<Agenda<Requests>>,
     /// The number of its last request, and of its operations.
     number: u32,
@@ -55,7 +59,7 @@ enum Phase {
 
 impl Caller {
     fn node(&self, ctx: &Ctx) -> NodeId {
-        NodeId(self.index % ctx.nodes())
+        NodeId(self.node % ctx.nodes())
     }
 
     fn healed(&self) -> Time {
@@ -128,7 +132,9 @@ impl Caller {
     fn call(&mut self, op: Op, ctx: &mut Ctx) {
         (self.called, self.last_call) = (self.called + 1, ctx.now());
         let id = RequestId { client: ctx.id(), number: self.number + 1 };
-        if ctx.now() <= self.healed() {
+        if op.is_final() {
+            self.set_left(Some(Left::FinalRead), ctx);
+        } else if ctx.now() <= self.healed() {
             self.set_left(Some(Left::Work), ctx);
         }
         ctx.invoke(id, op.clone());
@@ -179,10 +185,7 @@ impl Caller {
                 ctx.set_timer(TIMER, Span::micros(1));
             }
             (_, Ending::Ok(_)) => {}
-            _ => {
-                self.set_left(Some(Left::Retry), ctx);
-                ctx.set_timer(TIMER, RETRY);
-            }
+            _ => ctx.set_timer(TIMER, RETRY),
         }
         ctx.ret(id, ending);
     }
@@ -234,6 +237,11 @@ impl Caller {
     }
 
     fn finish(&mut self, ctx: &mut Ctx) {
+        if self.node + self.count < ctx.nodes() {
+            (self.node, self.phase) = (self.node + self.count, Phase::FinalRead);
+            self.set_left(Some(Left::Work), ctx);
+            return ctx.set_timer(TIMER, Span::micros(1));
+        }
         self.phase = Phase::Done;
         self.set_left(None, ctx);
         ctx.cancel_timer(TIMER);
@@ -250,13 +258,15 @@ impl Client for Caller {
     fn load_complaint(load: &Load) -> Option<String> {
         load.complaint()
     }
-    fn new(settings: &ClientSettings<Load>, index: u32, _: u32) -> Self {
+    fn new(settings: &ClientSettings<Load>, index: u32, count: u32) -> Self {
         let written = settings.written.iter().flatten();
         let updates =
             written.filter(|one| Requests::read_op(&one.op).is_some_and(|op| !op.is_read()));
         Caller {
             settings: settings.alone(),
             index,
+            count,
+            node: index,
             agenda: Agenda::of(settings, index),
             number: 0,
             called: 0,

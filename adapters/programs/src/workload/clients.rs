@@ -22,8 +22,8 @@ pub struct Clients {
 pub(super) enum Left {
     /// It must start its final reads, or get the result of an operation.
     Work,
-    /// A final read has failed, and it tries again.
-    Retry,
+    /// It has asked for a final read, and has no result yet.
+    FinalRead,
 }
 
 impl Clients {
@@ -36,7 +36,7 @@ impl Clients {
         let left = self.left.values().filter(|(node, _)| is_up(*node));
         let described = left.map(|(node, left)| match left {
             Left::Work => ("", String::new()),
-            Left::Retry => (FINAL_READS, format!("{node} did not answer a final read")),
+            Left::FinalRead => (FINAL_READS, format!("{node} did not answer a final read")),
         });
         described.collect()
     }

@@ -1,32 +1,13 @@
 //! Operations as requests, and the form of their replies. The source is `doc/workloads.md` of Maelstrom.
 
 use super::{Op, Workload};
-use crate::message::shown;
-use serde::Serialize;
+use crate::json::{self, Json};
 use serde_json::{Value, json};
 use sim_core::Ending;
 use std::collections::BTreeMap;
-use std::fmt;
 
 /// For each log, the next offset to poll.
 pub type Offsets = BTreeMap<String, i64>;
-
-/// The text of a JSON value. It is empty for an operation without a result.
-#[derive(Clone, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Json(pub String);
-
-impl Json {
-    pub fn value(&self) -> Value {
-        serde_json::from_str(&self.0).unwrap_or_default()
-    }
-}
-
-/// Traces show answers in this form.
-impl fmt::Debug for Json {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&shown(&self.0))
-    }
-}
 
 /// The codes of errors after which a request certainly had no effect.
 const DEFINITE: [i64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
@@ -147,7 +128,7 @@ pub fn ending(request: &Value, reply: &Value) -> Ending<Json> {
     let code = (reply["type"] == "error").then(|| reply["code"].as_i64().unwrap_or(0));
     Ending::Ok(Json(match (request["type"].as_str(), code) {
         (_, None) => {
-            result_field(request).map(|field| reply[field].to_string()).unwrap_or_default()
+            result_field(request).map(|field| json::text(&reply[field])).unwrap_or_default()
         }
         (Some("read"), Some(NO_SUCH_KEY)) if has_key => "null".into(),
         (Some("cas"), Some(NO_SUCH_KEY | MISMATCH)) => FOUND_OTHER.into(),

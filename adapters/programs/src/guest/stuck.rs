@@ -1,0 +1,61 @@
+//! Turns that reach a limit take many seconds. Reports run a seed again, and need not wait for them again. An interrupt
+//! need not wait at all.
+
+#![allow(clippy::disallowed_types, clippy::disallowed_methods)] // only real time shows that a turn is long
+
+use super::Guest;
+use sim_core::files::FileSystem;
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+use wasi_host::{Clocks, End, Input, Turn};
+
+/// The hash of the inputs of a run, and the seed of one of its processes.
+type Process = (u64, u64);
+
+/// The number and the result of the turn in which a process reached a limit.
+static ENDS: Mutex<BTreeMap<Process, (u64, Turn)>> = Mutex::new(BTreeMap::new());
+/// When the running turns started.
+static RUNNING: Mutex<BTreeMap<Process, Instant>> = Mutex::new(BTreeMap::new());
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Whether a program has not waited for more than a second.
+pub fn is_stuck() -> bool {
+    lock(&RUNNING).values().any(|started| started.elapsed() > Duration::from_secs(1))
+}
+
+/// A guest in virtual time, whose runs repeat.
+pub struct Watched<G> {
+    guest: G,
+    process: Process,
+    turns: u64,
+    known_end: Option<(u64, Turn)>,
+}
+
+impl<G> Watched<G> {
+    pub fn new(guest: G, process: Process) -> Self {
+        Watched { guest, process, turns: 0, known_end: lock(&ENDS).get(&process).cloned() }
+    }
+}
+
+impl<G: Guest> Guest for Watched<G> {
+    fn turn(&mut self, clocks: Clocks, input: Input<'_>, files: &mut FileSystem) -> Turn {
+        self.turns += 1;
+        let known = self.known_end.take_if(|(number, _)| *number == self.turns);
+        let mut turn = known.map(|(_, turn)| turn).unwrap_or_else(|| {
+            lock(&RUNNING).insert(self.process, Instant::now());
+            let turn = self.guest.turn(clocks, input, files);
+            lock(&RUNNING).remove(&self.process);
+            turn
+        });
+        if let Some(End::NeverWaits | End::OutOfMemory | End::TooMuchOutput) = turn.end {
+            // How far it came depends on the machine or the engine, so nothing of it may reach the digest.
+            (turn.stdout, turn.wake, *files) = Default::default();
+            lock(&ENDS).insert(self.process, (self.turns, turn.clone()));
+        }
+        turn
+    }
+}

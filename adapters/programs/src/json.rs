@@ -1,0 +1,77 @@
+//! JSON whose whole numbers stay exact. Programs make ids of 128 bits, which `serde_json` would round.
+
+use crate::message::shown;
+use serde::Serialize;
+use serde_json::Value;
+use std::fmt;
+
+/// Starts the string that stands for a large number inside a [`Value`].
+const LARGE: &str = r#""\u0000large number "#;
+
+/// The text of a JSON value. It is empty for an operation without a result.
+#[derive(Clone, Default, PartialEq, Eq, Hash, Serialize)]
+pub struct Json(pub String);
+
+impl Json {
+    pub fn value(&self) -> Value {
+        parse(&self.0)
+    }
+}
+
+/// Traces show answers in this form.
+impl fmt::Debug for Json {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&shown(&self.0))
+    }
+}
+
+/// The value of a text, or null if it is no JSON.
+pub fn parse(text: &str) -> Value {
+    let (mut exact, mut copied, mut at) = (String::new(), 0, 0);
+    let bytes = text.as_bytes();
+    while at < bytes.len() {
+        let start = at;
+        at += 1;
+        if bytes[start] == b'"' {
+            while at < bytes.len() && bytes[at] != b'"' {
+                at += if bytes[at] == b'\\' { 2 } else { 1 };
+            }
+            at += 1;
+        } else if matches!(bytes[start], b'-' | b'0'..=b'9') {
+            at += bytes[at..].iter().take_while(|byte| b"0123456789+-.eE".contains(byte)).count();
+            let number = &text[start..at];
+            if number.len() > 18
+                && !number.contains(['.', 'e', 'E'])
+                && number.parse::<i64>().is_err()
+            {
+                exact += &format!("{}{LARGE}{number}\"", &text[copied..start]);
+                copied = at;
+            }
+        }
+    }
+    serde_json::from_str(&(exact + &text[copied..])).unwrap_or_default()
+}
+
+/// The text of a value that [`parse`] has returned.
+pub fn text(value: &Value) -> String {
+    let text = value.to_string();
+    let mut parts = text.split(LARGE);
+    let start = parts.next().unwrap_or_default().to_owned();
+    parts.fold(start, |text, part| text + &part.replacen('"', "", 1))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn large_numbers_keep_all_digits() {
+        let line =
+            r#"["é\" 36893488147419103233",36893488147419103233,-36893488147419103234,1.5,7]"#;
+        assert_eq!(text(&parse(line)), line);
+        assert_ne!(parse("36893488147419103233"), parse("36893488147419103234"));
+        assert!(
+            (0..line.len()).filter_map(|end| line.get(..end)).all(|start| parse(start).is_null())
+        );
+    }
+}
