@@ -127,15 +127,17 @@ impl Progress {
         }
         let real = self.begun.elapsed();
         let times = virtual_time.0 as f64 / real.as_nanos().max(1) as f64;
+        let speed = match times < 1.0 {
+            true => format!("{times:.1} times as fast as real time"),
+            false => format!("{} times faster than real time", count(times as u64)),
+        };
         terminal::note(&format!(
-            "{} run{} in {:.1} s on {jobs} core{}: {} of virtual time, {} times faster than real \
-             time",
+            "{} run{} in {:.1} s on {jobs} core{}: {} of virtual time, {speed}",
             count(seeds),
             if seeds == 1 { "" } else { "s" },
             real.as_secs_f64(),
             if jobs == 1 { "" } else { "s" },
             virtual_time.short(),
-            count(times as u64),
         ));
     }
 }
