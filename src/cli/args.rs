@@ -89,7 +89,7 @@ pub enum Format {
 pub enum Command {
     /// Run scenarios over many seeds and check every run
     Run(Run),
-    /// Test your own program in Python, JavaScript, Go or another language; takes the options of `maelstrom test`
+    /// Test your own program in any language, with the options of `maelstrom test`
     #[cfg(feature = "programs")]
     Test(Box<Test>),
     /// Run several protocols or scenarios on the same seeds and show how they differ
