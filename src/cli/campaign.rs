@@ -1,6 +1,7 @@
 //! What `fuzz` and `merge` share: the scenarios to search, and the report of the results.
 
 use crate::cli::commands::{App, Exit};
+use crate::cli::external;
 use crate::cli::failure_store::{FailureStore, shape_of};
 use crate::cli::files::write_whole;
 use crate::cli::names;
@@ -23,14 +24,17 @@ use std::path::Path;
 /// If there is no such scenario or protocol, or a scenario cannot be read.
 pub fn sources(app: &App, named: &[String], protocols: &[String]) -> Result<Vec<Source>, String> {
     for name in protocols {
-        names::protocol(app.catalogue, name)?;
+        if external::needs_path(names::protocol(app.catalogue, name)?) && named.is_empty() {
+            return Err(format!("`{name}` needs a scenario; write one with `test --save FILE`"));
+        }
     }
     let colour = app.colours_errors();
     if !named.is_empty() {
         return named.iter().map(|what| sources::find(app.catalogue, what, colour)).collect();
     }
     let wanted = |name: &str| protocols.is_empty() || protocols.iter().any(|p| p == name);
-    let entries = app.catalogue.iter().filter(|entry| wanted(entry.name()));
+    let entries =
+        app.catalogue.iter().filter(|entry| wanted(entry.name()) && !external::needs_path(*entry));
     let swarms = entries.filter_map(|entry| {
         let name = format!("{}/swarm", entry.name());
         // A user's protocol may have the name of a shipped one, but other options.

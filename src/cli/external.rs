@@ -4,10 +4,9 @@
 use crate::cli::args::{Cli, Command};
 use protocols::Catalogue;
 
-/// The protocols of a command. `program` needs a path, so commands that go through all protocols do not get it.
+/// The protocols of a command. `program` needs a path, so only the commands that read scenarios get it.
 pub fn catalogue(own: Catalogue, command: &Command) -> Catalogue {
     let names_scenarios = match command {
-        Command::Fuzz(args) => !args.scenarios.is_empty(),
         Command::Explain(args) => args.what.starts_with("program"),
         Command::List(args) => args.protocol.as_deref() == Some("program"),
         Command::Mutants(args) => !args.scenarios.is_empty(),
@@ -33,6 +32,12 @@ pub fn allow(cli: &Cli) {
     crate::cli::program::repeat_allowed(&allowed);
 }
 
+/// Whether this is `program`, which cannot run with its default options.
+#[cfg(feature = "programs")]
+pub fn needs_path(entry: &dyn protocols::Entry) -> bool {
+    entry.default_options().is::<programs::Options>()
+}
+
 /// Whether a scenario runs a program that the command line does not allow.
 #[cfg(feature = "programs")]
 pub fn is_other_program(options: &protocols::Options) -> bool {
@@ -49,6 +54,9 @@ pub use programs::{is_building, is_stuck, seal};
 mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
+    pub fn needs_path(_: &dyn protocols::Entry) -> bool {
+        false
+    }
     pub fn is_stuck() -> bool {
         false
     }

@@ -95,6 +95,11 @@ fn a_saved_test_runs_fuzzes_and_compares() {
     room.write("fixed.toml", room.read("lossy.toml").replace("lossy.py", "fixed.py"));
     let compared = room.run("--allow lossy.py --allow fixed.py compare fixed.toml lossy.toml");
     has(&compared.out, &["fixed.toml", "lossy.toml", "eventual"]);
+    let unused =
+        room.read("fixed.toml").replace("[clients]", "[clients]\nconsistency = \"serializable\"");
+    room.write("unused.toml", unused);
+    let warned = room.run("--allow fixed.py run unused.toml --seeds 1").ended(0).out;
+    has(&warned, &["consistency", "this workload does not use it"]);
     let faults = "\n[[faults]]\nat = \"1s\"\ncut = \"n0 | n3\"\n";
     room.write("wrong.toml", room.read("lossy.toml") + faults);
     has(

@@ -65,9 +65,13 @@ fn no_command_starts_the_program_of_a_file_without_permission() {
             &["would start the program \"node.sh\"", "--allow node.sh"],
         );
     }
-    room.write("drawn.toml", scenario("other.sh") + "[swarm]\n\"program.bin\" = [\"node.sh\"]\n");
-    room.run("run drawn.toml --allow other.sh");
-    room.run("fuzz --corpus failures --protocol raft --seeds 1");
+    room.write("drawn.toml", scenario("other.sh") + "[swarm]\nprogram.bin = [\"node.sh\"]\n");
+    has(&room.run("run drawn.toml --allow other.sh").ended(1).out, &["--allow node.sh"]);
+    let corpus = room.run("fuzz --corpus failures --protocol raft --seeds 1");
+    has(&(corpus.out + &corpus.err), &["--allow node.sh"]);
+    // The regression of a program does not disturb the search of other protocols.
+    room.run("fuzz --protocol raft --seeds 1").ended(0);
+    has(&room.run("fuzz --protocol program").refused().err, &["needs a scenario"]);
     room.run("test -w echo --bin other.sh").ended(1);
     assert!(!room.path("started").exists());
     // `--bin` allows the program only with the arguments of the command line.

@@ -37,7 +37,7 @@ pub fn all() -> Vec<Test> {
         Python committed_offsets_must_not_skip_messages,
         Python ids_of_more_than_64_bits_stay_exact,
         Node the_counter_example_tolerates_partitions_and_repeats_its_runs,
-        Go the_raft_example_holds_and_needs_its_fsync,
+        Go the_raft_example_holds_and_its_planted_bugs_are_found,
     ];
     WORKLOADS.map(of_workload).into_iter().chain(others).collect()
 }
@@ -63,7 +63,7 @@ fn the_weak_services_return_old_values() {
         let test = format!(
             "test --bin lin_kv.py --node-count 3 --time-limit 5 --rate 20 --seeds 1 {service}"
         );
-        has(&room.run(&test).ended(1).out, &["linearizable"]);
+        has(&room.run(&test).ended(1).out, &["linearizable failed in seed"]);
     }
 }
 
@@ -160,7 +160,7 @@ fn the_counter_example_tolerates_partitions_and_repeats_its_runs() {
     assert_eq!(first, room.run(&format!("{test} --jobs 2 --twice")).ended(0).out);
 }
 
-fn the_raft_example_holds_and_needs_its_fsync() {
+fn the_raft_example_holds_and_its_planted_bugs_are_found() {
     let room = room_with("examples/programs/raft");
     let test = |more: &str| {
         let test =
@@ -172,5 +172,9 @@ fn the_raft_example_holds_and_needs_its_fsync() {
         &test("--nemesis partition,kill,pause,torn-crash --twice").ended(0).out,
         &["HOLDS", "linearizable"],
     );
-    has(&test("--nemesis kill -- -no-sync").ended(1).out, &["linearizable"]);
+    has(&test("--nemesis kill -- -no-sync").ended(1).out, &["linearizable failed in seed"]);
+    has(
+        &test("--nemesis partition -- -local-reads").ended(1).out,
+        &["linearizable failed in seed"],
+    );
 }

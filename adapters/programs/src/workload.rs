@@ -124,9 +124,14 @@ impl Model for Requests {
     fn client_check() -> Option<Box<dyn ClientCheck<Self>>> {
         Some(Box::<check::Check>::default())
     }
-    fn warnings(_: &ClientsOf<Self>, _: &Settings) -> Vec<SettingWarning> {
-        let why = "these clients give up after `timeout`";
-        Vec::from_iter(SettingWarning::all_ignored(&[(true, "clients.patience", why)]))
+    fn warnings(clients: &ClientsOf<Self>, _: &Settings) -> Vec<SettingWarning> {
+        let (workload, unused) = (clients.load.workload, "this workload does not use it");
+        Vec::from_iter(SettingWarning::all_ignored(&[
+            (true, "clients.patience", "these clients give up after `timeout`"),
+            (workload != Workload::Broadcast, "clients.topology", unused),
+            (!workload.has_keys(), "clients.key-count clients.max-writes-per-key", unused),
+            (!workload.has_transactions(), "clients.consistency clients.max-txn-length", unused),
+        ]))
     }
     fn own_measures() -> Vec<OwnMeasure> {
         vec![
