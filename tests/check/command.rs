@@ -36,7 +36,7 @@ fn piped(input: &str) -> Child {
 
 #[test]
 fn the_documentation_shows_the_real_output_and_the_tested_example() {
-    let page = include_str!("../../docs/checking.md");
+    let page = include_str!("../../docs/guides/checking.md");
     let out = room().run("check stale.jsonl").ended(1).out;
     assert!(page.contains(STALE) && page.contains(&out), "{out}");
     let example = page.split("```rust\n").nth(1).unwrap().split("```").next().unwrap();

@@ -1,4 +1,4 @@
-//! The library: threads record their operations. The first test is the example of `docs/checking.md`.
+//! The library: threads record their operations. The first test is the example of `docs/guides/checking.md`.
 
 use splitbrain::Recorder;
 use std::collections::BTreeMap;

@@ -414,7 +414,7 @@ fn the_guide_for_tokio_shows_a_test_that_runs_and_has_at_most_30_lines() {
     let read = |path: &str| fs::read_to_string(root().join(path)).expect("readable");
     let test = read("examples/tokio/kv/tests/short.rs");
     let (_, code) = test.split_once("\n\n").expect("a comment, and the code");
-    assert!(read("docs/tokio.md").contains(code) && code.lines().count() <= 30);
+    assert!(read("docs/guides/tokio.md").contains(code) && code.lines().count() <= 30);
 }
 
 #[test]

@@ -58,8 +58,9 @@ fn documents_and_output_use_plain_words() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut all = Vec::new();
     let documents = ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"];
-    let pages = fs::read_dir(root.join("docs")).expect("a folder").flatten().map(|e| e.path());
-    let pages = pages.filter(|path| path.extension().is_some_and(|ending| ending == "md"));
+    let folders = ["docs/guides", "docs/systems", "docs/reference"].into_iter();
+    let pages = folders.flat_map(|folder| fs::read_dir(root.join(folder)).expect("a folder"));
+    let pages = pages.flatten().map(|page| page.path());
     for path in documents.iter().map(|name| root.join(name)).chain(pages) {
         let text = fs::read_to_string(&path).expect("a document");
         all.extend(found(&path.display().to_string(), &text));

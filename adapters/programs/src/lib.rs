@@ -1,5 +1,5 @@
 //! Runs programs that were written for Jepsen's Maelstrom as the nodes of a simulation. Such a program reads and
-//! writes one JSON message in each line. `docs/programs.md` is the guide.
+//! writes one JSON message in each line. `docs/guides/programs.md` is the guide.
 //!
 //! | module | its job |
 //! |---|---|

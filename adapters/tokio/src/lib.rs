@@ -1,4 +1,4 @@
-//! Runs ordinary tokio code as the nodes and clients of a simulation. `docs/tokio.md` is the guide.
+//! Runs ordinary tokio code as the nodes and clients of a simulation. `docs/guides/tokio.md` is the guide.
 //!
 //! Implement [`App`], and use [`Tokio<YourApp>`](Tokio) wherever splitbrain takes a protocol. tokio's own `spawn`,
 //! `sleep`, `select!` and channels work. Replace `tokio::net` and `tokio::fs` by [`net`] and [`fs`].

@@ -1,4 +1,4 @@
-//! `docs/scenarios.md` against the schema, the reader and the catalogue: its keys, defaults, values, lists and
+//! `docs/reference/scenarios.md` against the schema, the reader and the catalogue: its keys, defaults, values, lists and
 //! examples.
 //!
 //! A table of the page is known by the head of its first column, and belongs to the section that the heading above it
@@ -15,7 +15,7 @@ use std::sync::LazyLock;
 use std::sync::atomic::AtomicBool;
 
 static PAGE: LazyLock<String> = LazyLock::new(|| {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/scenarios.md");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/scenarios.md");
     fs::read_to_string(path).expect("the page is there")
 });
 
@@ -289,7 +289,7 @@ fn around(section: &str, load: Option<&str>, lines: &str) -> String {
 }
 
 fn reads(text: &str) -> Scenario {
-    let scenario = read(text.as_bytes(), "docs/scenarios.md", &all());
+    let scenario = read(text.as_bytes(), "docs/reference/scenarios.md", &all());
     scenario.unwrap_or_else(|problems| panic!("{}\n{text}", problems.render(false)))
 }
 
@@ -358,9 +358,10 @@ fn the_example_of_each_key_fits_the_schema() {
 
 /// The rows of all tables of measures. Optional protocols have theirs on their own pages.
 fn listed_measures() -> Vec<Vec<String>> {
-    let pages = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).expect("a folder");
-    let text: String =
-        pages.flatten().filter_map(|page| fs::read_to_string(page.path()).ok()).collect();
+    let systems = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/systems");
+    let pages = fs::read_dir(systems).expect("a folder").flatten();
+    let text = PAGE.clone()
+        + &pages.filter_map(|page| fs::read_to_string(page.path()).ok()).collect::<String>();
     let tables = text.split("| Measure | Unit | Values |").skip(1);
     let rows =
         tables.flat_map(|table| table.lines().skip(1).take_while(|line| line.starts_with('|')));
