@@ -38,6 +38,13 @@ impl From<Known> for output::Known {
     }
 }
 
+impl From<output::Known> for Known {
+    fn from(known: output::Known) -> Self {
+        let output::Known { file, kind, fate, protocol, property, why, replay, .. } = known;
+        Known { file, kind, fate, protocol, property, why, replay }
+    }
+}
+
 impl Known {
     /// The result of the failure in a file.
     pub fn new(kind: Kind, file: String, fate: Fate, why: String) -> Known {

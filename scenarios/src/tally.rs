@@ -202,6 +202,11 @@ impl Collector {
         }
     }
 
+    /// The number of runs.
+    pub(crate) fn runs(&self) -> u64 {
+        self.tally.run
+    }
+
     /// Whether a run that reached these coarse states reached one that no earlier run did.
     pub fn is_new(&self, states: &[u16]) -> bool {
         states.iter().any(|state| !self.states.contains_key(state))

@@ -159,6 +159,9 @@ pub struct Run {
     /// Write the measurements of each run (.csv or .json), or a summary of all runs (.md)
     #[arg(long, value_name = "FILE", conflicts_with = "dry_run")]
     pub measures: Option<PathBuf>,
+    /// Write a JUnit report for continuous integration (CI)
+    #[arg(long, value_name = "FILE", conflicts_with = "dry_run")]
+    pub junit: Option<PathBuf>,
     /// Number of worker threads [default: all cores]
     #[arg(short, long, value_name = "N", env = "SPLITBRAIN_JOBS", value_parser = values::threads)]
     pub jobs: Option<usize>,

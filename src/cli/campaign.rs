@@ -10,10 +10,11 @@ use crate::cli::strict;
 use protocols::Catalogue;
 use reports::known::Known;
 use scenarios::campaign::share::{Hunted, Share};
+use scenarios::campaign::{RANGE, Search};
 use scenarios::library;
 use scenarios::run::Runner;
 use sim_core::fault::FaultKind;
-use sim_core::summary::{Hunt, Summary};
+use sim_core::summary::{Hunt, SeedViolation, Summary};
 use std::ops::Range;
 use std::path::Path;
 
@@ -119,18 +120,20 @@ pub fn tell(
     let summary = store.tell(app, summary);
     let mut exit = Exit::of(&summary);
     if is_empty {
-        exit = exit.and(nothing_to_do(app, runner, is_strict));
+        exit = exit.and(nothing_to_do(app, runner, hunted.search, is_strict));
     }
     Told { exit, summary }
 }
 
 /// Reports a part without seeds: it passes whatever the other parts find, so its result means nothing.
-fn nothing_to_do(app: &App, runner: &Runner<'_>, is_strict: bool) -> Exit {
+fn nothing_to_do(app: &App, runner: &Runner<'_>, search: Search, is_strict: bool) -> Exit {
+    let why = match search {
+        Search::Uniform => "there are more parts than seeds".into(),
+        Search::Guided => format!("guided search divides the seeds in ranges of {RANGE}"),
+    };
     let words = format!(
-        "{}: this part has no seeds, because seeds are divided in ranges of {}; use fewer parts or \
-         more seeds",
-        runner.name,
-        scenarios::campaign::RANGE
+        "{}: this part has no seeds, because {why}; use fewer parts or more seeds",
+        runner.name
     );
     if is_strict {
         return app.complain(&words);
@@ -139,24 +142,27 @@ fn nothing_to_do(app: &App, runner: &Runner<'_>, is_strict: bool) -> Exit {
     Exit::Held
 }
 
+/// A summary, and the stories of its failures.
+pub type Suite = (Summary, Vec<(SeedViolation, String)>);
+
+/// The part of a JUnit report for one target.
+pub fn suite(summary: &Summary, store: &FailureStore<'_>) -> Suite {
+    let all = store.all();
+    let stories = summary.broken.iter().filter_map(|breach| {
+        let find = all.get(&shape_of(breach)).filter(|find| find.seed == breach.seed)?;
+        Some((breach.clone(), store.story_of(breach, find)))
+    });
+    (summary.clone(), stories.collect())
+}
+
 /// Writes a JUnit report: the known failures, and a suite for each target with a case for each property.
 ///
 /// # Errors
 ///
 /// If the file cannot be written.
-pub fn write_junit<'a>(
-    path: &Path,
-    known: &[Known],
-    summaries: impl Iterator<Item = &'a Summary>,
-    store: &[FailureStore<'_>],
-) -> Result<(), String> {
-    let suites = summaries.zip(store).map(|(summary, store)| {
-        let all = store.all();
-        let told = summary.broken.iter().filter_map(|breach| {
-            let find = all.get(&shape_of(breach)).filter(|find| find.seed == breach.seed)?;
-            Some((breach, store.story_of(breach, find)))
-        });
-        (summary, told.collect::<Vec<_>>())
+pub fn write_junit(path: &Path, known: &[Known], suites: &[Suite]) -> Result<(), String> {
+    let suites = suites.iter().map(|(summary, stories)| {
+        (summary, stories.iter().map(|(breach, story)| (breach, story.clone())).collect())
     });
     let suites: Vec<_> = suites.collect();
     write_whole(path, reports::junit::report(known, &suites).as_bytes())

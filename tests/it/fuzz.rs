@@ -6,7 +6,7 @@ use serde_json::Value;
 use std::process::{Child, Command, Stdio};
 
 /// A small swarm test that passes, and fails with a planted bug.
-const SWARM: &str = r#"title    = "A small swarm"
+pub const SWARM: &str = r#"title    = "A small swarm"
 protocol = "raft"
 nodes    = { any = [3, 4] }
 duration = "3s"
@@ -28,9 +28,9 @@ for   = "100ms..800ms"
 swarm = true
 "#;
 
-const BUGGY: &str = "fuzz swarm.toml --bug ack-client-before-commit,quorum-half --seeds 0..60";
+pub const BUGGY: &str = "fuzz swarm.toml --bug ack-client-before-commit,quorum-half --seeds 0..60";
 
-fn with_swarm() -> Room {
+pub fn with_swarm() -> Room {
     let room = Room::new();
     room.write("swarm.toml", SWARM);
     room
@@ -62,7 +62,7 @@ fn the_same_arguments_say_the_same_with_any_number_of_jobs() {
 }
 
 /// Every file of a directory, with its contents.
-fn contents(room: &Room, folder: &str) -> Vec<(String, String)> {
+pub fn contents(room: &Room, folder: &str) -> Vec<(String, String)> {
     let read = |name: String| (room.read(&format!("{folder}/{name}")), name);
     room.files(folder).into_iter().map(read).map(|(text, name)| (name, text)).collect()
 }
@@ -186,9 +186,11 @@ fn what_cannot_be_written_is_said_and_hides_no_broken_promise() {
 #[test]
 fn a_share_without_seeds_is_no_result() {
     let room = with_swarm();
-    let said = room.run("fuzz swarm.toml --seeds 40 --shard 2/4").ended(0);
-    assert!(said.err.contains("this part has no seeds"), "{}", said.err);
-    room.run("fuzz swarm.toml --seeds 40 --shard 2/4 --strict").ended(2);
+    for seeds in ["--seeds 1", "--seeds 40 --search guided"] {
+        let said = room.run(&format!("fuzz swarm.toml {seeds} --shard 2/4")).ended(0);
+        assert!(said.err.contains("this part has no seeds"), "{}", said.err);
+        room.run(&format!("fuzz swarm.toml {seeds} --shard 2/4 --strict")).ended(2);
+    }
 }
 
 #[test]
@@ -247,7 +249,7 @@ fn what_got_somewhere_new_is_not_forgotten_by_the_next_campaign() {
 }
 
 /// A regression scenario as `shrink` writes it.
-const REGRESSION: &str = r#"title    = "Once lost"
+pub const REGRESSION: &str = r#"title    = "Once lost"
 protocol = "raft"
 nodes    = 3
 duration = "3s"
@@ -327,7 +329,7 @@ fn a_kind_of_fault_that_never_struck_is_told_and_strict_fails() {
 }
 
 /// Starts the command and waits until it has stored a failure.
-fn that_has_found(room: &Room, words: &str, out: Stdio) -> Child {
+pub fn that_has_found(room: &Room, words: &str, out: Stdio) -> Child {
     let child = Command::new(SPLITBRAIN)
         .args(words.split(' '))
         .current_dir(room.path(""))
@@ -411,7 +413,7 @@ fn what_a_scenario_plants_a_bug_to_break_is_no_failure_in_a_report() {
 #[test]
 fn shares_that_began_with_another_corpus_are_joined_with_a_warning() {
     let room = with_swarm();
-    let words = BUGGY.replace("0..60", "480..520");
+    let words = BUGGY.replace("0..60", "480..520 --search guided");
     room.run(&format!("{words} --corpus kept")).ended(1);
     room.run(&format!("{words} --shard 1/2 --json s1.json --corpus kept")).ended(1);
     for corpus in ["", "--corpus new"] {

@@ -6,6 +6,7 @@
 //! | [`determinism`] | the same output with any number of threads, and from every build |
 //! | [`exports`] | exported histories, judged by checkers that are not ours |
 //! | [`fuzz`] | searches: uniform, guided, with a time limit, in parts, killed |
+//! | [`shares`] | searches on several machines |
 //! | [`failures`] | failure files: written, replayed, damaged |
 //! | [`findings`] | small scenarios that were once answered wrongly |
 //! | [`verdicts`] | what a report says beside HOLDS: evidence, open waits, warnings, the subject of a run |
@@ -49,6 +50,7 @@ mod play;
 mod products;
 mod released;
 mod room;
+mod shares;
 mod shrinking;
 mod slips;
 mod tidy;

@@ -2,10 +2,10 @@ name: splitbrain
 description: Searches for failures of distributed algorithms, and saves each failure
 inputs:
   command:
-    description: "`fuzz`, `run` or `merge`"
+    description: "`fuzz`, `run`, `merge`, `test` or `check`"
     default: fuzz
   arguments:
-    description: The arguments of the command
+    description: The arguments of the command. Without `--junit`, the JUnit report is `splitbrain.xml`.
     default: ""
   program:
     description: >-
@@ -43,11 +43,14 @@ runs:
           echo "verdict=misused" >> "$GITHUB_OUTPUT"
           exit 2
         fi
-        junit=(); [ "$COMMAND" = run ] || junit=(--junit splitbrain.xml)
+        junit=()
+        if [[ $COMMAND =~ ^(fuzz|run|merge|test|check)$ && ! " $ARGUMENTS " =~ [[:space:]]--(junit|dry-run)[[:space:]=] ]]; then
+          junit=(--junit splitbrain.xml)
+        fi
         code=0
         # Several arguments in one input: they must be split into words.
         # shellcheck disable=SC2086
-        "$PROGRAM" "$COMMAND" $ARGUMENTS "${junit[@]}" --color never | tee splitbrain.txt || code=${PIPESTATUS[0]}
+        NO_COLOR=1 "$PROGRAM" "$COMMAND" "${junit[@]}" $ARGUMENTS | tee splitbrain.txt || code=${PIPESTATUS[0]}
         case "$code" in
           0) verdict=held ;;
           1) verdict=broken ;;

@@ -1,8 +1,8 @@
 //! A campaign: a search for failures, which runs scenarios over many seeds.
 //!
-//! Seeds are divided into fixed ranges of [`RANGE`]. Ranges are independent, so several machines can share a campaign:
-//! each takes every Nth range. Within a range, seeds run in batches on all cores. The result depends only on the
-//! arguments of the campaign and on where it was stopped, between batches or within one.
+//! Seeds are divided into fixed ranges of [`RANGE`]. Ranges are independent, so several machines can share a campaign
+//! ([`Division`]). Within a range, seeds run in batches on all cores. The result depends only on the arguments of the
+//! campaign and on where it was stopped, between batches or within one.
 //!
 //! - **Uniform** search draws every seed anew.
 //! - **Guided** search changes the inputs whose runs reached most states ([`sim_core::reach`], `mutate`). At the end of
@@ -19,8 +19,9 @@ use corpus::{Corpus, CorpusEntry, Input};
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
 use sim_core::outcome::Outcome;
+use std::iter::StepBy;
 use std::ops::Range;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 /// The number of seeds in a range. Only seeds of one range influence each other.
 pub const RANGE: u64 = 500;
@@ -48,6 +49,25 @@ impl Search {
             Search::Guided => "guided",
         }
     }
+
+    /// The finest division that gives the same result as one machine.
+    pub fn division(self) -> Division {
+        match self {
+            Search::Uniform => Division::Seeds,
+            Search::Guided => Division::Ranges,
+        }
+    }
+}
+
+/// How N shares divide the seeds of a campaign.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Division {
+    /// Each share takes every Nth range of [`RANGE`] seeds.
+    #[default]
+    Ranges,
+    /// Each share takes every Nth seed, so that a few slow seeds use all machines.
+    Seeds,
 }
 
 /// The seeds of a campaign to run. Several machines may share a campaign.
@@ -69,16 +89,37 @@ impl Portion {
 
     /// The ranges of this share.
     pub fn ranges(&self) -> impl Iterator<Item = Range<u64>> + use<> {
-        let Portion { seeds: Range { start, end }, shard, shards } = self.clone();
-        let first = start / RANGE;
-        let last = end.div_ceil(RANGE);
-        let ours = (first..last).filter(move |range| range % shards.max(1) == shard);
-        ours.map(move |range| (range * RANGE).max(start)..((range + 1) * RANGE).min(end))
+        let Portion { shard, shards, .. } = *self;
+        self.blocks(RANGE).filter(move |range| range.start / RANGE % shards.max(1) == shard)
+    }
+
+    /// The number of seeds in the ranges of this share.
+    pub fn count(&self) -> u64 {
+        self.count_by(Division::Ranges)
     }
 
     /// The number of seeds in this share.
-    pub fn count(&self) -> u64 {
-        self.ranges().map(|range| range.end - range.start).sum()
+    pub fn count_by(&self, division: Division) -> u64 {
+        self.rounds(division).map(|seeds| seeds.size_hint().0 as u64).sum()
+    }
+
+    /// The seeds of this share, at most [`RANGE`] at a time.
+    fn rounds(&self, division: Division) -> Box<dyn Iterator<Item = StepBy<Range<u64>>>> {
+        let (shard, shards) = (self.shard, self.shards.max(1));
+        match division {
+            Division::Ranges => Box::new(self.ranges().map(|range| range.step_by(1))),
+            Division::Seeds => Box::new(self.blocks(RANGE * shards).map(move |block| {
+                let skipped = (shard + shards - block.start % shards) % shards;
+                (block.start.saturating_add(skipped)..block.end).step_by(shards as usize)
+            })),
+        }
+    }
+
+    /// All seeds of the campaign, cut at the multiples of `size`.
+    fn blocks(&self, size: u64) -> impl Iterator<Item = Range<u64>> + use<> {
+        let Range { start, end } = self.seeds;
+        let blocks = start / size..end.div_ceil(size);
+        blocks.map(move |at| (at * size).max(start)..(at + 1).saturating_mul(size).min(end))
     }
 }
 
@@ -143,15 +184,26 @@ pub fn run(
     watch: &dyn Watch,
     told: &mut dyn FnMut(usize, &Harvest),
 ) -> Vec<Harvest> {
+    run_divided(targets, search, Division::Ranges, watch, told)
+}
+
+/// Like [`run`], for shares that divide the seeds in this way.
+pub fn run_divided(
+    targets: &[Target<'_>],
+    search: Search,
+    division: Division,
+    watch: &dyn Watch,
+    told: &mut dyn FnMut(usize, &Harvest),
+) -> Vec<Harvest> {
     let mut harvests: Vec<Harvest> = targets.iter().map(|_| Harvest::default()).collect();
-    let mut left: Vec<_> = targets.iter().map(|target| target.portion.ranges()).collect();
+    let mut left: Vec<_> = targets.iter().map(|one| one.portion.rounds(division)).collect();
     loop {
         let mut goes_on = false;
         for (place, (target, harvest)) in targets.iter().zip(&mut harvests).enumerate() {
             if harvest.cut.is_some() {
                 continue;
             }
-            let Some(range) = left[place].next() else { continue };
+            let Some(seeds) = left[place].next() else { continue };
             goes_on = true;
             let corpus = Corpus::new(&target.known);
             let Scenario { faults, nemesis, .. } = target.course.scenario;
@@ -160,7 +212,7 @@ pub fn run(
                 false => Search::Uniform,
             };
             let mut hunt = Hunt { place, runner: &target.course, search, corpus, watch };
-            harvest.cut = hunt.range(range, harvest);
+            harvest.cut = hunt.round(&Vec::from_iter(seeds), harvest);
             told(place, harvest);
         }
         if !goes_on {
@@ -182,19 +234,18 @@ struct Hunt<'a> {
 const KEPT: usize = 1_000;
 
 impl Hunt<'_> {
-    /// Runs a range. Returns the first seed that did not run completely, if the campaign was stopped.
-    fn range(&mut self, range: Range<u64>, harvest: &mut Harvest) -> Option<u64> {
-        let mut at = range.start;
-        while at < range.end {
+    /// Runs the seeds. Returns the first that did not run completely, if the campaign was stopped.
+    fn round(&mut self, mut seeds: &[u64], harvest: &mut Harvest) -> Option<u64> {
+        while let Some(&at) = seeds.first() {
             if !self.watch.goes_on() {
                 return Some(at);
             }
-            let batch = match self.search {
+            let size = match self.search {
                 Search::Uniform => self.watch.batch(),
                 Search::Guided => BATCH,
             };
-            let batch = at..(at + batch.max(1)).min(range.end);
-            at = batch.end;
+            let batch;
+            (batch, seeds) = seeds.split_at(size.clamp(1, seeds.len() as u64) as usize);
             let ran = self.batch(batch);
             let cut = ran.iter().find(|(_, ran)| ran.is_none()).map(|(number, _)| *number);
             for (number, (input, outcome)) in
@@ -217,13 +268,12 @@ impl Hunt<'_> {
 
     /// Runs a batch and returns the outcome of each seed in order. The seeds also start in this order, for any number
     /// of cores, so that few runs after a stop are wasted.
-    fn batch(&self, seeds: Range<u64>) -> Vec<(u64, Option<(Input, Outcome)>)> {
-        let next = AtomicU64::new(seeds.start);
-        let ran =
-            (0..(seeds.end - seeds.start) as usize).into_par_iter().with_max_len(1).map(|_| {
-                let number = next.fetch_add(1, Ordering::Relaxed);
-                (number, self.one(number))
-            });
+    fn batch(&self, seeds: &[u64]) -> Vec<(u64, Option<(Input, Outcome)>)> {
+        let next = AtomicUsize::new(0);
+        let ran = (0..seeds.len()).into_par_iter().with_max_len(1).map(|_| {
+            let number = seeds[next.fetch_add(1, Ordering::Relaxed)];
+            (number, self.one(number))
+        });
         let mut ran: Vec<_> = ran.collect();
         ran.sort_unstable_by_key(|(number, _)| *number);
         ran
@@ -260,5 +310,25 @@ mod tests {
             .collect();
         shared.sort_unstable();
         assert_eq!(shared, whole);
+    }
+
+    #[test]
+    fn shares_by_seeds_have_each_seed_once_and_equal_sizes() {
+        for seeds in [0..200, 130..9_345, 7..9, u64::MAX - 700..u64::MAX] {
+            for shards in [1, 3, 4, 64] {
+                let (mut all, mut sizes) = (Vec::new(), Vec::new());
+                for shard in 0..shards {
+                    let portion = Portion { seeds: seeds.clone(), shard, shards };
+                    let own = Vec::from_iter(portion.rounds(Division::Seeds).flatten());
+                    assert_eq!(portion.count_by(Division::Seeds), own.len() as u64);
+                    sizes.push(own.len());
+                    all.extend(own);
+                }
+                all.sort_unstable();
+                sizes.sort_unstable();
+                assert_eq!(all, Vec::from_iter(seeds.clone()), "{shards} shares");
+                assert!(sizes[sizes.len() - 1] - sizes[0] <= 1, "{sizes:?}");
+            }
+        }
     }
 }

@@ -1,8 +1,9 @@
 //! The results of one share of a campaign in a file, so that the shares of several machines can be merged.
 
-use super::Search;
+use super::{Division, Search};
 use crate::failure::Failure;
 use crate::tally::Collector;
+use results::json::known::Known;
 use serde::{Deserialize, Serialize};
 use sim_core::fault::FaultKind;
 
@@ -22,6 +23,12 @@ pub struct Share {
     pub engine: String,
     /// The results of each target.
     pub targets: Vec<Hunted>,
+    /// Whether a signal ended the share early.
+    #[serde(default)]
+    pub interrupted: bool,
+    /// The results of the known failures, which ran first.
+    #[serde(default)]
+    pub known: Vec<Known>,
 }
 
 /// One protocol in one scenario.
@@ -44,6 +51,9 @@ pub struct Hunted {
     pub shards: Vec<u64>,
     /// The number of shares.
     pub of: u64,
+    /// How the shares divide the seeds.
+    #[serde(default)]
+    pub division: Division,
     /// The first seed that did not run completely, if the campaign was stopped.
     pub cut: Option<u64>,
     /// The number of later seeds that did run.
@@ -68,7 +78,13 @@ impl Share {
 
     /// The share of a campaign that this version ran.
     pub fn by(engine: &str, targets: Vec<Hunted>) -> Share {
-        Share { schema: SCHEMA.into(), engine: engine.into(), targets }
+        Share {
+            schema: SCHEMA.into(),
+            engine: engine.into(),
+            targets,
+            interrupted: false,
+            known: Vec::new(),
+        }
     }
 
     /// Reads a share.
@@ -99,12 +115,13 @@ impl Hunted {
     /// If the other share has other seeds or another scenario, or is already included.
     pub fn join(&mut self, other: Hunted) -> Result<(), String> {
         if (self.seeds, self.of, self.search) != (other.seeds, other.of, other.search)
+            || self.division != other.division
             || self.scenario != other.scenario
             || self.bugs != other.bugs
         {
             return Err(format!(
-                "the shares of {} belong to different campaigns: run all with the same seeds, \
-                 number of shares, search, bugs and scenario",
+                "the shares of {} belong to different campaigns: run all with the same program, \
+                 seeds, number of shares, search, bugs and scenario",
                 self.name
             ));
         }
@@ -118,16 +135,20 @@ impl Hunted {
         }
         self.shards.extend(other.shards);
         self.shards.sort_unstable();
-        self.after_cut += other.after_cut;
         self.cut = [self.cut, other.cut].into_iter().flatten().min();
         self.collected = std::mem::take(&mut self.collected).merge(other.collected);
+        self.after_cut += other.after_cut;
+        if let Some(cut) = self.cut.filter(|_| self.shards.len() as u64 == self.of) {
+            // All seeds before the first cut ran, and the other shares went further.
+            self.after_cut = self.collected.runs().saturating_sub(cut.saturating_sub(self.seeds.0));
+        }
         self.failures.extend(other.failures);
         self.failures.sort_by_key(|(seed, _)| *seed);
         Ok(())
     }
 
-    /// Whether a share started with other inputs than this one. The merged results then differ from those of a single
-    /// machine.
+    /// Whether a share started with other inputs than this one. The merged results of a guided search then differ from
+    /// those of a single machine.
     pub fn began_otherwise(&self, other: &Hunted) -> bool {
         self.corpus != other.corpus
     }

@@ -114,6 +114,9 @@ pub struct Test {
     /// Write the same run for another tool, for example `shiviz=run.log`
     #[arg(long, value_name = "FORM=FILE", conflicts_with = "dry_run", help_heading = OWN)]
     pub export: Vec<Export>,
+    /// Write a JUnit report for continuous integration (CI)
+    #[arg(long, value_name = "FILE", conflicts_with = "dry_run", help_heading = OWN)]
+    pub junit: Option<PathBuf>,
     /// Number of worker threads [default: all cores]
     #[arg(short, long, value_name = "N", env = "SPLITBRAIN_JOBS", value_parser = values::threads)]
     #[arg(help_heading = OWN)]

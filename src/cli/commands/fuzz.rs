@@ -10,7 +10,7 @@ use crate::cli::regress::{self, Regressions};
 use crate::cli::sources::Source;
 use reports::known::Known;
 use scenarios::campaign::share::{Hunted, Share};
-use scenarios::campaign::{Harvest, Portion, Run, Target, Watch};
+use scenarios::campaign::{Harvest, Portion, Run, Search, Target, Watch};
 use scenarios::run::Runner;
 use sim_core::Span;
 use sim_core::outcome::Verdict;
@@ -48,9 +48,10 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, String> {
             corpora[place].write(&harvest.kept);
         }
     };
-    let search = args.search.into();
+    let search = Search::from(args.search);
+    let division = search.division();
     let (harvests, jobs) = on_cores(args.jobs, |jobs| {
-        (scenarios::campaign::run(&targets, search, &watching, &mut keep), jobs)
+        (scenarios::campaign::run_divided(&targets, search, division, &watching, &mut keep), jobs)
     })?;
     watching.progress.clear();
     let mut told = Vec::new();
@@ -65,10 +66,14 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, String> {
     let ran = told.iter().map(|told| told.summary.seeds.run).sum();
     let virtual_time = told.iter().fold(Span::ZERO, |all, told| all + told.summary.virtual_time);
     watching.progress.tell_speed(ran, jobs, virtual_time);
-    let summaries = told.iter().map(|told| &told.summary);
+    let suites = told.iter().zip(&store).map(|(told, store)| campaign::suite(&told.summary, store));
     let junit = args.junit.as_ref();
-    let junit = junit.map(|path| campaign::write_junit(path, &known, summaries, &store));
-    let json = args.json.as_ref().map(|path| campaign::write_share(path, Share::new(all)));
+    let junit = junit.map(|path| campaign::write_junit(path, &known, &Vec::from_iter(suites)));
+    let json = args.json.as_ref().map(|path| {
+        let interrupted = app.is_stopped();
+        let known = known.iter().cloned().map(Into::into).collect();
+        campaign::write_share(path, Share { interrupted, known, ..Share::new(all) })
+    });
     let exit = told.iter().map(|told| told.exit).fold(exit, Exit::and);
     let is_too_short = ran == 0 && watching.is_stopped() && !app.is_stopped();
     if is_too_short {
@@ -140,6 +145,7 @@ fn hunted(args: &Fuzz, target: &Target<'_>, store: &FailureStore<'_>, harvest: H
         seeds: (portion.seeds.start, portion.seeds.end),
         shards: vec![portion.shard],
         of: portion.shards,
+        division: Search::from(args.search).division(),
         cut: harvest.cut,
         after_cut: harvest.after_cut,
         corpus: String::new(),
@@ -164,9 +170,10 @@ fn portion(args: &Fuzz, source: &Source) -> Portion {
 
 fn progress(app: &App, args: &Fuzz, targets: &[Target<'_>]) -> Progress {
     let quiet = app.manner.quiet || app.is_json();
+    let count = |target: &Target<'_>| target.portion.count_by(Search::from(args.search).division());
     match args.max_time {
         Some(_) => Progress::endless("fuzz", quiet),
-        None => Progress::new("fuzz", targets.iter().map(|t| t.portion.count()).sum(), quiet),
+        None => Progress::new("fuzz", targets.iter().map(count).sum(), quiet),
     }
 }
 

@@ -4,11 +4,12 @@ use super::{App, Exit};
 use crate::cli::args::Merge;
 use crate::cli::campaign::{self, Told};
 use crate::cli::failure_store::{FailureStore, Find};
-use crate::cli::{files, sources};
+use crate::cli::{files, regress, sources};
+use reports::known::Known;
 use scenarios::campaign::Search;
 use scenarios::campaign::share::{Hunted, LARGEST, Share};
 use scenarios::run::Runner;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// Combines the parts and prints the result.
 pub fn run(app: &App, args: &Merge) -> Exit {
@@ -16,38 +17,10 @@ pub fn run(app: &App, args: &Merge) -> Exit {
 }
 
 fn merge(app: &App, args: &Merge) -> Result<Exit, String> {
-    let mut all: Vec<Hunted> = Vec::new();
-    let mut version = None;
-    for path in &args.shards {
-        let Share { targets, engine, .. } = read(path)?;
-        let first = version.get_or_insert_with(|| engine.clone());
-        if *first != engine {
-            return Err(format!(
-                "{}: version {engine} ran this part, and version {first} another one; the same seed \
-                 can lead to different runs, so all parts need the same version",
-                path.display()
-            ));
-        }
-        for one in targets {
-            match all.iter_mut().find(|known| known.is_like(&one)) {
-                Some(known) => {
-                    if known.began_otherwise(&one) {
-                        app.warn(&format!(
-                            "{}: this part of {} started with another corpus, so the combined \
-                             result differs from that of one machine",
-                            path.display(),
-                            one.name
-                        ));
-                    }
-                    known.join(one).map_err(|why| format!("{}: {why}", path.display()))?
-                }
-                None => all.push(one),
-            }
-        }
-    }
-    let mut exit = Exit::Held;
+    let mut whole = join(app, &args.shards)?;
+    let all = &whole.targets;
     let mut sources = Vec::new();
-    for one in &all {
+    for one in all {
         let missing: Vec<String> = (0..one.of)
             .filter(|shard| !one.shards.contains(shard))
             .map(|shard| format!("{}/{}", shard + 1, one.of))
@@ -70,6 +43,8 @@ fn merge(app: &App, args: &Merge) -> Result<Exit, String> {
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &one.bugs)?;
         runners.push(runner);
     }
+    let known = Vec::from_iter(whole.known.iter().cloned().map(Known::from));
+    let mut exit = regress::tell(app, &known);
     let mut summaries = Vec::new();
     let mut store = Vec::new();
     for (one, runner) in all.iter().zip(&runners) {
@@ -79,20 +54,76 @@ fn merge(app: &App, args: &Merge) -> Result<Exit, String> {
             found.keep(Find { seed: *seed, failure: failure.clone() });
         }
         let Told { exit: told, summary } = campaign::tell(app, &found, runner, one, args.strict);
-        exit = exit.max(told);
+        exit = exit.and(told);
         summaries.push(summary);
         store.push(found);
     }
+    let suites = summaries.iter().zip(&store).map(|(one, store)| campaign::suite(one, store));
     let junit = args.junit.as_ref();
-    let junit = junit.map(|path| campaign::write_junit(path, &[], summaries.iter(), &store));
+    let junit = junit.map(|path| campaign::write_junit(path, &known, &Vec::from_iter(suites)));
     let problems: Vec<String> = store.iter().filter_map(FailureStore::problem).collect();
+    if whole.interrupted {
+        exit = exit.max(Exit::Interrupted);
+    }
+    drop(store);
     let output = args.output.as_ref().map(|path| {
-        for one in &mut all {
+        for one in &mut whole.targets {
             (one.shards, one.of) = (vec![0], 1);
         }
-        campaign::write_share(path, Share::by(version.as_deref().unwrap_or_default(), all))
+        campaign::write_share(path, whole)
     });
     Ok(campaign::complain(app, exit, [junit, output], problems))
+}
+
+/// Reads the parts, and joins them.
+fn join(app: &App, paths: &[PathBuf]) -> Result<Share, String> {
+    let mut whole: Option<Share> = None;
+    for path in paths {
+        let part = read(path)?;
+        let file = path.display();
+        if part.interrupted {
+            app.warn(&format!(
+                "{file}: this part was interrupted; run it again for a complete result"
+            ));
+        }
+        match &mut whole {
+            Some(whole) => add(app, whole, part, path).map_err(|why| format!("{file}: {why}"))?,
+            None => whole = Some(part),
+        }
+    }
+    whole.ok_or("name the result files of all parts".into())
+}
+
+fn add(app: &App, whole: &mut Share, part: Share, path: &Path) -> Result<(), String> {
+    if part.engine != whole.engine {
+        return Err(format!(
+            "version {} ran this part, and version {} another one; the same seed can lead to \
+             different runs, so all parts need the same version",
+            part.engine, whole.engine
+        ));
+    }
+    whole.interrupted |= part.interrupted;
+    for one in part.known {
+        if !whole.known.contains(&one) {
+            whole.known.push(one);
+        }
+    }
+    for one in part.targets {
+        let Some(known) = whole.targets.iter_mut().find(|known| known.is_like(&one)) else {
+            whole.targets.push(one);
+            continue;
+        };
+        if one.search == Search::Guided && known.began_otherwise(&one) {
+            app.warn(&format!(
+                "{}: this part of {} started with another corpus, so the combined result differs \
+                 from that of one machine",
+                path.display(),
+                one.name
+            ));
+        }
+        known.join(one)?;
+    }
+    Ok(())
 }
 
 fn read(path: &Path) -> Result<Share, String> {

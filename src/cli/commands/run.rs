@@ -2,6 +2,7 @@
 
 use super::{App, Exit, on_cores};
 use crate::cli::args::Run;
+use crate::cli::campaign::{self, Suite};
 use crate::cli::dry_run::dry_run;
 use crate::cli::failure_store::FailureStore;
 use crate::cli::files::write_whole;
@@ -11,7 +12,8 @@ use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
 use crate::cli::report::{self, One, Wanted, layout};
 use crate::cli::sources::{self, Source};
-use crate::cli::{campaign, strict, terminal};
+use crate::cli::{strict, terminal};
+use reports::known::Known;
 use reports::{json, text};
 use scenarios::between::Side;
 use scenarios::format::Variant;
@@ -62,17 +64,26 @@ pub(super) fn run_all(
     mut measures: Option<&mut Measures<'_>>,
     after: &dyn Fn(&Runner<'_>, &Summary),
 ) -> Exit {
-    let mut exit = regressions(app, args, sources).unwrap_or_else(|why| app.complain(&why));
-    for source in sources {
+    let (known, mut exit) = match regressions(app, args, sources) {
+        Ok(known) => {
+            let exit = regress::tell(app, &known);
+            (known, exit)
+        }
+        Err(why) => (Vec::new(), app.complain(&why)),
+    };
+    let mut suites = Vec::new();
+    'all: for source in sources {
         let mut summaries = Vec::new();
         for (scenario, subject) in source.scenario.members() {
             if app.is_stopped() {
-                return exit.max(Exit::Interrupted);
+                exit = exit.max(Exit::Interrupted);
+                break 'all;
             }
             let bugs = names::bugs_of(app.catalogue, &subject.protocol, &args.bug);
             let done = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs).and_then(
                 |runner| {
-                    let done = run_one(app, args, source, &runner, measures.as_deref_mut())?;
+                    let done =
+                        run_one(app, args, source, &runner, measures.as_deref_mut(), &mut suites)?;
                     done.1.iter().for_each(|summary| after(&runner, summary));
                     Ok(done)
                 },
@@ -86,16 +97,22 @@ pub(super) fn run_all(
             }
         }
         if !app.is_stopped() {
-            exit = exit.max(between(app, source, &judged(source, &summaries)));
+            let expectations = judged(source, &summaries);
+            exit = exit.max(between(app, source, &expectations));
+            // The report has no suite for a whole scenario, so its last one takes these cases.
+            if let Some((last, _)) = suites.last_mut() {
+                last.expectations.extend(expectations);
+            }
         }
     }
-    exit
+    let junit = args.junit.as_ref().map(|path| campaign::write_junit(path, &known, &suites));
+    campaign::complain(app, exit, [junit, None], [])
 }
 
 /// Runs the known failures of the regressions folder first, unless only one run is requested.
-fn regressions(app: &App, args: &Run, sources: &[Source]) -> Result<Exit, String> {
+fn regressions(app: &App, args: &Run, sources: &[Source]) -> Result<Vec<Known>, String> {
     if args.seed.is_some() || args.dry_run {
-        return Ok(Exit::Held);
+        return Ok(Vec::new());
     }
     let subjects = sources.iter().flat_map(|source| &source.scenario.subjects);
     let regressions = Regressions {
@@ -105,7 +122,7 @@ fn regressions(app: &App, args: &Run, sources: &[Source]) -> Result<Exit, String
         but: &args.scenarios,
         jobs: args.jobs,
     };
-    Ok(regress::tell(app, &regressions.play(app)?))
+    regressions.play(app)
 }
 
 fn seeds(args: &Run, source: &Source) -> Range<u64> {
@@ -153,6 +170,7 @@ fn run_one(
     source: &Source,
     runner: &Runner<'_>,
     measures: Option<&mut Measures<'_>>,
+    suites: &mut Vec<Suite>,
 ) -> Result<(Exit, Option<Summary>), String> {
     let seeds = seeds(args, source);
     if args.dry_run {
@@ -205,6 +223,9 @@ fn run_one(
         strict::require(&mut summary);
     }
     let summary = store.tell(app, summary);
+    if args.junit.is_some() {
+        suites.push(campaign::suite(&summary, &store));
+    }
     if let Some(measures) = measures {
         measures.sum_up(&summary);
     }

@@ -56,6 +56,7 @@ fn test(app: &App, args: &Test) -> Result<Exit, String> {
         seeds: args.seeds.clone(),
         report: args.report.clone(),
         export: args.export.clone(),
+        junit: args.junit.clone(),
         failures: args.failures.clone(),
         regressions: args.regressions.clone(),
         bug: Vec::new(),

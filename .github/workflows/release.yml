@@ -1,0 +1,33 @@
+name: release
+on:
+  push:
+    tags: ["v*"]
+permissions:
+  contents: read
+jobs:
+  package:
+    runs-on: ubuntu-latest
+    container: rust:1.95-bookworm
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - run: |
+          apt-get update && apt-get install -y jq
+          git config --global --add safe.directory "$PWD"
+      - run: scripts/package
+      - name: The tag names the version
+        run: test "$(target/dist/splitbrain --version)" = "splitbrain ${GITHUB_REF_NAME#v}"
+      - run: .ci/installed archive debian
+      - uses: actions/upload-artifact@v7
+        with: { name: packages, path: target/packages/ }
+  draft:
+    needs: package
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v8
+        with: { name: packages, path: packages }
+      - run: gh release create "$GITHUB_REF_NAME" packages/* --draft --repo "$GITHUB_REPOSITORY" --notes "See CHANGELOG.md."
+        env:
+          GH_TOKEN: ${{ github.token }}

@@ -1,0 +1,89 @@
+//! `fuzz --shard` and `merge`: the shares of a search give the result of one machine, and hide nothing.
+
+use crate::fuzz::{BUGGY, REGRESSION, contents, with_swarm};
+use crate::room::Room;
+use serde_json::Value;
+
+fn share(room: &Room, file: &str) -> Value {
+    serde_json::from_str(&room.read(file)).expect("JSON")
+}
+
+#[test]
+fn a_few_seeds_spread_evenly_and_merge_into_the_result_of_one_machine() {
+    for (words, code) in [("fuzz swarm.toml --seeds 7..+60", 0), (BUGGY, 1)] {
+        let (alone, room) = (with_swarm(), with_swarm());
+        let whole = alone.run(&format!("{words} --junit report.xml")).ended(code);
+        for at in 1..=4 {
+            let options =
+                format!("--shard {at}/4 --json s{at}.json --failures f{at} --format json");
+            assert_eq!(room.run(&format!("{words} {options}")).json()["seeds"]["run"], 15);
+        }
+        let merged = room.run("merge s3.json s1.json s4.json s2.json --junit report.xml");
+        assert_eq!(merged.ended(code).out, whole.out);
+        assert_eq!(room.read("report.xml"), alone.read("report.xml"));
+        assert_eq!(contents(&room, "failures"), contents(&alone, "failures"));
+    }
+}
+
+/// Together they would leave out some seeds, and count others twice.
+#[test]
+fn a_share_of_ranges_does_not_merge_with_a_share_of_single_seeds() {
+    let room = with_swarm();
+    for at in 1..=2 {
+        room.run(&format!("fuzz swarm.toml --seeds 8 --shard {at}/2 --json s{at}.json")).ended(0);
+    }
+    let mut stored = share(&room, "s2.json");
+    stored["targets"][0].as_object_mut().expect("a target").remove("division");
+    room.write("s2.json", stored.to_string());
+    let said = room.run("merge s1.json s2.json").refused();
+    assert!(said.err.contains("different campaigns"), "{}", said.err);
+}
+
+#[test]
+fn a_regression_that_fails_in_the_shares_fails_the_merge() {
+    let room = with_swarm();
+    let required = format!("{REGRESSION}\n[expect.each]\nelections = \">= 1000\"\n");
+    room.write("regressions/once-lost.toml", required);
+    let words = "fuzz swarm.toml --seeds 8";
+    let whole = room.run(&format!("{words} --junit whole.xml")).ended(1);
+    assert!(whole.out.contains("FAILS AGAIN") && whole.out.contains("HOLDS"), "{}", whole.out);
+    for at in 1..=2 {
+        room.run(&format!("{words} --shard {at}/2 --json s{at}.json")).ended(1);
+    }
+    let merged = room.run("merge s1.json s2.json --junit merged.xml -o all.json").ended(1);
+    assert_eq!(merged.out, whole.out);
+    assert_eq!(room.read("merged.xml"), room.read("whole.xml"));
+    assert_eq!(room.run("merge all.json").ended(1).out, whole.out);
+}
+
+#[test]
+fn the_merge_counts_the_runs_of_shares_that_went_further_than_the_first_cut() {
+    let room = with_swarm();
+    let words = "fuzz swarm.toml --seeds 100..120";
+    room.run(&format!("{words} --shard 1/2 --json s1.json")).ended(0);
+    room.run(&format!("{words} --shard 2/2 --json s2.json --max-time 0s")).ended(0);
+    let hunt = &room.run("merge s1.json s2.json --format json").ended(0).json()["hunt"];
+    assert_eq!((&hunt["cut"], &hunt["after-cut"]), (&101.into(), &9.into()), "{hunt}");
+}
+
+#[cfg(unix)]
+#[test]
+fn a_share_that_a_signal_ended_says_so_and_its_merge_does_not_pass() {
+    use std::process::{Command, Stdio};
+    let room = with_swarm();
+    let words = "fuzz swarm.toml --bug ack-client-before-commit --max-time 1h --json s.json";
+    let mut child = crate::fuzz::that_has_found(&room, words, Stdio::null());
+    assert!(Command::new("kill").arg(child.id().to_string()).status().expect("kill").success());
+    child.wait().expect("over");
+    // `splitbrain-slurm` looks for this text.
+    assert!(room.read("s.json").contains("\"interrupted\":true"));
+
+    room.run("fuzz swarm.toml --seeds 2 --json s.json").ended(0);
+    room.run("merge s.json").ended(0);
+    room.write(
+        "s.json",
+        room.read("s.json").replace("\"interrupted\":false", "\"interrupted\":true"),
+    );
+    let said = room.run("merge s.json").ended(130);
+    assert!(said.err.contains("s.json: this part was interrupted"), "{}", said.err);
+}

@@ -1,0 +1,100 @@
+//! Runs the commands of the README and of the guides, page by page, and compares what they print.
+
+use crate::page::{self, Block, Page};
+use crate::shell::{Shell, lacks};
+use crate::{root, trial};
+use libtest_mimic::Trial;
+
+pub fn all() -> Vec<Trial> {
+    let mut names = page::below("docs/guides");
+    names.extend(["README.md", "docs/reference/commands.md"].map(String::from));
+    let mut trials = vec![trial("commands::output_is_compared".into(), output_is_compared)];
+    for name in names {
+        let page = Page::read(&name);
+        let has = |word: &str| page.blocks.iter().any(|block| block.text.contains(word));
+        let needs = [(".py", "python3"), (".mjs", "node")].into_iter().filter(|(end, _)| has(end));
+        let is_skipped = lacks(&Vec::from_iter(needs.map(|(_, program)| program)));
+        if page.blocks.iter().any(|block| block.tag == "slow") {
+            let page = Page::read(&name);
+            trials.push(trial(format!("slow::{name}"), move || run(&page, true)).with_ignored_flag(true));
+        }
+        let quick = trial(format!("commands::{name}"), move || run(&page, false));
+        trials.push(quick.with_ignored_flag(is_skipped));
+    }
+    trials
+}
+
+/// A command, and the lines that the page shows of its output.
+struct Step<'a> {
+    command: String,
+    shown: Vec<&'a str>,
+}
+
+fn steps(block: &Block) -> Vec<Step<'_>> {
+    let mut steps: Vec<Step<'_>> = Vec::new();
+    for line in block.text.lines().filter(|line| !line.trim().is_empty()) {
+        let command = if block.language == "sh" { Some(line) } else { line.strip_prefix("$ ") };
+        match (steps.last_mut(), command) {
+            (Some(last), _) if last.command.ends_with('\\') => last.command += &format!("\n{line}"),
+            (_, Some(command)) => steps.push(Step { command: command.into(), shown: Vec::new() }),
+            (Some(last), None) => last.shown.push(line),
+            (None, None) => panic!("this output has no command: {line}"),
+        }
+    }
+    steps
+}
+
+fn run(page: &Page, with_slow: bool) {
+    let mut shell = Shell::new();
+    shell.env.push(("CHECKOUT".into(), root().display().to_string()));
+    shell.env.push(("STATE".into(), shell.path(".state").display().to_string()));
+    shell.expect(0, r#"ln -s "$CHECKOUT"/{examples,scenarios,tests} . && touch "$STATE""#);
+    for block in &page.blocks {
+        match (block.language.as_str(), block.tag.as_str()) {
+            ("", _) => panic!("this block names no language:\n{}", block.text),
+            ("sh" | "console", "no-run") => {}
+            ("sh" | "console", "slow") if !with_slow => {}
+            ("sh" | "console", "" | "slow") => steps(block).iter().for_each(|one| step(&shell, one)),
+            ("sh" | "console", tag) => panic!("`{tag}` is neither `slow` nor `no-run`"),
+            (_, "") => {
+                let hidden = block.text.lines().find(|line| line.starts_with("splitbrain "));
+                assert!(block.language != "text" || hidden.is_none(), "not run: {hidden:?}");
+            }
+            (_, file) => shell.write(file, &block.text),
+        }
+    }
+}
+
+fn step(shell: &Shell, Step { command, shown }: &Step<'_>) {
+    let code = command.rsplit_once("exit code ").map_or(0, |(_, code)| code.parse().expect("a code"));
+    // The directory and the variables of one command are those of the next.
+    let script = match command.starts_with("cargo ") {
+        true => format!("source \"$STATE\"; cd \"$CHECKOUT\"\n{command}"),
+        false => format!(
+            "source \"$STATE\"\n{command}\ncode=$?\n{{ export -p; printf 'cd %q' \"$PWD\"; }} > \"$STATE\"\nexit $code"
+        ),
+    };
+    let printed = shell.expect(code, &script);
+    if let Some(line) = first_missing(shown, &printed) {
+        panic!("{command}\ndoes not print:\n{line}\nIt prints:\n{printed}");
+    }
+}
+
+/// The first shown line that is no part of a printed line after that of the one before it. `…` stands for any text.
+fn first_missing<'a>(shown: &[&'a str], printed: &str) -> Option<&'a str> {
+    let words = |line: &str| Vec::from_iter(line.split_whitespace()).join(" ");
+    let fits = |shown: &str, line: &str| {
+        let mut parts = shown.split('…').map(str::trim);
+        parts.try_fold(line, |rest, part| Some(rest.split_once(part)?.1)).is_some()
+    };
+    let mut lines = printed.lines().map(words);
+    let mut shown = shown.iter().copied().filter(|line| line.trim() != "…");
+    shown.find(|shown| !lines.any(|line| fits(&words(shown), &line)))
+}
+
+fn output_is_compared() {
+    let printed = "HOLDS   all 20 runs\n\n  took 3 s\nend";
+    assert_eq!(first_missing(&["HOLDS all … runs", "…", "took", "end"], printed), None);
+    assert_eq!(first_missing(&["all 21 runs"], printed), Some("all 21 runs"));
+    assert_eq!(first_missing(&["end", "HOLDS"], printed), Some("HOLDS"));
+}

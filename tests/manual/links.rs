@@ -1,0 +1,37 @@
+//! The links of all pages, and the index in the README.
+
+use crate::page::{self, Page};
+use crate::{root, trial};
+use libtest_mimic::Trial;
+
+pub fn all() -> Vec<Trial> {
+    vec![
+        trial("links::each_leads_to_a_file_and_a_heading".into(), each_leads_somewhere),
+        trial("links::the_readme_is_short_and_lists_each_page".into(), the_readme_lists_each_page),
+    ]
+}
+
+fn each_leads_somewhere() {
+    let mut dead = Vec::new();
+    for page in page::below("").iter().map(|name| Page::read(name)) {
+        let folder = page.name.rsplit_once('/').map_or(".", |(folder, _)| folder);
+        for link in page.links.iter().filter(|link| !link.contains("://")) {
+            let (path, anchor) = link.split_once('#').unwrap_or((link, ""));
+            let path = if path.is_empty() { page.name.clone() } else { format!("{folder}/{path}") };
+            let has_anchor = || Page::read(&path).anchors.iter().any(|known| known == anchor);
+            if !(root().join(&path).exists() && (anchor.is_empty() || has_anchor())) {
+                dead.push(format!("{}: {link}", page.name));
+            }
+        }
+    }
+    assert!(dead.is_empty(), "these links lead nowhere:\n{}", dead.join("\n"));
+}
+
+fn the_readme_lists_each_page() {
+    let links = Page::read("README.md").links;
+    let mut missing = page::below("docs");
+    missing.retain(|name| !links.contains(name));
+    assert!(missing.is_empty(), "README.md has no link to {missing:?}");
+    let lines = std::fs::read_to_string(root().join("README.md")).expect("a page").lines().count();
+    assert!(lines <= 150, "README.md has {lines} lines; move details into docs/");
+}

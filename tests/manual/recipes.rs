@@ -1,0 +1,142 @@
+//! Runs the recipes of `docs/guides/ci.md` in a user's repository. Each service is imitated as far as a recipe uses it:
+//! jobs, conditions, caches and artifacts. A step that is not known fails the test.
+//!
+//! Two things differ from a real build: `cargo build` only puts the program under test in its place, and there are
+//! fewer seeds.
+
+mod github;
+mod gitlab;
+
+use crate::page::Page;
+use crate::shell::{SPLITBRAIN, Shell, lacks};
+use crate::{root, trial};
+use libtest_mimic::Trial;
+use serde_json::Value;
+use std::fs;
+
+const SWARM: &str = r#"title    = "A small swarm"
+protocol = "raft"
+nodes    = 3
+duration = "2s"
+clients  = { count = 2, think = "20ms..60ms" }
+nemesis  = { kinds = ["crash", "cut"], every = "100ms..300ms", for = "100ms..500ms" }
+"#;
+
+/// Runs the recipe for a build. Returns whether it passed.
+type Service = fn(&mut Build<'_>, &str) -> bool;
+
+pub fn all() -> Vec<Trial> {
+    let recipes: [(&str, Service); 5] = [
+        (".github/workflows/fuzz.yml", github::run),
+        (".github/workflows/test.yml", github::run),
+        (".gitlab-ci.yml", gitlab::run),
+        ("Jenkinsfile", jenkins),
+        ("fuzz.sh", script),
+    ];
+    let trials = recipes.map(|(file, service)| {
+        let needs: &[&str] = if file.ends_with("test.yml") { &["python3"] } else { &[] };
+        trial(format!("recipes::{file}"), move || check(file, service)).with_ignored_flag(lacks(needs))
+    });
+    let action = trial("recipes::action".into(), github::the_action_writes_one_junit_report);
+    trials.into_iter().chain([action.with_ignored_flag(lacks(&[]))]).collect()
+}
+
+fn check(file: &str, service: Service) {
+    let recipe = Page::read("docs/guides/ci.md").file(file).to_owned();
+    let recipe = recipe.replace("..+10000", "..+24").replace("..+100", "..+2");
+    let server = Shell::new();
+    let mut seeds = Vec::new();
+    for (number, has_bug) in [(1, false), (2, true), (3, true)] {
+        let mut build = Build::new(&server, number, has_bug);
+        assert_eq!(service(&mut build, &recipe), !has_bug, "build {number}:\n{}", build.log);
+        let report = build.kept.expect(0, "cat $(find . -name splitbrain.xml)");
+        assert!(report.contains("<testcase"), "{report}");
+        assert_eq!(report.contains("<failure"), has_bug, "{report}");
+        let is_remembered = number == 3 && recipe.contains("--corpus");
+        assert_eq!(build.log.contains("STILL FAILS"), is_remembered, "{}", build.log);
+        if has_bug {
+            seeds.push(seed_of_a_failure_that_replays(&build));
+        }
+    }
+    assert!(seeds[1] >= seeds[0] + 50, "both builds tried the same seeds: {seeds:?}");
+}
+
+fn seed_of_a_failure_that_replays(build: &Build<'_>) -> u64 {
+    let failures = build.kept.expect(0, "find \"$PWD\" -path '*/failures/*.json'");
+    let file = failures.lines().next().expect("an artifact with a failure");
+    build.checkout().expect(1, &format!("splitbrain --allow node.py replay '{file}'"));
+    let failure: Value = serde_json::from_slice(&fs::read(file).expect("a file")).expect("JSON");
+    failure["seed"].as_u64().expect("a seed")
+}
+
+/// One build of a user's repository.
+struct Build<'a> {
+    number: u32,
+    has_bug: bool,
+    /// What outlasts a build: the caches.
+    server: &'a Shell,
+    /// The artifacts.
+    kept: Shell,
+    /// The output of all steps.
+    log: String,
+}
+
+impl Build<'_> {
+    fn new(server: &Shell, number: u32, has_bug: bool) -> Build<'_> {
+        Build { number, has_bug, server, kept: Shell::new(), log: String::new() }
+    }
+
+    /// A new copy of the repository.
+    fn checkout(&self) -> Shell {
+        let mut shell = Shell::new();
+        let bug = if self.has_bug { "raft.bugs = [\"reply-before-fsync\"]" } else { "" };
+        shell.write("swarm.toml", format!("{SWARM}{bug}"));
+        let example = |name| fs::read_to_string(root().join("examples/programs/broadcast").join(name));
+        let node = example(if self.has_bug { "lossy.py" } else { "fixed.py" }).expect("an example");
+        shell.write("node.py", node.replace("from node import", "from library import"));
+        shell.write("library.py", example("node.py").expect("an example"));
+        let cargo = format!("() {{ mkdir -p target/release; ln -sf '{SPLITBRAIN}' target/release/my-protocol; }}");
+        shell.env.push(("BASH_FUNC_cargo%%".into(), cargo));
+        let archive = format!("mkdir -p tools top/bin && ln -s '{SPLITBRAIN}' top/bin && tar -czf tools/splitbrain-0.tar.gz top");
+        shell.expect(0, &archive);
+        shell
+    }
+
+    /// Runs a step, and returns whether it passed.
+    fn step(&mut self, shell: &Shell, script: &str) -> bool {
+        let ended = shell.run(&format!("set -eo pipefail\n{script}"));
+        self.log += &format!("$ {script}\n{}", ended.text);
+        ended.code == Some(0)
+    }
+}
+
+/// Copies the files that match the patterns, with their paths. A pattern may match nothing.
+fn copy(from: &Shell, folder: &str, patterns: &str, to: &Shell, into: &str) {
+    let into = to.path(into).display().to_string();
+    let each = format!("for path in {patterns}; do [ ! -e \"$path\" ] || cp -a --parents \"$path\" '{into}'; done");
+    from.expect(0, &format!("mkdir -p '{folder}' '{into}' && cd '{folder}' && {each}"));
+}
+
+/// Jenkins keeps the workspace, and ends a stage at the first step that fails.
+fn jenkins(build: &mut Build<'_>, recipe: &str) -> bool {
+    let quoted = |text: &str, before: &str| {
+        let parts = text.split(before).skip(1);
+        Vec::from_iter(parts.map(|rest| rest.split('\'').next().unwrap_or(rest).to_owned()))
+    };
+    let (steps, always) = recipe.split_once("always {").expect("a `post` section");
+    let mut shell = build.checkout();
+    copy(build.server, ".", "*", &shell, ".");
+    shell.env.push(("BUILD_NUMBER".into(), build.number.to_string()));
+    let passed = quoted(steps, " sh '").iter().all(|script| build.step(&shell, script));
+    let kept = [quoted(always, "junit '"), quoted(always, "artifacts: '")].concat().join(" ");
+    copy(&shell, ".", &kept, &build.kept, ".");
+    copy(&shell, ".", "corpus failures", build.server, ".");
+    passed
+}
+
+fn script(build: &mut Build<'_>, recipe: &str) -> bool {
+    let mut shell = build.checkout();
+    shell.env.push(("BUILD".into(), build.number.to_string()));
+    shell.env.push(("ARTIFACTS".into(), build.kept.path("").display().to_string()));
+    build.step(&shell, recipe)
+}
