@@ -118,8 +118,12 @@ pub enum Command {
     Schema(Schema),
     /// Print a completion script for your shell
     Completions(Completions),
-    /// Print the manual page
-    Man,
+    /// Print the manual page, or that of one command
+    Man {
+        /// A command, such as `fuzz`
+        #[arg(value_name = "COMMAND")]
+        of: Option<String>,
+    },
 }
 
 /// Arguments of `run`.

@@ -362,6 +362,9 @@ fn shells_and_manual_readers_are_served() {
         let script = room.run(&format!("completions {shell}")).ended(0).out;
         assert!(script.contains("minority-leader") || script.contains("mutants"), "{shell}");
     }
+    let page = room.run("man fuzz").ended(0).out;
+    assert!(page.contains(".TH splitbrain-fuzz 1") && page.contains("shard"), "{page}");
+    assert!(room.run("man fuz").refused().err.contains("fuzz, merge"));
     let page = room.run("man").ended(0).out;
     for word in [".TH splitbrain 1", "mutants", "Exit codes"] {
         assert!(page.contains(word), "no {word} in the manual page");

@@ -16,7 +16,9 @@ pub fn all() -> Vec<Trial> {
         let is_skipped = lacks(&Vec::from_iter(needs.map(|(_, program)| program)));
         if page.blocks.iter().any(|block| block.tag == "slow") {
             let page = Page::read(&name);
-            trials.push(trial(format!("slow::{name}"), move || run(&page, true)).with_ignored_flag(true));
+            trials.push(
+                trial(format!("slow::{name}"), move || run(&page, true)).with_ignored_flag(true),
+            );
         }
         let quick = trial(format!("commands::{name}"), move || run(&page, false));
         trials.push(quick.with_ignored_flag(is_skipped));
@@ -54,7 +56,9 @@ fn run(page: &Page, with_slow: bool) {
             ("", _) => panic!("this block names no language:\n{}", block.text),
             ("sh" | "console", "no-run") => {}
             ("sh" | "console", "slow") if !with_slow => {}
-            ("sh" | "console", "" | "slow") => steps(block).iter().for_each(|one| step(&shell, one)),
+            ("sh" | "console", "" | "slow") => {
+                steps(block).iter().for_each(|one| step(&shell, one))
+            }
             ("sh" | "console", tag) => panic!("`{tag}` is neither `slow` nor `no-run`"),
             (_, "") => {
                 let hidden = block.text.lines().find(|line| line.starts_with("splitbrain "));
@@ -66,7 +70,8 @@ fn run(page: &Page, with_slow: bool) {
 }
 
 fn step(shell: &Shell, Step { command, shown }: &Step<'_>) {
-    let code = command.rsplit_once("exit code ").map_or(0, |(_, code)| code.parse().expect("a code"));
+    let code =
+        command.rsplit_once("exit code ").map_or(0, |(_, code)| code.parse().expect("a code"));
     // The directory and the variables of one command are those of the next.
     let script = match command.starts_with("cargo ") {
         true => format!("source \"$STATE\"; cd \"$CHECKOUT\"\n{command}"),

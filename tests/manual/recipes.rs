@@ -35,7 +35,8 @@ pub fn all() -> Vec<Trial> {
     ];
     let trials = recipes.map(|(file, service)| {
         let needs: &[&str] = if file.ends_with("test.yml") { &["python3"] } else { &[] };
-        trial(format!("recipes::{file}"), move || check(file, service)).with_ignored_flag(lacks(needs))
+        trial(format!("recipes::{file}"), move || check(file, service))
+            .with_ignored_flag(lacks(needs))
     });
     let action = trial("recipes::action".into(), github::the_action_writes_one_junit_report);
     trials.into_iter().chain([action.with_ignored_flag(lacks(&[]))]).collect()
@@ -91,13 +92,18 @@ impl Build<'_> {
         let mut shell = Shell::new();
         let bug = if self.has_bug { "raft.bugs = [\"reply-before-fsync\"]" } else { "" };
         shell.write("swarm.toml", format!("{SWARM}{bug}"));
-        let example = |name| fs::read_to_string(root().join("examples/programs/broadcast").join(name));
+        let example =
+            |name| fs::read_to_string(root().join("examples/programs/broadcast").join(name));
         let node = example(if self.has_bug { "lossy.py" } else { "fixed.py" }).expect("an example");
         shell.write("node.py", node.replace("from node import", "from library import"));
         shell.write("library.py", example("node.py").expect("an example"));
-        let cargo = format!("() {{ mkdir -p target/release; ln -sf '{SPLITBRAIN}' target/release/my-protocol; }}");
+        let cargo = format!(
+            "() {{ mkdir -p target/release; ln -sf '{SPLITBRAIN}' target/release/my-protocol; }}"
+        );
         shell.env.push(("BASH_FUNC_cargo%%".into(), cargo));
-        let archive = format!("mkdir -p tools top/bin && ln -s '{SPLITBRAIN}' top/bin && tar -czf tools/splitbrain-0.tar.gz top");
+        let archive = format!(
+            "mkdir -p tools top/bin && ln -s '{SPLITBRAIN}' top/bin && tar -czf tools/splitbrain-0.tar.gz top"
+        );
         shell.expect(0, &archive);
         shell
     }
@@ -113,7 +119,9 @@ impl Build<'_> {
 /// Copies the files that match the patterns, with their paths. A pattern may match nothing.
 fn copy(from: &Shell, folder: &str, patterns: &str, to: &Shell, into: &str) {
     let into = to.path(into).display().to_string();
-    let each = format!("for path in {patterns}; do [ ! -e \"$path\" ] || cp -a --parents \"$path\" '{into}'; done");
+    let each = format!(
+        "for path in {patterns}; do [ ! -e \"$path\" ] || cp -a --parents \"$path\" '{into}'; done"
+    );
     from.expect(0, &format!("mkdir -p '{folder}' '{into}' && cd '{folder}' && {each}"));
 }
 

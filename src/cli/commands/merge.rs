@@ -7,7 +7,7 @@ use crate::cli::failure_store::{FailureStore, Find};
 use crate::cli::{files, regress, sources};
 use reports::known::Known;
 use scenarios::campaign::Search;
-use scenarios::campaign::share::{Hunted, LARGEST, Share};
+use scenarios::campaign::share::{LARGEST, Share};
 use scenarios::run::Runner;
 use std::path::{Path, PathBuf};
 

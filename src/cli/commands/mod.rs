@@ -246,7 +246,7 @@ fn dispatch(app: &App, command: Command) -> Exit {
         Command::Explain(args) => explain::run(app, &args),
         Command::Schema(args) => schema::run(app, &args),
         Command::Completions(args) => shell::completions(app, &args),
-        Command::Man => shell::man(app),
+        Command::Man { of } => shell::man(app, of.as_deref()),
     }
 }
 

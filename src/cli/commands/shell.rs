@@ -13,11 +13,21 @@ pub fn completions(app: &App, args: &Completions) -> Exit {
     Exit::Held
 }
 
-/// Prints the manual page.
-pub fn man(app: &App) -> Exit {
+/// Prints the manual page of the program, or of one command.
+pub fn man(app: &App, of: Option<&str>) -> Exit {
+    let mut whole =
+        parse::command(app.catalogue).name(program::name()).disable_help_subcommand(true);
+    // This gives each command the global options and its full name.
+    whole.build();
+    let page = of.map_or(Some(&whole), |name| whole.find_subcommand(name));
+    let Some(page) = page else {
+        let names = Vec::from_iter(whole.get_subcommands().map(clap::Command::get_name)).join(", ");
+        return app
+            .complain(&format!("there is no command `{}`; use one of {names}", of.unwrap_or("")));
+    };
+    let source = format!("{} {}", program::name(), env!("CARGO_PKG_VERSION"));
     let mut out = Vec::new();
-    let command = parse::command(app.catalogue).name(program::name());
-    match clap_mangen::Man::new(command).render(&mut out) {
+    match clap_mangen::Man::new(page.clone()).source(source).render(&mut out) {
         Ok(()) => {
             app.say(&String::from_utf8_lossy(&out));
             Exit::Held

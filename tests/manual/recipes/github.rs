@@ -52,7 +52,8 @@ fn steps(build: &mut Build<'_>, steps: &Yaml) -> bool {
             "./.github/actions/splitbrain" => passed &= action(build, &mut shell, &step["with"]),
             "actions/cache/save" => copy(&shell, ".", &paths, build.server, with("key")),
             "actions/cache/restore" => {
-                let all = build.server.run(&format!("ls -d {}* 2> /dev/null", with("restore-keys")));
+                let all =
+                    build.server.run(&format!("ls -d {}* 2> /dev/null", with("restore-keys")));
                 if let Some(newest) = all.text.lines().last() {
                     copy(build.server, newest, &paths, &shell, ".");
                 }
@@ -97,7 +98,8 @@ pub fn the_action_writes_one_junit_report() {
         for (has_bug, verdict) in [(false, "held"), (true, "broken")] {
             let mut build = Build::new(&server, 1, has_bug);
             let mut shell = build.checkout();
-            let with = format!("{{ program: splitbrain, command: {command}, arguments: {arguments} }}");
+            let with =
+                format!("{{ program: splitbrain, command: {command}, arguments: {arguments} }}");
             assert_eq!(action(&mut build, &mut shell, &parse(&with)), !has_bug, "{}", build.log);
             let written = shell.expect(0, "ls *.xml; cat GITHUB_OUTPUT");
             assert_eq!(written, format!("{report}\nverdict={verdict}\n"));

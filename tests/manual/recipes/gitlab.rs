@@ -15,10 +15,14 @@ pub fn run(build: &mut Build<'_>, recipe: &str) -> bool {
         let total = job["parallel"].as_i64().unwrap_or(1);
         for index in 1..=total {
             let mut shell = build.checkout();
-            let variables =
-                [("CI_PIPELINE_IID", build.number.into()), ("CI_NODE_INDEX", index), ("CI_NODE_TOTAL", total)];
+            let variables = [
+                ("CI_PIPELINE_IID", build.number.into()),
+                ("CI_NODE_INDEX", index),
+                ("CI_NODE_TOTAL", total),
+            ];
             shell.env.extend(variables.map(|(name, value)| (name.into(), value.to_string())));
-            let key = shell.expect(0, &format!("printf {}", cache["key"].as_str().unwrap_or("default")));
+            let key =
+                shell.expect(0, &format!("printf {}", cache["key"].as_str().unwrap_or("default")));
             copy(build.server, &key, "*", &shell, ".");
             if !job["needs"].is_badvalue() {
                 copy(&build.kept, ".", "*", &shell, ".");
@@ -30,7 +34,13 @@ pub fn run(build: &mut Build<'_>, recipe: &str) -> bool {
             if happens(artifacts, passed) {
                 copy(&shell, ".", &texts(&artifacts["paths"]).join(" "), &build.kept, ".");
             }
-            copy(&shell, ".", artifacts["reports"]["junit"].as_str().unwrap_or(""), &build.kept, ".");
+            copy(
+                &shell,
+                ".",
+                artifacts["reports"]["junit"].as_str().unwrap_or(""),
+                &build.kept,
+                ".",
+            );
             all_passed &= passed;
         }
     }
