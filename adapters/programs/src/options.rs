@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
 )]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Options {
-    /// Its path, from the current directory: a script or package in Python or JavaScript, a Go package, a WASI
-    /// module, or any executable.
+    /// The path of the program, from the current directory: a script or package in Python or JavaScript, a Go package,
+    /// a WASI module, or any executable. Required.
     pub bin: String,
-    /// Its arguments.
+    /// The arguments of the program.
     pub args: Vec<String>,
     /// Whether a program in Python or JavaScript runs in real time, like any other executable.
     pub real_time: bool,

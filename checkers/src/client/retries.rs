@@ -8,8 +8,8 @@ use sim_core::{Rng, Span, SpanRange};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Backoff {
-    /// The pause after a failed attempt: it starts at the lower limit, and doubles after each failure up to the upper
-    /// limit. Not set: no backoff.
+    /// The pause after a failed request or attempt: it starts at the lower limit, and doubles after each failure up to
+    /// the upper limit. Not set: no backoff.
     pub backoff: Option<SpanRange>,
     /// If true, each pause of `backoff` is drawn between zero and its full length, so that clients do not retry in
     /// step ("full jitter").

@@ -17,19 +17,20 @@ use toml::de::{DeTable, DeValue};
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub(super) struct Section {
-    /// The number of clients. Default: 4, or 0 if the protocol serves no clients.
+    /// The number of clients: c1, c2, and so on. Default: `4`, or 0 if the protocol serves no clients.
     #[schemars(with = "Option<u32>", range(max = 10_000))]
     count: Option<Spanned<u32>>,
     /// What clients ask for; `splitbrain list workloads` shows all loads. Write the options of the load here too.
+    /// Default: the first load of the protocol.
     #[schemars(with = "Option<String>")]
     load: Option<Spanned<String>>,
-    /// The pause between an answer and the next request. Default: `5ms..15ms`.
+    /// The pause between an answer and the next request. Default: `"5ms..15ms"`.
     think: Option<SpanRange>,
-    /// How long a client waits for an answer before it asks another node. Default: `500ms`.
+    /// How long a client waits for an answer before it asks another node. Default: `"500ms"`.
     #[schemars(with = "Option<Span>")]
     timeout: Option<Spanned<Span>>,
-    /// When a client gives up an operation, whose outcome is then unknown. Default: `5s`. Operations that start after
-    /// all faults have healed are never given up.
+    /// When a client gives up an operation, whose outcome is then unknown. Operations that start after all faults have
+    /// healed are never given up. Default: `"5s"`.
     #[schemars(with = "Option<Span>")]
     patience: Option<Spanned<Span>>,
     /// Requests per second from each client, whether answers arrive or not; replaces `think`.
@@ -40,10 +41,10 @@ pub(super) struct Section {
     interval: Option<Spanned<Span>>,
     /// The most operations that each client starts. Default: no limit.
     operations: Option<u32>,
-    /// If true, clients without exact requests in `operations` send random ones. Default: false, they send none.
+    /// If true, clients without exact requests in `operations` send random ones. If false, they send none.
     others_random: bool,
     /// How many of the clients, the last ones, are guests: they send only exact requests, and the run is as without
-    /// them until they do. Default: 0.
+    /// them until they do. At most `count`. Default: `0`.
     #[schemars(with = "Option<u32>")]
     guests: Option<Spanned<u32>>,
 }

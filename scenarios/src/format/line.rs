@@ -23,12 +23,13 @@ use toml::de::{DeTable, DeValue};
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub(super) struct When {
     /// When the fault starts, or a range from which each seed draws a time. With `on`: when it begins to wait.
+    /// Required, or `on`.
     #[schemars(with = "Option<SpanRange>")]
     at: Option<Spanned<SpanRange>>,
     /// The event that the fault waits for: `on = "leads"`, or a table with more conditions.
     on: Option<Moment>,
-    /// How long the fault lasts. `"forever"`: it never heals. Default: until `duration` ends; Byzantine behaviour lasts
-    /// forever.
+    /// How long the fault lasts. `"forever"`: it never heals. Default: until `duration` ends; forever for Byzantine
+    /// nodes and `big-mac`.
     #[serde(rename = "for")]
     #[schemars(with = "Option<Lasting>")]
     lasts: Option<Spanned<Lasting>>,
@@ -38,14 +39,14 @@ pub(super) struct When {
     /// Start no repetition at this time or later. Default: when `duration` ends.
     #[schemars(with = "Option<Time>")]
     until: Option<Spanned<Time>>,
-    /// A name for the affected nodes, which later faults can use.
+    /// A name for the affected nodes, which later faults can use. It consists of small letters, digits and `-`.
     #[serde(rename = "as")]
     #[schemars(with = "Option<String>")]
     name: Option<Spanned<String>>,
     /// Selects the fault's random numbers. `splitbrain shrink` writes it. Default: the fault's place in the file.
     #[schemars(with = "Option<u32>", range(min = 1, max = 1_000_000_000))]
     id: Option<Spanned<u32>>,
-    /// Which repetition of the fault with this `id` it is. `splitbrain shrink` writes it.
+    /// Which repetition of the fault with this `id` it is. `splitbrain shrink` writes it. Default: `1`.
     #[schemars(with = "Option<u32>", range(min = 1, max = 1_000_000_000))]
     nth: Option<Spanned<u32>>,
 }
@@ -63,10 +64,10 @@ struct Moment {
     event: Spanned<String>,
     /// The nodes where it occurs. Default: any node.
     by: Option<Nodes>,
-    /// Wait for the first, second, … such event, from 1.
+    /// Wait for the first, second, … such event. Default: `1`.
     #[schemars(with = "Option<u32>", range(min = 1))]
     nth: Option<Spanned<u32>>,
-    /// Start the fault this long after the event.
+    /// Start the fault this long after the event. Default: `"0s"`.
     #[schemars(with = "Option<SpanRange>")]
     after: Option<Spanned<SpanRange>>,
     /// Start the fault before the messages and writes of this step leave the node.

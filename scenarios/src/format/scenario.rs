@@ -153,7 +153,8 @@ pub struct Clients {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Nemesis {
-    /// The kinds of fault: `"promised"` for those that the protocol promises to survive, `"all"`, or a list.
+    /// The kinds of fault: `"promised"` for those that the protocol promises to survive, `"all"`, or a list. Default:
+    /// `"promised"`.
     pub kinds: FaultKinds,
     /// Kinds of fault to leave out.
     #[serde(deserialize_with = "kinds")]
@@ -163,14 +164,15 @@ pub struct Nemesis {
     /// How long each fault lasts.
     #[serde(rename = "for")]
     pub lasts: SpanRange,
-    /// The most nodes that may be down at once; a cut counts as one.
+    /// The most nodes that may be down at once, at least 1; a cut counts as one. `swarm` can exceed it.
     pub at_once: u32,
     /// Allow faults that the protocol does not promise to survive. Only the promises that still hold are checked.
     pub beyond: bool,
     /// Events that faults wait for, such as `sends vote`; only with `swarm = true`. Default: the protocol's messages,
     /// disk syncs and restarts.
     pub moments: Vec<String>,
-    /// Each seed also draws how often and how hard faults occur, at which nodes, and for which events they wait.
+    /// Each seed also draws how often and how hard faults occur, at which nodes, and for which events they wait. One
+    /// seed in six crashes all nodes at once, unless `at-once = 1`.
     pub swarm: bool,
 }
 

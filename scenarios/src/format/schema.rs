@@ -33,30 +33,34 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
         "The location of this schema. splitbrain ignores it.",
         json!({ "type": "string" }),
     );
-    key("format", "The version of the file format.", json!({ "const": 1 }));
-    key("title", "What the scenario shows, in one sentence.", json!({ "type": "string" }));
+    key("format", "The version of the file format. Default: `1`.", json!({ "const": 1 }));
+    key(
+        "title",
+        "What the scenario shows, in one sentence. Required.",
+        json!({ "type": "string" }),
+    );
     key(
         "claim",
         "The name of the claim that the scenario demonstrates.",
         json!({ "type": "string" }),
     );
-    key("protocol", "The protocol to run.", json!({ "enum": names }));
+    key("protocol", "The protocol to run. Required, or `protocols`.", json!({ "enum": names }));
     let several = json!({ "type": "array", "items": { "enum": names }, "minItems": 1 });
     key("protocols", "Several protocols to run on the same seeds, faults and clients.", several);
     key(
         "nodes",
         "The number of nodes. `{ any = [3, 5] }`: each seed draws one. `{ tolerate = 1 }`: the \
-         size that the protocol needs to survive this many faulty nodes.",
+         size that the protocol needs to survive this many faulty nodes. Required.",
         of::<Count>(g),
     );
-    key("duration", "How long faults may occur. Then all of them heal.", of::<Span>(g));
+    key("duration", "How long faults may occur. Then all of them heal. Required.", of::<Span>(g));
     key(
         "settle",
-        "How long the cluster then has to recover. Default: set by the protocol.",
+        "The recovery time after all faults have healed. Default: set by the protocol.",
         of::<Span>(g),
     );
     let seeds = json!({ "type": "integer", "minimum": 1, "maximum": 10_000_000 });
-    key("seeds", "The number of seeds, from seed 0. Default: 100.", seeds);
+    key("seeds", "The number of seeds, from seed 0. Default: `100`.", seeds);
     let seed = json!({ "type": "integer", "minimum": 0 });
     key("seed", "Run only this seed.", seed);
     key(
@@ -76,7 +80,13 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
     let products = catalogue.iter().flat_map(|entry| entry.products()).map(|one| one.name);
     let product = json!({ "enum": products.collect::<std::collections::BTreeSet<_>>() });
     let like = json!({ "anyOf": [product, { "type": "array", "items": product }] });
-    key("like", "The product whose defaults and limits apply; a list for several protocols.", like);
+    key(
+        "like",
+        "The product whose defaults and limits apply, such as `\"zookeeper-3.8\"`; short for the \
+         same key in the section of the protocol. A list names one product for each protocol that \
+         has one.",
+        like,
+    );
     key("nemesis", "Random faults.", of::<Nemesis>(g));
     key(
         "expect",
@@ -319,8 +329,13 @@ fn expect(catalogue: &Catalogue, generator: &mut SchemaGenerator) -> Value {
     let mut key = |name: &str, about: &str, schema: &Value| {
         keys.insert(name.to_string(), described(schema.clone(), about));
     };
-    key("holds", "Properties that must hold in every run, promised or not.", &properties);
-    key("breaks", "Properties that at least one run must violate.", &properties);
+    key(
+        "holds",
+        "Properties that must hold in every run, promised or not. `splitbrain list properties` \
+         shows all.",
+        &properties,
+    );
+    key("breaks", "Properties of which each must be violated in at least one run.", &properties);
     key("each", "Bounds for every single run.", &measures);
     key("all", "Bounds for all runs together.", &measures);
     let comparison = json!({ "type": "string", "examples": ["pbft > 3 x raft"] });

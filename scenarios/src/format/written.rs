@@ -31,7 +31,7 @@ pub(super) struct MessageLine {
     /// The first message on this link from this time on.
     #[schemars(with = "Time")]
     at: Option<Spanned<Time>>,
-    /// The second, third, … message from then on. Default: 1, the first.
+    /// The second, third, … message from `at` on. Default: `1`.
     #[schemars(with = "Option<u32>", range(min = 1))]
     nth: Option<Spanned<u32>>,
     /// The message is lost; a stream sends it again.
@@ -68,7 +68,8 @@ pub(super) struct OperationLine {
     #[serde(rename = "do")]
     #[schemars(with = "String")]
     what: Option<Spanned<String>>,
-    /// The state of the client's random generator. `splitbrain shrink` writes it; leave it out.
+    /// The state of the client's random generator, as 16 hexadecimal digits. `splitbrain shrink` writes it; leave it
+    /// out.
     #[schemars(with = "Option<String>", regex(pattern = r"^[0-9a-f]{16}$"))]
     draws: Option<Spanned<String>>,
 }

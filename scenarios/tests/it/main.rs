@@ -4,6 +4,7 @@ mod delays;
 mod errors;
 mod hostile;
 mod library;
+mod options;
 mod plans;
 mod reads;
 mod reference;

@@ -1,5 +1,5 @@
 //! `docs/reference/scenarios.md` against the schema, the reader and the catalogue: its keys, defaults, values, lists and
-//! examples.
+//! examples. `options.rs` writes its tables of options.
 //!
 //! A table of the page is known by the head of its first column, and belongs to the section that the heading above it
 //! names: below `` ## `[network]` `` every row of a table with the head `Key` is a key of `[network]`.
@@ -23,8 +23,6 @@ static PAGE: LazyLock<String> = LazyLock::new(|| {
 struct Row {
     /// The sections that the headings above it name: `raft`, `faults.on`, or nothing for the scenario itself.
     sections: Vec<String>,
-    /// What the nearest heading names, whatever that is.
-    heading: Option<String>,
     /// The head of the table's first column.
     table: String,
     cells: Vec<String>,
@@ -38,7 +36,8 @@ impl Row {
 
     /// The sections that have this key: `` `back-off` (`paxos`) `` is one of `[paxos]` alone.
     fn owners(&self) -> Vec<&str> {
-        let only = self.cells[0].find(" (`").map(|at| codes(&self.cells[0][at..]));
+        let at = self.cells[0].find(" (`").filter(|_| self.table == "Key");
+        let only = at.map(|at| codes(&self.cells[0][at..]));
         let sections = self.sections.iter().map(String::as_str);
         sections.filter(|section| only.as_ref().is_none_or(|only| only.contains(section))).collect()
     }
@@ -66,7 +65,7 @@ fn all() -> protocols::Catalogue {
 /// Every row that names something. One whose first cell is empty goes on with the row above it.
 fn rows() -> Vec<Row> {
     let (mut rows, mut table) = (Vec::<Row>::new(), None::<String>);
-    let (mut above, mut sections, mut heading) = (String::new(), vec![String::new()], None);
+    let (mut above, mut sections) = (String::new(), vec![String::new()]);
     let mut fenced = false;
     for line in PAGE.lines() {
         fenced ^= line.starts_with("```");
@@ -77,7 +76,6 @@ fn rows() -> Vec<Row> {
                 continue;
             };
             let names = codes(title);
-            heading = names.first().map(|name| name.to_string());
             let plain = |name: &&str| name.trim_matches(['[', ']']).to_owned();
             match (level, names.first()) {
                 ("##", _) => {
@@ -105,12 +103,13 @@ fn rows() -> Vec<Row> {
                 *all = format!("{all} {more}").trim().to_owned();
             }),
             None if cells[0].contains('`') => {
-                let (sections, heading) = (sections.clone(), heading.clone());
-                rows.push(Row { sections, heading, table: table.clone(), cells });
+                rows.push(Row { sections: sections.clone(), table: table.clone(), cells });
             }
             None => {}
         }
     }
+    // Only the command has this protocol.
+    rows.retain(|row| row.sections != ["program"]);
     rows
 }
 
@@ -151,7 +150,7 @@ fn listed(rows: &[Row]) -> BTreeMap<String, String> {
         let name = row.name();
         for section in row.owners() {
             match row.table.as_str() {
-                "Key" | "Option" => {
+                "Key" | "Option" | "Forms of" => {
                     add(format!("{section}.{name}"), row);
                     // `{ any = [numbers] }` and `{ median, p99 }` have keys of their own.
                     let tables = codes(&row.cells[1]).into_iter();
@@ -308,11 +307,10 @@ fn the_defaults_of_the_page_are_those_of_the_reader() {
         assert_eq!(meaning(&without), meaning(&with), "{with}");
         checked += 1;
     };
-    for row in of(&rows, "Key").chain(of(&rows, "Option")) {
+    for row in of(&rows, "Key") {
         let Some(default) = row.default() else { continue };
-        let load = row.heading.as_deref().filter(|_| row.table == "Option");
         for section in row.owners() {
-            check(section, load, "", &format!("{} = {default}", row.name()));
+            check(section, None, "", &format!("{} = {default}", row.name()));
         }
     }
     for row in of(&rows, "Argument") {
@@ -332,20 +330,19 @@ fn the_defaults_of_the_page_are_those_of_the_reader() {
 }
 
 #[test]
-fn the_example_of_each_key_fits_the_schema() {
+fn the_examples_of_the_tables_fit_the_schema() {
     let (schema, rows) = (schema(&all()), rows());
     let schema = jsonschema::validator_for(&schema).expect("a sound schema");
-    let tables = ["Key", "Option", "Fault", "Varies"];
+    let tables = ["Forms of", "Fault", "Varies"];
     for row in rows.iter().filter(|row| tables.contains(&row.table.as_str())) {
         for example in codes(row.cells.last().expect("an example")) {
-            let load = row.heading.as_deref().filter(|_| row.table == "Option");
             for section in row.owners() {
                 let section = match (row.table.as_str(), section) {
                     ("Fault", _) => "a fault",
                     (_, "variants") => "variants.one",
                     (_, section) => section,
                 };
-                let text = around(section, load, example);
+                let text = around(section, None, example);
                 let file: Value =
                     toml::from_str(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
                 let wrong: Vec<String> =

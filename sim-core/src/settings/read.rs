@@ -213,7 +213,7 @@ impl JsonSchema for Delay {
 pub(super) fn add_delay_of(network: &mut Schema) {
     let Some(keys) = network.get_mut("properties") else { return };
     keys["delay-of"] = json!({
-        "description": "Kinds of message, each with a delay that replaces `delay` or `topology` for it.",
+        "description": "At most 8 kinds of message, each with a delay that replaces `delay` or `topology` for it.",
         "type": "object",
         "additionalProperties": { "$ref": keys["delay"]["$ref"] },
         "maxProperties": MAX_KINDS

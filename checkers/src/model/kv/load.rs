@@ -21,12 +21,12 @@ pub struct KvLoad {
     pub appends: u32,
     /// The weight of compare-and-swap operations.
     pub cas: u32,
-    /// Which nodes answer reads.
+    /// The node that a client sends its reads to.
     pub reads: Reads,
     /// How often a client requests new members for the cluster, or asks who the members are. For protocols that can
     /// change their members.
     pub reconfigure: Chance,
-    /// How many members it requests. The nodes are random. 0 means a random number of members.
+    /// How many members a client requests with `reconfigure`. The nodes are random. 0 means a random number of members.
     pub members: u32,
     /// The key of the account that clients withdraw from.
     pub account: u32,
@@ -52,7 +52,7 @@ pub enum Recipe {
     Debits,
 }
 
-/// Which nodes answer reads.
+/// The node that a client sends its reads to.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Reads {

@@ -10,19 +10,19 @@ use sim_core::ClientContext;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct OrderLoad {
-    /// Orders that can succeed.
+    /// The weight of orders that can succeed, relative to the other weights.
     pub good: u32,
-    /// Orders from customers with little money, for articles of which few are left.
+    /// The weight of orders from customers with little money, for articles of which few are left.
     pub tight: u32,
-    /// Orders for zero pieces, which cannot be created.
+    /// The weight of orders for zero pieces, which cannot be created.
     pub empty: u32,
-    /// Orders from a customer without money, which cannot be charged.
+    /// The weight of orders from a customer without money, which cannot be charged.
     pub poor: u32,
-    /// Orders for an article that is sold out, which cannot be reserved.
+    /// The weight of orders for an article that is sold out, which cannot be reserved.
     pub sold_out: u32,
-    /// Orders to a place without delivery, which cannot be shipped.
+    /// The weight of orders to a place without delivery, which cannot be shipped.
     pub unreachable: u32,
-    /// Questions about the status of an order, or about the stock of an article.
+    /// The weight of questions about the status of an order, or about the stock of an article.
     pub questions: u32,
 }
 

@@ -16,8 +16,8 @@ pub struct Config {
     /// Time that a backup waits for the execution of a request, and a replica for the start of a new view,
     /// before it moves to the next view.
     pub timeout: Span = Span::millis(250),
-    /// `timeout` doubles with each failed view, up to this limit. The limit must be longer than the slowest
-    /// message takes.
+    /// `timeout` doubles with each failed view, up to this limit. The limit must be at least `timeout` and `status`,
+    /// and longer than the slowest message takes.
     pub longest_timeout: Span = Span::secs(2),
     /// Time between two checks whether a replica is stuck. If it is, it sends its progress to the others, and
     /// they send what it lacks.
@@ -28,8 +28,8 @@ pub struct Config {
     pub in_flight: u64 = 8,
     /// Number of sequence numbers between two checkpoints (the paper's K).
     pub checkpoint_every: u64 = 64,
-    /// Number of sequence numbers above the last stable checkpoint that a replica accepts (the paper's L). A
-    /// multiple of `checkpoint-every`, at least twice as large.
+    /// Number of sequence numbers above the last stable checkpoint that a replica accepts (the paper's L). A multiple
+    /// of `checkpoint-every`, at least twice as large, and at most 100 000.
     pub log_size: u64 = 128,
     /// If true, replicas execute and answer requests when they are prepared, before they are committed (TOCS
     /// 2002, section 5.1).

@@ -24,8 +24,8 @@ pub struct Config {
     /// executed everything that a majority has voted for. `lease`: by the leader alone while its lease lasts,
     /// otherwise as `quorum`. `local`: by any server from its own state, which is fast but not linearizable.
     pub reads: Reads = Reads::Quorum,
-    /// Largest clock drift that leases tolerate, in parts per million. If clocks drift more, two nodes may hold a
-    /// lease at the same time. 0: clocks must run exactly.
+    /// Largest clock drift that leases tolerate, in parts per million, below 1 000 000. If clocks drift more, two nodes
+    /// may hold a lease at the same time. 0: clocks must run exactly.
     pub lease_drift: u32 = 10_000,
     /// Maximum number of open slots after the last executed one (the paper's alpha). A change of acceptors takes
     /// effect this many slots later.

@@ -31,8 +31,8 @@ pub struct Config {
     /// If true, a leader steps down after the longest election timeout without answers from a majority. Voters then
     /// also ignore candidates while they hear from a leader (thesis, sections 4.2.3 and 6.2).
     pub check_quorum: bool = true,
-    /// Largest clock drift that leases tolerate, in parts per million. If clocks drift more, two nodes may hold a lease
-    /// at the same time. 0: clocks must run exactly.
+    /// Largest clock drift that leases tolerate, in parts per million, below 1 000 000. If clocks drift more, two nodes
+    /// may hold a lease at the same time. 0: clocks must run exactly.
     pub lease_drift: u32 = 10_000,
     /// Maximum number of entries in one AppendEntries message.
     pub batch: u64 = 256,

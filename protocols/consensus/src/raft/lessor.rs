@@ -19,18 +19,20 @@ pub struct Lessor {
     pub lease_check: Span,
     /// If true, a new leader adds the shortest election timeout to all leases.
     pub extend_on_election: bool,
-    /// If true, leases last whole seconds, and at least 1.5 times the shortest election timeout.
+    /// If true, leases last whole seconds, and at least 1.5 times the shortest election timeout. The report warns if
+    /// this changes `expiry`.
     pub min_ttl: bool,
     /// If true, the election timeout must be a range that starts between 5 heartbeats and 50 s, as etcd requires.
     pub check_times: bool,
     /// When a client gives up a lease that it cannot renew. `from-request`: 99 % of the expiry after its last request
     /// that succeeded. `from-answer`: the whole expiry after the answer. `two-thirds`: two thirds of it.
     pub deadline: Deadline,
-    /// How often a client looks at this deadline. 0s: it has an exact timer.
+    /// How often a client looks at its `deadline`. 0s: it has an exact timer.
     pub deadline_check: Span,
     /// How often a client looks whether a renewal is due. 0s: it has an exact timer.
     pub keep_alive_check: Span,
-    /// A watch stays at its member until this member has been silent for this time. 0s: it moves each second.
+    /// A watch stays at its member until this member has been silent for this time; c1 starts at n1, c2 at n2. 0s: it
+    /// moves each second.
     pub watch_keepalive: Span,
 }
 

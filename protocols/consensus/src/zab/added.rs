@@ -60,7 +60,7 @@ pub struct SessionTracker {
     /// of the client, which informs the leader with its own next ping; the client and its watch then stay at this
     /// server. Unless it is `log`, sessions expire only once in a tick.
     pub pings: Renewals,
-    /// The shortest session, in ticks (`minSessionTimeout`).
+    /// The shortest session, in ticks (`minSessionTimeout`). 0: no limit.
     pub min_session_ticks: u32,
     /// The longest session, in ticks (`maxSessionTimeout`). 0: no limit.
     pub max_session_ticks: u32,

@@ -19,7 +19,7 @@ pub struct Config {
     /// How long a server waits for better votes when a quorum supports its own (`finalizeWait`).
     pub finalize_wait: Span = Span::millis(20),
     /// If true, pings wait until everything that the server wrote before is on disk. A leader with a hanging disk then
-    /// falls silent, and another server is elected. If false, as in ZooKeeper, it stays the leader.
+    /// falls silent, and another server is elected. If false, as in ZooKeeper, it stays the leader, and writes fail.
     pub pings_wait_for_disk: bool = true,
     /// How reads are served. `sync`: by any server, after a transaction that the leader proposed later than the read
     /// has been committed. `log`: as transactions, like writes. `local`: by any server from its own state, as in

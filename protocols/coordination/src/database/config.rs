@@ -16,7 +16,8 @@ pub struct Config {
     pub deadlocks: Deadlocks = Deadlocks::Detection,
     /// The smallest thing that has a lock.
     pub granularity: Granularity = Granularity::Row,
-    /// If true, a scan locks its whole table, and other statements announce their locks on the levels above them.
+    /// If true, a scan locks its whole table, and other statements announce their locks on the levels above their row,
+    /// with `IS` or `IX`.
     pub intention_locks: bool = true,
     /// The time that a statement takes.
     pub statement: SpanRange = SpanRange::millis(2, 6),

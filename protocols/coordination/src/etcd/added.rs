@@ -71,7 +71,8 @@ common::with_defaults! {
 pub struct Election {
     /// `kubernetes`: a candidate takes over a lease that it has seen unchanged for this time.
     pub lease_duration: Span = Span::secs(15),
-    /// `kubernetes`: the leader stops if it has tried to renew its lease for this time.
+    /// `kubernetes`: a leader that has tried to renew its lease for this time exits, and starts again as a new
+    /// candidate.
     pub renew_deadline: Span = Span::secs(10),
     /// `kubernetes`: the time between two attempts. Candidates add up to 1.2 times this time.
     pub retry_period: Span = Span::secs(2),

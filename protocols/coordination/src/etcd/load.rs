@@ -18,7 +18,7 @@ pub struct Load {
     pub work: SpanRange = SpanRange::millis(200, 500),
     /// Whether the database refuses payments with old fencing tokens.
     pub fenced: bool = true,
-    /// The number of keys that clients copy.
+    /// `copies`: the number of keys that clients copy.
     pub keys: u32 = 3,
     /// The planted bugs, from the options of the protocol.
     #[serde(skip)]

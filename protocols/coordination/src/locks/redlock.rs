@@ -30,7 +30,8 @@ impl Kind for Independent {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// If true, a crash loses the key. Otherwise each change is on disk before it is answered (`appendfsync always`).
+    /// If true, a crash loses the key (`appendonly no`). Otherwise each change is on disk before it is answered
+    /// (`appendfsync always`).
     pub in_memory: bool,
     /// How long an instance does not answer after a restart. With `in-memory`, it must be longer than the expiry.
     pub restart_delay: Span,

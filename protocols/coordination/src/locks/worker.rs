@@ -25,7 +25,8 @@ pub struct Load {
     pub expiry: Span = Span::secs(30),
     /// How long a worker holds the lock before it pays.
     pub work: SpanRange = SpanRange::millis(200, 500),
-    /// Whether the database refuses payments with old fencing tokens. Redis and Redlock have no such tokens.
+    /// Whether the database refuses payments with old fencing tokens. Redis and Redlock have no such tokens, and refuse
+    /// `true`. Default: true for `lock-service`, otherwise false.
     pub fenced: bool = true,
     /// The planted bugs, from the options of the protocol.
     #[serde(skip)]

@@ -12,7 +12,7 @@ common::with_defaults! {
 pub struct Load {
     /// What the clients do. `load` sets this.
     pub recipe: Recipe = Recipe::Lock,
-    /// The time after which a session ends if its client does not renew it.
+    /// The time after which a session ends if its client does not renew it. Clients renew it after a third.
     pub expiry: Span = Span::secs(30),
     /// How long a piece of work takes, for example under a lock.
     pub work: SpanRange = SpanRange::millis(200, 500),

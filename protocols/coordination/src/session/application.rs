@@ -27,11 +27,13 @@ common::with_defaults! {
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Application {
     /// If false, a holder neither renews its lock nor looks at the time, as with a plain `SET NX PX`.
+    /// `mutual-exclusion` is then not promised. ZooKeeper's client always renews.
     pub renew: bool = true,
     /// What a holder does when it has lost the lock or may have lost it.
     pub on_lost: OnLost = OnLost::Stop,
-    /// A worker gives up its turn if it does not get the lock in this time. Not set: a worker in a queue waits without
-    /// a limit, and one that polls tries once in each turn.
+    /// A worker gives up its turn if it does not get the lock in this time. Until then, one that polls tries every 100
+    /// ms, or with `backoff`. Without this key, a worker in a queue waits without a limit, and one that polls tries
+    /// once in each turn.
     pub acquire_timeout: Option<Span> = None,
 }
 }

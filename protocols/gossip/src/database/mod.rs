@@ -26,7 +26,8 @@ options! {
     GossipOptions {
         /// Age at which nodes drop a death certificate. Default: never.
         keep_certificates: Option<Span>,
-        /// Number of nodes that keep a dormant copy of each expired certificate.
+        /// Number of nodes that keep a dormant copy of each expired certificate, and spread it again when they meet the
+        /// deleted value.
         dormant: u32,
         /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
         bugs: Vec<Bug>,

@@ -12,10 +12,10 @@ pub const ADDITIONS: Additions =
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct RumourOptions {
-    /// The counter of a rumour counts rounds. It restarts after a round in which any peer needed the rumour, and grows
-    /// after a round in which all peers knew it.
+    /// With `feedback` and a counter: the counter of a rumour counts rounds. It restarts after a round in which any
+    /// peer needed the rumour, and grows after a round in which all peers knew it.
     pub reset_counter: bool,
-    /// In lockstep: a peer that first heard a rumour in this round still counts as needing it.
+    /// With `feedback` in `lockstep`: a peer that first heard a rumour in this round still counts as needing it.
     pub known_at_round_start: bool,
 }
 

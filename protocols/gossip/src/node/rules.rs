@@ -146,7 +146,7 @@ macro_rules! options {
         #[derive(serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
         #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
         pub struct $name {
-            /// Time between two calls of a node.
+            /// Time between two calls of a node, from 1 ms to 1 minute.
             pub round: sim_core::Span,
             /// All nodes start their rounds together, and pass on only what they had at that time, as the formulas
             /// assume.
@@ -155,7 +155,7 @@ macro_rules! options {
             pub fanout: u8,
             /// A node sends each of its own updates to all others at once.
             pub direct_mail: bool,
-            /// Nodes compare digests and send what is missing, in this direction.
+            /// Nodes compare digests (versions without values) and send what is missing, in this direction.
             pub anti_entropy: $crate::node::Exchange,
             /// Number of rounds from one anti-entropy call to the next.
             pub anti_entropy_every: u8,

@@ -10,13 +10,14 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// The number of replicas of each key. In a smaller cluster, n, r and w are lowered to the number of nodes.
+    /// The number of replicas of each key. `n`, `r` and `w` are lowered to the number of nodes on the smallest ring,
+    /// with a warning.
     pub n: u32 = 3,
     /// The number of answers that a read waits for.
     pub r: u32 = 2,
     /// The number of acknowledgements that a write waits for.
     pub w: u32 = 2,
-    /// The number of positions of each node on the ring.
+    /// The number of positions of each node on the ring, at most 256.
     pub virtual_nodes: u32 = 16,
     /// Whether the next nodes on the ring substitute for silent replicas, and hand the writes off later.
     pub sloppy: bool = false,
@@ -26,25 +27,29 @@ pub struct Config {
     pub fan_out: FanOut = FanOut::All,
     /// Whether reads update outdated replicas.
     pub read_repair: ReadRepair = ReadRepair::Background,
-    /// Whether a read waits until it has found everything that its client has read or written before.
+    /// Whether a read waits until it has found everything that its client has read or written before. Needs `conflicts
+    /// = "siblings"`.
     pub sessions: bool = false,
     /// Whether replicas compare their Merkle trees and exchange the keys that differ.
     pub anti_entropy: bool = true,
-    /// The number of levels below the root of a Merkle tree.
+    /// The number of levels below the root of a Merkle tree, at most 10.
     pub merkle_depth: u32 = 4,
-    /// How often a node hands off its hints, probes silent nodes and starts anti-entropy with one peer.
+    /// How often a node hands off its hints, probes silent nodes, starts anti-entropy with one peer and reports about
+    /// the ring.
     pub repair_interval: Span = Span::millis(500),
     /// The time after which a silent node is suspected. A coordinator gives up after ten timeouts.
     pub timeout: Span = Span::millis(200),
     /// Which node coordinates a request.
     pub coordinator: Coordinator = Coordinator::Replica,
-    /// A coordinator keeps hints for a replica until it has been silent for this time. "0s": it keeps none.
+    /// A coordinator keeps hints for a replica until it has been silent for this time. 0s: it keeps none. Not with
+    /// `sloppy`.
     pub hint_window: Span = Span::ZERO,
-    /// When replicas remove the tombstones that deletes leave.
+    /// When replicas remove the tombstones that deletes leave. With `sessions`, it must be `"keep"`.
     pub tombstones: Tombstones = Tombstones::Keep,
-    /// How long a tombstone stays: gc_grace_seconds in Cassandra, delete_mode in Riak.
+    /// How long a tombstone stays: `gc_grace_seconds` in Cassandra, `delete_mode` in Riak. Default: `"10d"`.
     pub tombstone_grace: Span = Span::secs(864_000),
     /// The nodes that join or leave the ring, one after the other. A node whose first change is a join starts outside.
+    /// Not with `sloppy`, `sessions` or `tombstones = "reap"`.
     pub ring_changes: Vec<RingChange> = Vec::new(),
     /// Whether a joining node gets the data of its keys before it serves reads.
     pub auto_bootstrap: bool = true,

@@ -14,7 +14,7 @@ pub struct Config {
     pub application: Application = Application::Money,
     /// The time between two steps of the application at one node.
     pub think: SpanRange = SpanRange::millis(5, 50),
-    /// How many nodes start snapshots, counted from n1.
+    /// How many nodes start snapshots, counted from n1. It is lowered to the number of nodes, with a warning.
     pub initiators: u32 = 1,
     /// The time from the end of a snapshot until its initiator starts the next.
     pub interval: Span = Span::millis(200),

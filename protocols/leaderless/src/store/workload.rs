@@ -38,11 +38,11 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct StoreLoad {
-    /// What clients use the store for. Each load sets this to its own name.
+    /// What clients use the store for. Default: the name of the load.
     business: Business = Business::Objects,
     /// The number of objects or carts.
     keys: NonZeroU16 = NonZeroU16::new(3).expect("not zero"),
-    /// The probability that an operation is a write.
+    /// The probability that an operation is a write. A client always reads a key after 8 puts.
     writes: Chance = Chance::percent(50),
     /// The probability that a write of an object deletes it.
     deletes: Chance = Chance::percent(0),
@@ -50,7 +50,8 @@ pub struct StoreLoad {
     balance: u32 = 1_000,
     /// The number of seats.
     seats: u32 = 20,
-    /// Whether c1 always asks n1, c2 asks n2, and so on. Otherwise clients ask a random node.
+    /// Whether c1 always asks n1, c2 asks n2, and so on, even if that node is down. Otherwise clients ask a random
+    /// node.
     sticky: bool = false,
 }
 }

@@ -53,9 +53,10 @@ pub struct Options {
     /// The options of the failure detector among the servers of all data centers. Not set: those of `swim`, with five
     /// times the period and the timeout.
     pub wan: Option<swim::Config> = None,
-    /// Time between two rounds of gossip among these servers. Not set: a fifth of their period.
+    /// Time between two rounds of gossip among the servers of all data centers. Not set: a fifth of the period of
+    /// `wan`.
     pub wan_gossip_interval: Option<Span> = None,
-    /// Time for which they still gossip to a server that they list as dead.
+    /// Time for which the servers of all data centers still gossip to a server that they list as dead.
     pub wan_gossip_to_the_dead: Span = Span::ZERO,
     /// Number of services. The applications belong to them in turn, and each calls the service after its own.
     pub services: u32 = 1,
@@ -150,9 +151,9 @@ pub struct Usage {
     /// What applications do with the key-value store. `none`. `cas`: read a counter, and write the next number with
     /// compare-and-set. `put`: the same without a condition. `random`: all operations, also with sessions.
     pub edits: Edits = Edits::None,
-    /// Number of keys that they edit.
+    /// Number of keys that applications edit.
     pub keys: u32 = 1,
-    /// What they follow with blocking queries: `none`, the first `key`, or the `service` that they call.
+    /// What applications follow with blocking queries: `none`, the first `key`, or the `service` that they call.
     pub watch: Watch = Watch::None,
     /// How long a server holds a blocking query if nothing changes. At most 10 minutes. With 0s, applications poll.
     pub wait: Span = Span::secs(10),

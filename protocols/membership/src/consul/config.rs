@@ -68,7 +68,7 @@ common::with_defaults! {
 pub struct Config {
     /// Number of data centers: 1 or 2. With 2, the nodes with odd numbers form the first one.
     pub datacenters: u32 = 1,
-    /// Number of servers in each data center: its last nodes, or all if it has fewer.
+    /// Number of servers in each data center: its last nodes, or all if it has fewer. More `nodes` only add agents.
     pub servers: u32 = 3,
     /// How lookups are served. `default`: by the leader under its lease. `consistent`: by the leader after a majority
     /// has confirmed it. `stale`: by any server, which is not linearizable.
@@ -89,11 +89,14 @@ pub struct Config {
     pub lock_delay: Span = Span::secs(15),
     /// Time between two renewals of a session, and between two attempts to acquire the lock.
     pub renew: Span = Span::secs(1),
-    /// A holder stops using the lock this long after it sent the last renewal that succeeded.
+    /// A holder stops using the lock this long after it sent the last renewal that succeeded. This belongs to the
+    /// application, not to Consul.
     pub holder_timeout: Span = Span::secs(10),
-    /// Changes of the access rules, such as `{ at = "5s", client = 2, resource = "key", access = "read" }`.
+    /// Changes of the access rules, which c1 requests as the operator. Without a rule, a client may write. Example: `{
+    /// at = "5s", client = 2, resource = "key", access = "read" }`.
     pub rules: Vec<RuleChange> = Vec::new(),
-    /// The options of the failure detector; `splitbrain explain swim` lists them.
+    /// The options of the failure detector among the agents, except `bugs`; `splitbrain explain swim` lists them.
+    /// Default: those of SWIM.
     pub swim: swim::Config = swim::Config::default(),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
     pub bugs: Vec<Bug> = Vec::new(),

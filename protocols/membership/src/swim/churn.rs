@@ -34,12 +34,13 @@ impl From<Names> for String {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Change {
-    /// The time. In a range, each node draws its own.
+    /// When the nodes join or leave. In a range, each node draws its own.
     pub at: SpanRange,
     /// The nodes that join. A node starts outside the group if its first change is a join.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub join: Option<Names>,
-    /// The member that they contact. It must have no changes itself. The default is the first such node.
+    /// The seed: the member that joining nodes contact. It must be permanent: it neither joins nor leaves. Default: the
+    /// first permanent member.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub through: Option<Names>,
     /// The nodes that leave.
@@ -59,6 +60,7 @@ common::with_defaults! {
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Churn {
     /// Joins and leaves, in the order of their times: `{ at = "5s..9s", join = "n8" }`, `{ at = "20s", leave = "n3" }`.
+    /// Each node must join and leave in turn.
     pub changes: Vec<Change> = Vec::new(),
     /// Time after which a joining node contacts its seed member again.
     pub retry_join: Span = Span::secs(30),

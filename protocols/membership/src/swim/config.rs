@@ -28,7 +28,7 @@ common::with_defaults! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Config {
-    /// The protocol period: each member starts one probe in this time.
+    /// The protocol period: each member starts one probe in this time. From 1 ms to 1 h.
     pub period: Span = Span::secs(1),
     /// Time that a member waits for an answer to its ping before it asks relays. Shorter than `period`.
     pub timeout: Span = Span::millis(500),
@@ -39,13 +39,15 @@ pub struct Config {
     /// A suspect has this many periods, times log10(n) above 10 members, to refute. 0: no suspicion; one failed probe
     /// declares a member dead.
     pub suspicion: u32 = 4,
-    /// If true, members use Lifeguard: local health, longer suspicions without confirmations, and the buddy system.
+    /// If true, members use Lifeguard: they probe up to 8 times as slowly (local health), suspect up to 6 times as long
+    /// until other members confirm, and use the buddy system.
     pub lifeguard: bool = true,
     /// A member sends each update this many times, multiplied by log10(n + 1) rounded up.
     pub retransmit: u32 = 4,
     /// Maximum number of updates in one message.
     pub piggyback: u32 = 6,
-    /// Number of members that receive new updates five times per period. 0: only probes carry updates, as in the paper.
+    /// Number of members that receive new updates in each round of gossip. 0: only probes carry updates, as in the
+    /// paper.
     pub fanout: u32 = 3,
     /// Time between two exchanges of the whole list, with one live and one dead member.
     pub push_pull: Span = Span::secs(30),

@@ -36,19 +36,21 @@ common::with_defaults! {
 pub struct Mechanisms {
     /// If true, a member also pings a silent target over TCP, while it asks relays.
     pub tcp_pings: bool = false,
-    /// Confirmations that reduce a suspicion to the shortest time: `three`, or `by-suspicion` for `suspicion` - 2.
+    /// Confirmations that reduce a suspicion to the shortest time. `three`: 3, from 5 members. `by-suspicion`:
+    /// `suspicion` - 2, from `suspicion` members. Smaller groups use the shortest time.
     pub confirmations: Confirmations = Confirmations::Three,
-    /// What poor health stretches: `period-and-timeout`, or only the `deadline` of an unanswered probe.
+    /// What poor health stretches: `period-and-timeout`, or only the `deadline` of a probe without an answer over UDP.
     pub health_stretches: Stretches = Stretches::PeriodAndTimeout,
     /// If true, a relay reports a silent target before the period of the probe ends. If false, it waits for `timeout`.
     pub early_nacks: bool = true,
-    /// Time between two rounds of gossip. The default is a fifth of `period`.
+    /// Time between two rounds of gossip. Default: a fifth of `period`.
     pub gossip_interval: Option<Span> = None,
     /// Time for which a member still gossips to a member that it lists as dead.
     pub gossip_to_the_dead: Span = Span::ZERO,
     /// If true, `push-pull` is twice as long above 32 members, three times as long above 64, and so on.
     pub scale_push_pull: bool = false,
-    /// If true, a member also exchanges its list with a dead member at each `push-pull`, as Serf does.
+    /// If true, a member also exchanges its list with a dead member at each `push-pull`. Serf and Consul do this,
+    /// memberlist alone does not.
     pub reconnect: bool = true,
 }
 }

@@ -37,26 +37,27 @@ pub struct Config {
     /// `orchestrated`: an orchestrator calls one service after another. `choreographed`: each service starts
     /// when it receives the event of the previous step.
     pub style: Style = Style::Orchestrated,
-    /// If true, the second node is a standby for the orchestrator, and the last node stores the log of both.
+    /// If true, the second node is a standby for the orchestrator, and the last node stores the log of both. Needs
+    /// `style = "orchestrated"`.
     pub fail_over: bool = false,
     /// What happens when a saga needs data that an open saga has changed. `none`: it changes the data; there
     /// are no semantic locks. `refuse`: its step is refused and the saga is undone; after the pivot step, it
     /// waits. `wait`: its step waits for the end of the other saga, at most for `step-timeout`.
     pub locks: Locks = Locks::None,
-    /// Time that an orchestrator waits for an answer before it asks again.
+    /// Time that an orchestrator waits for an answer before it asks again. At least 1 ms.
     pub resend: Span = Span::millis(50),
-    /// Time limit for each step up to the pivot step. If a step takes longer, the saga is undone.
+    /// Time limit for each step up to the pivot step. If a step takes longer, the saga is undone. Longer than `resend`.
     pub step_timeout: Span = Span::millis(400),
-    /// Time that a service waits for the acknowledgement of an event before it sends the event again.
+    /// Time that a service waits for the acknowledgement of an event before it sends the event again. At least 1 ms.
     pub redelivery: Span = Span::millis(50),
     /// Number of times that an event is sent before it becomes a dead letter. 0: no limit.
     pub deliveries: u32 = 20,
-    /// Time after which the first service asks what became of a choreographed saga that has not ended. It
-    /// asks again after the same time.
+    /// Time after which the first service asks what became of a choreographed saga that has not ended. It asks again
+    /// after the same time. At least 1 ms.
     pub watchdog: Span = Span::millis(800),
-    /// Time between two heartbeats from the orchestrator to its standby.
+    /// Time between two heartbeats from the orchestrator to its standby. At least 1 ms.
     pub heartbeat: Span = Span::millis(50),
-    /// Time without a heartbeat after which the standby takes over.
+    /// Time without a heartbeat after which the standby takes over. Longer than `heartbeat`.
     pub takeover: Span = Span::millis(250),
     /// Probability that a service cannot run a local transaction and must be asked again, at most `"50%"`.
     /// `"0%"`: never.

@@ -15,7 +15,7 @@ common::with_defaults! {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct SwitchOptions {
-    /// With `stonith`: n2 is a power switch, and a takeover waits for its confirmation.
+    /// With `stonith` and at least 3 nodes: n2 is a power switch, and a takeover waits for its confirmation.
     pub power_switch: bool = false,
     /// How long the switch needs to cut the power.
     pub switch_time: SpanRange = SpanRange::exactly(Span::millis(500)),

@@ -12,7 +12,8 @@ common::with_defaults! {
 pub struct Config {
     /// The length of the lease. The leader renews it three times in this time.
     pub lease: Span = Span::secs(3),
-    /// The largest clock drift that the leader allows for, in parts per million.
+    /// The largest clock drift ρ that the leader allows for, in parts per million. Of a lease of length L, it relies on
+    /// L(1 − ρ)/(1 + ρ).
     pub drift_ppm: u32 = 10_000,
     /// How often the other candidates ask for the lease.
     pub retry: Span = Span::millis(100),

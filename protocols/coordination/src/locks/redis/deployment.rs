@@ -9,7 +9,7 @@ use sim_core::{NodeId, SettingWarning, Span};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Mode {
-    /// A majority of the servers promotes it at once.
+    /// A majority of the nodes promotes it at once, and the old primary stops when it hears of this.
     Simple,
     /// Sentinels promote it, with the steps and the timers of Redis Sentinel.
     Sentinel,
@@ -22,23 +22,25 @@ common::with_defaults! {
 pub struct Deployment {
     /// How a replica becomes the primary. The options of sentinels, replicas and `WAIT` need `"sentinel"`.
     pub failover: Mode = Mode::Simple,
-    /// The first N nodes run a server. Default: the nodes without a sentinel, or all nodes if there are none.
+    /// The first N nodes run a server, and n1 starts as the primary. Default: the nodes without a sentinel, or all
+    /// nodes if there are none.
     pub servers: Option<u32> = None,
     /// The last N nodes run a sentinel. Default: all nodes.
     pub sentinels: Option<u32> = None,
-    /// The number of sentinels that must miss the primary before a failover starts. Default: their majority.
+    /// The number of sentinels that must miss the primary before a failover starts. Default: a majority.
     pub quorum: Option<u32> = None,
     /// The time limit of each step of a failover. A sentinel tries again after twice this time.
     pub failover_timeout: Span = Span::secs(180),
     /// A primary refuses commands while it has fewer good replicas.
     pub min_replicas_to_write: u32 = 0,
-    /// A replica is good for this time after its last acknowledgement.
+    /// A replica is good for this time after its last acknowledgement, in whole seconds.
     pub min_replicas_max_lag: Span = Span::secs(10),
     /// How long a primary waits before it replaces all data of a replica.
     pub repl_diskless_sync_delay: Span = Span::secs(5),
     /// `WAIT` follows each grant and extension. It counts only if this many replicas acknowledge it.
     pub wait_replicas: u32 = 0,
-    /// The timeout of `WAIT`. It should be shorter than the `timeout` of the clients.
+    /// The timeout of `WAIT`. After it, the worker releases a take and repeats an extension. The report warns unless it
+    /// is below `clients.timeout`.
     pub wait_timeout: Span = Span::millis(400),
     /// Planted bugs, which test the checkers. `splitbrain list bugs` shows all.
     pub bugs: Vec<Bug> = Vec::new(),

@@ -46,15 +46,15 @@ common::with_defaults! {
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[schemars(rename = "ConsulLoad")]
 pub struct Load {
-    /// Whether they look up the healthy instances, and call one of them.
+    /// Whether applications look up the healthy instances, and call one of them.
     pub lookups: bool = true,
     /// The share of the lookups that ask the other data center.
     pub remote: Chance = Chance::NEVER,
-    /// Whether they ask the other data center if their own has no healthy instance.
+    /// Whether applications ask the other data center if their own has no healthy instance.
     pub failover: bool = false,
-    /// Whether they take the lock, and write to the database while they hold it.
+    /// Whether applications take the lock, and write to the database while they hold it.
     pub locks: bool = false,
-    /// How long they hold the lock before they write.
+    /// How long applications hold the lock before they write.
     pub work: SpanRange = SpanRange::millis(200, 500),
 }
 }
