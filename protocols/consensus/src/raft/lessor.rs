@@ -13,7 +13,7 @@ use sim_core::{Span, SpanRange};
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub struct Lessor {
     /// Who answers the renewal of a lease. `log`: the leader, after a majority has it in its log. `leader`: the leader
-    /// alone, from its memory.
+    /// alone, from its memory. `connected` is only for ZooKeeper.
     pub keep_alives: Renewals,
     /// How often the leader looks for expired leases. 0s: at each heartbeat.
     pub lease_check: Span,

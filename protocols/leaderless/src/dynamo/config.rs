@@ -106,7 +106,7 @@ pub enum Tombstones {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RingChange {
-    /// When it starts, if the change before it has ended.
+    /// When the change starts, if the one before it has ended.
     pub at: Span,
     /// The node that joins, such as "n4".
     #[serde(default, skip_serializing_if = "Option::is_none")]

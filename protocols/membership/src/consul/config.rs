@@ -55,9 +55,9 @@ pub struct RuleChange {
     pub at: Span,
     /// The number of the client whose token it concerns: 2 for c2.
     pub client: u32,
-    /// `service`, `session` or `key`.
+    /// What the rule is about.
     pub resource: Resource,
-    /// `deny`, `read` or `write`.
+    /// What the client may do from then on.
     pub access: Access,
 }
 
