@@ -34,8 +34,8 @@ pub struct Settings {
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 #[schemars(transform = read::add_delay_of)]
 pub struct NetworkSettings {
-    /// Time that a message takes from sender to receiver, before faults. It is drawn for each message. Default:
-    /// `"1ms..10ms"`.
+    /// Time that a message takes from sender to receiver, before faults. It is drawn for each message.
+    #[schemars(extend("default" = "1ms..10ms"))]
     pub delay: Delay,
     /// A named layout of sites, instead of `delay`. `splitbrain list topologies` shows all.
     pub topology: Option<String>,

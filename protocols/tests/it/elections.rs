@@ -35,7 +35,17 @@ fn bully(n: u64, initiator: u64) -> [u64; 3] {
 
 #[test]
 fn bully_takes_m_squared_plus_n_minus_2_messages_for_each_initiator() {
-    for n in 3..=50 {
+    bully_takes_m_squared_plus_n_minus_2_messages(3..=20);
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn slow_bully_takes_m_squared_plus_n_minus_2_messages_in_large_clusters() {
+    bully_takes_m_squared_plus_n_minus_2_messages(21..=50);
+}
+
+fn bully_takes_m_squared_plus_n_minus_2_messages(sizes: std::ops::RangeInclusive<u64>) {
+    for n in sizes {
         for initiator in 1..n {
             let m = n - initiator;
             let [election, ok, coordinator] = bully(n, initiator);

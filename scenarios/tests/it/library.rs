@@ -162,7 +162,7 @@ fn every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
         for (scenario, subject) in scenario.members() {
             let runner = Runner::new(crate::all(), shipped.name, scenario, subject, &[])
                 .unwrap_or_else(|problem| panic!("{}: {problem}", shipped.name));
-            // `.ci/run` runs the largest clusters once.
+            // `.ci/thorough` runs the largest clusters.
             if runner.case(0).nodes > 10_000 {
                 continue;
             }

@@ -128,7 +128,7 @@ pub struct Load {
     pub consistency: Consistency,
     /// The neighbours that `broadcast` suggests to the nodes.
     pub topology: Topology,
-    /// The number of keys that are in use at the same time.
+    /// The number of keys that are in use at the same time. Default: 10 for transactions, otherwise 3.
     pub key_count: u32,
     /// A new key replaces one that has had this many writes.
     pub max_writes_per_key: u32,
