@@ -141,7 +141,8 @@ fn chang_and_roberts_take_the_published_counts_when_all_nodes_start() {
 }
 
 #[test]
-fn names_take_n_times_the_harmonic_number_of_hops_on_average() {
+#[ignore = "needs thousands of rings"]
+fn slow_names_take_n_times_the_harmonic_number_of_hops_on_average() {
     const RINGS: u64 = 3_000;
     let mut bits = 0x9e37_79b9_7f4a_7c15_u64;
     let mut below = |n: u64| {
