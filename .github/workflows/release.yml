@@ -12,7 +12,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: |
-          apt-get update && apt-get install -y jq
+          apt-get update && apt-get install -y help2man jq
           git config --global --add safe.directory "$PWD"
       - run: scripts/package
       - name: The tag names the version

@@ -101,26 +101,33 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
         (tally.promised || tally.unpromised > 0) && !is_meant(summary, &tally.property)
     };
     let cases: Vec<&PropertyTally> = summary.properties.iter().filter(counts).collect();
-    let missed: Vec<_> =
-        summary.expectations.iter().filter(|expectation| expectation.met.is_some()).collect();
-    let count = (cases.len() + missed.len()).max(1) as u64;
+    let missed = &summary.expectations;
+    let is_empty = summary.seeds.run == 0;
+    let tests = cases.len() + missed.len() + usize::from(is_empty);
+    let count = tests.max(1) as u64;
+    let is_open = |tally: &&&PropertyTally| {
+        matches!(verdict(summary, tally), Verdict::Unknown | Verdict::NotJudged)
+    };
+    let skipped = cases.iter().filter(is_open).count()
+        + missed.iter().filter(|expectation| expectation.met.is_none()).count()
+        + usize::from(is_empty);
     let share = seconds(Span(summary.virtual_time.0 / count));
     let failures = cases.iter().filter(|tally| tally.broken > 0).count()
         + missed.iter().filter(|expectation| expectation.met == Some(false)).count();
     let name = escaped(&format!("{} {}", summary.protocol, summary.scenario));
     let _ = writeln!(
         out,
-        "  <testsuite name=\"{name}\" tests=\"{}\" failures=\"{failures}\" errors=\"0\" skipped=\"{}\" \
-         time=\"{}\">",
-        cases.len() + missed.len(),
-        cases
-            .iter()
-            .filter(|tally| {
-                matches!(verdict(summary, tally), Verdict::Unknown | Verdict::NotJudged)
-            })
-            .count(),
+        "  <testsuite name=\"{name}\" tests=\"{tests}\" failures=\"{failures}\" errors=\"0\" \
+         skipped=\"{skipped}\" time=\"{}\">",
         seconds(summary.virtual_time),
     );
+    if is_empty {
+        let _ = writeln!(
+            out,
+            "    <testcase classname=\"{name}\" name=\"runs\" time=\"{share}\"><skipped \
+             message=\"no run was completed\"/></testcase>"
+        );
+    }
     for tally in cases {
         case(out, summary, tally, stories, &share);
     }
@@ -135,7 +142,8 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
                     "><failure message=\"{measured}\">{what}: {measured}</failure></testcase>"
                 );
             }
-            _ => out.push_str("/>\n"),
+            Some(true) => out.push_str("/>\n"),
+            None => out.push_str("><skipped message=\"not judged: too few runs\"/></testcase>\n"),
         }
     }
     let warnings = warnings(summary, false).into_iter().map(|text| format!("\nWarning: {text}."));

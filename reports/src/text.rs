@@ -285,7 +285,10 @@ impl Report<'_> {
         if let Some(seed) = hunt.cut {
             // A search with a time limit has no last seed.
             let end = Some(hunt.seeds.1).filter(|end| *end < u64::MAX / 2);
-            let of = end.map_or(String::new(), |end| format!(" of {}", count(end)));
+            let of = end.map_or(String::new(), |end| match hunt.seeds.0 {
+                0 => format!(" of {}", count(end)),
+                _ => format!("; the last would be {}", count(end - 1)),
+            });
             let mut text = format!("Stopped before seed {}{of}.", count(seed));
             if hunt.after_cut > 0 {
                 let runs = counted(hunt.after_cut, "run");

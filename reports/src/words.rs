@@ -104,7 +104,12 @@ pub(crate) fn seeds_run(summary: &Summary) -> String {
     if let Some(hunt) = &summary.hunt {
         let (from, to) = (hunt.seeds.0, hunt.cut.unwrap_or(hunt.seeds.1));
         let share = hunt.shard.map(|(one, of)| format!(", part {one} of {of}"));
-        return format!("Seeds {from} to {}{}", to.saturating_sub(1), share.unwrap_or_default());
+        let last = to.saturating_sub(1);
+        let seeds = match hunt.after_cut {
+            0 => format!("Seeds {from} to {last}"),
+            _ => format!("{run} seeds from {from}"),
+        };
+        return seeds + &share.unwrap_or_default();
     }
     match run {
         0 => "No seeds".to_owned(),

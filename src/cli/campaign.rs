@@ -122,6 +122,10 @@ pub fn tell(
     if is_empty {
         exit = exit.and(nothing_to_do(app, runner, hunted.search, is_strict));
     }
+    if summary.seeds.run == 0 && hunted.cut.is_some() && !app.is_stopped() {
+        app.warn(&format!("{}: no run was completed in time; allow more time", runner.name));
+        exit = exit.and(if is_strict { Exit::Undecided } else { Exit::Held });
+    }
     Told { exit, summary }
 }
 

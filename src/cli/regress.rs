@@ -40,6 +40,9 @@ impl Regressions<'_> {
     /// If the directory exists and cannot be read.
     pub fn play(&self, app: &App) -> Result<Vec<Known>, String> {
         let but: Vec<PathBuf> = self.but.iter().flat_map(std::fs::canonicalize).collect();
+        if self.folder != Path::new("regressions") && !self.folder.exists() {
+            app.warn(&format!("{} does not exist, so no regression runs", self.folder.display()));
+        }
         let mut all = Vec::new();
         for path in files(self.folder, "toml")? {
             let is_named = std::fs::canonicalize(&path).is_ok_and(|path| but.contains(&path));
@@ -61,12 +64,11 @@ impl Regressions<'_> {
                 continue;
             }
             if external::is_other_program(&subject.options) {
-                if !app.manner.quiet {
-                    terminal::note(&format!(
-                        "Skipped {}: it needs --allow for its program",
-                        source.name
-                    ));
-                }
+                // It may be this program under another path, or with other arguments.
+                terminal::note(&format!(
+                    "Skipped {}: it needs --allow for its program",
+                    source.name
+                ));
                 continue;
             }
             let bugs = names::bugs_of(app.catalogue, &subject.protocol, self.bugs);

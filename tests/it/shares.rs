@@ -1,6 +1,6 @@
 //! `fuzz --shard` and `merge`: the shares of a search give the result of one machine, and hide nothing.
 
-use crate::fuzz::{BUGGY, REGRESSION, contents, with_swarm};
+use crate::fuzz::{BUGGY, REGRESSION, SWARM, contents, with_swarm};
 use crate::room::Room;
 use serde_json::Value;
 
@@ -86,4 +86,45 @@ fn a_share_that_a_signal_ended_says_so_and_its_merge_does_not_pass() {
     );
     let said = room.run("merge s.json").ended(130);
     assert!(said.err.contains("s.json: this part was interrupted"), "{}", said.err);
+}
+
+#[cfg(unix)]
+#[test]
+fn the_second_scenario_does_not_wait_for_500_runs_of_the_first() {
+    let room = with_swarm();
+    room.write("slow.toml", SWARM.replace("\"3s\"", "\"60s\""));
+    room.write(
+        "broken.toml",
+        SWARM.replace("[swarm]", "[swarm]\nraft.bugs = [[\"reply-before-fsync\"]]"),
+    );
+    let words = "fuzz slow.toml broken.toml --max-time 1h --format json";
+    let mut child = crate::fuzz::that_has_found(&room, words, std::process::Stdio::piped());
+    let status = std::process::Command::new("kill").arg(child.id().to_string()).status();
+    assert!(status.expect("kill").success());
+    let out = std::io::read_to_string(child.stdout.take().expect("a pipe")).expect("text");
+    child.wait().expect("over");
+    let slow: Value = serde_json::from_str(out.lines().next().expect("a line")).expect("JSON");
+    assert!(slow["seeds"]["run"].as_u64() < Some(500), "{}", slow["seeds"]);
+}
+
+#[test]
+fn a_scenario_without_a_run_fails_a_strict_merge_and_shows_in_junit() {
+    let room = with_swarm();
+    room.write("other.toml", SWARM);
+    room.run("fuzz swarm.toml --json ran.json").ended(0);
+    room.run("fuzz other.toml --max-time 0s --json cut.json").ended(0);
+    let said = room.run("merge ran.json cut.json --strict --junit report.xml").ended(3);
+    assert!(said.err.contains("other.toml: no run was completed"), "{}", said.err);
+    assert!(room.read("report.xml").contains("<skipped message=\"no run was completed\""));
+}
+
+#[test]
+fn a_search_of_nothing_is_refused_and_what_is_left_out_is_named() {
+    let room = with_swarm();
+    let said = room.run("fuzz swarm.toml --protocol pbft").refused();
+    assert!(said.err.contains("none of the scenarios runs pbft"), "{}", said.err);
+    room.write("swarm.toml", format!("{SWARM}[expect.all]\nlatency.p99 = \"< 1us\"\n"));
+    let said = room.run("fuzz swarm.toml --seeds 2 --regressions typo --junit report.xml").ended(0);
+    assert!(said.err.contains("typo does not exist"), "{}", said.err);
+    assert!(room.read("report.xml").contains("<skipped message=\"not judged: too few runs\""));
 }

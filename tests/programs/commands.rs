@@ -93,6 +93,13 @@ fn a_saved_test_runs_fuzzes_and_compares() {
     room.run("--allow lossy.py fuzz lossy.toml --junit result.xml").ended(1);
     has(&room.read("result.xml"), &["<failure", "--allow lossy.py"]);
     room.write("fixed.toml", room.read("lossy.toml").replace("lossy.py", "fixed.py"));
+    for at in 1..=2 {
+        room.run(&format!("--allow fixed.py fuzz fixed.toml --shard {at}/2 --json {at}.json"))
+            .ended(0);
+        room.write("fixed.py", room.read("fixed.py") + "# changed\n");
+    }
+    let merged = room.run("--allow fixed.py merge 1.json 2.json").refused();
+    has(&merged.err, &["changed between the shares"]);
     let compared = room.run("--allow lossy.py --allow fixed.py compare fixed.toml lossy.toml");
     has(&compared.out, &["fixed.toml", "lossy.toml", "eventual"]);
     let unused =

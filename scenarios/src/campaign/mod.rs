@@ -27,6 +27,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 pub const RANGE: u64 = 500;
 /// The number of runs after which a guided search evaluates the results.
 const BATCH: u64 = 20;
+/// The number of seeds in the first turn of each target, if a uniform search has several.
+const FIRST_TURN: u64 = 2;
 
 /// How the inputs of runs are chosen.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -196,7 +198,10 @@ pub fn run_divided(
     told: &mut dyn FnMut(usize, &Harvest),
 ) -> Vec<Harvest> {
     let mut harvests: Vec<Harvest> = targets.iter().map(|_| Harvest::default()).collect();
-    let mut left: Vec<_> = targets.iter().map(|one| one.portion.rounds(division)).collect();
+    // Short first turns, so that a time limit leaves out no target. A guided search needs whole ranges.
+    let first = if division == Division::Seeds && targets.len() > 1 { FIRST_TURN } else { RANGE };
+    let mut left: Vec<_> =
+        targets.iter().map(|one| turns(one.portion.rounds(division), first)).collect();
     loop {
         let mut goes_on = false;
         for (place, (target, harvest)) in targets.iter().zip(&mut harvests).enumerate() {
@@ -212,13 +217,28 @@ pub fn run_divided(
                 false => Search::Uniform,
             };
             let mut hunt = Hunt { place, runner: &target.course, search, corpus, watch };
-            harvest.cut = hunt.round(&Vec::from_iter(seeds), harvest);
+            harvest.cut = hunt.round(&seeds, harvest);
             told(place, harvest);
         }
         if !goes_on {
             return harvests;
         }
     }
+}
+
+/// Cuts the first rounds into turns. The first has at most `size` seeds, and this limit doubles with each turn.
+fn turns(
+    rounds: impl Iterator<Item = StepBy<Range<u64>>>,
+    mut size: u64,
+) -> impl Iterator<Item = Vec<u64>> {
+    rounds.flat_map(move |mut seeds| {
+        let mut turns = Vec::new();
+        while seeds.size_hint().0 > 0 {
+            turns.push(Vec::from_iter(seeds.by_ref().take(size as usize)));
+            size = RANGE.min(size * 2);
+        }
+        turns
+    })
 }
 
 /// One target in one range.

@@ -62,6 +62,9 @@ pub struct Hunted {
     /// The digest of the inputs that a guided search started with, in hexadecimal; empty if it had none.
     #[serde(default)]
     pub corpus: String,
+    /// The hash of the user's program, if the nodes are such a program.
+    #[serde(default)]
+    pub program: Option<String>,
     /// The kinds of fault that were possible.
     pub might: Vec<FaultKind>,
     /// The results of the runs.
@@ -122,6 +125,12 @@ impl Hunted {
             return Err(format!(
                 "the shares of {} belong to different campaigns: run all with the same program, \
                  seeds, number of shares, search, bugs and scenario",
+                self.name
+            ));
+        }
+        if self.program != other.program {
+            return Err(format!(
+                "the program of {} changed between the shares; run all shares again",
                 self.name
             ));
         }

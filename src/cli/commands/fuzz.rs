@@ -75,11 +75,6 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, String> {
         campaign::write_share(path, Share { interrupted, known, ..Share::new(all) })
     });
     let exit = told.iter().map(|told| told.exit).fold(exit, Exit::and);
-    let is_too_short = ran == 0 && watching.is_stopped() && !app.is_stopped();
-    if is_too_short {
-        app.warn("no run was completed within --max-time; allow more time");
-    }
-    let exit = if is_too_short && args.strict { exit.and(Exit::Undecided) } else { exit };
     let exit = campaign::complain(
         app,
         exit,
@@ -129,6 +124,10 @@ fn stage<'a>(app: &App, args: &Fuzz, sources: &'a [Source]) -> Result<Stage<'a>,
             corpora.push(corpus);
         }
     }
+    if targets.is_empty() {
+        let names = args.protocol.join(" or ");
+        return Err(format!("none of the scenarios runs {names}; correct or remove --protocol"));
+    }
     Ok(Stage { targets, texts, corpora })
 }
 
@@ -149,6 +148,7 @@ fn hunted(args: &Fuzz, target: &Target<'_>, store: &FailureStore<'_>, harvest: H
         cut: harvest.cut,
         after_cut: harvest.after_cut,
         corpus: String::new(),
+        program: runner.external().and_then(|program| Some(program.versions.first()?.1.clone())),
         might: might(runner, 0..u64::MAX),
         collected: harvest.collected,
         failures: failures.collect(),

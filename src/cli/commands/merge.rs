@@ -91,7 +91,8 @@ fn join(app: &App, paths: &[PathBuf]) -> Result<Share, String> {
             None => whole = Some(part),
         }
     }
-    whole.ok_or("name the result files of all parts".into())
+    let whole = whole.filter(|whole| !whole.targets.is_empty());
+    whole.ok_or("these parts searched no scenario; run them again".into())
 }
 
 fn add(app: &App, whole: &mut Share, part: Share, path: &Path) -> Result<(), String> {

@@ -22,7 +22,10 @@ impl Kind {
         let unreadable = |why| format!("cannot read the program {name}: {why}");
         let data = path.metadata().map_err(|why| match why.kind() {
             std::io::ErrorKind::NotFound => {
-                format!("there is no program {name}; write its path from the current directory")
+                format!(
+                    "there is no program {name}; its path counts from the current directory, also in \
+                     a scenario or a failure file"
+                )
             }
             _ => unreadable(why),
         })?;
