@@ -124,8 +124,8 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
     if is_empty {
         let _ = writeln!(
             out,
-            "    <testcase classname=\"{name}\" name=\"runs\" time=\"{share}\"><skipped \
-             message=\"no run was completed\"/></testcase>"
+            "    <testcase classname=\"{name}\" name=\"runs\" time=\"{share}\"><skipped>no run \
+             was completed</skipped></testcase>"
         );
     }
     for tally in cases {
@@ -143,7 +143,7 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
                 );
             }
             Some(true) => out.push_str("/>\n"),
-            None => out.push_str("><skipped message=\"not judged: too few runs\"/></testcase>\n"),
+            None => out.push_str("><skipped>not judged: too few runs</skipped></testcase>\n"),
         }
     }
     let warnings = warnings(summary, false).into_iter().map(|text| format!("\nWarning: {text}."));

@@ -115,7 +115,7 @@ fn a_scenario_without_a_run_fails_a_strict_merge_and_shows_in_junit() {
     room.run("fuzz other.toml --max-time 0s --json cut.json").ended(0);
     let said = room.run("merge ran.json cut.json --strict --junit report.xml").ended(3);
     assert!(said.err.contains("other.toml: no run was completed"), "{}", said.err);
-    assert!(room.read("report.xml").contains("<skipped message=\"no run was completed\""));
+    assert!(room.read("report.xml").contains("<skipped>no run was completed<"));
 }
 
 #[test]
@@ -126,5 +126,5 @@ fn a_search_of_nothing_is_refused_and_what_is_left_out_is_named() {
     room.write("swarm.toml", format!("{SWARM}[expect.all]\nlatency.p99 = \"< 1us\"\n"));
     let said = room.run("fuzz swarm.toml --seeds 2 --regressions typo --junit report.xml").ended(0);
     assert!(said.err.contains("typo does not exist"), "{}", said.err);
-    assert!(room.read("report.xml").contains("<skipped message=\"not judged: too few runs\""));
+    assert!(room.read("report.xml").contains("<skipped>not judged: too few runs<"));
 }

@@ -91,6 +91,9 @@ fn documents_and_output_use_plain_words() {
             commands.extend(names.map(|name| format!("explain {name}")));
         }
     }
+    // Many protocols list the same property.
+    commands.sort();
+    commands.dedup();
     for command in commands {
         all.extend(found(&format!("`{command}`"), &room.run(&command).ended(0).out));
     }

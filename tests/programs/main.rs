@@ -1,5 +1,6 @@
 //! Tests of `splitbrain test`, and of the other commands with a program. A test is skipped if its interpreter or
-//! compiler is missing. With `SPLITBRAIN_ALL_PROGRAMS` set, it fails then.
+//! compiler is missing. With `SPLITBRAIN_ALL_PROGRAMS` set, it fails then. Tests that start with `slow_` run
+//! only with `--ignored`.
 //!
 //! | module | tests |
 //! |---|---|
@@ -98,7 +99,8 @@ fn main() -> ExitCode {
             test();
             Ok(())
         };
-        Trial::test(name, test).with_ignored_flag(!are_required && !are_met[needs as usize])
+        let is_ignored = name.starts_with("slow_") || !are_required && !are_met[needs as usize];
+        Trial::test(name, test).with_ignored_flag(is_ignored)
     };
     let tests = [workloads::all(), commands::all(), broken::all(), safety::all()];
     libtest_mimic::run(&Arguments::from_args(), tests.into_iter().flatten().map(trial).collect())

@@ -37,7 +37,7 @@ pub fn all() -> Vec<Test> {
         Python committed_offsets_must_not_skip_messages,
         Python ids_of_more_than_64_bits_stay_exact,
         Node the_counter_example_tolerates_partitions_and_repeats_its_runs,
-        Go the_raft_example_holds_and_its_planted_bugs_are_found,
+        Go slow_the_raft_example_holds_and_its_planted_bugs_are_found,
     ];
     WORKLOADS.map(of_workload).into_iter().chain(others).collect()
 }
@@ -160,7 +160,7 @@ fn the_counter_example_tolerates_partitions_and_repeats_its_runs() {
     assert_eq!(first, room.run(&format!("{test} --jobs 2 --twice")).ended(0).out);
 }
 
-fn the_raft_example_holds_and_its_planted_bugs_are_found() {
+fn slow_the_raft_example_holds_and_its_planted_bugs_are_found() {
     let room = room_with("examples/programs/raft");
     let test = |more: &str| {
         let test =

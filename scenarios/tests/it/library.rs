@@ -1,6 +1,7 @@
 //! The shipped scenarios: each is valid and shows what its title says, and together they cover what the library must
 //! show.
 
+use rayon::prelude::*;
 use scenarios::format::{Scenario, read};
 use scenarios::library::{LIBRARY, Shipped, named, topic};
 use scenarios::run::{Extras, Runner};
@@ -8,6 +9,7 @@ use sim_core::Span;
 use sim_core::outcome::Verdict;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
 
 /// The claims that the library must cover.
@@ -155,7 +157,7 @@ fn no_two_scenarios_have_one_title_and_each_expects_something() {
 /// Expectations that need all seeds of a scenario are left to `splitbrain run`.
 #[test]
 fn every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
-    for shipped in LIBRARY {
+    LIBRARY.par_iter().for_each(|shipped| {
         let scenario = scenario(shipped);
         // The table has 200 cells, so one seed of each is enough.
         let seeds = if scenario.members().count() > 50 { 1 } else { 2 };
@@ -166,15 +168,20 @@ fn every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
             if runner.case(0).nodes > 10_000 {
                 continue;
             }
-            let summary = runner.run_all(0..seeds, &AtomicBool::new(false), &|_, _| {});
+            let first = OnceLock::new();
+            let summary = runner.run_all(0..seeds, &AtomicBool::new(false), &|_, outcome| {
+                if outcome.seed == 0 {
+                    first.get_or_init(|| outcome.digest);
+                }
+            });
             assert_eq!(summary.seeds.held, seeds, "{}: {:?}", shipped.name, summary.broken);
             for expectation in summary.expectations {
                 assert_ne!(expectation.met, Some(false), "{}: {expectation:?}", shipped.name);
             }
-            let digest = || runner.run(0, Extras::default()).outcome.digest;
-            assert_eq!(digest(), digest(), "{}", shipped.name);
+            let again = runner.run(0, Extras::default()).outcome.digest;
+            assert_eq!(first.get(), Some(&again), "{}", shipped.name);
         }
-    }
+    });
 }
 
 /// A node counts as Byzantine from the moment that a fault makes it so, and is not checked any more. Other nodes may
