@@ -104,7 +104,7 @@ fn the_second_scenario_does_not_wait_for_500_runs_of_the_first() {
     let out = std::io::read_to_string(child.stdout.take().expect("a pipe")).expect("text");
     child.wait().expect("over");
     let slow: Value = serde_json::from_str(out.lines().next().expect("a line")).expect("JSON");
-    assert!(slow["seeds"]["run"].as_u64() < Some(500), "{}", slow["seeds"]);
+    assert!(slow["seeds"]["run"].as_u64().expect("a number") < 500, "{}", slow["seeds"]);
 }
 
 #[test]

@@ -23,8 +23,8 @@ impl Kind {
         let data = path.metadata().map_err(|why| match why.kind() {
             std::io::ErrorKind::NotFound => {
                 format!(
-                    "there is no program {name}; its path counts from the current directory, also in \
-                     a scenario or a failure file"
+                    "there is no program {name}; paths start at the current directory, also in scenario \
+                     and failure files"
                 )
             }
             _ => unreadable(why),
