@@ -31,7 +31,8 @@ fn bugs_of_the_service_are_listed_and_caught() {
 /// Each line of `caught.txt` has a protocol, a bug, and the first seed of the swarm that shows it. After a change of
 /// the swarm, `splitbrain mutants PROTOCOL/swarm --protocol PROTOCOL` prints the new seeds.
 #[test]
-fn each_planted_bug_fails_a_seed_that_the_right_code_passes() {
+#[ignore = "takes long"]
+fn slow_each_planted_bug_fails_a_seed_that_the_right_code_passes() {
     let room = Room::new();
     for line in include_str!("caught.txt").lines() {
         let [protocol, bug, seed] = line.split(' ').collect::<Vec<_>>()[..] else {

@@ -13,7 +13,7 @@ pub fn all() -> Vec<Test> {
         Python other_text_and_malformed_replies_are_explained,
         Python a_program_that_does_not_flush_is_reported,
         Python a_program_that_never_waits_is_stopped,
-        Python a_flood_names_its_type_of_message,
+        Python slow_a_flood_names_its_type_of_message,
         Python a_program_that_grows_is_stopped,
         Python a_program_whose_runs_differ_is_reported,
     ]
@@ -143,7 +143,7 @@ fn a_program_that_never_waits_is_stopped() {
     has(&report(&node("while True: pass")), &["never waits after it read", "working"]);
 }
 
-fn a_flood_names_its_type_of_message() {
+fn slow_a_flood_names_its_type_of_message() {
     let action = "send('n1' if m['dest'] == 'n0' else 'n0', type='ping')";
     has(&report(&node(action)), &["floods the network", "of the type `ping`", "--max-messages"]);
 }

@@ -8,7 +8,7 @@ pub fn all() -> Vec<Test> {
         Python the_exercises_of_gossip_glomers_become_scenarios,
         Python options_that_cannot_apply_are_named,
         Python a_failure_replays_shrinks_and_is_known_to_be_fixed,
-        Python a_saved_test_runs_fuzzes_and_compares,
+        Python slow_a_saved_test_runs_fuzzes_and_compares,
         Python latency_and_rate_are_those_of_the_command_line,
         Python logs_show_errors_and_messages_with_the_names_of_the_program,
         Python a_program_in_real_time_says_so_and_refuses_what_needs_repetition,
@@ -85,7 +85,7 @@ fn a_failure_replays_shrinks_and_is_known_to_be_fixed() {
     has(&room.run(&format!("{LOSSY} --seeds 1")).ended(0).out, &["REGRESSIONS 1 of 1 pass"]);
 }
 
-fn a_saved_test_runs_fuzzes_and_compares() {
+fn slow_a_saved_test_runs_fuzzes_and_compares() {
     let room = examples();
     let tested =
         room.run(&format!("{LOSSY} --seeds 2 --save lossy.toml --format json")).ended(1).out;

@@ -141,7 +141,8 @@ pub fn floods() -> Vec<String> {
 }
 
 #[test]
-pub fn floods_are_answered_shortly() {
+#[ignore = "takes long"]
+pub fn slow_floods_are_answered_shortly() {
     for text in floods() {
         let problems = bad(text.as_bytes());
         let shown = problems.render(false);

@@ -154,13 +154,24 @@ fn no_two_scenarios_have_one_title_and_each_expects_something() {
     }
 }
 
-/// Expectations that need all seeds of a scenario are left to `splitbrain run`.
 #[test]
-fn every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
-    LIBRARY.par_iter().for_each(|shipped| {
+fn every_scenario_holds_on_its_first_seed() {
+    hold_and_repeat(1, 5);
+}
+
+#[test]
+#[ignore = "takes a minute"]
+fn slow_every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
+    hold_and_repeat(2, 1);
+}
+
+/// Runs the first seeds of all scenarios, and repeats seed 0 of one in `repeat_every` scenarios. Expectations that need
+/// all seeds of a scenario are left to `splitbrain run`.
+fn hold_and_repeat(seeds: u64, repeat_every: usize) {
+    LIBRARY.par_iter().enumerate().for_each(|(place, shipped)| {
         let scenario = scenario(shipped);
         // The table has 200 cells, so one seed of each is enough.
-        let seeds = if scenario.members().count() > 50 { 1 } else { 2 };
+        let seeds = if scenario.members().count() > 50 { 1 } else { seeds };
         for (scenario, subject) in scenario.members() {
             let runner = Runner::new(crate::all(), shipped.name, scenario, subject, &[])
                 .unwrap_or_else(|problem| panic!("{}: {problem}", shipped.name));
@@ -178,8 +189,10 @@ fn every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
             for expectation in summary.expectations {
                 assert_ne!(expectation.met, Some(false), "{}: {expectation:?}", shipped.name);
             }
-            let again = runner.run(0, Extras::default()).outcome.digest;
-            assert_eq!(first.get(), Some(&again), "{}", shipped.name);
+            if place % repeat_every == 0 {
+                let again = runner.run(0, Extras::default()).outcome.digest;
+                assert_eq!(first.get(), Some(&again), "{}", shipped.name);
+            }
         }
     });
 }

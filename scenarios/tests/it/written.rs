@@ -74,7 +74,18 @@ fn digest(scenario: &Scenario) -> u64 {
 
 #[test]
 fn a_run_that_is_written_out_is_the_same_run() {
-    for (place, shipped) in LIBRARY.iter().enumerate() {
+    written_runs_are_the_same(7);
+}
+
+#[test]
+#[ignore = "takes long"]
+fn slow_a_run_that_is_written_out_is_the_same_run_in_each_scenario() {
+    written_runs_are_the_same(1);
+}
+
+/// Tries one in `every` shipped scenarios.
+fn written_runs_are_the_same(every: usize) {
+    for (place, shipped) in LIBRARY.iter().enumerate().step_by(every) {
         let scenario = reads(shipped.text, shipped.name);
         let subject = &scenario.subjects[place % scenario.subjects.len()];
         let runner = Runner::new(all(), shipped.name, &scenario, subject, &[]).unwrap();
