@@ -40,7 +40,7 @@ ETCD = ("election-timeout", "heartbeat", "pre-vote")
 ZOOKEEPER = ("tick", "sync-limit")
 TWO_HOLDERS = "double-holders"
 QUESTIONS = {
-    "etcd-leader": Question(trials.etcd_leader, "unavailable", ETCD, 20),
+    "etcd-leader": Question(trials.etcd_leader, "unavailable", ETCD, 40),
     "etcd-lease": Question(trials.etcd_lease, "takeover-time", (*ETCD, "lease"), 5),
     "zookeeper-leader": Question(trials.zookeeper_leader, "unavailable", ZOOKEEPER, 15),
     "zookeeper-java-client": Question(trials.zookeeper_java_client, "unavailable", ZOOKEEPER, 40),
