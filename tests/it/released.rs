@@ -1,12 +1,13 @@
 //! Files that users stored with a released version still open, and mean the same.
 //!
-//! `tests/released` has one of each kind, written by the first version, and `764ff8a` in it by the second. A replay may
-//! report a changed run, because a corrected protocol can change what a seed does; the failure must still be
-//! recognised. `.ci/released` checks the programs.
+//! `tests/released` has one of each kind, written by the first version. The folders `764ff8a` and `6966a68e` in it
+//! are those of the second and the third. A replay may report a changed run, because a corrected protocol can change
+//! what a seed does; the failure must still be recognised. `.ci/released` checks the programs.
 
 use crate::room::Room;
 use results::json::Run;
 use results::json::check::Checked;
+use results::json::compared::Compared;
 use serde_json::Value;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -69,21 +70,40 @@ fn failures_of_the_second_version_replay_with_their_stories() {
 }
 
 #[test]
+fn failures_of_the_third_version_fail_again() {
+    let room = room_with(&["6966a68e/failures"]);
+    for (property, fingerprint) in [("fenced", "0365ec"), ("mutual-exclusion", "53419c")] {
+        let file = format!("6966a68e/failures/etcd-swarm-{property}-{fingerprint}.json");
+        let replayed = room.run(&format!("replay {file}"));
+        assert!(matches!(replayed.code, Some(1 | 4)), "{file}: {}", replayed.err);
+        assert!(replayed.out.contains(&format!("{property} failed")), "{}", replayed.out);
+    }
+}
+
+#[test]
 fn regressions_keep_their_verdict() {
-    for folder in ["regressions", "764ff8a/regressions"] {
+    for (folder, property) in [
+        ("regressions", "monotonicity"),
+        ("764ff8a/regressions", "monotonicity"),
+        ("6966a68e/regressions", "fenced"),
+    ] {
         let room = room_with(&[folder]);
         for name in room.files(folder) {
             let said = room.run(&format!("run {folder}/{name}")).ended(1);
-            assert!(said.out.contains("monotonicity"), "{name}: {}", said.out);
+            assert!(said.out.contains(&format!("{property} failed")), "{name}: {}", said.out);
         }
     }
 }
 
 #[test]
-fn shares_of_the_second_version_can_be_merged() {
-    let room = room_with(&["764ff8a/share-1.json", "764ff8a/share-2.json"]);
-    let merged = room.run("merge 764ff8a/share-1.json 764ff8a/share-2.json").ended(0);
-    assert!(merged.out.contains("swim/swarm: all 4 runs"), "{}", merged.out);
+fn shares_of_later_versions_can_be_merged() {
+    for (version, result) in
+        [("764ff8a", "swim/swarm: all 4 runs"), ("6966a68e", "all 8 runs kept")]
+    {
+        let [first, second] = [1, 2].map(|share| format!("{version}/share-{share}.json"));
+        let merged = room_with(&[&first, &second]).run(&format!("merge {first} {second}")).ended(0);
+        assert!(merged.out.contains(result), "{}", merged.out);
+    }
 }
 
 #[test]
@@ -106,7 +126,8 @@ fn every_scenario_that_shipped_is_still_valid() {
     let mut files = Vec::new();
     gather(&released().join("scenarios"), &mut files);
     gather(&released().join("764ff8a/scenarios"), &mut files);
-    assert!(files.len() > 240, "{}", files.len());
+    gather(&released().join("6966a68e/scenarios"), &mut files);
+    assert!(files.len() > 300, "{}", files.len());
     let room = Room::new();
     for file in files {
         let file = file.to_string_lossy();
@@ -140,12 +161,15 @@ fn results_in_json_have_all_fields_that_they_had() {
         ("minority-leader-20.json", "run raft/minority-leader --seeds 20", 0),
         ("764ff8a/expiry-pause-3.json", "run locks/expiry-pause --seeds 3", 0),
         ("764ff8a/stale.check.json", "check 764ff8a/stale.jsonl", 1),
+        ("6966a68e/minority-leader-3.json", "run raft/minority-leader --seeds 3", 0),
+        ("6966a68e/compare.json", "compare raft pbft --seeds 0..3", 0),
     ] {
         let old = fs::read_to_string(released().join(file)).expect("a file");
         let old = old.lines().next().expect("a line");
-        match command.starts_with("run") {
-            true => drop(serde_json::from_str::<Run>(old).expect(file)),
-            false => drop(serde_json::from_str::<Checked>(old).expect(file)),
+        match command.split(' ').next() {
+            Some("run") => drop(serde_json::from_str::<Run>(old).expect(file)),
+            Some("compare") => drop(serde_json::from_str::<Compared>(old).expect(file)),
+            _ => drop(serde_json::from_str::<Checked>(old).expect(file)),
         }
         let old: Value = serde_json::from_str(old).expect("JSON");
         let new = room.run(&format!("{command} --format json")).ended(code).json();

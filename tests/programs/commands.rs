@@ -8,6 +8,7 @@ pub fn all() -> Vec<Test> {
         Python the_exercises_of_gossip_glomers_become_scenarios,
         Python options_that_cannot_apply_are_named,
         Python a_failure_replays_shrinks_and_is_known_to_be_fixed,
+        Python a_stored_failure_and_a_stored_test_of_a_released_version_still_fail,
         Python slow_a_saved_test_runs_fuzzes_and_compares,
         Python latency_and_rate_are_those_of_the_command_line,
         Python logs_show_errors_and_messages_with_the_names_of_the_program,
@@ -83,6 +84,16 @@ fn a_failure_replays_shrinks_and_is_known_to_be_fixed() {
     let fixed = room.run("replay last --allow lossy.py").ended(0).out;
     has(&fixed, &["The same faults no longer violate eventual", "the hash of the program was"]);
     has(&room.run(&format!("{LOSSY} --seeds 1")).ended(0).out, &["REGRESSIONS 1 of 1 pass"]);
+}
+
+fn a_stored_failure_and_a_stored_test_of_a_released_version_still_fail() {
+    let room = room_with("tests/released/6966a68e");
+    let failure = "tests/released/6966a68e/failures/program-lossy-py-eventual-ee96be.json";
+    room.write("failure.json", std::fs::read(crate::root().join(failure)).expect("a file"));
+    let replayed = room.run("--allow lossy.py replay failure.json");
+    assert!(matches!(replayed.code, Some(1 | 4)), "{}", replayed.err);
+    has(&replayed.out, &["eventual failed"]);
+    has(&room.run("--allow lossy.py run lossy.toml").ended(1).out, &["eventual failed"]);
 }
 
 fn slow_a_saved_test_runs_fuzzes_and_compares() {

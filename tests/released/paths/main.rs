@@ -11,6 +11,10 @@ macro_rules! exists {
 
 mod first;
 mod second;
+#[cfg(feature = "programs")]
+mod third;
+#[cfg(feature = "tokio")]
+mod tokio;
 
 /// The second version made each of these pairs one type, and programs may rely on it. The separate types of the first
 /// version therefore cannot return.
