@@ -8,12 +8,13 @@ use results::summary::{MeasureSummary, OpenWaits, Summary};
 use results::{CompactSort, Span};
 
 /// The measures that every report shows, and what they mean in a few words.
-const SHOWN: [(&str, &str); 7] = [
+const SHOWN: [(&str, &str); 8] = [
     ("failover", "from a lost leader to the next commit"),
     ("election-time", "from a lost leader to the next leader"),
     ("latency", "from a request to its answer"),
     ("unavailable", "longest time without any answer in a run"),
-    ("recovery", "from the end of all faults to an answer"),
+    ("recovery", "from the last fault's end to an answer"),
+    ("start-up", "from the first request to an answer"),
     ("in-doubt", "from a yes vote to the known outcome"),
     ("lock-wait", "waiting for locks of other transactions"),
 ];
@@ -35,7 +36,12 @@ pub(crate) fn table(summary: &Summary, verbose: bool, layout: Layout) -> String 
     let is_shown = |measure: &&MeasureSummary| {
         let is_wanted = verbose || place(&measure.name).is_some();
         let needs_clients = measure.name == "unavailable" && measure.max == 0;
-        measure.samples > 0 && !needs_clients && is_wanted && is_distribution(measure, summary)
+        let needs_faults = measure.name == "recovery" && summary.fired.is_empty() && !verbose;
+        measure.samples > 0
+            && !needs_clients
+            && !needs_faults
+            && is_wanted
+            && is_distribution(measure, summary)
     };
     let mut shown: Vec<&MeasureSummary> = summary.measures.iter().filter(is_shown).collect();
     shown.compact_sort_by_key(|measure| place(&measure.name).unwrap_or(labels.len()));

@@ -178,6 +178,9 @@ pub struct Outcome {
     /// By measure: those of its samples that are waits which had not ended when the run did.
     #[serde(default)]
     pub open_waits: BTreeMap<String, Samples>,
+    /// For `unavailable`, `start-up` and `recovery`: when the wait ended that the sample measures, if it did.
+    #[serde(default)]
+    pub waits_ended: BTreeMap<String, Time>,
     /// By property: how often it was put to the test, if its check counts this.
     #[serde(default)]
     pub evidence: Vec<(String, Evidence)>,

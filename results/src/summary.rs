@@ -21,6 +21,9 @@ pub struct Summary {
     /// The bugs that the scenario itself plants, by id.
     #[serde(default)]
     pub own_bugs: Vec<String>,
+    /// The planted bugs that acted in no run, by id.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub idle_bugs: Vec<String>,
     /// The cluster sizes that were drawn, smallest first.
     pub nodes: Vec<u32>,
     /// How long faults could occur.

@@ -27,6 +27,7 @@ const NAME_ANOMALIES: [&str; 10] = [
 /// name.
 pub fn fingerprint(property: &str, why: &str) -> String {
     const BLAMES: &str = ", which no order";
+    let why = &*without_circumstances(property, why);
     let reason = match (why.split_once(BLAMES), property) {
         (Some((operation, _)), _) => operation,
         (None, property) if NAME_ANOMALIES.contains(&property) => {
@@ -40,6 +41,18 @@ pub fn fingerprint(property: &str, why: &str) -> String {
     words.dedup();
     let today = format!("{:06x}", hash_of(property, &words, reason.len() < why.len()) >> 40);
     kept(property, &today).map_or(today, str::to_owned)
+}
+
+/// Likely causes and lasting faults differ between runs that show the same failure.
+fn without_circumstances(property: &str, why: &str) -> String {
+    let why = why.split("; likely cause: ").next().unwrap_or(why);
+    match (why.split_once(", while fault "), property) {
+        (Some((what, _)), "leaders-agree") => {
+            format!("{what}, long after the last fault or restart")
+        }
+        (Some((what, _)), "highest-leads") => what.to_owned(),
+        _ => why.to_owned(),
+    }
 }
 
 /// The reason with a number in place of each value in backticks.
@@ -92,6 +105,12 @@ mod tests {
         let same = [
             ("live-again", "nothing within 6s after all", "nothing within 6.3s after all"),
             ("live-again", "nothing within 6s after all", "nothing within 500ms after all"),
+            ("live-again", "nothing within 6s", "nothing within 6s; likely cause: a slow disk"),
+            (
+                "leaders-agree",
+                "n1 leads, but n2 leads, long after the last fault or restart",
+                "n1 leads, but n2 leads, while fault 1 (cut) has lasted for 2s",
+            ),
             ("monotonicity", "n1 went from 7 to 4", "n12 went from 19 to 3"),
             ("agreement", "n2 decides c75b22d79f7c2527", "n4 decides 1edda248dfa24904"),
             ("linearizable", "c1's get x returned 1 5 7, but", "c2's get x returned nil, but"),

@@ -3,6 +3,8 @@
 //! Each run is single-threaded, and the runs are independent. Their results are merged in a way that does not depend on
 //! the order in which they finish, so the summary is the same for any number of threads.
 
+mod bugs;
+
 use crate::campaign::corpus::Input;
 use crate::format::{self, Bound, Choices, Clients, Expect, FaultKinds, Scenario, Subject, Wanted};
 use crate::nemesis::{self, Field};
@@ -40,6 +42,7 @@ pub struct Runner<'a> {
     options: Options,
     catalogue: Catalogue,
     external: Option<External>,
+    idle_bugs: bugs::Idle,
 }
 
 #[doc(hidden)]
@@ -251,7 +254,19 @@ impl<'a> Runner<'a> {
         if let Some(why) = external.as_ref().and_then(|external| refusal(scenario, external)) {
             return Err(why);
         }
-        Ok(Runner { name, scenario, subject, planted, entry, change, options, catalogue, external })
+        let idle_bugs = bugs::Idle::of(bugs::planted_in(entry, &options));
+        Ok(Runner {
+            name,
+            scenario,
+            subject,
+            planted,
+            entry,
+            change,
+            options,
+            catalogue,
+            external,
+            idle_bugs,
+        })
     }
 
     /// The program that runs as the nodes, if it is not part of splitbrain.
@@ -293,16 +308,7 @@ impl<'a> Runner<'a> {
 
     /// The bugs that the scenario itself plants in the protocol, by id.
     pub fn own_bugs(&self) -> Vec<String> {
-        let Ok(text) = format::write(self.scenario, &self.catalogue, &[]) else {
-            return Vec::new();
-        };
-        let section = format!("[{}]", self.entry.name());
-        let lines = text.lines().skip_while(|line| *line != section).skip(1);
-        let mut lines = lines.take_while(|line| !line.starts_with('['));
-        let is_bugs = |line: &&str| line.split('=').next().is_some_and(|key| key.trim() == "bugs");
-        let planted = lines.find(is_bugs).unwrap_or_default();
-        let bugs = self.entry.bugs().into_iter().map(|bug| bug.id.to_owned());
-        bugs.filter(|id| planted.contains(&format!("\"{id}\""))).collect()
+        bugs::planted_in(self.entry, &self.subject.options)
     }
 
     /// All planted bugs, by id.
@@ -507,8 +513,9 @@ impl<'a> Runner<'a> {
                     self.run_unless(&case, Extras::default(), &is_stopped)
                 {
                     seen(&case, &outcome);
+                    let idle_bugs = self.idle_bugs((&case, &outcome), &is_stopped);
                     let expect = self.expect(outcome.nodes);
-                    collector.add(outcome, &expect);
+                    collector.add_run(outcome, idle_bugs, &expect);
                 }
                 collector
             })

@@ -42,6 +42,9 @@ pub struct Collector {
     undecided: Vec<SeedViolation>,
     #[serde(default)]
     warnings: Warnings,
+    /// The planted bugs that have acted in no run.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    idle_bugs: BTreeSet<String>,
     /// By measure.
     #[serde(default)]
     never_ended: BTreeMap<String, OpenWaits>,
@@ -88,7 +91,18 @@ struct Kept {
 impl Collector {
     /// Adds one run.
     pub fn add(&mut self, outcome: Outcome, expect: &Expect) {
+        self.add_run(outcome, BTreeSet::new(), expect);
+    }
+
+    /// The same for a run in which these planted bugs did not act.
+    pub(crate) fn add_run(
+        &mut self,
+        outcome: Outcome,
+        idle_bugs: BTreeSet<String>,
+        expect: &Expect,
+    ) {
         let seed = outcome.seed;
+        self.keep_idle_bugs(idle_bugs);
         self.tally.run += 1;
         self.nodes.insert(outcome.nodes);
         self.clients.insert(outcome.clients);
@@ -167,6 +181,14 @@ impl Collector {
         }
     }
 
+    /// Call this before the runs are counted in which these bugs did not act.
+    fn keep_idle_bugs(&mut self, idle: BTreeSet<String>) {
+        match self.tally.run {
+            0 => self.idle_bugs = idle,
+            _ => self.idle_bugs.retain(|bug| idle.contains(bug)),
+        }
+    }
+
     fn add_evidence(&mut self, property: &str, more: &Evidence) {
         let Some(tally) = self.properties.get_mut(property) else { return };
         let known =
@@ -224,6 +246,9 @@ impl Collector {
     pub fn merge(mut self, other: Collector) -> Collector {
         if self.tally.run == 0 {
             self.one = other.one;
+        }
+        if other.tally.run > 0 {
+            self.keep_idle_bugs(other.idle_bugs);
         }
         self.tally.run += other.tally.run;
         self.tally.held += other.tally.held;
@@ -319,12 +344,15 @@ impl Collector {
                 summary_of(measure, values, self.never_ended.get(measure.name).copied())
             })
         });
+        let mut warnings = self.warnings.sum_up(runner, run);
+        warnings.extend(self.idle_bugs.iter().map(|bug| warnings::idle_bug(runner, bug, run)));
         Summary {
             scenario: runner.name.to_owned(),
             title: runner.scenario.title.clone(),
             protocol: runner.subject.protocol.clone(),
             planted: runner.planted.clone(),
-            own_bugs: Vec::new(),
+            own_bugs: runner.own_bugs(),
+            idle_bugs: self.idle_bugs.iter().cloned().collect(),
             is_real_time: runner.is_real_time(),
             product: warnings::product(runner),
             nodes: self.nodes.iter().copied().collect(),
@@ -338,7 +366,7 @@ impl Collector {
             properties,
             broken,
             undecided: self.undecided.clone(),
-            warnings: self.warnings.sum_up(runner, run),
+            warnings,
             never: Vec::new(),
             expectations,
             measures: measures.collect(),

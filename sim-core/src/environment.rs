@@ -3,6 +3,8 @@
 use crate::clock::Clock;
 use crate::fault::{Disturbance, Fault, FaultKind, Fired, Plan};
 use crate::foreign::KindNames;
+pub use crate::holdup::Holdup;
+use crate::holdup::Longest;
 use crate::injection::{Liars, Schedule};
 use crate::network::Network;
 use crate::process::NodeId;
@@ -26,6 +28,7 @@ pub struct Environment {
     pub(crate) epoch: Span,
     pub(crate) steps: u64,
     backlog: Option<Backlog>,
+    slowest_sync: Longest,
     /// The number of the event that was created last.
     pub(crate) event_id: u64,
     pub(crate) node_streams: Vec<Rng>,
@@ -104,6 +107,7 @@ impl Environment {
             now: Time::ZERO,
             epoch,
             backlog: None,
+            slowest_sync: Longest::default(),
             steps: 0,
             event_id: 0,
             faults,
@@ -136,6 +140,27 @@ impl Environment {
         }
     }
 
+    /// Draws the time of a sync on a disk that is `slow` times slower than usual.
+    pub(crate) fn time_sync(&mut self, machine: u32, node: NodeId, slow: u32) -> Span {
+        let cost = self.settings.costs.sync.draw(&mut self.disk_streams[machine as usize]);
+        let takes = cost * u64::from(slow);
+        self.slowest_sync.note(Holdup { node, to: None, at: self.now, takes }, self.faults.heal());
+        takes
+    }
+
+    /// The slowest sync and the longest wait for bandwidth: of the whole run, or after all faults had healed.
+    #[doc(hidden)]
+    pub fn holdups(&self, after_faults: bool) -> Vec<Holdup> {
+        [self.slowest_sync, self.network.slowest]
+            .iter()
+            .filter_map(|it| it.get(after_faults))
+            .collect()
+    }
+    /// The kinds of message that have their own delay and were never sent.
+    #[doc(hidden)]
+    pub fn unused_delays(&self) -> Vec<&str> {
+        self.network.unused_delays()
+    }
     /// The queue with the most work that any running node has had.
     pub fn worst_backlog(&self) -> Option<Backlog> {
         self.backlog

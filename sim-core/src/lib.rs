@@ -43,6 +43,7 @@ pub mod world;
 
 mod clock;
 mod disk;
+mod holdup;
 mod injection;
 mod network;
 mod queue;

@@ -1,11 +1,14 @@
 //! The measures of every run, whatever the protocol. They are computed from facts, faults and the history of the
 //! clients.
 
-mod away;
+mod catch_up;
 mod clients;
+mod faults;
 mod handled;
 mod histogram;
+mod leaders;
 mod locks;
+mod outages;
 mod payments;
 mod rhythm;
 mod slots;
@@ -14,22 +17,27 @@ mod transactions;
 pub use histogram::Histogram;
 pub use results::measure::{Better, Headline, MEASURES, Measure, OwnMeasure, Unit, with_own};
 
+use crate::VecSet;
 use crate::context::{Effect, Target};
 use crate::fact::{Claim, Fact, ReadPath};
-use crate::fault::{FaultKind, Role};
 use crate::files::Change;
 use crate::foreign::{ForeignEffect, is_foreign};
-use crate::nodes::{Nodes, Roster};
-use crate::observe::{Cause, ClientStep, FaultPhase, FaultStep, Observer, Step};
+use crate::nodes::Nodes;
+use crate::observe::{
+    Cause, ClientCause, ClientStep, FaultPhase, FaultStep, Observer, Partition, Step,
+};
 use crate::outcome::{Outcome, Samples};
 use crate::process::{NodeId, Process};
-use crate::service::{ClientEffect, Ending, RequestId, Service};
+use crate::service::{Answer, ClientEffect, Ending, RequestId, Service};
 use crate::time::{Span, Time};
-use crate::{VecMap, VecSet};
-use away::Away;
+use crate::trace::Highlight;
+use catch_up::CatchUp;
 use clients::ClientSide;
+use faults::{Faults, is_cut_off};
 use handled::Handled;
+use leaders::Leaders;
 use locks::Locks;
+use outages::Outages;
 use payments::Payments;
 use rhythm::Beats;
 use slots::Slots;
@@ -39,25 +47,18 @@ use transactions::Transactions;
 #[derive(Clone, Debug)]
 pub struct Measures {
     counts: Counts,
-    samples: Times,
     healed: Time,
-    /// The highest epoch that had a leader, and this leader.
-    leader: Option<(u64, NodeId)>,
-    /// When a leader was lost, and its epoch. None once a new leader has committed.
-    lost: Option<(Time, u64)>,
-    campaigns_since: u64,
+    /// The number of nodes.
+    nodes: usize,
+    /// The highest epochs that had a leader and a candidate, and the epochs with a candidate since that leader.
+    last_elected: Option<u64>,
     last_campaign: u64,
-    decided: u64,
-    leading: VecMap<NodeId, u64>,
-    overlap_since: Option<Time>,
-    /// Since when no live node believes that it leads.
-    leaderless_since: Option<Time>,
-    /// When a leader was lost, and its epoch. None once a new leader has been elected.
-    vacant: Option<(Time, u64)>,
-    /// A leader that a cut has hit.
-    cut_off: Option<Away>,
-    /// A leader that is paused, or was until recently.
-    stilled: Option<Away>,
+    campaigns_since: u64,
+    rounds: Vec<u64>,
+    faults: Faults,
+    leaders: Leaders,
+    catch_up: CatchUp,
+    outages: Outages,
     clients: ClientSide,
     payments: Payments,
     slots: Slots,
@@ -89,17 +90,6 @@ struct Counts {
     syncs: u64,
     /// By [`Fact::event`].
     facts: [u64; Fact::EVENTS.len()],
-    overlap: Span,
-    leaderless: Span,
-}
-
-#[derive(Clone, Debug, Default)]
-struct Times {
-    failover: Vec<u64>,
-    election: Vec<u64>,
-    rounds: Vec<u64>,
-    step_down: Vec<u64>,
-    catch_up: Vec<u64>,
 }
 
 impl Measures {
@@ -107,19 +97,16 @@ impl Measures {
     pub fn new(healed: Time) -> Self {
         Measures {
             counts: Counts::default(),
-            samples: Times::default(),
             healed,
-            leader: None,
-            lost: None,
-            vacant: None,
-            leaderless_since: Some(Time::ZERO),
-            campaigns_since: 0,
+            nodes: 0,
+            last_elected: None,
             last_campaign: 0,
-            decided: 0,
-            leading: VecMap::new(),
-            overlap_since: None,
-            cut_off: None,
-            stilled: None,
+            campaigns_since: 0,
+            rounds: Vec::new(),
+            faults: Faults::default(),
+            leaders: Leaders::default(),
+            catch_up: CatchUp::default(),
+            outages: Outages::default(),
             clients: ClientSide { healed, ..ClientSide::default() },
             payments: Payments::default(),
             slots: Slots::default(),
@@ -131,7 +118,7 @@ impl Measures {
 
     /// Whether an operation has succeeded that started after all faults had healed.
     pub fn recovered(&self) -> bool {
-        !self.clients.recovery.is_empty()
+        self.clients.is_served_again
     }
 
     /// How long clients have waited for answers since all faults healed. The time starts with the first operation
@@ -153,7 +140,7 @@ impl Measures {
 
     /// Answers to reads alone, or to writes alone, are no recovery.
     pub fn deny_recovery(&mut self) {
-        self.clients.recovery.clear();
+        self.clients.is_served_again = false;
     }
 
     /// Whether clients have called this many operations and all of them have ended.
@@ -175,13 +162,25 @@ impl Measures {
     pub fn doubt_recovery(&mut self, now: Time) {
         let waited = self.clients.waiting_since.map_or(Span::ZERO, |since| now - since);
         if waited > Span(now.since(self.healed).0 / 4 * 3) {
-            self.clients.recovery.clear();
+            self.clients.is_served_again = false;
         }
     }
 
     /// Only these nodes must still catch up: the others are down, or are no members.
     pub fn expect_to_catch_up(&mut self, nodes: &[NodeId]) {
-        self.slots.keep_only(nodes);
+        self.catch_up.keep_only(nodes);
+    }
+
+    /// The oldest transaction that has been in doubt since before all faults had healed, with its votes.
+    #[doc(hidden)]
+    pub fn in_doubt(&self) -> Option<String> {
+        self.transactions.in_doubt_since(self.healed)
+    }
+
+    /// The events for the story of a run that ends at `end`.
+    #[doc(hidden)]
+    pub fn highlights(&self, end: Time) -> Vec<Highlight> {
+        Vec::from_iter(self.transactions.long_doubt(end))
     }
 
     fn note(&mut self, me: NodeId, at: Time, fact: &Fact) {
@@ -193,19 +192,18 @@ impl Measures {
                     self.last_campaign = *epoch;
                     self.campaigns_since += 1;
                 }
-                // A candidate does not lead, but its leadership was not lost through a fault.
-                self.forget(me, at);
+                self.leaders.campaigns(me, at);
             }
             Fact::Leads { epoch } => self.leads(me, at, *epoch),
-            Fact::Follows { .. } => self.follows(me, at),
-            Fact::Decides { slot, value, .. } => {
-                self.counts.conflicts += u64::from(self.slots.conflicts(*slot, *value));
+            Fact::Follows { epoch } => self.leaders.follows(me, *epoch, at),
+            Fact::Decides { slot, epoch, value, .. } => {
+                self.counts.conflicts += u64::from(self.slots.conflicts(me, *slot, *value));
                 self.decides(me, at, *slot);
-                self.reaches(me, at, *slot);
+                self.leaders.decides(me, (*slot, *epoch), at);
             }
             Fact::Installs { slot, .. } => {
                 self.counts.installed += 1;
-                self.reaches(me, at, *slot);
+                self.catch_up.reach(me, *slot, at);
             }
             Fact::Truncates { .. } => self.counts.truncated += 1,
             Fact::Compacts { .. } => self.counts.compactions += 1,
@@ -224,207 +222,90 @@ impl Measures {
         }
     }
 
-    fn boots(&mut self, node: NodeId, at: Time) {
-        self.forget(node, at);
-        *self.slots.reached_by(node) = 0;
-        self.slots.returns(node, at, self.decided);
-    }
-
-    fn note_fault(&mut self, nodes: &dyn Roster, step: &FaultStep<'_>) {
-        self.locks.fault(step, self.healed);
+    fn note_fault(&mut self, step: &FaultStep<'_>) {
+        let (at, starts) = (step.at, step.phase == FaultPhase::Strikes);
         self.clients.fault(step);
         match step.phase {
-            FaultPhase::Strikes => {
-                self.counts.struck += 1;
-                self.beats.strikes(step.id, step.kind, step.at);
-            }
-            FaultPhase::Idle => return,
-            FaultPhase::Heals => {
-                self.beats.heals(step.id, step.at);
-                return self.heals(step);
+            FaultPhase::Strikes => self.beats.strikes(step.id, step.kind, at),
+            FaultPhase::Heals => self.beats.heals(step.id, at),
+            FaultPhase::Idle => {}
+        }
+        self.counts.struck += u64::from(starts);
+        let Some(changes) = self.faults.note(step) else { return };
+        if starts && step.kind.is_crash() {
+            self.transactions.crash(step.hit, at);
+            for node in step.hit.iter().filter(|node| !node.is_client()) {
+                self.leaders.crashes(*node, at);
+                self.catch_up.crashes(*node);
             }
         }
-        let crashes = step.kind.is_crash();
-        if crashes {
-            self.leading.retain(|node, _| !step.hit.contains(node));
-            self.overlap(step.at);
-            self.transactions.crash(step.hit, step.at);
-        }
-        let Some((epoch, leader)) = self.leader else { return };
-        let leads = crashes || nodes.role(leader.0).is_some_and(|(role, _)| role == Role::Leader);
-        if !leads || !step.hit.contains(&leader) {
-            return;
-        }
-        let away = Away::new(leader, epoch, step.at);
-        match step.kind {
-            FaultKind::Pause => self.stilled = Some(away),
-            FaultKind::Cut | FaultKind::OneWayCut => self.cut_off = Some(away),
-            _ if crashes => {
-                // A leader that was paused until it crashed has been lost since the pause.
-                let stood_still = self.stilled.filter(|away| away.lasts() && away.node == leader);
-                self.lose(stood_still.map_or(step.at, |away| away.since), epoch);
-            }
-            _ => {}
+        self.locks.fault(step, &changes, self.healed);
+        self.outages.see_faults(&self.faults, &changes, at);
+        // Large clusters have neither leaders nor a log.
+        if self.last_elected.is_some() || self.catch_up.decided > 0 {
+            let servers = &self.slots.servers(self.nodes);
+            self.leaders.see_faults(&self.faults, servers, at);
+            let cluster = (&servers[..], self.leaders.leader());
+            self.catch_up.see_faults((&self.faults, &changes), cluster, (step.hit, at));
         }
     }
 
     fn leads(&mut self, me: NodeId, at: Time, epoch: u64) {
-        self.leading.insert(me, epoch);
-        self.overlap(at);
-        let is_new = self.leader.is_none_or(|(highest, _)| highest < epoch);
-        if is_new {
-            self.lose_away(at, |_| true);
-        }
-        if let Some((since, old)) = self.vacant
-            && epoch >= old
-        {
-            self.samples.election.push((at - since).0);
-            self.vacant = None;
-        }
-        if !is_new {
-            return;
-        }
-        self.leader = Some((epoch, me));
-        self.counts.elections += 1;
-        self.samples.rounds.push(self.campaigns_since.max(1));
-        self.campaigns_since = 0;
-    }
-
-    fn follows(&mut self, me: NodeId, at: Time) {
-        if self.leading.remove(&me).is_none() {
-            return;
-        }
-        self.overlap(at);
-        if let Some(cut_off) = self.cut_off.filter(|cut_off| cut_off.node == me) {
-            self.samples.step_down.push((at - cut_off.since).0);
-        }
-        self.lose_away(at, |away| away.node == me);
-        self.cut_off = self.cut_off.filter(|away| away.node != me);
-        if let Some((epoch, leader)) = self.leader
-            && leader == me
-        {
-            self.lose(at, epoch);
-        }
-    }
-
-    /// Other nodes have replaced leaders that were cut off or paused. These leaders count as lost since the fault.
-    fn lose_away(&mut self, now: Time, is_lost: impl Fn(&Away) -> bool) {
-        for away in [&mut self.cut_off, &mut self.stilled] {
-            let away = away.as_mut().filter(|away| is_lost(away));
-            if let Some((since, epoch)) = away.and_then(|away| away.lose(now)) {
-                self.lost.get_or_insert((since, epoch));
-                self.vacant.get_or_insert((since, epoch));
-            }
-        }
-    }
-
-    /// Records that a node does not lead any more, if it did.
-    fn forget(&mut self, node: NodeId, at: Time) {
-        if self.leading.remove(&node).is_some() {
-            self.overlap(at);
+        let servers = &self.slots.servers(self.nodes);
+        self.leaders.leads((me, epoch), (at, self.catch_up.decided), (&self.faults, servers));
+        self.outages.elects(&self.faults);
+        if self.last_elected < Some(epoch) {
+            self.last_elected = Some(epoch);
+            self.counts.elections += 1;
+            self.rounds.push(std::mem::take(&mut self.campaigns_since).max(1));
         }
     }
 
     fn decides(&mut self, me: NodeId, at: Time, slot: u64) {
-        if slot <= self.decided {
-            return;
-        }
-        self.decided = slot;
-        self.counts.commits_after_heal += u64::from(at > self.healed);
-        let led = self.leading.get(&me).copied();
-        let highest = self.leader.map(|(epoch, _)| epoch);
-        let Some(epoch) = led else { return };
-        let another_leads = self.leading.values().any(|other| *other > epoch);
-        self.counts.commits_by_deposed += u64::from(Some(epoch) < highest && another_leads);
-        if let Some((since, old)) = self.lost
-            && epoch > old
-        {
-            self.samples.failover.push((at - since).0);
-            self.lost = None;
+        self.catch_up.reach(me, slot, at);
+        if slot > self.catch_up.decided {
+            self.catch_up.decided = slot;
+            self.counts.commits_after_heal += u64::from(at > self.healed);
+            self.counts.commits_by_deposed += u64::from(self.leaders.is_deposed(me));
         }
     }
 
-    /// Nodes that were cut off or paused are back. A crashed node is back when it restarts.
-    fn heals(&mut self, step: &FaultStep<'_>) {
-        match step.kind {
-            FaultKind::Cut | FaultKind::OneWayCut => self.cut_off = None,
-            FaultKind::Pause => {
-                let woken = self.stilled.as_mut().filter(|away| step.hit.contains(&away.node));
-                woken.into_iter().for_each(|away| away.wakes(step.at));
-            }
-            _ => {}
+    fn invokes(&mut self, id: RequestId, at: Time, is_read: bool) {
+        self.clients.invokes(id, at, is_read);
+        self.outages.invokes(id, at);
+    }
+
+    fn asks(&mut self, id: RequestId, at: Time, has_session: bool) {
+        self.clients.asks(id);
+        self.outages.asks(id, has_session, at);
+    }
+
+    fn returns(&mut self, id: RequestId, at: Time, ending: Ending<()>) {
+        let Some(is_read) = self.clients.returns(id, at, &ending) else { return };
+        if ending != Ending::Ok(()) {
+            return self.outages.fails(id, at);
         }
-        if matches!(step.kind, FaultKind::Pause | FaultKind::Cut | FaultKind::OneWayCut) {
-            for node in step.hit.iter().filter(|node| !node.is_client()) {
-                self.slots.returns(*node, step.at, self.decided);
-            }
-        }
+        self.beats.success(at);
+        self.outages.succeeds((id, is_read), at, (&self.faults, self.healed));
     }
 
-    fn reaches(&mut self, me: NodeId, at: Time, slot: u64) {
-        let took = self.slots.reach(me, slot, at);
-        self.samples.catch_up.extend(took.map(|took| took.0));
-    }
-
-    fn lose(&mut self, at: Time, epoch: u64) {
-        self.lost.get_or_insert((at, epoch));
-        self.vacant.get_or_insert((at, epoch));
-    }
-
-    /// The waits that have not ended: the measure of each, and its start.
-    fn open_waits(&mut self, end: Time) -> Vec<(&'static str, Time)> {
-        let paused = self.stilled.filter(Away::lasts).map(|away| away.node);
-        self.lose_away(end, |away| Some(away.node) == paused);
-        let is_replaced = |away: &Away| self.leader.is_some_and(|(_, leader)| leader != away.node);
-        let deposed =
-            self.cut_off.filter(is_replaced).filter(|away| self.leading.contains_key(&away.node));
-        // A short wait proves nothing: the last written operation may be a transaction that aborts.
-        let is_unserved =
-            !self.recovered() && self.wanting(end) > Span(end.since(self.healed).0 / 2);
-        let single = [
-            ("election-time", self.vacant.map(|(since, _)| since)),
-            // Some protocols have leaders and decide nothing.
-            ("failover", self.lost.filter(|_| self.decided > 0).map(|(since, _)| since)),
-            ("step-down", deposed.map(|away| away.since)),
-            ("recovery", is_unserved.then_some(self.healed)),
-        ];
-        let mut open: Vec<_> =
-            single.into_iter().filter_map(|(name, since)| Some((name, since?))).collect();
-        open.extend(self.slots.lagging_since().into_iter().map(|since| ("catch-up", since)));
-        open
-    }
-
-    /// Adds up the times during which two nodes lead or none does.
-    fn overlap(&mut self, at: Time) {
-        match (self.leading.len() > 1, self.overlap_since) {
-            (true, None) => self.overlap_since = Some(at),
-            (false, Some(since)) => {
-                self.counts.overlap += at - since;
-                self.overlap_since = None;
-            }
-            _ => {}
-        }
-        match (self.leading.is_empty(), self.leaderless_since) {
-            (true, None) => self.leaderless_since = Some(at),
-            (false, Some(since)) => {
-                self.counts.leaderless += at - since;
-                self.leaderless_since = None;
-            }
-            _ => {}
+    /// A node has answered a request, and has not refused it.
+    fn answers(&mut self, from: NodeId, id: RequestId, at: Time) {
+        if self.outages.is_renewal(id) {
+            let servers = &self.slots.servers(self.nodes);
+            let is_cut_off = |node| is_cut_off(node, servers, self.faults.cuts().iter());
+            self.outages
+                .renews(at, &self.faults, &|client| is_cut_off(client) && !is_cut_off(from));
         }
     }
 
     /// Writes the measures into an outcome. `end` is the end of the run.
     pub fn finish(mut self, end: Time, outcome: &mut Outcome) {
-        let open = self.open_waits(end);
+        // A short wait proves nothing: the last written operation may be a transaction that aborts.
+        let is_unserved =
+            !self.recovered() && self.wanting(end) > Span(end.since(self.healed).0 / 2);
         let unanswered = self.clients.unanswered(end);
-        let last_wait = self.clients.last_wait(end);
         self.clients.longest_idle = self.clients.longest_idle.max(end - self.clients.last_ok);
-        if let Some(since) = self.leaderless_since {
-            self.counts.leaderless += end - since;
-        }
-        self.leading.clear();
-        self.overlap(end);
         let most = self.counts.handled.most();
         let (counts, clients) = (&self.counts, &self.clients);
         let per_election =
@@ -432,11 +313,9 @@ impl Measures {
         let per_op = |n: u64| (n * 1_000).checked_div(clients.ok).unwrap_or(0);
         let busiest = (most * 1_000).checked_div(counts.messages).unwrap_or(0);
         let numbers = [
-            ("leaders-overlap", counts.overlap.0),
-            ("leaderless", counts.leaderless.0),
             ("elections", counts.elections),
             ("campaigns", counts.campaigns),
-            ("commits", self.decided),
+            ("commits", self.catch_up.decided),
             ("commits-after-heal", counts.commits_after_heal),
             ("commits-by-deposed", counts.commits_by_deposed),
             ("conflicts", counts.conflicts),
@@ -473,26 +352,12 @@ impl Measures {
             ("busiest-share", busiest),
         ];
         outcome.counts.extend(numbers.map(|(name, n)| (name.to_owned(), n)));
-        let times = self.samples;
-        let samples = [
-            ("latency", self.clients.latency),
-            ("failover", times.failover),
-            ("election-time", times.election),
-            ("rounds", times.rounds),
-            (
-                "unavailable",
-                if last_wait.is_some() { Vec::new() } else { vec![self.clients.longest_wait.0] },
-            ),
-            ("step-down", times.step_down),
-            ("recovery", self.clients.recovery),
-            ("catch-up", times.catch_up),
-        ];
-        outcome.samples.extend(samples.map(|(name, list)| (name.to_owned(), Samples(list))));
-        for (name, since) in open {
-            outcome.add_open_wait(name, end - since);
-        }
-        last_wait.into_iter().for_each(|waited| outcome.add_open_wait("unavailable", waited));
+        outcome.samples.insert("latency".to_owned(), Samples(self.clients.latency));
         outcome.add_overdue_waits("latency", &unanswered);
+        outcome.samples.insert("rounds".to_owned(), Samples(self.rounds));
+        self.outages.finish((end, is_unserved), (&self.faults, self.healed), outcome);
+        self.leaders.finish(end, self.catch_up.decided > 0, outcome);
+        self.catch_up.finish(end, outcome);
         self.transactions.finish(end, outcome);
         self.payments.finish(outcome);
         self.locks.finish(end, outcome);
@@ -513,7 +378,7 @@ impl<P: Process> Observer<P> for Measures {
     #[inline]
     fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
         if let Cause::Boot = step.cause {
-            self.boots(step.node, step.at);
+            self.nodes = nodes.len();
         }
         for effect in step.effects {
             match effect {
@@ -539,7 +404,7 @@ impl<P: Process> Observer<P> for Measures {
                 Effect::Claim(Claim { fact, .. }) if !nodes.is_liar(step.machine) => {
                     self.note(step.node, step.at, fact);
                 }
-                Effect::Reply { answer: crate::service::Answer::Refused(_), .. } => {
+                Effect::Reply { answer: Answer::Refused(_), .. } => {
                     self.clients.refused += 1;
                 }
                 _ => {}
@@ -548,21 +413,28 @@ impl<P: Process> Observer<P> for Measures {
     }
 
     fn client(&mut self, step: &ClientStep<'_, P>) {
+        if let (Some((from, id)), ClientCause::Answer(Answer::Done(_) | Answer::Expired)) =
+            (step.answered, step.cause)
+        {
+            self.answers(from, id, step.at);
+        }
         for effect in step.effects {
             match effect {
                 // A request to a system outside the cluster, such as a database, is no service of the cluster.
                 ClientEffect::Invoke { id, .. } if asks_a_client(step.effects, *id) => {}
                 ClientEffect::Invoke { id, op } => {
-                    self.clients.invokes(*id, step.at, P::Service::is_read(op))
+                    self.invokes(*id, step.at, P::Service::is_read(op))
                 }
-                ClientEffect::Ask { request, .. } => self.clients.asks(request.id),
+                ClientEffect::Ask { request, .. } => {
+                    self.asks(request.id, step.at, P::Service::session(&request.op).is_some())
+                }
                 ClientEffect::Return { id, ending } => {
                     let ending = match ending {
                         Ending::Ok(_) => Ending::Ok(()),
                         Ending::Fail => Ending::Fail,
                         Ending::Unknown => Ending::Unknown,
                     };
-                    self.clients.returns(*id, step.at, ending, &mut self.beats);
+                    self.returns(*id, step.at, ending);
                 }
                 ClientEffect::Claim(fact) => {
                     self.payments.note(fact);
@@ -573,7 +445,11 @@ impl<P: Process> Observer<P> for Measures {
         }
     }
 
-    fn fault(&mut self, nodes: &Nodes<P>, step: &FaultStep<'_>) {
-        self.note_fault(nodes, step);
+    fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
+        self.note_fault(step);
+    }
+
+    fn partition(&mut self, cut: &Partition<'_>) {
+        self.faults.add_cut(cut);
     }
 }

@@ -10,6 +10,8 @@
 //! | [`failures`] | failure files: written, replayed, damaged |
 //! | [`findings`] | small scenarios that were once answered wrongly |
 //! | [`verdicts`] | what a report says beside HOLDS: evidence, open waits, warnings, the subject of a run |
+//! | [`times`] | outages, recoveries and failovers in the story, the table and `[expect]` |
+//! | [`causes`] | the causes that a report names; planted bugs and settings without an effect |
 //! | [`interrupts`] | signals and time limits during a long run |
 //! | [`own_service`] | a service with its own specification; undecided checks, panics |
 //! | [`shrinking`] | failures reduced to scenarios |
@@ -30,6 +32,7 @@
 //! | [`room`] | runs the program in a temporary directory |
 
 mod bad_input;
+mod causes;
 mod cli;
 mod compared;
 mod determinism;
@@ -54,5 +57,6 @@ mod shares;
 mod shrinking;
 mod slips;
 mod tidy;
+mod times;
 mod verdicts;
 mod wording;

@@ -5,7 +5,7 @@ use serde_json::Value;
 
 /// Runs a command in a room with the scenario `s.toml`: a file of the folder, or these lines.
 #[track_caller]
-fn run(scenario: &str, command: &str, code: i32) -> Said {
+pub fn run(scenario: &str, command: &str, code: i32) -> Said {
     let path = format!("{}/tests/it/verdicts/{scenario}.toml", env!("CARGO_MANIFEST_DIR"));
     let lines = || format!("title = 'T'\nnodes = 3\nduration = '3s'\nseeds = 2\n{scenario}");
     let room = Room::new();
@@ -27,7 +27,7 @@ pub fn flat(text: &str) -> String {
 
 /// Checks that the report of `run` has these parts, and returns it.
 #[track_caller]
-fn says(scenario: &str, code: i32, parts: &[&str]) -> String {
+pub fn says(scenario: &str, code: i32, parts: &[&str]) -> String {
     let text = flat(&run(scenario, "run s.toml", code).out);
     parts.iter().for_each(|part| assert!(text.contains(part), "`{part}` is missing: {text}"));
     text

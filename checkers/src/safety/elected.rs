@@ -6,6 +6,7 @@
 //! The beliefs are read from the processes themselves, with [`Elects`].
 
 use crate::model::election::{Belief, Election};
+use sim_core::fault::{FaultId, FaultKind};
 use sim_core::observe::FaultPhase;
 use sim_core::{
     Answer, Cause, Claim, Effect, Evidence, Fact, FaultStep, Invariant, Machine, NodeId, Nodes,
@@ -26,12 +27,30 @@ pub trait Elects: Process {
 struct Calm {
     disturbed: Time,
     steps: u64,
+    /// The faults that have not healed, except crashes: no check asks a node that is down.
+    lasting: Vec<(FaultId, FaultKind, Time)>,
 }
 
 impl Calm {
     fn on_fault(&mut self, step: &FaultStep<'_>) {
-        if step.phase != FaultPhase::Idle {
-            self.disturbed = step.at;
+        match step.phase {
+            FaultPhase::Idle => return,
+            FaultPhase::Heals => self.lasting.retain(|(id, ..)| *id != step.id),
+            FaultPhase::Strikes if step.kind.lasts() && !step.kind.is_crash() => {
+                self.lasting.push((step.id, step.kind, step.at));
+            }
+            FaultPhase::Strikes => {}
+        }
+        self.disturbed = step.at;
+    }
+
+    /// The end of the sentence of a violation.
+    fn circumstances(&self, now: Time) -> String {
+        match self.lasting.last() {
+            Some((id, kind, since)) => {
+                format!("while fault {id} ({kind}) has lasted for {}", (now - *since).short())
+            }
+            None => "long after the last fault or restart".to_owned(),
         }
     }
 
@@ -69,11 +88,11 @@ impl<P: Elects> Invariant<P> for LeadersAgree {
         let why = match beliefs.find(|(_, other)| *other != leader) {
             Some((second, other)) => {
                 let (one, two) = (belief(first, leader), belief(second, other));
-                format!("{one}, but {two}, long after the last fault or restart")
+                format!("{one}, but {two}, {}", self.0.circumstances(step.at))
             }
             None if leader.is_none_or(|leader| nodes.process(leader.0).is_none()) => {
                 let down = if leader.is_some() { ", which is down" } else { "" };
-                format!("{}{down}, long after the last fault or restart", belief(first, leader))
+                format!("{}{down}, {}", belief(first, leader), self.0.circumstances(step.at))
             }
             None => return Ok(()),
         };
@@ -118,9 +137,12 @@ impl<P: Elects> Invariant<P> for HighestLeads {
         };
         match nodes.live().find_map(leads) {
             Some(lower) => {
-                let why = format!(
+                let mut why = format!(
                     "{lower} leads, although the higher node {highest} has been up for long"
                 );
+                if !self.0.lasting.is_empty() {
+                    why = format!("{why}, {}", self.0.circumstances(step.at));
+                }
                 Err(Violation { property: "highest-leads", why })
             }
             None => Ok(()),

@@ -90,6 +90,11 @@ pub trait Entry: Send + Sync {
     }
     /// The bugs that can be planted.
     fn bugs(&self) -> Vec<BugAbout>;
+    /// The same, or for a form without bugs of its own, those of its protocol.
+    #[doc(hidden)]
+    fn plantable_bugs(&self) -> Vec<BugAbout> {
+        self.bugs()
+    }
     /// Plants a bug, and disables everything that would hide it. None if there is no such bug.
     fn plant(&self, options: &Options, bug: &str) -> Option<Options>;
     /// Disables everything that would hide a bug, but does not plant the bug. None if there is no such bug.

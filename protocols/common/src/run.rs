@@ -9,10 +9,12 @@
 //! | `judged` | the check of the clients' history |
 //! | `liveness` | the checks of the time after the faults |
 //! | `findings` | which properties hold, and which of them are promised under the faults that occurred |
+//! | `causes` | slow disks and links, which can explain why the cluster did not recover |
 //! | `again` | the second run that confirms a failure of foreign code |
 //! | `highlights` `warnings` | events for the story of the run; settings without an effect |
 
 mod again;
+mod causes;
 mod clients;
 mod ending;
 mod findings;
@@ -250,7 +252,7 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         lasted: env.now() - Time::ZERO,
         findings: findings.list,
         evidence: findings.evidence,
-        warnings: warnings::with_common(sim.warnings(), job),
+        warnings: warnings::with_common(sim.warnings(), job, env),
         fired: env.fired().clone(),
         idle: no_effect.iter().map(|fault| fault.id.to_string()).collect(),
         no_effect,
@@ -264,10 +266,11 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         messages: env.disturbances().to_vec(),
         operations: sim.invoked().to_vec(),
     });
+    let highlights = sim.observers().is_tracing().then(|| highlights::all(sim, job));
     let (mut trace, recording, reach) = sim.finish(&mut outcome).records.take().unwrap_or_default();
     outcome.reached = reach.as_ref().map(Reach::reached);
     if let Some(trace) = &mut trace {
-        trace.highlights = highlights::all(sim);
+        trace.highlights = highlights.unwrap_or_default();
     }
     if let Some(trace) = trace.as_mut().filter(|_| job.show) {
         trace.operations = sim.show_history();

@@ -8,7 +8,7 @@ use crate::senders::Senders;
 use crate::words::{brief, join};
 use results::fault::Role;
 use results::outcome::{Outcome, Verdict};
-use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
+use results::trace::{Trace, TraceCause, TraceStep};
 use results::{CompactSort, Fact, NodeId, Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -55,7 +55,7 @@ const LOCK: &str = "grants and releases of the lock";
 const FEW_DECISIONS: usize = 7;
 /// The shortest outage that is an event.
 const OUTAGE_FROM: Span = Span::millis(100);
-/// An outage is also this many times as long as the average time between two answers.
+/// An outage is also this many times as long as the median latency.
 const OUTAGE_FACTOR: u64 = 5;
 
 /// All events of a run, in the order of time. With `details`, attempts to become the leader and what happens to
@@ -69,7 +69,6 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
         events: Vec::new(),
         changed: BTreeSet::new(),
         reported: trace.highlights.iter().map(|one| one.kind).collect(),
-        waits: Waits::default(),
         details,
         heard: BTreeMap::new(),
         holders: BTreeMap::new(),
@@ -78,9 +77,9 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
         teller.step(place);
     }
     trace.highlights.iter().for_each(|one| teller.add_subject(one.at, one.kind, one.text.clone()));
-    teller.outage();
+    teller.outages(outcome);
     teller.decisions();
-    teller.no_leader();
+    teller.no_leader(outcome);
     teller.violations(outcome);
     let mut events = teller.events;
     events.compact_sort_by_key(|event| (event.at, event.place));
@@ -97,7 +96,6 @@ struct Teller<'a> {
     changed: BTreeSet<u64>,
     /// The kinds of event that the checks report themselves, with more details than facts have.
     reported: BTreeSet<&'static str>,
-    waits: Waits,
     details: bool,
     /// When each node last received a message from a leader.
     heard: BTreeMap<NodeId, Time>,
@@ -123,9 +121,8 @@ impl Teller<'_> {
             self.fault(step);
         }
         if let Some(node) = step.node {
-            match node.is_client() {
-                true => self.waits.step(step),
-                false => self.node(node, place, step),
+            if !node.is_client() {
+                self.node(node, place, step);
             }
             self.subjects(node, step);
         }
@@ -266,39 +263,41 @@ impl Teller<'_> {
         }
     }
 
-    /// The longest time in which clients waited and received no answer, if it is unusual.
-    fn outage(&mut self) {
+    /// The start of the cluster and its longest outage, if they took unusually long. The times are the measured ones.
+    fn outages(&mut self, outcome: &Outcome) {
         let end = self.trace.steps.last().map_or(Time::ZERO, |step| step.at);
-        let Waits { longest, answers, since, first, .. } = self.waits;
-        let usual = Span(end.0 / answers.max(1));
-        let is_unusual = |from: Time, to: Time| {
-            let least = if answers == 0 { 0 } else { usual.0.saturating_mul(OUTAGE_FACTOR) };
-            to - from >= OUTAGE_FROM && (to - from).0 >= least
+        let mut latencies = outcome.samples.get("latency").map_or(Vec::new(), |all| all.0.clone());
+        latencies.sort_unstable();
+        let usual = latencies.get(latencies.len() / 2).filter(|_| answers(outcome) > 0);
+        let usual = usual.copied().unwrap_or(0);
+        let unusual = |measure: &str| {
+            let waited = Span(*outcome.samples.get(measure)?.0.first()?);
+            let is_unusual = waited >= OUTAGE_FROM && waited.0 / OUTAGE_FACTOR >= usual;
+            is_unusual.then(|| (brief(waited), outcome.waits_ended.get(measure).copied()))
         };
-        if let Some(since) = since.filter(|since| is_unusual(*since, end)) {
-            let words = format!(
-                "the run ends; no client has received an answer for {}",
-                brief(end - since)
-            );
-            return self.add(end, OUTAGE, words);
+        let outage = unusual("unavailable");
+        if let Some((waited, Some(at))) = unusual("start-up") {
+            let weight = if outage.is_some() { CONSEQUENCE } else { OUTAGE };
+            self.add(at, weight, format!("clients receive their first answer, after {waited}"));
         }
-        if let Some((from, to)) = longest.filter(|(from, to)| is_unusual(*from, *to)) {
-            let waited = brief(to - from);
-            let words = match first == Some(to) {
-                true => format!("clients receive their first answer, after {waited}"),
-                false => format!("clients receive answers again, after {waited} without any"),
-            };
-            self.add(to, OUTAGE, words);
-        }
+        let Some((waited, ended)) = outage else { return };
+        let words = match ended {
+            None => format!("the run ends; clients have asked for {waited} without any answer"),
+            Some(_) if ended == outcome.waits_ended.get("start-up").copied() => {
+                format!("this ends an outage of {waited}, counted from the first fault")
+            }
+            Some(_) => format!("clients receive answers again, after {waited} without any"),
+        };
+        self.add(ended.unwrap_or(end), OUTAGE, words);
     }
 
     /// The first election of a run in which no election succeeds.
-    fn no_leader(&mut self) {
+    fn no_leader(&mut self, outcome: &Outcome) {
         let has = |step: &&TraceStep, event: fn(&Fact) -> bool| facts(step).any(event);
         let mut steps = self.trace.steps.iter();
         let is_led = steps.any(|step| has(&step, |fact| matches!(fact, Fact::Leads { .. })));
         // Some protocols serve clients without a leader.
-        if is_led || self.waits.answers > 0 {
+        if is_led || answers(outcome) > 0 {
             return;
         }
         let mut steps = self.trace.steps.iter();
@@ -347,50 +346,6 @@ impl Teller<'_> {
     }
 }
 
-/// For how long clients wait without an answer.
-#[derive(Clone, Copy, Debug, Default)]
-struct Waits {
-    open: u64,
-    answers: u64,
-    /// Since when a client has waited and none has received an answer.
-    since: Option<Time>,
-    longest: Option<(Time, Time)>,
-    /// When the first answer arrived.
-    first: Option<Time>,
-}
-
-impl Waits {
-    fn step(&mut self, step: &TraceStep) {
-        // What a system outside the cluster answers, such as a database, is no service of the cluster.
-        let goes_outside = |text: &str| {
-            step.effects.iter().any(|effect| {
-                matches!(effect, TraceEffect::Ask { to, text: asked } if to.is_client() && asked == text)
-            })
-        };
-        let is_from_outside =
-            matches!(&step.cause, TraceCause::Answer { from, .. } if from.is_client());
-        for effect in &step.effects {
-            match effect {
-                TraceEffect::Invoke { text } if !goes_outside(text) => {
-                    self.open += 1;
-                    self.since.get_or_insert(step.at);
-                }
-                TraceEffect::Return { ok, .. } if !is_from_outside => {
-                    self.open = self.open.saturating_sub(1);
-                    if !ok {
-                        continue;
-                    }
-                    self.answers += 1;
-                    self.first.get_or_insert(step.at);
-                    if let Some(since) = self.since
-                        && self.longest.is_none_or(|(from, to)| to - from < step.at - since)
-                    {
-                        self.longest = Some((since, step.at));
-                    }
-                    self.since = (self.open > 0).then_some(step.at);
-                }
-                _ => {}
-            }
-        }
-    }
+fn answers(outcome: &Outcome) -> u64 {
+    outcome.counts.get("ok").copied().unwrap_or_default()
 }

@@ -2,14 +2,16 @@
 
 measures! {
     "latency" Time true "time from a client's call to its success, or to the end of the run";
-    "failover" Time true "time from the loss of a leader to the first commit under a new one, or to the end of the run";
-    "election-time" Time true "time from the loss of a leader to the election of a new one, or to the end of the run";
+    "failover" Time true "time from the loss of the leader until a new leader commits";
+    "election-time" Time true "time from the loss of the leader until a new leader is elected";
     "rounds" Count true "epochs with a candidate, per election that was won";
-    "unavailable" Time true "longest time in a run during which clients waited and no operation succeeded";
+    "unavailable" Time true
+        "the longest outage of a run: time from the first request that goes unanswered to the next answer";
+    "start-up" Time true "time from the first request of a run to the first answer";
     "step-down" Time true "time until a leader that lost its majority through a cut steps down";
-    "recovery" Time true "time from the end of all faults to the first success of an operation that started after it";
-    "catch-up" Time true "time that a node needs after its return to learn everything decided until then";
-    "in-doubt" Time true "time from a node's yes vote on a transaction to its knowledge of the outcome";
+    "recovery" Time true "time from the end of the last fault to the next answer";
+    "catch-up" Time true "time from the return of a node until it knows everything that was decided by then";
+    "in-doubt" Time true "time from a node's yes vote on a transaction until it knows the outcome";
     "lock-wait" Time true "time that a transaction waited at a node for locks of other transactions";
     "wake-ups" Count true "clients that woke up because another client left the queue of a lock";
     "leaders-overlap" Time false "time during which two live nodes both believed that they led";

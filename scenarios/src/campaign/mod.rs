@@ -19,6 +19,7 @@ use corpus::{Corpus, CorpusEntry, Input};
 use rayon::prelude::*;
 use serde::{Deserialize, Serialize};
 use sim_core::outcome::Outcome;
+use std::collections::BTreeSet;
 use std::iter::StepBy;
 use std::ops::Range;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -250,6 +251,9 @@ struct Hunt<'a> {
     watch: &'a dyn Watch,
 }
 
+/// The input and the result of a run, and the planted bugs that did not act in it.
+type Ran = (Input, Outcome, BTreeSet<String>);
+
 /// The number of inputs that a target keeps for later campaigns.
 const KEPT: usize = 1_000;
 
@@ -268,14 +272,14 @@ impl Hunt<'_> {
             (batch, seeds) = seeds.split_at(size.clamp(1, seeds.len() as u64) as usize);
             let ran = self.batch(batch);
             let cut = ran.iter().find(|(_, ran)| ran.is_none()).map(|(number, _)| *number);
-            for (number, (input, outcome)) in
+            for (number, (input, outcome, idle_bugs)) in
                 ran.into_iter().filter_map(|(number, ran)| Some((number, ran?)))
             {
                 harvest.after_cut += u64::from(cut.is_some_and(|cut| number > cut));
                 let found = self.corpus.take(input, &outcome);
                 harvest.kept.extend(found.filter(|found| harvest.collected.is_new(&found.states)));
                 let expect = self.runner.expect(outcome.nodes);
-                harvest.collected.add(outcome, &expect);
+                harvest.collected.add_run(outcome, idle_bugs, &expect);
             }
             let kept = harvest.kept.len();
             harvest.kept.drain(..kept.saturating_sub(KEPT));
@@ -288,7 +292,7 @@ impl Hunt<'_> {
 
     /// Runs a batch and returns the outcome of each seed in order. The seeds also start in this order, for any number
     /// of cores, so that few runs after a stop are wasted.
-    fn batch(&self, seeds: &[u64]) -> Vec<(u64, Option<(Input, Outcome)>)> {
+    fn batch(&self, seeds: &[u64]) -> Vec<(u64, Option<Ran>)> {
         let next = AtomicUsize::new(0);
         let ran = (0..seeds.len()).into_par_iter().with_max_len(1).map(|_| {
             let number = seeds[next.fetch_add(1, Ordering::Relaxed)];
@@ -299,7 +303,7 @@ impl Hunt<'_> {
         ran
     }
 
-    fn one(&self, number: u64) -> Option<(Input, Outcome)> {
+    fn one(&self, number: u64) -> Option<Ran> {
         if self.watch.is_stopped() {
             return None;
         }
@@ -312,7 +316,8 @@ impl Hunt<'_> {
             self.runner.run_unless(&case, extras, &|| self.watch.is_stopped())?.outcome;
         outcome.seed = number;
         self.watch.seen(&Run { target: self.place, number, case: &case, outcome: &outcome });
-        Some((Input::of(case), outcome))
+        let idle_bugs = self.runner.idle_bugs((&case, &outcome), &|| self.watch.is_stopped());
+        Some((Input::of(case), outcome, idle_bugs))
     }
 }
 

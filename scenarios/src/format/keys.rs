@@ -34,20 +34,22 @@ impl Keys {
                         .for_each(|(section, value)| keys.draw(section.get_ref(), value.get_ref()));
                 }
                 (section, DeValue::Table(table)) => {
-                    for (key, value) in table {
-                        let is_short =
-                            |value: &&str| value.len() <= LONGEST && !value.contains('\n');
-                        let value = text
-                            .get(value.span())
-                            .filter(|_| !value.get_ref().is_table())
-                            .filter(is_short);
-                        keys.set.insert(format!("{section}.{key}"), value.map(str::to_owned));
-                    }
+                    keys.add(section, table, text);
                 }
                 (key, _) => drop(keys.set.insert(key.to_owned(), None)),
             }
         }
         keys
+    }
+
+    fn add(&mut self, section: &str, table: &DeTable<'_>, text: &str) {
+        for (key, value) in table {
+            let (key, inner) = (format!("{section}.{key}"), value.get_ref().as_table());
+            inner.into_iter().for_each(|inner| self.add(&key, inner, text));
+            let is_short = |value: &&str| value.len() <= LONGEST && !value.contains('\n');
+            let value = text.get(value.span()).filter(|_| inner.is_none()).filter(is_short);
+            self.set.insert(key, value.map(str::to_owned));
+        }
     }
 
     /// `[swarm]` has a list for each key of a section, or a list of tables for the whole section.

@@ -67,5 +67,5 @@ pub use schema::schema;
 pub use swarm::{Choices, Draw, Swarm};
 pub(crate) use target::numbered;
 pub use variants::Variant;
-pub(crate) use write::section_text;
+pub(crate) use write::read_section;
 pub use write::write;

@@ -3,14 +3,10 @@
 use super::bench::Bench;
 use super::fewer::each_list;
 use super::given;
-use crate::format::{LineLasts, Scenario, What};
-use common::Options;
-use common::catalogue::Section;
+use crate::format::{LineLasts, Scenario, What, read_section};
 use sim_core::fault::{About, DiskLoss, Disturbance, Fault, Targets};
 use sim_core::settings::NetworkSettings;
 use sim_core::{Span, SpanRange, Time};
-use toml::Spanned;
-use toml::de::{DeTable, DeValue};
 
 /// Numbers are rounded to multiples of these. The coarsest one that keeps the violation is used.
 const STEPS: [Span; 9] = [
@@ -254,15 +250,4 @@ fn plain_fault(what: &mut What) {
     if let What::Fixed(Fault::Lie { about, .. }) = what {
         *about = About { rate: sim_core::Chance::ALWAYS, ..About::default() };
     }
-}
-
-/// Reads options from keys and values.
-fn read_section(
-    keys: &Section,
-    read: impl Fn(Spanned<DeValue<'_>>) -> Option<Options>,
-) -> Option<Options> {
-    let text = crate::format::section_text(keys);
-    let table = DeTable::parse(&text).ok()?;
-    let span = table.span();
-    read(Spanned::new(span, DeValue::Table(table.into_inner())))
 }

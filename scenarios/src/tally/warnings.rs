@@ -75,6 +75,17 @@ impl Warnings {
     }
 }
 
+/// The warning about a planted bug that acted in none of the runs.
+pub(super) fn idle_bug(runner: &Runner<'_>, bug: &str, runs: u64) -> WarningSummary {
+    let why = "it never acted: each run is the same without it";
+    let key = match runner.planted.iter().any(|id| id == bug) {
+        true => format!("--bug {bug}"),
+        false => format!("the planted bug {bug}"),
+    };
+    let warning = SettingWarning::ignored(&key, why);
+    WarningSummary { warning, written: None, seeds: runs, strict: true }
+}
+
 /// None if the protocol is no model of a product.
 pub(super) fn product(runner: &Runner<'_>) -> Option<ProductSummary> {
     let (known, like) = (runner.entry().products(), runner.entry().product(runner.options()));
@@ -97,7 +108,9 @@ fn full_key(key: &str, runner: &Runner<'_>) -> String {
 fn means(pattern: &str, key: &str) -> bool {
     match (pattern, key) {
         ("clients.interval", "clients.rate") => true,
-        ("clients.*", _) => key.starts_with("clients.") && key != "clients.count",
+        ("clients.*", _) => {
+            key.strip_prefix("clients.").is_some_and(|key| key != "count" && !key.contains('.'))
+        }
         _ => pattern == key,
     }
 }

@@ -13,6 +13,7 @@ mod schema;
 mod shipped;
 mod shrunk;
 mod slips;
+mod stopwatch;
 mod swarm;
 mod tally;
 mod variants;

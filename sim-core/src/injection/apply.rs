@@ -10,7 +10,7 @@ use crate::fault::{
     DiskLoss, Disturbs, Fault, FaultId, FaultKind, Lasts, Links, Messages, PlannedFault, words,
 };
 use crate::network::{LinkFault, LinkSet, Traffic};
-use crate::observe::{FaultPhase, FaultStep, Lost, LostTo};
+use crate::observe::{FaultPhase, FaultStep, Lost, LostTo, Partition};
 use crate::process::NodeId;
 use crate::random::Rng;
 use crate::seal::Spoiled;
@@ -91,6 +91,10 @@ impl dyn Cluster + '_ {
         if !matches!(kind.disturbs(), Disturbs::Messages | Disturbs::Honesty) {
             let env = self.env();
             env.fired.count(kind, env.now);
+        }
+        if let Fault::Cut { sides } = fault {
+            let at = self.env().now;
+            self.observe_partition(&Partition { at, id, sides: hit, is_one_way: sides.one_way });
         }
         let words = words(fault, hit);
         self.report(id, kind, FaultPhase::Strikes, all, &words);

@@ -26,7 +26,7 @@ use crate::disk::DiskFaults;
 use crate::environment::Environment;
 use crate::fault::{DiskLoss, FaultKind};
 use crate::nodes::Roster;
-use crate::observe::{FaultStep, Lost, Machine};
+use crate::observe::{FaultStep, Lost, Machine, Partition};
 use crate::process::NodeId;
 use crate::random::Rng;
 use crate::seal::Spoiled;
@@ -87,5 +87,6 @@ pub(crate) trait Cluster {
     fn add_twin(&mut self, node: NodeId);
     fn schedule_heal(&mut self, at: Time, number: u64);
     fn observe_fault(&mut self, step: &FaultStep<'_>);
+    fn observe_partition(&mut self, cut: &Partition<'_>);
     fn observe_loss(&mut self, lost: &Lost);
 }

@@ -1,6 +1,5 @@
-//! What the clients experience: latencies, retries, and times without an answer.
+//! What the clients experience: latencies, retries, and whether they are served after all faults have healed.
 
-use super::rhythm::Beats;
 use crate::fault::FaultKind;
 use crate::observe::{FaultPhase, FaultStep};
 use crate::process::NodeId;
@@ -13,7 +12,8 @@ pub(super) struct ClientSide {
     /// When all faults heal.
     pub healed: Time,
     pub latency: Vec<u64>,
-    pub recovery: Vec<u64>,
+    /// Whether an operation has succeeded that started after all faults had healed.
+    pub is_served_again: bool,
     /// For each open operation: when it was called, how often it was sent, and whether it only reads.
     pub open: FxHashMap<RequestId, (Time, u32, bool)>,
     /// A client is listed once for each pause. It cannot receive answers, which is no failure of the cluster.
@@ -31,12 +31,6 @@ pub(super) struct ClientSide {
     pub refused: u64,
     /// Since when clients have waited without a pause: the last success, or the first call after that.
     pub waiting_since: Option<Time>,
-    /// How long clients had waited since the last success, before that. A client that gives up and asks again still
-    /// waits; the time between both does not count.
-    pub waited: Span,
-    pub longest_wait: Span,
-    /// Whether a client has given up an operation since the last success.
-    pub has_given_up: bool,
     pub last_ok: Time,
     pub longest_idle: Span,
     /// The writes and the reads after all faults had healed.
@@ -83,10 +77,11 @@ impl ClientSide {
         }
     }
 
-    pub fn returns(&mut self, id: RequestId, at: Time, ending: Ending<()>, beats: &mut Beats) {
-        let Some((since, _, is_read)) = self.open.remove(&id) else { return };
+    /// Returns whether the operation only reads. None if it was not open.
+    pub fn returns(&mut self, id: RequestId, at: Time, ending: &Ending<()>) -> Option<bool> {
+        let (since, _, is_read) = self.open.remove(&id)?;
         // The client waited from the healing on, and in vain.
-        let in_vain = since <= self.healed && at > self.healed && ending != Ending::Ok(());
+        let in_vain = since <= self.healed && at > self.healed && *ending != Ending::Ok(());
         if in_vain {
             self.asked_since = Some(self.healed);
         }
@@ -94,7 +89,7 @@ impl ClientSide {
             self.answered_last = at;
         }
         // A write fails only with an answer, such as an abort. A read also fails if all nodes refuse it.
-        let is_answered = ending == Ending::Ok(()) || ending == Ending::Fail && !is_read;
+        let is_answered = *ending == Ending::Ok(()) || *ending == Ending::Fail && !is_read;
         let kind = &mut self.kinds[usize::from(is_read)];
         kind.is_served |= is_answered && since > self.healed;
         if !is_answered && at > self.healed {
@@ -103,22 +98,20 @@ impl ClientSide {
         match ending {
             Ending::Ok(()) => {
                 self.ok += 1;
-                beats.success(at);
                 self.reads += u64::from(is_read);
                 self.longest_idle = self.longest_idle.max(at - self.last_ok);
                 self.last_ok = at;
-                self.served(at);
+                self.waiting_since = Some(at);
                 self.latency.push((at - since).0);
-                if since > self.healed && self.recovery.is_empty() {
-                    self.recovery.push((at - self.healed).0);
-                }
+                self.is_served_again |= since > self.healed;
             }
             Ending::Fail => self.failed += 1,
-            Ending::Unknown => (self.unknown, self.has_given_up) = (self.unknown + 1, true),
+            Ending::Unknown => self.unknown += 1,
         }
         if self.open.is_empty() {
-            self.pauses(at);
+            self.waiting_since = None;
         }
+        Some(is_read)
     }
 
     /// How long clients have waited for any read, or for any write. None if they got one, or wanted none.
@@ -139,27 +132,5 @@ impl ClientSide {
         let mut all: Vec<u64> = waiting.map(|(_, (since, ..))| (end - *since).0).collect();
         all.sort_unstable();
         all
-    }
-
-    /// Ends the run. Returns the longest time without a success, if no success followed it.
-    pub fn last_wait(&mut self, end: Time) -> Option<Span> {
-        self.pauses(end);
-        let is_open = self.has_given_up || !self.unanswered(end).is_empty();
-        (is_open && self.waited == self.longest_wait).then_some(self.waited)
-    }
-
-    /// No client waits any more, or the run ends.
-    fn pauses(&mut self, at: Time) {
-        if let Some(since) = self.waiting_since.take() {
-            self.waited += at - since;
-            self.longest_wait = self.longest_wait.max(self.waited);
-        }
-    }
-
-    /// An operation has succeeded. Others may still be open.
-    fn served(&mut self, at: Time) {
-        self.pauses(at);
-        (self.waited, self.has_given_up) = (Span::ZERO, false);
-        self.waiting_since = (!self.open.is_empty()).then_some(at);
     }
 }

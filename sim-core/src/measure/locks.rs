@@ -1,5 +1,6 @@
 //! The measures of locks: how often two clients believed that they held the same one, and what became of late writes.
 
+use super::faults::Changes;
 use crate::fact::Fact;
 use crate::fault::FaultKind;
 use crate::observe::{FaultPhase, FaultStep};
@@ -49,26 +50,25 @@ impl Locks {
         }
     }
 
-    pub fn fault(&mut self, step: &FaultStep<'_>, healed: Time) {
-        let (crashes, pauses) = (step.kind.is_crash(), step.kind == FaultKind::Pause);
-        match step.phase {
-            FaultPhase::Strikes if crashes || pauses => {
-                for (lock, holders) in &mut self.holders {
-                    if let Some(holder) = holders.iter().find(|holder| step.hit.contains(holder)) {
-                        self.stopped.entry(*lock).or_insert((*holder, step.at));
-                    }
-                    holders.retain(|holder| pauses || !step.hit.contains(holder));
+    pub(super) fn fault(&mut self, step: &FaultStep<'_>, changes: &Changes, healed: Time) {
+        for (lock, holders) in &mut self.holders {
+            if let Some(holder) = holders.iter().find(|holder| changes.stopped.contains(holder)) {
+                self.stopped.entry(*lock).or_insert((*holder, step.at));
+            }
+            if step.phase == FaultPhase::Strikes && step.kind.is_crash() {
+                holders.retain(|holder| !step.hit.contains(holder));
+            }
+        }
+        // A holder that continues after a pause needs no successor.
+        if step.kind == FaultKind::Pause {
+            self.stopped.retain(|lock, (holder, since)| {
+                let continues =
+                    changes.resumed.contains(holder) && self.holders[lock].contains(holder);
+                if continues && step.at >= healed {
+                    self.missed.push((step.at - *since).0);
                 }
-            }
-            FaultPhase::Heals if pauses => {
-                let woken = self
-                    .stopped
-                    .values()
-                    .filter(|(holder, _)| step.at >= healed && step.hit.contains(holder));
-                self.missed.extend(woken.map(|(_, since)| (step.at - *since).0));
-                self.stopped.retain(|_, (holder, _)| !step.hit.contains(holder))
-            }
-            _ => {}
+                !continues
+            });
         }
     }
 

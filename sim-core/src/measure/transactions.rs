@@ -1,21 +1,31 @@
 //! The measures of transactions: how long nodes were in doubt, how long transactions waited for locks, and their
 //! outcomes.
 
-use crate::fact::Fact;
+use crate::fact::{Fact, Number};
 use crate::outcome::{Outcome, Samples};
 use crate::process::NodeId;
-use crate::time::Time;
+use crate::time::{Span, Time};
+use crate::trace::Highlight;
+use crate::words::join;
 use crate::{CompactSort, VecSet};
 use rustc_hash::FxHashMap;
+use smallvec::SmallVec;
 
 /// The part of a transaction at one node.
 type Part = (NodeId, u64);
+
+/// A shorter doubt is the usual round trip to the coordinator.
+const LONG_DOUBT: Span = Span::millis(500);
 
 /// The transactions of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Transactions {
     /// Whether each transaction took effect, as soon as any node knows. The first report counts.
     seen: FxHashMap<u64, Option<bool>>,
+    /// By transaction: the first vote of each node.
+    votes: FxHashMap<u64, SmallVec<[(NodeId, bool); 2]>>,
+    /// The longest doubt that has ended: how long it lasted, whose it was, and its end.
+    longest_doubt: Option<(Span, Part, Time)>,
     /// Since when nodes are in doubt about a transaction: they voted yes and do not know the outcome. A crash does
     /// not end this.
     doubts: FxHashMap<Part, Time>,
@@ -35,15 +45,24 @@ impl Transactions {
             Fact::Begins { transaction } => {
                 self.seen.entry(transaction).or_default();
             }
-            Fact::Votes { transaction, yes: true } => {
-                self.doubts.entry((me, transaction)).or_insert(at);
+            Fact::Votes { transaction, yes } => {
+                let votes = self.votes.entry(transaction).or_default();
+                if votes.iter().all(|(node, _)| *node != me) {
+                    votes.push((me, yes));
+                }
+                match yes {
+                    true => _ = self.doubts.entry((me, transaction)).or_insert(at),
+                    false => self.stop_waiting((me, transaction), at),
+                }
             }
-            Fact::Votes { transaction, yes: false } => self.stop_waiting((me, transaction), at),
             Fact::Concludes { transaction, commits } => {
                 self.seen.entry(transaction).or_default().get_or_insert(commits);
                 self.stop_waiting((me, transaction), at);
-                let since = self.doubts.remove(&(me, transaction));
-                self.in_doubt.extend(since.map(|since| (at - since).0));
+                if let Some(since) = self.doubts.remove(&(me, transaction)) {
+                    self.in_doubt.push((at - since).0);
+                    self.longest_doubt =
+                        self.longest_doubt.max(Some((at - since, (me, transaction), at)));
+                }
             }
             Fact::Waits { transaction } => {
                 self.waits.entry((me, transaction)).or_insert(at);
@@ -74,7 +93,57 @@ impl Transactions {
         over.into_iter().for_each(|part| self.stop_waiting(part, at));
     }
 
-    /// Writes the measures into an outcome. Waits and doubts that have not ended count until `end`.
+    /// The oldest doubt that has not ended.
+    fn oldest_doubt(&self) -> Option<(Time, Part)> {
+        self.doubts.iter().map(|(part, since)| (*since, *part)).min()
+    }
+
+    /// The oldest transaction that has been in doubt since this time or earlier, with its votes.
+    pub fn in_doubt_since(&self, latest: Time) -> Option<String> {
+        let (since, (node, transaction)) = self.oldest_doubt().filter(|one| one.0 <= latest)?;
+        let known = match self.seen.get(&transaction).copied().flatten() {
+            Some(true) => "another node has committed it",
+            Some(false) => "another node has aborted it",
+            None => "no node has committed or aborted it",
+        };
+        let (number, votes) = (Number(transaction), self.describe_votes(transaction));
+        let since = since.short();
+        Some(format!(
+            "{node} is in doubt about transaction {number} since {since}: {votes}, and {known}"
+        ))
+    }
+
+    /// The longest doubt of a run that ends at `end`, if it is unusually long.
+    pub fn long_doubt(&self, end: Time) -> Option<Highlight> {
+        let open = self.oldest_doubt().map_or(Span::ZERO, |(since, _)| end - since);
+        let (lasted, at, text) = match self.longest_doubt.filter(|(lasted, ..)| *lasted >= open) {
+            Some((lasted, (node, transaction), at)) => {
+                let commits = self.seen.get(&transaction) == Some(&Some(true));
+                let verb = if commits { "commits" } else { "aborts" };
+                let (number, votes) = (Number(transaction), self.describe_votes(transaction));
+                let time = lasted.short();
+                let text =
+                    format!("{node} {verb} transaction {number} after {time} in doubt; {votes}");
+                (lasted, at, text)
+            }
+            None => (open, end, format!("the run ends; {}", self.in_doubt_since(end)?)),
+        };
+        (lasted >= LONG_DOUBT).then_some(Highlight { at, text, kind: "transactions in doubt" })
+    }
+
+    /// `n2 and n3 voted yes, n4 voted no`.
+    fn describe_votes(&self, transaction: u64) -> String {
+        let mut votes = self.votes.get(&transaction).map_or(Vec::new(), |votes| votes.to_vec());
+        votes.compact_sort_by(Ord::cmp);
+        let camps = [(true, "yes"), (false, "no")].into_iter().filter_map(|(camp, word)| {
+            let nodes = votes.iter().filter(|(_, yes)| *yes == camp);
+            let nodes: Vec<String> = nodes.map(|(node, _)| node.to_string()).collect();
+            (!nodes.is_empty()).then(|| format!("{} voted {word}", join(&nodes)))
+        });
+        camps.collect::<Vec<_>>().join(", ")
+    }
+
+    /// Writes the measures into an outcome. A wait or a doubt that has not ended counts if it is the longest.
     pub fn finish(self, end: Time, outcome: &mut Outcome) {
         let open = |parts: FxHashMap<Part, Time>| {
             let mut open: Vec<u64> = parts.into_values().map(|since| (end - since).0).collect();
@@ -92,11 +161,9 @@ impl Transactions {
         outcome.counts.extend(numbers.map(|(name, n)| (name.to_owned(), n)));
         let waits =
             [("in-doubt", self.in_doubt, self.doubts), ("lock-wait", self.lock_wait, self.waits)];
-        for (name, mut samples, parts) in waits {
-            let (open, longest) = (open(parts), samples.iter().copied().max().unwrap_or(0));
-            samples.extend(open.iter().filter(|waited| **waited <= longest));
+        for (name, samples, parts) in waits {
             outcome.samples.insert(name.to_owned(), Samples(samples));
-            outcome.add_overdue_waits(name, &open);
+            outcome.add_overdue_waits(name, &open(parts));
         }
     }
 }
@@ -124,8 +191,8 @@ mod tests {
         transactions.note(NodeId(1), at(5), &Fact::Concludes { transaction: 7, commits: true });
         transactions.note(NodeId(2), at(6), &yes);
         let mut outcome = Outcome::default();
-        transactions.finish(at(9), &mut outcome);
-        assert_eq!(samples(&outcome, "in-doubt"), [4, 3]);
+        transactions.finish(at(11), &mut outcome);
+        assert_eq!(samples(&outcome, "in-doubt"), [4, 5]);
         assert_eq!((outcome.counts["committed"], outcome.counts["aborted"]), (1, 0));
     }
 

@@ -1,10 +1,12 @@
 //! The delay of messages without faults.
 
+use super::Network;
 use super::log_normal::LogNormal;
 use crate::random::Rng;
 use crate::settings::{Delay, NetworkSettings, Pareto, Percentiles};
 use crate::time::{Chance, Span, SpanRange};
 use crate::topology::Topology;
+use std::cell::Cell;
 
 /// The delays of a link that no fault affects, such as that to a service outside the cluster.
 #[derive(Clone, Debug)]
@@ -20,6 +22,33 @@ impl Delays {
     /// The delay of one message.
     pub fn draw(&self, rng: &mut Rng) -> Span {
         self.0.draw(0, 0, 1, rng)
+    }
+}
+
+/// The delay of one kind of message.
+#[derive(Clone, Debug)]
+pub(super) struct OwnDelay {
+    pub kind: usize,
+    name: String,
+    sampler: Sampler,
+    is_used: Cell<bool>,
+}
+
+impl OwnDelay {
+    pub fn new(kind: usize, name: String, delay: &Delay) -> OwnDelay {
+        OwnDelay { kind, name, sampler: Sampler::new(delay, None), is_used: Cell::new(false) }
+    }
+
+    pub fn used(&self) -> &Sampler {
+        self.is_used.set(true);
+        &self.sampler
+    }
+}
+
+impl Network {
+    /// The kinds of message that have their own delay and were never sent.
+    pub fn unused_delays(&self) -> Vec<&str> {
+        self.by_kind.iter().filter(|own| !own.is_used.get()).map(|own| own.name.as_str()).collect()
     }
 }
 

@@ -173,9 +173,8 @@ impl<P: Process> World<P> {
         let takes = if extras.disk.faults.lying > 0 {
             Span::micros(1)
         } else {
-            let cost =
-                self.env.settings.costs.sync.draw(&mut self.env.disk_streams[machine as usize]);
-            cost * u64::from(extras.disk.faults.slow)
+            let slow = extras.disk.faults.slow;
+            self.env.time_sync(machine, self.nodes.identity(machine), slow)
         };
         let at = self.env.now + takes;
         self.push(at, Event::Synced { node: machine, sync });

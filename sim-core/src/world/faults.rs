@@ -6,7 +6,7 @@ use crate::fault::{DiskLoss, FaultId, FaultKind, Role};
 use crate::foreign::{hooks, is_foreign};
 use crate::injection::{Cluster, Hardware, Pattern, View};
 use crate::nodes::{NodeExtras, Nodes};
-use crate::observe::{FaultStep, Lost, Machine, Observer};
+use crate::observe::{FaultStep, Lost, Machine, Observer, Partition};
 use crate::outcome::NoEffect;
 use crate::process::{NodeId, Process};
 use crate::random::Rng;
@@ -216,6 +216,9 @@ impl<P: Process> Cluster for Observed<'_, P> {
     }
     fn observe_fault(&mut self, step: &FaultStep<'_>) {
         self.1.fault(&self.0.nodes, step);
+    }
+    fn observe_partition(&mut self, cut: &Partition<'_>) {
+        self.1.partition(cut);
     }
     fn observe_loss(&mut self, lost: &Lost) {
         self.1.lost(lost);

@@ -42,8 +42,9 @@ impl<P: Process> World<P> {
 
     fn time_sync(&mut self, machine: Machine, sync: u64) {
         let faults = self.nodes.list[machine as usize].extras().disk.faults;
-        let cost = self.env.settings.costs.sync.draw(&mut self.env.disk_streams[machine as usize]);
-        let takes = if faults.lying > 0 { Span::micros(1) } else { cost * u64::from(faults.slow) };
+        let slow = if faults.lying > 0 { 0 } else { faults.slow };
+        let takes = self.env.time_sync(machine, self.nodes.identity(machine), slow);
+        let takes = if faults.lying > 0 { Span::micros(1) } else { takes };
         self.push(self.env.now + takes, Event::FileSynced { node: machine, sync });
     }
 

@@ -112,11 +112,15 @@ pub(super) fn product(options: &Options) -> Option<&'static Product> {
 
 /// The keys and values of added options.
 pub(super) fn values(types: &[AddedOptions], added: &Added) -> Section {
-    let tables = types.iter().filter_map(|one| match (one.write)(added) {
-        Ok(Value::Object(keys)) => Some(keys),
-        _ => None,
-    });
-    tables.flatten().collect()
+    types.iter().flat_map(|one| table((one.write)(added))).collect()
+}
+
+/// The keys and values of serialized options.
+pub(crate) fn table(options: serde_json::Result<Value>) -> Section {
+    match options {
+        Ok(Value::Object(keys)) => keys,
+        _ => Section::new(),
+    }
 }
 
 /// Takes the added options out of a table, and reads them.

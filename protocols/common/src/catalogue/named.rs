@@ -1,6 +1,6 @@
 //! Converts between a protocol's own types and common types.
 
-use super::additions::{self, Additions, LIKE, Product, added, base, join};
+use super::additions::{self, Additions, LIKE, Product, added, base, join, table};
 use super::{Entry, Section};
 use crate::promise::{self, Promise};
 use crate::protocol::{BugAbout, ClosedForm, External, Protocol};
@@ -51,7 +51,7 @@ impl<P: Process> Named<P> {
     }
 
     /// Another form of a protocol with its own name, so that one scenario can run both. It has another service or
-    /// other default options. Bugs can be planted only under the protocol's first name.
+    /// other default options. Its bugs are listed under the protocol's first name.
     pub const fn form(name: &'static str, about: &'static str, preset: fn(&mut P::Config)) -> Self {
         Named { form: Some(Form { about, preset }), ..Named::new(name) }
     }
@@ -224,6 +224,10 @@ where
             return of_service.to_vec();
         }
         if self.form.is_some() { Vec::new() } else { P::bugs() }
+    }
+    fn plantable_bugs(&self) -> Vec<BugAbout> {
+        let own = self.bugs();
+        if own.is_empty() { P::bugs() } else { own }
     }
     fn plant(&self, options: &Options, bug: &str) -> Option<Options> {
         let mut config = Self::config(options).clone();
@@ -421,13 +425,6 @@ fn differing(begin: &Section, options: Section) -> Section {
     let differs =
         |(key, value): &(String, Value)| !value.is_null() && begin.get(key) != Some(value);
     options.into_iter().filter(differs).collect()
-}
-
-fn table(options: serde_json::Result<Value>) -> Section {
-    match options {
-        Ok(Value::Object(keys)) => keys,
-        _ => Section::new(),
-    }
 }
 
 /// A few different operations of a client: those that it calls if it gets no answer.

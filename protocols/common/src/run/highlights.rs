@@ -1,6 +1,8 @@
-//! Events for the story of a run that can occur with every protocol: changes of the members, and overload.
+//! Events for the story of a run that can occur with every protocol: changes of the members, overload, slow
+//! disks and links, and transactions in doubt.
 
 use super::simulation::Simulation;
+use super::{Job, causes};
 use sim_core::environment::Backlog;
 use sim_core::words::{count, join};
 use sim_core::{CompactSort, Highlight, NodeSet, Span, Time};
@@ -24,9 +26,11 @@ impl Voters {
 }
 
 /// These events and those of the protocol's checks, in the order of time.
-pub(super) fn all(sim: &dyn Simulation) -> Vec<Highlight> {
+pub(super) fn all(sim: &dyn Simulation, job: &Job<'_>) -> Vec<Highlight> {
     let mut all = sim.highlights();
     all.extend(overload(sim));
+    all.extend(causes::holdups(sim, job, false));
+    all.extend(sim.observers().measures.highlights(sim.environment().now()));
     let names =
         |nodes: NodeSet| join(&nodes.iter().map(|node| node.to_string()).collect::<Vec<_>>());
     for pair in sim.observers().voters.since.windows(2) {

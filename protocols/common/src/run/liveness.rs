@@ -4,7 +4,7 @@ use super::ending::Ended;
 use super::findings::Findings;
 use super::observers::General;
 use super::simulation::{LiveNodes, Simulation};
-use super::{ALL_END, CHANGE_OVER, Job, highlights};
+use super::{ALL_END, CHANGE_OVER, Job, causes, highlights};
 use sim_core::fault::{Disturbs, Fault, FaultKind, Lasts};
 use sim_core::outcome::Verdict;
 use sim_core::words::join;
@@ -154,6 +154,10 @@ impl Findings<'_> {
                 && let Some(overload) = highlights::overload(sim).filter(|one| one.at > heal)
             {
                 why = format!("{why}; {}", overload.text);
+            }
+            let causes = at.map_or(Vec::new(), |_| causes::of_standstill(sim, self.job));
+            if !causes.is_empty() {
+                why = format!("{why}; likely cause: {}", causes.join("; "));
             }
             self.add(property, verdict, why, at, None);
         }

@@ -11,7 +11,7 @@ use sim_core::drive::replay::{Digest, Recording};
 use sim_core::foreign::is_foreign;
 use sim_core::history::History;
 use sim_core::measure::Measures;
-use sim_core::observe::{ClientState, Lost};
+use sim_core::observe::{ClientState, Lost, Partition};
 use sim_core::outcome::{Outcome, Samples};
 use sim_core::reach::Reach;
 use sim_core::trace::Trace;
@@ -66,6 +66,10 @@ impl General {
             all_end: transactions.then(|| AllEnd::new(heal)),
             records: is_recorded.then_some(records),
         })
+    }
+
+    pub fn is_tracing(&self) -> bool {
+        matches!(self.records, Some((Some(_), ..)))
     }
 
     #[cold]
@@ -161,6 +165,10 @@ impl<P: Protocol> Observer<P> for Observers<P> {
             check.fault(step);
         }
         self.general.records.fault(nodes, step);
+    }
+
+    fn partition(&mut self, cut: &Partition<'_>) {
+        Observer::<P>::partition(&mut self.general.measures, cut);
     }
 
     fn lost(&mut self, lost: &Lost) {

@@ -3,7 +3,7 @@
 use super::judged;
 use super::observers::{General, Observers};
 use super::{Job, TestedBy, clients};
-use crate::catalogue::additions;
+use crate::catalogue::{Section, additions};
 use crate::promise::{self, Promise};
 use crate::protocol::{Protocol, Setup};
 use checkers::liveness::live;
@@ -60,6 +60,8 @@ impl LiveNodes {
 /// One run of a protocol. Methods without a comment call the one of [`Protocol`] or [`World`] with the same name.
 pub(super) trait Simulation {
     fn rules(&self) -> Rules;
+    /// The protocol's options, by key.
+    fn options(&self) -> Section;
     fn settle(&self) -> Span;
     fn bring_up(&self, slots: u64) -> Span;
     fn drift_bound(&self, property: &str) -> Option<u32>;
@@ -164,6 +166,9 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
             tolerating: P::tolerating,
             is_op: |text| P::Service::read_op(text).is_some(),
         }
+    }
+    fn options(&self) -> Section {
+        additions::table(serde_json::to_value(self.config))
     }
     fn settle(&self) -> Span {
         P::settle_with(self.config, self.added(), self.world.settings())

@@ -1,11 +1,16 @@
 //! The settings of clients and the network that have no effect, whatever the protocol is.
 
 use super::Job;
+use sim_core::environment::Environment;
 use sim_core::settings::Transport;
 use sim_core::{SettingWarning, Written};
 
 /// These warnings, after those of the protocol and its service.
-pub(super) fn with_common(mut all: Vec<SettingWarning>, job: &Job<'_>) -> Vec<SettingWarning> {
+pub(super) fn with_common(
+    mut all: Vec<SettingWarning>,
+    job: &Job<'_>,
+    env: &Environment,
+) -> Vec<SettingWarning> {
     let (network, clients) = (&job.settings.network, job.clients.as_ref());
     let has_rate = clients.is_some_and(|clients| clients.interval.is_some())
         && all.iter().all(|one| one.key != "clients.interval");
@@ -24,5 +29,9 @@ pub(super) fn with_common(mut all: Vec<SettingWarning>, job: &Job<'_>) -> Vec<Se
             "a stream delivers each message once and in order",
         ),
     ]));
+    for kind in env.unused_delays() {
+        let why = "no node sent a message of this kind to another";
+        all.push(SettingWarning::ignored(&format!("network.delay-of.{kind}"), why));
+    }
     all
 }

@@ -1,0 +1,71 @@
+//! What can keep a correct cluster from working: a disk, a link or a network that is too slow for its timeouts.
+
+use super::Job;
+use super::simulation::Simulation;
+use sim_core::environment::Holdup;
+use sim_core::settings::Delay;
+use sim_core::{Highlight, Span, SpanRange};
+
+/// The shortest timeout of a run, with its key.
+struct Timeout {
+    key: String,
+    range: SpanRange,
+}
+
+impl Timeout {
+    fn shortest(sim: &dyn Simulation, job: &Job<'_>) -> Option<Timeout> {
+        let own = sim.options().into_iter().filter_map(|(key, value)| {
+            let range = value.as_str().filter(|_| key.ends_with("timeout"))?.parse().ok()?;
+            Some(Timeout { key, range })
+        });
+        let own = own.filter(|timeout| timeout.range.from > Span::ZERO);
+        // Clients ask again, so their timeout explains less than one of the protocol.
+        own.min_by_key(|timeout| timeout.range.from).or_else(|| {
+            let timeout = job.clients.as_ref()?.timeout;
+            let range = SpanRange { from: timeout, to: timeout };
+            Some(Timeout { key: "clients.timeout".to_owned(), range })
+        })
+    }
+
+    /// How a time compares with it. None if it is harmless: many steps of a protocol wait twice.
+    fn compare(&self, takes: Span) -> Option<String> {
+        let Timeout { key, range } = self;
+        let how = if takes > range.from { "longer than" } else { "more than half of" };
+        (takes * 2 > range.from).then(|| format!("{}, {how} `{key}` ({range})", takes.short()))
+    }
+}
+
+/// The slowest disk and the slowest link, of the whole run or of the time after all faults had healed.
+pub(super) fn holdups(sim: &dyn Simulation, job: &Job<'_>, after_faults: bool) -> Vec<Highlight> {
+    let Some(timeout) = Timeout::shortest(sim, job) else { return Vec::new() };
+    let describe = |Holdup { node, to, at, takes, .. }| {
+        let takes = timeout.compare(takes)?;
+        let (kind, text) = match to {
+            None => ("slow syncs", format!("the disk of {node} is slow: a sync takes {takes}")),
+            Some(to) => (
+                "slow links",
+                format!(
+                    "the link from {node} to {to} has too little `bandwidth`: a message takes {takes}"
+                ),
+            ),
+        };
+        Some(Highlight { at, text, kind })
+    };
+    sim.environment().holdups(after_faults).into_iter().filter_map(describe).collect()
+}
+
+/// Why the cluster may not have recovered after all faults had healed.
+pub(super) fn of_standstill(sim: &dyn Simulation, job: &Job<'_>) -> Vec<String> {
+    let mut all: Vec<String> = holdups(sim, job, true).into_iter().map(|one| one.text).collect();
+    let network = &job.settings.network;
+    // The longest delay of other distributions is too rare to explain anything.
+    if network.topology.is_some() || matches!(network.delay, Delay::Uniform(_)) {
+        let round_trip = network.longest_delay() * 2;
+        let takes = Timeout::shortest(sim, job).and_then(|timeout| timeout.compare(round_trip));
+        all.extend(
+            takes.map(|takes| format!("the network is slow: a round trip takes up to {takes}")),
+        );
+    }
+    all.extend(sim.observers().measures.in_doubt());
+    all
+}

@@ -1,0 +1,104 @@
+//! The planted bugs of a scenario, and whether they act.
+//!
+//! A bug has acted if a run differs from the run of the same case without it. This needs no help from the protocol.
+
+use super::{Case, Extras, Runner};
+use crate::format::read_section;
+use common::{Entry, Options};
+use serde_json::Value;
+use sim_core::Fact;
+use sim_core::outcome::Outcome;
+use sim_core::trace::{TraceEffect, TraceStep};
+use std::collections::BTreeSet;
+use std::sync::Mutex;
+
+/// The bugs that have not acted in any run so far. Each costs a second run of each seed.
+#[derive(Debug, Default)]
+pub(super) struct Idle(Mutex<BTreeSet<String>>);
+
+impl Idle {
+    pub fn of(bugs: Vec<String>) -> Idle {
+        Idle(Mutex::new(bugs.into_iter().collect()))
+    }
+}
+
+/// Whether a key lists bugs: those of the protocol, or those of its service.
+fn lists_bugs(key: &str) -> bool {
+    key == "bugs" || key.ends_with("-bugs")
+}
+
+/// The bugs that these options plant, by id.
+pub(super) fn planted_in(entry: &dyn Entry, options: &Options) -> Vec<String> {
+    let section = entry.write_options(options);
+    let lists = section.iter().filter(|(key, _)| lists_bugs(key));
+    let ids = lists.filter_map(|(_, list)| list.as_array()).flatten().filter_map(Value::as_str);
+    let mut seen = BTreeSet::new();
+    ids.filter(|id| seen.insert(*id)).map(str::to_owned).collect()
+}
+
+/// None if the options do not plant this bug.
+fn without(entry: &dyn Entry, options: &Options, bug: &str) -> Option<Options> {
+    planted_in(entry, options).iter().find(|id| *id == bug)?;
+    let mut section = entry.write_options(options);
+    let lists = section.iter_mut().filter(|(key, _)| lists_bugs(key));
+    lists.filter_map(|(_, list)| list.as_array_mut()).for_each(|list| list.retain(|id| id != bug));
+    read_section(&section, |section| entry.read_options(section).ok())
+}
+
+impl Runner<'_> {
+    /// The planted bugs that have acted neither in this run nor in an earlier one.
+    pub(crate) fn idle_bugs(
+        &self,
+        (case, outcome): (&Case<'_>, &Outcome),
+        is_stopped: &dyn Fn() -> bool,
+    ) -> BTreeSet<String> {
+        let known = || self.idle_bugs.0.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
+        let mut idle = known().clone();
+        idle.retain(|bug| self.is_same_without(bug, (case, outcome), is_stopped) == Some(true));
+        known().retain(|bug| idle.contains(bug));
+        idle
+    }
+
+    fn is_same_without(
+        &self,
+        bug: &str,
+        (case, outcome): (&Case<'_>, &Outcome),
+        is_stopped: &dyn Fn() -> bool,
+    ) -> Option<bool> {
+        let sound = Case { options: without(self.entry, &case.options, bug)?, ..case.clone() };
+        let other = self.run_unless(&sound, Extras::default(), is_stopped)?.outcome;
+        let course = |one: &Outcome| (one.steps, one.lasted);
+        let verdicts = |one: &Outcome| Vec::from_iter(one.findings.iter().map(|it| it.verdict));
+        if course(outcome) != course(&other)
+            || verdicts(outcome) != verdicts(&other)
+            || (&outcome.counts, &outcome.samples) != (&other.counts, &other.samples)
+        {
+            return Some(false);
+        }
+        if outcome.digest == other.digest {
+            return Some(true);
+        }
+        // The state of a service contains its bugs, so the digests can differ for no other reason.
+        let steps = |case: &Case<'_>| {
+            let extras = Extras { trace: true, ..Extras::default() };
+            Some(self.run_unless(case, extras, is_stopped)?.trace?.steps.into_iter().map(plain))
+        };
+        Some(steps(case)?.eq(steps(&sound)?))
+    }
+}
+
+/// A step without the sets of bugs in its texts, and without the hashes of states, which include these sets.
+fn plain(mut step: TraceStep) -> String {
+    for effect in &mut step.effects {
+        if let TraceEffect::Claim {
+            fact: Fact::Decides { state, .. } | Fact::Installs { state, .. },
+        } = effect
+        {
+            *state = 0;
+        }
+    }
+    let text = format!("{step:?}");
+    let mut parts = text.split("Bugs([");
+    let first = parts.next();
+    first.into_iter().chain(parts.filter_map(|part| Some(part.split_once(']')?.1))).collect()
+}

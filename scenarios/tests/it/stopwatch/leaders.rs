@@ -1,0 +1,166 @@
+//! `election-time` and `failover`.
+
+use super::Times;
+use super::log::{Event, Fault, Log, Place};
+use sim_core::{Fact, NodeId};
+
+/// The time in which the cluster relies on one leader.
+#[derive(Clone, Copy)]
+pub struct Reign {
+    pub node: NodeId,
+    epoch: u64,
+    elected: Place,
+    pub start: Place,
+    pub end: Place,
+    /// If it ends with the loss of the leader: since when the leader is lost.
+    lost: Option<u64>,
+}
+
+impl Reign {
+    fn cuts<'a>(&self, log: &'a Log, place: Place) -> Vec<&'a Fault> {
+        let mut cuts = log.cuts(place);
+        cuts.retain(|cut| log.at(cut.start) >= log.at(self.elected));
+        cuts
+    }
+
+    fn commits(&self, log: &Log, from: Place, to: Place) -> Option<Place> {
+        let inherited = log.decided(self.elected);
+        let mut claims = log.claims(from).take_while(|(place, ..)| *place < to);
+        let is_new = |fact: &Fact| match *fact {
+            Fact::Decides { slot, epoch, .. } => slot > inherited || epoch == self.epoch,
+            _ => false,
+        };
+        claims.find(|(_, node, fact)| *node == self.node && is_new(fact)).map(|one| one.0)
+    }
+
+    /// The last time before this place in which the leader was away: its start, and its end if it is over.
+    fn last_absence(&self, log: &Log, before: Place) -> Option<(Place, Option<Place>)> {
+        let mut claims = log.claims(self.start).take_while(|(place, ..)| *place < before);
+        let campaign = claims
+            .find(|(_, node, fact)| *node == self.node && matches!(fact, Fact::Campaigns { .. }));
+        let campaign = campaign.map(|one| one.0);
+        let mut moments = log.changes();
+        moments.retain(|place| (self.start..before).contains(place));
+        moments.extend(campaign);
+        moments.sort_unstable();
+        let is_away = |place: &Place| {
+            campaign.is_some_and(|campaign| campaign <= *place)
+                || log.is_paused(self.node, *place)
+                || log.is_cut_off(self.node, &self.cuts(log, *place), *place)
+        };
+        let last = moments.iter().rposition(is_away)?;
+        let first =
+            moments[..last].iter().rposition(|place| !is_away(place)).map_or(0, |it| it + 1);
+        Some((moments[first], moments.get(last + 1).copied()))
+    }
+
+    /// Since when the leader is away, if this explains that it is replaced at this place.
+    fn away_since(&self, log: &Log, place: Place) -> Option<u64> {
+        let (left, back) = self.last_absence(log, place)?;
+        let Some(back) = back else { return Some(log.at(left)) };
+        let is_contested = |until: Place| {
+            let mut claims = log.claims(left).take_while(|(place, ..)| *place < until);
+            claims.any(|(.., fact)| matches!(fact, Fact::Campaigns { .. }))
+        };
+        let works_again =
+            self.commits(log, back, place).is_some_and(|commit| !is_contested(commit));
+        let is_soon = log.at(place) - log.at(back) <= log.at(back) - log.at(left);
+        (is_soon && !works_again).then(|| log.at(left))
+    }
+
+    /// Since when the leader has been paused without a break, just before this place.
+    fn paused_since(&self, log: &Log, before: Place) -> Option<u64> {
+        let changes = log.changes().into_iter().rev();
+        let changes = changes.filter(|place| (self.start..before).contains(place));
+        changes.take_while(|place| log.is_paused(self.node, *place)).last().map(|it| log.at(it))
+    }
+
+    /// Whether the reign ends with this event: since when the leader is lost, if it is, and its successor.
+    fn ending(&self, log: &Log, place: Place) -> Option<(Option<u64>, Option<Reign>)> {
+        let now = log.at(place);
+        match log.events[place].1 {
+            Event::Fault if log.crashes(self.node).any(|crash| crash == place) => {
+                Some((Some(self.paused_since(log, place).unwrap_or(now)), None))
+            }
+            Event::Claims(node, Fact::Follows { epoch }) if node == self.node => {
+                let others = log.nodes.iter().filter(|other| **other != node);
+                let mut leaders = others.filter_map(|other| belief(log, *other, place));
+                Some(match leaders.find(|other| other.epoch == epoch) {
+                    Some(other) => (None, Some(Reign { start: place, ..other })),
+                    None => (Some(self.away_since(log, place).unwrap_or(now)), None),
+                })
+            }
+            Event::Claims(node, Fact::Leads { .. }) if node == self.node => {
+                Some((None, elected(log, place)))
+            }
+            Event::Claims(node, Fact::Leads { epoch }) => {
+                let is_away = matches!(self.last_absence(log, place), Some((_, None)));
+                let wins = epoch > self.epoch && !log.is_cut_off(node, &log.cuts(place), place);
+                let cuts = self.cuts(log, place);
+                let cut = cuts.iter().find(|cut| cut.separates(self.node, node));
+                let lost = self.away_since(log, place).or(cut.map(|cut| log.at(cut.start)));
+                (is_away || wins).then(|| (lost, elected(log, place)))
+            }
+            _ => None,
+        }
+    }
+}
+
+fn elected(log: &Log, place: Place) -> Option<Reign> {
+    let Event::Claims(node, Fact::Leads { epoch }) = log.events[place].1 else { return None };
+    Some(Reign { node, epoch, elected: place, start: place, end: log.events.len(), lost: None })
+}
+
+/// The election after which a node still believes that it leads.
+fn belief(log: &Log, node: NodeId, before: Place) -> Option<Reign> {
+    let last = (0..before).rfind(|place| match log.events[*place].1 {
+        Event::Claims(who, Fact::Leads { .. } | Fact::Follows { .. } | Fact::Campaigns { .. }) => {
+            who == node
+        }
+        Event::Fault => log.crashes(node).any(|crash| crash == *place),
+        _ => false,
+    });
+    elected(log, last?)
+}
+
+pub fn reigns(log: &Log) -> Vec<Reign> {
+    let next_election = |from| (from..log.events.len()).find_map(|place| elected(log, place));
+    let (mut all, mut next) = (Vec::new(), next_election(0));
+    while let Some(reign) = next {
+        let mut places = reign.start + 1..log.events.len();
+        let Some((end, (lost, successor))) =
+            places.find_map(|it| Some((it, reign.ending(log, it)?)))
+        else {
+            all.push(Reign { lost: reign.paused_since(log, reign.end), ..reign });
+            break;
+        };
+        all.push(Reign { end, lost, ..reign });
+        next = successor.or_else(|| next_election(end));
+    }
+    all
+}
+
+/// `election-time` and `failover`.
+pub fn replacements(log: &Log) -> (Times, Times) {
+    let (reigns, mut elections, mut failovers) = (reigns(log), Times::default(), Times::default());
+    // Losses before this place belong to a failover that was counted.
+    let mut counted = 0;
+    for (place, reign) in reigns.iter().enumerate() {
+        let (Some(lost), later) = (reign.lost, &reigns[place + 1..]) else { continue };
+        match later.first() {
+            Some(next) => elections.ended.push(log.at(next.start) - lost),
+            None => elections.open.push(log.end - lost),
+        }
+        if reign.end < counted {
+            continue;
+        }
+        let commit = later.iter().find_map(|next| next.commits(log, next.start, next.end));
+        counted = commit.unwrap_or(Place::MAX);
+        match commit {
+            Some(commit) => failovers.ended.push(log.at(commit) - lost),
+            None if log.decided(log.events.len()) > 0 => failovers.open.push(log.end - lost),
+            None => {}
+        }
+    }
+    (elections, failovers)
+}

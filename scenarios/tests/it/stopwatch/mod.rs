@@ -1,0 +1,125 @@
+//! An oracle for the measures of time. It reads the trace of a finished run, and takes each time as the manual defines
+//! it: by searching for the first and the last moment. It shares no code with the simulator's measures.
+
+mod clients;
+mod leaders;
+mod log;
+mod waits;
+
+use log::Log;
+use rayon::prelude::*;
+use scenarios::format::{Scenario, read};
+use scenarios::library::LIBRARY;
+use scenarios::run::{Extras, Runner};
+use sim_core::outcome::Outcome;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+/// The samples of a measure in nanoseconds: waits that ended, and waits that did not.
+#[derive(Debug, Default, PartialEq)]
+struct Times {
+    ended: Vec<u64>,
+    open: Vec<u64>,
+}
+
+impl Times {
+    fn sorted(mut self) -> Times {
+        self.ended.sort_unstable();
+        self.open.sort_unstable();
+        self
+    }
+
+    fn of(outcome: &Outcome, measure: &str) -> Times {
+        let [mut ended, open] = [&outcome.samples, &outcome.open_waits]
+            .map(|all| all.get(measure).map_or(Vec::new(), |samples| samples.0.clone()));
+        ended.truncate(ended.len() - open.len());
+        Times { ended, open }.sorted()
+    }
+}
+
+/// What the oracle finds for each measure.
+fn expected(log: &Log, outcome: &Outcome) -> [(&'static str, Times); 8] {
+    let (unavailable, start_up) = clients::outages(log);
+    let (election_time, failover) = leaders::replacements(log);
+    [
+        ("unavailable", unavailable),
+        ("start-up", start_up),
+        ("recovery", clients::recovery(log, outcome)),
+        ("election-time", election_time),
+        ("failover", failover),
+        ("catch-up", waits::catch_up(log, &Times::of(outcome, "catch-up").open)),
+        ("takeover-time", waits::takeovers(log)),
+        ("in-doubt", waits::doubts(log)),
+    ]
+}
+
+/// Compares the measures of these seeds with the oracle. Returns the differences, and the measures that had samples.
+fn compare(name: &str, scenario: &Scenario, seeds: Range<u64>) -> (Vec<String>, Vec<&'static str>) {
+    let (mut wrong, mut seen) = (Vec::new(), Vec::new());
+    for subject in &scenario.subjects {
+        let runner = Runner::new(crate::all(), name, scenario, subject, &[]).expect(name);
+        for seed in seeds.clone() {
+            let case = runner.case(seed);
+            let run = runner.run_case(&case, Extras { trace: true, ..Extras::default() });
+            let trace = run.trace.expect("a trace");
+            let log = Log::of(&trace, &run.outcome, case.plan.heal, runner.entry());
+            for (measure, times) in expected(&log, &run.outcome) {
+                let (times, found) = (times.sorted(), Times::of(&run.outcome, measure));
+                seen.extend(times.ended.iter().any(|time| *time > 0).then_some(measure));
+                if times != found {
+                    wrong.push(format!(
+                        "{name}, seed {seed}: {measure} is {found:?}, not {times:?}"
+                    ));
+                }
+            }
+        }
+    }
+    (wrong, seen)
+}
+
+fn swarms_agree(seeds: Range<u64>) {
+    let swarms: Vec<_> = LIBRARY.iter().filter(|one| one.name.ends_with("swarm")).collect();
+    let found: Vec<_> = swarms
+        .par_iter()
+        .map(|shipped| {
+            let scenario = read(shipped.text.as_bytes(), shipped.name, &crate::all());
+            compare(shipped.name, &scenario.expect("a shipped scenario"), seeds.clone())
+        })
+        .collect();
+    let mut counts = BTreeMap::<&str, usize>::new();
+    let wrong: Vec<&str> = found.iter().flat_map(|one| &one.0).map(String::as_str).collect();
+    let measures = wrong.iter().filter_map(|line| line.split(": ").nth(1)?.split(' ').next());
+    measures.for_each(|measure| *counts.entry(measure).or_default() += 1);
+    let first: Vec<String> = wrong.iter().take(40).map(|line| format!("{line:.400}")).collect();
+    assert!(wrong.is_empty(), "in {} swarms: {counts:?}\n{}", swarms.len(), first.join("\n"));
+    let seen: BTreeSet<_> = found.iter().flat_map(|one| &one.1).collect();
+    assert_eq!(seen.len(), 8, "only {seen:?} had samples");
+}
+
+#[test]
+fn the_oracle_agrees_on_the_first_seeds_of_each_swarm() {
+    swarms_agree(0..2);
+}
+
+/// Swarms draw neither the settings of products nor long pauses between requests.
+#[test]
+fn the_oracle_agrees_on_products_and_on_slow_clients() {
+    let faults = "nodes = 3\nduration = '30s'\n[nemesis]\nevery = '2s..6s'\nfor = '1s..12s'\n\
+                  kinds = ['crash', 'pause', 'cut', 'one-way-cut']\n";
+    for (own, clients) in [
+        ("protocol = 'zookeeper'\nlike = 'zookeeper-3.8'", "expiry = '6s'\nwork = '8s'"),
+        ("protocol = 'etcd'\nlike = 'etcd-3.4'", "expiry = '6s'\nwork = '8s'"),
+        ("protocol = 'raft'", "count = 2\nthink = '3s'\npatience = '1s'"),
+    ] {
+        let text = format!("title = 'T'\n{own}\n{faults}[clients]\n{clients}");
+        let scenario = read(text.as_bytes(), own, &crate::all());
+        let (wrong, seen) = compare(own, &scenario.unwrap_or_else(|it| panic!("{it}")), 0..6);
+        assert!(wrong.is_empty() && seen.contains(&"unavailable"), "{}", wrong.join("\n"));
+    }
+}
+
+#[test]
+#[ignore = "takes minutes"]
+fn slow_the_oracle_agrees_on_50_seeds_of_each_swarm() {
+    swarms_agree(0..50);
+}

@@ -1,0 +1,121 @@
+//! `catch-up`, `takeover-time` and `in-doubt`.
+
+use super::log::{Log, Place};
+use super::{Times, leaders};
+use sim_core::{Fact, NodeId};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Only members must catch up, and a trace does not always show who is one. `open` are the waits that the simulator
+/// counts as never ended.
+pub fn catch_up(log: &Log, open: &[u64]) -> Times {
+    let (mut times, changes, reigns) = (Times::default(), log.changes(), leaders::reigns(log));
+    if log.decided(log.events.len()) == 0 {
+        return times;
+    }
+    let changes_members = log.claims(0).any(|(.., fact)| matches!(fact, Fact::Reconfigures { .. }));
+    for &node in &log.nodes {
+        let slots = log.claims(0).filter_map(|(place, who, fact)| match fact {
+            Fact::Decides { slot, .. } | Fact::Installs { slot, .. } if who == node => {
+                Some((place, slot))
+            }
+            _ => None,
+        });
+        let slots: Vec<(Place, u64)> = slots.collect();
+        let is_member = !slots.is_empty() && !changes_members && !log.liars.contains(&node);
+        let is_present = |it| log.runs(node, it) && !log.is_cut_off(node, &log.cuts(it), it);
+        let returns = |place: Place| {
+            let cuts = log.cuts(place - 1);
+            let leader = reigns.iter().find(|reign| (reign.start..reign.end).contains(&place));
+            let was_apart = cuts.iter().any(|cut| {
+                let from_leader = leader.is_some_and(|leader| cut.separates(node, leader.node));
+                cut.end == Some(place)
+                    && cut.hit.contains(&node)
+                    && (from_leader || log.is_cut_off(node, &cuts, place))
+            });
+            is_present(place) && (was_apart || !log.runs(node, place - 1))
+        };
+        let mut busy_until = 1;
+        for &back in &changes {
+            if back < busy_until || !returns(back) {
+                continue;
+            }
+            let (goal, crash) =
+                (log.decided(back), log.crashes(node).filter(|it| *it < back).last());
+            let knows = slots.iter().find(|(place, slot)| Some(*place) > crash && *slot >= goal);
+            let knows = knows.map_or(Place::MAX, |(place, _)| *place);
+            let leaves = changes.iter().find(|place| **place > back && !is_present(**place));
+            busy_until = knows.min(leaves.copied().unwrap_or(Place::MAX));
+            match busy_until {
+                _ if goal == 0 => busy_until = back,
+                Place::MAX if !is_member && !open.contains(&(log.end - log.at(back))) => {}
+                Place::MAX => times.open.push(log.end - log.at(back)),
+                end if end == knows && knows > back => times.ended.push(log.at(end) - log.at(back)),
+                _ => {}
+            }
+        }
+    }
+    times
+}
+
+pub fn takeovers(log: &Log) -> Times {
+    let (mut times, mut missed, changes) = (Times::default(), Vec::new(), log.changes());
+    let mut locks = BTreeMap::<u64, Vec<(Place, NodeId, bool)>>::new();
+    for (place, who, fact) in log.claims(0) {
+        if let Fact::Enters { lock, .. } | Fact::Leaves { lock, .. } = fact {
+            locks.entry(lock).or_default().push((place, who, matches!(fact, Fact::Enters { .. })));
+        }
+    }
+    for claims in locks.values() {
+        let everyone: BTreeSet<NodeId> = claims.iter().map(|(_, who, _)| *who).collect();
+        let holds = |node: NodeId, before: Place| {
+            let last = claims.iter().rfind(|(place, who, _)| *place < before && *who == node);
+            let has_crashed = |since| log.crashes(node).any(|it| (since..before).contains(&it));
+            last.is_some_and(|(place, _, enters)| *enters && !has_crashed(*place))
+        };
+        let mut busy_until = 1;
+        for &stop in &changes {
+            let stops = |it: &&NodeId| log.runs(**it, stop - 1) && !log.runs(**it, stop);
+            let mut holders = everyone.iter().filter(|it| stop >= busy_until && holds(**it, stop));
+            let Some(&holder) = holders.find(stops) else { continue };
+            let taken = claims.iter().find(|(place, _, enters)| *enters && *place > stop);
+            let taken = taken.map_or(Place::MAX, |(place, ..)| *place);
+            let continues = changes
+                .iter()
+                .find(|it| **it > stop && log.runs(holder, **it) && holds(holder, **it));
+            busy_until = taken.min(continues.copied().unwrap_or(Place::MAX));
+            match busy_until {
+                Place::MAX => times.open.push(log.end - log.at(stop)),
+                end if end == taken => times.ended.push(log.at(end) - log.at(stop)),
+                end if log.at(end) >= log.heal => missed.push(log.at(end) - log.at(stop)),
+                _ => {}
+            }
+        }
+    }
+    times.open.extend(longer_than_all(missed, &times.ended));
+    times
+}
+
+pub fn doubts(log: &Log) -> Times {
+    let mut parts = BTreeMap::<(NodeId, u64), Vec<(u64, bool)>>::new();
+    for (place, node, fact) in log.claims(0) {
+        if let Fact::Votes { transaction, yes: true } | Fact::Concludes { transaction, .. } = fact {
+            let is_vote = matches!(fact, Fact::Votes { .. });
+            parts.entry((node, transaction)).or_default().push((log.at(place), is_vote));
+        }
+    }
+    let (mut ended, mut open) = (Vec::new(), Vec::new());
+    for round in parts.values().flat_map(|part| part.split_inclusive(|(_, is_vote)| !is_vote)) {
+        match (round[0], round[round.len() - 1]) {
+            ((voted, true), (known, false)) => ended.push(known - voted),
+            ((voted, true), _) => open.push(log.end - voted),
+            _ => {}
+        }
+    }
+    Times { open: longer_than_all(open, &ended), ended }
+}
+
+/// Every run ends during some waits. Only those count that are longer than all that ended.
+fn longer_than_all(mut open: Vec<u64>, ended: &[u64]) -> Vec<u64> {
+    open.retain(|wait| *wait > ended.iter().copied().max().unwrap_or(0));
+    open
+}

@@ -1,0 +1,77 @@
+//! How long a node that was down, paused or cut off needs to learn what it has missed: `catch-up`.
+
+use super::faults::{Changes, Faults, is_cut_off};
+use crate::VecMap;
+use crate::outcome::{Outcome, Samples};
+use crate::process::NodeId;
+use crate::time::Time;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct CatchUp {
+    /// The highest slot that any node has decided.
+    pub decided: u64,
+    /// By node: the highest slot that it has decided since it started.
+    reached: Vec<u64>,
+    /// For each node that is catching up: when it returned, and the slot that it must reach.
+    returned: VecMap<NodeId, (Time, u64)>,
+    samples: Vec<u64>,
+}
+
+impl CatchUp {
+    fn reached_by(&mut self, node: NodeId) -> &mut u64 {
+        if self.reached.len() <= node.index() {
+            self.reached.resize(node.index() + 1, 0);
+        }
+        &mut self.reached[node.index()]
+    }
+
+    /// A node has decided or installed this slot.
+    pub fn reach(&mut self, node: NodeId, slot: u64, at: Time) {
+        let reached = self.reached_by(node);
+        *reached = slot.max(*reached);
+        if let Some((since, _)) = self.returned.get(&node).filter(|(_, goal)| slot >= *goal) {
+            self.samples.push((at - *since).0);
+            self.returned.remove(&node);
+        }
+    }
+
+    /// After a crash, a node has only what it claims again.
+    pub fn crashes(&mut self, node: NodeId) {
+        *self.reached_by(node) = 0;
+    }
+
+    /// A fault has started or ended.
+    pub fn see_faults(
+        &mut self,
+        (faults, changes): (&Faults, &Changes),
+        (servers, leader): (&[NodeId], Option<NodeId>),
+        (hit, at): (&[NodeId], Time),
+    ) {
+        let is_present =
+            |node| faults.is_running(node) && !is_cut_off(node, servers, faults.cuts().iter());
+        self.returned.retain(|node, _| is_present(*node));
+        let mut back = changes.resumed.clone();
+        if let Some(healed) = &changes.healed_cut {
+            back.extend(hit.iter().filter(|node| {
+                leader.is_some_and(|leader| healed.separates(**node, leader))
+                    || is_cut_off(**node, servers, faults.cuts().iter().chain([healed]))
+            }));
+        }
+        for node in back.into_iter().filter(|node| !node.is_client() && is_present(*node)) {
+            if *self.reached_by(node) < self.decided {
+                self.returned.entry(node).or_insert((at, self.decided));
+            }
+        }
+    }
+
+    pub fn keep_only(&mut self, nodes: &[NodeId]) {
+        self.returned.retain(|node, _| nodes.contains(node));
+    }
+
+    pub fn finish(self, end: Time, outcome: &mut Outcome) {
+        outcome.samples.insert("catch-up".to_owned(), Samples(self.samples));
+        for (since, _) in self.returned.values() {
+            outcome.add_open_wait("catch-up", end - *since);
+        }
+    }
+}

@@ -1,0 +1,156 @@
+//! The faults of a run as an operator sees them: who is down, paused or cut off, and when the last fault ended.
+
+use crate::fault::{FaultId, FaultKind};
+use crate::observe::{FaultPhase, FaultStep, Partition};
+use crate::process::NodeId;
+use crate::time::Time;
+use rustc_hash::{FxHashMap, FxHashSet};
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Faults {
+    /// When the first fault started.
+    pub first_start: Option<Time>,
+    /// When the latest fault started.
+    pub last_start: Option<Time>,
+    /// When a fault last started or ended.
+    pub last_change: Option<Time>,
+    stopped: FxHashMap<NodeId, Stop>,
+    stopped_clients: usize,
+    cuts: Vec<Cut>,
+}
+
+/// Why a node or a client does not run.
+#[derive(Clone, Debug)]
+enum Stop {
+    Crash(FaultId),
+    Pauses(Vec<FaultId>),
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Cut {
+    id: FaultId,
+    pub since: Time,
+    sides: Vec<FxHashSet<NodeId>>,
+    is_one_way: bool,
+}
+
+/// What a step of a fault has changed.
+#[derive(Debug, Default)]
+pub(super) struct Changes {
+    /// The nodes and clients that ran until now.
+    pub stopped: Vec<NodeId>,
+    /// Those that run again.
+    pub resumed: Vec<NodeId>,
+    pub healed_cut: Option<Cut>,
+}
+
+impl Cut {
+    /// Whether it blocks at least one direction between two nodes or clients.
+    pub fn separates(&self, one: NodeId, other: NodeId) -> bool {
+        let is_inside = |node| self.sides.iter().any(|side| side.contains(&node));
+        let are_together =
+            self.sides.iter().any(|side| side.contains(&one) && side.contains(&other));
+        let has_sender = || self.sides[0].contains(&one) || self.sides[0].contains(&other);
+        is_inside(one) && is_inside(other) && !are_together && (!self.is_one_way || has_sender())
+    }
+}
+
+impl Faults {
+    pub fn add_cut(&mut self, cut: &Partition<'_>) {
+        let sides = cut.sides.iter().map(|side| side.iter().copied().collect()).collect();
+        self.cuts.push(Cut { id: cut.id, since: cut.at, sides, is_one_way: cut.is_one_way });
+    }
+
+    /// Records a fault that starts or heals. None if the step changes nothing, such as the end of a crash whose nodes
+    /// have been restarted before.
+    pub fn note(&mut self, step: &FaultStep<'_>) -> Option<Changes> {
+        let changes = match step.phase {
+            FaultPhase::Idle => return None,
+            FaultPhase::Strikes => self.start(step),
+            FaultPhase::Heals => self.heal(step)?,
+        };
+        self.last_change = Some(step.at);
+        let clients = |all: &[NodeId]| all.iter().filter(|node| node.is_client()).count();
+        self.stopped_clients += clients(&changes.stopped);
+        self.stopped_clients -= clients(&changes.resumed);
+        Some(changes)
+    }
+
+    fn start(&mut self, step: &FaultStep<'_>) -> Changes {
+        self.first_start.get_or_insert(step.at);
+        self.last_start = Some(step.at);
+        let mut changes = Changes::default();
+        for &node in step.hit {
+            let was_running = self.is_running(node);
+            match step.kind {
+                FaultKind::Restart => drop(self.stopped.remove(&node)),
+                FaultKind::Pause => {
+                    let stop = self.stopped.entry(node).or_insert(Stop::Pauses(Vec::new()));
+                    if let Stop::Pauses(pauses) = stop {
+                        pauses.push(step.id);
+                    }
+                }
+                kind if kind.is_crash() => drop(self.stopped.insert(node, Stop::Crash(step.id))),
+                _ => break,
+            }
+            match (was_running, self.is_running(node)) {
+                (true, false) => changes.stopped.push(node),
+                (false, true) => changes.resumed.push(node),
+                _ => {}
+            }
+        }
+        changes
+    }
+
+    fn heal(&mut self, step: &FaultStep<'_>) -> Option<Changes> {
+        let mut changes = Changes::default();
+        if !step.kind.is_crash() && step.kind != FaultKind::Pause {
+            let place = self.cuts.iter().position(|cut| cut.id == step.id);
+            changes.healed_cut = place.map(|place| self.cuts.remove(place));
+            return Some(changes);
+        }
+        let mut has_lasted = false;
+        for node in step.hit {
+            let is_over = match self.stopped.get_mut(node) {
+                Some(Stop::Crash(id)) if *id == step.id => true,
+                Some(Stop::Pauses(pauses)) if pauses.contains(&step.id) => {
+                    pauses.retain(|id| *id != step.id);
+                    pauses.is_empty()
+                }
+                _ => continue,
+            };
+            has_lasted = true;
+            if is_over {
+                self.stopped.remove(node);
+                changes.resumed.push(*node);
+            }
+        }
+        has_lasted.then_some(changes)
+    }
+
+    pub fn is_running(&self, node: NodeId) -> bool {
+        self.stopped.is_empty() || !self.stopped.contains_key(&node)
+    }
+
+    pub fn all_clients_run(&self) -> bool {
+        self.stopped_clients == 0
+    }
+
+    pub fn is_paused(&self, node: NodeId) -> bool {
+        matches!(self.stopped.get(&node), Some(Stop::Pauses(_)))
+    }
+
+    pub fn cuts(&self) -> &[Cut] {
+        &self.cuts
+    }
+}
+
+/// Whether these cuts separate a node or a client from at least half of the servers.
+pub(super) fn is_cut_off<'a>(
+    node: NodeId,
+    servers: &[NodeId],
+    cuts: impl Iterator<Item = &'a Cut> + Clone,
+) -> bool {
+    let is_apart = |server: &&NodeId| cuts.clone().any(|cut| cut.separates(node, **server));
+    cuts.clone().next().is_some() && 2 * servers.iter().filter(is_apart).count() >= servers.len()
+}

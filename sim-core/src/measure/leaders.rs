@@ -1,0 +1,236 @@
+//! Who leads, and how long the cluster needs to replace a leader: `election-time`, `failover` and `step-down`.
+//!
+//! A crash shows at once that the leader is lost. After a pause or a cut, this becomes clear only when the leader steps
+//! down or another node is elected. The loss then counts from the start of the fault.
+
+use super::faults::{Cut, Faults, is_cut_off};
+use crate::VecMap;
+use crate::outcome::{Outcome, Samples};
+use crate::process::NodeId;
+use crate::time::{Span, Time};
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Leaders {
+    /// All running nodes that believe that they lead.
+    believers: VecMap<NodeId, Term>,
+    /// The one that the cluster relies on.
+    leader: Option<Leader>,
+    /// Since when the cluster has had no leader.
+    vacant_since: Option<Time>,
+    /// The loss of a leader after which no other has committed.
+    lost_since: Option<Time>,
+    election_times: Vec<u64>,
+    failovers: Vec<u64>,
+    step_downs: Vec<u64>,
+    /// When the number of believers last changed, and for how long there were none and several.
+    changed: Time,
+    leaderless: Span,
+    overlap: Span,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Term {
+    epoch: u64,
+    elected: Time,
+    /// The highest slot that any node had decided by then.
+    inherited: u64,
+    /// Since when cuts that started in this term have separated it from the majority.
+    cut_off_since: Option<Time>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Leader {
+    node: NodeId,
+    term: Term,
+    absence: Option<Absence>,
+    paused_since: Option<Time>,
+}
+
+/// A time in which the leader was paused, cut off, or a candidate again.
+#[derive(Clone, Copy, Debug)]
+struct Absence {
+    since: Time,
+    back: Option<Time>,
+    /// Whether an election has started since.
+    is_contested: bool,
+}
+
+impl Leader {
+    fn new(node: NodeId, term: Term) -> Leader {
+        Leader { node, term, absence: None, paused_since: None }
+    }
+
+    fn is_absent(&self) -> bool {
+        self.absence.is_some_and(|absence| absence.back.is_none())
+    }
+
+    /// The start of the absence that explains a replacement at this time. An election can end after the leader is
+    /// back. When it has been back for as long as it was away, new elections have other causes.
+    fn absent_since(&self, now: Time) -> Option<Time> {
+        let Absence { since, back, .. } = self.absence?;
+        back.is_none_or(|back| now - back <= back - since).then_some(since)
+    }
+
+    fn set_absent(&mut self, is_absent: bool, now: Time) {
+        match (self.is_absent(), &mut self.absence) {
+            (true, Some(absence)) if !is_absent => absence.back = Some(now),
+            (false, absence) if is_absent => {
+                *absence = Some(Absence { since: now, back: None, is_contested: false });
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Leaders {
+    /// The node that the cluster relies on.
+    pub fn leader(&self) -> Option<NodeId> {
+        self.leader.map(|leader| leader.node)
+    }
+
+    /// Whether a node leads while another one leads a higher epoch.
+    pub fn is_deposed(&self, node: NodeId) -> bool {
+        let own = self.believers.get(&node);
+        own.is_some_and(|own| self.believers.values().any(|other| other.epoch > own.epoch))
+    }
+
+    pub fn campaigns(&mut self, node: NodeId, at: Time) {
+        self.forget(node, at);
+        let Some(leader) = &mut self.leader else { return };
+        if leader.node == node {
+            leader.set_absent(true, at);
+        }
+        leader.absence.iter_mut().for_each(|absence| absence.is_contested = true);
+    }
+
+    /// `decided` is the highest slot that any node has decided.
+    pub fn leads(
+        &mut self,
+        (node, epoch): (NodeId, u64),
+        (at, decided): (Time, u64),
+        (faults, servers): (&Faults, &[NodeId]),
+    ) {
+        let term = Term { epoch, elected: at, inherited: decided, cut_off_since: None };
+        self.count_until(at);
+        self.believers.insert(node, term);
+        if let Some(old) = self.leader.filter(|old| old.node != node) {
+            // The cluster keeps a working leader if a minority elects another one, or if old votes arrive late.
+            let is_minority = || is_cut_off(node, servers, faults.cuts().iter());
+            if !old.is_absent() && (epoch <= old.term.epoch || is_minority()) {
+                return;
+            }
+            let is_between =
+                |cut: &&Cut| cut.since >= old.term.elected && cut.separates(old.node, node);
+            let apart_since = faults.cuts().iter().find(is_between).map(|cut| cut.since);
+            if let Some(since) = old.absent_since(at).or(apart_since) {
+                self.lose(since);
+            }
+        }
+        self.election_times.extend(self.vacant_since.take().map(|since| (at - since).0));
+        self.leader = Some(Leader::new(node, term));
+    }
+
+    pub fn follows(&mut self, node: NodeId, epoch: u64, at: Time) {
+        let cut_off_since = self.forget(node, at).and_then(|term| term.cut_off_since);
+        self.step_downs.extend(cut_off_since.map(|since| (at - since).0));
+        let Some(old) = self.leader.filter(|old| old.node == node) else { return };
+        // After a partition, one of two leaders can give way to the other without an election.
+        match self.believers.iter().find(|(_, term)| term.epoch == epoch) {
+            Some((other, term)) => self.leader = Some(Leader::new(*other, *term)),
+            None => self.lose(old.absent_since(at).unwrap_or(at)),
+        }
+    }
+
+    /// A node has decided a slot whose value was proposed in this epoch.
+    pub fn decides(&mut self, node: NodeId, (slot, epoch): (u64, u64), at: Time) {
+        let Some(leader) = self.leader.as_mut().filter(|leader| leader.node == node) else {
+            return;
+        };
+        // A new leader first learns old decisions. If the log was lost, its own can have low slots.
+        if slot <= leader.term.inherited && epoch != leader.term.epoch {
+            return;
+        }
+        leader.absence.take_if(|absence| absence.back.is_some() && !absence.is_contested);
+        self.failovers.extend(self.lost_since.take().map(|since| (at - since).0));
+    }
+
+    pub fn crashes(&mut self, node: NodeId, at: Time) {
+        self.forget(node, at);
+        if let Some(old) = self.leader.filter(|old| old.node == node) {
+            self.lose(old.paused_since.unwrap_or(at));
+        }
+    }
+
+    /// A fault has started or ended.
+    pub fn see_faults(&mut self, faults: &Faults, servers: &[NodeId], at: Time) {
+        for (node, term) in &mut self.believers {
+            // A node that was elected during a cut does not need the other side.
+            let cuts = faults.cuts().iter().filter(|cut| cut.since >= term.elected);
+            let is_cut_off = is_cut_off(*node, servers, cuts);
+            term.cut_off_since = is_cut_off.then(|| term.cut_off_since.unwrap_or(at));
+        }
+        let Some(leader) = &mut self.leader else { return };
+        let is_paused = faults.is_paused(leader.node);
+        leader.paused_since = is_paused.then(|| leader.paused_since.unwrap_or(at));
+        let works = self.believers.get(&leader.node).is_some_and(|it| it.cut_off_since.is_none());
+        leader.set_absent(is_paused || !works, at);
+    }
+
+    fn lose(&mut self, since: Time) {
+        self.leader = None;
+        self.vacant_since = Some(since);
+        self.lost_since.get_or_insert(since);
+    }
+
+    fn forget(&mut self, node: NodeId, at: Time) -> Option<Term> {
+        self.count_until(at);
+        self.believers.remove(&node)
+    }
+
+    fn count_until(&mut self, now: Time) {
+        let passed = now - std::mem::replace(&mut self.changed, now);
+        match self.believers.len() {
+            0 => self.leaderless += passed,
+            1 => {}
+            _ => self.overlap += passed,
+        }
+    }
+
+    /// Some protocols have leaders and decide nothing. They have no failover.
+    pub fn finish(mut self, end: Time, has_decided: bool, outcome: &mut Outcome) {
+        self.count_until(end);
+        let leader = self.leader();
+        let replaced =
+            self.believers.iter().filter(|(node, _)| leader.is_some_and(|it| it != **node));
+        let deposed_since = replaced.filter_map(|(_, term)| term.cut_off_since).min();
+        if let Some(since) = self.leader.and_then(|leader| leader.paused_since) {
+            self.lose(since);
+        }
+        outcome.counts.insert("leaders-overlap".to_owned(), self.overlap.0);
+        outcome.counts.insert("leaderless".to_owned(), self.leaderless.0);
+        for (name, samples, open_since) in [
+            ("election-time", self.election_times, self.vacant_since),
+            ("failover", self.failovers, self.lost_since.filter(|_| has_decided)),
+            ("step-down", self.step_downs, deposed_since),
+        ] {
+            outcome.samples.insert(name.to_owned(), Samples(samples));
+            open_since.into_iter().for_each(|since| outcome.add_open_wait(name, end - since));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_leader_that_is_replaced_soon_after_its_return_was_lost_since_it_left() {
+        let term = Term { epoch: 7, elected: Time::ZERO, inherited: 0, cut_off_since: None };
+        let mut leader = Leader::new(NodeId(1), term);
+        assert_eq!(leader.absent_since(Time(90)), None);
+        leader.set_absent(true, Time(100));
+        leader.set_absent(false, Time(150));
+        assert_eq!(leader.absent_since(Time(160)), Some(Time(100)), "the election had started");
+        assert_eq!(leader.absent_since(Time(201)), None, "it continued to lead");
+    }
+}

@@ -1,0 +1,189 @@
+//! The times in which clients get no answer: `start-up`, `unavailable` and `recovery`.
+//!
+//! One stopwatch serves all clients. A request starts it, and the next answer to any client stops it. An error, an
+//! abort or a timeout is no answer.
+
+use super::faults::{Changes, Faults};
+use crate::outcome::{Outcome, Samples};
+use crate::process::NodeId;
+use crate::service::RequestId;
+use crate::time::{Span, Time};
+use crate::{VecMap, VecSet};
+use rustc_hash::FxHashMap;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Outages {
+    /// When each open operation was last sent.
+    open: FxHashMap<RequestId, Time>,
+    /// The number of each client's latest renewal that bypasses the log.
+    renewals: VecMap<NodeId, u32>,
+    stopwatch: Option<Stopwatch>,
+    first_request: Option<Time>,
+    /// The first answer.
+    started: Option<Time>,
+    /// Whether the cluster has had a leader or has answered a write.
+    is_established: bool,
+    /// The longest outage, and its end.
+    longest: (Span, Time),
+    /// The first answer after the last fault.
+    recovered: Option<Time>,
+}
+
+#[derive(Clone, Debug)]
+struct Stopwatch {
+    since: Time,
+    /// When a request was last sent or given up.
+    last_attempt: Time,
+    /// Whether a request had to be sent again, or was given up.
+    has_failed: bool,
+    /// The clients that gave up an operation.
+    gave_up: VecSet<NodeId>,
+}
+
+impl Outages {
+    fn attempt(&mut self, at: Time) -> &mut Stopwatch {
+        self.first_request.get_or_insert(at);
+        let new =
+            Stopwatch { since: at, last_attempt: at, has_failed: false, gave_up: VecSet::new() };
+        let stopwatch = self.stopwatch.get_or_insert(new);
+        stopwatch.last_attempt = at;
+        stopwatch
+    }
+
+    pub fn invokes(&mut self, id: RequestId, at: Time) {
+        self.open.insert(id, at);
+        self.attempt(at);
+    }
+
+    /// A client sends a request. `has_session` says whether it renews or ends a session.
+    pub fn asks(&mut self, id: RequestId, has_session: bool, at: Time) {
+        let is_again = match self.open.get_mut(&id) {
+            Some(sent) => std::mem::replace(sent, at) < at,
+            None if has_session => self.renewals.insert(id.client, id.number) == Some(id.number),
+            None => return,
+        };
+        self.attempt(at).has_failed |= is_again;
+    }
+
+    /// An operation ends without success.
+    pub fn fails(&mut self, id: RequestId, at: Time) {
+        if self.open.remove(&id).is_some() {
+            let stopwatch = self.attempt(at);
+            stopwatch.has_failed = true;
+            stopwatch.gave_up.insert(id.client);
+        }
+    }
+
+    /// `healed` takes the place of the last fault in a run without any.
+    pub fn succeeds(
+        &mut self,
+        (id, is_read): (RequestId, bool),
+        at: Time,
+        (faults, healed): (&Faults, Time),
+    ) {
+        let Some(sent) = self.open.remove(&id) else { return };
+        // An answer to an earlier request may have been on its way when the fault started.
+        if sent > faults.last_start.unwrap_or(healed) {
+            self.recovered.get_or_insert(at);
+        }
+        self.is_established |= !is_read;
+        self.answer(at, faults);
+    }
+
+    pub fn is_renewal(&self, id: RequestId) -> bool {
+        self.renewals.get(&id.client) == Some(&id.number)
+    }
+
+    /// A server has answered a renewal that bypasses the log. It can do so while the log stands still, so this ends
+    /// the outage only if every client that waits for an operation `is_excused`.
+    pub fn renews(&mut self, at: Time, faults: &Faults, is_excused: &dyn Fn(NodeId) -> bool) {
+        let gave_up = self.stopwatch.iter().flat_map(|stopwatch| stopwatch.gave_up.iter().copied());
+        if self.waiting(faults).chain(gave_up).all(is_excused) {
+            self.answer(at, faults);
+        }
+    }
+
+    /// Reads that nodes answer before their first election do not show that the cluster has started.
+    pub fn elects(&mut self, faults: &Faults) {
+        if !std::mem::replace(&mut self.is_established, true) && faults.first_start.is_none() {
+            (self.started, self.longest) = Default::default();
+        }
+    }
+
+    /// A client that does not run cannot take an answer, which is no failure of the cluster.
+    pub fn see_faults(&mut self, faults: &Faults, changes: &Changes, at: Time) {
+        self.recovered = None;
+        self.open.retain(|id, _| faults.is_running(id.client) || faults.is_paused(id.client));
+        let is_waiting = self.is_waiting(faults);
+        if changes.stopped.iter().any(|node| node.is_client()) && !is_waiting {
+            self.stopwatch.take_if(|stopwatch| !stopwatch.has_failed);
+        }
+        if is_waiting {
+            self.attempt(at);
+        }
+    }
+
+    /// The running clients with an open operation, in any order.
+    fn waiting(&self, faults: &Faults) -> impl Iterator<Item = NodeId> {
+        self.open.keys().map(|id| id.client).filter(|client| faults.is_running(*client))
+    }
+
+    fn is_waiting(&self, faults: &Faults) -> bool {
+        !self.open.is_empty() && (faults.all_clients_run() || self.waiting(faults).next().is_some())
+    }
+
+    fn answer(&mut self, at: Time, faults: &Faults) {
+        if let Some(Stopwatch { since, .. }) = self.stopwatch.take() {
+            // Before the first answer, only a fault makes the wait an outage.
+            let from = if self.started.is_some() { Some(since) } else { faults.first_start };
+            let lasted = from.map_or(Span::ZERO, |from| at.since(from.max(since)));
+            if lasted > self.longest.0 {
+                self.longest = (lasted, at);
+            }
+        }
+        self.started.get_or_insert(at);
+        if self.is_waiting(faults) {
+            self.attempt(at);
+        }
+    }
+
+    /// With `is_unserved`, the cluster did not serve its clients at the end of the run.
+    pub fn finish(
+        self,
+        (end, is_unserved): (Time, bool),
+        (faults, healed): (&Faults, Time),
+        outcome: &mut Outcome,
+    ) {
+        // Nothing is known about the time after the clients stopped asking.
+        let is_waiting = self.is_waiting(faults);
+        let open = self.stopwatch.as_ref().filter(|stopwatch| is_waiting || stopwatch.has_failed);
+        let open = open.map(|it| (it.since, if is_waiting { end } else { it.last_attempt }));
+        let first_request = self.first_request.unwrap_or_default();
+        let last_fault = faults.last_change.unwrap_or(healed);
+        let (lasted, ended) = self.longest;
+        let unavailable = match open {
+            Some((since, until)) if until - since > lasted => Some((until - since, None)),
+            _ => Some((lasted, Some(ended))),
+        };
+        let start_up = match self.started {
+            Some(at) => Some((at - first_request, Some(at))),
+            None => open.map(|(_, until)| (until - first_request, None)),
+        };
+        let recovery = match is_unserved {
+            true => Some((end.since(last_fault), None)),
+            false => self.recovered.map(|at| (at - last_fault, Some(at))),
+        };
+        let all = [("unavailable", unavailable), ("start-up", start_up), ("recovery", recovery)];
+        for (name, wait) in all {
+            let Samples(samples) = outcome.samples.entry(name.to_owned()).or_default();
+            match wait {
+                Some((lasted, Some(ended))) => {
+                    samples.push(lasted.0);
+                    outcome.waits_ended.insert(name.to_owned(), ended);
+                }
+                Some((lasted, None)) => outcome.add_open_wait(name, lasted),
+                None => {}
+            }
+        }
+    }
+}

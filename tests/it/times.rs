@@ -1,0 +1,83 @@
+//! The measures of time are what an operator would take with a stopwatch.
+
+use crate::verdicts::{run, says};
+use std::ops::Range;
+
+/// Checks that all samples of a measure lie in a range of seconds, and that all have ended.
+#[track_caller]
+fn measures(scenario: &str, code: i32, wanted: &[(&str, Range<f64>)]) {
+    let summary = run(scenario, "run s.toml --format json", code).json();
+    for (name, range) in wanted {
+        let measure = &summary["measures"][name];
+        let [min, max] = ["min", "max"].map(|end| measure[end].as_f64().expect("a time") / 1e9);
+        assert!(measure["samples"] != 0 && measure["never-ended"].is_null(), "{name}: {measure}");
+        assert!(range.contains(&min) && range.contains(&max), "{name} is {min} to {max}");
+    }
+}
+
+#[test]
+fn an_outage_continues_while_clients_pause_between_requests() {
+    measures("outage-counted-short", 1, &[("unavailable", 55.0..66.0)]);
+    says("outage-counted-short", 1, &["clients receive answers again, after"]);
+}
+
+#[test]
+fn recovery_counts_from_the_end_of_the_last_fault() {
+    measures("recovery-from-duration", 1, &[("recovery", 5.0..10.0)]);
+}
+
+#[test]
+fn a_crash_ends_with_the_restart_of_its_nodes() {
+    let faults = "[{ at = '500ms', crash = 'all' }, { at = '1s', restart = 'all' }]";
+    measures(&format!("protocol = 'raft'\nfaults = {faults}"), 0, &[("recovery", 0.15..1.0)]);
+}
+
+#[test]
+fn the_start_of_the_cluster_is_no_outage() {
+    measures("start-counts-as-outage", 0, &[("start-up", 5.0..8.0), ("unavailable", 0.0..1.0)]);
+}
+
+#[test]
+fn a_fault_before_the_first_answer_is_an_outage() {
+    let scenario = "protocol = 'raft'\nfaults = [{ at = '50ms', crash = 'all', for = '2s' }]";
+    measures(scenario, 0, &[("unavailable", 2.0..3.0)]);
+}
+
+#[test]
+fn a_paused_client_is_no_outage() {
+    let fault = "{ at = '1s', pause = 'c1', for = '1500ms' }";
+    let scenario = format!("protocol = 'raft'\nclients.count = 1\nfaults = [{fault}]");
+    measures(&scenario, 0, &[("unavailable", 0.0..0.2)]);
+}
+
+#[test]
+fn renewals_show_that_the_cluster_serves_while_one_client_is_cut_off() {
+    measures("one-client-cut-is-outage", 0, &[("unavailable", 0.0..3.0)]);
+}
+
+#[test]
+fn renewals_do_not_hide_that_the_log_stands_still() {
+    // The leader answers pings until it notices that its followers are gone.
+    let scenario = "protocol = 'zookeeper'\nlike = 'zookeeper-3.8'\nclients.expiry = '4s'\n\
+                    faults = [{ at = '1s', pause = 'followers', for = '2s' }]\n\
+                    clients.work = '1ms'\nclients.think = '1ms'\nclients.count = 6\n\
+                    expect.all.unavailable.max = '1900ms..2500ms'";
+    says(scenario, 0, &["HOLDS"]);
+}
+
+#[test]
+fn a_leader_that_gives_way_to_another_leaves_no_vacancy() {
+    measures("bully-after-partition", 0, &[("election-time", 0.07..0.1)]);
+}
+
+#[test]
+fn a_failover_ends_with_the_first_commit_also_if_the_log_was_lost() {
+    measures("failover-after-lost-log", 0, &[("failover", 1.1..1.4)]);
+}
+
+#[test]
+fn a_cut_of_a_follower_does_not_count_in_the_next_failover() {
+    let scenario = "protocol = 'raft'\nraft.pre-vote = false\nraft.check-quorum = false\n\
+                    faults = [{ at = '500ms', cut = 'a-follower | rest', for = '2s' }]";
+    measures(scenario, 0, &[("failover", 0.0..0.9)]);
+}
