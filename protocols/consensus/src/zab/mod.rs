@@ -381,6 +381,7 @@ impl<S: Service> Zab<S> {
         if asked.leader == 0 && is_new {
             let connection = Connection { leader: ctx.now().0.max(1), ..asked };
             *place = Some(Box::new(Learner::new(connection, ctx.now())));
+            self.reads.forget(learner);
         }
     }
 

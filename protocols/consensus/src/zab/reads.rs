@@ -50,6 +50,14 @@ impl<S: Service> Pending<S> {
     pub(super) fn follow(&mut self, index: Index) {
         self.waiting.extend(self.early.drain(..).map(|reader| (index, reader)));
     }
+
+    /// A learner has opened a new connection. It numbers its reads from 1 again, and would take the answer to an old
+    /// read for that to a new one.
+    pub(super) fn forget(&mut self, learner: NodeId) {
+        let is_other = |reader: &Reader<S>| !matches!(reader, Reader::Learner { node, .. } if *node == learner);
+        self.early.retain(is_other);
+        self.waiting.retain(|(_, reader)| is_other(reader));
+    }
 }
 
 impl<S: Service> Zab<S> {
