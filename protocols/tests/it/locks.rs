@@ -56,6 +56,22 @@ fn a_long_job_depends_on_renewals() {
 }
 
 #[test]
+fn a_grant_that_was_stored_but_never_sent_counts_after_a_restart() {
+    let options = "lease = '400ms'\nfencing = 'stonith'\npower-switch = true\nreboot-time = '20ms'";
+    let (outcome, _) = run("lease-leader", options, "", |job| {
+        job.settings.nodes = 4;
+        add(job, isolate(Target::The(sim_core::fault::Role::Leader)), Lasts::UntilHealed);
+        let kill = Fault::Crash { nodes: vec![N1], disk: sim_core::fault::DiskLoss::Kept };
+        add(job, kill, Lasts::For(Span::millis(100)));
+        // The first sync after the old leader's last write is that of the next grant.
+        let (event, after) = ("syncs".to_owned(), Span::micros(100));
+        job.plan.strikes[1].on = Some(Moment { event, by: vec![N1], nth: 1, after, before: false });
+    });
+    assert!(outcome.no_effect.is_empty(), "{:?}", outcome.no_effect);
+    assert_eq!(verdict(&outcome, "grantor-rules"), Verdict::Holds);
+}
+
+#[test]
 fn the_rules_find_planted_bugs_and_a_paused_server_excuses_none() {
     for (name, bug, property) in [
         ("redlock", "unlocks-for-others", "mutual-exclusion"),

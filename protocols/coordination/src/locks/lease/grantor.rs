@@ -9,8 +9,8 @@ use sim_core::{Context, Fact, NodeId, Time};
 /// What the grantor keeps on disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Stored {
-    holder: Option<NodeId>,
-    epoch: u64,
+    pub(super) holder: Option<NodeId>,
+    pub(super) epoch: u64,
     /// The newest epoch of an accepted write.
     newest: u64,
 }

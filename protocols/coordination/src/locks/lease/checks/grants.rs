@@ -1,10 +1,11 @@
-//! `grantor-rules`: the grantor, judged by its messages and by its own clock. No pause and no drift excuses it.
+//! `grantor-rules`: the grantor, judged by its messages, its disk and its own clock. No pause or drift excuses it.
 
 use crate::locks::checks::{MAX_SHOWN, require};
+use crate::locks::lease::grantor::Stored;
 use crate::locks::lease::{Config, Fencing, Message, Node};
 use sim_core::context::Target;
 use sim_core::{
-    Cause, Effect, Evidence, Highlight, Invariant, NodeId, Nodes, Step, Time, Violation,
+    Cause, Effect, Evidence, Highlight, Invariant, NodeId, Nodes, Step, Time, VecMap, Violation,
 };
 use std::collections::BTreeMap;
 
@@ -30,6 +31,8 @@ pub struct Grants {
     lease: Option<Lease>,
     /// The arrival of the requests whose answers may still wait for the disk.
     arrived: BTreeMap<(NodeId, Time), Time>,
+    /// By epoch: when the grantor wrote it to its disk, while the grant may still wait for the disk.
+    written: VecMap<u64, Time>,
     count: u64,
     orders: Vec<(Time, NodeId)>,
     has_switch: bool,
@@ -62,6 +65,27 @@ impl Grants {
         )
     }
 
+    /// After a restart, the disk says who holds the lease. The crash may have kept this grant from being sent.
+    fn restart(
+        &mut self,
+        disk: Option<&Stored>,
+        now: Time,
+        config: &Config,
+    ) -> Result<(), &'static str> {
+        let (old, written) = (self.lease, std::mem::take(&mut self.written));
+        (self.order, self.is_confirmed) = (None, false);
+        self.lease.iter_mut().for_each(|lease| lease.ends.1 = now + config.lease);
+        let Some(&Stored { holder: Some(holder), epoch, .. }) = disk else { return Ok(()) };
+        let is_unsent = old.is_none_or(|old| old.epoch < epoch);
+        let Some(&at) = written.get(&epoch).filter(|_| is_unsent) else { return Ok(()) };
+        let ends = (at + config.lease, now + config.lease);
+        self.lease = Some(Lease { holder, epoch, ends, ordered: None });
+        require(
+            old.is_none_or(|old| at >= old.ends.0),
+            "stored a new lease before the last one had ended",
+        )
+    }
+
     fn ignore(&self, from: NodeId, now: Time, config: &Config) -> Result<(), &'static str> {
         let Some(Lease { holder, ends, .. }) = self.lease else { return Ok(()) };
         require(from != holder || now >= ends.0, "did not renew a running lease")?;
@@ -88,21 +112,23 @@ impl Invariant<Node> for Grants {
         let (config, now) = (&grantor.config, nodes.clock(step.machine, step.at));
         let (mut judged, mut unanswered) = (Ok(()), None);
         self.has_switch = grantor.has_switch;
-        match (&step.cause, &mut self.lease) {
-            (Cause::Boot, Some(lease)) => {
-                lease.ends.1 = now + config.lease;
-                (self.order, self.is_confirmed) = (None, false);
+        match step.cause {
+            Cause::Boot => {
+                judged = self.restart(nodes.durable(step.machine).next_back(), now, config)
             }
-            (&Cause::Message { message: &Message::Confirmed { order }, .. }, _) => {
+            Cause::Message { message: &Message::Confirmed { order }, .. } => {
                 self.is_confirmed |= self.order == Some(order);
             }
-            (&Cause::Message { from, message: &Message::Acquire(asked) }, _) => {
+            Cause::Message { from, message: &Message::Acquire(asked) } => {
                 self.arrived.entry((from, asked)).or_insert(now);
                 unanswered = Some(from);
             }
             _ => {}
         }
         for effect in step.effects {
+            if let Effect::Append { record, .. } = effect {
+                self.written.entry(record.epoch).or_insert(now);
+            }
             let Effect::Send { to: Target::One(to), ref message } = *effect else { continue };
             if let Message::Granted { epoch, asked, .. } = *message {
                 let arrived = self.arrived.get(&(to, asked)).copied();
@@ -127,6 +153,7 @@ impl Invariant<Node> for Grants {
         }
         if !nodes.waits_for_disk(step.machine) {
             self.arrived.clear();
+            self.written.clear();
             judged = judged.and(unanswered.map_or(Ok(()), |from| self.ignore(from, now, config)));
         } else if let Some(lease) = self.lease.as_mut().filter(|lease| now >= lease.ends.0)
             && !step.effects.iter().any(|effect| matches!(effect, Effect::Sync))
