@@ -250,7 +250,7 @@ pub enum Target {
     Every(Role),
     /// A random live node.
     Random,
-    /// All nodes that no other side of the cut names.
+    /// All nodes that no other side of the cut names. If a side names a site, also all such clients.
     Rest,
     /// All nodes.
     All,
@@ -264,6 +264,9 @@ pub enum Target {
     Doer,
     /// The nodes that an earlier fault with this name hit.
     Named(String),
+    /// The nodes at the site with this name in the network's topology. In a fault of the network, also the clients
+    /// there.
+    Site(String),
 }
 
 /// The current role of a node, according to its latest claims.

@@ -87,7 +87,7 @@ impl Environment {
             (0..u64::from(count)).map(|i| Rng::named(key, i)).collect()
         };
         let epoch = epoch(&settings, &plan);
-        let faults = Schedule::new(plan, seed, kinds);
+        let faults = Schedule::new(plan, seed, kinds, &settings);
         Environment {
             network: Network::new(&settings, seed)
                 .with_kinds(&settings.network.delay, kinds)

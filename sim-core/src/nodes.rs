@@ -237,11 +237,17 @@ pub(crate) trait Roster {
     fn len(&self) -> usize;
     fn identity(&self, machine: Machine) -> NodeId;
     fn role(&self, machine: Machine) -> Option<(Role, u64)>;
+    fn can_lead(&self, machine: Machine) -> bool;
     fn has_records(&self, machine: Machine) -> bool;
     fn life(&self, node: NodeId) -> u32;
 }
 
 impl dyn Roster + '_ {
+    /// Whether a live machine has this role. Every node starts as a follower, also one that elections do not concern.
+    pub fn has_role(&self, machine: Machine, role: Role) -> bool {
+        self.role(machine).is_some_and(|(claimed, _)| claimed == role) && self.can_lead(machine)
+    }
+
     /// See [`Nodes::the`].
     pub fn the(&self, role: Role) -> Option<NodeId> {
         let roles = (0..self.len() as Machine).filter_map(|node| Some((self.role(node)?, node)));
@@ -259,6 +265,9 @@ impl<P: Process> Roster for Nodes<P> {
     }
     fn role(&self, machine: Machine) -> Option<(Role, u64)> {
         self.role(machine)
+    }
+    fn can_lead(&self, machine: Machine) -> bool {
+        self.process(machine).is_some_and(P::can_lead)
     }
     fn has_records(&self, machine: Machine) -> bool {
         let extras = self.list[machine as usize].extras.as_ref();

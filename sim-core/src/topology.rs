@@ -4,6 +4,7 @@
 //! The delays are round numbers, similar to public measurements between large cloud regions. Nodes are assigned to
 //! the sites in turn, and so are clients.
 
+use crate::process::NodeId;
 use crate::time::{Span, SpanRange};
 use petgraph::algo::dijkstra;
 use petgraph::graph::{NodeIndex, UnGraph};
@@ -80,6 +81,17 @@ impl Topology {
     /// The topology with this name.
     pub fn named(name: &str) -> Option<&'static Topology> {
         TOPOLOGIES.iter().find(|topology| topology.name == name)
+    }
+
+    /// The site of a node or a client. The first node and the first client are at the first site, and so on, in turn.
+    pub fn site_of(&self, machine: NodeId) -> &'static str {
+        self.sites[machine.index() % self.sites.len()]
+    }
+
+    /// The nodes and then the clients at a site, out of this many.
+    pub fn at(&self, site: &str, nodes: u32, clients: u32) -> Vec<NodeId> {
+        let all = (0..nodes).map(NodeId).chain((0..clients).map(NodeId::client));
+        all.filter(|machine| self.site_of(*machine) == site).collect()
     }
 
     /// The delay for each pair of sites, row by row: the shortest path, and up to 20 % more.

@@ -17,6 +17,7 @@ pub mod progress;
 pub mod regress;
 pub mod report;
 pub mod serve;
+pub mod sites;
 pub mod sources;
 pub mod strict;
 pub mod terminal;

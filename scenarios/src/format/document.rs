@@ -176,7 +176,14 @@ fn document<'t>(
             .collect(),
         measures,
     };
-    let faults = file.faults(text, &protocols, nodes.as_ref(), &clients, duration.clone(), found);
+    let faults = file.faults(
+        text,
+        &protocols,
+        nodes.as_ref(),
+        (&clients, &network),
+        duration.clone(),
+        found,
+    );
     let around = Around {
         nodes: nodes.as_ref(),
         clients: &clients,

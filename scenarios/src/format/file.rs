@@ -15,7 +15,7 @@ use common::catalogue::LIKE;
 use common::{Catalogue, Entry, Options};
 use sim_core::Span;
 use sim_core::settings::NetworkSettings;
-use sim_core::topology::TOPOLOGIES;
+use sim_core::topology::{TOPOLOGIES, Topology};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use toml::Spanned;
@@ -314,7 +314,7 @@ impl<'t> File<'t> {
         text: &'t str,
         protocols: &[&dyn Entry],
         nodes: Option<&Nodes>,
-        clients: &Clients,
+        (clients, network): (&Clients, &NetworkSettings),
         duration: Option<(Span, Range<usize>)>,
         found: &mut Drafts,
     ) -> Vec<FaultLine> {
@@ -349,6 +349,7 @@ impl<'t> File<'t> {
             nodes: nodes.map(|nodes| nodes.least),
             nodes_at: nodes.map(|nodes| nodes.place.clone()),
             clients: clients.count,
+            topology: network.topology.as_deref().and_then(Topology::named),
             roles,
             foreign,
             protocols: check::listed(protocols),

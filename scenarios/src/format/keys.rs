@@ -24,6 +24,11 @@ impl fmt::Debug for Keys {
 }
 
 impl Keys {
+    /// Whether `[swarm]` draws a value for this key, such as `network.topology`.
+    pub fn is_drawn(&self, key: &str) -> bool {
+        self.drawn.contains(key)
+    }
+
     pub(super) fn of(table: &DeTable<'_>, text: &str) -> Keys {
         let mut keys = Keys::default();
         for (section, value) in table {

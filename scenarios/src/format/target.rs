@@ -7,6 +7,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
 use sim_core::NodeId;
 use sim_core::fault::{Links, Sides, Target, Targets};
+use sim_core::topology::{TOPOLOGIES, Topology};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -46,6 +47,8 @@ pub(super) struct Meaning<'t> {
     pub(super) nodes_at: Option<Range<usize>>,
     /// The number of clients.
     pub(super) clients: u32,
+    /// The topology of the network.
+    pub(super) topology: Option<&'static Topology>,
     /// The roles that every protocol of the scenario has.
     pub(super) roles: BTreeMap<String, Target>,
     /// Roles that only some of them have, each with a protocol that lacks it.
@@ -232,6 +235,14 @@ impl Meaning<'_> {
         if let Some(target) = self.roles.get(word) {
             return Ok(target.clone());
         }
+        let sites = self.topology.map_or(&[][..], |topology| topology.sites);
+        if self.names.contains(word) && sites.contains(&word) {
+            return Err(wrong(format!("`{word}` is a site, and also the name of a fault"))
+                .help(format!("choose another name in as = \"{word}\"")));
+        }
+        if let Some(place) = sites.iter().position(|site| *site == word) {
+            return self.site(word, place as u32);
+        }
         if self.names.contains(word) {
             return Err(wrong(format!("only a later fault has the name `{word}`"))
                 .help(format!("move the fault with as = \"{word}\" above this one")));
@@ -252,9 +263,42 @@ impl Meaning<'_> {
         }
         let shapes = SHAPES.iter().map(|(name, _)| *name);
         let words = self.roles.keys().chain(self.named.keys()).map(String::as_str);
-        let known: Vec<&str> = words.chain(shapes).collect();
-        let message = format!("{} has no node or role `{}`", self.protocols, clip(written, 60));
-        Err(wrong(message).help(suggestion(word, &known)))
+        let known: Vec<&str> = sites.iter().copied().chain(words).chain(shapes).collect();
+        let kinds = if sites.is_empty() { "node or role" } else { "node, role or site" };
+        let message = format!("{} has no {kinds} `{}`", self.protocols, clip(written, 60));
+        Err(self
+            .site_elsewhere(word)
+            .unwrap_or_else(|| wrong(message).help(suggestion(word, &known))))
+    }
+
+    /// The site at this place in the topology, from 0. It must have a node in every run.
+    fn site(&self, word: &str, place: u32) -> Result<Target, Draft> {
+        match self.nodes.filter(|nodes| *nodes <= place) {
+            None => Ok(Target::Site(word.to_owned())),
+            Some(nodes) => Err(Draft::at(0..0, format!("no node is at the site `{word}`"))
+                .also(self.nodes_at.clone(), format!("{nodes} nodes"))
+                .help(format!("nodes take the sites in turn; use at least {} nodes", place + 1))),
+        }
+    }
+
+    /// The error for a site of another topology.
+    fn site_elsewhere(&self, word: &str) -> Option<Draft> {
+        let other = TOPOLOGIES.iter().find(|topology| topology.sites.contains(&word))?;
+        let (message, help) = match self.topology {
+            Some(own) => (
+                format!("the topology `{}` has no site `{word}`", own.name),
+                format!(
+                    "choose from {}, or write topology = \"{}\"",
+                    own.sites.join(", "),
+                    other.name
+                ),
+            ),
+            None => (
+                format!("`{word}` is a site, but the network has no topology"),
+                format!("write topology = \"{}\" in [network]", other.name),
+            ),
+        };
+        Some(Draft::at(0..0, message).help(help))
     }
 
     fn node(&self, word: &str, number: Option<u32>) -> Result<Target, Draft> {
@@ -372,9 +416,9 @@ impl JsonSchema for Nodes {
         json_schema!({
             "type": ["string", "array"],
             "title": "nodes",
-            "description": "Names with spaces between them: n1, c1, a role, random, rest, all, \
-                            clients, majority, minority, doer, or a name given with `as`. `A | B`: \
-                            the links between the two sides; `A > B`: only from A to B.",
+            "description": "Names with spaces between them: n1, c1, a role, a site, random, rest, \
+                            all, clients, majority, minority, doer, or a name given with `as`. \
+                            `A | B`: the links between the two sides; `A > B`: only from A to B.",
             "pattern": r"^[A-Za-z0-9_ ,|>-]+$",
             "items": { "type": "string" },
             "examples": ["leader", "n3", "a-follower", "leader a-follower | rest", "leader > rest"]

@@ -81,6 +81,7 @@ pub(super) fn absent(fault: &Fault) -> &'static str {
         for target in targets.iter() {
             match target {
                 Target::Named(_) => why = "the fault that it refers to had hit no node",
+                Target::Site(_) if targets.len() == 1 => why = "no node is at this site",
                 Target::Node(_) if targets.len() == 1 => why = "there is no such node",
                 _ => {}
             }

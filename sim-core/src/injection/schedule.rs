@@ -14,7 +14,9 @@ use crate::nodes::Roster;
 use crate::observe::{Cause, Machine};
 use crate::process::{NodeId, Process};
 use crate::random::{Stream, key};
+use crate::settings::Settings;
 use crate::time::{Span, Time};
+use crate::topology::Topology;
 use crate::{CompactSort, VecMap};
 
 /// The kind of event that a fault waits for.
@@ -89,6 +91,7 @@ pub(crate) struct Schedule {
     pub plan: Plan,
     pub(super) key: u64,
     patterns: Vec<Option<Pattern>>,
+    pub(super) topology: Option<&'static Topology>,
     pub(super) waiting: Vec<Trigger>,
     /// Faults that found no target and wait for one.
     pub(super) untargeted: Vec<u32>,
@@ -110,10 +113,11 @@ pub(crate) struct Schedule {
 }
 
 impl Schedule {
-    pub fn new(plan: Plan, seed: u64, kinds: KindNames) -> Schedule {
+    pub fn new(plan: Plan, seed: u64, kinds: KindNames, settings: &Settings) -> Schedule {
         let pattern = |fault: &PlannedFault| Pattern::read(&fault.on.as_ref()?.event, kinds);
         let patterns = plan.strikes.iter().map(pattern).collect();
-        Schedule { key: key(seed, Stream::Fault), patterns, plan, ..Schedule::default() }
+        let topology = settings.network.topology.as_deref().and_then(Topology::named);
+        Schedule { key: key(seed, Stream::Fault), patterns, topology, plan, ..Schedule::default() }
     }
     pub fn get(&self, index: u32) -> &PlannedFault {
         &self.plan.strikes[index as usize]
@@ -160,7 +164,11 @@ impl Schedule {
         client: NodeId,
         count: &dyn Fn(usize) -> u32,
     ) -> Vec<(u32, Span)> {
-        let is_it = |target: &Target| [Target::Node(client), Target::Clients].contains(target);
+        let own_site = self.site_of(client);
+        let is_it = |target: &Target| match target {
+            Target::Site(site) => own_site == Some(site),
+            _ => [Target::Node(client), Target::Clients].contains(target),
+        };
         self.take_due(
             || client,
             |_, on, pattern| match pattern {
@@ -197,15 +205,19 @@ impl Schedule {
     /// Whether events of this machine count.
     fn waits_for(&self, on: &Moment, nodes: &dyn Roster, machine: Machine) -> bool {
         let me = nodes.identity(machine);
-        let role = nodes.role(machine).map(|(role, _)| role);
         on.by.is_empty()
             || on.by.iter().any(|target| match target {
                 Target::Node(node) => *node == me,
                 Target::The(wanted) => nodes.the(*wanted) == Some(me),
-                Target::A(wanted) | Target::Every(wanted) => role == Some(*wanted),
+                Target::A(wanted) | Target::Every(wanted) => nodes.has_role(machine, *wanted),
                 Target::Named(name) => self.names.get(name).is_some_and(|hit| hit.contains(&me)),
+                Target::Site(site) => self.site_of(me) == Some(site),
                 _ => true,
             })
+    }
+
+    fn site_of(&self, machine: NodeId) -> Option<&'static str> {
+        Some(self.topology?.site_of(machine))
     }
 
     /// No fault starts from now on. Returns those that were waiting, with the reason.

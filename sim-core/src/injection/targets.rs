@@ -31,7 +31,7 @@ impl View<'_> {
             | Fault::Corrupt { of, .. } => match &of.links {
                 Links::All => Ok(Vec::new()),
                 Links::Of(targets) => {
-                    self.find_group(targets, &[], rng).map(|group| vec![group]).ok_or(Miss::Absent)
+                    self.find_side(targets, &[], rng).map(|group| vec![group]).ok_or(Miss::Absent)
                 }
                 Links::Between(sides) => self.find_sides(sides, rng).ok_or(Miss::Absent),
             },
@@ -109,7 +109,7 @@ impl View<'_> {
         for group in &sides.groups {
             let found = match group.contains(&Target::Rest) {
                 true => Vec::new(),
-                false => self.find_group(group, &taken, rng)?,
+                false => self.find_side(group, &taken, rng)?,
             };
             taken.extend(&found);
             hit.push(found);
@@ -126,16 +126,34 @@ impl View<'_> {
                 // on another side, too: a bridge.
                 match self.drawn_before(target, sides, &hit) {
                     Some(bridge) => found.push(bridge),
-                    None => found.extend(self.find_group(&vec![target.clone()], &taken, rng)?),
+                    None => found.extend(self.find_side(&vec![target.clone()], &taken, rng)?),
                 }
             }
             let all = (0..self.nodes.len() as u32).map(NodeId);
             found.extend(all.filter(|node| !is_taken.has(node.index())));
+            // The rest of a cut between sites is the other sites, with their clients.
+            if sides.groups.iter().flatten().any(|target| matches!(target, Target::Site(_))) {
+                let clients = (0..self.env.settings.clients).map(NodeId::client);
+                found.extend(clients.filter(|client| !taken.contains(client)));
+            }
             found.compact_sort_by(Ord::cmp);
             found.dedup();
             hit[place] = found;
         }
         Some(hit)
+    }
+
+    /// One end of some links. The clients at a site share its lines.
+    fn find_side(&self, targets: &Targets, taken: &[NodeId], rng: &mut Rng) -> Option<Vec<NodeId>> {
+        let mut found = self.find_group(targets, taken, rng)?;
+        for target in targets {
+            if let (Target::Site(site), Some(topology)) = (target, self.env.faults.topology) {
+                let mut clients = topology.at(site, 0, self.env.settings.clients);
+                clients.retain(|client| !found.contains(client));
+                found.append(&mut clients);
+            }
+        }
+        Some(found)
     }
 
     /// The node that was drawn for the same random target on another side.
@@ -187,9 +205,7 @@ impl View<'_> {
             let is_found = self.env.network.addresses(&found);
             let all = (0..count as u32).map(NodeId);
             let free = |node: &NodeId| !is_taken(node) && !is_found.has(node.index());
-            let in_role = |node: &NodeId, role: Role| {
-                self.nodes.role(node.0).is_some_and(|(now, _)| now == role)
-            };
+            let in_role = |node: &NodeId, role: Role| self.nodes.has_role(node.0, role);
             let new = match target {
                 Target::Node(node) => self.is_known(*node).then_some(*node).into_iter().collect(),
                 Target::The(role) => vec![self.nodes.the(*role)?],
@@ -209,11 +225,15 @@ impl View<'_> {
                 Target::Minority => rng.choose(&all.collect::<Vec<_>>(), (count - 1) / 2),
                 Target::Doer => vec![self.env.faults.trigger_node?],
                 Target::Named(name) => self.env.faults.names.get(name)?.clone(),
+                Target::Site(site) => self.env.faults.topology?.at(site, count as u32, 0),
             };
             if new.is_empty() {
                 return None;
             }
-            found.extend(new.into_iter().filter(|node| !is_taken(node) || is_bridge(target)));
+            // A site can contain a node that the list has already named.
+            let is_new = |node: &NodeId| !is_found.has(self.env.network.address(*node));
+            let new = new.into_iter().filter(is_new);
+            found.extend(new.filter(|node| !is_taken(node) || is_bridge(target)));
         }
         Some(found)
     }
@@ -227,5 +247,8 @@ pub(super) fn kinds_named(kinds: KindNames, names: &[String]) -> Option<Vec<usiz
 
 /// Whether this target may be on two sides of a cut. It may if it names its node directly.
 fn is_bridge(target: &Target) -> bool {
-    matches!(target, Target::Node(_) | Target::Named(_) | Target::The(_) | Target::Doer)
+    matches!(
+        target,
+        Target::Node(_) | Target::Named(_) | Target::Site(_) | Target::The(_) | Target::Doer
+    )
 }

@@ -113,6 +113,21 @@ fn above_zero(rng: &mut Rng) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::process::NodeId;
+
+    #[test]
+    fn messages_are_fast_exactly_within_the_sites_that_faults_target() {
+        let topology = Topology::named("three-continents").expect("it is in the list");
+        let (sampler, rng) =
+            (Sampler::new(&Delay::default(), Some(topology)), &mut Rng::named(1, 1));
+        let all = Vec::from_iter((0..5).map(NodeId).chain((0..4).map(NodeId::client)).enumerate());
+        for (from, sender) in &all {
+            for (to, receiver) in &all {
+                let is_near = sampler.draw(*from, *to, 5, rng) < Span::millis(1);
+                assert_eq!(is_near, topology.site_of(*sender) == topology.site_of(*receiver));
+            }
+        }
+    }
 
     #[test]
     fn exponential_delays_have_their_mean_and_median() {

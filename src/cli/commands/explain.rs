@@ -2,9 +2,9 @@
 
 use super::{App, Exit};
 use crate::cli::args::{Explain, Kind, List};
-use crate::cli::{program, sources, terminal};
+use crate::cli::{program, sites, sources, terminal};
 use protocols::Entry;
-use scenarios::format::{read, write};
+use scenarios::format::{Scenario, read, write};
 use scenarios::library::LIBRARY;
 use scenarios::near;
 use serde_json::Value;
@@ -22,9 +22,19 @@ pub fn run(app: &App, args: &Explain) -> Exit {
         find(app, same)
     });
     // A scenario without its folder comes last: `crash` is the fault, and not `swim/crash`.
-    if let Some(text) = found.or_else(|| listed(app, what)).or_else(|| scenario(what)) {
+    let found = found.or_else(|| listed(app, what)).or_else(|| scenario(app, what));
+    if let Some(text) = found.or_else(|| site(what)) {
         app.say(&text);
         return Exit::Held;
+    }
+    if std::path::Path::new(what).is_file() {
+        return match sources::find(app.catalogue, what, false) {
+            Ok(file) => {
+                app.say(&with_sites(app, what, &file.text, &file.scenario));
+                Exit::Held
+            }
+            Err(problems) => app.complain(&problems),
+        };
     }
     let names = names(app);
     let help = near::did_you_mean(what, names.iter().map(String::as_str));
@@ -39,6 +49,7 @@ fn names(app: &App) -> Vec<String> {
     names.extend(FaultKind::ALL.iter().map(|kind| kind.name().to_owned()));
     names.extend(app.catalogue.all_measures().iter().map(|measure| measure.name.to_owned()));
     names.extend(TOPOLOGIES.iter().map(|topology| topology.name.to_owned()));
+    names.extend(TOPOLOGIES.iter().flat_map(|topology| topology.sites).map(ToString::to_string));
     names.extend(
         app.catalogue.iter().flat_map(|entry| entry.defaults().into_iter().map(|one| one.0)),
     );
@@ -83,10 +94,12 @@ fn find(app: &App, what: &str) -> Option<String> {
         && let Some(text) = bug(entry, thing).or_else(|| property(entry, thing))
     {
         // A scenario can have the same name as the bug or the property that it shows.
-        let shipped = scenario(what).map(|shipped| format!("\n\n{shipped}")).unwrap_or_default();
+        let shipped =
+            scenario(app, what).map(|shipped| format!("\n\n{shipped}")).unwrap_or_default();
         return Some(text + &shipped);
     }
-    if let Some(text) = scenario(what).filter(|_| what.contains('/')).or_else(|| variant(app, what))
+    if let Some(text) =
+        scenario(app, what).filter(|_| what.contains('/')).or_else(|| variant(app, what))
     {
         return Some(text);
     }
@@ -117,9 +130,27 @@ fn find(app: &App, what: &str) -> Option<String> {
     (!found.is_empty()).then(|| found.join("\n"))
 }
 
-fn scenario(name: &str) -> Option<String> {
+fn scenario(app: &App, name: &str) -> Option<String> {
     let shipped = sources::shipped(name)?;
-    Some(format!("{}\n\n{}", shipped.name, shipped.text.trim_end()))
+    // A program with other protocols cannot read every shipped scenario.
+    Some(match read(shipped.text.as_bytes(), shipped.name, &app.catalogue) {
+        Ok(scenario) => with_sites(app, shipped.name, shipped.text, &scenario),
+        Err(_) => format!("{}\n\n{}", shipped.name, shipped.text.trim_end()),
+    })
+}
+
+/// The name and the text of a scenario, and then each different layout of its sites as a comment.
+fn with_sites(app: &App, name: &str, text: &str, scenario: &Scenario) -> String {
+    let mut all = vec![name.to_owned(), text.trim_end().to_owned()];
+    for (variant, subject) in scenario.members() {
+        let Some(entry) = app.catalogue.get(&subject.protocol) else { continue };
+        let table = sites::of(variant, &|faults| entry.tolerating(faults));
+        let table = table.lines().map(|line| format!("# {line}")).collect::<Vec<_>>().join("\n");
+        if !table.is_empty() && !all.contains(&table) {
+            all.push(table);
+        }
+    }
+    all.join("\n\n")
 }
 
 /// One variant of a shipped scenario, such as `raft/reads@lease`, as a complete scenario file.
@@ -129,7 +160,7 @@ fn variant(app: &App, name: &str) -> Option<String> {
     let scenario = read(shipped.text.as_bytes(), file, &words).ok()?;
     let (left, variant) = scenario.called(name);
     let text = write(&variant, &words, &[]).ok().filter(|_| left == file)?;
-    Some(format!("{name}\n\n{}", text.trim_end()))
+    Some(with_sites(app, name, &text, &variant))
 }
 
 fn protocol(entry: &dyn Entry) -> String {
@@ -328,12 +359,27 @@ fn fault(app: &App, kind: FaultKind) -> String {
 }
 
 fn topology_text(topology: &Topology) -> String {
-    let mut text = format!("{}: {}\n", topology.name, topology.about);
+    let mut text = format!("{}: {}\n\nOne-way delays\n", topology.name, topology.about);
     let delays = topology.delays();
     for (i, from) in topology.sites.iter().enumerate() {
         for (j, to) in topology.sites.iter().enumerate().skip(i) {
             let _ = writeln!(text, "  {from:10} {to:10} {}", delays[i * topology.sites.len() + j]);
         }
     }
-    text
+    let rule = format!(
+        "Nodes take the sites in turn, and so do clients. A site is a target of faults: \
+         crash = \"{0}\" stops its nodes, and cut = \"{0} | rest\" also cuts off its clients.",
+        topology.sites[0]
+    );
+    let rule = reports::words::fill(&rule, terminal::width(), 0);
+    format!("{text}\n{}\n{rule}\n", sites::table(topology, 5, 4))
+}
+
+/// The topologies that have a site with this name.
+fn site(name: &str) -> Option<String> {
+    let all =
+        TOPOLOGIES.iter().filter(|one| one.sites.iter().any(|site| near::is_same(site, name)));
+    let all: Vec<String> =
+        all.map(|one| format!("{name} is a site of {}", topology_text(one))).collect();
+    (!all.is_empty()).then(|| all.join("\n"))
 }

@@ -143,6 +143,7 @@ fn targets(protocols: &[&dyn Entry]) -> Vec<Value> {
         ("rest", "all nodes that no other side of the cut names"),
         ("all", "all nodes"),
         ("clients", "all clients"),
+        ("a site", "the nodes at a site of the topology; in cuts and on links, also its clients"),
         ("majority", "a random majority of the nodes"),
         ("minority", "random nodes, fewer than half"),
         ("doer", "the node that caused the event that the fault waited for"),
@@ -179,6 +180,7 @@ fn about_role(name: &str) -> &'static str {
         "participants" => "all participants",
         "orchestrator" => "the orchestrator of the sagas",
         "a-service" => "one random node with services",
+        "grantor" => "the node that grants the lease, `n1`",
         "first-commander" => "the first general, `n1`",
         _ => "",
     }

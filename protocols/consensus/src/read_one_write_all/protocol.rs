@@ -49,7 +49,11 @@ impl<S: Model> Protocol for ReadOneWriteAll<S> {
     }
 
     fn roles() -> Vec<(&'static str, Target)> {
-        vec![("coordinator", Target::Node(NodeId(0))), ("a-follower", Target::A(Role::Follower))]
+        vec![
+            ("coordinator", Target::Node(NodeId(0))),
+            ("a-follower", Target::A(Role::Follower)),
+            ("followers", Target::Every(Role::Follower)),
+        ]
     }
 
     fn sizes() -> RangeInclusive<u32> {

@@ -16,7 +16,7 @@ use common::promise::CRASH_RECOVERY;
 use common::{Promise, Protocol, Setup};
 use consensus::raft;
 use consensus::raft::Raft;
-use sim_core::fault::{FaultKind, Role, Target};
+use sim_core::fault::FaultKind;
 use sim_core::{Added, NodeSet, Nodes, SettingWarning, Settings, Span, SpanRange, Time};
 use std::ops::RangeInclusive;
 
@@ -170,11 +170,6 @@ impl Protocol for Agent {
     }
 
     common::plants!(Bug);
-
-    /// The leader of the first data center.
-    fn roles() -> Vec<(&'static str, Target)> {
-        vec![("leader", Target::The(Role::Leader))]
-    }
 
     fn sizes() -> RangeInclusive<u32> {
         2..=100

@@ -105,7 +105,12 @@ impl<S: Sagas> Protocol for Saga<S> {
     }
 
     fn roles() -> Vec<(&'static str, Target)> {
-        vec![("orchestrator", Target::The(Role::Leader)), ("a-service", Target::A(Role::Follower))]
+        vec![
+            ("orchestrator", Target::The(Role::Leader)),
+            ("a-service", Target::A(Role::Follower)),
+            ("a-follower", Target::A(Role::Follower)),
+            ("followers", Target::Every(Role::Follower)),
+        ]
     }
 
     fn sizes() -> RangeInclusive<u32> {

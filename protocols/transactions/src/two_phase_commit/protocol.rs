@@ -53,6 +53,8 @@ impl Protocol for TwoPhaseCommit {
             ("coordinator", Target::The(Role::Leader)),
             ("a-participant", Target::A(Role::Follower)),
             ("participants", Target::Every(Role::Follower)),
+            ("a-follower", Target::A(Role::Follower)),
+            ("followers", Target::Every(Role::Follower)),
         ]
     }
 

@@ -23,7 +23,7 @@ impl<'v> Speaker<'v> {
     fn word(&self, target: &Target) -> Result<String, String> {
         match target {
             Target::Node(id) => return Ok(id.to_string()),
-            Target::Named(name) => return Ok(name.clone()),
+            Target::Named(name) | Target::Site(name) => return Ok(name.clone()),
             _ => {}
         }
         let words = SHAPES.iter().chain(&self.roles);

@@ -131,6 +131,10 @@ impl Process for Node {
         }
     }
 
+    fn can_lead(&self) -> bool {
+        matches!(self, Node::Candidate(_))
+    }
+
     fn cuts_power(message: &Message) -> Option<Span> {
         if let Message::PowerCut(off) = message { Some(*off) } else { None }
     }

@@ -79,7 +79,12 @@ impl Protocol for Node {
     common::plants!(Bug);
 
     fn roles() -> Vec<(&'static str, Target)> {
-        vec![("leader", Target::The(Role::Leader)), ("grantor", Target::Node(GRANTOR))]
+        vec![
+            ("leader", Target::The(Role::Leader)),
+            ("a-follower", Target::A(Role::Follower)),
+            ("followers", Target::Every(Role::Follower)),
+            ("grantor", Target::Node(GRANTOR)),
+        ]
     }
     fn sizes() -> RangeInclusive<u32> {
         2..=101

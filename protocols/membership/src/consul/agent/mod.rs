@@ -169,6 +169,11 @@ impl Process for Agent {
         Some(self.view())
     }
 
+    /// Roles describe the servers of the first data center.
+    fn can_lead(&self) -> bool {
+        self.server.is_some() && self.dc == Dc::PRIMARY
+    }
+
     fn glance(&self) -> String {
         let own = format!("{:?}, {}, checks {:?}", self.dc, self.lan.glance(), self.registry);
         let Some(raft) = self.raft() else { return own };
