@@ -9,6 +9,7 @@ use crate::cli::commands::{App, about_property};
 use crate::cli::files::write_whole;
 use crate::cli::program;
 use crate::cli::report::{self, layout};
+use crate::cli::sites;
 use reports::typical::{self, Candidate};
 use reports::words::join;
 use reports::{json, story, text};
@@ -242,6 +243,9 @@ impl<'a> FailureStore<'a> {
                 true => self.typical(app, &summary).unwrap_or_default(),
                 false => String::new(),
             };
+            let sites = sites::of(self.runner.scenario, &|f| self.runner.entry().tolerating(f));
+            let gap = if sites.is_empty() || typical.is_empty() { "" } else { "\n" };
+            let typical = format!("{sites}{gap}{typical}");
             let details = text::Details {
                 stories: &stories,
                 typical: &typical,
