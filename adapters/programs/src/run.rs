@@ -5,6 +5,8 @@ use crate::options::Options;
 use crate::protocol::RECOVERY;
 use crate::services::Services;
 use crate::workload::{Clients, Load, Requests, Topology, Workload};
+use checkers::client::Backoff;
+use common::catalogue::{added_options, base_options};
 use common::{Job, RunOutput};
 use sim_core::drive::replay::text_hash;
 use sim_core::foreign::Delays;
@@ -56,12 +58,13 @@ pub fn options<'a>(job: &Job<'a>) -> &'a Options {
 /// Calls `simulate` with a new run.
 pub fn around(job: &Job<'_>, simulate: impl FnOnce() -> RunOutput) -> RunOutput {
     sim_core::id::name_nodes_from(0);
-    let load = job.clients.as_ref().and_then(|clients| clients.load.downcast_ref::<Load>());
-    let load = load.cloned().unwrap_or_default();
+    let of_clients = job.clients.as_ref().map(|clients| &clients.load);
+    let load = of_clients.map(base_options::<Load>).cloned().unwrap_or_default();
+    let backoff = of_clients.and_then(|load| added_options(load).find::<Backoff>().copied());
     // In the job, the options and the load print only as "Any".
     let inputs =
         (job.seed, &job.settings, &job.plan, &job.clients, job.settle, options(job), &load);
-    let inputs = format!("{inputs:?}");
+    let inputs = format!("{inputs:?}{backoff:?}");
     RUN.set(Some(Run {
         workload: load.workload,
         topology: load.topology,

@@ -63,6 +63,8 @@ impl<W: Workload> Client for Paced<W> {
     type Service = W::Service;
     type Load = W::Load;
 
+    const BACKS_OFF: bool = true;
+
     fn loads() -> Vec<(&'static str, W::Load)> {
         W::loads()
     }

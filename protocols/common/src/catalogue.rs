@@ -7,6 +7,9 @@ mod named;
 pub use additions::{AddedConfig, AddedOptions, Additions, LIKE, Product};
 pub use named::Named;
 
+#[doc(hidden)]
+pub use additions::{added as added_options, base as base_options};
+
 use crate::promise::Promise;
 use crate::protocol::{BugAbout, ClosedForm, External};
 use crate::run::{Job, Options, RunOutput};

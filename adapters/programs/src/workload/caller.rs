@@ -5,7 +5,7 @@ use super::wire::{self, Offsets};
 use super::{Load, Op, Requests, Workload};
 use crate::json::Json;
 use crate::run;
-use checkers::client::Agenda;
+use checkers::client::{Agenda, Backoff};
 use serde::Serialize;
 use serde_json::{Value, json};
 use sim_core::{
@@ -32,6 +32,8 @@ pub struct Caller {
     number: u32,
     called: u32,
     last_call: Time,
+    /// How many operations in a row did not succeed.
+    failures: u32,
     /// When the last update of any client can start.
     last_update: Time,
     open: Option<Open>,
@@ -85,7 +87,10 @@ impl Caller {
             ),
             (None, None) => Some(think.draw(ctx.rng())),
         };
-        let pause = match pause {
+        // It repeats no request, so `backoff` delays the next one.
+        let backoff = ctx.added().get::<Backoff>();
+        let least = (self.failures > 0).then(|| backoff.pause(self.failures, ctx.rng())).flatten();
+        let pause = match pause.map(|pause| pause.max(least.unwrap_or_default())) {
             Some(pause)
                 if has_final_reads
                     && self.agenda.is_none()
@@ -177,6 +182,7 @@ impl Caller {
             }
             (ending, _) => ending,
         };
+        self.failures = if matches!(ending, Ending::Ok(_)) { 0 } else { self.failures + 1 };
         match (&op, &ending) {
             (op, _) if !op.is_final() => self.plan(ctx),
             (Op::FinalRead, Ending::Ok(_)) => self.finish(ctx),
@@ -252,6 +258,8 @@ impl Client for Caller {
     type Service = Requests;
     type Load = Load;
 
+    const BACKS_OFF: bool = true;
+
     fn loads() -> Vec<(&'static str, Load)> {
         Workload::ALL.map(|(name, workload)| (name, Load::of(workload))).into()
     }
@@ -271,6 +279,7 @@ impl Client for Caller {
             number: 0,
             called: 0,
             last_call: Time::ZERO,
+            failures: 0,
             last_update: updates.map(|one| one.at).fold(settings.persists_from, Time::max),
             open: None,
             offsets: Offsets::new(),

@@ -44,6 +44,8 @@ impl Client for KvClient {
     type Service = Kv;
     type Load = KvLoad;
 
+    const BACKS_OFF: bool = true;
+
     fn loads() -> Vec<(&'static str, KvLoad)> {
         KvLoad::named()
     }

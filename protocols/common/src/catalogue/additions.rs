@@ -3,6 +3,7 @@
 
 use super::Section;
 use crate::run::Options;
+use checkers::client::Backoff;
 use schemars::{Schema, SchemaGenerator};
 use serde::de::Error as _;
 use serde_json::{Value, json};
@@ -52,7 +53,7 @@ pub trait AddedConfig: sim_core::Config + Send + Sync {
 
 impl AddedConfig for sim_core::service::Connections {}
 
-impl AddedConfig for checkers::client::Backoff {
+impl AddedConfig for Backoff {
     fn complaint(&self) -> Option<String> {
         let is_zero = self.backoff.is_some_and(|range| range.from == sim_core::Span::ZERO);
         is_zero.then(|| "a backoff of 0s never grows; write backoff = \"100ms..10s\"".to_owned())
@@ -95,13 +96,17 @@ pub(super) fn join(base: Options, added: Added) -> Options {
 }
 
 /// The options in the protocol's or the load's own type.
-pub(crate) fn base<T: Any>(options: &Options) -> &T {
+///
+/// # Panics
+///
+/// If they have another type.
+pub fn base<T: Any>(options: &Options) -> &T {
     let base = options.downcast_ref::<Extended>().map_or(options, |all| &all.base);
     base.downcast_ref().expect("the options of this protocol")
 }
 
 /// The added options beside them.
-pub(crate) fn added(options: &Options) -> Added {
+pub fn added(options: &Options) -> Added {
     options.downcast_ref::<Extended>().map(|all| all.added.clone()).unwrap_or_default()
 }
 
@@ -117,6 +122,14 @@ pub(super) fn values(types: &[AddedOptions], added: &Added) -> Section {
         _ => None,
     });
     tables.flatten().collect()
+}
+
+/// The added options of clients that back off. A protocol keeps the keys that it defines itself, in `own` or `load`.
+pub(super) fn with_backoff(own: &[AddedOptions], load: &Section) -> Vec<AddedOptions> {
+    let (backoff, none) = (AddedOptions::of::<Backoff>(), &Added::default());
+    let is_taken = |key: &String| load.contains_key(key) || values(own, none).contains_key(key);
+    let is_free = !values(&[backoff], none).keys().any(is_taken);
+    own.iter().copied().chain(is_free.then_some(backoff)).collect()
 }
 
 /// Takes the added options out of a table, and reads them.

@@ -1,6 +1,6 @@
 //! Converts between a protocol's own types and common types.
 
-use super::additions::{self, Additions, LIKE, Product, added, base, join};
+use super::additions::{self, AddedOptions, Additions, LIKE, Product, added, base, join};
 use super::{Entry, Section};
 use crate::promise::{self, Promise};
 use crate::protocol::{BugAbout, ClosedForm, External, Protocol};
@@ -124,6 +124,15 @@ where
                 Ok((config, product.map_or(added.clone(), |product| added.with(product))))
             }
         }
+    }
+
+    /// The added options of `[clients]`.
+    fn of_clients(&self) -> Vec<AddedOptions> {
+        if !ClientOf::<P>::BACKS_OFF {
+            return self.additions.clients.to_vec();
+        }
+        let load = table(serde_json::to_value(Load::<P>::default()));
+        additions::with_backoff(self.additions.clients, &load)
     }
 
     /// All keys of the section with their values.
@@ -293,10 +302,10 @@ where
         additions::product(options)
     }
     fn added_keys(&self) -> [Vec<String>; 2] {
-        let Additions { section, clients, products } = *self.additions;
+        let (Additions { section, products, .. }, clients) = (*self.additions, self.of_clients());
         let keys = |types| additions::values(types, &Added::default()).into_iter().map(|one| one.0);
         let like = (!products.is_empty()).then(|| LIKE.to_owned());
-        [keys(section).chain(like).collect(), keys(clients).collect()]
+        [keys(section).chain(like).collect(), keys(&clients).collect()]
     }
     fn read_options(&self, section: Spanned<DeValue<'_>>) -> Result<Options, Error> {
         let (config, added) = self.read(&self.first_values(), section)?;
@@ -307,7 +316,7 @@ where
         let Some((_, begin)) = loads.into_iter().find(|(name, _)| *name == load) else {
             return Err(serde::de::Error::custom(format!("{} has no load `{load}`", self.name)));
         };
-        let added = additions::take(self.additions.clients, &mut rest)?;
+        let added = additions::take(&self.of_clients(), &mut rest)?;
         let given = Load::<P>::deserialize(ValueDeserializer::from(rest.clone()))?;
         let load: Load<P> = overlay(&begin, &given, &keys(&rest))?;
         if ClientOf::<P>::changes_members(&load) && !P::CHANGES_MEMBERS {
@@ -334,7 +343,7 @@ where
     fn write_load(&self, load: &str, options: &Options) -> Section {
         let keys = |load: &Load<P>, added: &Added| {
             let mut all = table(serde_json::to_value(load));
-            all.extend(additions::values(self.additions.clients, added));
+            all.extend(additions::values(&self.of_clients(), added));
             all
         };
         let own = keys(base(options), &added(options));
@@ -376,7 +385,7 @@ where
     }
     fn load_schema(&self, generator: &mut SchemaGenerator) -> Schema {
         let mut schema = Load::<P>::json_schema(generator);
-        additions::describe(&mut schema, self.additions.clients, &[], generator);
+        additions::describe(&mut schema, &self.of_clients(), &[], generator);
         schema
     }
     fn run(&self, job: &Job<'_>) -> RunOutput {

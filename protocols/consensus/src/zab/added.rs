@@ -3,7 +3,7 @@
 //! **Sources.** ZooKeeper 3.8: `SessionTrackerImpl`, `LearnerSessionTracker`, `ClientCnxn` and `StaticHostProvider`.
 
 use super::Config;
-use checkers::client::{Backoff, Reconnect};
+use checkers::client::Reconnect;
 use common::front::{Deadline, Renewals, SessionRules, Watches};
 use common::{AddedConfig, AddedOptions, Additions, Product};
 use schemars::JsonSchema;
@@ -17,7 +17,7 @@ const CLEANUP: Span = Span::millis(100);
 /// What `zab` accepts in addition to the released options.
 pub const ADDITIONS: Additions = Additions {
     section: &[AddedOptions::of::<Connections>(), AddedOptions::of::<Timing>()],
-    clients: &[AddedOptions::of::<Backoff>()],
+    clients: &[],
     products: &[Product {
         name: "zookeeper-3.8",
         is_measured: true,

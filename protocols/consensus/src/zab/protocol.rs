@@ -5,7 +5,6 @@ use super::config::Config;
 use super::config::Reads;
 use super::{Zab, promises};
 use checkers::Model;
-use checkers::client::Backoff;
 use common::ClosedForm;
 use common::Setup;
 use common::planted::{plants, unknown_bug};
@@ -60,11 +59,7 @@ impl<S: Model> Protocol for Zab<S> {
     fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
         let most = setup.settings.nodes.saturating_sub(1);
         let lowered = || SettingWarning::changed("observers", most, "at least one node must vote");
-        let is_idle = setup.added.get::<Backoff>().backoff.is_none();
-        let mut all =
-            SettingWarning::all_ignored(&[(is_idle, "clients.jitter", "`backoff` is not set")]);
-        all.extend((setup.config.observers > most).then(lowered));
-        all
+        Vec::from_iter((setup.config.observers > most).then(lowered))
     }
 
     fn derive(config: &Config, added: Added) -> Added {

@@ -1,7 +1,6 @@
 //! The added options of etcd and its clients, and the product that `like` can name.
 
-use crate::session::application::Application;
-use checkers::client::Backoff;
+use crate::session::application::{Application, Holder};
 use common::front::RequireLeader;
 use common::{AddedConfig, AddedOptions, Additions, Product};
 use consensus::raft::lessor::Lessor;
@@ -13,17 +12,11 @@ use sim_core::service::Connections;
 const LESSOR: AddedOptions = AddedOptions::of::<Lessor>();
 const CONNECTIONS: AddedOptions = AddedOptions::of::<Connections>();
 const REQUIRE_LEADER: AddedOptions = AddedOptions::of::<RequireLeader>();
-const BACKOFF: AddedOptions = AddedOptions::of::<Backoff>();
 
 /// What `etcd` accepts in addition to the released options.
 pub const STORE: Additions = Additions {
     section: &[LESSOR, CONNECTIONS, AddedOptions::of::<Locking>()],
-    clients: &[
-        AddedOptions::of::<Application>(),
-        AddedOptions::of::<Election>(),
-        BACKOFF,
-        REQUIRE_LEADER,
-    ],
+    clients: &[AddedOptions::of::<Application>(), AddedOptions::of::<Election>(), REQUIRE_LEADER],
     products: &[Product {
         name: "etcd-3.4",
         is_measured: true,
@@ -34,7 +27,7 @@ pub const STORE: Additions = Additions {
 /// The same for `etcd-recipes`.
 pub const RECIPES: Additions = Additions {
     section: &[LESSOR, CONNECTIONS],
-    clients: &[BACKOFF, REQUIRE_LEADER],
+    clients: &[AddedOptions::of::<Holder>(), REQUIRE_LEADER],
     products: &[Product {
         name: "etcd-3.4",
         is_measured: true,

@@ -30,15 +30,19 @@ impl Client for Participant {
     type Service = EtcdService;
     type Load = Load;
 
+    const BACKS_OFF: bool = true;
+
     fn loads() -> Vec<(&'static str, Load)> {
         let copies = Load { recipe: Recipe::Copies, ..Load::default() };
         let kubernetes = Load { recipe: Recipe::Kubernetes, ..Load::default() };
         vec![("lock", Load::default()), ("copies", copies), ("kubernetes", kubernetes)]
     }
     fn limit(load: &mut Load, added: &mut Added) -> Vec<SettingWarning> {
-        if load.recipe != Recipe::Lock {
-            *added = added.with(Application::default());
-        }
+        *added = added.with(match load.recipe {
+            Recipe::Lock => added.get(),
+            Recipe::Kubernetes => Application::with_only(added.get::<Application>().on_lost),
+            Recipe::Copies => Application::default(),
+        });
         if load.recipe == Recipe::Kubernetes {
             *added = added.with(NeedsTimelyAnswers);
             // The checks take the time of a takeover from the expiry.

@@ -10,7 +10,7 @@ use super::added::Election;
 use super::load::Load;
 use super::service::{Context, EtcdOp, EtcdReply, EtcdService};
 use super::store::{Compare, Edit, Entry, Keys, StoreOp, StoreResult};
-use crate::resources::payments::Pay;
+use crate::resources::payments::{Paid, Pay};
 use crate::session::{Input, Session, SessionEvent, TIMERS, Timer};
 use checkers::client::Sends;
 use serde::Serialize;
@@ -30,26 +30,45 @@ pub struct Elector {
     observed: Option<(u64, Time)>,
     /// Whether the deadline of a renewal runs.
     is_renewing: bool,
+    /// Whether it has left the election at its deadline, and still works.
+    is_deposed: bool,
 }
 
 impl Elector {
     pub(super) fn new(settings: &ClientSettings<Load>, database: NodeId) -> Elector {
         let (session, times) =
             (Session::new(settings, TIMERS, settings.load.expiry), Election::default());
-        Elector { session, database, times, starts: 0, observed: None, is_renewing: false }
+        Elector {
+            session,
+            database,
+            times,
+            starts: 0,
+            observed: None,
+            is_renewing: false,
+            is_deposed: false,
+        }
     }
 
     pub(crate) fn on(&mut self, input: Input<'_, EtcdService>, ctx: &mut Context) {
         match self.session.on(input, ctx) {
             SessionEvent::Start => self.start(ctx),
             SessionEvent::Timer(Timer::Turn) => self.read(ctx),
+            // The library calls `OnStoppedLeading` and returns. It is the application that must exit.
+            SessionEvent::Timer(Timer::Lapse) if self.session.goes_on() => {
+                self.is_deposed = true;
+                self.session.cancel(&[Timer::Turn], ctx);
+            }
             SessionEvent::Timer(Timer::Lapse) => self.exit(ctx),
             SessionEvent::Timer(Timer::Work) => {
                 let Some(token) = self.session.token else { return };
                 let pay = Pay { token, fenced: self.session.load().fenced };
                 self.session.caller.call(EtcdOp::Pay(pay), Sends::To(self.database), ctx);
             }
-            SessionEvent::Ended(_, EtcdOp::Pay(_), _) => {
+            SessionEvent::Ended(_, EtcdOp::Store(_), _) if self.is_deposed => {}
+            SessionEvent::Ended(_, EtcdOp::Pay(_), reply) => {
+                if self.is_deposed && !matches!(reply, Some(EtcdReply::Paid(Paid::Made(_)))) {
+                    return self.exit(ctx);
+                }
                 let work = self.session.load().work.draw(ctx.rng());
                 self.session.set(Timer::Work, work, ctx);
             }
@@ -74,6 +93,7 @@ impl Elector {
     fn start(&mut self, ctx: &mut Context) {
         self.times = ctx.added().get();
         (self.starts, self.observed, self.is_renewing) = (self.starts + 1, None, false);
+        self.is_deposed = false;
         let pause = self.session.settings.think.draw(ctx.rng());
         self.session.set(Timer::Turn, pause.max(Span::micros(1)), ctx);
     }

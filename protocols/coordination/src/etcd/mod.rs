@@ -126,7 +126,7 @@ impl Model for EtcdService {
     }
     fn added_warnings(clients: &ClientsOf<Self>, added: &Added) -> Vec<SettingWarning> {
         let locks = clients.load.recipe == Recipe::Lock;
-        let mut all = application::warnings(locks, added);
+        let mut all = application::warnings(locks, clients.load.recipe != Recipe::Copies, added);
         all.extend(SettingWarning::all_ignored(&[
             (!locks, "mutex", "only the load `lock` uses it"),
             (

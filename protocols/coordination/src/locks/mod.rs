@@ -108,7 +108,7 @@ impl<K: Kind> Model for Lock<K> {
         all
     }
     fn added_warnings(_: &ClientsOf<Self>, added: &Added) -> Vec<SettingWarning> {
-        application::warnings(true, added)
+        application::warnings(true, true, added)
     }
     fn promises_with(added: &Added) -> Vec<ServicePromise> {
         application::promises(Self::promises(), added)

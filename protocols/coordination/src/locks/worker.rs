@@ -232,6 +232,8 @@ impl<K: Kind> Client for Participant<K> {
     type Service = Lock<K>;
     type Load = Load;
 
+    const BACKS_OFF: bool = true;
+
     fn loads() -> Vec<(&'static str, Load)> {
         vec![("lock", Load { fenced: K::AGREE, ..Load::default() })]
     }

@@ -63,6 +63,11 @@ impl Progress {
         Progress { sessions, operations, workers, completed: 0, turn, deadline }
     }
 
+    /// Each attempt may start with a pause of this length.
+    pub fn allow_pauses(&mut self, backoff: Span) {
+        self.deadline += backoff * u64::from(SETBACKS);
+    }
+
     pub fn has_healed(&self) -> bool {
         self.sessions.report.now >= self.sessions.healed
     }
@@ -216,7 +221,7 @@ impl<S: SessionOps> ClientCheck<S> for Workers<S> {
             participants(clients, settings).saturating_sub(u32::from(goal != Goal::Answers));
         (self.goal, self.progress) =
             (goal, Progress::new(clients, settings, workers, expiry, work));
-        self.progress.deadline += self.backoff * u64::from(SETBACKS);
+        self.progress.allow_pauses(self.backoff);
         self.progress.sessions.habits = habits;
         self.progress.sessions.may_finish = clients.operations > 0;
     }

@@ -8,7 +8,8 @@ use super::service::{Op, Recipes, Reply};
 use crate::resources::LOCK;
 use crate::resources::payments::Database;
 use crate::resources::tasks::{Task, Tasks};
-use crate::session::{Input, application, forward_inputs};
+use crate::session::application::{self, Application, Holder};
+use crate::session::{Input, forward_inputs};
 use serde::Serialize;
 use sim_core::{Added, Client, ClientContext, ClientSettings, Fact, RequestId, SettingWarning};
 use std::collections::BTreeMap;
@@ -32,6 +33,8 @@ impl<C: Coordinator> Client for Participant<C> {
     type Service = Recipes<C>;
     type Load = Load;
 
+    const BACKS_OFF: bool = true;
+
     fn loads() -> Vec<(&'static str, Load)> {
         Load::all()
     }
@@ -39,6 +42,9 @@ impl<C: Coordinator> Client for Participant<C> {
         load.complaint()
     }
     fn limit(load: &mut Load, added: &mut Added) -> Vec<SettingWarning> {
+        if load.has_holders() {
+            *added = added.with(Application::with_only(added.get::<Holder>().on_lost));
+        }
         application::limit(&mut load.expiry, added)
     }
     fn can_crash(&self) -> bool {

@@ -128,6 +128,11 @@ impl Load {
             || self.recipe == Recipe::SharedLock && self.readers != Chance::percent(100)
     }
 
+    /// Whether clients hold a lock or lead, so that `on-lost` applies.
+    pub(super) fn has_holders(&self) -> bool {
+        self.uses_tokens() || self.recipe == Recipe::SharedLock
+    }
+
     /// Whether the programs keep all that they need in the service, so that they can start again after a crash.
     pub(super) fn can_crash(&self) -> bool {
         use Recipe::*;

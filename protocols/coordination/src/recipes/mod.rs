@@ -118,8 +118,8 @@ impl<C: Coordinator> Model for Recipes<C> {
     fn warnings(clients: &ClientsOf<Self>, settings: &Settings) -> Vec<SettingWarning> {
         clients.load.warnings(settings.clients)
     }
-    fn added_warnings(_: &ClientsOf<Self>, added: &Added) -> Vec<SettingWarning> {
-        application::warnings(false, added)
+    fn added_warnings(clients: &ClientsOf<Self>, added: &Added) -> Vec<SettingWarning> {
+        application::warnings(false, clients.load.has_holders(), added)
     }
     fn promises_with(added: &Added) -> Vec<ServicePromise> {
         application::promises(Self::promises(), added)

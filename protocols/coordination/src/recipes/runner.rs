@@ -95,11 +95,18 @@ impl<C: Coordinator> Runner<C> {
             }
             _ => {}
         }
+        if self.session.application.is_careless() {
+            // A holder that went on without its session may have stopped now.
+            self.check_time(ctx);
+        }
         if !self.busy
             && let Some(call) = self.queue.pop_front()
         {
             self.busy = true;
-            self.session.call_renewing(Op::Call(call), ctx);
+            match call {
+                Call::Edit(..) => self.session.edit(Op::Call(call), ctx),
+                _ => self.session.call_renewing(Op::Call(call), ctx),
+            }
         }
     }
 
@@ -116,6 +123,7 @@ impl<C: Coordinator> Runner<C> {
             }
             (Call::Open(_), None) => self.queue.push_front(call),
             _ if self.session.id.is_none() => {}
+            (_, Some(CallResult::Expired)) if self.goes_on() => self.session.lapses = ctx.now(),
             (_, Some(CallResult::Expired)) if !self.is_blind() => self.lose(ctx),
             (Call::Renew(_), Some(CallResult::Done)) => self.session.renewed(expiry, asked, ctx),
             (Call::Renew(_), Some(_)) => self.session.set(Timer::Renew, SILENCE, ctx),
@@ -137,9 +145,14 @@ impl<C: Coordinator> Runner<C> {
         self.session.load().bugs.on(Bug::OwnKeyNotChecked) && self.program.waits_for_lock()
     }
 
+    /// Whether the program holds a lock or leads, and continues whatever happens to its session.
+    fn goes_on(&self) -> bool {
+        self.session.application.is_careless() && self.program.holds_lock()
+    }
+
     fn check_time(&mut self, ctx: &mut Context<C>) {
         let ignores = self.session.load().bugs.on(Bug::SuspensionIgnored) || self.is_blind();
-        if ctx.now() >= self.session.lapses && !ignores {
+        if ctx.now() >= self.session.lapses && !ignores && !self.goes_on() {
             self.lose(ctx);
         }
     }

@@ -1,6 +1,5 @@
 //! What applications do with a lock: options in `[clients]` that all workers share, and the promises that remain.
 
-use checkers::client::Backoff;
 use checkers::model::ServicePromise;
 use common::front::{SessionRules, Timely};
 use common::{AddedConfig, AddedOptions, Additions};
@@ -11,8 +10,7 @@ use sim_core::service::Connections;
 use sim_core::{Added, SettingWarning, Span};
 
 /// The added options of workers.
-pub const APPLICATION: &[AddedOptions] =
-    &[AddedOptions::of::<Application>(), AddedOptions::of::<Backoff>()];
+pub const APPLICATION: &[AddedOptions] = &[AddedOptions::of::<Application>()];
 
 /// The additions of a lock that is no model of a product.
 pub const NO_PRODUCT: Additions = Additions {
@@ -38,13 +36,25 @@ pub struct Application {
 }
 }
 
+common::with_defaults! {
+/// The part of [`Application`] that the recipes have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+pub struct Holder {
+    /// `election` and the three locks: what a client does when its session has ended or may have ended.
+    pub on_lost: OnLost = OnLost::Stop,
+}
+}
+
+impl AddedConfig for Holder {}
+
 /// What a holder does without its lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum OnLost {
     /// It stops its work.
     Stop,
-    /// It finishes its work, and pays.
+    /// It finishes its work, and pays. An elected leader works on until a write is refused or gets no answer.
     Continue,
 }
 
@@ -56,6 +66,11 @@ impl AddedConfig for Application {
 }
 
 impl Application {
+    /// The default, except for this reaction to a loss.
+    pub fn with_only(on_lost: OnLost) -> Application {
+        Application { on_lost, ..Application::default() }
+    }
+
     /// Whether a holder goes on without its lock.
     pub fn is_careless(&self) -> bool {
         !self.renew || self.on_lost == OnLost::Continue
@@ -129,17 +144,13 @@ pub fn limit(expiry: &mut Span, added: &mut Added) -> Vec<SettingWarning> {
 }
 
 /// The added options of `[clients]` that have no effect.
-pub fn warnings(has_workers: bool, added: &Added) -> Vec<SettingWarning> {
-    let (application, backoff) = (added.get::<Application>(), added.get::<Backoff>());
+pub fn warnings(has_workers: bool, has_holders: bool, added: &Added) -> Vec<SettingWarning> {
+    let application = added.get::<Application>();
     let stays = added.get::<SessionRules>().watches != common::front::Watches::Move;
     SettingWarning::all_ignored(&[
-        (
-            !has_workers,
-            "clients.renew clients.on-lost clients.acquire-timeout",
-            "only the load `lock` uses it",
-        ),
+        (!has_workers, "clients.renew clients.acquire-timeout", "only the load `lock` uses it"),
+        (!has_holders, "clients.on-lost", "only the loads for locks and elections use it"),
         (!application.renew, "clients.on-lost", "a holder that does not renew notices no loss"),
-        (backoff.backoff.is_none(), "clients.jitter", "`backoff` is not set"),
         (!stays, "clients.require-leader", "watches move each second without `watch-keepalive`"),
     ])
 }

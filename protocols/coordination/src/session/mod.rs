@@ -234,6 +234,13 @@ impl<S: Service, L: Clone> Session<S, L> {
         self.caller.call(op, Sends::ToLeader, ctx);
     }
 
+    /// Sends a change of keys or nodes. Real servers would execute a second copy again, so their libraries leave a
+    /// lost connection to the application: ZooKeeper's reports `ConnectionLoss`, and etcd's `Unavailable`.
+    pub fn edit(&mut self, op: S::Op, ctx: &mut ClientContext<S>) {
+        self.asked = ctx.now();
+        self.caller.call_on_connection(op, ctx);
+    }
+
     pub fn extend(&mut self, lapses: Time, renewal: Time, ctx: &mut ClientContext<S>) {
         self.lapses = lapses;
         self.set(Timer::Lapse, lapses.since(ctx.now()), ctx);

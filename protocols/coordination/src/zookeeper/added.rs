@@ -1,7 +1,6 @@
 //! What the protocols with ZooKeeper's tree accept in addition to their released options.
 
-use crate::session::application::APPLICATION;
-use checkers::client::Backoff;
+use crate::session::application::{APPLICATION, Holder};
 use common::{AddedOptions, Additions};
 use consensus::zab::added::{SessionTracker, Timing, WITH_SESSIONS};
 use sim_core::service::Connections;
@@ -16,6 +15,6 @@ pub const RECIPES: Additions = Additions {
         AddedOptions::of::<Timing>(),
         AddedOptions::of::<Connections>(),
     ],
-    clients: &[AddedOptions::of::<Backoff>()],
+    clients: &[AddedOptions::of::<Holder>()],
     products: WITH_SESSIONS,
 };

@@ -26,6 +26,8 @@ impl Client for Participant {
     type Service = ZooKeeperService;
     type Load = Load;
 
+    const BACKS_OFF: bool = true;
+
     fn loads() -> Vec<(&'static str, Load)> {
         let nodes = Load { recipe: Recipe::Nodes, ..Load::default() };
         vec![("lock", Load::default()), ("nodes", nodes)]

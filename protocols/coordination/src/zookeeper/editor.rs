@@ -65,7 +65,10 @@ impl Editor {
         {
             self.read(*session, what.clone(), ctx);
         }
-        self.session.call(ZooKeeperOp::Tree(op), ctx);
+        match op {
+            TreeOp::Ask { what: Ask::Edit(_), .. } => self.session.edit(ZooKeeperOp::Tree(op), ctx),
+            _ => self.session.call(ZooKeeperOp::Tree(op), ctx),
+        }
     }
 
     /// Reads at any replica, too.

@@ -128,7 +128,10 @@ impl Worker {
 
     fn call(&mut self, op: TreeOp, ctx: &mut Context) {
         self.busy = true;
-        self.session.call_renewing(ZooKeeperOp::Tree(op), ctx);
+        match op {
+            TreeOp::Ask { what: Ask::Edit(_), .. } => self.session.edit(ZooKeeperOp::Tree(op), ctx),
+            _ => self.session.call_renewing(ZooKeeperOp::Tree(op), ctx),
+        }
     }
 
     /// Sends the next request of this stage, unless one is open.

@@ -106,7 +106,8 @@ impl Model for ZooKeeperService {
         all
     }
     fn added_warnings(clients: &ClientsOf<Self>, added: &Added) -> Vec<SettingWarning> {
-        let mut all = application::warnings(clients.load.recipe == Recipe::Lock, added);
+        let locks = clients.load.recipe == Recipe::Lock;
+        let mut all = application::warnings(locks, locks, added);
         all.push(SettingWarning::ignored(
             "clients.renew",
             "ZooKeeper's client always renews its session",

@@ -26,6 +26,7 @@ use crate::properties::progress::{Progress, participants};
 use crate::properties::report::Report;
 use crate::resources::payments::Paid;
 use crate::resources::tasks::Task;
+use checkers::client::Backoff;
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use common::front::FIRST_RENEWAL;
 use sim_core::fault::FaultKind;
@@ -107,6 +108,8 @@ pub(super) struct Checks {
     /// By client: the watch that it waits for, and the number of its first request.
     watches: VecMap<NodeId, (Watch, u32)>,
     report: Report,
+    /// The longest pause between two attempts.
+    backoff: Span,
 }
 
 fn checks_of(recipe: Recipe) -> Vec<Box<dyn Check>> {
@@ -216,10 +219,12 @@ impl Checks {
 impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
     fn configure(&mut self, added: &sim_core::Added) {
         self.run.progress.sessions.configure(added);
+        self.backoff = added.get::<Backoff>().backoff.map_or(Span::ZERO, |range| range.to);
     }
     fn start(&mut self, clients: &ClientSettings<Load>, settings: &Settings) {
         let sessions = std::mem::take(&mut self.run.progress.sessions);
-        *self = Checks::new(clients, settings);
+        *self = Checks { backoff: self.backoff, ..Checks::new(clients, settings) };
+        self.run.progress.allow_pauses(self.backoff);
         self.run.progress.sessions.habits = sessions.habits;
     }
     fn see(&mut self, act: &ClientAct<'_, Recipes<C>>) {

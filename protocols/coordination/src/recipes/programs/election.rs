@@ -17,7 +17,7 @@ use sim_core::Fact;
 pub struct Candidate {
     mutex: Mutex,
     /// The fencing token, while it believes that it leads.
-    token: Option<u64>,
+    pub(super) token: Option<u64>,
     next: u64,
 }
 

@@ -13,7 +13,7 @@ pub struct Worker {
     pub(super) mutex: Mutex,
     is_reader: bool,
     /// The fencing token, while the worker believes that it holds the lock.
-    token: Option<u64>,
+    pub(super) token: Option<u64>,
     /// Whether it is in the function that takes the lock a second time.
     is_nested: bool,
 }

@@ -76,6 +76,14 @@ impl Program {
         }
     }
 
+    pub fn holds_lock(&self) -> bool {
+        match self {
+            Program::Lock(worker) => worker.token.is_some(),
+            Program::Election(candidate) => candidate.token.is_some(),
+            _ => false,
+        }
+    }
+
     pub fn waits_for_lock(&self) -> bool {
         matches!(self, Program::Lock(worker) if worker.mutex.is_waiting())
     }

@@ -102,6 +102,8 @@ impl Client for Participant {
     type Service = Catalog;
     type Load = Load;
 
+    const BACKS_OFF: bool = true;
+
     fn loads() -> Vec<(&'static str, Load)> {
         vec![
             ("lookups", Load::default()),
