@@ -3,6 +3,7 @@
 use super::Job;
 use crate::catalogue::additions;
 use crate::protocol::Protocol;
+use checkers::client::Backoff;
 use checkers::model::ClientsOf;
 use sim_core::{Added, Client, ClientSettings, Service, SettingWarning, Span};
 
@@ -60,10 +61,12 @@ pub(super) fn asked(job: &Job<'_>, is_op: fn(&str) -> bool) -> Option<u64> {
 }
 
 /// How long a client may need to find a live node if the maximum number of tolerated nodes is down forever. The
-/// client tries one node after the other, and each crashed node costs one timeout.
+/// client tries one node after the other, and each crashed node costs one timeout. With `backoff`, each failed attempt
+/// also costs a pause, and so do some attempts at nodes that are still recovering.
 pub(super) fn search(job: &Job<'_>, tolerating: fn(u32) -> u32) -> Span {
     let Some(clients) = &job.clients else { return Span::ZERO };
     let nodes = job.settings.nodes;
     let down = (0..nodes).rev().find(|down| tolerating(*down) <= nodes).unwrap_or(0);
-    clients.timeout * u64::from(down)
+    let pause = job.added().get::<Backoff>().backoff.map_or(Span::ZERO, |range| range.to);
+    (clients.timeout + pause) * u64::from(down) + pause * 4
 }

@@ -1,6 +1,7 @@
 //! The settings of clients and the network that have no effect, whatever the protocol is.
 
 use super::Job;
+use checkers::client::Backoff;
 use sim_core::settings::Transport;
 use sim_core::{SettingWarning, Written};
 
@@ -12,10 +13,12 @@ pub(super) fn with_common(mut all: Vec<SettingWarning>, job: &Job<'_>) -> Vec<Se
     let written = clients.and_then(|clients| clients.written.as_deref());
     let only_written = written.is_some_and(|written| !written.iter().any(Written::is_random))
         && all.iter().all(|one| one.key != ".operations");
+    let only_jitter = job.added().find::<Backoff>().is_some_and(|set| set.backoff.is_none());
     all.extend(SettingWarning::all_ignored(&[
         (!job.has_clients(), "clients.*", "there are no clients"),
         (has_rate, "clients.think", "`rate` or `interval` replaces it"),
         (only_written, "clients.operations", "the clients send only the written operations"),
+        (only_jitter, "clients.jitter", "`backoff` is not set"),
         (written.is_none(), "clients.others-random", "there are no written operations"),
         (network.topology.is_some(), "network.delay", "`topology` replaces it"),
         (
