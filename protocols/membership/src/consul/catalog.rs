@@ -107,7 +107,7 @@ impl Catalog {
         }
     }
 
-    fn allows(&self, token: Token, call: &Call) -> bool {
+    pub(super) fn allows(&self, token: Token, call: &Call) -> bool {
         let Token::Of(client) = token else { return true };
         call.needs().is_some_and(|(resource, needed)| {
             let needed = if self.bugs.on(Bug::ReadAllowsWrite) { Access::Read } else { needed };

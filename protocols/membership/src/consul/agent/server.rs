@@ -6,7 +6,7 @@ use super::waiting::{Held, Waiting};
 use super::{Agent, RETRY};
 use crate::consul::Config;
 use crate::consul::added::{Options, Usage, Watch};
-use crate::consul::api::{Call, Op, Registry, SessionId, Update};
+use crate::consul::api::{Call, Op, Registry, Reply, SessionId, Update};
 use crate::consul::bugs::Bug;
 use crate::consul::catalog::Catalog;
 use crate::consul::layout::{Dc, Layout, host, service};
@@ -17,7 +17,7 @@ use consensus::raft::{Raft, Role};
 use serde::Serialize;
 use sim_core::context::Target;
 use sim_core::{
-    Claim, Context, Effect, Fact, NodeId, Process, Request, RequestId, Span, Time, VecMap,
+    Answer, Claim, Context, Effect, Fact, NodeId, Process, Request, RequestId, Span, Time, VecMap,
 };
 use std::cell::Cell;
 
@@ -51,6 +51,8 @@ struct Group {
     dc: Dc,
     servers: Vec<NodeId>,
     own_place: NodeId,
+    /// By client: its blocking query that was not held, because the access rules at this server forbade it.
+    forbidden: VecMap<NodeId, RequestId>,
 }
 
 fn place(servers: &[NodeId], node: NodeId) -> Option<NodeId> {
@@ -87,6 +89,12 @@ impl Group {
                 return peers.map(|to| send(*to, Message::Raft(message.clone()))).collect();
             }
             Effect::Reply { id, .. } if id.client.names_a_leader() => return Vec::new(),
+            // Newer rules allow the query, so it may have to wait. The client asks again.
+            Effect::Reply { id, answer: Answer::Done(Reply::Entry(..) | Reply::Service(..)) }
+                if self.forbidden.get(&id.client) == Some(&id) =>
+            {
+                send(host(id.client, nodes), Message::Answer(id, Answer::Refused(None)))
+            }
             Effect::Reply { id, answer } => {
                 send(host(id.client, nodes), Message::Answer(id, answer))
             }
@@ -136,7 +144,8 @@ impl Server {
     ) -> Option<Server> {
         let dc = layout.dc(ctx.id());
         let servers = layout.servers(dc);
-        let group = Group { dc, own_place: place(&servers, ctx.id())?, servers };
+        let own_place = place(&servers, ctx.id())?;
+        let group = Group { dc, own_place, servers, forbidden: VecMap::new() };
         let (options, usage) = (ctx.added().get::<Options>(), ctx.added().get::<Usage>());
         let timeout = options.raft_timeout();
         let of_raft =
@@ -179,6 +188,12 @@ impl Server {
     }
 
     fn request(&mut self, request: &Request<Catalog>, ctx: &mut Context<Agent>) {
+        if let Op::Call(_, token, call @ Call::Watch(..)) = &request.op {
+            match self.raft.service().allows(*token, call) {
+                true => self.group.forbidden.retain(|_, id| *id != request.id),
+                false => _ = self.group.forbidden.insert(request.id.client, request.id),
+            }
+        }
         self.run(ctx, |raft, ctx| raft.on_request(request, ctx));
     }
 
