@@ -19,6 +19,8 @@
 //! | `locks` | the scenarios of locks |
 //! | [`play`] | the server of the live page |
 //! | [`products`] | the key `like`, and clients that crash |
+//! | [`targets`] | sites and followers as targets of faults |
+//! | [`retries`] | what clients do after a failure: backoff, lost connections and lost sessions |
 //! | [`bad_input`] | invalid files and wrong command lines |
 //! | [`slips`] | obvious slips, which are accepted or corrected |
 //! | [`released`] | files that released versions wrote |
@@ -49,10 +51,12 @@ mod own_service;
 mod play;
 mod products;
 mod released;
+mod retries;
 mod room;
 mod shares;
 mod shrinking;
 mod slips;
+mod targets;
 mod tidy;
 mod verdicts;
 mod wording;

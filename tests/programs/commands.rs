@@ -10,6 +10,7 @@ pub fn all() -> Vec<Test> {
         Python a_failure_replays_shrinks_and_is_known_to_be_fixed,
         Python slow_a_saved_test_runs_fuzzes_and_compares,
         Python latency_and_rate_are_those_of_the_command_line,
+        Python backoff_delays_the_next_operation_after_a_failure,
         Python logs_show_errors_and_messages_with_the_names_of_the_program,
         Python a_program_in_real_time_says_so_and_refuses_what_needs_repetition,
     ]
@@ -125,6 +126,20 @@ fn latency_and_rate_are_those_of_the_command_line() {
     assert!((150_000_000..=201_000_000).contains(&measure("stable-max")));
     assert!(measure("latency") < 1_000_000);
     assert_eq!(measure("availability"), 1_000);
+}
+
+fn backoff_delays_the_next_operation_after_a_failure() {
+    let room = examples();
+    let unanswered = |backoff: &str| {
+        let file = "title = 't'\nprotocol = 'program'\nnodes = 3\nduration = '6s'\nseeds = 1\n\
+                    faults = [{ at = '1s', pause = 'all', for = '4s' }]\nprogram.bin = 'fixed.py'\n\
+                    [clients]\nload = 'broadcast'\ntimeout = '100ms'\nthink = '100ms'\n";
+        room.write("s.toml", format!("{file}{backoff}"));
+        let result = room.run("run s.toml --allow fixed.py --format json").ended(0).json();
+        result["measures"]["unknown"]["total"].as_u64().expect("a measure")
+    };
+    // Each of four clients fails every 200 ms, or only after pauses of 0.5, 1 and 2 s.
+    assert_eq!((unanswered(""), unanswered("backoff = '500ms..4s'")), (80, 16));
 }
 
 fn logs_show_errors_and_messages_with_the_names_of_the_program() {

@@ -9,6 +9,7 @@
 //!
 //! - `options of` takes `top`, sections such as `network` or `raft`, and tables in them such as `swim.changes`.
 //!   `load options of` takes protocols, and stands for what their loads add to `[clients]`.
+//!   `load options of all` has the keys that all loads share.
 //! - `only` and `except` take keys. `without` takes a section, and leaves out the rows that are the same there.
 //!
 //! Rows keep the order that they have on the page, and new ones go last. A description that ends with `Default: …`,
@@ -189,7 +190,11 @@ fn add_protocol(all: &mut Sections, entry: &dyn Entry, whole: &Value) {
         let mut generator = SchemaSettings::draft07().for_deserialize().into_generator();
         let mut load = entry.load_schema(&mut generator).to_value();
         load["definitions"] = generator.take_definitions(true).into();
-        all.insert(format!("load {name}"), rows(&load, &load, |_| false));
+        let is_shared = |key: &str| ["backoff", "jitter"].contains(&key);
+        let shared = rows(&load, &load, |key| !is_shared(key));
+        assert!(shared.len() == 2, "the clients of {name} cannot back off");
+        all.insert("load all".to_owned(), shared);
+        all.insert(format!("load {name}"), rows(&load, &load, is_shared));
     }
 }
 

@@ -195,6 +195,10 @@ pub(super) fn describe(
     products: &[Product],
     generator: &mut SchemaGenerator,
 ) {
+    // A struct without fields has no `properties`.
+    if !types.is_empty() && schema.get("properties").is_none() {
+        schema.insert("properties".to_owned(), json!({}));
+    }
     let Some(Value::Object(keys)) = schema.get_mut("properties") else { return };
     if !products.is_empty() {
         let names: Vec<&str> = products.iter().map(|one| one.name).collect();

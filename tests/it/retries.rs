@@ -1,0 +1,94 @@
+//! What clients do after a failure: backoff, lost connections and lost sessions.
+
+use crate::room::{Room, Said};
+
+fn run(room: &Room, lines: &str, flags: &str) -> Said {
+    room.write("s.toml", format!("title = 't'\n{lines}"));
+    room.run(&format!("run s.toml {flags}"))
+}
+
+#[test]
+fn the_clients_of_every_protocol_back_off() {
+    let room = Room::new();
+    for entry in protocols::all().iter().filter(|entry| !entry.loads().is_empty()) {
+        let (name, nodes) = (entry.name(), 4.clamp(*entry.sizes().start(), *entry.sizes().end()));
+        let summary = |clients: &str| {
+            let lines = format!(
+                "protocol = '{name}'\nnodes = {nodes}\nduration = '4s'\nseeds = 1\n\
+                 faults = [{{ at = '1s', cut = 'clients | rest' }}]\n\
+                 [clients]\ntimeout = '200ms'\n{clients}"
+            );
+            run(&room, &lines, "--format json").ended(0).json()
+        };
+        assert_ne!(summary("")["digest"], summary("backoff = '100ms..2s'")["digest"], "{name}");
+        let warnings = summary("jitter = true")["warnings"].to_string();
+        assert!(warnings.contains("`backoff` is not set"), "{name}: {warnings}");
+    }
+}
+
+#[test]
+fn a_long_backoff_is_no_failure_to_recover() {
+    let lines = "protocols = ['raft', 'zab', 'pbft']\nnodes = 4\nduration = '3s'\nseeds = 2\n\
+                 faults = [{ at = '1s', crash = 'all' }]\nclients.backoff = '1m..2m'\n\
+                 clients.patience = '10m'";
+    run(&Room::new(), lines, "").ended(0);
+}
+
+#[test]
+fn a_killed_leader_shows_a_blind_retry() {
+    let room = Room::new();
+    for (protocol, like) in [
+        ("zookeeper", "zookeeper-3.8"),
+        ("zookeeper-recipes", "zookeeper-3.8"),
+        ("etcd-recipes", "etcd-3.4"),
+    ] {
+        let lines = format!(
+            "protocol = '{protocol}'\nlike = '{like}'\nnodes = 3\nduration = '8s'\nseeds = 30\n\
+             clients = {{ work = '5ms..20ms', expiry = '20s', patience = '20s' }}\n\
+             faults = [{{ at = '3s..4s', crash = {{ nodes = 'leader', disk = 'kept' }} }}]"
+        );
+        run(&room, &lines, "").ended(0);
+        let out = run(&room, &lines, "--bug create-retried-blindly").ended(1).out;
+        assert!(out.contains("no-orphans failed"), "{protocol}: {out}");
+    }
+}
+
+#[test]
+fn a_holder_that_continues_overlaps_with_the_next_and_is_fenced() {
+    let room = Room::new();
+    let kubernetes = "lease-duration = '3s'\nrenew-deadline = '2s'\nretry-period = '500ms'";
+    for (protocol, load, times) in [
+        ("etcd-recipes", "election", "expiry = '2s'"),
+        ("zookeeper-recipes", "election", "expiry = '2s'"),
+        ("etcd-recipes", "lock", "expiry = '2s'\nwork = '5s'"),
+        ("etcd", "kubernetes", kubernetes),
+    ] {
+        let lines = |on_lost: &str, holds: &str| {
+            format!(
+                "protocol = '{protocol}'\nnodes = 3\nduration = '12s'\nseeds = 3\nexpect.holds = ['{holds}']\n\
+                 faults = [{{ on = {{ event = 'enters', after = '50ms' }}, cut = 'doer | rest' }}]\n\
+                 [clients]\nload = '{load}'\n{times}\non-lost = '{on_lost}'"
+            )
+        };
+        run(&room, &lines("stop", "mutual-exclusion"), "").ended(0);
+        run(&room, &lines("continue", "mutual-exclusion"), "").ended(1);
+        let out = run(&room, &lines("continue", "fenced"), "--verbose").ended(0).out;
+        assert!(!out.contains("on-lost"), "no warning: {out}");
+    }
+    let barrier = "protocol = 'etcd-recipes'\nnodes = 3\nduration = '2s'\nseeds = 1\n\
+                   clients = { load = 'barrier', on-lost = 'continue' }";
+    run(&room, barrier, "--strict").ended(1);
+}
+
+/// The server restarts from a snapshot whose access rules forbid the query, so it does not hold the query back.
+#[test]
+fn a_blocking_query_that_newer_rules_allow_is_asked_again() {
+    let lines = "protocol = 'consul'\nnodes = 2\nduration = '18s'\nseeds = 6\n\
+        faults = [{ at = '15.5s', every = '1s', crash = 'n2', for = '300ms' }]\n\
+        [consul]\nservers = 1\nrpc-hold-timeout = '300ms'\nrules = [\n\
+            { at = '500ms', client = 1, resource = 'service', access = 'deny' },\n\
+            { at = '15s', client = 1, resource = 'service', access = 'write' },\n]\n\
+        [clients]\ncount = 5\ntimeout = '200ms'\nthink = '20ms..50ms'\nedits = 'random'\n\
+        wait = '2s'\nwatch = 'service'";
+    run(&Room::new(), lines, "").ended(0);
+}
