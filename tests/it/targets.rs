@@ -137,3 +137,12 @@ fn only_nodes_that_can_lead_are_followers() {
         assert_ne!(measures("leader a-follower"), measures("leader"), "{cluster}");
     }
 }
+
+#[test]
+fn a_stored_name_hides_a_role_that_its_protocol_gained_later() {
+    let file = "title = 't'\nprotocol = 'two-phase-commit'\nnodes = 3\nduration = '2s'\nseeds = 1\n\
+                faults = [{ at = '500ms', crash = 'n2', as = 'followers' }, \
+                { at = '1s', restart = 'followers' }]";
+    let text = said(&Room::new(), "run --strict", file, 0);
+    assert!(text.contains("n2 restarts"), "{text}");
+}

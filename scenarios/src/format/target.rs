@@ -319,12 +319,15 @@ impl Meaning<'_> {
             return Some("use small letters, digits and hyphens".into());
         }
         let taken = SHAPES.iter().any(|(shape, _)| *shape == name)
-            || self.roles.contains_key(name)
+            || self.roles.contains_key(name) && !FREE_ROLES.contains(&name)
             || numbered(name, 'n').is_some()
             || numbered(name, 'c').is_some();
         taken.then(|| format!("`{name}` already has a meaning; choose another name"))
     }
 }
+
+/// Some protocols gained these roles after stored scenarios could use the words in `as`. Such a name hides the role.
+const FREE_ROLES: [&str; 3] = ["a-follower", "followers", "candidate"];
 
 pub(super) fn range_help(what: &str, letter: char, count: u32) -> String {
     let first = if letter == 'n' { sim_core::id::first_node() } else { 1 };
