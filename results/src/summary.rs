@@ -246,7 +246,8 @@ pub struct PropertyTally {
     /// Seeds in which it was not judged.
     #[serde(default)]
     pub not_judged: u64,
-    /// Why it was not judged in the first of these seeds, as a sentence without a full stop.
+    /// Why it was not judged in the first of these seeds, as a sentence without a full stop. If all seeds judged it and
+    /// the protocol promises nothing of its own in them: why it is not promised.
     #[serde(default)]
     pub why_not: String,
     /// More numbers as text for people: "98 214 operations on 412 keys".

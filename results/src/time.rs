@@ -33,6 +33,10 @@ pub struct SpanRange {
 pub struct Chance(pub u32);
 
 const BILLION: u32 = 1_000_000_000;
+const SECOND: u64 = 1_000_000_000;
+/// From this length on, people read times in days, hours and minutes.
+const HOUR: u64 = 3_600 * SECOND;
+const DAY: u64 = 24 * HOUR;
 const UNITS: [(&str, u64); 7] = [
     ("d", 86_400_000_000_000),
     ("h", 3_600_000_000_000),
@@ -68,9 +72,14 @@ impl Time {
         Span(self.0.saturating_sub(earlier.0))
     }
 
-    /// This instant in seconds with three decimals, for people: `5.393s`.
+    /// This instant in seconds with three decimals, for people: `5.393s`. After an hour, it has the three
+    /// largest units: `2h5m30s`, `11d16h`.
     pub fn short(self) -> String {
-        format!("{}.{:03}s", self.0 / 1_000_000_000, self.0 / 1_000_000 % 1_000)
+        match self.0 {
+            ..HOUR => format!("{}.{:03}s", self.0 / SECOND, self.0 / 1_000_000 % 1_000),
+            HOUR..DAY => Span(self.0 - self.0 % SECOND).to_string(),
+            _ => Span(self.0 - self.0 % (60 * SECOND)).to_string(),
+        }
     }
 }
 
@@ -106,7 +115,8 @@ impl Span {
             1_000_000..1_000_000_000 => 1_000_000,
             1_000_000_000..60_000_000_000 => 1_000_000_000,
             60_000_000_000..3_600_000_000_000 => 60_000_000_000,
-            _ => 3_600_000_000_000,
+            HOUR..DAY => HOUR,
+            _ => return self.0.saturating_add(HOUR / 2) / HOUR * HOUR,
         };
         let step = match self.0 / unit {
             0..10 => (unit / 100).max(1),
@@ -116,7 +126,7 @@ impl Span {
         (self.0.saturating_add(step / 2)) / step * step
     }
 
-    /// This span with about three digits, for people: `6.1ms`, `341ms`, `1.94s`.
+    /// This span with about three digits, for people: `6.1ms`, `341ms`, `1.94s`, `11d16h`.
     pub fn short(self) -> String {
         let ns = self.rounded();
         let (unit, scale) = match ns {
@@ -125,7 +135,8 @@ impl Span {
             1_000_000..1_000_000_000 => ("ms", 1_000_000),
             1_000_000_000..60_000_000_000 => ("s", 1_000_000_000),
             60_000_000_000..3_600_000_000_000 => ("m", 60_000_000_000),
-            _ => ("h", 3_600_000_000_000),
+            HOUR..DAY => ("h", HOUR),
+            _ => return Span(ns).to_string(),
         };
         let whole = ns / scale;
         let text = match whole {
@@ -211,7 +222,30 @@ impl Chance {
 }
 
 impl fmt::Display for Span {
-    /// The exact value in the largest unit that is not longer than the span: `150ms`, `1.5s`, `817.264us`.
+    /// The exact value: `150ms`, `1.5s`, `817.264us`, and from an hour on `1h30m`, `11d16h0.029s`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.0 < HOUR {
+            return InOneUnit(self.0).fmt(f);
+        }
+        let mut rest = self.0;
+        for (unit, scale) in &UNITS[..3] {
+            if rest >= *scale {
+                write!(f, "{}{unit}", rest / scale)?;
+            }
+            rest %= scale;
+        }
+        let part = format!("{}.{:09}", rest / SECOND, rest % SECOND);
+        match rest {
+            0 => Ok(()),
+            _ => write!(f, "{}s", part.trim_end_matches('0').trim_end_matches('.')),
+        }
+    }
+}
+
+/// Nanoseconds as one exact number, in seconds or a smaller unit. Programs that read JSON rely on this form.
+struct InOneUnit(u64);
+
+impl fmt::Display for InOneUnit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.0 == 0 {
             return f.write_str("0s");
@@ -362,11 +396,14 @@ impl FromStr for Chance {
 
 /// How a type is read and written as text, and its JSON Schema.
 macro_rules! as_text {
-    ($type:ident, $plain:expr, $what:expr, $number:expr, $schema:tt) => {
+    ($type:ident, $plain:expr, $text:expr, $what:expr, $number:expr, $schema:tt) => {
         impl Serialize for $type {
             /// As text for people, and as numbers in binary formats.
             fn serialize<S: Serializer>(&self, s: S) -> Result<S::Ok, S::Error> {
-                if s.is_human_readable() { s.collect_str(self) } else { $plain(self).serialize(s) }
+                match s.is_human_readable() {
+                    true => s.collect_str(&$text(self)),
+                    false => $plain(self).serialize(s),
+                }
             }
         }
         impl<'de> Deserialize<'de> for $type {
@@ -407,27 +444,35 @@ macro_rules! as_text {
     };
 }
 
+fn range_in_one_unit(range: &SpanRange) -> String {
+    let (from, to) = (InOneUnit(range.from.0), InOneUnit(range.to.0));
+    if range.from == range.to { from.to_string() } else { format!("{from}..{to}") }
+}
+
 fn needs_unit<T>(number: String) -> Result<T, String> {
     Err(format!("a length of time needs a unit; write \"{number}s\" or \"{number}ms\""))
 }
 
-as_text!(Time, |time: &Time| time.0, "a point in virtual time such as \"5s\"", needs_unit, {
+as_text!(Time, |time: &Time| time.0, |time: &Time| InOneUnit(time.0),
+    "a point in virtual time such as \"5s\"", needs_unit, {
     "type": "string", "title": "a point in virtual time",
     "pattern": r"^\s*(\d+(\.\d+)?(ns|us|µs|ms|s|m|h|d)\s*)+$", "examples": ["5s", "1m30s"]
 });
-as_text!(Span, |span: &Span| span.0, "a length of time such as \"5s\"", needs_unit, {
+as_text!(Span, |span: &Span| span.0, |span: &Span| InOneUnit(span.0),
+    "a length of time such as \"5s\"", needs_unit, {
     "type": "string", "title": "a length of time",
     "pattern": r"^\s*(\d+(\.\d+)?(ns|us|µs|ms|s|m|h|d)\s*)+$", "examples": ["5s", "250ms", "1m30s"]
 });
 const RANGES: &str = "a length of time such as \"5s\", or a range such as \"150ms..300ms\"";
 
-as_text!(SpanRange, |range: &SpanRange| (range.from, range.to), RANGES, needs_unit, {
+as_text!(SpanRange, |range: &SpanRange| (range.from, range.to), range_in_one_unit, RANGES, needs_unit, {
     "type": "string",
     "title": "a length of time, or a range from which one is drawn uniformly each time",
     "pattern": r"^\s*(\d+(\.\d+)?(ns|us|µs|ms|s|m|h|d)\s*)+(\.\.=?\s*(\d+(\.\d+)?(ns|us|µs|ms|s|m|h|d)\s*)+)?$",
     "examples": ["5s", "150ms..300ms"]
 });
-as_text!(Chance, |chance: &Chance| chance.0, "a probability such as 0.01 or \"1%\"", |number| number.parse(), {
+as_text!(Chance, |chance: &Chance| chance.0, Chance::to_string,
+    "a probability such as 0.01 or \"1%\"", |number| number.parse(), {
     "title": "a probability",
     "anyOf": [
         { "type": "number", "minimum": 0, "maximum": 1 },
@@ -448,6 +493,20 @@ mod tests {
         }
         assert_eq!("1m30s".parse::<Span>(), Ok(Span::secs(90)));
         assert_eq!("1.5s".parse::<Span>(), Ok(Span::millis(1_500)));
+    }
+
+    #[test]
+    fn long_times_have_days_and_hours() {
+        let long = 1_008_000_029_000_000;
+        assert_eq!([Time(long).short(), Span(long).short()], ["11d16h", "11d16h"]);
+        assert_eq!(Time(2 * HOUR + 330 * SECOND + 7).short(), "2h5m30s");
+        assert_eq!(Time(HOUR - 1).short(), "3599.999s");
+        assert_eq!([Span(DAY - 1).short(), Span(HOUR * 3 / 2).short()], ["1d", "1.5h"]);
+        for (ns, text) in
+            [(long, "11d16h0.029s"), (HOUR + 10 * SECOND, "1h10s"), (DAY + 1, "1d0.000000001s")]
+        {
+            assert_eq!((Span(ns).to_string().as_str(), text.parse()), (text, Ok(Span(ns))));
+        }
     }
 
     #[test]

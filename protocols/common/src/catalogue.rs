@@ -112,6 +112,10 @@ pub trait Entry: Send + Sync {
     fn settle(&self, options: &Options, settings: &Settings) -> Span;
     /// The shortest timer that it sets regularly.
     fn shortest_timer(&self, options: &Options) -> Span;
+    /// The maximum message delay that the promises tolerate, and the option that sets it. The name may be empty.
+    fn delay_bound(&self, _options: &Options) -> Option<(Span, &'static str)> {
+        None
+    }
     /// The maximum clock drift that the promises tolerate, in parts per million.
     fn drift_bound(&self, options: &Options) -> u32;
     #[doc(hidden)]

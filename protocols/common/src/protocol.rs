@@ -285,6 +285,9 @@ pub trait Protocol: Process<Service: Model> {
         None
     }
 
+    /// The option from which [`delay_bound`](Protocol::delay_bound) follows. Reports name it if the network is slower.
+    const DELAY_OPTION: &'static str = "";
+
     /// Why the protocol cannot run with this configuration. None if it can.
     fn complaint(_config: &Self::Config) -> Option<String> {
         None

@@ -26,7 +26,7 @@ pub struct Compared {
     pub first: String,
     /// The number of seeds, from the first on.
     pub count: u64,
-    /// The answer in one or two sentences.
+    /// The answer in a few sentences.
     #[serde(default)]
     #[schemars(!default)]
     pub answer: Vec<Phrase>,

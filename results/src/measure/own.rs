@@ -87,7 +87,7 @@ pub enum Headline {
         /// In the plural: `rounds`.
         noun: Cow<'static, str>,
     },
-    /// Damage that a property prevents: "A lets late writes through. B stops them".
+    /// Damage that a property prevents: "A lets late writes through".
     Harm {
         /// In the plural: `late writes`.
         noun: Cow<'static, str>,

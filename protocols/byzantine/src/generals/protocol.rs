@@ -97,6 +97,7 @@ impl Protocol for General {
     fn delay_bound(config: &Config) -> Option<Span> {
         Some(config.round - Span(1))
     }
+    const DELAY_OPTION: &'static str = "round";
 
     fn settle(config: &Config, _: &Settings) -> Span {
         config.period() * 3 + Span::secs(1)

@@ -271,6 +271,9 @@ where
     fn shortest_timer(&self, options: &Options) -> Span {
         P::shortest_timer(Self::config(options))
     }
+    fn delay_bound(&self, options: &Options) -> Option<(Span, &'static str)> {
+        Some((P::delay_bound(Self::config(options))?, P::DELAY_OPTION))
+    }
     fn drift_bound(&self, options: &Options) -> u32 {
         let config = Self::config(options);
         let promises = promise::all::<P>(config, &added(options));

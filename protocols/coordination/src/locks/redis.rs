@@ -412,6 +412,7 @@ impl Protocol for Redis {
     fn delay_bound(config: &Config) -> Option<Span> {
         Some(Span(config.down_after.0 / 2))
     }
+    const DELAY_OPTION: &'static str = "down-after";
     fn complaint(config: &Config) -> Option<String> {
         (config.down_after < Span::millis(1)).then(|| "down-after must be at least 1ms".to_owned())
     }

@@ -119,6 +119,7 @@ impl Protocol for Bully {
     fn delay_bound(config: &Config) -> Option<Span> {
         Some(Span(config.answer.0 / 2 - 1))
     }
+    const DELAY_OPTION: &'static str = "answer";
 
     fn complaint(config: &Config) -> Option<String> {
         let least = |span: Span| span < Span::millis(1);

@@ -116,6 +116,7 @@ impl Protocol for Ring {
     fn delay_bound(config: &Config) -> Option<Span> {
         Some(Span(config.answer.0 / 2 - 1))
     }
+    const DELAY_OPTION: &'static str = "answer";
 
     fn complaint(config: &Config) -> Option<String> {
         let least = |span: Span| span < Span::millis(1);
