@@ -1,8 +1,9 @@
 //! The violations of many runs in sentences. Violations with the same fingerprint are one group.
 
-use crate::text::{Runs, in_runs, of_runs};
+use crate::text::{Runs, in_runs, is_general, is_seen, of_runs};
 use crate::words::{self, count, join};
-use results::summary::{SeedViolation, Summary};
+use results::CompactSort;
+use results::summary::{PropertyTally, SeedViolation, Summary};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Whether a scenario is meant to show a violation of this property.
@@ -128,4 +129,16 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
         parts.push(format!("Not judged: {}.", join(&open)));
     }
     (!parts.is_empty()).then(|| parts.join(" "))
+}
+
+/// The properties that clients can see and that held in all runs, promised or not. A story leaves open whether a
+/// violation reached the clients.
+pub(crate) fn seen(summary: &Summary) -> Option<String> {
+    let seen = summary.properties.iter().filter(|one| is_seen(one) && one.property != "no-panic");
+    let mut held: Vec<&PropertyTally> =
+        seen.filter(|one| Runs::of(summary, one).held == summary.seeds.run).collect();
+    held.compact_sort_by_key(|one| !is_general(&one.property));
+    let names: Vec<String> = held.iter().map(|one| one.property.clone()).collect();
+    let runs = in_runs(summary.seeds.run, summary.seeds.run);
+    (!names.is_empty()).then(|| format!("Held in {runs}: {}.", join(&names)))
 }

@@ -4,6 +4,7 @@ use crate::colour::NAME;
 use crate::layout::Layout;
 use crate::words::{pad, width, wrap};
 use anstyle::Style;
+use std::ops::Range;
 
 /// Blanks before the first column.
 const INDENT: usize = 2;
@@ -59,6 +60,20 @@ impl Columns {
     fn end(&self, column: usize) -> usize {
         INDENT + self.0[..=column].iter().sum::<usize>() + column * GAP
     }
+}
+
+/// Divides columns of these widths into blocks that fit into this room. There is at least one block.
+pub(crate) fn blocks(widths: &[usize], room: usize) -> Vec<Range<usize>> {
+    let (mut all, mut start, mut used) = (Vec::new(), 0, 0);
+    for (place, width) in widths.iter().enumerate() {
+        if place > start && used + width > room {
+            all.push(start..place);
+            (start, used) = (place, 0);
+        }
+        used += width;
+    }
+    all.push(start..widths.len());
+    all
 }
 
 fn wrapped(cell: &str, to: usize) -> Vec<String> {

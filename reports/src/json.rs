@@ -85,7 +85,7 @@ fn whole(summary: &Summary) -> Run {
         title: summary.title.clone(),
         protocol: summary.protocol.clone(),
         planted: summary.bugs(),
-        verdict: summary.verdict(),
+        verdict: verdict::of(summary),
         headline: verdict::headline(summary),
         seeds: summary.seeds,
         first_seed: summary.first_seed,
@@ -129,7 +129,8 @@ pub(crate) fn properties(summary: &Summary) -> Vec<Property> {
             unpromised: tally.unpromised,
             unknown: tally.unknown,
             not_judged: tally.not_judged,
-            why_not: Some(tally.why_not.clone()).filter(|why| !why.is_empty()),
+            why_not: Some(tally.why_not.clone())
+                .filter(|why| !why.is_empty() && tally.not_judged > 0),
             evidence: tally.evidence.clone(),
         })
         .collect()

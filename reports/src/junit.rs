@@ -102,7 +102,11 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
     };
     let cases: Vec<&PropertyTally> = summary.properties.iter().filter(counts).collect();
     let missed = &summary.expectations;
-    let is_empty = summary.seeds.run == 0;
+    let nothing = match summary.seeds.run {
+        0 => Some(("runs", "no run was completed".to_owned())),
+        _ => crate::verdict::nothing_promised(summary).map(|why| ("promises", escaped(&why))),
+    };
+    let is_empty = nothing.is_some();
     let tests = cases.len() + missed.len() + usize::from(is_empty);
     let count = tests.max(1) as u64;
     let is_open = |tally: &&&PropertyTally| {
@@ -121,11 +125,11 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
          skipped=\"{skipped}\" time=\"{}\">",
         seconds(summary.virtual_time),
     );
-    if is_empty {
+    if let Some((case, why)) = nothing {
         let _ = writeln!(
             out,
-            "    <testcase classname=\"{name}\" name=\"runs\" time=\"{share}\"><skipped>no run \
-             was completed</skipped></testcase>"
+            "    <testcase classname=\"{name}\" name=\"{case}\" time=\"{share}\"><skipped>{why}\
+             </skipped></testcase>"
         );
     }
     for tally in cases {

@@ -1,6 +1,7 @@
 //! The survival matrix: every protocol under every class of faults, as text, Markdown, JSON and an HTML page.
 
 use crate::colour::{BAD, Colour, DIM, GOOD, NAME, WARN};
+use crate::columns::blocks;
 use crate::compared::TEMPLATE;
 use crate::json::line;
 use crate::layout::Layout;
@@ -10,6 +11,10 @@ use results::json::matrix as output;
 use results::matrix::{Cell, FaultClass, Matrix, Row, State};
 use results::summary::SeedViolation;
 use std::fmt::Write;
+
+/// The width of the widest cell, `(✗!)`, and the blanks between two columns.
+const CELL: usize = 4;
+const GAP: usize = 2;
 
 /// The sign for a state, and its meaning.
 fn sign(state: State) -> (&'static str, &'static str) {
@@ -44,23 +49,15 @@ pub fn text(matrix: &Matrix, all: bool, layout: impl Into<Layout>) -> String {
         "{}, with {seeds} for each cell\n",
         colour.paint(NAME, "Which protocol tolerates which faults")
     );
-    let wide = matrix.faults.iter().map(|class| width(&class.name)).max().unwrap_or(0).max(8);
-    let head: String = (1..=matrix.rows.len()).map(|n| format!("{n:>4} ")).collect();
-    let _ = writeln!(out, "  {}{}", pad("", wide), colour.paint(DIM, head.trim_end()));
-    for (place, class) in matrix.faults.iter().enumerate() {
-        let cells = matrix.rows.iter().filter_map(|row| row.cells.get(place));
-        let cells: String = cells.map(|cell| drawn(cell, colour)).collect();
-        let _ = writeln!(out, "  {}{}", pad(&class.name, wide), cells.trim_end());
-    }
-    out.push('\n');
-    for (number, row) in (1..).zip(&matrix.rows) {
+    out += &grid(matrix, layout);
+    for row in &matrix.rows {
         let kept = row.cells.iter().filter(|cell| !cell.kept && cell.state != State::None).count();
         let kept = match kept {
             0 => String::new(),
             n => colour
                 .paint(BAD, &format!("  broke a promise in {}", words::counted(n as u64, "cell"))),
         };
-        let _ = writeln!(out, "  {number:>4}  {} ({}){kept}", row.protocol, row.setting);
+        let _ = writeln!(out, "  {}: {}{kept}", row.protocol, row.setting);
     }
     out.push('\n');
     for state in [State::Live, State::Blocked, State::Unsafe, State::Undecided, State::None] {
@@ -99,6 +96,27 @@ pub fn text(matrix: &Matrix, all: bool, layout: impl Into<Layout>) -> String {
     out
 }
 
+/// The cells below the names of their protocols. Columns that do not fit continue in another block.
+fn grid(matrix: &Matrix, layout: Layout) -> String {
+    let left = matrix.faults.iter().map(|class| width(&class.name)).max().unwrap_or(0) + GAP;
+    let widths: Vec<usize> =
+        matrix.rows.iter().map(|row| width(&row.protocol).max(CELL) + GAP).collect();
+    let mut out = String::new();
+    for block in blocks(&widths, layout.width.saturating_sub(left)) {
+        let columns = || matrix.rows[block.clone()].iter().zip(&widths[block.clone()]);
+        let head: String = columns().map(|(row, wide)| pad(&row.protocol, *wide)).collect();
+        let _ = writeln!(out, "  {}{}", pad("", left), layout.colour.paint(NAME, head.trim_end()));
+        for (place, class) in matrix.faults.iter().enumerate() {
+            let cells = columns()
+                .filter_map(|(row, wide)| Some(drawn(row.cells.get(place)?, *wide, layout.colour)));
+            let cells: String = cells.collect();
+            let _ = writeln!(out, "  {}{}", pad(&class.name, left), cells.trim_end());
+        }
+        out.push('\n');
+    }
+    out
+}
+
 /// The properties that no verdict covers, with the reasons.
 fn not_judged(matrix: &Matrix, layout: Layout) -> String {
     let cells = matrix.rows.iter().flat_map(|row| {
@@ -115,7 +133,7 @@ fn not_judged(matrix: &Matrix, layout: Layout) -> String {
     if told.is_empty() { told } else { format!("\n{told}") }
 }
 
-fn drawn(cell: &Cell, colour: Colour) -> String {
+fn drawn(cell: &Cell, wide: usize, colour: Colour) -> String {
     let (sign, _) = sign(cell.state);
     let style = match cell.state {
         State::Live => GOOD,
@@ -125,8 +143,8 @@ fn drawn(cell: &Cell, colour: Colour) -> String {
     };
     let sign =
         if cell.kept || cell.state == State::None { sign.to_owned() } else { format!("{sign}!") };
-    let text = if is_promised(cell) { format!(" {sign} ") } else { format!("({sign})") };
-    format!(" {}", colour.paint(style, &pad(&text, 4)))
+    let text = if is_promised(cell) { format!(" {sign}") } else { format!("({sign})") };
+    colour.paint(style, &text) + &" ".repeat(wide - width(&text))
 }
 
 /// The matrix as Markdown.

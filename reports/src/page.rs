@@ -229,7 +229,7 @@ impl<'a> Run<'a> {
                 planted: about.planted,
                 engine: env!("CARGO_PKG_VERSION"),
                 digest: crate::words::digest(outcome.digest),
-                verdict: outcome.verdict(),
+                verdict: crate::verdict::of_run(outcome),
                 caveats: crate::verdict::caveats(outcome),
                 heal: about.heal.0,
                 end,

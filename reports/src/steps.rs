@@ -109,6 +109,9 @@ fn gone(lost: &results::trace::TraceLost, layout: Layout) -> String {
 
 /// The time in microseconds, because many steps happen within a millisecond.
 fn clock(at: Time) -> String {
+    if at.0 >= crate::words::LONG.0 {
+        return Time(at.0 - at.0 % 1_000).to_string();
+    }
     format!("{}.{:06}s", at.0 / 1_000_000_000, at.0 / 1_000 % 1_000_000)
 }
 

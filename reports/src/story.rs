@@ -5,7 +5,7 @@ use crate::diagram::draw;
 use crate::explain::Explainer;
 use crate::layout::Layout;
 use crate::past::{involved, matters};
-use crate::words::{self, count, counted, cut, width, wrap};
+use crate::words::{self, count, counted, cut, instant, width, wrap};
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceEffect, TraceStep};
 use results::{CompactSort, NodeId, Time};
@@ -50,7 +50,7 @@ pub fn tale(
     if !operations.is_empty() {
         let _ = writeln!(out, "\n{}", layout.colour.paint(NAME, "Operations involved"));
         out.push_str(&operations);
-        out.push_str(&order(trace, layout));
+        out.push_str(&order(breach, trace, layout));
     }
     let (shown, steps) = (matters.rows.len() as u64, trace.steps[end].number);
     let heading = layout.colour.paint(NAME, "How it happened:");
@@ -162,10 +162,10 @@ fn operations(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
         }
         let Some((at, op)) = begun else { continue };
         let end = ended.map_or("never ended".to_owned(), |(at, how): (Time, &str)| {
-            format!("{}  result: {how}", at.short())
+            format!("{}  result: {how}", instant(at))
         });
         let line =
-            format!("  {request:<8} {}  {:>9} to {end}", words::pad(&cut(op, 24), 26), at.short());
+            format!("  {request:<8} {}  {:>9} to {end}", words::pad(&cut(op, 24), 26), instant(at));
         let _ = writeln!(out, "{}", cut(&line, layout.width));
     }
     if named.len() > MAX_OPERATIONS {
@@ -177,9 +177,11 @@ fn operations(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
 /// The maximum number of operations of an order that are shown: the last ones.
 const MAX_ORDERED: usize = 4;
 
-/// The end of the longest order that explains the results on this key. Empty if the trace has none.
-fn order(trace: &Trace, layout: Layout) -> String {
-    let Some(blame) = &trace.blame else { return String::new() };
+/// The end of the longest order that explains the results on this key. Empty if the violation is not about
+/// that order: the same run can have another one, at another time.
+fn order(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+    let blame = trace.blame.as_ref().filter(|blame| breach.why.contains(&blame.sentence));
+    let Some(blame) = blame else { return String::new() };
     let on_key = trace.operations.iter().filter(|one| one.key == blame.key);
     let mut ordered: Vec<_> = on_key.filter_map(|one| Some((one.point?, one))).collect();
     ordered.compact_sort_by_key(|(point, one)| (*point, one.invoked));

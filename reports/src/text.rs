@@ -4,7 +4,7 @@ mod checked;
 mod headline;
 mod runs;
 
-pub(crate) use checked::{is_general, measured as what_was_measured};
+pub(crate) use checked::{is_general, is_seen, measured as what_was_measured};
 pub(crate) use runs::{Runs, in_runs, of_runs};
 
 use crate::colour::{DIM, NAME, WARN};
@@ -311,11 +311,12 @@ impl Report<'_> {
     fn others(&mut self, has_story: bool) {
         let others = breaches::others(self.summary, has_story);
         let held = breaches::held(self.summary).filter(|_| has_story);
-        if others.is_empty() && held.is_none() {
+        let seen = breaches::seen(self.summary).filter(|_| has_story && !self.details.verbose);
+        if others.is_empty() && held.is_none() && seen.is_none() {
             return;
         }
         self.out.push('\n');
-        for text in others.iter().chain(&held) {
+        for text in others.iter().chain(&held).chain(&seen) {
             self.paragraph(text, anstyle::Style::new());
         }
     }

@@ -8,15 +8,59 @@ use results::json::compared::{Standing, State};
 use results::outcome::{Finding, Outcome, Verdict};
 use results::summary::{Expectation, PropertyTally, Summary};
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 /// The most properties that a headline names in one list. It names all that failed unexpectedly.
 const NAMED: usize = 3;
+
+/// The properties that say nothing about what a protocol is for.
+const BASIC: [&str; 2] = ["no-panic", DETERMINISTIC];
+const DETERMINISTIC: &str = "deterministic";
+
+/// The verdict that reports show. Runs without any promise or requirement are not judged.
+pub(crate) fn of(summary: &Summary) -> Verdict {
+    let is_empty = nothing_promised(summary).is_some()
+        && summary.properties.iter().all(|one| !one.promised)
+        && summary.expectations.iter().all(|one| one.scope == "strict");
+    match summary.verdict() {
+        Verdict::Holds if is_empty => Verdict::NotJudged,
+        other => other,
+    }
+}
+
+/// The same for one run.
+pub(crate) fn of_run(outcome: &Outcome) -> Verdict {
+    let is_empty = !outcome.findings.is_empty() && outcome.findings.iter().all(|one| !one.promised);
+    if is_empty { Verdict::NotJudged } else { outcome.verdict() }
+}
+
+/// That the protocol promises nothing of its own in these runs, and why. None if it promises something.
+pub fn nothing_promised(summary: &Summary) -> Option<String> {
+    let (promised, others): (Vec<_>, Vec<_>) =
+        summary.properties.iter().partition(|one| one.promised);
+    if others.is_empty() || promised.iter().any(|one| !BASIC.contains(&one.property.as_str())) {
+        return None;
+    }
+    let why = others.iter().find(|one| one.not_judged == 0 && !one.why_not.is_empty());
+    let why = why.map_or(String::new(), |one| format!(", because {}", one.why_not));
+    Some(format!(
+        "nothing {}is promised{why}",
+        if promised.is_empty() { "" } else { "but no-panic " }
+    ))
+}
+
+/// The number of runs in which clients waited in vain after the faults.
+pub(crate) fn unserved(summary: &Summary) -> u64 {
+    let waits = summary.measure("recovery").and_then(|measure| measure.never_ended);
+    waits.map_or(0, |waits| waits.count)
+}
 
 /// What happened in the runs of a summary. What limits the worth of a HOLDS comes first.
 pub(crate) fn headline(summary: &Summary) -> String {
     let (seeds, meant) = (summary.seeds, meant(summary));
     let runs = |some| in_runs(some, seeds.run);
     let mut parts = Caveats::of(summary).phrases();
+    let unpromised = nothing_promised(summary).filter(|_| meant.is_empty() && seeds.broken == 0);
     match summary.verdict() {
         _ if seeds.run == 0 => parts.push("no run was completed".to_owned()),
         Verdict::Broken if seeds.broken == 0 => parts.insert(0, missed(summary)),
@@ -28,15 +72,22 @@ pub(crate) fn headline(summary: &Summary) -> String {
             let names: Vec<String> = meant.iter().map(|one| one.text.clone()).collect();
             parts.insert(0, format!("as expected, {} failed", listed(&names)));
         }
+        _ if unpromised.is_some() => parts.push(format!("{} ended", runs(seeds.run))),
         _ => {
             let is_open = summary.properties.iter().any(|one| one.promised && one.not_judged > 0);
             let judged = if is_open { " that was judged" } else { "" };
             parts.push(format!("{} kept every promise{judged}", runs(seeds.held)));
         }
     }
+    if summary.broken.iter().any(|one| one.property == DETERMINISTIC) {
+        parts.insert(0, "not deterministic: two runs of a seed differ".to_owned());
+    }
     let planted = if meant.is_empty() { summary.bugs() } else { summary.planted.clone() };
     let mut text =
         parts.join("; ") + &requests(summary) + &faults(summary) + &bugs(summary, &planted);
+    if let Some(unpromised) = unpromised {
+        text = format!("{unpromised}; {text}");
+    }
     if summary.verdict() == Verdict::Holds {
         text += &unanswered(summary);
         text += &never_ended(summary);
@@ -89,6 +140,11 @@ pub fn caveats(outcome: &Outcome) -> String {
     let unserved = outcome.open_waits.contains_key("recovery").into();
     let mut parts =
         Caveats { runs: 1, unserved, unpromised, is_real_time: outcome.is_real_time }.phrases();
+    if of_run(outcome) == Verdict::NotJudged {
+        let kinds: BTreeSet<_> = outcome.findings.iter().flat_map(|one| &one.beyond).collect();
+        let kinds: Vec<String> = kinds.iter().map(|kind| format!("`{kind}`")).collect();
+        parts.insert(0, format!("nothing is promised under {}", join(&kinds)));
+    }
     let open = with(|one| one.verdict == Verdict::NotJudged && one.promised);
     parts.extend((!open.is_empty()).then(|| format!("not judged: {}", listed(&open))));
     parts.join("; ")
@@ -105,7 +161,7 @@ pub(crate) fn between(expectations: &[Expectation]) -> Verdict {
 
 /// The result of a protocol in a comparison: the worst thing that happened to it, promised or not.
 pub(crate) fn standing(summary: &Summary) -> Standing {
-    let (seeds, unserved) = (summary.seeds, Caveats::of(summary).unserved);
+    let (seeds, unserved) = (summary.seeds, unserved(summary));
     let failed = summary.properties.iter().map(|one| Runs::of(summary, one));
     let failed = failed.map(|runs| runs.unpromised + runs.broken).max().unwrap_or(0);
     let open: Vec<String> = never_judged(summary).iter().map(|one| one.property.clone()).collect();
@@ -127,6 +183,7 @@ pub(crate) fn standing(summary: &Summary) -> Standing {
             (State::Unknown, seeds.unknown, with(summary, |one| one.unknown > 0))
         }
         () if seeds.run == 0 || !open.is_empty() => (State::NotJudged, seeds.run, open),
+        () if of(summary) == Verdict::NotJudged => (State::NotJudged, seeds.run, Vec::new()),
         () => (State::Passed, 0, Vec::new()),
     };
     Standing { state, seeds, properties, headline: headline(summary) }
@@ -143,7 +200,6 @@ struct Caveats {
 
 impl Caveats {
     fn of(summary: &Summary) -> Caveats {
-        let waits = summary.measure("recovery").and_then(|measure| measure.never_ended);
         let unpromised = with(summary, |one| {
             one.unpromised > 0
                 && one.broken == 0
@@ -152,7 +208,7 @@ impl Caveats {
         });
         Caveats {
             runs: summary.seeds.run,
-            unserved: waits.map_or(0, |waits| waits.count),
+            unserved: unserved(summary),
             unpromised,
             is_real_time: summary.is_real_time,
         }
@@ -188,7 +244,8 @@ fn with(summary: &Summary, is_it: impl Fn(&PropertyTally) -> bool) -> Vec<String
     all.into_iter().map(|one| one.property.clone()).collect()
 }
 
-fn listed(names: &[String]) -> String {
+/// A few names, and the number of the others.
+pub(crate) fn listed(names: &[String]) -> String {
     match names.len() {
         ..=NAMED => join(names),
         all => format!("{} and {} others", names[..NAMED - 1].join(", "), all + 1 - NAMED),

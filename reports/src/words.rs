@@ -2,13 +2,16 @@
 
 use results::summary::Summary;
 pub use results::words::{count, either, join};
-use results::{NodeId, Span};
+use results::{NodeId, Span, Time};
 use textwrap::core::Word;
 use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm};
 use unicode_width::UnicodeWidthChar;
 
 /// The maximum length of a line when there is no terminal, in columns.
 pub const WIDTH: usize = 100;
+
+/// From this length on, times have days, hours and minutes.
+pub(crate) const LONG: Span = Span::secs(3_600);
 
 /// A number and what it counts: `1 seed`, `12 seeds`.
 pub fn counted(n: u64, what: &str) -> String {
@@ -27,8 +30,11 @@ pub fn drawn(numbers: &[u32], what: &str) -> String {
     }
 }
 
-/// A time with two digits or in whole units: `6.1ms`, `341ms`, `1.9s`. It is rounded.
+/// A time with two digits or in whole units: `6.1ms`, `341ms`, `1.9s`, `11d16h`. It is rounded.
 pub fn brief(span: Span) -> String {
+    if span >= Span::secs(24 * 3_600) {
+        return span.short();
+    }
     let unit_of = |ns: u64| match ns {
         0..1_000 => ("ns", 1),
         1_000..1_000_000 => ("us", 1_000),
@@ -118,6 +124,14 @@ pub(crate) fn seeds_run(summary: &Summary) -> String {
     }
 }
 
+/// An instant to the millisecond, also in a long run, where the order of close instants matters.
+pub(crate) fn instant(at: Time) -> String {
+    match at.0 < LONG.0 {
+        true => at.short(),
+        false => Time(at.0 - at.0 % 1_000_000).to_string(),
+    }
+}
+
 /// The first twelve of the sixteen digits of a digest.
 pub fn digest(digest: u64) -> String {
     let mut text = format!("{digest:016x}");
@@ -143,7 +157,7 @@ pub(crate) fn pad(text: &str, to: usize) -> String {
 /// The text in at most this many columns. A text that is cut ends in `…`. Control characters are removed, so that a
 /// message cannot move the cursor of the terminal.
 pub fn cut(text: &str, to: usize) -> String {
-    let text: String = text.chars().filter(|c| !c.is_control()).collect();
+    let text = whole(text);
     if width(&text) <= to {
         return text;
     }
@@ -156,6 +170,11 @@ pub fn cut(text: &str, to: usize) -> String {
     kept.truncate(kept.trim_end().len());
     kept.push('…');
     kept
+}
+
+/// A name that must not be cut, without control characters.
+pub(crate) fn whole(text: &str) -> String {
+    text.chars().filter(|c| !c.is_control()).collect()
 }
 
 /// A text for a cell of a Markdown table: on one line, and without markup.
@@ -261,6 +280,7 @@ mod tests {
         assert_eq!(brief(Span(11_999_999)), "12ms");
         assert_eq!(brief(Span(999_600_000)), "1s");
         assert_eq!(brief(Span::secs(2)), "2s");
+        assert_eq!(brief(Span::secs(1_008_000)), "11d16h");
         assert_eq!(thousandths(9_812), "9.8");
         assert_eq!(bytes(1_433_600), "1.4 KiB");
         assert_eq!(bytes(640_000), "640 B");

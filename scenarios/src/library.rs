@@ -1,9 +1,11 @@
 //! The shipped scenarios: the files under `library/`, which are part of the binary.
 
 mod family;
+mod forms;
 mod topics;
 
 pub use family::{family_scenario, have_same_service};
+pub use forms::fitting_forms;
 pub use topics::{TOPICS, Topic, topic};
 
 /// A shipped scenario.

@@ -3,14 +3,22 @@
 /// The maximum number of suggestions.
 const MOST: usize = 3;
 
-/// Whether two names differ only in the case of their letters, or in `_` or a space instead of `-`.
+/// The abbreviation of a protocol, and its name.
+pub(crate) const ABBREVIATED: (&str, &str) = ("2pc", "two-phase-commit");
+
+/// Whether two names differ only in the case of their letters, in `_` or a space instead of `-`, or in an abbreviation.
 pub fn is_same(one: &str, other: &str) -> bool {
-    one.len() == other.len() && plain(one) == plain(other)
+    let may_be_short = [one, other].iter().any(|name| name.starts_with('2'));
+    (one.len() == other.len() || may_be_short) && plain(one) == plain(other)
 }
 
-/// A name as this project writes names: `Two_Phase Commit` is `two-phase-commit`.
+/// A name as this project writes names: `Two_Phase Commit` and `2pc` are `two-phase-commit`.
 pub(crate) fn plain(name: &str) -> String {
-    name.trim().to_ascii_lowercase().replace(['_', ' '], "-")
+    let name = name.trim().to_ascii_lowercase().replace(['_', ' '], "-");
+    match name.strip_prefix(ABBREVIATED.0).filter(|rest| rest.is_empty() || rest.starts_with('/')) {
+        Some(rest) => format!("{}{rest}", ABBREVIATED.1),
+        None => name,
+    }
 }
 
 /// The known names of which this plain one may be a misspelling, the best first.

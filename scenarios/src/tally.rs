@@ -2,6 +2,7 @@
 
 mod expected;
 mod no_effect;
+mod unpromised;
 mod values;
 mod warnings;
 
@@ -57,6 +58,9 @@ pub struct Collector {
     /// Why properties were not judged, with the first seed in which this happened.
     #[serde(default)]
     reasons: BTreeMap<String, (u64, String)>,
+    /// The kinds of fault that lifted a promise.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    beyond: BTreeSet<FaultKind>,
     operations: u64,
     keys: u64,
     virtual_time: Span,
@@ -144,6 +148,7 @@ impl Collector {
             let tally = self.properties.entry(finding.property.clone()).or_default();
             tally.property.clone_from(&finding.property);
             tally.promised |= finding.promised;
+            self.beyond.extend(&finding.beyond);
             match finding.verdict {
                 Verdict::Holds => tally.held += 1,
                 Verdict::NotJudged => tally.not_judged += 1,
@@ -244,6 +249,7 @@ impl Collector {
             theirs.evidence.iter().for_each(|evidence| self.add_evidence(&name, evidence));
         }
         self.keep_undecided(other.undecided);
+        self.beyond.extend(other.beyond);
         self.warnings.merge(&other.warnings);
         for (name, theirs) in other.never_ended {
             self.add_open_waits(&name, theirs);
@@ -313,6 +319,7 @@ impl Collector {
                     format!("{} operations on {} keys", count(self.operations), count(self.keys));
             }
         }
+        unpromised::explain(&mut properties, &self.beyond, runner);
         properties.sort_by_key(|tally| !tally.promised);
         let measures = with_own(&own_measures).into_iter().filter_map(|measure| {
             self.measures.get(measure.name).map(|values| {

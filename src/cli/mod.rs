@@ -20,3 +20,4 @@ pub mod serve;
 pub mod sources;
 pub mod strict;
 pub mod terminal;
+pub mod twice;

@@ -1,6 +1,6 @@
 //! Finds scenarios: files, shipped ones, and standard input.
 
-use crate::cli::{files, program};
+use crate::cli::{files, names, program, terminal};
 use protocols::{Catalogue, Entry};
 use scenarios::format::{self, Scenario, limits};
 use scenarios::library::{self, LIBRARY, Shipped};
@@ -46,19 +46,37 @@ pub fn find(catalogue: Catalogue, what: &str, colour: bool) -> Result<Source, St
         return read_file(catalogue, &with_ending, colour);
     }
     if let Some(protocols) = protocols(catalogue, what).filter(|all| all.len() > 1) {
-        let names: Vec<&str> = protocols.iter().map(|entry| entry.name()).collect();
-        comparable(catalogue, &protocols)?;
-        let text = library::family_scenario(catalogue, &protocols);
-        return read(catalogue, &names.join(","), text.as_bytes(), colour);
+        return family(catalogue, &protocols, colour);
     }
     Err(unknown(catalogue, what))
+}
+
+/// The scenario that compares these protocols, or the forms of them that have one service.
+fn family(
+    catalogue: Catalogue,
+    typed: &[&'static dyn Entry],
+    colour: bool,
+) -> Result<Source, String> {
+    let protocols = comparable(catalogue, typed)?;
+    let names: Vec<&str> = protocols.iter().map(|entry| entry.name()).collect();
+    let text = library::family_scenario(catalogue, &protocols);
+    let mut source = read(catalogue, &names.join(","), text.as_bytes(), colour)?;
+    let forms = library::fitting_forms(catalogue, typed).unwrap_or_default();
+    for (entry, form) in typed.iter().zip(forms).filter(|(entry, form)| entry.name() != form.name())
+    {
+        let change = format!("{} runs in its form {}", entry.name(), form.name());
+        terminal::note(&format!("{change}, so that all protocols offer the same service"));
+        // Files and pages show the title.
+        source.scenario.title += &format!("; {change}");
+    }
+    Ok(source)
 }
 
 /// The protocols of a list such as `raft,pbft`, each once. None if it has another name.
 pub fn protocols(catalogue: Catalogue, list: &str) -> Option<Vec<&'static dyn Entry>> {
     let mut all: Vec<&dyn Entry> = Vec::new();
     for name in list.split(',').filter(|name| !name.is_empty()) {
-        let entry = catalogue.iter().find(|entry| near::is_same(entry.name(), name))?;
+        let entry = names::protocol(catalogue, name).ok()?;
         if all.iter().all(|known| known.name() != entry.name()) {
             all.push(entry);
         }
@@ -66,12 +84,24 @@ pub fn protocols(catalogue: Catalogue, list: &str) -> Option<Vec<&'static dyn En
     Some(all)
 }
 
-/// Checks that there are several protocols, and that they have the same service.
+/// These protocols, each in the form that has the same service as the others.
 ///
 /// # Errors
 ///
-/// With which protocols each of them can be compared.
-pub fn comparable(catalogue: Catalogue, protocols: &[&dyn Entry]) -> Result<(), String> {
+/// If there are not several such protocols: with which ones each of them can be compared.
+pub fn comparable(
+    catalogue: Catalogue,
+    protocols: &[&'static dyn Entry],
+) -> Result<Vec<&'static dyn Entry>, String> {
+    let mut forms: Vec<&dyn Entry> = Vec::new();
+    for form in library::fitting_forms(catalogue, protocols).unwrap_or_default() {
+        if forms.iter().all(|known| known.name() != form.name()) {
+            forms.push(form);
+        }
+    }
+    if forms.len() > 1 {
+        return Ok(forms);
+    }
     let problem = match protocols {
         [] | [_] => "a comparison needs at least two protocols".to_owned(),
         [first, others @ ..] => {
@@ -79,7 +109,7 @@ pub fn comparable(catalogue: Catalogue, protocols: &[&dyn Entry]) -> Result<(), 
                 Some(other) => {
                     format!("{} and {} offer different services", first.name(), other.name())
                 }
-                None => return Ok(()),
+                None => return Ok(protocols.to_vec()),
             }
         }
     };

@@ -44,8 +44,13 @@ fn idle(summary: &Summary) -> String {
     told.join("; ")
 }
 
-/// The promises that no run could judge.
+/// The promises that no run could judge, or why there are none. A scenario can name the properties itself.
 fn open(summary: &Summary) -> String {
+    let mut scopes = summary.expectations.iter().map(|one| one.scope.as_str());
+    let names_properties = scopes.any(|scope| scope == "holds" || scope == "breaks");
+    if let Some(why) = reports::verdict::nothing_promised(summary).filter(|_| !names_properties) {
+        return why;
+    }
     let is_open = |held: u64, not: u64| held == 0 && not > 0;
     let promised = summary.properties.iter().filter(|tally| tally.promised);
     let open = promised.filter(|one| is_open(one.held + one.broken + one.unknown, one.not_judged));

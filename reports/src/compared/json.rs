@@ -53,7 +53,7 @@ pub(super) fn whole(compared: &Compared) -> output::Compared {
         differences: all.map(apart).collect(),
         values,
         expected: expected(&compared.expected),
-        growth: compared.growth.iter().map(grown).collect(),
+        growth: compared.growth.iter().map(|growth| grown(compared, growth)).collect(),
         declared: own.iter().map(declared).collect(),
     }
 }
@@ -66,7 +66,7 @@ fn contender(one: &Contender) -> output::Contender {
         protocol: summary.protocol.clone(),
         variant: one.variant.clone(),
         laid: one.laid.clone(),
-        verdict: summary.verdict(),
+        verdict: crate::verdict::of(summary),
         standing: crate::verdict::standing(summary),
         warnings: crate::text::warnings(summary, false)
             .into_iter()
@@ -169,7 +169,7 @@ fn values(compared: &Compared) -> output::Values {
     output::Values { seeds, measures: named.into_iter().map(valued).collect() }
 }
 
-fn grown(growth: &Growth) -> output::Growth {
+fn grown(compared: &Compared, growth: &Growth) -> output::Growth {
     let drawn = |line: &Line| output::Line {
         name: line.name.clone(),
         points: line
@@ -188,7 +188,7 @@ fn grown(growth: &Growth) -> output::Growth {
             formula: closed.formula.clone(),
             values: closed.values.clone(),
         }),
-        words: grows(growth, line),
+        words: grows(compared, growth, line),
     };
     output::Growth {
         key: growth.key.clone(),

@@ -1,6 +1,6 @@
 //! A comparison as Markdown tables.
 
-use super::{answer, differences, grows, quantity, shown, signed, state, theory};
+use super::{answer, differences, grows, quantity, setting, shown, signed, state, table, theory};
 use crate::verdict::standing;
 use crate::words::{cell, of};
 use results::compared::Compared;
@@ -10,17 +10,26 @@ use std::fmt::Write;
 pub fn markdown(compared: &Compared) -> String {
     let mut out = format!("{}\n\n", cell(&answer::text(compared)));
     let (from, to) = compared.seeds;
-    let _ = writeln!(out, "| | verdict | runs that kept their promises |\n|---|---|---|");
-    for contender in &compared.contenders {
+    let columns = table::columns(compared);
+    let heads: String = columns.iter().map(|column| format!(" {} |", column.measure)).collect();
+    let _ = writeln!(out, "| | verdict | runs that kept their promises |{heads}");
+    let _ = writeln!(out, "|---|---|---|{}", "--:|".repeat(columns.len()));
+    for (place, contender) in compared.contenders.iter().enumerate() {
         let verdict = state(&standing(&contender.summary));
         let seeds = &contender.summary.seeds;
         let held = of(seeds.held, seeds.run);
-        let _ = writeln!(out, "| {} | {verdict} | {held} |", cell(&contender.name));
+        let _ = write!(out, "| {} | {verdict} | {held} |", cell(&contender.name));
+        for column in &columns {
+            let _ = write!(out, " {} |", cell(column.cells[place].0.trim_end()));
+        }
+        out.push('\n');
     }
+    let _ = writeln!(out, "\n{}", cell(&table::legend(&columns)));
+    let _ = writeln!(out, "\n{}", cell(&setting(compared)));
     for growth in compared.growth.iter().filter(|one| shown(compared).contains(&one.measure)) {
         for line in &growth.lines {
-            let gap = if out.ends_with("|\n") { "\n" } else { "" };
-            let _ = writeln!(out, "{gap}- {}", cell(&grows(growth, line)));
+            let gap = if out.ends_with(".\n") { "\n" } else { "" };
+            let _ = writeln!(out, "{gap}- {}", cell(&grows(compared, growth, line)));
         }
     }
     add_theory(&mut out, &theory::tables(compared));

@@ -3,7 +3,8 @@
 //!
 //! | module | content |
 //! |---|---|
-//! | `answer` `ranking` | the answer in a sentence, and who is clearly better, for all formats |
+//! | `answer` `ranking` | the answer in a few sentences, and who is clearly better, for all formats |
+//! | `subject` | the measures and properties that the scenario is about |
 //! | `text` `table` | for a terminal |
 //! | `markdown` | tables for documents |
 //! | `json` | for machines, and for the page |
@@ -15,6 +16,7 @@ mod json;
 mod markdown;
 mod page;
 mod ranking;
+mod subject;
 mod table;
 mod text;
 mod theory;
@@ -26,14 +28,15 @@ pub use page::page;
 pub use text::text;
 
 use crate::measured;
-use crate::words::{count, join};
+use crate::words::{count, counted, join};
 use results::CompactSort;
-use results::compared::{Between, Compared, Difference, Growth, Line, own_measures};
+use results::compared::{Between, Closed, Compared, Difference, Growth, Line, Point, own_measures};
 use results::json::compared::{Standing, State};
-use results::measure::{OwnMeasure, Unit};
+use results::measure::{Measure, OwnMeasure, Unit};
 
 /// The common measures that a short report shows, in this order.
 const SHOWN: [&str; 13] = [
+    "unavailable.p50",
     "latency.p50",
     "latency.p99",
     "ok",
@@ -44,20 +47,39 @@ const SHOWN: [&str; 13] = [
     "messages-per-election",
     "election-time.p50",
     "failover.p50",
-    "unavailable.p50",
     "recovery.p50",
     "in-doubt.p50",
 ];
 
-/// The measures of a short report: those that the protocols put first, and the common ones.
+/// The start of a cluster happens once, so a difference in it decides least.
+const MINOR: &str = "start-up";
+
+/// The measures of a short report: those that the scenario is about, those that the protocols put first, and the common
+/// ones.
 fn shown(compared: &Compared) -> Vec<String> {
-    let own = own_measures(&compared.contenders);
-    own.iter().filter(|one| one.is_first).map(main_value).chain(SHOWN.map(String::from)).collect()
+    let mut all = subject::measures(compared);
+    all.extend(
+        own_measures(&compared.contenders).iter().filter(|one| one.is_first).map(main_value),
+    );
+    all.extend(SHOWN.map(String::from));
+    all.extend(Measure::named(MINOR).map(|measure| main_value(&OwnMeasure::new(measure))));
+    subject::once(all.iter().map(String::as_str))
 }
 
 /// The number of seeds that all contenders have completed. It is below the requested number after an interruption.
 fn completed(compared: &Compared) -> u64 {
     compared.contenders.iter().map(|one| one.summary.seeds.run).min().unwrap_or(0)
+}
+
+/// What was run, in a sentence.
+fn setting(compared: &Compared) -> String {
+    let scenarios: Vec<String> = compared.scenarios.iter().map(|(name, _)| name.clone()).collect();
+    let title = match compared.scenarios.as_slice() {
+        [(_, title)] => format!(" ({title})"),
+        _ => String::new(),
+    };
+    let runs = counted(completed(compared), "run");
+    format!("{runs} of each, with the same seeds, in {}{title}.", join(&scenarios))
 }
 
 /// The name of a measure's value in each run, or of its median there.
@@ -68,6 +90,7 @@ fn main_value(OwnMeasure { measure, .. }: &OwnMeasure) -> String {
 fn state(standing: &Standing) -> &'static str {
     match standing.state {
         State::NotJudged if standing.seeds == 0 => "not run",
+        State::NotJudged if standing.properties.is_empty() => "no promise",
         State::Passed => "holds",
         State::NotJudged => "not all judged",
         State::Unknown => "undecided",
@@ -138,7 +161,7 @@ fn signed(unit: Unit, value: i64) -> String {
 }
 
 /// How a measure grows, in a sentence.
-fn grows(growth: &Growth, line: &Line) -> String {
+fn grows(compared: &Compared, growth: &Growth, line: &Line) -> String {
     let Growth { key, measure, unit, .. } = growth;
     let values: Vec<String> =
         line.points.iter().map(|point| quantity(*unit, point.value.median)).collect();
@@ -161,18 +184,33 @@ fn grows(growth: &Growth, line: &Line) -> String {
     };
     let Some(closed) = &line.closed else { return format!("{who}{power}") };
     let formula: Vec<String> = closed.values.iter().map(|value| quantity(*unit, *value)).collect();
-    let apart = line.points.iter().zip(&closed.values).map(|(point, value)| {
-        let apart = i128::from(point.value.median) - i128::from(*value);
-        apart * 1_000 / i128::from(*value).max(1)
-    });
-    let apart: Vec<i64> = apart.filter_map(|part| i64::try_from(part).ok()).collect();
-    let (least, most) = (apart.iter().min().unwrap_or(&0), apart.iter().max().unwrap_or(&0));
-    let apart = match (*least, *most) {
-        (0, 0) => "exactly as measured".to_owned(),
-        (least, most) => format!("the measured values are {} to {}", percent(least), percent(most)),
-    };
+    let apart = apart(compared, growth, line, closed);
     let (formula, values, about) = (&closed.formula, join(&formula), &closed.about);
     format!("{who}{power}. Theory: {formula} = {values}, {apart}. This formula counts {about}")
+}
+
+/// How far the measured values are from a formula. A formula for means is compared with means, as in its table.
+fn apart(compared: &Compared, growth: &Growth, line: &Line, closed: &Closed) -> String {
+    let of_mean = |point: &Point| {
+        let mut all = compared.contenders.get(point.contender)?.theory.iter();
+        let one = all.find(|one| one.measure == growth.measure && one.formula == closed.formula)?;
+        Some(((one.mean / one.predicted - 1.0) * 1_000.0).round() as i64)
+    };
+    let of_median = |(point, value): (&Point, &u64)| {
+        let apart = i128::from(point.value.median) - i128::from(*value);
+        i64::try_from(apart * 1_000 / i128::from(*value).max(1)).ok()
+    };
+    let (statistic, apart): (&str, Vec<i64>) = match line.points.iter().map(of_mean).collect() {
+        Some(apart) => ("means", apart),
+        None => ("values", line.points.iter().zip(&closed.values).filter_map(of_median).collect()),
+    };
+    match (*apart.iter().min().unwrap_or(&0), *apart.iter().max().unwrap_or(&0)) {
+        (0, 0) => "exactly as measured".to_owned(),
+        (least, most) if least == most => format!("the measured {statistic} are {}", percent(most)),
+        (least, most) => {
+            format!("the measured {statistic} are {} to {}", percent(least), percent(most))
+        }
+    }
 }
 
 fn signed_power(thousandths: i64) -> String {
@@ -191,7 +229,6 @@ fn percent(thousandths: i64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use results::measure::Measure;
 
     #[test]
     fn what_is_shown_is_measured() {

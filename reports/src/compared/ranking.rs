@@ -1,5 +1,7 @@
 //! Which contenders are clearly better or worse in a measure.
 
+use crate::measured::bound;
+use crate::words::count;
 use results::CompactSort;
 use results::compared::median::{FEWEST, between};
 use results::compared::{Compared, Contender, own_measures};
@@ -8,6 +10,9 @@ use results::measure::Better;
 
 /// A difference of at most a tenth is not worth a sentence.
 const TENTH: f64 = 1.1;
+/// Common measures of which neither less nor more is better.
+const NEUTRAL: [&str; 6] =
+    ["operations", "commits", "commits-after-heal", "overtakes", "transactions", "committed"];
 const MILLION: u128 = 1_000_000;
 
 /// The name of a measure without its statistic.
@@ -18,8 +23,14 @@ pub(super) fn name(measure: &str) -> &str {
 /// Which values are better. None if the protocol that declares the measure does not say it.
 pub(super) fn better(compared: &Compared, measure: &str) -> Option<Better> {
     match own_measures(&compared.contenders).iter().find(|one| one.measure.name == name(measure)) {
+        _ if measure.ends_with(".count") => None,
         Some(own) => own.question.map(|(_, better)| better),
         None if ["ok", "reads", "writes", "throughput"].contains(&measure) => Some(Better::More),
+        None if NEUTRAL.contains(&measure)
+            || measure.ends_with("-reads") && measure != "dirty-reads" =>
+        {
+            None
+        }
         None => Some(Better::Less),
     }
 }
@@ -43,6 +54,15 @@ pub(super) fn median(contender: &Contender, measure: &str) -> Option<u64> {
     let values: Vec<u64> =
         contender.measured.keys().filter_map(|seed| value(contender, *seed, measure)).collect();
     (!values.is_empty()).then(|| between(values).median)
+}
+
+/// The median with its unit, and with `≥` if it is a wait that never ended.
+pub(super) fn shown(contender: &Contender, measure: &str) -> Option<String> {
+    let median = median(contender, measure)?;
+    match measure.ends_with(".count") {
+        true => Some(count(median)),
+        false => Some(bound(contender.summary.measure(name(measure))?, median)),
+    }
 }
 
 /// Ranks all contenders.
@@ -91,6 +111,9 @@ pub(super) fn is_behind(compared: &Compared, measure: &str, best: &[usize], plac
 
 /// Whether the lower of two medians is a wait that never ended. Its true value may then be the higher one.
 pub(super) fn is_open(measure: &str, both: [&Contender; 2]) -> bool {
+    if measure.ends_with(".count") {
+        return false;
+    }
     let lowest = both.iter().filter_map(|one| median(one, measure)).min();
     both.iter().any(|one| {
         let own = median(one, measure).filter(|own| Some(*own) == lowest);

@@ -1,141 +1,152 @@
 //! The table of a comparison: a row for each contender, and a column for each main measure.
 
-use super::{answer, ranking, shown, state};
+use super::{answer, ranking, shown, state, subject};
 use crate::colour::{BAD, DIM, GOOD};
+use crate::columns::blocks;
 use crate::layout::Layout;
-use crate::measured::bound;
 use crate::verdict::standing;
-use crate::words::{cut, width, wrap};
+use crate::words::{join, whole, width, wrap};
 use anstyle::Style;
 use results::CompactSort;
 use results::compared::Compared;
 use results::json::compared::State;
 
-struct Column {
-    /// The name in two lines, and then a cell for each contender.
-    cells: Vec<(String, Style)>,
-    is_number: bool,
+/// The medians of a measure.
+pub(super) struct Column {
+    pub measure: String,
+    /// For each contender: the value, and a mark or a blank.
+    pub cells: Vec<(String, Style)>,
+    /// Whether the answer names the measure.
+    is_named: bool,
+    is_clear: bool,
 }
 
 impl Column {
-    fn new(
-        head: [&str; 2],
-        cells: impl Iterator<Item = (String, Style)>,
-        is_number: bool,
-    ) -> Column {
-        Column {
-            cells: head.into_iter().map(|text| (text.to_owned(), DIM)).chain(cells).collect(),
-            is_number,
-        }
-    }
-
-    /// With the gap before it.
+    /// With the gap before it, and the place of the marks.
     fn width(&self) -> usize {
-        self.cells.iter().map(|(text, _)| width(text)).max().unwrap_or(0)
-            + if self.is_number { 1 } else { 2 }
+        let cells = self.cells.iter().map(|(text, _)| width(text));
+        cells.fold(width(&self.measure) + 1, usize::max) + 1
     }
 }
 
-/// The table with as many measures as fit, and what its marks mean.
-pub(super) fn text(compared: &Compared, layout: Layout) -> String {
-    let names =
-        compared.contenders.iter().map(|one| (cut(&one.name, layout.width * 2 / 5), Style::new()));
-    let checks = compared.contenders.iter().map(|one| {
-        let found = standing(&one.summary);
-        let style = match found.state {
-            State::Passed => GOOD,
-            State::Unknown | State::NotJudged => DIM,
-            State::Broken | State::Missed | State::Failed | State::Unserved => BAD,
-        };
-        (state(&found).to_owned(), style)
-    });
-    let mut columns =
-        vec![Column::new(["", ""], names, false), Column::new(["", "checks"], checks, false)];
-    let room = layout.width.saturating_sub(columns.iter().map(Column::width).sum());
-    columns.extend(measures(compared, room));
+/// All columns. Those of the answer are first.
+pub(super) fn columns(compared: &Compared) -> Vec<Column> {
+    let (named, shown) = (answer::measures(compared), shown(compared));
+    let measures = subject::once(named.iter().chain(&shown).map(String::as_str));
+    measures.iter().filter_map(|one| column(compared, one, named.contains(one))).collect()
+}
+
+/// The table, and what its marks mean. It has the measures of the answer, and the others that fit or `all` of them.
+pub(super) fn text(compared: &Compared, all: bool, layout: Layout) -> String {
+    let names: Vec<String> = compared.contenders.iter().map(|one| whole(&one.name)).collect();
+    let checks: Vec<(&str, Style)> = compared.contenders.iter().map(check).collect();
+    // A long name gets a line of its own.
+    let fitting = names.iter().map(|name| width(name)).filter(|name| *name <= layout.width * 2 / 5);
+    let left = fitting.max().unwrap_or(0);
+    let middle = checks.iter().map(|(text, _)| text.len()).fold("checks".len(), usize::max);
+    let room = layout.width.saturating_sub(left + middle + 4);
+    let (columns, left_out) = fit(columns(compared), if all { usize::MAX } else { room });
+    let widths: Vec<usize> = columns.iter().map(Column::width).collect();
+    let paint = |style, text: &str| layout.colour.paint(style, text);
     let mut out = String::new();
-    for row in 0..compared.contenders.len() + 2 {
-        let mut line = String::new();
-        for column in &columns {
-            let (text, style) = &column.cells[row];
-            let before = if column.is_number { column.width() - width(text) } else { 2 };
-            let after = column.width() - before - width(text.trim_end());
-            line += &format!(
-                "{:before$}{}{:after$}",
-                "",
-                layout.colour.paint(*style, text.trim_end()),
-                ""
-            );
+    for block in blocks(&widths, room) {
+        let is_first = block.start == 0;
+        let row = |name: &str,
+                   (check, style): (&str, Style),
+                   cell: &dyn Fn(&Column) -> (String, Style)| {
+            let check = if is_first { check } else { "" };
+            let mut line = format!("  {name}{}", " ".repeat(left.saturating_sub(width(name))));
+            line += &format!("  {}{}", paint(style, check), " ".repeat(middle - check.len()));
+            for column in &columns[block.clone()] {
+                let (text, style) = cell(column);
+                let (before, value) = (column.width() - width(&text), text.trim_end());
+                line += &format!("{:before$}{}{}", "", paint(style, value), &text[value.len()..]);
+            }
+            format!("{}\n", line.trim_end())
+        };
+        out += if is_first { "" } else { "\n" };
+        out += &row("", ("checks", DIM), &|column| (format!("{} ", column.measure), DIM));
+        for (place, name) in names.iter().enumerate() {
+            let is_long = width(name) > left;
+            out.extend(is_long.then(|| format!("  {name}\n")));
+            let name = if is_long { "" } else { name };
+            out += &row(name, checks[place], &|column| column.cells[place].clone());
         }
-        out += &format!("{}\n", line.trim_end());
     }
+    let mut notes = legend(&columns);
+    if !left_out.is_empty() {
+        notes += &format!("\nLeft out: {}. --verbose shows all columns.", join(&left_out));
+    }
+    for line in wrap(&notes, layout.width - 2) {
+        out += &format!("  {}\n", paint(DIM, &line));
+    }
+    out
+}
+
+fn check(contender: &results::compared::Contender) -> (&'static str, Style) {
+    let found = standing(&contender.summary);
+    let style = match found.state {
+        State::Passed => GOOD,
+        State::Unknown | State::NotJudged => DIM,
+        State::Broken | State::Missed | State::Failed | State::Unserved => BAD,
+    };
+    (state(&found), style)
+}
+
+/// The columns of the answer and the others that fit, and the names of the rest. Clear differences have priority.
+fn fit(columns: Vec<Column>, mut room: usize) -> (Vec<Column>, Vec<String>) {
+    let mut order: Vec<usize> = (0..columns.len()).collect();
+    order.compact_sort_by_key(|place| (!columns[*place].is_named, !columns[*place].is_clear));
+    order.retain(|place| {
+        let column = &columns[*place];
+        let stays = column.is_named || column.width() <= room;
+        room = room.saturating_sub(if stays { column.width() } else { 0 });
+        stays
+    });
+    let (mut kept, mut left_out) = (Vec::new(), Vec::new());
+    for (place, column) in columns.into_iter().enumerate() {
+        if order.contains(&place) { kept.push(column) } else { left_out.push(column.measure) }
+    }
+    (kept, left_out)
+}
+
+/// What the values and the marks of these columns mean.
+pub(super) fn legend(columns: &[Column]) -> String {
     let mut notes = vec!["Each value is the median of the runs."];
     let marks = [
         ('*', "* best, ! clearly worse."),
         ('≥', "≥ at least: the wait never ended."),
         ('^', "^ clearly higher."),
     ];
-    let cells =
-        || columns.iter().filter(|column| column.is_number).flat_map(|column| &column.cells);
-    notes.extend(
-        marks
-            .iter()
-            .filter(|(mark, _)| cells().any(|cell| cell.0.contains(*mark)))
-            .map(|(_, note)| *note),
-    );
-    if cells().any(|(text, _)| text.contains("p50") || text.contains("p99")) {
+    for (mark, note) in marks {
+        let mut cells = columns.iter().flat_map(|column| &column.cells);
+        notes.extend(cells.any(|(text, _)| text.contains(mark)).then_some(note));
+    }
+    if columns.iter().any(|one| one.measure.ends_with("p50") || one.measure.ends_with("p99")) {
         notes.push("p50, p99: 50 % or 99 % of a run's values are at most this.");
     }
-    for line in wrap(&notes.join(" "), layout.width - 2) {
-        out += &format!("  {}\n", layout.colour.paint(DIM, &line));
-    }
-    out
+    notes.join(" ")
 }
 
-/// The columns that fit. Measures of the answer have priority, and then those with a clear difference.
-fn measures(compared: &Compared, mut room: usize) -> Vec<Column> {
-    let named: Vec<String> =
-        answer::phrases(compared).into_iter().filter_map(|phrase| phrase.basis).collect();
-    let mut all = Vec::new();
-    for (place, measure) in shown(compared).iter().enumerate() {
-        let Some((column, is_clear)) = column(compared, measure) else { continue };
-        let is_main = named.contains(measure) || measure == "latency.p50";
-        all.push(((!is_main, !is_clear, place), column));
+/// The column of a measure. None if there is nothing to compare, and the answer does not name it.
+fn column(compared: &Compared, measure: &str, is_named: bool) -> Option<Column> {
+    let medians = || compared.contenders.iter().filter_map(|one| ranking::median(one, measure));
+    if !is_named && (medians().count() < 2 || medians().all(|median| median == 0)) {
+        return None;
     }
-    all.compact_sort_by_key(|(priority, _)| *priority);
-    all.retain(|(_, column)| room.checked_sub(column.width()).map(|left| room = left).is_some());
-    all.compact_sort_by_key(|((.., place), _)| *place);
-    all.into_iter().map(|(_, column)| column).collect()
-}
-
-/// The column of a measure, and whether it has a clear difference. None if there is nothing to compare.
-fn column(compared: &Compared, measure: &str) -> Option<(Column, bool)> {
-    let medians: Vec<Option<u64>> =
-        compared.contenders.iter().map(|one| ranking::median(one, measure)).collect();
-    medians.iter().flatten().find(|median| **median > 0)?;
-    medians.iter().flatten().nth(1)?;
     let (ranked, has_best) =
         (ranking::of_all(compared, measure), ranking::better(compared, measure).is_some());
-    let cells =
-        compared.contenders.iter().zip(medians).enumerate().map(|(place, (one, median))| {
-            let Some((all, median)) = one.summary.measure(ranking::name(measure)).zip(median)
-            else {
-                return ("- ".to_owned(), DIM);
-            };
-            let (mark, style) = match (ranked.best.contains(&place), has_best) {
-                _ if ranked.apart.is_none() => (' ', Style::new()),
-                (true, true) => ('*', GOOD),
-                _ if !ranking::is_behind(compared, measure, &ranked.best, place) => {
-                    (' ', Style::new())
-                }
-                (_, true) => ('!', BAD),
-                (_, false) => ('^', Style::new()),
-            };
-            (format!("{}{mark}", bound(all, median)), style)
-        });
-    // The name breaks where both lines get shortest.
-    let breaks = measure.match_indices(['-', '.']).map(|(at, _)| at);
-    let at = breaks.min_by_key(|at| (measure.len() - at).max(*at)).unwrap_or(0);
-    let head = [&measure[..at], &measure[at..]].map(|line| format!("{line} "));
-    Some((Column::new([&head[0], &head[1]], cells, true), ranked.apart.is_some()))
+    let cells = compared.contenders.iter().enumerate().map(|(place, one)| {
+        let Some(value) = ranking::shown(one, measure) else { return ("- ".to_owned(), DIM) };
+        let (mark, style) = match (ranked.best.contains(&place), has_best) {
+            _ if ranked.apart.is_none() => (' ', Style::new()),
+            (true, true) => ('*', GOOD),
+            _ if !ranking::is_behind(compared, measure, &ranked.best, place) => (' ', Style::new()),
+            (_, true) => ('!', BAD),
+            (_, false) => ('^', Style::new()),
+        };
+        (format!("{value}{mark}"), style)
+    });
+    let is_clear = ranked.apart.is_some();
+    Some(Column { measure: measure.to_owned(), cells: cells.collect(), is_named, is_clear })
 }

@@ -1,11 +1,11 @@
 //! A comparison for a terminal.
 
-use super::{answer, completed, differences, grows, ranking, sentence, table, theory};
+use super::{answer, completed, differences, grows, ranking, sentence, setting, table, theory};
 use crate::colour::NAME;
 use crate::layout::Layout;
 use crate::text::{Runs, in_runs, warnings};
-use crate::verdict::{not_judged, standing};
-use crate::words::{counted, join, pad, width, wrap};
+use crate::verdict::{not_judged, nothing_promised, standing};
+use crate::words::{join, pad, width, wrap};
 use results::compared::{Compared, Contender};
 use results::json::compared::State;
 
@@ -14,7 +14,7 @@ pub fn text(compared: &Compared, all: bool, layout: impl Into<Layout>) -> String
     let mut report = Report { layout: layout.into(), out: String::new() };
     report.heading(&answer::text(compared));
     report.out.push('\n');
-    report.out += &table::text(compared, report.layout);
+    report.out += &table::text(compared, all, report.layout);
     report.notes(compared);
     report.theory(&theory::tables(compared));
     report.growth(compared, all);
@@ -24,20 +24,10 @@ pub fn text(compared: &Compared, all: bool, layout: impl Into<Layout>) -> String
     if completed(compared) == 0 {
         return report.out;
     }
-    let scenarios: Vec<String> = compared.scenarios.iter().map(|(name, _)| name.clone()).collect();
-    let runs = counted(completed(compared), "run");
-    let title = match compared.scenarios.as_slice() {
-        [(_, title)] => format!(" ({title})"),
-        _ => String::new(),
-    };
     let more =
         if all { "" } else { " --verbose compares each one with the first, in all measures." };
     report.out.push('\n');
-    report.hanging(
-        "",
-        0,
-        &format!("{runs} of each, with the same seeds, in {}{title}.{more}", join(&scenarios)),
-    );
+    report.hanging("", 0, &(setting(compared) + more));
     report.out + "\n"
 }
 
@@ -81,8 +71,7 @@ impl Report {
 
     /// How measures grow with the swept setting: those of the answer, and those with a formula.
     fn growth(&mut self, compared: &Compared, all: bool) {
-        let named: Vec<String> =
-            answer::phrases(compared).into_iter().filter_map(|phrase| phrase.basis).collect();
+        let named = answer::measures(compared);
         let lines = compared
             .growth
             .iter()
@@ -95,7 +84,7 @@ impl Report {
                 self.out.push('\n');
                 self.heading("How the measures grow");
             }
-            self.hanging("  ", 4, &grows(growth, line));
+            self.hanging("  ", 4, &grows(compared, growth, line));
         }
     }
 
@@ -163,6 +152,7 @@ fn notes(Contender { summary, .. }: &Contender) -> Vec<String> {
         all.extend((unknown > 0).then(|| format!("{name} is undecided in {}", runs(unknown))));
     }
     all.extend(not_judged(summary).filter(|_| found.state == State::NotJudged));
+    all.extend(nothing_promised(summary).filter(|_| found.state == State::NotJudged));
     let unserved = summary.measure("recovery").and_then(|measure| measure.never_ended);
     all.extend(
         unserved.map(|waits| format!("the cluster never served again in {}", runs(waits.count))),

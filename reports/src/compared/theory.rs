@@ -38,6 +38,23 @@ fn row(name: &str, &Theory { predicted, mean, margin, .. }: &Theory) -> [String;
         name.to_owned(),
         format!("{predicted:.digits$}"),
         format!("{mean:.digits$}{margin}"),
-        format!("{:+.digits$}", mean - predicted),
+        difference(mean - predicted, digits),
     ]
+}
+
+/// What is rounded to 0 has no sign.
+fn difference(value: f64, digits: usize) -> String {
+    let text = format!("{value:+.digits$}");
+    if text.contains(|c| matches!(c, '1'..='9')) { text } else { text[1..].to_owned() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::difference;
+
+    #[test]
+    fn zero_has_no_sign() {
+        let shown = [-0.000_01, 0.0, 0.000_04, -0.000_1, 10.0].map(|value| difference(value, 4));
+        assert_eq!(shown, ["0.0000", "0.0000", "0.0000", "-0.0001", "+10.0000"]);
+    }
 }

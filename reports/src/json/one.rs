@@ -27,7 +27,7 @@ pub(super) fn run(outcome: &outcome::Outcome) -> Outcome {
         schema: "splitbrain.outcome/1".into(),
         seed: outcome.seed,
         nodes: outcome.nodes,
-        verdict: outcome.verdict(),
+        verdict: crate::verdict::of_run(outcome),
         digest: hex(outcome.digest),
         steps: outcome.steps,
         lasted: outcome.lasted,

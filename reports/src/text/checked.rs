@@ -13,9 +13,6 @@ use std::collections::BTreeSet;
 /// The maximum number of examples for properties that are not promised.
 const EXAMPLES: usize = 3;
 
-/// Users of a lock want to know these results even if they are not promised.
-const ALWAYS: [&str; 2] = ["mutual-exclusion", "fenced"];
-
 /// Rows under one heading.
 pub(super) struct Section {
     pub(super) heading: String,
@@ -48,7 +45,9 @@ pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section>
     if promised.is_empty() {
         sections[0].notes.push("none".to_owned());
     }
-    let rows: Vec<Row> = others.iter().filter_map(|one| beyond(summary, details, one)).collect();
+    let mut rows: Vec<Row> =
+        others.iter().filter_map(|one| beyond(summary, details, one)).collect();
+    rows.compact_sort_by_key(|row| row.style != WARN);
     sections.push(Section {
         heading: "Also checked, but not promised under these faults".to_owned(),
         rows,
@@ -73,9 +72,7 @@ fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally
     let (mut rows, mut held, mut open) = (Vec::new(), Vec::new(), Vec::new());
     for tally in promised {
         let (runs, about) = (Runs::of(summary, tally), meaning(tally, summary, details));
-        let is_inner = general(&tally.property).is_none()
-            && (tally.is_internal || tally.detail.is_empty() && tally.evidence.is_none());
-        if is_inner && runs.held + runs.not_judged == runs.all && !details.verbose {
+        if !is_seen(tally) && runs.held + runs.not_judged == runs.all && !details.verbose {
             if runs.is_open() { &mut open } else { &mut held }.push((*tally, runs));
             continue;
         }
@@ -129,12 +126,17 @@ fn result(runs: &Runs) -> (String, Style) {
     }
 }
 
-/// A property that is not promised under the faults of the scenario, if it failed or everything is listed.
+/// A property that is not promised under the faults of the scenario, if it failed, if users of the protocol know it,
+/// or if everything is listed.
 fn beyond(summary: &Summary, details: &Details<'_>, tally: &PropertyTally) -> Option<Row> {
     let runs = Runs::of(summary, tally);
     let failed = runs.unpromised + runs.broken;
     let (result, style) = match failed {
-        0 if !details.verbose && !ALWAYS.contains(&tally.property.as_str()) => return None,
+        0 if !details.verbose && !is_seen(tally) => return None,
+        0 if !details.verbose && runs.is_open() && !is_general(&tally.property) => return None,
+        0 if runs.unknown > 0 => {
+            (format!("undecided in {}", of_runs(runs.unknown, runs.all)), WARN)
+        }
         0 if runs.is_open() => ("not judged".to_owned(), Style::new()),
         0 => (of_runs(runs.held, runs.all), Style::new()),
         _ => (format!("failed in {}", of_runs(failed, runs.all)), WARN),
@@ -162,6 +164,12 @@ fn examples(summary: &Summary, all: bool) -> Vec<(String, String)> {
         (text, breach.replay.clone())
     });
     told.collect()
+}
+
+/// Whether users of a protocol can see a property fail. The others are rules inside the protocol.
+pub(crate) fn is_seen(tally: &PropertyTally) -> bool {
+    is_general(&tally.property)
+        || !tally.is_internal && (!tally.detail.is_empty() || tally.evidence.is_some())
 }
 
 /// Whether a property means the same for every protocol.

@@ -3,7 +3,7 @@
 use crate::colour::{BAD, GOOD, NAME, WARN};
 use crate::layout::Layout;
 use crate::verdict::{headline, meant};
-use crate::words::{counted, cut, join, wrap};
+use crate::words::{counted, cut, join, whole, width, wrap};
 use anstyle::Style;
 use results::outcome::Verdict;
 use results::summary::{Expectation, Summary};
@@ -15,7 +15,8 @@ const INDENT: usize = 7;
 /// The verdict, the title, and what a reader must know to understand them. `planted` are bugs of the scenario itself.
 pub(super) fn text(summary: &Summary, planted: &[String], layout: Layout) -> String {
     let meant = meant(summary);
-    let mut out = verdict(word(summary.verdict()), &summary.scenario, &headline(summary), layout);
+    let mut out =
+        verdict(word(crate::verdict::of(summary)), &summary.scenario, &headline(summary), layout);
     for text in [summary.title.clone(), lesson(summary, &meant, planted)] {
         if !text.is_empty() {
             lines(&mut out, &text, layout);
@@ -53,24 +54,25 @@ fn word(verdict: Verdict) -> (&'static str, Style) {
 }
 
 /// `HOLDS  raft/soak: all 100 runs kept every promise`. Scripts search for the first word.
+///
+/// The name is never cut: its end distinguishes the variants. If it is longer than a line, it continues below.
 fn verdict((word, style): (&str, Style), name: &str, result: &str, layout: Layout) -> String {
-    let name = cut(name, layout.width / 2);
-    let whole = format!("{word} {name}: {result}");
-    let mut text = wrap(&whole, layout.width).into_iter();
+    let (mut out, mut before) = (layout.colour.paint(style, word) + " ", word.len() + 1);
+    let mut name = whole(name);
+    while before + width(&name) >= layout.width {
+        let fitting = cut(&name, layout.width - before).chars().count() - 1;
+        let end = name.char_indices().nth(fitting.max(1)).map_or(name.len(), |(at, _)| at);
+        let rest = name.split_off(name[..end].rfind('@').filter(|at| *at > 0).unwrap_or(end));
+        out += &format!("{}\n{:INDENT$}", layout.colour.paint(NAME, &name), "");
+        (name, before) = (rest, INDENT);
+    }
+    // The result is wrapped behind a word that is as long as what stands before it.
+    let start = "-".repeat(before + width(&name) + 1);
+    let mut text = wrap(&format!("{start} {result}"), layout.width).into_iter();
     let first = text.next().unwrap_or_default();
-    let rest: String = text.collect::<Vec<_>>().join(" ");
-    let plain = first.strip_prefix(word).and_then(|line| line.strip_prefix(' '));
-    let line = match plain.and_then(|line| line.strip_prefix(name.as_str())) {
-        Some(end) => {
-            format!(
-                "{} {}{end}",
-                layout.colour.paint(style, word),
-                layout.colour.paint(NAME, &name)
-            )
-        }
-        None => first,
-    };
-    let mut out = format!("{}\n", line.trim_end());
+    let end = first.get(start.len()..).unwrap_or_default();
+    out += &format!("{}:{end}\n", layout.colour.paint(NAME, &name));
+    let rest = text.collect::<Vec<_>>().join(" ");
     if !rest.is_empty() {
         lines(&mut out, &rest, layout);
     }
@@ -120,7 +122,18 @@ fn lesson(summary: &Summary, meant: &[&Expectation], planted: &[String]) -> Stri
 mod tests {
     use super::*;
     use crate::colour::Colour;
-    use crate::words::width;
+
+    #[test]
+    fn a_long_name_stays_whole() {
+        for length in 0..130 {
+            let name = format!("{}.toml@{}", "f".repeat(length), "timeout-150ms..300ms-".repeat(3));
+            let layout = Layout::new(Colour::Never, Some(60));
+            let text = verdict(("BROKEN", BAD), &name, "2 of 3 runs failed", layout);
+            assert!(text.lines().all(|line| width(line) <= 60), "{text}");
+            let letters: String = text.split_whitespace().collect();
+            assert_eq!(letters, format!("BROKEN{name}:2of3runsfailed"));
+        }
+    }
 
     #[test]
     fn a_long_verdict_continues_below() {

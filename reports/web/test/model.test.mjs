@@ -171,8 +171,10 @@ describe("a run", () => {
 describe("words", () => {
   test("times and counts", async () => {
     const { count, exactly, moment, span } = await load("page/words.ts");
-    assert.deepEqual([0, 12, 1500, 12_340_000, 1_234_000_000, 3.6e12].map(span), ["0s", "12ns", "1.5µs", "12.3ms", "1.23s", "3\u202f600s"]);
+    assert.deepEqual([0, 12, 1500, 12_340_000, 1_234_000_000, 3.6e12].map(span), ["0s", "12ns", "1.5µs", "12.3ms", "1.23s", "1h"]);
     assert.deepEqual([moment(7_578_123_456), exactly(7_578_123_456)], ["7.578s", "7.578123s"]);
+    const long = 1_008_000_029_000_000;
+    assert.deepEqual([moment(long), span(long), exactly(long)], ["11d16h", "11d16h", "11d16h0.029s"]);
     assert.deepEqual([0, 999, 1000, 1234567].map(count), ["0", "999", "1\u202f000", "1\u202f234\u202f567"]);
   });
 

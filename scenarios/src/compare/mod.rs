@@ -11,6 +11,7 @@ mod theory;
 
 pub use matrix::matrix;
 
+use crate::format::Statistic;
 use crate::measured;
 use crate::run::Runner;
 use crate::tally::Collector;
@@ -18,8 +19,8 @@ use sim_core::compared::median::{FEWEST, between};
 use sim_core::compared::{Compared, Contender, Difference, Rhythms, own_measures};
 use sim_core::measure::{Measure, Unit, with_own};
 use sim_core::measured::Measured as Number;
-use sim_core::outcome::{Outcome, Prediction, Rhythm};
-use std::collections::BTreeMap;
+use sim_core::outcome::{Outcome, Prediction, Rhythm, Samples};
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Mutex;
 use std::sync::atomic::AtomicBool;
@@ -50,9 +51,9 @@ pub fn compare(
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
 ) -> Compared {
-    let mut contenders = Vec::new();
+    let (mut contenders, wanted) = (Vec::new(), expected_statistics(runners));
     for ((name, runner), (collected, each)) in
-        runners.iter().zip(in_turns(runners, &seeds, stop, seen))
+        runners.iter().zip(in_turns(runners, &seeds, &wanted, stop, seen))
     {
         let summary = collected.sum_up(runner, seeds.start);
         let each = each.into_inner().unwrap_or_default();
@@ -78,10 +79,11 @@ pub fn compare(
     }
     let mut differences = Vec::new();
     if let [first, others @ ..] = contenders.as_slice() {
+        let quantities = quantities(&contenders);
         for (place, other) in others.iter().enumerate() {
-            for (name, unit) in quantities(&contenders) {
+            for (name, unit) in &quantities {
                 let (first, other) = (&first.measured, &other.measured);
-                differences.extend(difference(&name, unit, place + 1, first, other));
+                differences.extend(difference(name, *unit, place + 1, first, other));
             }
         }
     }
@@ -94,6 +96,7 @@ pub fn compare(
 fn in_turns(
     runners: &[(String, Runner<'_>)],
     seeds: &Range<u64>,
+    wanted: &[(String, Statistic)],
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
 ) -> Vec<Runs> {
@@ -106,7 +109,7 @@ fn in_turns(
             let more = runner.collect(from..to, stop, &|_, outcome| {
                 seen(outcome);
                 let (rhythm, predictions) = (outcome.rhythm.clone(), outcome.predictions.clone());
-                let kept = Kept { measured: of_one(outcome), rhythm, predictions };
+                let kept = Kept { measured: of_one(outcome, wanted), rhythm, predictions };
                 if let Ok(mut each) = each.lock() {
                     each.insert(outcome.seed, kept);
                 }
@@ -143,24 +146,55 @@ fn together<'a>(each: impl Iterator<Item = &'a Rhythm>) -> Rhythms {
     all
 }
 
-/// The measures to compare, in the order of the catalogue.
-fn quantities(contenders: &[Contender]) -> impl Iterator<Item = (String, Unit)> {
-    with_own(&own_measures(contenders)).into_iter().flat_map(|measure| {
-        let Measure { name, unit, distribution, .. } = *measure;
-        let names = match distribution {
-            true => STATISTICS.iter().map(|of| format!("{name}.{of}")).collect(),
-            false => vec![name.to_owned()],
-        };
-        names.into_iter().map(move |name| (name, unit))
-    })
+/// The statistics that the scenarios expect something of, each with its measure. They are compared, too.
+fn expected_statistics(runners: &[(String, Runner<'_>)]) -> Vec<(String, Statistic)> {
+    let mut all = Vec::new();
+    for (_, runner) in runners {
+        let expect = &runner.scenario.expect;
+        let bounds = expect.each.iter().chain(&expect.all).map(|one| (&one.measure, one.statistic));
+        let between = expect.between.iter().map(|one| (&one.measure, one.statistic));
+        for (measure, statistic) in bounds.chain(between) {
+            let wanted = statistic.map(|statistic| (measure.clone(), statistic));
+            all.extend(wanted.filter(|wanted| !all.contains(wanted)));
+        }
+    }
+    all
 }
 
-/// The value of such a measure in a run.
-fn of_one(outcome: &Outcome) -> Measured {
-    let is_compared =
-        |one: &&Number| one.statistic.is_empty() || STATISTICS.contains(&one.statistic);
+/// The measures to compare, in the order of the catalogue.
+fn quantities(contenders: &[Contender]) -> Vec<(String, Unit)> {
+    let runs = || contenders.iter().flat_map(|one| one.measured.values());
+    let measured: BTreeSet<&String> = runs().flat_map(BTreeMap::keys).collect();
+    let mut all = Vec::new();
+    for &Measure { name, unit, .. } in with_own(&own_measures(contenders)) {
+        all.push((name.to_owned(), unit));
+        for statistic in Statistic::ALL {
+            let unit = if statistic == Statistic::Count { Unit::Count } else { unit };
+            all.push((format!("{name}.{}", statistic.name()), unit));
+        }
+    }
+    all.retain(|(name, _)| measured.contains(name));
+    all
+}
+
+/// The values of these measures in a run.
+fn of_one(outcome: &Outcome, wanted: &[(String, Statistic)]) -> Measured {
+    let is_compared = |one: &&Number| {
+        let is_it = |(name, of): &(String, Statistic)| {
+            name == one.measure.name && of.name() == one.statistic
+        };
+        one.statistic.is_empty() || STATISTICS.contains(&one.statistic) || wanted.iter().any(is_it)
+    };
     let measured = measured::of_run(outcome);
-    measured.iter().filter(is_compared).map(|one| (one.name(), one.value)).collect()
+    let mut all: Measured =
+        measured.iter().filter(is_compared).map(|one| (one.name(), one.value)).collect();
+    for (name, _) in wanted.iter().filter(|(_, statistic)| *statistic == Statistic::Mean) {
+        let Some(Samples(samples)) = outcome.samples.get(name) else { continue };
+        let sum: u128 = samples.iter().copied().map(u128::from).sum();
+        let mean = sum.checked_div(samples.len() as u128);
+        all.extend(mean.map(|mean| (format!("{name}.mean"), mean as u64)));
+    }
+    all
 }
 
 /// The difference of two contenders in one measure; none if too few seeds have it for both.

@@ -3,6 +3,7 @@
 use super::bound::{OPS, Op};
 use super::expect::Statistic;
 use super::value::suggestion;
+use crate::near;
 use std::fmt;
 
 /// A comparison of two that ran the same scenario: `pbft > 3 x raft`.
@@ -46,7 +47,8 @@ impl Comparison {
                 _ => return unclear("before `x` there must be a positive number"),
             },
         };
-        let kinds = (contenders.kind(left)?, contenders.kind(right)?);
+        let (left, right) = (contenders.spelt(left), contenders.spelt(right));
+        let kinds = (contenders.kind(&left)?, contenders.kind(&right)?);
         if left == right {
             return unclear("both sides are the same");
         }
@@ -57,8 +59,7 @@ impl Comparison {
                 "compare two protocols, two variants, or two such as \"raft@small > raft@large\"";
             return Err((what, help.to_owned()));
         }
-        let (measure, left, right) = (measure.to_owned(), left.to_owned(), right.to_owned());
-        Ok(Comparison { measure, statistic, left, op, factor, right })
+        Ok(Comparison { measure: measure.to_owned(), statistic, left, op, factor, right })
     }
 }
 
@@ -90,6 +91,16 @@ impl Kind {
 }
 
 impl Contenders<'_> {
+    /// The name with its protocol as the catalogue writes it: `2pc@slow` is `two-phase-commit@slow`.
+    fn spelt(&self, name: &str) -> String {
+        let (protocol, variant) = name.split_at(name.find('@').unwrap_or(name.len()));
+        let known = self.protocols.iter().find(|known| near::is_same(known, protocol));
+        match known.filter(|_| self.kind(name).is_err()) {
+            Some(known) => format!("{known}{variant}"),
+            None => name.to_owned(),
+        }
+    }
+
     fn kind(&self, name: &str) -> Result<Kind, (String, String)> {
         if self.variants.iter().any(|variant| variant == name) {
             return Ok(Kind::Variant);

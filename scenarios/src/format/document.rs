@@ -13,9 +13,11 @@ use super::swarm::{Choices, Laid, Swarm};
 use super::value::read as value;
 use super::variants::Variants;
 use super::written::Around;
+use crate::near::ABBREVIATED;
 use common::{Catalogue, Options};
 use sim_core::measure::with_own;
-use toml::de::DeTable;
+use toml::Spanned;
+use toml::de::{DeTable, DeValue};
 
 /// Reads a scenario file. Errors call the file `path`; nothing is read from there.
 ///
@@ -42,7 +44,7 @@ pub fn read(
 
 /// A scenario with all its variants. An error that several variants share is reported once.
 fn whole(text: &str, catalogue: &Catalogue, found: &mut Drafts) -> Option<Scenario> {
-    let table = parse(text, found)?;
+    let table = parse(text, catalogue, found)?;
     if !["variants", "sweep"].iter().any(|section| table.contains_key(*section)) {
         return document(text, table, None, &[], catalogue, found);
     }
@@ -69,10 +71,37 @@ fn whole(text: &str, catalogue: &Catalogue, found: &mut Drafts) -> Option<Scenar
 }
 
 /// The table of a file; nothing if the file is not TOML.
-fn parse<'t>(text: &'t str, found: &mut Drafts) -> Option<DeTable<'t>> {
+fn parse<'t>(text: &'t str, catalogue: &Catalogue, found: &mut Drafts) -> Option<DeTable<'t>> {
     let (table, errors) = DeTable::parse_recoverable(text);
     slips::report(text, &errors, found);
-    errors.is_empty().then(|| table.into_inner())
+    let mut table = errors.is_empty().then(|| table.into_inner())?;
+    if text.contains(ABBREVIATED.0) && catalogue.get(ABBREVIATED.0).is_none() {
+        spell_out(&mut table);
+    }
+    Some(table)
+}
+
+/// Gives the section of an abbreviated protocol its full name, also in `[swarm]`, `[sweep]` and each variant.
+fn spell_out(table: &mut DeTable<'_>) {
+    let (short, full) = ABBREVIATED;
+    if !table.contains_key(full)
+        && let Some((key, value)) = table.remove_entry(short)
+    {
+        table.insert(Spanned::new(key.span(), full.into()), value);
+    }
+    for (key, value) in table.iter_mut() {
+        match (key.get_ref().as_ref(), value.get_mut()) {
+            ("swarm" | "sweep", DeValue::Table(section)) => spell_out(section),
+            ("variants", DeValue::Table(variants)) => {
+                for (_, variant) in variants.iter_mut() {
+                    if let DeValue::Table(variant) = variant.get_mut() {
+                        spell_out(variant);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
 }
 
 /// The scenario of a file with `[swarm]`, with these values chosen.
@@ -82,7 +111,7 @@ fn chosen(
     catalogue: &Catalogue,
     found: &mut Drafts,
 ) -> Option<Scenario> {
-    let table = parse(&swarm.text, found)?;
+    let table = parse(&swarm.text, catalogue, found)?;
     document(&swarm.text, table, swarm.variant, choices, catalogue, found)
 }
 

@@ -80,7 +80,7 @@ fn scenarios(app: &App, args: &Compare) -> Result<Vec<String>, String> {
         return Ok(all.clone());
     }
     match sources::protocols(app.catalogue, &list) {
-        Some(protocols) => sources::comparable(app.catalogue, &protocols).map(|()| vec![list]),
+        Some(protocols) => sources::comparable(app.catalogue, &protocols).map(|_| vec![list]),
         None => {
             // Beside a protocol, an unknown name is probably a misspelt protocol.
             for what in all.iter().filter(|what| !is_protocol(what) && !is_scenario(what)) {

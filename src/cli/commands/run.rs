@@ -12,7 +12,7 @@ use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
 use crate::cli::report::{self, One, Wanted, layout};
 use crate::cli::sources::{self, Source};
-use crate::cli::{strict, terminal};
+use crate::cli::{strict, terminal, twice};
 use reports::known::Known;
 use reports::{json, text};
 use scenarios::between::Side;
@@ -22,7 +22,7 @@ use sim_core::Time;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::{Expectation, Summary};
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
@@ -188,7 +188,7 @@ fn run_one(
     let count = seeds.end - seeds.start;
     let store = FailureStore::new(runner, &source.text, &args.failures);
     let progress = Progress::new(&source.name, count, app.manner.quiet || app.is_json());
-    let unsteady = Mutex::new(BTreeSet::new());
+    let unsteady = Mutex::new(BTreeMap::new());
     let seen = |case: &Case<'_>, outcome: &Outcome| {
         let failed = outcome.verdict() != Verdict::Holds;
         progress.step(failed);
@@ -202,7 +202,7 @@ fn run_one(
             && again.outcome.digest != outcome.digest
             && let Ok(mut unsteady) = unsteady.lock()
         {
-            unsteady.insert(case.seed);
+            unsteady.insert(case.seed, twice::counted_as(runner, outcome));
         }
         if let Some(measures) = &measures {
             measures.see(outcome);
@@ -219,6 +219,7 @@ fn run_one(
     } else {
         summary.never = never_occurred(runner, &seeds, &summary);
     }
+    let differs = twice::judge(runner, &unsteady.into_inner().unwrap_or_default(), &mut summary);
     if args.strict {
         strict::require(&mut summary);
     }
@@ -248,9 +249,14 @@ fn run_one(
         let name = |path: &Path| path_of_one(args, source, runner, path);
         wanted.write(app, &One { runner, case, outcome, trace, reproduce }, &name)?;
     }
-    let mut exit = Exit::of(&summary);
-    if args.twice {
-        exit = exit.max(twice(app, runner, unsteady.into_inner().unwrap_or_default().first()));
+    let exit = Exit::of(&summary);
+    match differs {
+        Some(line) if app.is_json() => terminal::note(&line),
+        Some(line) => app.say(&line),
+        None if args.twice && !app.is_stopped() => {
+            terminal::note("Both runs of every seed were identical");
+        }
+        None => {}
     }
     if let Some(problem) = store.problem() {
         app.complain(&problem);
@@ -283,22 +289,6 @@ fn never_occurred(runner: &Runner<'_>, seeds: &Range<u64>, summary: &Summary) ->
     let mut kinds = campaign::might(runner, seeds.start..end);
     kinds.retain(|kind| summary.fired.iter().all(|fired| fired.kind != *kind));
     kinds
-}
-
-/// Reports the first seed whose two runs differed.
-fn twice(app: &App, runner: &Runner<'_>, seed: Option<&u64>) -> Exit {
-    let Some(unsteady) = seed.map(|seed| runner.unsteady(*seed)) else {
-        if !app.is_stopped() {
-            terminal::note("Both runs of every seed were identical");
-        }
-        return Exit::Held;
-    };
-    let place = unsteady.step.map_or("at the end".into(), |step| format!("at step {step}"));
-    app.say(&format!(
-        "NOT DETERMINISTIC {}: two runs of seed {} differ {place}",
-        runner.name, unsteady.seed
-    ));
-    Exit::Unsteady
 }
 
 /// The path of a file for one run: the path of the command line, with the name of the scenario, the variant or the

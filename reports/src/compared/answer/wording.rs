@@ -1,74 +1,99 @@
-//! How the answer names measures, contenders and faults.
+//! How the answer names measures and contenders.
 
-use crate::compared::main_value;
-use crate::words::{count, counted, cut};
+use crate::compared::{main_value, ranking, subject};
+use crate::words::{count, counted, whole};
+use results::CompactSort;
 use results::compared::{Compared, own_measures};
-use results::fault::FaultKind;
-use results::measure::Headline;
-use std::collections::BTreeSet;
+use results::measure::{Headline, Measure};
 
-/// The most important measures for a choice come first. See [`Wording`].
-#[rustfmt::skip]
-const MAIN: &[(&str, [&str; 3])] = &[
-    ("longest-vacancy", ["leave the lock unused for the shortest time", "leave the lock unused for a shorter time",
-        "leave the lock unused {n} times as long"]),
-    ("latency.p50", ["answer fastest", "answer faster",
-        "take {n} times as long to answer"]),
-    ("messages-per-op", ["send the fewest messages", "send fewer messages",
-        "send {n} times as many messages"]),
-    ("unavailable.p50", ["have the shortest outages", "have shorter outages",
-        "have outages {n} times as long"]),
-    ("failover.p50", ["replace a lost leader fastest", "replace a lost leader faster",
-        "take {n} times as long to replace a lost leader"]),
-    ("latency.p99", ["have the fastest slow answers", "have faster slow answers",
-        "take {n} times as long for the slowest answers"]),
-    ("syncs-per-op", ["need the fewest disk syncs", "need fewer disk syncs",
-        "need {n} times as many disk syncs"]),
-    ("recovery.p50", ["recover fastest", "recover faster",
-        "take {n} times as long to recover"]),
-    ("in-doubt.p50", ["resolve transactions fastest", "resolve transactions faster",
-        "leave transactions in doubt {n} times as long"]),
-    ("bytes-per-op", ["send the fewest bytes", "send fewer bytes",
-        "send {n} times as many bytes"]),
-    ("ok", ["complete the most operations", "complete more operations",
-        "complete {n} times as many operations"]),
-    ("election-time.p50", ["elect a leader fastest", "elect a leader faster",
-        "take {n} times as long to elect a leader"]),
-    ("messages-per-election", ["need the fewest messages to elect a leader", "need fewer messages to elect a leader",
-        "need {n} times as many messages to elect a leader"]),
-    ("elections", ["hold the fewest elections", "hold fewer elections",
-        "hold {n} times as many elections"]),
+/// What contenders do that have `{n}` times as much of a measure, with the verb first and in the plural.
+const TIMES: [(&str, &str); 14] = [
+    ("longest-vacancy", "leave the lock unused {n} times as long"),
+    ("latency.p50", "take {n} times as long to answer"),
+    ("messages-per-op", "send {n} times as many messages"),
+    ("unavailable.p50", "leave clients without any answer {n} times as long"),
+    ("failover.p50", "take {n} times as long to replace a lost leader"),
+    ("latency.p99", "take {n} times as long for the slowest answers"),
+    ("syncs-per-op", "need {n} times as many disk syncs"),
+    ("recovery.p50", "take {n} times as long to recover"),
+    ("in-doubt.p50", "leave transactions in doubt {n} times as long"),
+    ("bytes-per-op", "send {n} times as many bytes"),
+    ("ok", "complete {n} times as many operations"),
+    ("election-time.p50", "take {n} times as long to elect a leader"),
+    ("messages-per-election", "need {n} times as many messages to elect a leader"),
+    ("elections", "hold {n} times as many elections"),
 ];
 
 /// Measures that show nearly the same as a more important one. The answer does not name both.
-pub(super) const ALIKE: [(&str, &str); 2] =
-    [("bytes-per-op", "messages-per-op"), ("election-time.p50", "failover.p50")];
+pub(super) const ALIKE: [(&str, &str); 5] = [
+    ("bytes-per-op", "messages-per-op"),
+    ("election-time.p50", "failover.p50"),
+    ("latency.p99", "latency.p50"),
+    ("unavailable.p50", "latency.p50"),
+    ("ok", "latency.p50"),
+];
 
-/// What contenders do, with the verb first and in the plural.
-pub(super) struct Wording {
+/// The measures that count lost or wrong data: the name, what contenders do, and the property that forbids it.
+const DAMAGES: [(&str, &str, &str); 8] = [
+    ("lost-writes", "lose acknowledged writes", "no-lost-write"),
+    ("lost-updates", "lose updates", "no-lost-update"),
+    ("overdraft", "pay out money beyond the balance", ""),
+    ("paid-out", "pay out money beyond the balances", ""),
+    ("oversold-seats", "sell more tickets than seats", ""),
+    ("lost-likes", "lose confirmed likes", ""),
+    ("resurrections", "bring deleted values back", "no-resurrection"),
+    ("done-twice", "do work twice", "each-once"),
+];
+
+/// A measure of which any value above 0 is a loss.
+pub(super) struct Damage {
     pub measure: String,
-    /// The best of many, and the better of two.
-    pub most: String,
-    pub more: String,
-    /// Those that have `{n}` times as much.
-    pub times: String,
+    /// What contenders do, with the verb first and in the plural.
+    pub words: String,
+    pub property: String,
 }
 
-/// The costs that the protocols declare, and then the main measures.
-pub(super) fn measures(compared: &Compared) -> Vec<Wording> {
+/// The harms that the protocols declare, and the common ones. Those that the scenario is about are first.
+pub(super) fn damages(compared: &Compared) -> Vec<Damage> {
     let mut all = Vec::new();
     for own in own_measures(&compared.contenders) {
-        if let Some(Headline::Cost { noun }) = &own.headline {
-            let [most, more, times] = ["the fewest", "fewer", "{n} times as many"]
-                .map(|how| format!("need {how} {noun}"));
-            all.push(Wording { measure: main_value(&own), most, more, times });
+        if let Some(Headline::Harm { noun, property }) = &own.headline {
+            let (words, property) = (format!("let {noun} through"), property.to_string());
+            all.push(Damage { measure: main_value(&own), words, property });
         }
     }
-    for (measure, words) in MAIN {
-        let [most, more, times] = words.map(str::to_owned);
-        all.push(Wording { measure: (*measure).to_owned(), most, more, times });
+    for damage in DAMAGES {
+        let [measure, words, property] = <[&str; 3]>::from(damage).map(str::to_owned);
+        all.push(Damage { measure, words, property });
     }
+    let subjects = subject::measures(compared);
+    all.compact_sort_by_key(|one| !subjects.contains(&one.measure));
     all
+}
+
+/// The measures for which [`times`] has words.
+pub(super) fn measures(compared: &Compared) -> Vec<String> {
+    let own = own_measures(&compared.contenders);
+    let costs = own.iter().filter(|one| matches!(one.headline, Some(Headline::Cost { .. })));
+    costs.map(main_value).chain(TIMES.map(|(measure, _)| measure.to_owned())).collect()
+}
+
+/// What contenders do that have `{n}` times as much of a measure.
+pub(super) fn times(compared: &Compared, measure: &str) -> Option<String> {
+    let own = own_measures(&compared.contenders);
+    match own.iter().find(|one| main_value(one) == measure).and_then(|one| one.headline.as_ref()) {
+        Some(Headline::Cost { noun }) => Some(format!("need {{n}} times as many {noun}")),
+        _ => TIMES.iter().find(|(known, _)| *known == measure).map(|(_, words)| (*words).into()),
+    }
+}
+
+/// What a measure means: its label, or its description if that is short.
+pub(super) fn label(compared: &Compared, measure: &str) -> Option<&'static str> {
+    let (own, name) = (own_measures(&compared.contenders), ranking::name(measure));
+    let label = own.iter().find(|one| one.measure.name == name).and_then(|one| one.label);
+    let about = Measure::find(name, &own).and_then(|one| one.about.split([',', ';']).next());
+    let label = label.or(about.filter(|about| about.len() <= 80));
+    label.filter(|_| !measure.ends_with(".count"))
 }
 
 /// The singular of a verb.
@@ -104,28 +129,5 @@ pub(super) fn name(compared: &Compared, place: usize) -> (String, bool) {
     let name = &compared.contenders[place].name;
     let proper = ["Raft", "Paxos", "Multi-Paxos", "Fast Paxos", "PBFT", "Bully", "Ring"];
     let proper = proper.into_iter().find(|one| one.to_lowercase().replace(' ', "-") == *name);
-    (proper.map_or_else(|| cut(name, 32), str::to_owned), false)
-}
-
-/// `crashes and partitions`, or `the faults` if there are many kinds. None if no fault occurred.
-pub(super) fn faults(compared: &Compared) -> Option<String> {
-    const BYZANTINE: &str = "a Byzantine node";
-    let fired = compared.contenders.iter().flat_map(|one| &one.summary.fired);
-    let names: BTreeSet<&str> = fired
-        .map(|fired| match fired.kind {
-            kind if kind.is_lie() => BYZANTINE,
-            kind if kind.hurts_disks() => "lost disks",
-            FaultKind::Crash | FaultKind::TornCrash | FaultKind::Restart => "crashes",
-            FaultKind::Cut | FaultKind::OneWayCut => "partitions",
-            FaultKind::Pause => "pauses",
-            FaultKind::Loss => "lost messages",
-            _ => "",
-        })
-        .collect();
-    Some(match names.len() {
-        0 => return None,
-        _ if names.contains(BYZANTINE) => BYZANTINE.to_owned(),
-        1 | 2 if !names.contains("") => Vec::from_iter(names).join(" and "),
-        _ => "the faults".to_owned(),
-    })
+    (proper.map_or_else(|| whole(name), str::to_owned), false)
 }

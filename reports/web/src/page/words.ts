@@ -12,9 +12,25 @@ export function counted(n: number, one: string, many = `${one}s`): string {
   return `${count(n)} ${n === 1 ? one : many}`;
 }
 
-/** A duration with three significant digits: `1.23s`, `12.3ms`. */
+const HOUR = 3600e9;
+const DAY = 24 * HOUR;
+
+/** A time of at least an hour, in whole steps of this length: `2h5m30s`, `11d16h`. */
+function long(ns: number, step: number): string {
+  let rest = Math.floor(ns / step);
+  let text = "";
+  for (const [unit, size] of [["d", DAY], ["h", HOUR], ["m", 60e9]] as const) {
+    const steps = size / step;
+    if (rest >= steps && rest > 0) text += `${Math.floor(rest / steps)}${unit}`;
+    rest %= steps;
+  }
+  return rest === 0 ? text : `${text}${Number(((rest * step) / 1e9).toFixed(6))}s`;
+}
+
+/** A duration with three significant digits: `1.23s`, `12.3ms`, `11d16h`. */
 export function span(ns: number): string {
   if (ns === 0) return "0s";
+  if (ns >= HOUR) return ns >= DAY ? long(ns + HOUR / 2, HOUR) : long(ns + 30e9, 60e9);
   for (const [unit, size] of [["s", 1e9], ["ms", 1e6], ["µs", 1e3]] as const) {
     if (ns >= size) return shortest(ns / size) + unit;
   }
@@ -25,18 +41,21 @@ function shortest(value: number): string {
   return value >= 1000 ? count(value) : String(Number(value.toPrecision(3)));
 }
 
-/** A moment of the run, to the millisecond: `7.578s`. */
+/** A moment of the run, to the millisecond: `7.578s`. After an hour, it has the three largest units. */
 export function moment(ns: number): string {
+  if (ns >= HOUR) return long(ns, ns >= DAY ? 60e9 : 1e9);
   return `${(Math.floor(ns / 1e6) / 1e3).toFixed(3)}s`;
 }
 
 /** A moment to the microsecond, to distinguish neighbouring steps: `7.578123s`. */
 export function exactly(ns: number): string {
+  if (ns >= HOUR) return long(ns, 1e3);
   return `${(Math.floor(ns / 1e3) / 1e6).toFixed(6)}s`;
 }
 
 /** A moment on an axis whose marks are `step` apart. */
 export function mark(ns: number, step: number): string {
+  if (ns >= HOUR) return long(ns + 500, 1e3);
   const digits = Math.max(0, -Math.floor(Math.log10(step / 1e9) + 1e-9));
   return `${(ns / 1e9).toFixed(Math.min(9, digits))}s`;
 }
@@ -68,4 +87,12 @@ export function shown(text: string, most = 2000): string {
 /** A name from a user, for a label. */
 export function label(text: string, most = 24): string {
   return text.length <= most ? visible(text) : `${visible(text.slice(0, most - 1))}…`;
+}
+
+/** The most characters of the name of a protocol or variant. Only a drawing has less room. */
+export const NAME = 200;
+
+/** A name for a drawing. Its end stays, because it distinguishes the variants of a sweep. */
+export function tail(text: string, most = 24): string {
+  return text.length <= most ? visible(text) : `…${visible(text.slice(1 - most))}`;
 }

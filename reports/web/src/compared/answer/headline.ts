@@ -1,4 +1,4 @@
-// The answer in one or two large sentences, and the verdict below it.
+// The answer in a few large sentences, and the verdict below it.
 
 import { type Compared, type Phrase, runsOf, type Standing } from "../format";
 import { foreign, make } from "../../page/dom";
@@ -9,6 +9,8 @@ import { panelOf } from "./panels";
 
 /** At most this many warnings are shown. */
 const WARNINGS = 3;
+/** An answer with more characters gets smaller letters. */
+const SHORT = 130;
 
 /** The simulator writes the answer. `go` shows the panel that supports a part of it. */
 export function headline(data: Compared, names: Names, go: (panel: string) => void): HTMLElement {
@@ -22,7 +24,9 @@ export function headline(data: Compared, names: Names, go: (panel: string) => vo
   const about = scenarios.length === 1 ? make("p", { class: "about" }, foreign(only!.title || only!.name, 200)) : null;
   const warnings = contenders.flatMap((one) => one.warnings.map((text) => `Warning for ${one.name}: ${text}.`));
   const notes = warnings.slice(0, WARNINGS).map((text) => make("p", { class: "quiet" }, foreign(text, 300)));
-  return make("header", { class: "answer" }, about, make("h1", {}, ...data.answer.map(phrase)), lead(data), ...notes);
+  const isLong = data.answer.reduce((sum, { text }) => sum + text.length, 0) > SHORT;
+  const answer = make("h1", isLong ? { class: "long" } : {}, ...data.answer.map(phrase));
+  return make("header", { class: "answer" }, about, answer, lead(data), ...notes);
 }
 
 function link(words: string, panel: string, go: (panel: string) => void): HTMLElement {

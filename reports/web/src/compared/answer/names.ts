@@ -2,7 +2,7 @@
 
 import type { Compared } from "../format";
 import { foreign, make } from "../../page/dom";
-import { count } from "../../page/words";
+import { count, NAME } from "../../page/words";
 
 /** How the literature writes the names of protocols that are proper names. */
 const PROPER: Record<string, string> = {
@@ -14,8 +14,6 @@ const PROPER: Record<string, string> = {
   bully: "Bully",
   ring: "Ring",
 };
-
-const LONGEST = 32;
 
 export class Names {
   /** By place: the value of the swept setting, if the contenders differ in nothing else. */
@@ -55,7 +53,7 @@ export function properName(name: string): HTMLElement {
 
 /** A name as it stands in a file. */
 export function identifier(name: string): HTMLElement {
-  const made = foreign(name, LONGEST);
+  const made = foreign(name, NAME);
   made.className = "id";
   return made;
 }

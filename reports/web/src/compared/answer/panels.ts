@@ -63,7 +63,7 @@ function panel(data: Compared, names: Names, result: Result, act: Act): HTMLElem
 function difference(data: Compared, names: Names, result: Result): (Node | string)[] {
   const { measure, unit, apart, seeds } = result;
   const told = wordingOf(measure);
-  const note = noteOf(measure);
+  const note = noteOf(measure, seeds.some((values) => values.length > 0));
   const words: (Node | string)[] = note === "" ? [] : [`${note} `];
   if (data.differences.length === 0 || seeds.every((values) => values.length === 0)) return words;
   if (apart === null) return [...words, "There is no clear difference."];
@@ -85,10 +85,11 @@ function formulaOf({ growth }: Compared, measure: string): (Node | string)[] {
 }
 
 /** What a value is, if the question leaves it open. */
-function noteOf(measure: string): string {
+function noteOf(measure: string, isBySeed: boolean): string {
+  const of = isBySeed ? "a run, as the median of all runs" : "all seeds";
   const known: Record<string, string> = {
-    min: "Each value is the smallest of all seeds.",
-    max: "Each value is the largest of all seeds.",
+    min: `Each value is the smallest of ${of}.`,
+    max: `Each value is the largest of ${of}.`,
     count: "Each value is the number of samples.",
   };
   const statistic = measure.split(".")[1] ?? "";

@@ -1,4 +1,5 @@
-// Selects the measures that the page shows first: those with a missed expectation, and those that differ clearly.
+// Selects the measures that the page shows first: those with a missed expectation, those of the answer, and those that
+// differ clearly.
 
 import type { Compared, Expected } from "../format";
 import { WORDINGS } from "./measures";
@@ -30,8 +31,9 @@ export function select(data: Compared): Selection {
   const special = compared.filter((one) => !main.includes(one));
   const declared = (data.declared ?? []).filter(({ first }) => first).map(({ measure }) => measure);
   const own = found(declared).filter(({ worst }) => worst.length > 0);
-  const named = clear.filter(({ measure }) => data.answer.some(({ basis }) => basis === measure));
-  const wanted = [...new Set([...missed, ...special, ...own, ...named, ...large, ...small, ...compared])];
+  const bases = data.answer.flatMap(({ basis }) => (basis === undefined ? [] : [basis]));
+  const named = found(new Set(bases)).filter((one) => clear.includes(one) || !main.includes(one));
+  const wanted = [...new Set([...missed, ...named, ...special, ...own, ...large, ...small, ...compared])];
   // With nothing to compare, the values themselves are what there is to see.
   const shown = data.differences.length === 0 ? [...new Set([...wanted, ...main])] : wanted;
   const open = data.contenders.some((one) => one.standing.state !== "passed") ? OPEN - 1 : OPEN;

@@ -36,7 +36,9 @@ export function survival(data: Compared, names: Names, show: () => void): HTMLEl
     worst.properties.map((name) => foreign(name, 40)),
     4,
   );
-  const words = make("p", { class: "so" }, FAILED[worst.state], properties, ". ", all);
+  const isEmpty = worst.state === "not-judged" && worst.properties.length === 0;
+  const what = isEmpty ? ["Not judged: ", foreign(worst.headline, 300)] : [FAILED[worst.state], properties];
+  const words = make("p", { class: "so" }, ...what, ". ", all);
   const first = data.contenders.flatMap(({ breaches }) => breaches).find(({ promised }) => promised);
   const repeat = first === undefined ? null : command(first.replay, `repeats seed ${label(first.seed)}`);
   return make("article", { class: "panel", id: "checks", tabindex: "-1" }, title, rows, words, repeat);

@@ -1,6 +1,6 @@
 // How the lines of contenders look: each has a hue, a dash and a name at its end, so that hue is never the only sign.
 
-import { label } from "../../page/words";
+import { tail } from "../../page/words";
 import { draw, textWidth } from "../../page/svg";
 
 const HUES = 5;
@@ -20,7 +20,7 @@ export function swatch(place: number): SVGSVGElement {
 }
 
 export function endName(name: string): string {
-  return label(name, LONGEST);
+  return tail(name, LONGEST);
 }
 
 /** How much room the names at the ends of lines take. */

@@ -5,7 +5,7 @@ import { replayOf, seedWords } from "../words";
 import { command } from "../../page/command";
 import { foreign, make } from "../../page/dom";
 import { verdictSign } from "../../page/verdicts";
-import { count, counted, label } from "../../page/words";
+import { count, counted, label, NAME } from "../../page/words";
 import { unfolding } from "./names";
 
 /** At first, at most this many seeds of one property are shown. */
@@ -45,7 +45,7 @@ function item(one: Contender, { property, broken, unpromised }: Property, promis
     { class: "line" },
     sign,
     make("b", {}, foreign(property)),
-    make("span", {}, "of ", foreign(one.name, 60)),
+    make("span", {}, "of ", foreign(one.name, NAME)),
     make("span", { class: "quiet" }, `on ${count(many)} of ${counted(all, "seed")}`),
   );
   const made = make(
@@ -86,7 +86,7 @@ function undecided(one: Contender, { property, unknown }: Property): HTMLElement
     { class: "line" },
     verdictSign("unknown"),
     make("b", {}, foreign(property)),
-    make("span", {}, "of ", foreign(one.name, 60)),
+    make("span", {}, "of ", foreign(one.name, NAME)),
     make("span", { class: "quiet" }, words),
   );
   return make("li", { class: "unknown" }, line);

@@ -3,7 +3,7 @@
 import { type Choice, DRAWN } from "../choice";
 import { swatch } from "../chart/series";
 import { button, foreign, make } from "../../page/dom";
-import { count } from "../../page/words";
+import { count, NAME } from "../../page/words";
 
 /** Null if there is only one contender. */
 export function chips(choice: Choice): HTMLElement | null {
@@ -15,7 +15,7 @@ export function chips(choice: Choice): HTMLElement | null {
       "button",
       { type: "button", class: "chip", title: "Show or hide this line" },
       swatch(place),
-      foreign(one.name, 32),
+      foreign(one.name, NAME),
     );
     chip.addEventListener("click", () => choice.toggle(place));
     return chip;

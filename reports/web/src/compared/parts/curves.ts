@@ -12,7 +12,7 @@ import { drawEnds, endWidth, lineStyle } from "../chart/series";
 import { content } from "../folds";
 import { draw, path, textWidth } from "../../page/svg";
 import { foreign, make, scrolling } from "../../page/dom";
-import { count, label } from "../../page/words";
+import { count, label, NAME } from "../../page/words";
 import { chips } from "./chips";
 import { unfolding } from "./names";
 
@@ -91,7 +91,7 @@ class Curves {
     this.missing.hidden = without.length === 0;
     this.missing.replaceChildren(
       "No samples: ",
-      ...without.slice(0, 8).flatMap((one, i) => [i > 0 ? ", " : "", foreign(one.name, 40)]),
+      ...without.slice(0, 8).flatMap((one, i) => [i > 0 ? ", " : "", foreign(one.name, NAME)]),
     );
     this.missing.append(
       without.length > 8 ? ` and ${count(without.length - 8)} more.` : ".",
@@ -156,7 +156,7 @@ class Curves {
       const at = (share: number) => measured.curve[QUANTILES.indexOf(share)];
       const cells = TABLE.map((share) => (at(share) === undefined ? "–" : quantity(measured.unit, at(share)!)));
       const all = [...cells, count(measured.samples)].map((text) => make("td", { class: "number" }, text));
-      return make("tr", {}, make("th", { scope: "row" }, foreign(name, 40)), ...all);
+      return make("tr", {}, make("th", { scope: "row" }, foreign(name, NAME)), ...all);
     });
     const caption = make("caption", {}, `Percentiles of ${label(this.measure)}`);
     return make("table", { class: "numbers" }, caption, make("thead", {}, head), make("tbody", {}, ...rows));

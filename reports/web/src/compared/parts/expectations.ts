@@ -2,7 +2,7 @@
 
 import type { Compared, Expected } from "../format";
 import { foreign, make, scrolling } from "../../page/dom";
-import { count } from "../../page/words";
+import { count, NAME } from "../../page/words";
 import { percentiles, unfolding } from "./names";
 
 /** At first, at most this many met expectations are shown, after all others. */
@@ -53,7 +53,7 @@ function row({ scope, text, measured, met }: Expected, of: string | null): HTMLE
     make(
       "td",
       {},
-      of === null ? make("span", { class: "quiet" }, "comparison") : foreign(of, 60),
+      of === null ? make("span", { class: "quiet" }, "comparison") : foreign(of, NAME),
       scopeOf(scope, of),
     ),
     make("td", {}, foreign(measured, 200)),

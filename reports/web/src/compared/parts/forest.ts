@@ -5,7 +5,7 @@ import { differs, factor, quantity, signed } from "../words";
 import type { Choice } from "../choice";
 import { draw } from "../../page/svg";
 import { foreign, make, scrolling } from "../../page/dom";
-import { count, label } from "../../page/words";
+import { count, label, NAME } from "../../page/words";
 import { type Factors, factors } from "./factors";
 
 /** A row that can be selected. */
@@ -29,8 +29,8 @@ export function forest(
   const column = (kind: string, ...name: (Node | string)[]) =>
     head.append(make("th", { scope: "col", class: kind }, ...name));
   column("", "Measure");
-  column("number", foreign(first.name, 32));
-  column("number", foreign(other.name, 32));
+  column("number", foreign(first.name, NAME));
+  column("number", foreign(other.name, NAME));
   column("plot", axis(scale));
   column("number", "Factor, 95 %");
   column("number", "Difference, 95 %");

@@ -10,7 +10,7 @@ import { drawEnds, endName, endWidth, lineStyle } from "../chart/series";
 import { content } from "../folds";
 import { dots, draw, path, textWidth } from "../../page/svg";
 import { button, foreign, make } from "../../page/dom";
-import { count, counted, label } from "../../page/words";
+import { count, counted, label, NAME } from "../../page/words";
 
 /** At first, at most this many measures are shown. */
 const FIRST = 6;
@@ -65,7 +65,7 @@ function card(one: Growth): HTMLElement {
 function sentence({ name, words }: Line, i: number, many: number): HTMLElement {
   const key = draw("svg", { class: "swatch", viewBox: "0 0 24 10", width: 24, height: 10, "aria-hidden": "true" });
   key.append(draw("line", { x1: 0, x2: 24, y1: 5, y2: 5, "stroke-width": 2, stroke: lineStyle(i).stroke }));
-  const whose = many > 1 && name !== "" ? make("b", {}, foreign(name, 40), " ") : null;
+  const whose = many > 1 && name !== "" ? make("b", {}, foreign(name, NAME), " ") : null;
   return make("p", {}, many > 1 ? key : null, " ", whose, foreign(words, 600));
 }
 

@@ -4,7 +4,7 @@ import type { Compared, Contender } from "../format";
 import { content } from "../folds";
 import { foreign, make, scrolling } from "../../page/dom";
 import { verdictSign } from "../../page/verdicts";
-import { count, counted, span } from "../../page/words";
+import { count, counted, NAME, span } from "../../page/words";
 import { breaches } from "./breaches";
 import { expectations } from "./expectations";
 import { unfolding } from "./names";
@@ -41,7 +41,7 @@ export function kept(data: Compared): HTMLElement {
 }
 
 function row(data: Compared, one: Contender): HTMLElement {
-  const name = make("th", { scope: "row" }, foreign(one.name, 60), ...origin(data, one));
+  const name = make("th", { scope: "row" }, foreign(one.name, NAME), ...origin(data, one));
   const cells = [
     make("div", {}, verdictSign(one.verdict), ...caveat(one)),
     seeds(one),

@@ -8,7 +8,7 @@ import type { Choice } from "../choice";
 import { markName, quantity, seedAt, seedWords } from "../words";
 import { button, make } from "../../page/dom";
 import { hideTip, showTip } from "../../page/tip";
-import { label } from "../../page/words";
+import { label, tail } from "../../page/words";
 import type { Pairs } from "./seeds";
 
 const LARGEST = 520;
@@ -90,7 +90,7 @@ export class Scatter {
   private paintNames({ left, right, top, bottom }: Box, { isLog }: Scale): void {
     const { svg } = this.drawing;
     const { data, look } = this.choice;
-    const [first, other] = [label(data.contenders[0]!.name), label(data.contenders[look.with]!.name)];
+    const [first, other] = [tail(data.contenders[0]!.name), tail(data.contenders[look.with]!.name)];
     const middle = (top + bottom) / 2;
     const how = isLog ? ", logarithmic" : "";
     svg.append(
@@ -163,7 +163,7 @@ export class Scatter {
     const names = [choice.data.contenders[0]!.name, choice.data.contenders[choice.look.with]!.name];
     const values = [pairs!.first[this.at]!, pairs!.other[this.at]!];
     const line = (i: number) =>
-      make("span", { class: "pair" }, make("bdi", {}, label(names[i]!)), make("b", {}, quantity(unit, values[i]!)));
+      make("span", { class: "pair" }, make("bdi", {}, tail(names[i]!)), make("b", {}, quantity(unit, values[i]!)));
     showTip(where, [`seed ${seedWords(seedAt(choice.data.first, pairs!.places[this.at]!))}`, line(0), line(1)]);
   }
 
@@ -218,7 +218,7 @@ export class Scatter {
     const { svg } = this.drawing;
     const { pairs, choice } = this;
     const { data, look } = choice;
-    const [first, other] = [label(data.contenders[0]!.name), label(data.contenders[look.with]?.name ?? "")];
+    const [first, other] = [tail(data.contenders[0]!.name), tail(data.contenders[look.with]?.name ?? "")];
     svg.setAttribute(
       "aria-label",
       `${label(look.measure, 60)} seed by seed, ${other} compared with ${first}. Arrow keys go through the seeds.`,

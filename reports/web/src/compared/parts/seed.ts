@@ -5,7 +5,7 @@ import { factor, quantity, replayOf, seedAt, seedWords, signed } from "../words"
 import type { Choice } from "../choice";
 import { command } from "../../page/command";
 import { button, foreign, make } from "../../page/dom";
-import { count, label } from "../../page/words";
+import { count, label, NAME } from "../../page/words";
 import type { Scatter } from "./scatter";
 
 /** Shows the selected seed, or a summary of all seeds if none is selected. */
@@ -31,7 +31,7 @@ function held(choice: Choice): Node[] {
   const list = make("dl", { class: "values" });
   const line = (name: Node | string, value: string) =>
     list.append(make("div", {}, make("dt", {}, name), make("dd", {}, value)));
-  for (const { one, value } of sides) line(foreign(one.name, 60), value === null ? "none" : quantity(of!.unit, value));
+  for (const { one, value } of sides) line(foreign(one.name, NAME), value === null ? "none" : quantity(of!.unit, value));
   const [first, other] = sides.map(({ value }) => value);
   if (of !== undefined && first != null && other != null) {
     const times = first > 0 ? `, ${factor((other / first) * 1000)}` : "";
@@ -39,7 +39,7 @@ function held(choice: Choice): Node[] {
   }
   found.push(list);
   for (const { one } of sides) {
-    found.push(make("h4", {}, "Repeat the run of ", foreign(one.name, 60)));
+    found.push(make("h4", {}, "Repeat the run of ", foreign(one.name, NAME)));
     found.push(command(replayOf(one, seed), `repeats this seed with ${label(one.name, 40)}`));
   }
   if (difference?.widest === seed) found.push(make("p", { class: "quiet" }, "This seed has the largest difference."));
@@ -88,7 +88,7 @@ function widest(choice: Choice, { widest: seed, with: other }: Difference, place
     make("p", {}, "Largest difference: seed ", foreign(seedWords(seed), 40), ", which the drawing does not show."),
   );
   for (const one of [contenders[0]!, contenders[other]!]) {
-    box.append(make("h4", {}, "Repeat the run of ", foreign(one.name, 60)));
+    box.append(make("h4", {}, "Repeat the run of ", foreign(one.name, NAME)));
     box.append(command(replayOf(one, seed), `repeats that seed with ${label(one.name, 40)}`));
   }
   return box;

@@ -5,7 +5,7 @@ import { placeOf, seedAt, seedWords } from "../words";
 import type { Choice } from "../choice";
 import { content } from "../folds";
 import { foreign, make } from "../../page/dom";
-import { count, counted, label } from "../../page/words";
+import { count, counted, label, NAME, tail } from "../../page/words";
 import { Scatter } from "./scatter";
 import { seedDetails } from "./seed";
 
@@ -42,12 +42,12 @@ export function seeds(choice: Choice): Seeds {
   );
   const others = make("select", { "aria-label": "Protocol or variant" });
   data.contenders.forEach((one, i) => {
-    if (i > 0) others.append(make("option", { value: String(i) }, label(one.name, 40)));
+    if (i > 0) others.append(make("option", { value: String(i) }, tail(one.name, 60)));
   });
   const measures = make("select", { "aria-label": "Measure" });
   const note = make("p", { class: "quiet" });
   const scatter = new Scatter(choice, () => pairs(choice));
-  const first = make("span", {}, "compared with ", foreign(data.contenders[0]!.name, 60), " in");
+  const first = make("span", {}, "compared with ", foreign(data.contenders[0]!.name, NAME), " in");
   part.append(make("div", { class: "bar" }, others, first, measures, scatter.toWidest), note);
   part.append(make("div", { class: "beside-it" }, scatter.drawing.element, seedDetails(choice, scatter)));
   const show = () => {
@@ -99,7 +99,7 @@ export function pairs({ data, look }: Choice): Pairs | null {
 function told({ data, look }: Choice, found: Pairs | null): string {
   if (found === null) return "Not compared: too few seeds have a value on both sides.";
   const words = [`${counted(found.places.length, "seed")} with a value on both sides`];
-  const names = [data.contenders[0]!, data.contenders[look.with]!].map(({ name }) => label(name));
+  const names = [data.contenders[0]!, data.contenders[look.with]!].map(({ name }) => tail(name));
   if (found.onlyFirst > 0) words.push(`${count(found.onlyFirst)} with a value only for ${names[0]}`);
   if (found.onlyOther > 0) words.push(`${count(found.onlyOther)} with a value only for ${names[1]}`);
   let line = `${words.join(", ")}.`;

@@ -31,13 +31,14 @@ export function header(cursor: Cursor, ...more: (HTMLElement | null)[]): HTMLEle
   // The title of a scenario that demonstrates a failure says best what the failure means.
   const isShown = failsAsExpected(run) || head.verdict !== "broken";
   const [title, rest] = broken === undefined ? [name, result(run)] : isShown ? [name, sentence(run, shown(broken.why, 1000))] : reason(run, broken);
+  const before = head.verdict === "holds" ? "But: " : head.verdict === "not-judged" ? "Note: " : undefined;
   const theme = button("Light or dark", "Switch between light and dark", toggleTheme);
   return make(
     "header",
     {},
     make("div", { class: "verdictline" }, verdict(run), broken === undefined ? null : meaning(broken), theme),
     make("h1", {}, title),
-    head.verdict === "holds" && head.caveats ? make("p", { class: "lead" }, "But: ", foreign(head.caveats, 300), ".") : null,
+    before !== undefined && head.caveats ? make("p", { class: "lead" }, before, foreign(head.caveats, 300), ".") : null,
     rest === "" ? null : make("p", { class: "lead" }, rest),
     command(head.reproduce, "repeats this run", "Repeat this run:"),
     ...more,

@@ -1,0 +1,115 @@
+//! The part of the answer about times without service.
+
+use super::sentence::Sentence;
+use crate::compared::ranking;
+use crate::text::of_runs;
+use crate::verdict::unserved;
+use crate::words::brief;
+use results::Span;
+use results::compared::{Compared, Contender};
+
+/// The longest outage of a run.
+pub(super) const MEASURE: &str = "unavailable.p50";
+
+/// A shorter wait is a matter of latency.
+const SHORTEST: u64 = Span::secs(1).0;
+/// An outage is at least this many times as long as a usual answer takes.
+const ANSWERS: u64 = 4;
+/// Single runs count if their outage is this many times as long as the longest one of the best contender.
+const RARE: u64 = 3;
+
+/// Who never served again, and who has a long outage.
+pub(super) fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
+    let is_dead = |place: &usize| unserved(&compared.contenders[*place].summary) > 0;
+    let dead: Vec<usize> = (0..compared.contenders.len()).filter(is_dead).collect();
+    let words = "do not serve again after the faults";
+    let dead = (!dead.is_empty()).then(|| Sentence::new(compared).clause(&dead, words, "checks"));
+    let all: Vec<Outages> =
+        compared.contenders.iter().enumerate().filter_map(Outages::of).collect();
+    let best = all.iter().min_by_key(|one| (one.median, one.longest()));
+    let long = best.and_then(|best| {
+        let usual = || usual(compared, &all, best);
+        usual().or_else(|| rare(compared, &all, best)).or_else(|| common(compared, &all))
+    });
+    dead.into_iter().chain(long).collect()
+}
+
+/// The longest outage of each run of a contender.
+struct Outages {
+    place: usize,
+    each: Vec<u64>,
+    median: u64,
+    /// What is shorter than this is no outage.
+    least: u64,
+}
+
+impl Outages {
+    fn of((place, one): (usize, &Contender)) -> Option<Outages> {
+        let each = one.measured.keys().filter_map(|seed| ranking::value(one, *seed, MEASURE));
+        // A latency that never ended is the outage itself.
+        let latency = ranking::median(one, "latency.p50").filter(|median| {
+            one.summary.measure("latency").is_some_and(|all| !all.is_open(*median))
+        });
+        let least = latency.unwrap_or(0).saturating_mul(ANSWERS).max(SHORTEST);
+        Some(Outages { place, each: each.collect(), median: ranking::median(one, MEASURE)?, least })
+    }
+
+    fn longest(&self) -> u64 {
+        self.each.iter().copied().max().unwrap_or(0)
+    }
+}
+
+/// `a and b have an outage of 20s, compared with 1.1s for c`.
+fn usual<'a>(compared: &'a Compared, all: &[Outages], best: &Outages) -> Option<Sentence<'a>> {
+    let is_long = |one: &&Outages| {
+        let is_clear = ranking::is_behind(compared, MEASURE, &[best.place], one.place)
+            || one.median > best.longest().saturating_mul(RARE);
+        is_clear && one.median >= one.least && one.median / 3 > best.median / 2
+    };
+    let mut long: Vec<&Outages> = all.iter().filter(is_long).collect();
+    // Those with far shorter outages than the worst would blur the sentence.
+    let worst = long.iter().map(|one| one.median).max()?;
+    long.retain(|one| one.median >= worst / RARE);
+    let sentence = of_median(compared, &long).text(", compared with ");
+    let shortest = ranking::shown(&compared.contenders[best.place], MEASURE)?;
+    Some(sentence.text(&format!("{shortest} for ")).names(&[best.place]))
+}
+
+/// A median hides what happens in a minority of the runs.
+fn rare<'a>(compared: &'a Compared, all: &[Outages], best: &Outages) -> Option<Sentence<'a>> {
+    let limit = |one: &Outages| one.least.max(best.longest().saturating_mul(RARE));
+    let long: Vec<&Outages> = all.iter().filter(|one| one.longest() > limit(one)).collect();
+    let longest = brief(Span(long.iter().map(|one| one.longest()).max()?));
+    let runs = match long.as_slice() {
+        [one] => {
+            let runs = one.each.iter().filter(|outage| **outage > limit(one)).count();
+            of_runs(runs as u64, one.each.len() as u64)
+        }
+        _ => "some runs".to_owned(),
+    };
+    let who: Vec<usize> = long.iter().map(|one| one.place).collect();
+    let words = format!("have an outage of up to {longest} in {runs}");
+    let best_case = format!(", compared with at most {} for ", brief(Span(best.longest())));
+    Some(
+        Sentence::new(compared).clause(&who, &words, MEASURE).text(&best_case).names(&[best.place]),
+    )
+}
+
+/// That no contender serves for a third of the time with faults.
+fn common<'a>(compared: &'a Compared, all: &[Outages]) -> Option<Sentence<'a>> {
+    let is_long = |one: &Outages| {
+        one.median >= one.least.max(compared.contenders[one.place].summary.duration.0 / 3)
+    };
+    all.iter().all(is_long).then(|| of_median(compared, &Vec::from_iter(all)))
+}
+
+fn of_median<'a>(compared: &'a Compared, long: &[&Outages]) -> Sentence<'a> {
+    let shown = |one: Option<&&Outages>| {
+        one.and_then(|one| ranking::shown(&compared.contenders[one.place], MEASURE))
+    };
+    let from = shown(long.iter().min_by_key(|one| one.median)).unwrap_or_default();
+    let to = shown(long.iter().max_by_key(|one| one.median)).unwrap_or_default();
+    let length = if from == to { from } else { format!("{from} to {to}") };
+    let who: Vec<usize> = long.iter().map(|one| one.place).collect();
+    Sentence::new(compared).clause(&who, &format!("have an outage of {length}"), MEASURE)
+}

@@ -1,0 +1,45 @@
+//! Why the runs of a scenario have no promise that says anything about the protocol.
+
+use crate::run::Runner;
+use sim_core::fault::FaultKind;
+use sim_core::summary::PropertyTally;
+use sim_core::words::join;
+use std::collections::BTreeSet;
+
+/// Gives the properties their reason, if none but `no-panic` is promised. `beyond` are the faults that lifted promises.
+pub(super) fn explain(
+    properties: &mut [PropertyTally],
+    beyond: &BTreeSet<FaultKind>,
+    runner: &Runner<'_>,
+) {
+    if properties.iter().any(|one| one.promised && one.property != "no-panic") {
+        return;
+    }
+    let why = reason(beyond, runner);
+    for tally in properties.iter_mut().filter(|one| !one.promised && one.not_judged == 0) {
+        tally.why_not.clone_from(&why);
+    }
+}
+
+/// The part of a sentence after "because".
+fn reason(beyond: &BTreeSet<FaultKind>, runner: &Runner<'_>) -> String {
+    let (name, network) = (runner.entry().name(), &runner.scenario.network);
+    let longest = network.longest_delay();
+    if let Some((bound, option)) =
+        runner.entry().delay_bound(runner.options()).filter(|(bound, _)| longest > *bound)
+    {
+        let key = if network.topology.is_some() { "topology" } else { "delay" };
+        let limit = if option.is_empty() { name.to_owned() } else { format!("{name}.{option}") };
+        return format!(
+            "messages take up to {} (network.{key}), but {limit} allows only {}",
+            longest.short(),
+            bound.short()
+        );
+    }
+    let kinds: Vec<String> = beyond.iter().map(|kind| format!("`{kind}`")).collect();
+    let promises = runner.entry().promises(runner.options());
+    match kinds.is_empty() || promises.iter().all(|one| one.property == "no-panic") {
+        true => format!("{name} makes no other promise with these options"),
+        false => format!("the promises of {name} do not cover {}", join(&kinds)),
+    }
+}

@@ -1,0 +1,60 @@
+//! `--twice`: a seed whose two runs differ is a failure, like any other.
+
+use crate::cli::report;
+use protocols::run::DETERMINISTIC;
+use scenarios::fingerprint::fingerprint;
+use scenarios::run::Runner;
+use sim_core::outcome::{Outcome, Verdict};
+use sim_core::summary::{PropertyTally, SeedViolation, Summary};
+use std::collections::BTreeMap;
+
+/// The verdict with which a summary counts this run.
+pub fn counted_as(runner: &Runner<'_>, outcome: &Outcome) -> Verdict {
+    let mut outcome = report::as_required(runner, outcome);
+    outcome.findings.retain(|one| !runner.scenario.expect.breaks.contains(&one.property));
+    outcome.verdict()
+}
+
+/// Adds the seeds whose runs differed to a summary, so that every format has the final verdict. `seeds` has the verdict
+/// of the first run of each. Returns a line about the first of them.
+pub fn judge(
+    runner: &Runner<'_>,
+    seeds: &BTreeMap<u64, Verdict>,
+    summary: &mut Summary,
+) -> Option<String> {
+    let first = runner.unsteady(*seeds.keys().next()?);
+    let why = "two runs of this seed differ";
+    for (&seed, verdict) in seeds {
+        if summary.broken.iter().any(|one| one.seed == seed && one.property == DETERMINISTIC) {
+            continue;
+        }
+        let tally = &mut summary.seeds;
+        let before = match verdict {
+            Verdict::Holds | Verdict::NotJudged => &mut tally.held,
+            Verdict::Unknown => &mut tally.unknown,
+            Verdict::Broken => &mut tally.broken,
+        };
+        *before = before.saturating_sub(1);
+        tally.broken += 1;
+        summary.broken.push(SeedViolation {
+            seed,
+            property: DETERMINISTIC.to_owned(),
+            why: why.to_owned(),
+            step: first.step.filter(|_| seed == first.seed),
+            promised: true,
+            fingerprint: fingerprint(DETERMINISTIC, why),
+            ..SeedViolation::default()
+        });
+    }
+    let broken = summary.broken.iter().filter(|one| one.property == DETERMINISTIC).count() as u64;
+    let held = summary.seeds.run.saturating_sub(broken);
+    let property = DETERMINISTIC.to_owned();
+    summary.properties.retain(|one| one.property != property);
+    let tally = PropertyTally { property, promised: true, held, broken, ..Default::default() };
+    summary.properties.insert(0, tally);
+    let place = first.step.map_or("at the end".into(), |step| format!("at step {step}"));
+    Some(format!(
+        "NOT DETERMINISTIC {}: two runs of seed {} differ {place}",
+        runner.name, first.seed
+    ))
+}
