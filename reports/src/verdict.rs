@@ -72,7 +72,7 @@ pub(crate) fn headline(summary: &Summary) -> String {
             let names: Vec<String> = meant.iter().map(|one| one.text.clone()).collect();
             parts.insert(0, format!("as expected, {} failed", listed(&names)));
         }
-        _ if unpromised.is_some() => parts.push(format!("{} ended", runs(seeds.run))),
+        _ if unpromised.is_some() => parts.push(counted(seeds.run, "run")),
         _ => {
             let is_open = summary.properties.iter().any(|one| one.promised && one.not_judged > 0);
             let judged = if is_open { " that was judged" } else { "" };

@@ -102,7 +102,7 @@ fn a_family_is_compared_by_its_name() {
 fn protocols_with_the_same_service_are_compared_by_their_names() {
     let room = Room::new();
     let said = flat(&room.run("compare raft PBFT multi-paxos --seeds 6").ended(0).out);
-    assert!(said.starts_with("Raft and Multi-Paxos answer fastest. PBFT sends 5."), "{said}");
+    assert!(said.starts_with("PBFT sends 5."), "{said}");
     for names in [
         "zab unreplicated",
         "paxos fast-paxos",
@@ -130,7 +130,7 @@ fn the_terminal_has_the_answer_of_the_page_and_one_table() {
         serde_json::from_str(&room.read("all.json")).expect("JSON");
     let answer: String = page.answer.into_iter().map(|phrase| phrase.text).collect();
     assert!(answer.starts_with("one-redis and redlock-on-5 let late writes through"), "{answer}");
-    assert!(flat(&said).starts_with(&answer) && said.lines().count() < 30, "{said}");
+    assert!(flat(&said).starts_with(&answer) && said.lines().count() < 36, "{said}");
     for part in ["one-redis fails", "lease-with-stonith holds 0*", "NOT JUDGED locks/which-lock"] {
         assert!(flat(&said).contains(part), "{part}: {said}");
     }
@@ -140,19 +140,20 @@ fn the_terminal_has_the_answer_of_the_page_and_one_table() {
 fn the_answer_names_failures_before_costs() {
     let room = Room::new();
     room.write("sizes.toml", SIZES);
+    room.write(
+        "plain.toml",
+        "title = 'T'\nprotocol = 'raft'\nnodes = 3\nduration = '1s'\nseeds = 6",
+    );
     for (command, code, answer) in [
+        ("sizes.toml", 0, "5 nodes send 2 times as many messages as 3 nodes"),
+        ("sizes.toml --seeds 5", 0, "5 seeds are too few to compare the measures; run at least 6."),
+        ("sizes.toml@nodes-3 sizes.toml@nodes-3", 0, "for both."),
+        ("plain.toml plain.toml", 0, "do not differ clearly."),
         (
-            "sizes.toml",
+            "raft unreplicated --seeds 1",
             0,
-            "5 nodes answer about as fast as 3 nodes, but send 2 times as many messages",
+            "unreplicated fails linearizable in 1 of 1 run; Raft keeps it.",
         ),
-        (
-            "sizes.toml --seeds 5",
-            0,
-            "5 seeds are too few to compare 3 nodes and 5 nodes. Run at least 6.",
-        ),
-        ("sizes.toml@nodes-3 sizes.toml@nodes-3", 0, "do not differ clearly."),
-        ("raft unreplicated --seeds 1", 0, "unreplicated fails the check linearizable."),
         ("raft zab --seeds 3 --bug ack-client-before-commit", 1, "Raft breaks a promise on"),
     ] {
         let said = flat(&room.run(&format!("compare {command}")).ended(code).out);
@@ -227,10 +228,7 @@ fn a_common_failure_does_not_hide_lost_writes() {
     let scenario = "protocol = 'dynamo'\nnodes = 3\n[variants.siblings]
                     [variants.lww]\ndynamo.conflicts = 'last-write-wins'";
     let said = compared(scenario, 0);
-    assert!(
-        said.split("checks ").next().is_some_and(|it| it.contains("lww fails no-lost-write")),
-        "{said}"
-    );
+    assert!(said.starts_with("lww loses acknowledged writes; siblings does not."), "{said}");
 }
 
 #[test]

@@ -3,6 +3,7 @@
 //! | module | tests |
 //! |---|---|
 //! | [`cli`] | every command: text and JSON output, and exit codes |
+//! | [`answers`] | what the first lines of a comparison and of a run say |
 //! | [`determinism`] | the same output with any number of threads, and from every build |
 //! | [`exports`] | exported histories, judged by checkers that are not ours |
 //! | [`fuzz`] | searches: uniform, guided, with a time limit, in parts, killed |
@@ -29,6 +30,7 @@
 //! | [`wording`] | plain words in documents and output |
 //! | [`room`] | runs the program in a temporary directory |
 
+mod answers;
 mod bad_input;
 mod cli;
 mod compared;

@@ -11,6 +11,7 @@ pub fn all() -> Vec<Test> {
         Python slow_a_saved_test_runs_fuzzes_and_compares,
         Python latency_and_rate_are_those_of_the_command_line,
         Python logs_show_errors_and_messages_with_the_names_of_the_program,
+        Python the_headline_has_the_result_of_running_twice,
         Python a_program_in_real_time_says_so_and_refuses_what_needs_repetition,
     ]
 }
@@ -143,6 +144,33 @@ fn logs_show_errors_and_messages_with_the_names_of_the_program() {
         hinted.lines().find_map(|line| line.split_once("page:  splitbrain ")).expect("a hint").1;
     room.run(hint).ended(0);
     has(&room.read("run.html"), &["<html"]);
+}
+
+fn the_headline_has_the_result_of_running_twice() {
+    let room = room_with("tests/programs/nodes");
+    // The first seed is checked before the others. Runs differ only after the sixth start.
+    let node = "import json, os, sys
+with open(sys.argv[1], 'a') as starts:
+    starts.write('.')
+first = os.path.getsize(sys.argv[1])
+for line in sys.stdin:
+    message = json.loads(line)
+    body = message['body']
+    body.update(type=body['type'] + '_ok', in_reply_to=body['msg_id'], msg_id=max(first, 6))
+    print(json.dumps({'src': message['dest'], 'dest': message['src'], 'body': body}), flush=True)
+";
+    room.write("unsteady.py", node);
+    let test = |more: &str| {
+        room.write("starts", "");
+        let starts = room.path("starts").display().to_string();
+        let test = "test -w echo --bin unsteady.py --node-count 1 --time-limit 1 --seeds 5 -j 1";
+        room.run(&format!("{test} --twice {more} -- {starts}")).ended(4)
+    };
+    let text = test("").out;
+    assert!(text.starts_with("BROKEN") && !text.contains("HOLDS"), "{text}");
+    has(&text, &["not deterministic: two runs of a seed differ", "NOT DETERMINISTIC", "of 5 runs"]);
+    assert_eq!(test("--format json --junit all.xml").json()["verdict"], "broken");
+    has(&room.read("all.xml"), &["<failure type=\"deterministic\""]);
 }
 
 fn a_program_in_real_time_says_so_and_refuses_what_needs_repetition() {

@@ -59,9 +59,10 @@ pub(super) fn median(contender: &Contender, measure: &str) -> Option<u64> {
 /// The median with its unit, and with `≥` if it is a wait that never ended.
 pub(super) fn shown(contender: &Contender, measure: &str) -> Option<String> {
     let median = median(contender, measure)?;
-    match measure.ends_with(".count") {
-        true => Some(count(median)),
-        false => Some(bound(contender.summary.measure(name(measure))?, median)),
+    match contender.summary.measure(name(measure)) {
+        _ if measure.ends_with(".count") => Some(count(median)),
+        Some(all) if all.unit == "time" && median == 0 => Some("0s".to_owned()),
+        all => Some(bound(all?, median)),
     }
 }
 

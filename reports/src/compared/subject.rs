@@ -8,8 +8,8 @@ use results::summary::Expectation;
 const ACTIVITY: [&str; 6] =
     ["ok", "operations", "completed", "last-completion", "elections", "faults-struck"];
 
-/// The measures, the most important first: those that the scenario compares, those of which it expects different values,
-/// and those that it bounds for all contenders.
+/// The measures, the most important first: those that miss their bound, those that the scenario compares, those of which it
+/// expects different values, and those that it bounds for all contenders.
 pub(super) fn measures(compared: &Compared) -> Vec<String> {
     let of_contenders = || compared.contenders.iter().flat_map(|one| &one.summary.expectations);
     let bounds = || of_contenders().filter(|one| one.scope == "each" || one.scope == "all");
@@ -17,16 +17,20 @@ pub(super) fn measures(compared: &Compared) -> Vec<String> {
         let mut each = compared.contenders.iter().map(|one| &one.summary.expectations);
         each.all(|own| own.iter().any(|one| one.text == bound.text))
     };
-    let is_activity = |bound: &&Expectation| {
-        ACTIVITY.contains(&measure(bound)) || measure(bound).ends_with(".count")
-    };
     let different = bounds().filter(|one| !is_shared(one));
-    let shared = bounds().filter(is_shared).filter(|one| !is_activity(one));
-    let mut all = once(compared.expected.iter().chain(different).chain(shared).map(measure));
+    let shared = bounds().filter(is_shared).filter(|one| !ACTIVITY.contains(&measure(one)));
+    let missed = bounds().filter(|one| one.met == Some(false));
+    let mut all =
+        once(missed.chain(&compared.expected).chain(different).chain(shared).map(measure));
     all.retain(|measure| {
         compared.contenders.iter().any(|one| ranking::median(one, measure).is_some())
     });
     all
+}
+
+/// Whether the scenario expects a relation between the contenders in this measure.
+pub(super) fn is_compared(compared: &Compared, name: &str) -> bool {
+    compared.expected.iter().any(|one| measure(one) == name)
 }
 
 /// The properties that must fail or hold in some contender. Those that must fail are first.

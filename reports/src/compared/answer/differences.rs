@@ -1,7 +1,8 @@
 //! The part of the answer about measures: those that the scenario is about, and then the largest differences.
 
 use super::sentence::{Sentence, separator};
-use super::wording::{self, ALIKE, multiple};
+use super::values::{self, VALUES, values};
+use super::wording::{self, ALIKE, RESTATING, SIDE_EFFECTS, multiple};
 use super::{failures, outage};
 use crate::compared::{main_value, ranking, subject};
 use results::CompactSort;
@@ -9,43 +10,60 @@ use results::compared::{Compared, own_measures};
 use results::json::compared::{Gap, Ranking, State};
 use results::measure::Better;
 
-/// A sentence lists at most this many values of a measure, and at most this many differences.
-const VALUES: usize = 4;
+/// A sentence has at most this many differences.
 const DIFFERENCES: usize = 2;
+/// Measures of the scenario that do not differ fill the answer up to this number of sentences.
+const WITH_EQUAL: usize = 2;
 /// A difference from 0 has no factor. It counts like one of this factor, in thousandths.
 const FROM_ZERO: u64 = 2_000;
 
-/// The measures that the scenario is about, in at most `room` sentences. If none of them differs, the values of the first.
+/// The measures that the scenario is about, in at most `room` sentences, and what theory says. Those that differ are first.
 pub(super) fn subjects<'a>(
     compared: &'a Compared,
     said: &[Sentence<'_>],
     room: usize,
 ) -> Vec<Sentence<'a>> {
+    // After the failure that the scenario is about, that a measure does not differ is no news.
+    let is_answered =
+        !subject::properties(compared).is_empty() && failures::kept(compared).is_none();
     let mut measures = subject::measures(compared);
-    let first = measures.first().cloned();
-    measures.retain(|measure| !is_said(said, measure));
+    measures
+        .retain(|one| !is_said(said, one) && !(is_answered && RESTATING.contains(&one.as_str())));
+    let (different, equal): (Vec<&String>, Vec<&String>) =
+        measures.iter().partition(|measure| differs(compared, measure));
     let mut named: Vec<&String> = Vec::new();
-    for measure in measures.iter().filter(|measure| differs(compared, measure)) {
-        if named.len() < room && !named.iter().any(|known| is_like(measure, known)) {
-            named.push(measure);
+    for (measures, room) in
+        [(different, room), (equal, if is_answered { 0 } else { room.min(WITH_EQUAL) })]
+    {
+        for measure in measures {
+            if named.len() < room && !named.iter().any(|known| is_like(measure, known)) {
+                named.push(measure);
+            }
         }
     }
-    // After the failure that the scenario is about, that a measure does not differ is no news.
-    if named.is_empty() && (said.is_empty() || subject::properties(compared).is_empty()) {
-        named.extend(measures.first().filter(|measure| Some(*measure) == first.as_ref()));
-    }
-    let sentence = |measure: &String| match Difference::of(compared, measure) {
-        Some(one) if one.words.is_some() && one.is_of_all() => together(compared, &[one]),
-        _ => values(compared, measure),
+    let sentence = |measure: &&String| {
+        values::swept(compared, measure).unwrap_or_else(|| {
+            match Difference::of(compared, measure) {
+                Some(one) if one.words.is_some() && one.is_of_all() => together(compared, &[one]),
+                _ => values(compared, measure),
+            }
+        })
     };
-    named.into_iter().map(sentence).collect()
+    let theory = named.first().and_then(|measure| values::theory(compared, measure));
+    named.iter().map(sentence).chain(theory).collect()
 }
 
-/// Whether the contenders differ clearly, or their values are far apart where there are too few to test it.
+/// Whether the contenders differ clearly, or their values are far apart where there are too few to test it. It is also
+/// a difference if the scenario compares something that occurs only in some of them.
 fn differs(compared: &Compared, measure: &str) -> bool {
     let medians = || compared.contenders.iter().filter_map(|one| ranking::median(one, measure));
     ranking::of_all(compared, measure).apart.is_some()
-        || medians().min().zip(medians().max()).is_some_and(|(min, max)| max / 3 > min / 2)
+        || medians()
+            .min()
+            .zip(medians().max())
+            .is_some_and(|(min, max)| max > min.saturating_add(min / 2))
+        || values::is_rare(compared, measure)
+        || medians().count() < compared.contenders.len() && subject::is_compared(compared, measure)
 }
 
 /// The largest of the other differences, in at most `room` sentences.
@@ -70,7 +88,9 @@ pub(super) fn others<'a>(
     let broken = [State::Broken, State::Missed, State::Unserved];
     let broken = broken.map(|state| failures::with(compared, state)).concat();
     all.retain(|one| !one.best.iter().all(|place| broken.contains(place)));
-    all.compact_sort_by_key(|one| u64::MAX - one.size);
+    all.compact_sort_by_key(|one| {
+        (SIDE_EFFECTS.contains(&one.measure.as_str()), u64::MAX - one.size)
+    });
     let mut sentences: Vec<Vec<Difference>> = Vec::new();
     for one in all.into_iter().take(room + 1) {
         let fits = |known: &&mut Vec<Difference>| {
@@ -98,7 +118,8 @@ fn is_said(said: &[Sentence<'_>], measure: &str) -> bool {
 /// Whether a measure shows nearly the same as one that the answer has already.
 fn is_like(measure: &str, said: &str) -> bool {
     let follows_outage = said == outage::MEASURE && ["ok", "longest-idle"].contains(&measure);
-    ranking::name(measure) == ranking::name(said)
+    let is_count = |measure: &str| measure.ends_with(".count");
+    ranking::name(measure) == ranking::name(said) && is_count(measure) == is_count(said)
         || ALIKE.contains(&(measure, said))
         || follows_outage
 }
@@ -159,39 +180,4 @@ fn together<'a>(compared: &'a Compared, same: &[Difference]) -> Sentence<'a> {
         [Some(high), Some(low)] if same.len() == 1 => sentence.text(&format!(" ({high} vs {low})")),
         _ => sentence,
     }
-}
-
-/// `takeover-time.max (from a stopped holder to the next one) is 3s for a and 10s for b`.
-pub(super) fn values<'a>(compared: &'a Compared, measure: &str) -> Sentence<'a> {
-    let medians = compared.contenders.iter().map(|one| ranking::median(one, measure)).zip(0..);
-    let mut sorted: Vec<(u64, usize)> =
-        medians.filter_map(|(median, place)| Some((median?, place))).collect();
-    sorted.compact_sort_by_key(|one| *one);
-    let mut groups: Vec<(String, Vec<usize>)> = Vec::new();
-    for (_, place) in sorted {
-        let value = ranking::shown(&compared.contenders[place], measure).unwrap_or_default();
-        match groups.last_mut().filter(|(known, _)| *known == value) {
-            Some((_, places)) => places.push(place),
-            None => groups.push((value, vec![place])),
-        }
-    }
-    let label = wording::label(compared, measure).map(|label| format!(" ({label})"));
-    let mut sentence =
-        Sentence::new(compared).link(measure, measure).text(&label.unwrap_or_default());
-    let is_range = groups.len() > VALUES;
-    if is_range {
-        groups.drain(1..groups.len() - 1);
-    }
-    let has_lists = groups.len() > 1 && groups.iter().any(|(_, places)| places.len() > 1);
-    for (position, (value, places)) in groups.iter().enumerate() {
-        let before = match position {
-            0 if is_range => " ranges from ",
-            0 => " is ",
-            _ if is_range => " to ",
-            last if has_lists && last + 1 == groups.len() => ", and ",
-            _ => separator(position, groups.len()),
-        };
-        sentence = sentence.text(&format!("{before}{value} for ")).group(places);
-    }
-    sentence
 }

@@ -3,14 +3,15 @@
 use super::sentence::{Sentence, separator};
 use super::wording::{self, Damage};
 use crate::compared::{completed, subject};
-use crate::text::{Runs, is_seen, of_runs};
+use crate::text::{Runs, is_general, is_seen, of_runs};
 use crate::verdict::{listed, nothing_promised, standing};
 use crate::words::{count, counted};
 use results::CompactSort;
 use results::compared::Compared;
 use results::json::compared::State;
 
-/// At most this many sentences are about lost data and failed properties.
+/// At most this many sentences are about lost data. Failed properties fill them up to that number.
+const LOSSES: usize = 3;
 const SENTENCES: usize = 2;
 
 /// What failed, the worst first.
@@ -38,21 +39,37 @@ pub(super) fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
         all.push(Sentence::new(compared).text("The results ").link(words, "checks"));
     }
     let mut losses = losses(compared);
-    losses.truncate(SENTENCES);
+    losses.truncate(LOSSES);
     let mut failed = failed(compared);
     failed.retain(|one| {
         let is_loss = losses.iter().any(|(who, damages)| {
             *who == one.who && damages.iter().any(|damage| damage.property == one.property)
         });
-        !is_loss && !(named.contains(&one.property) && one.who == broken)
+        !is_loss
+            && !is_background(compared, one)
+            && !(named.contains(&one.property) && one.who == broken)
     });
-    let room = SENTENCES - losses.len();
+    let room = SENTENCES.saturating_sub(losses.len());
     let lost = losses.iter().map(|(who, damages)| loss(compared, who, damages));
     // Lost data matters more than a requirement about a measure.
     let after = usize::from(!broken.is_empty());
     all.splice(after..after, lost);
     all.extend(properties(compared, failed, room));
     all
+}
+
+/// A failure that all contenders share decides nothing, unless the scenario is about it.
+fn is_background(compared: &Compared, one: &Checked) -> bool {
+    one.who.len() == compared.contenders.len()
+        && !subject::properties(compared).contains(&one.property)
+}
+
+/// These failures, if there are no others.
+pub(super) fn background(compared: &Compared) -> Vec<Sentence<'_>> {
+    let failed = failed(compared);
+    let is_only = failed.iter().all(|one| is_background(compared, one))
+        && with(compared, State::Broken).is_empty();
+    properties(compared, failed, is_only.into())
 }
 
 /// The contenders with this result.
@@ -65,9 +82,11 @@ pub(super) fn with(compared: &Compared, state: State) -> Vec<usize> {
 fn losses(compared: &Compared) -> Vec<(Vec<usize>, Vec<Damage>)> {
     let mut all: Vec<(Vec<usize>, Vec<Damage>)> = Vec::new();
     for damage in wording::damages(compared) {
+        // Where the property holds, the service allows what the measure counts.
+        let keepers = checked(compared, &damage.property).keepers;
         let causes = |place: &usize| {
             let measure = compared.contenders[*place].summary.measure(&damage.measure);
-            measure.is_some_and(|measure| measure.max > 0)
+            measure.is_some_and(|measure| measure.max > 0) && !keepers.contains(place)
         };
         let who: Vec<usize> = (0..compared.contenders.len()).filter(causes).collect();
         match all.iter_mut().find(|(known, _)| *known == who) {
@@ -135,7 +154,7 @@ fn failed(compared: &Compared) -> Vec<Checked> {
     all.compact_sort_by_key(|one| {
         let place = subjects.iter().position(|subject| *subject == one.property);
         let is_common = one.who.len() == compared.contenders.len();
-        (place.is_none(), is_common, place, !one.is_seen, u64::MAX - one.runs)
+        (place.is_none(), is_common, place, !is_general(&one.property), !one.is_seen)
     });
     all
 }
@@ -198,13 +217,16 @@ pub(super) fn open(compared: &Compared) -> Vec<Sentence<'_>> {
     all.map(|(who, words)| Sentence::new(compared).clause(who, words, "checks")).collect()
 }
 
-/// That all contenders passed all checks, or at least that no check failed.
+/// That all contenders passed all checks, or at least that no check or no promise failed.
 pub(super) fn none(compared: &Compared) -> Option<Sentence<'_>> {
     let (passed, open) = (with(compared, State::Passed), with(compared, State::NotJudged));
     let sentence = Sentence::new(compared);
     match compared.contenders.len() {
         all if all == passed.len() => Some(sentence.clause(&passed, "pass every check", "checks")),
         all if all == passed.len() + open.len() => Some(sentence.link("No check fails", "checks")),
+        all if all == passed.len() + with(compared, State::Failed).len() => {
+            Some(sentence.link("No promise is broken", "checks"))
+        }
         _ => None,
     }
 }

@@ -8,6 +8,7 @@ mod differences;
 mod failures;
 mod outage;
 mod sentence;
+mod values;
 mod wording;
 
 use super::{completed, ranking, shown, subject};
@@ -59,13 +60,14 @@ fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     let kept = failures::kept(compared);
     let room = WITH_SUBJECTS.saturating_sub(all.len()).max(1);
     let subjects = differences::subjects(compared, &all, room);
-    let is_about_checks = subjects.is_empty() && all.is_empty();
+    let is_about_checks = subjects.is_empty();
     all.extend(kept);
     all.extend(subjects);
     let room = WITH_OTHERS.saturating_sub(all.len());
     let others = differences::others(compared, &all, room);
     let is_alike = all.is_empty() && others.is_empty();
     all.extend(others);
+    all.extend(failures::background(compared));
     all.extend(failures::open(compared));
     let seeds = completed(compared);
     if seeds < FEWEST as u64 {
@@ -85,7 +87,7 @@ fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
 fn alike(compared: &Compared) -> Sentence<'_> {
     let mut measures = shown(compared).into_iter();
     match measures.find(|measure| ranking::of_all(compared, measure).apart.is_some()) {
-        Some(measure) => differences::values(compared, &measure),
+        Some(measure) => values::values(compared, &measure),
         None => {
             let all: Vec<usize> = (0..compared.contenders.len()).collect();
             Sentence::new(compared).names(&all).text(" ").link("do not differ clearly", "alike")

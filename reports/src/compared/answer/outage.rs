@@ -22,7 +22,7 @@ const RARE: u64 = 3;
 pub(super) fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     let is_dead = |place: &usize| unserved(&compared.contenders[*place].summary) > 0;
     let dead: Vec<usize> = (0..compared.contenders.len()).filter(is_dead).collect();
-    let words = "do not serve again after the faults";
+    let words = "fail to serve again after the faults";
     let dead = (!dead.is_empty()).then(|| Sentence::new(compared).clause(&dead, words, "checks"));
     let all: Vec<Outages> =
         compared.contenders.iter().enumerate().filter_map(Outages::of).collect();

@@ -33,8 +33,14 @@ pub(super) const ALIKE: [(&str, &str); 5] = [
     ("ok", "latency.p50"),
 ];
 
+/// Elections are a means. Their number and cost come after what clients notice, unless the scenario is about them.
+pub(super) const SIDE_EFFECTS: [&str; 2] = ["elections", "messages-per-election"];
+
+/// Measures that only count the failures of a property, which the answer has named by then.
+pub(super) const RESTATING: [&str; 1] = ["double-holders"];
+
 /// The measures that count lost or wrong data: the name, what contenders do, and the property that forbids it.
-const DAMAGES: [(&str, &str, &str); 8] = [
+const DAMAGES: [(&str, &str, &str); 9] = [
     ("lost-writes", "lose acknowledged writes", "no-lost-write"),
     ("lost-updates", "lose updates", "no-lost-update"),
     ("overdraft", "pay out money beyond the balance", ""),
@@ -42,6 +48,7 @@ const DAMAGES: [(&str, &str, &str); 8] = [
     ("oversold-seats", "sell more tickets than seats", ""),
     ("lost-likes", "lose confirmed likes", ""),
     ("resurrections", "bring deleted values back", "no-resurrection"),
+    ("resurrected-gets", "bring deleted values back", "no-resurrection"),
     ("done-twice", "do work twice", "each-once"),
 ];
 
@@ -57,7 +64,9 @@ pub(super) struct Damage {
 pub(super) fn damages(compared: &Compared) -> Vec<Damage> {
     let mut all = Vec::new();
     for own in own_measures(&compared.contenders) {
-        if let Some(Headline::Harm { noun, property }) = &own.headline {
+        if let Some(Headline::Harm { noun, property }) = &own.headline
+            && DAMAGES.iter().all(|(known, ..)| *known != own.measure.name)
+        {
             let (words, property) = (format!("let {noun} through"), property.to_string());
             all.push(Damage { measure: main_value(&own), words, property });
         }
@@ -91,9 +100,12 @@ pub(super) fn times(compared: &Compared, measure: &str) -> Option<String> {
 pub(super) fn label(compared: &Compared, measure: &str) -> Option<&'static str> {
     let (own, name) = (own_measures(&compared.contenders), ranking::name(measure));
     let label = own.iter().find(|one| one.measure.name == name).and_then(|one| one.label);
-    let about = Measure::find(name, &own).and_then(|one| one.about.split([',', ';']).next());
-    let label = label.or(about.filter(|about| about.len() <= 80));
-    label.filter(|_| !measure.ends_with(".count"))
+    let about = Measure::find(name, &own).map(|one| one.about);
+    let about = about.map(|about| about.trim_end_matches(", or to the end of the run"));
+    match measure.ends_with(".count") {
+        true => Some("the number of cases in a run"),
+        false => label.or(about.filter(|about| about.len() <= 80)),
+    }
 }
 
 /// The singular of a verb.
