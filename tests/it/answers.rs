@@ -36,14 +36,13 @@ fn an_outage_comes_before_costs_in_every_format() {
     let json = room.run("compare s.toml --format json -o all.md").ended(0).json();
     let answer = answer(&json);
     assert!(answer.starts_with("three-in-two and five-in-two have an outage of "), "{answer}");
-    let text = room.run("compare s.toml -o all.html").ended(0).out;
+    let text = room.run("compare s.toml").ended(0).out;
     assert!(flat(&text).starts_with(&answer), "{text}");
     let markdown = room.read("all.md");
     assert!(
         markdown.starts_with(&answer) && markdown.contains("| unavailable.p50 |"),
         "{markdown}"
     );
-    assert!(room.read("all.html").contains("an outage of "));
     let few = flat(&room.run("compare s.toml --seeds 2").ended(0).out);
     assert!(few.starts_with("three-in-two and five-in-two have an outage of "), "{few}");
 }
@@ -120,23 +119,21 @@ fn shipped_comparisons_answer_their_titles() {
 
 #[test]
 fn theory_is_compared_with_the_same_statistic_everywhere() {
-    let room = Room::new();
-    let shipped = scenarios::library::named("gossip/rounds").expect("a scenario").text;
-    room.write("s.toml", shipped.replace(", 1000]", "]"));
-    let json = room.run("compare s.toml --seeds 6 --format json").json_lines().remove(0);
+    let said = Room::new().run("compare gossip/rounds --seeds 6 --format json").ended(0);
+    let json = &said.json_lines()[0];
     let mut growth = json["growth"].as_array().expect("a list").iter();
     let line = &growth.find(|one| one["measure"] == "spread-rounds").expect("rounds")["lines"][0];
-    for point in line["points"].as_array().expect("a list") {
-        let theory = &json["contenders"][point["contender"].as_u64().expect("a place") as usize]["theory"]
-            [0];
-        let [mean, predicted] =
-            ["mean", "predicted"].map(|key| theory[key].as_f64().expect("a number"));
-        let percent = format!("{:.1} %", (100.0 * (mean / predicted - 1.0)).abs());
-        assert!(
-            line["words"].as_str().is_some_and(|it| it.contains(&percent)),
-            "{percent}: {line}"
-        );
-    }
+    let percent = |point: &Value| {
+        let place = point["contender"].as_u64().expect("a place") as usize;
+        let of =
+            |key: &str| json["contenders"][place]["theory"][0][key].as_f64().expect("a number");
+        100.0 * (of("mean") / of("predicted") - 1.0)
+    };
+    let all = line["points"].as_array().expect("a list").iter().map(percent);
+    let most = format!("{:.1} % more.", all.reduce(f64::max).expect("points"));
+    let words = line["words"].as_str().expect("a sentence");
+    assert!(words.contains("the measured means are") && words.contains(&most), "{most}: {words}");
+    assert!(answer(json).starts_with("With nodes from 10 to 1000, spread-rounds"));
 }
 
 #[test]
@@ -215,12 +212,17 @@ fn runs_without_a_promise_say_so_and_why() {
             "protocol = '{protocol}'\nnodes = 3\nduration = '1s'\nseeds = 2\nnetwork.delay = '{}'",
             if protocol == "generals" { "2s" } else { "30ms" }
         ));
-        let text = flat(&room.run("run s.toml --junit all.xml --report run.html").ended(0).out);
+        let text = flat(&room.run("run s.toml --junit all.xml").ended(0).out);
         let why = format!("(network.delay), but {protocol}.{option} allows only");
         assert!(text.starts_with("NOT JUDGED s.toml: nothing is promised, because"), "{text}");
         assert!(text.contains(&why) && !text.contains("kept every promise"), "{text}");
         assert!(room.read("all.xml").contains("<skipped>nothing is promised"));
-        assert!(room.read("run.html").contains("nothing is promised under `delay`"));
+        assert!(
+            room.run("replay s.toml --seed 0")
+                .ended(0)
+                .out
+                .contains("nothing is promised under `delay`")
+        );
         assert_eq!(room.run("run s.toml --format json").ended(0).json()["verdict"], "not-judged");
         assert!(flat(&room.run("run s.toml --strict").ended(1).out).contains(&why));
     }

@@ -102,7 +102,7 @@ describe("the answer", () => {
       assert.match(await page.textContent("#measure-messages-per-op .so"), /formula of the protocol is 2\(n − 1\)\.$/);
       await page.locator("h1 a").first().click();
       await frames(page);
-      assert.match(await page.textContent("#alike table"), /How soon is a client answered/);
+      assert.match(await page.textContent("#measure-latency-p50"), /How soon is a client answered/);
     }));
 
   test("where nothing differs clearly, it says so", () => {

@@ -8,11 +8,11 @@ use crate::compared::{main_value, ranking, subject};
 use results::CompactSort;
 use results::compared::{Compared, own_measures};
 use results::json::compared::{Gap, Ranking, State};
-use results::measure::Better;
+use results::measure::{Better, Measure, Unit};
 
 /// A sentence has at most this many differences.
 const DIFFERENCES: usize = 2;
-/// Measures of the scenario that do not differ fill the answer up to this number of sentences.
+/// At most this many measures of the scenario are named if none differs.
 const WITH_EQUAL: usize = 2;
 /// A difference from 0 has no factor. It counts like one of this factor, in thousandths.
 const FROM_ZERO: u64 = 2_000;
@@ -32,15 +32,25 @@ pub(super) fn subjects<'a>(
     let (different, equal): (Vec<&String>, Vec<&String>) =
         measures.iter().partition(|measure| differs(compared, measure));
     let mut named: Vec<&String> = Vec::new();
-    for (measures, room) in
-        [(different, room), (equal, if is_answered { 0 } else { room.min(WITH_EQUAL) })]
-    {
-        for measure in measures {
-            if named.len() < room && !named.iter().any(|known| is_like(measure, known)) {
-                named.push(measure);
-            }
+    for measure in different {
+        if named.len() < room && !named.iter().any(|known| is_like(measure, known)) {
+            named.push(measure);
         }
     }
+    // Beside a difference, only a time is worth a sentence if it is the same for all: it answers "how long?".
+    let own = own_measures(&compared.contenders);
+    let is_time = |measure: &&String| {
+        let unit = Measure::find(ranking::name(measure), &own).map(|one| one.unit);
+        unit == Some(Unit::Time) && !measure.ends_with(".count")
+    };
+    let mut equal = equal.into_iter().filter(|one| !named.iter().any(|known| is_like(one, known)));
+    let equal: Vec<&String> = match named.len() {
+        _ if is_answered => Vec::new(),
+        0 => equal.take(room.min(WITH_EQUAL)).collect(),
+        1..=WITH_EQUAL => equal.find(is_time).into_iter().collect(),
+        _ => Vec::new(),
+    };
+    named.extend(equal);
     let sentence = |measure: &&String| {
         values::swept(compared, measure).unwrap_or_else(|| {
             match Difference::of(compared, measure) {

@@ -109,7 +109,7 @@ fn loss<'a>(compared: &'a Compared, who: &[usize], damages: &[Damage]) -> Senten
         !who.contains(place) && damages.iter().all(|one| summary.measure(&one.measure).is_some())
     };
     let safe: Vec<usize> = (0..compared.contenders.len()).filter(is_safe).collect();
-    if safe.is_empty() { sentence } else { sentence.text("; ").clause(&safe, "do not", "checks") }
+    if safe.is_empty() { sentence } else { sentence.text("; ").clause(&safe, "do not", "") }
 }
 
 /// The results of one property.
@@ -180,7 +180,7 @@ fn properties(compared: &Compared, mut failed: Vec<Checked>, room: usize) -> Vec
         let words = if same.len() == 1 { "keep it" } else { "keep them" };
         all.push(match keepers.is_empty() {
             true => sentence,
-            false => sentence.text("; ").clause(&keepers, words, "checks"),
+            false => sentence.text("; ").clause(&keepers, words, ""),
         });
     }
     all

@@ -26,11 +26,8 @@ pub(super) fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     let dead = (!dead.is_empty()).then(|| Sentence::new(compared).clause(&dead, words, "checks"));
     let all: Vec<Outages> =
         compared.contenders.iter().enumerate().filter_map(Outages::of).collect();
-    let best = all.iter().min_by_key(|one| (one.median, one.longest()));
-    let long = best.and_then(|best| {
-        let usual = || usual(compared, &all, best);
-        usual().or_else(|| rare(compared, &all, best)).or_else(|| common(compared, &all))
-    });
+    let long =
+        usual(compared, &all).or_else(|| rare(compared, &all)).or_else(|| common(compared, &all));
     dead.into_iter().chain(long).collect()
 }
 
@@ -60,7 +57,8 @@ impl Outages {
 }
 
 /// `a and b have an outage of 20s, compared with 1.1s for c`.
-fn usual<'a>(compared: &'a Compared, all: &[Outages], best: &Outages) -> Option<Sentence<'a>> {
+fn usual<'a>(compared: &'a Compared, all: &[Outages]) -> Option<Sentence<'a>> {
+    let best = all.iter().min_by_key(|one| (one.median, one.longest()))?;
     let is_long = |one: &&Outages| {
         let is_clear = ranking::is_behind(compared, MEASURE, &[best.place], one.place)
             || one.median > best.longest().saturating_mul(RARE);
@@ -76,7 +74,8 @@ fn usual<'a>(compared: &'a Compared, all: &[Outages], best: &Outages) -> Option<
 }
 
 /// A median hides what happens in a minority of the runs.
-fn rare<'a>(compared: &'a Compared, all: &[Outages], best: &Outages) -> Option<Sentence<'a>> {
+fn rare<'a>(compared: &'a Compared, all: &[Outages]) -> Option<Sentence<'a>> {
+    let best = all.iter().min_by_key(|one| one.longest())?;
     let limit = |one: &Outages| one.least.max(best.longest().saturating_mul(RARE));
     let long: Vec<&Outages> = all.iter().filter(|one| one.longest() > limit(one)).collect();
     let longest = brief(Span(long.iter().map(|one| one.longest()).max()?));
@@ -100,7 +99,7 @@ fn common<'a>(compared: &'a Compared, all: &[Outages]) -> Option<Sentence<'a>> {
     let is_long = |one: &Outages| {
         one.median >= one.least.max(compared.contenders[one.place].summary.duration.0 / 3)
     };
-    all.iter().all(is_long).then(|| of_median(compared, &Vec::from_iter(all)))
+    (!all.is_empty() && all.iter().all(is_long)).then(|| of_median(compared, &Vec::from_iter(all)))
 }
 
 fn of_median<'a>(compared: &'a Compared, long: &[&Outages]) -> Sentence<'a> {

@@ -57,12 +57,13 @@ impl<'a> Sentence<'a> {
         }
     }
 
-    /// What these contenders do. The words start with a verb in the plural.
+    /// What these contenders do. The words start with a verb in the plural. An empty `basis` leaves them plain.
     pub fn does(self, who: &[usize], words: &str, basis: &str) -> Self {
         let is_plural = who.len() > 1 || wording::name(self.compared, who[0]).1;
         let (verb, rest) = words.split_once(' ').unwrap_or_default();
         let verb = if is_plural { verb.to_owned() } else { wording::singular(verb) };
-        self.text(&format!("{verb} ")).link(rest, basis)
+        let sentence = self.text(&format!("{verb} "));
+        if basis.is_empty() { sentence.text(rest) } else { sentence.link(rest, basis) }
     }
 
     /// The contenders, and what they do.

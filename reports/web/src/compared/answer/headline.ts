@@ -9,7 +9,7 @@ import { panelOf } from "./panels";
 
 /** At most this many warnings are shown. */
 const WARNINGS = 3;
-/** An answer with more characters gets smaller letters. */
+/** An answer with more characters gets smaller letters, and a line for each sentence. */
 const SHORT = 130;
 
 /** The simulator writes the answer. `go` shows the panel that supports a part of it. */
@@ -24,8 +24,9 @@ export function headline(data: Compared, names: Names, go: (panel: string) => vo
   const about = scenarios.length === 1 ? make("p", { class: "about" }, foreign(only!.title || only!.name, 200)) : null;
   const warnings = contenders.flatMap((one) => one.warnings.map((text) => `Warning for ${one.name}: ${text}.`));
   const notes = warnings.slice(0, WARNINGS).map((text) => make("p", { class: "quiet" }, foreign(text, 300)));
+  const inLines = (one: Phrase) => (one.text === ". " ? [phrase(one), make("br", {})] : [phrase(one)]);
   const isLong = data.answer.reduce((sum, { text }) => sum + text.length, 0) > SHORT;
-  const answer = make("h1", isLong ? { class: "long" } : {}, ...data.answer.map(phrase));
+  const answer = make("h1", isLong ? { class: "long" } : {}, ...data.answer.flatMap(isLong ? inLines : (one) => [phrase(one)]));
   return make("header", { class: "answer" }, about, answer, lead(data), ...notes);
 }
 

@@ -32,14 +32,14 @@ export function select(data: Compared): Selection {
   const declared = (data.declared ?? []).filter(({ first }) => first).map(({ measure }) => measure);
   const own = found(declared).filter(({ worst }) => worst.length > 0);
   const bases = data.answer.flatMap(({ basis }) => (basis === undefined ? [] : [basis]));
-  const named = found(new Set(bases)).filter((one) => clear.includes(one) || !main.includes(one));
+  const named = found(new Set(bases));
   const wanted = [...new Set([...missed, ...named, ...special, ...own, ...large, ...small, ...compared])];
   // With nothing to compare, the values themselves are what there is to see.
   const shown = data.differences.length === 0 ? [...new Set([...wanted, ...main])] : wanted;
   const open = data.contenders.some((one) => one.standing.state !== "passed") ? OPEN - 1 : OPEN;
-  const isAlike = (one: Result) => data.differences.length > 0 && main.includes(one) && !clear.includes(one);
+  const isAlike = (one: Result) => data.differences.length > 0 && main.includes(one) && !clear.includes(one) && !named.includes(one);
   const more = shown.slice(open).filter((one) => !isAlike(one));
-  const known = [...shown.slice(0, open), ...more];
+  const known = [...shown.slice(0, open), ...more].filter((one) => clear.includes(one) || !named.includes(one));
   return {
     open: shown.slice(0, open),
     more,

@@ -8,7 +8,7 @@ import { placeOf } from "../model/run";
 import { placeAt } from "../model/steps";
 import { button, make } from "../../page/dom";
 import { verdictSign } from "../../page/verdicts";
-import { count, counted, exactly, label, moment, shown, span } from "../../page/words";
+import { count, counted, exactly, label, moment, shown, span, tail } from "../../page/words";
 
 const HOW = [
   "This page shows one simulated run of a distributed system: nodes exchange messages, clients send requests, and faults occur. All times are simulated times. The same scenario and seed always give the same run, so the command above repeats it exactly.",
@@ -30,7 +30,7 @@ export function about(cursor: Cursor, { events, more }: Moments): HTMLElement[] 
     return group.length === 0 ? null : fold(`${sign} ${counted(group.length, one, many)}`, properties(cursor, group));
   });
   const all = events.length === 0 ? null : fold(more === 0 ? counted(events.length, "event") : `The first ${count(events.length)} of ${count(events.length + more)} events`, eventList(cursor, events));
-  const run = fold(`About this run: ${label(head.scenario, 40)}, seed ${label(head.seed)}`, facts(cursor), settings(head.settings));
+  const run = fold(`About this run: ${tail(head.scenario, 60)}, seed ${label(head.seed)}`, facts(cursor), settings(head.settings));
   return [make("div", { class: "folds" }, ...found, all, run, fold("How this page works", ...HOW.map((words) => make("p", {}, words)))), ...truncated(cursor)];
 }
 
