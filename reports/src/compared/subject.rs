@@ -8,8 +8,8 @@ use results::summary::Expectation;
 const ACTIVITY: [&str; 6] =
     ["ok", "operations", "completed", "last-completion", "elections", "faults-struck"];
 
-/// The measures, the most important first: those that miss their bound, those that the scenario compares, those of which it
-/// expects different values, and those that it bounds for all contenders.
+/// The measures, the most important first: those that miss their bound, those that the scenario compares, those of
+/// which it expects different values, and those that it bounds for all contenders.
 pub(super) fn measures(compared: &Compared) -> Vec<String> {
     let of_contenders = || compared.contenders.iter().flat_map(|one| &one.summary.expectations);
     let bounds = || of_contenders().filter(|one| one.scope == "each" || one.scope == "all");

@@ -17,7 +17,8 @@ const WITH_EQUAL: usize = 2;
 /// A difference from 0 has no factor. It counts like one of this factor, in thousandths.
 const FROM_ZERO: u64 = 2_000;
 
-/// The measures that the scenario is about, in at most `room` sentences, and what theory says. Those that differ are first.
+/// The measures that the scenario is about, in at most `room` sentences, and what theory says. Those that differ
+/// are first.
 pub(super) fn subjects<'a>(
     compared: &'a Compared,
     said: &[Sentence<'_>],
