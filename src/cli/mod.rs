@@ -21,3 +21,4 @@ pub mod sites;
 pub mod sources;
 pub mod strict;
 pub mod terminal;
+pub mod twice;

@@ -1,4 +1,5 @@
-// Selects the measures that the page shows first: those with a missed expectation, and those that differ clearly.
+// Selects the measures that the page shows first: those with a missed expectation, those of the answer, and those that
+// differ clearly.
 
 import type { Compared, Expected } from "../format";
 import { WORDINGS } from "./measures";
@@ -30,14 +31,15 @@ export function select(data: Compared): Selection {
   const special = compared.filter((one) => !main.includes(one));
   const declared = (data.declared ?? []).filter(({ first }) => first).map(({ measure }) => measure);
   const own = found(declared).filter(({ worst }) => worst.length > 0);
-  const named = clear.filter(({ measure }) => data.answer.some(({ basis }) => basis === measure));
-  const wanted = [...new Set([...missed, ...special, ...own, ...named, ...large, ...small, ...compared])];
+  const bases = data.answer.flatMap(({ basis }) => (basis === undefined ? [] : [basis]));
+  const named = found(new Set(bases));
+  const wanted = [...new Set([...missed, ...named, ...special, ...own, ...large, ...small, ...compared])];
   // With nothing to compare, the values themselves are what there is to see.
   const shown = data.differences.length === 0 ? [...new Set([...wanted, ...main])] : wanted;
   const open = data.contenders.some((one) => one.standing.state !== "passed") ? OPEN - 1 : OPEN;
-  const isAlike = (one: Result) => data.differences.length > 0 && main.includes(one) && !clear.includes(one);
+  const isAlike = (one: Result) => data.differences.length > 0 && main.includes(one) && !clear.includes(one) && !named.includes(one);
   const more = shown.slice(open).filter((one) => !isAlike(one));
-  const known = [...shown.slice(0, open), ...more];
+  const known = [...shown.slice(0, open), ...more].filter((one) => clear.includes(one) || !named.includes(one));
   return {
     open: shown.slice(0, open),
     more,
