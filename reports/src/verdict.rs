@@ -286,14 +286,17 @@ fn faults(summary: &Summary) -> String {
     }
 }
 
-/// The planted bugs.
+/// The planted bugs. One that never acted explains neither a failure nor a success.
 fn bugs(summary: &Summary, planted: &[String]) -> String {
-    if planted.is_empty() {
-        return String::new();
-    }
-    let word = if planted.len() == 1 { "bug" } else { "bugs" };
+    let (idle, active): (Vec<String>, Vec<String>) =
+        planted.iter().cloned().partition(|bug| summary.idle_bugs.contains(bug));
+    let named = |bugs: &[String]| {
+        let word = if bugs.len() == 1 { "bug" } else { "bugs" };
+        (!bugs.is_empty()).then(|| format!("the planted {word} {}", join(bugs)))
+    };
     let with = if summary.verdict() == Verdict::Holds { "in spite of" } else { "with" };
-    format!(", {with} the planted {word} {}", join(planted))
+    let active = named(&active).map(|bugs| format!(", {with} {bugs}"));
+    active.into_iter().chain(named(&idle).map(|bugs| format!(", but {bugs} never acted"))).collect()
 }
 
 /// The expectations that a property fails, as far as it did.

@@ -225,7 +225,6 @@ impl<'a> FailureStore<'a> {
     pub fn tell(&self, app: &App, mut summary: Summary) -> Summary {
         self.runner.name_nodes();
         let failures = self.all();
-        summary.own_bugs = self.runner.own_bugs();
         for breach in summary.broken.iter_mut().chain(&mut summary.undecided) {
             breach.replay = self.replay_line(breach, &failures);
         }

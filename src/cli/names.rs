@@ -91,8 +91,9 @@ impl Bug {
     }
 
     fn is_of(&self, entry: &dyn Entry) -> bool {
+        let known = if self.protocol.is_some() { entry.plantable_bugs() } else { entry.bugs() };
         self.protocol.is_none_or(|protocol| protocol == entry.name())
-            && entry.bugs().iter().any(|bug| bug.id == self.id)
+            && known.iter().any(|bug| bug.id == self.id)
     }
 }
 
@@ -112,7 +113,7 @@ fn correct_bug(catalogue: Catalogue, text: &str) -> Result<Bug, String> {
         None => (None, text),
     };
     let known: Vec<&'static str> = match protocol {
-        Some(entry) => entry.bugs().iter().map(|bug| bug.id).collect(),
+        Some(entry) => entry.plantable_bugs().iter().map(|bug| bug.id).collect(),
         None => catalogue.iter().flat_map(|entry| entry.bugs()).map(|bug| bug.id).collect(),
     };
     let exact = known.iter().find(|id| **id == name);
@@ -130,7 +131,7 @@ fn correct_bug(catalogue: Catalogue, text: &str) -> Result<Bug, String> {
 
 /// Those of the bugs that a protocol has.
 pub fn bugs_of(catalogue: Catalogue, protocol: &str, bugs: &[String]) -> Vec<String> {
-    let known = catalogue.get(protocol).map(|entry| entry.bugs()).unwrap_or_default();
+    let known = catalogue.get(protocol).map(|entry| entry.plantable_bugs()).unwrap_or_default();
     bugs.iter().filter(|id| known.iter().any(|bug| bug.id == **id)).cloned().collect()
 }
 

@@ -190,7 +190,7 @@ fn protocol(entry: &dyn Entry) -> String {
         let head = if at == 0 { "Lies" } else { "" };
         let _ = writeln!(text, "{head:9} {name}: {about}");
     }
-    let (bugs, program, name) = (entry.bugs().len(), program::typed(), entry.name());
+    let (bugs, program, name) = (entry.plantable_bugs().len(), program::typed(), entry.name());
     let _ = write!(text, "Bugs      {bugs}: `{program} list bugs --protocol {name}` shows them");
     // Text is wrapped between its words, and continues below the start of the last column.
     let width = terminal::width();

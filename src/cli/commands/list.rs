@@ -58,7 +58,11 @@ pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
     match what {
         Kind::Protocols => each(&|entry| vec![protocol(entry)]),
         Kind::Scenarios => scenarios(app, args),
-        Kind::Bugs => each(&|entry| entry.bugs().iter().map(|b| bug(entry, b)).collect()),
+        Kind::Bugs => each(&|entry| {
+            // The whole list has each bug once, under the first name of its protocol.
+            let bugs = if args.protocol.is_some() { entry.plantable_bugs() } else { entry.bugs() };
+            bugs.iter().map(|one| bug(entry, one)).collect()
+        }),
         Kind::Properties => each(&properties),
         Kind::Faults => FaultKind::ALL
             .iter()
