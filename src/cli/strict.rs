@@ -44,11 +44,13 @@ fn idle(summary: &Summary) -> String {
     told.join("; ")
 }
 
-/// The promises that no run could judge, or why there are none. A scenario can name the properties itself.
+/// The promises that no run could judge, or why there are none. What a scenario requires itself replaces them: its
+/// properties, or also its bounds if at least `no-panic` is promised.
 fn open(summary: &Summary) -> String {
-    let mut scopes = summary.expectations.iter().map(|one| one.scope.as_str());
-    let names_properties = scopes.any(|scope| scope == "holds" || scope == "breaks");
-    if let Some(why) = reports::verdict::nothing_promised(summary).filter(|_| !names_properties) {
+    let has_promise = summary.properties.iter().any(|tally| tally.promised);
+    let replaces = |one: &Expectation| has_promise || ["holds", "breaks"].contains(&&*one.scope);
+    let is_replaced = summary.expectations.iter().any(replaces);
+    if let Some(why) = reports::verdict::nothing_promised(summary).filter(|_| !is_replaced) {
         return why;
     }
     let is_open = |held: u64, not: u64| held == 0 && not > 0;

@@ -34,7 +34,8 @@ const PARTS: [(&str, &str); 4] = [
 /// All sections that have something to say.
 pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section> {
     let tallies = summary.properties.iter().filter(|tally| !is_meant(summary, &tally.property));
-    let (promised, others): (Vec<_>, Vec<_>) = tallies.partition(|tally| tally.promised);
+    let (promised, mut others): (Vec<_>, Vec<_>) = tallies.partition(|tally| tally.promised);
+    others.compact_sort_by_key(|tally| !is_general(&tally.property));
     let protocol = if summary.protocol.is_empty() { "the protocol" } else { &summary.protocol };
     let mut sections = vec![Section {
         heading: format!("Promises: what {protocol} guarantees under these faults"),
