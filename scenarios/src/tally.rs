@@ -353,6 +353,13 @@ impl Collector {
         });
         let mut warnings = self.warnings.sum_up(runner, run);
         warnings.extend(self.idle_bugs.iter().map(|bug| warnings::idle_bug(runner, bug, run)));
+        if run > 0 && self.broken.is_empty() {
+            let fired: Vec<FaultKind> = self.fired.keys().copied().collect();
+            let active = runner.bugs().into_iter().filter(|bug| !self.idle_bugs.contains(bug));
+            warnings.extend(
+                active.filter_map(|bug| warnings::harmless_bug(runner, &bug, (&fired, run))),
+            );
+        }
         Summary {
             scenario: runner.name.to_owned(),
             title: runner.scenario.title.clone(),

@@ -35,7 +35,7 @@ use catch_up::CatchUp;
 use clients::ClientSide;
 use faults::{Faults, is_cut_off};
 use handled::Handled;
-use leaders::Leaders;
+use leaders::{Cluster, Leaders};
 use locks::Locks;
 use outages::Outages;
 use payments::Payments;
@@ -195,7 +195,10 @@ impl Measures {
                 self.leaders.campaigns(me, at);
             }
             Fact::Leads { epoch } => self.leads(me, at, *epoch),
-            Fact::Follows { epoch } => self.leaders.follows(me, *epoch, at),
+            Fact::Follows { epoch } => {
+                let cluster = &Cluster { faults: &self.faults, outage: self.outages.since() };
+                self.leaders.follows(me, *epoch, at, cluster);
+            }
             Fact::Decides { slot, epoch, value, .. } => {
                 self.counts.conflicts += u64::from(self.slots.conflicts(me, *slot, *value));
                 self.decides(me, at, *slot);
@@ -252,7 +255,8 @@ impl Measures {
 
     fn leads(&mut self, me: NodeId, at: Time, epoch: u64) {
         let servers = &self.slots.servers(self.nodes);
-        self.leaders.leads((me, epoch), (at, self.catch_up.decided), (&self.faults, servers));
+        let cluster = &Cluster { faults: &self.faults, outage: self.outages.since() };
+        self.leaders.leads((me, epoch), (at, self.catch_up.decided), (cluster, servers));
         self.outages.elects(&self.faults);
         if self.last_elected < Some(epoch) {
             self.last_elected = Some(epoch);
@@ -275,9 +279,9 @@ impl Measures {
         self.outages.invokes(id, at);
     }
 
-    fn asks(&mut self, id: RequestId, at: Time, has_session: bool) {
+    fn asks(&mut self, id: RequestId, at: Time, has_session: bool, is_redirected: bool) {
         self.clients.asks(id);
-        self.outages.asks(id, has_session, at);
+        self.outages.asks(id, (has_session, is_redirected), at);
     }
 
     fn returns(&mut self, id: RequestId, at: Time, ending: Ending<()>) {
@@ -377,8 +381,10 @@ fn rate(things: u64, time: Time) -> u64 {
 impl<P: Process> Observer<P> for Measures {
     #[inline]
     fn observe(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
-        if let Cause::Boot = step.cause {
-            self.nodes = nodes.len();
+        match step.cause {
+            Cause::Boot => self.nodes = nodes.len(),
+            Cause::Message { from, .. } if from != step.node => self.leaders.hears(from, step.at),
+            _ => {}
         }
         for effect in step.effects {
             match effect {
@@ -426,7 +432,8 @@ impl<P: Process> Observer<P> for Measures {
                     self.invokes(*id, step.at, P::Service::is_read(op))
                 }
                 ClientEffect::Ask { request, .. } => {
-                    self.asks(request.id, step.at, P::Service::session(&request.op).is_some())
+                    let has_session = P::Service::session(&request.op).is_some();
+                    self.asks(request.id, step.at, has_session, step.answered.is_some());
                 }
                 ClientEffect::Return { id, ending } => {
                     let ending = match ending {

@@ -63,8 +63,15 @@ fn a_bug_that_never_acts_gets_a_warning_and_fails_strict() {
 }
 
 #[test]
-fn a_bug_that_acts_without_harm_gets_no_warning() {
-    let said = run("protocol = 'raft'", "run s.toml --bug vote-not-persisted", 0);
+fn a_bug_that_acts_gets_a_warning_only_if_it_lacks_its_fault() {
+    let said = run("protocol = 'raft'", "run s.toml --bug vote-not-persisted --strict", 1);
+    assert!(
+        flat(&said.out).contains("it needs a fault that never occurred: `crash`"),
+        "{}",
+        said.out
+    );
+    let scenario = "protocol = 'raft'\nfaults = [{ at = '0s', crash = 'n3', for = '1s' }]";
+    let said = run(scenario, "run s.toml --bug vote-not-persisted", 0);
     assert!(flat(&said.out).contains("in spite of the planted bug"), "{}", said.out);
     assert!(!said.out.contains("Warning"), "{}", said.out);
 }

@@ -149,8 +149,14 @@ fn results_in_json_have_all_fields_that_they_had() {
                 }
             }
             (Value::Array(old), Value::Array(new)) => {
-                for (value, now) in old.iter().zip(new) {
-                    missing(value, now, &format!("{at}[]"), found);
+                // Some fields are optional, and the order of a list can change.
+                for value in old {
+                    let each = new.iter().map(|now| {
+                        let mut lacking = Vec::new();
+                        missing(value, now, &format!("{at}[]"), &mut lacking);
+                        lacking
+                    });
+                    found.extend(each.min_by_key(Vec::len).unwrap_or_default());
                 }
             }
             _ => {}

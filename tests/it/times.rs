@@ -81,3 +81,46 @@ fn a_cut_of_a_follower_does_not_count_in_the_next_failover() {
                     faults = [{ at = '500ms', cut = 'a-follower | rest', for = '2s' }]";
     measures(scenario, 0, &[("failover", 0.0..0.9)]);
 }
+
+#[test]
+fn a_failover_counts_from_any_fault_that_stops_the_leader() {
+    for protocol in ["raft", "multi-paxos"] {
+        for fault in [
+            "loss = { links = 'leader', rate = '100%' }",
+            "delay = { links = 'leader', by = '900ms' }",
+            "full-disk = 'leader'",
+        ] {
+            let scenario = format!(
+                "protocol = '{protocol}'\n{protocol}.election-timeout = '400ms..500ms'\n\
+                 faults = [{{ at = '1200ms', {fault}, for = '1700ms' }}]"
+            );
+            measures(&scenario, 0, &[("failover", 0.3..1.9), ("election-time", 0.3..1.9)]);
+        }
+    }
+}
+
+#[test]
+fn short_faults_of_the_client_do_not_divide_an_outage() {
+    for (protocol, fault) in [("etcd", "crash"), ("raft", "pause")] {
+        let scenario = format!(
+            "protocol = '{protocol}'\nclients = {{ count = 1, timeout = '5s', patience = '9s' }}\n\
+             faults = [{{ at = '500ms', crash = 'all', for = '2s' }}, \
+             {{ at = '1s', {fault} = 'c1', for = '10ms', every = '400ms' }}]"
+        );
+        measures(&scenario, 0, &[("unavailable", 2.0..9.0)]);
+    }
+}
+
+#[test]
+fn a_short_pause_does_not_erase_a_long_catch_up() {
+    let scenario = "protocol = 'raft'\nfaults = [{ at = '500ms', crash = 'a-follower', as = 'it', for = '500ms' }, \
+                    { at = '900ms', loss = { links = 'it', rate = '100%' }, for = '1600ms' }, \
+                    { at = '2s', pause = 'it', for = '10ms' }]";
+    measures(scenario, 0, &[("catch-up", 1.4..2.0)]);
+}
+
+#[test]
+fn a_limit_on_outages_fails_without_clients() {
+    let scenario = "protocol = 'lease-leader'\nexpect.each.unavailable.max = '< 1s'";
+    says(scenario, 1, &["nothing measured"]);
+}

@@ -23,6 +23,8 @@ pub(super) struct Event {
     pub(super) words: String,
     /// For an event about the subject of the protocol, such as a lock: its kind, in the plural.
     pub(super) subject: Option<&'static str>,
+    /// Whether it is the fault with which the longest outage starts.
+    is_cause: bool,
 }
 
 impl Event {
@@ -35,6 +37,7 @@ impl Event {
     pub(super) fn rank(&self) -> u8 {
         match self.weight {
             VIOLATION | OUTAGE => 0,
+            _ if self.is_cause => 0,
             DETAIL => 2,
             _ => 1,
         }
@@ -70,6 +73,7 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
         changed: BTreeSet::new(),
         reported: trace.highlights.iter().map(|one| one.kind).collect(),
         details,
+        faults_of_nodes: Vec::new(),
         heard: BTreeMap::new(),
         holders: BTreeMap::new(),
     };
@@ -97,6 +101,8 @@ struct Teller<'a> {
     /// The kinds of event that the checks report themselves, with more details than facts have.
     reported: BTreeSet<&'static str>,
     details: bool,
+    /// The places of the events in which a fault starts that does not hit clients alone.
+    faults_of_nodes: Vec<usize>,
     /// When each node last received a message from a leader.
     heard: BTreeMap<NodeId, Time>,
     /// The clients that believe that they hold a lock: since when, and with which token.
@@ -106,12 +112,19 @@ struct Teller<'a> {
 impl Teller<'_> {
     fn add(&mut self, at: Time, weight: u8, words: String) {
         let place = self.events.len();
-        self.events.push(Event { at, weight, place, words, subject: None });
+        self.events.push(Event { at, weight, place, words, subject: None, is_cause: false });
     }
 
     fn add_subject(&mut self, at: Time, kind: &'static str, words: String) {
         let place = self.events.len();
-        self.events.push(Event { at, weight: DETAIL, place, words, subject: Some(kind) });
+        self.events.push(Event {
+            at,
+            weight: DETAIL,
+            place,
+            words,
+            subject: Some(kind),
+            is_cause: false,
+        });
     }
 
     fn step(&mut self, place: usize) {
@@ -151,6 +164,9 @@ impl Teller<'_> {
                         &format!("; it holds the lock with token {token} since {}", since.short());
                 }
                 self.holders.retain(|holder, _| !(is_crash(kind) && hit.contains(holder)));
+                if hit.is_empty() || hit.iter().any(|node| !node.is_client()) {
+                    self.faults_of_nodes.push(self.events.len());
+                }
                 self.add(step.at, FAULT, words);
             }
             // Skip the end of a crash: the restart is already reported.
@@ -273,14 +289,21 @@ impl Teller<'_> {
         let unusual = |measure: &str| {
             let waited = Span(*outcome.samples.get(measure)?.0.first()?);
             let is_unusual = waited >= OUTAGE_FROM && waited.0 / OUTAGE_FACTOR >= usual;
-            is_unusual.then(|| (brief(waited), outcome.waits_ended.get(measure).copied()))
+            is_unusual.then(|| (waited, outcome.waits_ended.get(measure).copied()))
         };
         let outage = unusual("unavailable");
         if let Some((waited, Some(at))) = unusual("start-up") {
+            let waited = brief(waited);
             let weight = if outage.is_some() { CONSEQUENCE } else { OUTAGE };
             self.add(at, weight, format!("clients receive their first answer, after {waited}"));
         }
         let Some((waited, ended)) = outage else { return };
+        let start = ended.unwrap_or(end).0.saturating_sub(waited.0);
+        let distance = |place: &&usize| self.events[**place].at.0.abs_diff(start);
+        if let Some(&cause) = self.faults_of_nodes.iter().min_by_key(distance) {
+            self.events[cause].is_cause = true;
+        }
+        let waited = brief(waited);
         let words = match ended {
             None => format!("the run ends; clients have asked for {waited} without any answer"),
             Some(_) if ended == outcome.waits_ended.get("start-up").copied() => {

@@ -3,6 +3,7 @@
 use crate::run::Runner;
 use serde::{Deserialize, Serialize};
 use sim_core::SettingWarning;
+use sim_core::fault::FaultKind;
 use sim_core::summary::{ProductSummary, WarningSummary};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -77,7 +78,24 @@ impl Warnings {
 
 /// The warning about a planted bug that acted in none of the runs.
 pub(super) fn idle_bug(runner: &Runner<'_>, bug: &str, runs: u64) -> WarningSummary {
-    let why = "it never acted: each run is the same without it";
+    about_bug(runner, bug, "it never acted: each run is the same without it", runs)
+}
+
+/// The warning about a planted bug that does harm only under faults of which none occurred.
+pub(super) fn harmless_bug(
+    runner: &Runner<'_>,
+    bug: &str,
+    (fired, runs): (&[FaultKind], u64),
+) -> Option<WarningSummary> {
+    let needs = runner.entry().plantable_bugs().into_iter().find(|known| known.id == bug)?.needs;
+    let has_occurred = |kind: &FaultKind| fired.iter().any(|other| other.verb() == kind.verb());
+    let names: Vec<String> = needs.iter().map(|kind| format!("`{kind}`")).collect();
+    let why = format!("it needs a fault that never occurred: {}", names.join(" or "));
+    (!needs.is_empty() && !needs.iter().any(has_occurred))
+        .then(|| about_bug(runner, bug, &why, runs))
+}
+
+fn about_bug(runner: &Runner<'_>, bug: &str, why: &str, runs: u64) -> WarningSummary {
     let key = match runner.planted.iter().any(|id| id == bug) {
         true => format!("--bug {bug}"),
         false => format!("the planted bug {bug}"),

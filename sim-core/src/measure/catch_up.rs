@@ -4,7 +4,7 @@ use super::faults::{Changes, Faults, is_cut_off};
 use crate::VecMap;
 use crate::outcome::{Outcome, Samples};
 use crate::process::NodeId;
-use crate::time::Time;
+use crate::time::{Span, Time};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct CatchUp {
@@ -12,9 +12,25 @@ pub(super) struct CatchUp {
     pub decided: u64,
     /// By node: the highest slot that it has decided since it started.
     reached: Vec<u64>,
-    /// For each node that is catching up: when it returned, and the slot that it must reach.
-    returned: VecMap<NodeId, (Time, u64)>,
+    returned: VecMap<NodeId, Lag>,
     samples: Vec<u64>,
+}
+
+/// A node that is catching up. Its stopwatch stands still while it is away again.
+#[derive(Clone, Copy, Debug)]
+struct Lag {
+    /// The slot that it must reach.
+    goal: u64,
+    /// Its latest return. None while it is away.
+    since: Option<Time>,
+    /// The time that it has spent before that.
+    spent: Span,
+}
+
+impl Lag {
+    fn read(&self, now: Time) -> Span {
+        self.spent + self.since.map_or(Span::ZERO, |since| now - since)
+    }
 }
 
 impl CatchUp {
@@ -29,8 +45,8 @@ impl CatchUp {
     pub fn reach(&mut self, node: NodeId, slot: u64, at: Time) {
         let reached = self.reached_by(node);
         *reached = slot.max(*reached);
-        if let Some((since, _)) = self.returned.get(&node).filter(|(_, goal)| slot >= *goal) {
-            self.samples.push((at - *since).0);
+        if let Some(lag) = self.returned.get(&node).filter(|lag| slot >= lag.goal) {
+            self.samples.push(lag.read(at).0);
             self.returned.remove(&node);
         }
     }
@@ -49,7 +65,13 @@ impl CatchUp {
     ) {
         let is_present =
             |node| faults.is_running(node) && !is_cut_off(node, servers, faults.cuts().iter());
-        self.returned.retain(|node, _| is_present(*node));
+        for (node, lag) in &mut self.returned {
+            match (is_present(*node), lag.since) {
+                (true, None) => (lag.since, lag.goal) = (Some(at), self.decided),
+                (false, Some(_)) => (lag.spent, lag.since) = (lag.read(at), None),
+                _ => {}
+            }
+        }
         let mut back = changes.resumed.clone();
         if let Some(healed) = &changes.healed_cut {
             back.extend(hit.iter().filter(|node| {
@@ -59,7 +81,11 @@ impl CatchUp {
         }
         for node in back.into_iter().filter(|node| !node.is_client() && is_present(*node)) {
             if *self.reached_by(node) < self.decided {
-                self.returned.entry(node).or_insert((at, self.decided));
+                self.returned.entry(node).or_insert(Lag {
+                    goal: self.decided,
+                    since: Some(at),
+                    spent: Span::ZERO,
+                });
             }
         }
     }
@@ -70,8 +96,8 @@ impl CatchUp {
 
     pub fn finish(self, end: Time, outcome: &mut Outcome) {
         outcome.samples.insert("catch-up".to_owned(), Samples(self.samples));
-        for (since, _) in self.returned.values() {
-            outcome.add_open_wait("catch-up", end - *since);
+        for lag in self.returned.values().filter(|lag| lag.since.is_some()) {
+            outcome.add_open_wait("catch-up", lag.read(end));
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The faults of a run as an operator sees them: who is down, paused or cut off, and when the last fault ended.
 
-use crate::fault::{FaultId, FaultKind};
+use crate::fault::{Disturbs, FaultId, FaultKind};
 use crate::observe::{FaultPhase, FaultStep, Partition};
 use crate::process::NodeId;
 use crate::time::Time;
@@ -17,6 +17,8 @@ pub(super) struct Faults {
     stopped: FxHashMap<NodeId, Stop>,
     stopped_clients: usize,
     cuts: Vec<Cut>,
+    /// The faults that can keep a leader from working, with their starts and ends. A crash is forgotten when it ends.
+    hindrances: Vec<(FaultId, Time, Option<Time>)>,
 }
 
 /// Why a node or a client does not run.
@@ -64,6 +66,7 @@ impl Faults {
     /// Records a fault that starts or heals. None if the step changes nothing, such as the end of a crash whose nodes
     /// have been restarted before.
     pub fn note(&mut self, step: &FaultStep<'_>) -> Option<Changes> {
+        self.note_hindrance(step);
         let changes = match step.phase {
             FaultPhase::Idle => return None,
             FaultPhase::Strikes => self.start(step),
@@ -74,6 +77,25 @@ impl Faults {
         self.stopped_clients += clients(&changes.stopped);
         self.stopped_clients -= clients(&changes.resumed);
         Some(changes)
+    }
+
+    fn note_hindrance(&mut self, step: &FaultStep<'_>) {
+        let stops = step.kind.is_crash() || step.kind == FaultKind::Pause;
+        let hits_nodes = !stops || step.hit.iter().any(|node| !node.is_client());
+        let hinders = step.kind.lasts() && step.kind.disturbs() != Disturbs::Clock && hits_nodes;
+        let place = || self.hindrances.iter().rposition(|(id, ..)| *id == step.id);
+        match (step.phase, (step.phase == FaultPhase::Heals).then(place).flatten()) {
+            (FaultPhase::Strikes, _) if hinders => self.hindrances.push((step.id, step.at, None)),
+            (_, Some(place)) if step.kind.is_crash() => _ = self.hindrances.remove(place),
+            (_, Some(place)) => self.hindrances[place].2 = Some(step.at),
+            _ => {}
+        }
+    }
+
+    /// The first moment from this time on at which a fault could keep a leader from working.
+    pub fn first_hindrance(&self, from: Time) -> Option<Time> {
+        let first = self.hindrances.iter().find(|(.., end)| end.is_none_or(|end| end > from));
+        first.map(|(_, start, _)| from.max(*start))
     }
 
     fn start(&mut self, step: &FaultStep<'_>) -> Changes {

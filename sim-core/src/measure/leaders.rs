@@ -1,7 +1,7 @@
 //! Who leads, and how long the cluster needs to replace a leader: `election-time`, `failover` and `step-down`.
 //!
-//! A crash shows at once that the leader is lost. After a pause or a cut, this becomes clear only when the leader steps
-//! down or another node is elected. The loss then counts from the start of the fault.
+//! A crash shows at once that the leader is lost. After other faults, this becomes clear only when the leader steps
+//! down or another node is elected. The loss then counts from when the fault stopped its work.
 
 use super::faults::{Cut, Faults, is_cut_off};
 use crate::VecMap;
@@ -44,6 +44,16 @@ struct Leader {
     term: Term,
     absence: Option<Absence>,
     paused_since: Option<Time>,
+    /// When another node last received a message from it, and when it last committed.
+    heard: Time,
+    committed: Time,
+}
+
+/// What the leaders depend on.
+pub(super) struct Cluster<'a> {
+    pub faults: &'a Faults,
+    /// Since when clients have had no answer, if they want one.
+    pub outage: Option<Time>,
 }
 
 /// A time in which the leader was paused, cut off, or a candidate again.
@@ -56,8 +66,14 @@ struct Absence {
 }
 
 impl Leader {
-    fn new(node: NodeId, term: Term) -> Leader {
-        Leader { node, term, absence: None, paused_since: None }
+    fn new(node: NodeId, term: Term, now: Time) -> Leader {
+        Leader { node, term, absence: None, paused_since: None, heard: now, committed: now }
+    }
+
+    /// Since when it has been silent or has left clients waiting, under any fault that can explain this.
+    fn stalled_since(&self, cluster: &Cluster<'_>) -> Option<Time> {
+        let stalled = cluster.outage.map_or(self.heard, |outage| outage.min(self.heard));
+        cluster.faults.first_hindrance(stalled.max(self.committed))
     }
 
     fn is_absent(&self) -> bool {
@@ -94,6 +110,14 @@ impl Leaders {
         own.is_some_and(|own| self.believers.values().any(|other| other.epoch > own.epoch))
     }
 
+    /// Another node receives a message from this one.
+    #[inline]
+    pub fn hears(&mut self, from: NodeId, at: Time) {
+        if let Some(leader) = self.leader.as_mut().filter(|leader| leader.node == from) {
+            leader.heard = at;
+        }
+    }
+
     pub fn campaigns(&mut self, node: NodeId, at: Time) {
         self.forget(node, at);
         let Some(leader) = &mut self.leader else { return };
@@ -108,8 +132,9 @@ impl Leaders {
         &mut self,
         (node, epoch): (NodeId, u64),
         (at, decided): (Time, u64),
-        (faults, servers): (&Faults, &[NodeId]),
+        (cluster, servers): (&Cluster<'_>, &[NodeId]),
     ) {
+        let faults = cluster.faults;
         let term = Term { epoch, elected: at, inherited: decided, cut_off_since: None };
         self.count_until(at);
         self.believers.insert(node, term);
@@ -122,22 +147,23 @@ impl Leaders {
             let is_between =
                 |cut: &&Cut| cut.since >= old.term.elected && cut.separates(old.node, node);
             let apart_since = faults.cuts().iter().find(is_between).map(|cut| cut.since);
-            if let Some(since) = old.absent_since(at).or(apart_since) {
+            if let Some(since) = old.absent_since(at).or(apart_since).or(old.stalled_since(cluster))
+            {
                 self.lose(since);
             }
         }
         self.election_times.extend(self.vacant_since.take().map(|since| (at - since).0));
-        self.leader = Some(Leader::new(node, term));
+        self.leader = Some(Leader::new(node, term, at));
     }
 
-    pub fn follows(&mut self, node: NodeId, epoch: u64, at: Time) {
+    pub fn follows(&mut self, node: NodeId, epoch: u64, at: Time, cluster: &Cluster<'_>) {
         let cut_off_since = self.forget(node, at).and_then(|term| term.cut_off_since);
         self.step_downs.extend(cut_off_since.map(|since| (at - since).0));
         let Some(old) = self.leader.filter(|old| old.node == node) else { return };
         // After a partition, one of two leaders can give way to the other without an election.
         match self.believers.iter().find(|(_, term)| term.epoch == epoch) {
-            Some((other, term)) => self.leader = Some(Leader::new(*other, *term)),
-            None => self.lose(old.absent_since(at).unwrap_or(at)),
+            Some((other, term)) => self.leader = Some(Leader::new(*other, *term, at)),
+            None => self.lose(old.absent_since(at).or(old.stalled_since(cluster)).unwrap_or(at)),
         }
     }
 
@@ -150,6 +176,7 @@ impl Leaders {
         if slot <= leader.term.inherited && epoch != leader.term.epoch {
             return;
         }
+        leader.committed = at;
         leader.absence.take_if(|absence| absence.back.is_some() && !absence.is_contested);
         self.failovers.extend(self.lost_since.take().map(|since| (at - since).0));
     }
@@ -226,7 +253,7 @@ mod tests {
     #[test]
     fn a_leader_that_is_replaced_soon_after_its_return_was_lost_since_it_left() {
         let term = Term { epoch: 7, elected: Time::ZERO, inherited: 0, cut_off_since: None };
-        let mut leader = Leader::new(NodeId(1), term);
+        let mut leader = Leader::new(NodeId(1), term, Time::ZERO);
         assert_eq!(leader.absent_since(Time(90)), None);
         leader.set_absent(true, Time(100));
         leader.set_absent(false, Time(150));

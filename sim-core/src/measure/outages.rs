@@ -34,20 +34,42 @@ struct Stopwatch {
     since: Time,
     /// When a request was last sent or given up.
     last_attempt: Time,
-    /// Whether a request had to be sent again, or was given up.
+    /// Whether a request timed out, was given up, or was interrupted a second time.
     has_failed: bool,
+    /// When a fault stopped the last waiting client, and when a client asked again.
+    interrupted: Option<(Time, Option<Time>)>,
     /// The clients that gave up an operation.
     gave_up: VecSet<NodeId>,
+}
+
+impl Stopwatch {
+    /// The time between two moments. A client that does not run cannot take an answer, so its interruption counts only
+    /// if the cluster has failed a request, too.
+    fn read(&self, from: Time, until: Time) -> Span {
+        let interrupted = self.interrupted.filter(|_| !self.has_failed);
+        let excused = interrupted.map_or(Span::ZERO, |(at, end)| end.unwrap_or(until).since(at));
+        until.since(from.max(self.since) + excused)
+    }
 }
 
 impl Outages {
     fn attempt(&mut self, at: Time) -> &mut Stopwatch {
         self.first_request.get_or_insert(at);
-        let new =
-            Stopwatch { since: at, last_attempt: at, has_failed: false, gave_up: VecSet::new() };
-        let stopwatch = self.stopwatch.get_or_insert(new);
+        let stopwatch = self.stopwatch.get_or_insert_with(|| Stopwatch {
+            since: at,
+            last_attempt: at,
+            has_failed: false,
+            interrupted: None,
+            gave_up: VecSet::new(),
+        });
         stopwatch.last_attempt = at;
+        stopwatch.interrupted.iter_mut().for_each(|(_, end)| _ = end.get_or_insert(at));
         stopwatch
+    }
+
+    /// Since when clients have had no answer, if they want one.
+    pub fn since(&self) -> Option<Time> {
+        self.stopwatch.as_ref().map(|stopwatch| stopwatch.since)
     }
 
     pub fn invokes(&mut self, id: RequestId, at: Time) {
@@ -55,14 +77,15 @@ impl Outages {
         self.attempt(at);
     }
 
-    /// A client sends a request. `has_session` says whether it renews or ends a session.
-    pub fn asks(&mut self, id: RequestId, has_session: bool, at: Time) {
+    /// A client sends a request. `has_session` says whether it renews or ends a session, and `is_redirected` whether
+    /// an answer has caused this.
+    pub fn asks(&mut self, id: RequestId, (has_session, is_redirected): (bool, bool), at: Time) {
         let is_again = match self.open.get_mut(&id) {
             Some(sent) => std::mem::replace(sent, at) < at,
             None if has_session => self.renewals.insert(id.client, id.number) == Some(id.number),
             None => return,
         };
-        self.attempt(at).has_failed |= is_again;
+        self.attempt(at).has_failed |= is_again && !is_redirected;
     }
 
     /// An operation ends without success.
@@ -110,16 +133,17 @@ impl Outages {
         }
     }
 
-    /// A client that does not run cannot take an answer, which is no failure of the cluster.
     pub fn see_faults(&mut self, faults: &Faults, changes: &Changes, at: Time) {
         self.recovered = None;
         self.open.retain(|id, _| faults.is_running(id.client) || faults.is_paused(id.client));
         let is_waiting = self.is_waiting(faults);
-        if changes.stopped.iter().any(|node| node.is_client()) && !is_waiting {
-            self.stopwatch.take_if(|stopwatch| !stopwatch.has_failed);
-        }
         if is_waiting {
             self.attempt(at);
+        } else if let Some(stopwatch) = &mut self.stopwatch
+            && changes.stopped.iter().any(|node| node.is_client())
+        {
+            stopwatch.has_failed |= matches!(stopwatch.interrupted, Some((_, Some(_))));
+            stopwatch.interrupted.get_or_insert((at, None));
         }
     }
 
@@ -133,10 +157,10 @@ impl Outages {
     }
 
     fn answer(&mut self, at: Time, faults: &Faults) {
-        if let Some(Stopwatch { since, .. }) = self.stopwatch.take() {
+        if let Some(stopwatch) = self.stopwatch.take() {
             // Before the first answer, only a fault makes the wait an outage.
-            let from = if self.started.is_some() { Some(since) } else { faults.first_start };
-            let lasted = from.map_or(Span::ZERO, |from| at.since(from.max(since)));
+            let from = if self.started.is_some() { Some(Time::ZERO) } else { faults.first_start };
+            let lasted = from.map_or(Span::ZERO, |from| stopwatch.read(from, at));
             if lasted > self.longest.0 {
                 self.longest = (lasted, at);
             }
@@ -157,12 +181,15 @@ impl Outages {
         // Nothing is known about the time after the clients stopped asking.
         let is_waiting = self.is_waiting(faults);
         let open = self.stopwatch.as_ref().filter(|stopwatch| is_waiting || stopwatch.has_failed);
-        let open = open.map(|it| (it.since, if is_waiting { end } else { it.last_attempt }));
+        let open = open.map(|it| (it, if is_waiting { end } else { it.last_attempt }));
         let first_request = self.first_request.unwrap_or_default();
         let last_fault = faults.last_change.unwrap_or(healed);
         let (lasted, ended) = self.longest;
         let unavailable = match open {
-            Some((since, until)) if until - since > lasted => Some((until - since, None)),
+            _ if self.first_request.is_none() => None,
+            Some((open, until)) if open.read(Time::ZERO, until) > lasted => {
+                Some((open.read(Time::ZERO, until), None))
+            }
             _ => Some((lasted, Some(ended))),
         };
         let start_up = match self.started {

@@ -33,8 +33,8 @@ pub(super) const ALIKE: [(&str, &str); 5] = [
     ("ok", "latency.p50"),
 ];
 
-/// Elections are a means. Their number and cost come after what clients notice, unless the scenario is about them.
-pub(super) const SIDE_EFFECTS: [&str; 2] = ["elections", "messages-per-election"];
+/// Elections and syncs are means. They come after what clients notice, unless the scenario is about them.
+pub(super) const SIDE_EFFECTS: [&str; 3] = ["elections", "messages-per-election", "syncs-per-op"];
 
 /// Measures that only count the failures of a property, which the answer has named by then.
 pub(super) const RESTATING: [&str; 1] = ["double-holders"];

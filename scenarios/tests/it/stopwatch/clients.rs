@@ -25,10 +25,10 @@ struct Clients<'a> {
 }
 
 /// A time without an answer.
-struct Gap {
-    from: Place,
+pub struct Gap {
+    pub from: Place,
     /// The answer that ends it.
-    to: Option<Place>,
+    pub to: Option<Place>,
 }
 
 impl<'a> Clients<'a> {
@@ -94,10 +94,14 @@ impl<'a> Clients<'a> {
             Event::Sends { client, number } => {
                 let sent = &self.operations.get(&(client, number))?.sent;
                 let before = sent[sent.iter().position(|other| *other == place)? - 1];
-                Some(self.log.at(before) < self.log.at(place))
+                Some(
+                    self.log.at(before) < self.log.at(place)
+                        && !self.log.redirected.contains(&place),
+                )
             }
             Event::Renews { client, number } => {
-                Some(self.renewal_before(client, place) == Some(number))
+                let is_again = self.renewal_before(client, place) == Some(number);
+                Some(is_again && !self.log.redirected.contains(&place))
             }
             Event::Returns { .. } if matches!(self.result(place), Some((.., false))) => Some(true),
             _ => None,
@@ -116,28 +120,49 @@ impl<'a> Clients<'a> {
             && self.waiting(place).chain(gave_up).all(|one| is_cut_off(one) && !is_cut_off(by))
     }
 
+    /// Whether a client wants an answer after this event: it asks, or it waits while a fault starts or ends.
+    fn asks(&self, place: Place) -> bool {
+        self.attempt(place).is_some()
+            || self.log.events[place].1 == Event::Fault && self.waiting(place).next().is_some()
+    }
+
+    /// Where faults stop the last waiting client, each with the place at which a client asks again.
+    fn interruptions(&self, from: Place, to: Place) -> Vec<(Place, Option<Place>)> {
+        let log = self.log;
+        let stops = |place: &Place| {
+            log.events[*place].1 == Event::Fault
+                && !self.asks(*place)
+                && log.clients.iter().any(|it| log.runs(*it, place - 1) && !log.runs(*it, *place))
+        };
+        let all = (from..to).filter(stops).map(|it| (it, (it..to).find(|later| self.asks(*later))));
+        let mut all: Vec<_> = all.collect();
+        all.dedup_by_key(|(_, end)| *end);
+        all
+    }
+
     fn has_failed(&self, from: Place, to: Place) -> bool {
         (from..to).any(|place| self.attempt(place) == Some(true))
+            || self.interruptions(from, to).len() > 1
+    }
+
+    /// The length of a gap from the time `start` to the time `end`.
+    fn length(&self, (from, to): (Place, Place), start: u64, end: u64) -> u64 {
+        let interrupted = self.interruptions(from, to).pop().filter(|_| !self.has_failed(from, to));
+        let excused = interrupted.map_or(0, |(stop, again)| {
+            again.map_or(end, |again| self.log.at(again)) - self.log.at(stop)
+        });
+        end - start - excused
     }
 
     /// One for each answer, and one more if the run ends without the answer.
     fn gaps(&self) -> Vec<Gap> {
-        let (log, mut gaps, mut from) = (self.log, Vec::new(), None);
-        for place in 0..log.events.len() {
-            let is_waiting = || self.waiting(place).next().is_some();
+        let (mut gaps, mut from) = (Vec::new(), None);
+        for place in 0..self.log.events.len() {
             if self.is_answer(from, place) {
                 gaps.push(Gap { from: from.unwrap_or(place), to: Some(place) });
-                from = is_waiting().then_some(place);
-            } else if self.attempt(place).is_some() {
+                from = self.waiting(place).next().map(|_| place);
+            } else if self.asks(place) {
                 from.get_or_insert(place);
-            } else if log.events[place].1 == Event::Fault {
-                let stops =
-                    |client: &NodeId| log.runs(*client, place - 1) && !log.runs(*client, place);
-                if is_waiting() {
-                    from.get_or_insert(place);
-                } else if from.is_some() && log.clients.iter().any(stops) {
-                    from = from.filter(|from| self.has_failed(*from, place));
-                }
             }
         }
         gaps.extend(from.map(|from| Gap { from, to: None }));
@@ -150,11 +175,8 @@ impl<'a> Clients<'a> {
         if self.waiting(last).next().is_some() {
             return Some(log.end);
         }
-        let is_it = |place: &Place| {
-            self.attempt(*place).is_some()
-                || log.events[*place].1 == Event::Fault && self.waiting(*place).next().is_some()
-        };
-        (from..=last).rfind(is_it).filter(|_| self.has_failed(from, last + 1)).map(|it| log.at(it))
+        let attempt = (from..=last).rfind(|place| self.asks(*place));
+        attempt.filter(|_| self.has_failed(from, last + 1)).map(|it| log.at(it))
     }
 
     /// The place before which answers do not count, because they are reads before the first election.
@@ -171,6 +193,11 @@ impl<'a> Clients<'a> {
     }
 }
 
+/// The times without an answer.
+pub fn gaps(log: &Log) -> Vec<Gap> {
+    Clients::of(log).gaps()
+}
+
 /// `unavailable` and `start-up`.
 pub fn outages(log: &Log) -> (Times, Times) {
     let clients = Clients::of(log);
@@ -179,11 +206,14 @@ pub fn outages(log: &Log) -> (Times, Times) {
         gaps.iter().filter_map(|gap| Some((gap.from, gap.to.filter(|to| *to >= ready)?)));
     let first = ended.next();
     let under_fault = first.zip(log.faults.first()).filter(|((_, to), fault)| fault.start < *to);
-    let under_fault = under_fault.map(|((from, to), fault)| (from.max(fault.start), to));
-    let longest = ended.chain(under_fault).map(|(from, to)| log.at(to) - log.at(from)).max();
+    let under_fault = under_fault.map(|(gap, fault)| (gap, gap.0.max(fault.start)));
+    let ended = ended.map(|gap| (gap, gap.0)).chain(under_fault);
+    let longest = ended.map(|(gap, start)| clients.length(gap, log.at(start), log.at(gap.1))).max();
     let open = gaps.last().filter(|gap| gap.to.is_none());
-    let open = open.and_then(|gap| Some((log.at(gap.from), clients.last_attempt(gap.from)?)));
-    let unavailable = match open.map(|(from, to)| to - from) {
+    let open = open.and_then(|gap| Some((gap.from, clients.last_attempt(gap.from)?)));
+    let length = |(from, until)| clients.length((from, log.events.len()), log.at(from), until);
+    let unavailable = match open.map(length) {
+        _ if gaps.is_empty() => Times::default(),
         Some(open) if open > longest.unwrap_or(0) => Times { ended: vec![], open: vec![open] },
         _ => Times { ended: vec![longest.unwrap_or(0)], open: vec![] },
     };

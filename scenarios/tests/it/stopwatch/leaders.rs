@@ -1,7 +1,9 @@
 //! `election-time` and `failover`.
 
 use super::Times;
+use super::clients::{self, Gap};
 use super::log::{Event, Fault, Log, Place};
+use sim_core::fault::{Disturbs, FaultKind};
 use sim_core::{Fact, NodeId};
 
 /// The time in which the cluster relies on one leader.
@@ -23,14 +25,17 @@ impl Reign {
         cuts
     }
 
-    fn commits(&self, log: &Log, from: Place, to: Place) -> Option<Place> {
+    fn commits(&self, log: &Log, from: Place, to: Place) -> Vec<Place> {
         let inherited = log.decided(self.elected);
-        let mut claims = log.claims(from).take_while(|(place, ..)| *place < to);
+        let claims = log.claims(from).take_while(|(place, ..)| *place < to);
         let is_new = |fact: &Fact| match *fact {
             Fact::Decides { slot, epoch, .. } => slot > inherited || epoch == self.epoch,
             _ => false,
         };
-        claims.find(|(_, node, fact)| *node == self.node && is_new(fact)).map(|one| one.0)
+        claims
+            .filter(|(_, node, fact)| *node == self.node && is_new(fact))
+            .map(|one| one.0)
+            .collect()
     }
 
     /// The last time before this place in which the leader was away: its start, and its end if it is over.
@@ -63,9 +68,29 @@ impl Reign {
             claims.any(|(.., fact)| matches!(fact, Fact::Campaigns { .. }))
         };
         let works_again =
-            self.commits(log, back, place).is_some_and(|commit| !is_contested(commit));
+            self.commits(log, back, place).first().is_some_and(|commit| !is_contested(*commit));
         let is_soon = log.at(place) - log.at(back) <= log.at(back) - log.at(left);
         (is_soon && !works_again).then(|| log.at(left))
+    }
+
+    /// Since when the leader has been silent or has left clients waiting, while a fault could explain it.
+    fn stalled_since(&self, log: &Log, gaps: &[Gap], place: Place) -> Option<u64> {
+        let own =
+            log.arrivals.iter().filter(|(from, _, next)| *from == self.node && *next <= place);
+        let heard = own.map(|(_, at, _)| *at).max().unwrap_or(0);
+        let gap = gaps.iter().find(|gap| gap.from < place && gap.to.is_none_or(|to| to > place));
+        let worked = self.commits(log, self.start, place).pop().unwrap_or(self.start);
+        let stalled = gap.map_or(heard, |gap| heard.min(log.at(gap.from))).max(log.at(worked));
+        let explains = |fault: &&Fault| {
+            let stops = fault.kind.is_crash() || fault.kind == FaultKind::Pause;
+            let healed = fault.healed.filter(|(_, next)| *next <= place);
+            fault.start < place
+                && fault.kind.lasts()
+                && fault.kind.disturbs() != Disturbs::Clock
+                && !(stops && fault.hit.iter().all(|node| node.is_client()))
+                && healed.is_none_or(|(at, _)| at > stalled && !fault.kind.is_crash())
+        };
+        log.faults.iter().filter(explains).map(|fault| log.at(fault.start).max(stalled)).min()
     }
 
     /// Since when the leader has been paused without a break, just before this place.
@@ -76,8 +101,13 @@ impl Reign {
     }
 
     /// Whether the reign ends with this event: since when the leader is lost, if it is, and its successor.
-    fn ending(&self, log: &Log, place: Place) -> Option<(Option<u64>, Option<Reign>)> {
-        let now = log.at(place);
+    fn ending(
+        &self,
+        log: &Log,
+        gaps: &[Gap],
+        place: Place,
+    ) -> Option<(Option<u64>, Option<Reign>)> {
+        let (now, stalled) = (log.at(place), || self.stalled_since(log, gaps, place));
         match log.events[place].1 {
             Event::Fault if log.crashes(self.node).any(|crash| crash == place) => {
                 Some((Some(self.paused_since(log, place).unwrap_or(now)), None))
@@ -87,7 +117,9 @@ impl Reign {
                 let mut leaders = others.filter_map(|other| belief(log, *other, place));
                 Some(match leaders.find(|other| other.epoch == epoch) {
                     Some(other) => (None, Some(Reign { start: place, ..other })),
-                    None => (Some(self.away_since(log, place).unwrap_or(now)), None),
+                    None => {
+                        (Some(self.away_since(log, place).or_else(stalled).unwrap_or(now)), None)
+                    }
                 })
             }
             Event::Claims(node, Fact::Leads { .. }) if node == self.node => {
@@ -98,7 +130,10 @@ impl Reign {
                 let wins = epoch > self.epoch && !log.is_cut_off(node, &log.cuts(place), place);
                 let cuts = self.cuts(log, place);
                 let cut = cuts.iter().find(|cut| cut.separates(self.node, node));
-                let lost = self.away_since(log, place).or(cut.map(|cut| log.at(cut.start)));
+                let lost = self
+                    .away_since(log, place)
+                    .or(cut.map(|cut| log.at(cut.start)))
+                    .or_else(stalled);
                 (is_away || wins).then(|| (lost, elected(log, place)))
             }
             _ => None,
@@ -125,11 +160,11 @@ fn belief(log: &Log, node: NodeId, before: Place) -> Option<Reign> {
 
 pub fn reigns(log: &Log) -> Vec<Reign> {
     let next_election = |from| (from..log.events.len()).find_map(|place| elected(log, place));
-    let (mut all, mut next) = (Vec::new(), next_election(0));
+    let (mut all, mut next, gaps) = (Vec::new(), next_election(0), clients::gaps(log));
     while let Some(reign) = next {
         let mut places = reign.start + 1..log.events.len();
         let Some((end, (lost, successor))) =
-            places.find_map(|it| Some((it, reign.ending(log, it)?)))
+            places.find_map(|it| Some((it, reign.ending(log, &gaps, it)?)))
         else {
             all.push(Reign { lost: reign.paused_since(log, reign.end), ..reign });
             break;
@@ -154,7 +189,8 @@ pub fn replacements(log: &Log) -> (Times, Times) {
         if reign.end < counted {
             continue;
         }
-        let commit = later.iter().find_map(|next| next.commits(log, next.start, next.end));
+        let commit =
+            later.iter().find_map(|next| next.commits(log, next.start, next.end).first().copied());
         counted = commit.unwrap_or(Place::MAX);
         match commit {
             Some(commit) => failovers.ended.push(log.at(commit) - lost),

@@ -50,6 +50,8 @@ pub struct Fault {
     sides: Vec<Vec<NodeId>>,
     pub start: Place,
     pub end: Option<Place>,
+    /// When it heals, also if this changes nothing any more, and the place of the next event.
+    pub healed: Option<(u64, Place)>,
 }
 
 pub struct Log {
@@ -61,6 +63,10 @@ pub struct Log {
     pub nodes: Vec<NodeId>,
     pub clients: Vec<NodeId>,
     pub liars: BTreeSet<NodeId>,
+    /// For each message between two nodes: its sender, its arrival, and the place of the next event.
+    pub arrivals: Vec<(NodeId, u64, Place)>,
+    /// The requests that are sent because of an answer.
+    pub redirected: BTreeSet<Place>,
     /// Each node's first decision.
     first_decisions: BTreeMap<NodeId, Place>,
 }
@@ -94,6 +100,8 @@ impl Log {
             nodes: (0..outcome.nodes).map(NodeId).collect(),
             clients: (0..outcome.clients).map(NodeId::client).collect(),
             liars: BTreeSet::new(),
+            arrivals: Vec::new(),
+            redirected: BTreeSet::new(),
             first_decisions: BTreeMap::new(),
         };
         let (mut ids, mut refused) = (BTreeMap::new(), BTreeSet::new());
@@ -109,7 +117,13 @@ impl Log {
                 }
             }
             match step.node {
-                Some(client) if client.is_client() => log.add_client(client, step, &refused),
+                Some(client) if client.is_client() => {
+                    let first = log.events.len();
+                    log.add_client(client, step, &refused);
+                    if let TraceCause::Answer { .. } = step.cause {
+                        log.redirected.extend(first..log.events.len());
+                    }
+                }
                 Some(node) => log.add_node(node, step, &mut refused),
                 None => {}
             }
@@ -125,12 +139,13 @@ impl Log {
         let is_cut = matches!(kind, FaultKind::Cut | FaultKind::OneWayCut);
         let sides = text.split(['|', '>']).filter(|_| is_cut).map(named).collect();
         let start = self.events.len();
-        self.faults.push(Fault { kind, hit: hit.to_vec(), sides, start, end: None });
+        self.faults.push(Fault { kind, hit: hit.to_vec(), sides, start, end: None, healed: None });
         self.events.push((at.0, Event::Fault));
     }
 
     /// A crash or a pause is already over for the nodes that have crashed or restarted since.
     fn end_fault(&mut self, fault: usize, at: Time) {
+        self.faults[fault].healed = Some((at.0, self.events.len()));
         let (now, it) = (self.events.len(), &self.faults[fault]);
         let stops = it.kind.is_crash() || it.kind == FaultKind::Pause;
         if !stops || it.hit.iter().any(|node| self.stops(it, *node, now)) {
@@ -145,6 +160,11 @@ impl Log {
         step: &TraceStep,
         refused: &mut BTreeSet<(NodeId, NodeId, u32)>,
     ) {
+        if let TraceCause::Message { from, .. } = step.cause
+            && from != node
+        {
+            self.arrivals.push((from, step.at.0, self.events.len()));
+        }
         for effect in &step.effects {
             match effect {
                 TraceEffect::Claim { fact } if !self.liars.contains(&node) => {

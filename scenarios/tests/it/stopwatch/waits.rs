@@ -35,22 +35,38 @@ pub fn catch_up(log: &Log, open: &[u64]) -> Times {
             is_present(place) && (was_apart || !log.runs(node, place - 1))
         };
         let mut busy_until = 1;
-        for &back in &changes {
-            if back < busy_until || !returns(back) {
+        for &back in changes.iter().filter(|place| **place > 0) {
+            let crash = log.crashes(node).filter(|it| *it < back).last();
+            let is_known = |goal: u64| {
+                let mut known = slots.iter().filter(|(it, _)| Some(*it) > crash && *it < back);
+                goal == 0 || known.any(|(_, slot)| *slot >= goal)
+            };
+            if back < busy_until || !returns(back) || is_known(log.decided(back)) {
                 continue;
             }
-            let (goal, crash) =
-                (log.decided(back), log.crashes(node).filter(|it| *it < back).last());
-            let knows = slots.iter().find(|(place, slot)| Some(*place) > crash && *slot >= goal);
-            let knows = knows.map_or(Place::MAX, |(place, _)| *place);
-            let leaves = changes.iter().find(|place| **place > back && !is_present(**place));
-            busy_until = knows.min(leaves.copied().unwrap_or(Place::MAX));
-            match busy_until {
-                _ if goal == 0 => busy_until = back,
-                Place::MAX if !is_member && !open.contains(&(log.end - log.at(back))) => {}
-                Place::MAX => times.open.push(log.end - log.at(back)),
-                end if end == knows && knows > back => times.ended.push(log.at(end) - log.at(back)),
-                _ => {}
+            // From one change of the faults to the next, until the node has what was decided at its latest return.
+            let (mut spent, mut goal, mut was_present) = (0, 0, false);
+            busy_until = Place::MAX;
+            let later: Vec<Place> = changes.iter().copied().filter(|it| *it >= back).collect();
+            for (number, &from) in later.iter().enumerate() {
+                if is_present(from) && !was_present {
+                    goal = log.decided(from);
+                }
+                was_present = is_present(from);
+                let next = later.get(number + 1).copied().unwrap_or(Place::MAX);
+                let knows =
+                    slots.iter().find(|(it, slot)| (from..next).contains(it) && *slot >= goal);
+                let until = knows.map_or(next, |(place, _)| *place);
+                let until_time = if until == Place::MAX { log.end } else { log.at(until) };
+                spent += if was_present { until_time - log.at(from) } else { 0 };
+                if knows.is_some() {
+                    times.ended.push(spent);
+                    busy_until = until;
+                    break;
+                }
+            }
+            if busy_until == Place::MAX && was_present && (is_member || open.contains(&spent)) {
+                times.open.push(spent);
             }
         }
     }
