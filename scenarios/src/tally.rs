@@ -84,7 +84,7 @@ pub struct Collector {
 #[serde(rename_all = "kebab-case")]
 struct Kept {
     seeds: u64,
-    /// The number of seeds in which the property was not judged.
+    /// The number of seeds in which the property was not judged, or the measure had no value.
     #[serde(default)]
     not_judged: u64,
     missed_by: Option<u64>,

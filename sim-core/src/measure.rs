@@ -192,17 +192,18 @@ impl Measures {
                     self.last_campaign = *epoch;
                     self.campaigns_since += 1;
                 }
-                self.leaders.campaigns(me, at);
+                let cluster = &Cluster { faults: &self.faults, outages: &self.outages };
+                self.leaders.campaigns(me, at, cluster);
             }
             Fact::Leads { epoch } => self.leads(me, at, *epoch),
             Fact::Follows { epoch } => {
-                let cluster = &Cluster { faults: &self.faults, outage: self.outages.since() };
+                let cluster = &Cluster { faults: &self.faults, outages: &self.outages };
                 self.leaders.follows(me, *epoch, at, cluster);
             }
             Fact::Decides { slot, epoch, value, .. } => {
                 self.counts.conflicts += u64::from(self.slots.conflicts(me, *slot, *value));
                 self.decides(me, at, *slot);
-                self.leaders.decides(me, (*slot, *epoch), at);
+                self.leaders.decides(me, (*slot, *epoch), at, &self.outages);
             }
             Fact::Installs { slot, .. } => {
                 self.counts.installed += 1;
@@ -255,7 +256,7 @@ impl Measures {
 
     fn leads(&mut self, me: NodeId, at: Time, epoch: u64) {
         let servers = &self.slots.servers(self.nodes);
-        let cluster = &Cluster { faults: &self.faults, outage: self.outages.since() };
+        let cluster = &Cluster { faults: &self.faults, outages: &self.outages };
         self.leaders.leads((me, epoch), (at, self.catch_up.decided), (cluster, servers));
         self.outages.elects(&self.faults);
         if self.last_elected < Some(epoch) {
@@ -359,8 +360,8 @@ impl Measures {
         outcome.samples.insert("latency".to_owned(), Samples(self.clients.latency));
         outcome.add_overdue_waits("latency", &unanswered);
         outcome.samples.insert("rounds".to_owned(), Samples(self.rounds));
+        self.leaders.finish((end, &self.outages), self.catch_up.decided > 0, outcome);
         self.outages.finish((end, is_unserved), (&self.faults, self.healed), outcome);
-        self.leaders.finish(end, self.catch_up.decided > 0, outcome);
         self.catch_up.finish(end, outcome);
         self.transactions.finish(end, outcome);
         self.payments.finish(outcome);

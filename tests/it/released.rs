@@ -168,7 +168,7 @@ fn results_in_json_have_all_fields_that_they_had() {
         ("764ff8a/expiry-pause-3.json", "run locks/expiry-pause --seeds 3", 0),
         ("764ff8a/stale.check.json", "check 764ff8a/stale.jsonl", 1),
         ("6966a68e/minority-leader-3.json", "run raft/minority-leader --seeds 3", 0),
-        ("6966a68e/compare.json", "compare raft pbft --seeds 0..3", 0),
+        ("6966a68e/compare.json", "compare raft pbft --seeds 0..6", 0),
     ] {
         let old = fs::read_to_string(released().join(file)).expect("a file");
         let old = old.lines().next().expect("a line");

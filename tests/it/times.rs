@@ -92,22 +92,24 @@ fn a_failover_counts_from_any_fault_that_stops_the_leader() {
         ] {
             let scenario = format!(
                 "protocol = '{protocol}'\n{protocol}.election-timeout = '400ms..500ms'\n\
-                 faults = [{{ at = '1200ms', {fault}, for = '1700ms' }}]"
+                 faults = [{{ at = '1200ms', {fault}, for = '1700ms' }}]\n\
+                 [expect.each]\nfailover.max = '300ms..1900ms'\nelection-time.max = '300ms..1900ms'"
             );
-            measures(&scenario, 0, &[("failover", 0.3..1.9), ("election-time", 0.3..1.9)]);
+            says(&scenario, 0, &["HOLDS"]);
         }
     }
 }
 
 #[test]
 fn short_faults_of_the_client_do_not_divide_an_outage() {
-    for (protocol, fault) in [("etcd", "crash"), ("raft", "pause")] {
+    // The last client of etcd is a database.
+    for (protocol, clients, fault) in [("etcd", 2, "crash"), ("raft", 1, "pause")] {
         let scenario = format!(
-            "protocol = '{protocol}'\nclients = {{ count = 1, timeout = '5s', patience = '9s' }}\n\
+            "protocol = '{protocol}'\nclients = {{ count = {clients}, timeout = '5s', patience = '9s' }}\n\
              faults = [{{ at = '500ms', crash = 'all', for = '2s' }}, \
              {{ at = '1s', {fault} = 'c1', for = '10ms', every = '400ms' }}]"
         );
-        measures(&scenario, 0, &[("unavailable", 2.0..9.0)]);
+        measures(&scenario, 0, &[("unavailable", 1.8..9.0)]);
     }
 }
 
@@ -123,4 +125,34 @@ fn a_short_pause_does_not_erase_a_long_catch_up() {
 fn a_limit_on_outages_fails_without_clients() {
     let scenario = "protocol = 'lease-leader'\nexpect.each.unavailable.max = '< 1s'";
     says(scenario, 1, &["nothing measured"]);
+}
+
+#[test]
+fn a_primary_that_joins_its_own_replacement_was_lost_before() {
+    for fault in ["pause = 'n1'", "loss = { links = 'n1', rate = '100%' }"] {
+        let scenario = format!(
+            "protocol = 'pbft'\nnodes = 4\nduration = '6s'\nseeds = 3\ntitle = 'T'\n\
+             faults = [{{ at = '500ms', crash = 'n4' }}, {{ at = '1s', {fault}, for = '3s' }}]\n\
+             expect.each.failover.max = '2900ms..6s'"
+        );
+        let room = crate::room::Room::new();
+        room.write("s.toml", scenario);
+        room.run("run s.toml").ended(0);
+    }
+}
+
+#[test]
+fn a_failover_leaves_out_the_time_in_which_no_client_asks() {
+    let scenario = "protocol = 'multi-paxos'\nfaults = [{ at = '1s', crash = 'leader', for = '500ms' }]\n\
+                    operations = [{ at = '600ms', client = 'c1', do = 'put x 1' }, \
+                    { at = '2900ms', client = 'c1', do = 'put x 2' }]";
+    measures(scenario, 0, &[("failover", 0.1..0.8)]);
+}
+
+#[test]
+fn a_missed_limit_says_in_how_many_runs_nothing_was_measured() {
+    let scenario = "protocol = 'raft'\nfaults = [{ at = '1s', crash = 'n1' }]\n\
+                    expect.each.failover.max = '< 1s'";
+    let said = run(scenario, "run s.toml --seeds 12", 1).out;
+    assert!(crate::verdicts::flat(&said).contains("; nothing in "), "{said}");
 }

@@ -259,7 +259,7 @@ pub(super) fn expected(one: &Expectation, run: u64) -> Row {
             (measured, if met { "yes, until then".to_owned() } else { format!("no{not}") })
         }
         ("each", _) => (
-            format!("{measured} in each run"),
+            if measured.ends_with(" runs") { measured } else { format!("{measured} in each run") },
             format!("{}{not}", of_runs(one.seeds.min(run), run)),
         ),
         ("all", Some(true)) => (format!("{measured} in all runs together"), "yes".to_owned()),

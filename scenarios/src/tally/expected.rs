@@ -49,6 +49,7 @@ impl Collector {
                 None => outcome.counts.get(&wanted.measure).copied(),
             };
             let met = measured.is_some_and(|value| is_met(wanted, unit, value));
+            kept.not_judged += u64::from(measured.is_none());
             kept.add(outcome.seed, met, measured);
         }
     }
@@ -110,16 +111,16 @@ impl Collector {
         let nothing = Kept::default();
         for (place, wanted) in expect.each.iter().enumerate() {
             let kept = self.each.get(place).unwrap_or(&nothing);
+            let unit = unit(&wanted.measure, own);
+            let mut measured = span_of(wanted, unit, open(wanted), kept.least, kept.most);
+            if kept.not_judged > 0 && kept.most.is_some() {
+                measured +=
+                    &format!("; nothing in {} of {} runs", count(kept.not_judged), count(run));
+            }
             list.push(Expectation {
                 scope: "each".into(),
                 text: wanted.to_string(),
-                measured: span_of(
-                    wanted,
-                    unit(&wanted.measure, own),
-                    open(wanted),
-                    kept.least,
-                    kept.most,
-                ),
+                measured,
                 met: (run > 0).then_some(kept.seeds == run),
                 seeds: kept.seeds,
                 missed_by: kept.missed_by,

@@ -4,6 +4,7 @@
 //! down or another node is elected. The loss then counts from when the fault stopped its work.
 
 use super::faults::{Cut, Faults, is_cut_off};
+use super::outages::Outages;
 use crate::VecMap;
 use crate::outcome::{Outcome, Samples};
 use crate::process::NodeId;
@@ -47,13 +48,14 @@ struct Leader {
     /// When another node last received a message from it, and when it last committed.
     heard: Time,
     committed: Time,
+    /// When the cluster began to rely on it, and for how long in all clients had waited by then.
+    start: (Time, Span),
 }
 
 /// What the leaders depend on.
 pub(super) struct Cluster<'a> {
     pub faults: &'a Faults,
-    /// Since when clients have had no answer, if they want one.
-    pub outage: Option<Time>,
+    pub outages: &'a Outages,
 }
 
 /// A time in which the leader was paused, cut off, or a candidate again.
@@ -66,13 +68,22 @@ struct Absence {
 }
 
 impl Leader {
-    fn new(node: NodeId, term: Term, now: Time) -> Leader {
-        Leader { node, term, absence: None, paused_since: None, heard: now, committed: now }
+    fn new(node: NodeId, term: Term, now: Time, outages: &Outages) -> Leader {
+        let start = (now, outages.waited(now).unwrap_or_default());
+        Leader { node, term, absence: None, paused_since: None, heard: now, committed: now, start }
+    }
+
+    /// For how long no client has wanted anything from it. Some protocols commit nothing in this time.
+    fn idle(&self, now: Time, outages: &Outages) -> Span {
+        let (start, before) = self.start;
+        outages
+            .waited(now)
+            .map_or(Span::ZERO, |waited| Span((now - start).0 - (waited.0 - before.0)))
     }
 
     /// Since when it has been silent or has left clients waiting, under any fault that can explain this.
     fn stalled_since(&self, cluster: &Cluster<'_>) -> Option<Time> {
-        let stalled = cluster.outage.map_or(self.heard, |outage| outage.min(self.heard));
+        let stalled = cluster.outages.since().map_or(self.heard, |outage| outage.min(self.heard));
         cluster.faults.first_hindrance(stalled.max(self.committed))
     }
 
@@ -118,11 +129,13 @@ impl Leaders {
         }
     }
 
-    pub fn campaigns(&mut self, node: NodeId, at: Time) {
+    pub fn campaigns(&mut self, node: NodeId, at: Time, cluster: &Cluster<'_>) {
         self.forget(node, at);
         let Some(leader) = &mut self.leader else { return };
         if leader.node == node {
-            leader.set_absent(true, at);
+            // In some protocols, a leader that has failed joins the election that replaces it.
+            let since = leader.absent_since(at).or(leader.stalled_since(cluster)).unwrap_or(at);
+            leader.absence = Some(Absence { since, back: None, is_contested: true });
         }
         leader.absence.iter_mut().for_each(|absence| absence.is_contested = true);
     }
@@ -153,7 +166,7 @@ impl Leaders {
             }
         }
         self.election_times.extend(self.vacant_since.take().map(|since| (at - since).0));
-        self.leader = Some(Leader::new(node, term, at));
+        self.leader = Some(Leader::new(node, term, at, cluster.outages));
     }
 
     pub fn follows(&mut self, node: NodeId, epoch: u64, at: Time, cluster: &Cluster<'_>) {
@@ -162,13 +175,21 @@ impl Leaders {
         let Some(old) = self.leader.filter(|old| old.node == node) else { return };
         // After a partition, one of two leaders can give way to the other without an election.
         match self.believers.iter().find(|(_, term)| term.epoch == epoch) {
-            Some((other, term)) => self.leader = Some(Leader::new(*other, *term, at)),
+            Some((other, term)) => {
+                self.leader = Some(Leader::new(*other, *term, at, cluster.outages))
+            }
             None => self.lose(old.absent_since(at).or(old.stalled_since(cluster)).unwrap_or(at)),
         }
     }
 
     /// A node has decided a slot whose value was proposed in this epoch.
-    pub fn decides(&mut self, node: NodeId, (slot, epoch): (u64, u64), at: Time) {
+    pub fn decides(
+        &mut self,
+        node: NodeId,
+        (slot, epoch): (u64, u64),
+        at: Time,
+        outages: &Outages,
+    ) {
         let Some(leader) = self.leader.as_mut().filter(|leader| leader.node == node) else {
             return;
         };
@@ -178,7 +199,11 @@ impl Leaders {
         }
         leader.committed = at;
         leader.absence.take_if(|absence| absence.back.is_some() && !absence.is_contested);
-        self.failovers.extend(self.lost_since.take().map(|since| (at - since).0));
+        if let Some(since) = self.lost_since.take() {
+            // A leader that commits while no client waits has not waited for a request.
+            let idle = outages.since().map_or(Span::ZERO, |_| leader.idle(at, outages));
+            self.failovers.push(at.since(since + idle).0);
+        }
     }
 
     pub fn crashes(&mut self, node: NodeId, at: Time) {
@@ -224,7 +249,12 @@ impl Leaders {
     }
 
     /// Some protocols have leaders and decide nothing. They have no failover.
-    pub fn finish(mut self, end: Time, has_decided: bool, outcome: &mut Outcome) {
+    pub fn finish(
+        mut self,
+        (end, outages): (Time, &Outages),
+        has_decided: bool,
+        outcome: &mut Outcome,
+    ) {
         self.count_until(end);
         let leader = self.leader();
         let replaced =
@@ -233,11 +263,16 @@ impl Leaders {
         if let Some(since) = self.leader.and_then(|leader| leader.paused_since) {
             self.lose(since);
         }
+        let idle = self.leader.map_or(Span::ZERO, |leader| leader.idle(end, outages));
         outcome.counts.insert("leaders-overlap".to_owned(), self.overlap.0);
         outcome.counts.insert("leaderless".to_owned(), self.leaderless.0);
         for (name, samples, open_since) in [
             ("election-time", self.election_times, self.vacant_since),
-            ("failover", self.failovers, self.lost_since.filter(|_| has_decided)),
+            (
+                "failover",
+                self.failovers,
+                self.lost_since.filter(|_| has_decided).map(|since| since + idle),
+            ),
             ("step-down", self.step_downs, deposed_since),
         ] {
             outcome.samples.insert(name.to_owned(), Samples(samples));
@@ -253,7 +288,7 @@ mod tests {
     #[test]
     fn a_leader_that_is_replaced_soon_after_its_return_was_lost_since_it_left() {
         let term = Term { epoch: 7, elected: Time::ZERO, inherited: 0, cut_off_since: None };
-        let mut leader = Leader::new(NodeId(1), term, Time::ZERO);
+        let mut leader = Leader::new(NodeId(1), term, Time::ZERO, &Outages::default());
         assert_eq!(leader.absent_since(Time(90)), None);
         leader.set_absent(true, Time(100));
         leader.set_absent(false, Time(150));

@@ -18,6 +18,8 @@ pub(super) struct Outages {
     /// The number of each client's latest renewal that bypasses the log.
     renewals: VecMap<NodeId, u32>,
     stopwatch: Option<Stopwatch>,
+    /// The sum of all times without an answer that have ended.
+    waited: Span,
     first_request: Option<Time>,
     /// The first answer.
     started: Option<Time>,
@@ -70,6 +72,12 @@ impl Outages {
     /// Since when clients have had no answer, if they want one.
     pub fn since(&self) -> Option<Time> {
         self.stopwatch.as_ref().map(|stopwatch| stopwatch.since)
+    }
+
+    /// For how long in all clients have wanted an answer. None if they have not asked yet.
+    pub fn waited(&self, now: Time) -> Option<Span> {
+        self.first_request
+            .map(|_| self.waited + self.since().map_or(Span::ZERO, |since| now - since))
     }
 
     pub fn invokes(&mut self, id: RequestId, at: Time) {
@@ -158,6 +166,7 @@ impl Outages {
 
     fn answer(&mut self, at: Time, faults: &Faults) {
         if let Some(stopwatch) = self.stopwatch.take() {
+            self.waited += at - stopwatch.since;
             // Before the first answer, only a fault makes the wait an outage.
             let from = if self.started.is_some() { Some(Time::ZERO) } else { faults.first_start };
             let lasted = from.map_or(Span::ZERO, |from| stopwatch.read(from, at));

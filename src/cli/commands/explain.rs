@@ -201,12 +201,20 @@ fn protocol(entry: &dyn Entry) -> String {
     text.lines().map(wrap).collect::<Vec<_>>().join("\n")
 }
 
+/// A value as a scenario file can have it. A long time gets days and hours.
+fn for_people(value: &Value) -> String {
+    match value.as_str().map(str::parse::<sim_core::Span>) {
+        Some(Ok(span)) => format!("\"{span}\""),
+        _ => value.to_string(),
+    }
+}
+
 /// The keys of a section with their defaults and descriptions.
 fn options(schema: &Value, defaults: &serde_json::Map<String, Value>) -> String {
     let mut text = String::new();
     for (key, option) in schema["properties"].as_object().into_iter().flatten() {
         let default = defaults.get(key).or(option.get("default")).filter(|value| !value.is_null());
-        let default = default.map(Value::to_string).unwrap_or_default();
+        let default = default.map(for_people).unwrap_or_default();
         let about = option["description"].as_str().unwrap_or_default().replace('\n', " ");
         let _ = writeln!(text, "  {key:18} {default:22} {about}");
     }
@@ -230,7 +238,7 @@ fn option(app: &App, what: &str) -> Option<String> {
             }
             let about = option["description"].as_str().unwrap_or_default().replace('\n', " ");
             let default = defaults.get(key).filter(|value| !value.is_null());
-            let default = default.map_or("not set".to_owned(), Value::to_string);
+            let default = default.map_or("not set".to_owned(), for_people);
             let name = entry.name();
             let mut text = match is_value {
                 true => format!("{what}: a value of `{key}` in [{name}]. {about}\n"),

@@ -60,8 +60,13 @@ impl Reign {
     }
 
     /// Since when the leader is away, if this explains that it is replaced at this place.
-    fn away_since(&self, log: &Log, place: Place) -> Option<u64> {
+    fn away_since(&self, log: &Log, gaps: &[Gap], place: Place) -> Option<u64> {
         let (left, back) = self.last_absence(log, place)?;
+        if log.events[left].1 != Event::Fault {
+            // It left by joining an election. What has happened before can explain this.
+            let earlier = self.away_since(log, gaps, left).or(self.stalled_since(log, gaps, left));
+            return earlier.or(Some(log.at(left)));
+        }
         let Some(back) = back else { return Some(log.at(left)) };
         let is_contested = |until: Place| {
             let mut claims = log.claims(left).take_while(|(place, ..)| *place < until);
@@ -117,9 +122,10 @@ impl Reign {
                 let mut leaders = others.filter_map(|other| belief(log, *other, place));
                 Some(match leaders.find(|other| other.epoch == epoch) {
                     Some(other) => (None, Some(Reign { start: place, ..other })),
-                    None => {
-                        (Some(self.away_since(log, place).or_else(stalled).unwrap_or(now)), None)
-                    }
+                    None => (
+                        Some(self.away_since(log, gaps, place).or_else(stalled).unwrap_or(now)),
+                        None,
+                    ),
                 })
             }
             Event::Claims(node, Fact::Leads { .. }) if node == self.node => {
@@ -131,7 +137,7 @@ impl Reign {
                 let cuts = self.cuts(log, place);
                 let cut = cuts.iter().find(|cut| cut.separates(self.node, node));
                 let lost = self
-                    .away_since(log, place)
+                    .away_since(log, gaps, place)
                     .or(cut.map(|cut| log.at(cut.start)))
                     .or_else(stalled);
                 (is_away || wins).then(|| (lost, elected(log, place)))
@@ -179,7 +185,7 @@ pub fn reigns(log: &Log) -> Vec<Reign> {
 pub fn replacements(log: &Log) -> (Times, Times) {
     let (reigns, mut elections, mut failovers) = (reigns(log), Times::default(), Times::default());
     // Losses before this place belong to a failover that was counted.
-    let mut counted = 0;
+    let (mut counted, gaps) = (0, clients::gaps(log));
     for (place, reign) in reigns.iter().enumerate() {
         let (Some(lost), later) = (reign.lost, &reigns[place + 1..]) else { continue };
         match later.first() {
@@ -192,9 +198,27 @@ pub fn replacements(log: &Log) -> (Times, Times) {
         let commit =
             later.iter().find_map(|next| next.commits(log, next.start, next.end).first().copied());
         counted = commit.unwrap_or(Place::MAX);
+        // The time in which a leader has no request does not count.
+        let idle = |until: Place, end: u64| {
+            let leader = later.iter().find(|it| it.start <= until && until <= it.end);
+            let Some(start) = leader.filter(|it| it.end > until || it.lost.is_none()) else {
+                return 0;
+            };
+            let start = log.at(start.start);
+            let gaps =
+                gaps.iter().map(|gap| (log.at(gap.from), gap.to.map_or(end, |to| log.at(to))));
+            end - start
+                - gaps.map(|(from, to)| to.min(end).saturating_sub(from.max(start))).sum::<u64>()
+        };
+        let waits = |at| gaps.iter().any(|gap| gap.from < at && gap.to.is_none_or(|to| to > at));
+        let is_open = log.decided(log.events.len()) > 0;
         match commit {
-            Some(commit) => failovers.ended.push(log.at(commit) - lost),
-            None if log.decided(log.events.len()) > 0 => failovers.open.push(log.end - lost),
+            Some(at) if waits(at) => failovers.ended.push(log.at(at) - lost - idle(at, log.at(at))),
+            Some(at) => failovers.ended.push(log.at(at) - lost),
+            None if is_open && !gaps.is_empty() => {
+                failovers.open.push(log.end - lost - idle(log.events.len(), log.end));
+            }
+            None if is_open => failovers.open.push(log.end - lost),
             None => {}
         }
     }
