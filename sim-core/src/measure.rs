@@ -192,12 +192,20 @@ impl Measures {
                     self.last_campaign = *epoch;
                     self.campaigns_since += 1;
                 }
-                let cluster = &Cluster { faults: &self.faults, outages: &self.outages };
+                let cluster = &Cluster {
+                    faults: &self.faults,
+                    outages: &self.outages,
+                    decided: self.catch_up.decided,
+                };
                 self.leaders.campaigns(me, at, cluster);
             }
             Fact::Leads { epoch } => self.leads(me, at, *epoch),
             Fact::Follows { epoch } => {
-                let cluster = &Cluster { faults: &self.faults, outages: &self.outages };
+                let cluster = &Cluster {
+                    faults: &self.faults,
+                    outages: &self.outages,
+                    decided: self.catch_up.decided,
+                };
                 self.leaders.follows(me, *epoch, at, cluster);
             }
             Fact::Decides { slot, epoch, value, .. } => {
@@ -248,7 +256,7 @@ impl Measures {
         // Large clusters have neither leaders nor a log.
         if self.last_elected.is_some() || self.catch_up.decided > 0 {
             let servers = &self.slots.servers(self.nodes);
-            self.leaders.see_faults(&self.faults, servers, at);
+            self.leaders.see_faults((&self.faults, &changes), servers, at);
             let cluster = (&servers[..], self.leaders.leader());
             self.catch_up.see_faults((&self.faults, &changes), cluster, (step.hit, at));
         }
@@ -256,8 +264,12 @@ impl Measures {
 
     fn leads(&mut self, me: NodeId, at: Time, epoch: u64) {
         let servers = &self.slots.servers(self.nodes);
-        let cluster = &Cluster { faults: &self.faults, outages: &self.outages };
-        self.leaders.leads((me, epoch), (at, self.catch_up.decided), (cluster, servers));
+        let cluster = &Cluster {
+            faults: &self.faults,
+            outages: &self.outages,
+            decided: self.catch_up.decided,
+        };
+        self.leaders.leads((me, epoch), at, (cluster, servers));
         self.outages.elects(&self.faults);
         if self.last_elected < Some(epoch) {
             self.last_elected = Some(epoch);

@@ -156,3 +156,9 @@ fn a_missed_limit_says_in_how_many_runs_nothing_was_measured() {
     let said = run(scenario, "run s.toml --seeds 12", 1).out;
     assert!(crate::verdicts::flat(&said).contains("; nothing in "), "{said}");
 }
+
+#[test]
+fn a_leader_is_not_silent_while_all_other_nodes_are_down() {
+    let faults = "[{ at = '500ms', crash = 'n3', for = '2s' }, { at = '1s', crash = 'n1' }]";
+    measures(&format!("protocol = 'bully'\nfaults = {faults}"), 0, &[("election-time", 0.0..0.3)]);
+}

@@ -3,7 +3,7 @@
 //! A crash shows at once that the leader is lost. After other faults, this becomes clear only when the leader steps
 //! down or another node is elected. The loss then counts from when the fault stopped its work.
 
-use super::faults::{Cut, Faults, is_cut_off};
+use super::faults::{Changes, Cut, Faults, is_cut_off};
 use super::outages::Outages;
 use crate::VecMap;
 use crate::outcome::{Outcome, Samples};
@@ -56,6 +56,8 @@ struct Leader {
 pub(super) struct Cluster<'a> {
     pub faults: &'a Faults,
     pub outages: &'a Outages,
+    /// The highest slot that any node has decided.
+    pub decided: u64,
 }
 
 /// A time in which the leader was paused, cut off, or a candidate again.
@@ -83,7 +85,9 @@ impl Leader {
 
     /// Since when it has been silent or has left clients waiting, under any fault that can explain this.
     fn stalled_since(&self, cluster: &Cluster<'_>) -> Option<Time> {
-        let stalled = cluster.outages.since().map_or(self.heard, |outage| outage.min(self.heard));
+        // Without a log, clients do not depend on the leader.
+        let outage = cluster.outages.since().filter(|_| cluster.decided > 0);
+        let stalled = outage.map_or(self.heard, |outage| outage.min(self.heard));
         cluster.faults.first_hindrance(stalled.max(self.committed))
     }
 
@@ -140,15 +144,14 @@ impl Leaders {
         leader.absence.iter_mut().for_each(|absence| absence.is_contested = true);
     }
 
-    /// `decided` is the highest slot that any node has decided.
     pub fn leads(
         &mut self,
         (node, epoch): (NodeId, u64),
-        (at, decided): (Time, u64),
+        at: Time,
         (cluster, servers): (&Cluster<'_>, &[NodeId]),
     ) {
         let faults = cluster.faults;
-        let term = Term { epoch, elected: at, inherited: decided, cut_off_since: None };
+        let term = Term { epoch, elected: at, inherited: cluster.decided, cut_off_since: None };
         self.count_until(at);
         self.believers.insert(node, term);
         if let Some(old) = self.leader.filter(|old| old.node != node) {
@@ -214,7 +217,12 @@ impl Leaders {
     }
 
     /// A fault has started or ended.
-    pub fn see_faults(&mut self, faults: &Faults, servers: &[NodeId], at: Time) {
+    pub fn see_faults(
+        &mut self,
+        (faults, changes): (&Faults, &Changes),
+        servers: &[NodeId],
+        at: Time,
+    ) {
         for (node, term) in &mut self.believers {
             // A node that was elected during a cut does not need the other side.
             let cuts = faults.cuts().iter().filter(|cut| cut.since >= term.elected);
@@ -222,6 +230,14 @@ impl Leaders {
             term.cut_off_since = is_cut_off.then(|| term.cut_off_since.unwrap_or(at));
         }
         let Some(leader) = &mut self.leader else { return };
+        // It was not silent if no other node could listen.
+        let has_run = |node: &NodeId| {
+            changes.stopped.contains(node)
+                || faults.is_running(*node) && !changes.resumed.contains(node)
+        };
+        if !servers.iter().any(|node| *node != leader.node && has_run(node)) {
+            leader.heard = at;
+        }
         let is_paused = faults.is_paused(leader.node);
         leader.paused_since = is_paused.then(|| leader.paused_since.unwrap_or(at));
         let works = self.believers.get(&leader.node).is_some_and(|it| it.cut_off_since.is_none());

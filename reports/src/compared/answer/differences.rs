@@ -29,7 +29,7 @@ pub(super) fn subjects<'a>(
         !subject::properties(compared).is_empty() && failures::kept(compared).is_none();
     let mut measures = subject::measures(compared);
     measures
-        .retain(|one| !is_said(said, one) && !(is_answered && RESTATING.contains(&one.as_str())));
+        .retain(|one| !(is_said(said, one) || is_answered && RESTATING.contains(&one.as_str())));
     let (different, equal): (Vec<&String>, Vec<&String>) =
         measures.iter().partition(|measure| differs(compared, measure));
     let mut named: Vec<&String> = Vec::new();

@@ -45,9 +45,8 @@ pub(super) fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
         let is_loss = losses.iter().any(|(who, damages)| {
             *who == one.who && damages.iter().any(|damage| damage.property == one.property)
         });
-        !is_loss
-            && !is_background(compared, one)
-            && !(named.contains(&one.property) && one.who == broken)
+        let is_named = named.contains(&one.property) && one.who == broken;
+        !(is_loss || is_named || is_background(compared, one))
     });
     let room = SENTENCES.saturating_sub(losses.len());
     let lost = losses.iter().map(|(who, damages)| loss(compared, who, damages));

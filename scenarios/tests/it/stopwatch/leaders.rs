@@ -82,8 +82,17 @@ impl Reign {
     fn stalled_since(&self, log: &Log, gaps: &[Gap], place: Place) -> Option<u64> {
         let own =
             log.arrivals.iter().filter(|(from, _, next)| *from == self.node && *next <= place);
-        let heard = own.map(|(_, at, _)| *at).max().unwrap_or(0);
+        let was_alone = |change: &Place| {
+            (self.start..place).contains(change)
+                && log
+                    .servers(*change)
+                    .iter()
+                    .all(|it| *it == self.node || !log.runs(*it, change - 1))
+        };
+        let alone = log.changes().into_iter().filter(was_alone).map(|change| log.at(change));
+        let heard = own.map(|(_, at, _)| *at).chain(alone).max().unwrap_or(0);
         let gap = gaps.iter().find(|gap| gap.from < place && gap.to.is_none_or(|to| to > place));
+        let gap = gap.filter(|_| log.decided(place) > 0);
         let worked = self.commits(log, self.start, place).pop().unwrap_or(self.start);
         let stalled = gap.map_or(heard, |gap| heard.min(log.at(gap.from))).max(log.at(worked));
         let explains = |fault: &&Fault| {

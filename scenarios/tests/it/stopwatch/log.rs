@@ -272,11 +272,16 @@ impl Log {
         self.faults.iter().filter(|it| !it.sides.is_empty() && it.lasts_after(place)).collect()
     }
 
-    /// Whether these cuts leave a node without a majority of the nodes that keep the log at this place.
-    pub fn is_cut_off(&self, node: NodeId, cuts: &[&Fault], place: Place) -> bool {
+    /// The nodes that keep the log at this place.
+    pub fn servers(&self, place: Place) -> Vec<NodeId> {
         let decided = self.first_decisions.iter().filter(|(_, first)| **first < place);
         let deciders: Vec<NodeId> = decided.map(|(node, _)| *node).collect();
-        let servers = if deciders.len() < 3 { &self.nodes } else { &deciders };
+        if deciders.len() < 3 { self.nodes.clone() } else { deciders }
+    }
+
+    /// Whether these cuts leave a node without a majority of the servers.
+    pub fn is_cut_off(&self, node: NodeId, cuts: &[&Fault], place: Place) -> bool {
+        let servers = self.servers(place);
         let is_reached = |server: &&NodeId| !cuts.iter().any(|cut| cut.separates(node, **server));
         servers.iter().filter(is_reached).count() <= servers.len() / 2
     }
