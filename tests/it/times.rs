@@ -162,3 +162,9 @@ fn a_leader_is_not_silent_while_all_other_nodes_are_down() {
     let faults = "[{ at = '500ms', crash = 'n3', for = '2s' }, { at = '1s', crash = 'n1' }]";
     measures(&format!("protocol = 'bully'\nfaults = {faults}"), 0, &[("election-time", 0.0..0.3)]);
 }
+
+#[test]
+fn a_working_leader_that_hands_over_to_a_higher_node_was_not_lost() {
+    let scenario = "protocol = 'ring'\nfaults = [{ at = '1s', crash = 'n3', for = '1s' }]";
+    measures(scenario, 0, &[("election-time", 0.03..0.3)]);
+}

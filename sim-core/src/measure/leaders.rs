@@ -67,6 +67,8 @@ struct Absence {
     back: Option<Time>,
     /// Whether an election has started since.
     is_contested: bool,
+    /// Whether it only joined an election, while it still worked.
+    is_voluntary: bool,
 }
 
 impl Leader {
@@ -106,7 +108,12 @@ impl Leader {
         match (self.is_absent(), &mut self.absence) {
             (true, Some(absence)) if !is_absent => absence.back = Some(now),
             (false, absence) if is_absent => {
-                *absence = Some(Absence { since: now, back: None, is_contested: false });
+                *absence = Some(Absence {
+                    since: now,
+                    back: None,
+                    is_contested: false,
+                    is_voluntary: false,
+                });
             }
             _ => {}
         }
@@ -136,10 +143,11 @@ impl Leaders {
     pub fn campaigns(&mut self, node: NodeId, at: Time, cluster: &Cluster<'_>) {
         self.forget(node, at);
         let Some(leader) = &mut self.leader else { return };
-        if leader.node == node {
+        if leader.node == node && !leader.is_absent() {
             // In some protocols, a leader that has failed joins the election that replaces it.
-            let since = leader.absent_since(at).or(leader.stalled_since(cluster)).unwrap_or(at);
-            leader.absence = Some(Absence { since, back: None, is_contested: true });
+            let failed = leader.absent_since(at).or(leader.stalled_since(cluster));
+            let (since, is_voluntary) = (failed.unwrap_or(at), failed.is_none());
+            leader.absence = Some(Absence { since, back: None, is_contested: true, is_voluntary });
         }
         leader.absence.iter_mut().for_each(|absence| absence.is_contested = true);
     }
@@ -163,8 +171,9 @@ impl Leaders {
             let is_between =
                 |cut: &&Cut| cut.since >= old.term.elected && cut.separates(old.node, node);
             let apart_since = faults.cuts().iter().find(is_between).map(|cut| cut.since);
-            if let Some(since) = old.absent_since(at).or(apart_since).or(old.stalled_since(cluster))
-            {
+            let hands_over = old.absence.is_some_and(|absence| absence.is_voluntary);
+            let absent_since = old.absent_since(at).filter(|_| !hands_over);
+            if let Some(since) = absent_since.or(apart_since).or(old.stalled_since(cluster)) {
                 self.lose(since);
             }
         }

@@ -65,7 +65,8 @@ impl Reign {
         if log.events[left].1 != Event::Fault {
             // It left by joining an election. What has happened before can explain this.
             let earlier = self.away_since(log, gaps, left).or(self.stalled_since(log, gaps, left));
-            return earlier.or(Some(log.at(left)));
+            let steps_down = matches!(log.events[place].1, Event::Claims(_, Fact::Follows { .. }));
+            return earlier.or(steps_down.then(|| log.at(left)));
         }
         let Some(back) = back else { return Some(log.at(left)) };
         let is_contested = |until: Place| {
