@@ -78,7 +78,7 @@ impl Runner<'_> {
         if outcome.digest == other.digest {
             return Some(true);
         }
-        // The state of a service contains its bugs, so the digests can differ for no other reason.
+        // The state of a service lists its bugs. This alone can change the digest.
         let steps = |case: &Case<'_>| {
             let extras = Extras { trace: true, ..Extras::default() };
             Some(self.run_unless(case, extras, is_stopped)?.trace?.steps.into_iter().map(plain))

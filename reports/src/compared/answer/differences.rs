@@ -16,6 +16,8 @@ const DIFFERENCES: usize = 2;
 const WITH_EQUAL: usize = 2;
 /// A difference from 0 has no factor. It counts like one of this factor, in thousandths.
 const FROM_ZERO: u64 = 2_000;
+/// Two factors read as the same if they differ by at most this share.
+const SAME_FACTOR: f64 = 0.1;
 
 /// The measures that the scenario is about, in at most `room` sentences, and what theory says. Those that differ
 /// are first.
@@ -187,8 +189,19 @@ fn together<'a>(compared: &'a Compared, same: &[Difference]) -> Sentence<'a> {
         sentence = sentence.text(separator(position, same.len())).does(who, words, &one.measure);
     }
     let sentence = sentence.text(" as ").names(than);
+    // The factor compares the same seeds. Medians that give another factor would seem to contradict it.
+    let medians =
+        [gap.to, gap.from].map(|place| ranking::median(&compared.contenders[place], measure));
+    let fits = match (medians, gap.times) {
+        ([Some(high), Some(low)], Some(times)) => {
+            (high as f64 - low as f64 * times).abs() <= high as f64 * SAME_FACTOR
+        }
+        _ => false,
+    };
     match [gap.to, gap.from].map(|place| ranking::shown(&compared.contenders[place], measure)) {
-        [Some(high), Some(low)] if same.len() == 1 => sentence.text(&format!(" ({high} vs {low})")),
+        [Some(high), Some(low)] if same.len() == 1 && fits => {
+            sentence.text(&format!(" ({high} vs {low})"))
+        }
         _ => sentence,
     }
 }
