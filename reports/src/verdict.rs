@@ -35,6 +35,7 @@ pub(crate) fn of_run(outcome: &Outcome) -> Verdict {
 }
 
 /// That the protocol promises nothing of its own in these runs, and why. None if it promises something.
+#[doc(hidden)]
 pub fn nothing_promised(summary: &Summary) -> Option<String> {
     let (promised, others): (Vec<_>, Vec<_>) =
         summary.properties.iter().partition(|one| one.promised);

@@ -121,6 +121,7 @@ pub trait Entry: Send + Sync {
     /// The shortest timer that it sets regularly.
     fn shortest_timer(&self, options: &Options) -> Span;
     /// The maximum message delay that the promises tolerate, and the option that sets it. The name may be empty.
+    #[doc(hidden)]
     fn delay_bound(&self, _options: &Options) -> Option<(Span, &'static str)> {
         None
     }

@@ -5,6 +5,7 @@ use common::{Catalogue, Entry};
 
 /// These protocols with one service, in their order: each of them itself, or else the form of it that offers this
 /// service. As few as possible are replaced. None if they have no service in common.
+#[doc(hidden)]
 pub fn fitting_forms(
     catalogue: Catalogue,
     protocols: &[&'static dyn Entry],
