@@ -72,6 +72,26 @@ def requests():
             yield message, message["body"]
 
 
+def serve(handle):
+    """Call a function with each request and its body until the input ends. Hold `lock` during each message.
+
+    The function may be a generator: `reply = yield dest, body` sends a request and waits for the body of the reply.
+    The node handles other messages during this time.
+    """
+    for line in sys.stdin:
+        with lock:
+            if (request := receive(line)) and (steps := handle(request, request["body"])):
+                _resume(steps, None)
+
+
+def _resume(steps, result):
+    try:
+        dest, body = steps.send(result)
+    except StopIteration:
+        return
+    ask(dest, body, lambda answer: _resume(steps, answer))
+
+
 def spawn(function, *arguments):
     threading.Thread(target=function, args=arguments, daemon=True).start()
 
