@@ -4,7 +4,7 @@ the start, so the first `echo` has the same number as `init`.
 
 options: --node-count 1 --time-limit 10
 fails: available
-because: succeed
+because: no answer
 """
 
 import json

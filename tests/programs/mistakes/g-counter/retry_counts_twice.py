@@ -4,7 +4,7 @@ count each copy, so an addition counts twice if its acknowledgement is late or l
 
 options: --node-count 3 --rate 100 --time-limit 20 --nemesis partition
 fails: eventual
-because: read
+because: out-of-bounds
 """
 
 import itertools

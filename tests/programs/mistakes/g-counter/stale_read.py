@@ -4,7 +4,7 @@ last addition was.
 
 options: --node-count 3 --rate 100 --time-limit 20 --nemesis partition
 fails: eventual
-because: read
+because: not-converged
 """
 
 import node

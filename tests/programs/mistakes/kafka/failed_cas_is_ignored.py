@@ -4,7 +4,7 @@ sends to one key overlap, both get the same offset, and one message is lost.
 
 options: --node-count 2 --concurrency 2n --time-limit 20 --rate 1000
 fails: ordered-logs
-because: offset
+because: inconsistent-offsets
 """
 
 from collections import defaultdict

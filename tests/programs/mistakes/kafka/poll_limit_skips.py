@@ -4,7 +4,7 @@ is further behind skips messages.
 
 options: --node-count 1 --concurrency 2n --time-limit 20 --rate 1000
 fails: ordered-logs
-because: skip
+because: lost-write
 """
 
 from collections import defaultdict

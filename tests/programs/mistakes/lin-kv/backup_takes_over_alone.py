@@ -4,7 +4,7 @@ request from its own copy, although the primary may still work on the other side
 
 options: --node-count 3 --concurrency 4n --rate 30 --time-limit 60 --nemesis partition --nemesis-interval 10
 fails: linearizable
-because: read
+because: no order can explain
 """
 
 import time

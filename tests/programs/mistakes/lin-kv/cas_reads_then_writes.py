@@ -4,7 +4,7 @@ change the value between the two.
 
 options: --time-limit 10 --node-count 3 --concurrency 2n --rate 100
 fails: linearizable
-because: cas
+because: no order can explain
 """
 
 import node

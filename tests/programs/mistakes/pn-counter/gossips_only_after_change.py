@@ -4,7 +4,7 @@ later message repairs the loss.
 
 options: --time-limit 30 --rate 10 --nemesis partition
 fails: eventual
-because: read
+because: not-converged
 """
 
 import node

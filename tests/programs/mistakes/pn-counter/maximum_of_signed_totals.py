@@ -4,7 +4,7 @@ counter that only grows, but it undoes subtractions.
 
 options: --time-limit 20 --rate 10
 fails: eventual
-because: read
+because: not-converged
 """
 
 import node

@@ -4,7 +4,7 @@ the read.
 
 options: --time-limit 10 --node-count 1
 fails: strict-serializable
-because: future-read
+because: internal
 """
 
 import node

@@ -4,7 +4,7 @@ long partition, although the exercise demands total availability.
 
 options: --node-count 2 --time-limit 20 --rate 100 --nemesis partition --consistency-models read-committed --availability total
 fails: available
-because: succeed
+because: operations succeeded
 """
 
 from collections import defaultdict

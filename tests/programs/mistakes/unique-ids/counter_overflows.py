@@ -4,7 +4,7 @@ into the IDs of the next node.
 
 options: --time-limit 30 --rate 1000 --node-count 3 --availability total --nemesis partition
 fails: no-duplicates
-because: duplicate
+because: duplicate-id
 """
 
 import node
