@@ -44,6 +44,7 @@ pub mod typical;
 pub mod verdict;
 pub mod words;
 
+mod body;
 mod breaches;
 mod diagram;
 mod explain;

@@ -73,7 +73,7 @@ pub struct About<'a> {
 pub fn page(about: &About<'_>, outcome: &Outcome, trace: &Trace) -> String {
     let around = around(outcome, trace);
     let senders = Senders::of(trace, trace.steps.len());
-    let lanes = Lanes::new(outcome.nodes, about.clients);
+    let lanes = Lanes::new(outcome.nodes, about.clients, trace);
     let moments = Moments::of(trace, outcome, &lanes, about.property);
     let packed = |steps: usize, words: usize| {
         let part = Part::around(around, trace.steps.len(), steps, words);
@@ -209,7 +209,7 @@ struct Blame<'a> {
 impl<'a> Run<'a> {
     fn of(about: &About<'a>, outcome: &'a Outcome, senders: &Senders<'a>, part: &Part) -> Self {
         let trace = senders.trace();
-        let lanes = Lanes::new(outcome.nodes, about.clients);
+        let lanes = Lanes::new(outcome.nodes, about.clients, trace);
         let end = outcome.lasted.0;
         let faults = Faults::of(trace, &lanes, end);
         let columns = Columns::of(senders, &lanes, &faults, part);

@@ -319,7 +319,18 @@ impl<'a> Past<'a> {
                 self.reply_to_library(place);
             } else if replies {
                 self.weigh(place, Weight::Request);
+                self.answer_of_service(place);
             }
+        }
+    }
+
+    /// The answer of a service that caused the step at this place.
+    fn answer_of_service(&mut self, place: usize) {
+        if let (Some((sender, kind)), Some(node)) = (self.sender(place), self.step(place).node)
+            && self.step(sender).node.is_some_and(|from| from.as_service().is_some())
+        {
+            self.arrows.entry(sender).or_insert_with(|| (node, kind.to_owned()));
+            self.weigh(sender, Weight::Request);
         }
     }
 

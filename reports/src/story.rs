@@ -69,7 +69,16 @@ pub fn tale(
         }
     };
     out.push_str(&draw(trace, &matters, explain, layout));
+    out += &clues(breach, trace, layout);
     out + &highlights(breach, trace, layout) + &log(&trace.steps[..=end], &matters.columns, layout)
+}
+
+/// The events that explain a wrong history, if the violation is about it.
+fn clues(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+    let is_about = trace.blame.as_ref().is_some_and(|blame| breach.why.contains(&blame.sentence));
+    let Some(first) = trace.clues.first().filter(|_| is_about) else { return String::new() };
+    let lines = trace.clues.iter().map(|one| crate::typical::line(one.at, &one.text, layout));
+    format!("\n{}\n{}", layout.colour.paint(NAME, first.kind), lines.collect::<String>())
 }
 
 /// The last lines that these nodes and clients have logged.

@@ -228,6 +228,8 @@ impl Report<'_> {
             && !fired.is_empty()
             && summary.hunt.is_none()
             && summary.never.is_empty()
+            && summary.missing_faults.is_empty()
+            && summary.fired.iter().all(|fired| fired.seeds == summary.seeds.run)
         {
             text += " Each fault of the scenario had an effect in each run.";
         }

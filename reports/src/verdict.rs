@@ -276,14 +276,19 @@ fn requests(summary: &Summary) -> String {
     }
 }
 
-/// That no fault had an effect: the run then shows little.
+/// That no fault had an effect, or that a named one never occurred: the run then shows little.
 fn faults(summary: &Summary) -> String {
     let has_struck = summary.fired.iter().any(|fired| fired.times > 0);
-    match summary.seeds.run {
-        0 => String::new(),
-        _ if has_struck => String::new(),
-        _ if summary.no_effect.is_empty() => ", without faults".to_owned(),
-        _ => ", but no fault had an effect".to_owned(),
+    let missing: Vec<String> = summary.missing_faults.iter().map(ToString::to_string).collect();
+    match (summary.seeds.run, missing.len()) {
+        (0, _) => String::new(),
+        _ if !has_struck && !summary.no_effect.is_empty() => {
+            ", but no fault had an effect".to_owned()
+        }
+        (_, 0) if has_struck => String::new(),
+        (_, 0) => ", without faults".to_owned(),
+        (_, 1) => format!(", but the fault {} never occurred", listed(&missing)),
+        _ => format!(", but the faults {} never occurred", listed(&missing)),
     }
 }
 

@@ -4,6 +4,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::cell::Cell;
 use std::fmt;
+use std::sync::OnceLock;
 
 thread_local!(static FIRST_NODE: Cell<u32> = const { Cell::new(1) });
 
@@ -20,6 +21,14 @@ pub fn name_nodes_from(first: u32) {
     FIRST_NODE.set(first);
 }
 
+static SERVICES: OnceLock<&[&str]> = OnceLock::new();
+
+/// Names the addresses of [`NodeId::service`], once for the whole program.
+#[doc(hidden)]
+pub fn name_services(names: &'static [&'static str]) {
+    SERVICES.get_or_init(|| names);
+}
+
 /// The address of a node (`n1`, `n2`, …) or of a client (`c1`, `c2`, …).
 #[derive(
     Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize, JsonSchema,
@@ -30,11 +39,22 @@ pub struct NodeId(pub u32);
 impl NodeId {
     const CLIENT: u32 = 1 << 31;
     const LEADER: u32 = 1 << 30;
+    const SERVICE: u32 = 1 << 29;
 
     /// The address of the client with this index, from 0.
     #[inline]
     pub const fn client(index: u32) -> NodeId {
         NodeId(index | NodeId::CLIENT)
+    }
+    /// The address under which a trace shows a service outside of the cluster. The world has no such address.
+    #[doc(hidden)]
+    pub const fn service(index: u32) -> NodeId {
+        NodeId(index | NodeId::SERVICE)
+    }
+    /// The index of the service, if this is the address of one.
+    #[doc(hidden)]
+    pub const fn as_service(self) -> Option<usize> {
+        if self.0 >> 29 == 1 { Some((self.0 - NodeId::SERVICE) as usize) } else { None }
     }
     /// The node with this number in its name.
     pub fn numbered(number: u32) -> Option<NodeId> {
@@ -65,6 +85,9 @@ impl fmt::Display for NodeId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.names_a_leader() {
             return write!(f, "leader-{}", self.0 & (NodeId::LEADER - 1));
+        }
+        if let Some(name) = self.as_service().and_then(|index| SERVICES.get()?.get(index)) {
+            return f.write_str(name);
         }
         let (letter, first) = if self.is_client() { ('c', 1) } else { ('n', first_node()) };
         write!(f, "{letter}{}", self.index() + first as usize)

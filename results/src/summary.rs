@@ -54,6 +54,9 @@ pub struct Summary {
     /// The kinds of random fault that could have occurred but never did.
     #[serde(default)]
     pub never: Vec<FaultKind>,
+    /// The kinds of fault that the scenario names, and that occurred in no run.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub missing_faults: Vec<FaultKind>,
     /// The expectations of the scenario, in the order of the file.
     pub expectations: Vec<Expectation>,
     /// The measures over all seeds.

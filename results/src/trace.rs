@@ -26,6 +26,10 @@ pub struct Trace {
     /// The main events of the run that its checks report, in the order of their times.
     #[serde(skip)]
     pub highlights: Vec<Highlight>,
+    /// The events that explain why the history has no valid order, such as where a lost value was dropped.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub clues: Vec<Highlight>,
     /// The latest state of each machine. None if the trace should not show states.
     #[serde(skip)]
     shown: Option<Shown>,

@@ -25,7 +25,7 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     (scenario.seeds, scenario.seed) = (1, Some(case.seed));
     scenario.faults = case.plan.strikes.iter().map(line).collect();
     scenario.messages = case.plan.messages.clone();
-    scenario.nemesis = None;
+    (scenario.nemesis, scenario.keys.partitions) = (None, None);
     scenario.swarm = Swarm::default();
     let holds = std::mem::take(&mut scenario.expect.holds);
     scenario.expect = Expect { holds, ..Expect::default() };

@@ -9,8 +9,10 @@ use std::hash::Hasher;
 const REWORDED: &str = include_str!("fingerprints.txt");
 
 /// The properties whose reasons start with the name of an anomaly and a colon.
-const NAME_ANOMALIES: [&str; 10] = [
+const NAME_ANOMALIES: [&str; 12] = [
     "serializable",
+    "strong-snapshot-isolation",
+    "strong-session-snapshot-isolation",
     "strict-serializable",
     "strong-session-serializable",
     "snapshot-isolation",

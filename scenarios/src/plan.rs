@@ -6,7 +6,7 @@
 use crate::format::{Count, FaultLine, LineLasts, Scenario, Wait};
 use crate::nemesis;
 use common::{Entry, Options};
-use sim_core::fault::{FaultId, Lasts, Moment, Plan, PlannedFault};
+use sim_core::fault::{FaultId, FaultKind, Lasts, Moment, Plan, PlannedFault};
 use sim_core::random::{Rng, Stream, key};
 use sim_core::{Span, Time};
 
@@ -38,7 +38,16 @@ pub fn draw(
     if let Some(settings) = &scenario.nemesis {
         let field = nemesis::Field::of(scenario, entry, options, nodes);
         let first = scenario.faults.iter().map(|line| line.id + 1).max().unwrap_or(1);
-        strikes.extend(nemesis::draw(settings, &field, seed, first));
+        let has_cuts = || nemesis::allowed(settings, &field).contains(&FaultKind::Cut);
+        match scenario.keys.partitions.filter(|_| has_cuts()) {
+            None => strikes.extend(nemesis::draw(settings, &field, seed, first)),
+            Some(interval) => {
+                let cuts = nemesis::partitions::draw(interval, &field, seed, first);
+                let (mut others, first) = (settings.clone(), first + cuts.len() as u32);
+                others.except.push(FaultKind::Cut);
+                strikes.extend(cuts.into_iter().chain(nemesis::draw(&others, &field, seed, first)));
+            }
+        }
     }
     Plan { strikes, messages: scenario.messages.clone(), heal }
 }

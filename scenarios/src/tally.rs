@@ -382,6 +382,7 @@ impl Collector {
             undecided: self.undecided.clone(),
             warnings,
             never: Vec::new(),
+            missing_faults: warnings::missing_faults(runner, &self.fired, run),
             expectations,
             measures: measures.collect(),
             fired: self

@@ -10,6 +10,7 @@ use crate::files::Change;
 pub use crate::network::delay::Delays;
 use crate::process::{NodeId, Process};
 use crate::service::Request;
+use crate::time::Time;
 use serde::{Serialize, Serializer};
 use std::borrow::Cow;
 use std::cell::{RefCell, RefMut};
@@ -19,8 +20,15 @@ use std::rc::Rc;
 
 /// A process that runs foreign code.
 pub trait Foreign: Process {
-    /// Whether clients run on the machines of the nodes: their messages take no time, and no fault affects them.
+    /// Whether clients run on the machines of the nodes: their messages bypass the network, and no fault affects them.
     const LOCAL_CLIENTS: bool = false;
+
+    /// With local clients: when a message arrives that bypasses the network. `own` is the message if a node sends it to
+    /// itself; otherwise it is from or to a client.
+    #[doc(hidden)]
+    fn local_arrival(_from: NodeId, _own: Option<&Self::Message>, leaves: Time) -> Time {
+        leaves
+    }
 
     /// The kind of a message, if it is known only at run time. None: [`Process::kind`] decides.
     fn kind_name(message: &Self::Message) -> Option<Cow<'static, str>>;
@@ -65,6 +73,7 @@ pub struct Hooks<P: Process> {
     pub(crate) on_kill: fn(&mut P) -> Vec<(NodeId, P::Message)>,
     pub(crate) on_pause: fn(&mut P),
     pub(crate) local_clients: bool,
+    pub(crate) local_arrival: fn(NodeId, Option<&P::Message>, Time) -> Time,
     pub(crate) reject: fn(&P::Message) -> Option<P::Message>,
     pub(crate) boot_library: fn(&P::Config, &mut Context<P>) -> Option<P>,
     pub(crate) on_call: fn(&mut P, NodeId, &Request<P::Service>, &mut Context<P>),
@@ -79,6 +88,7 @@ impl<P: Foreign> Hooks<P> {
         on_kill: P::on_kill,
         on_pause: P::on_pause,
         local_clients: P::LOCAL_CLIENTS,
+        local_arrival: P::local_arrival,
         reject: P::reject,
         boot_library: P::boot_library,
         on_call: P::on_call,
@@ -97,7 +107,7 @@ pub const fn is_foreign<P: Process>() -> bool {
 #[inline(always)]
 pub(crate) fn is_local<P: Process>(from: NodeId, to: NodeId) -> bool {
     let has_local_clients = const { matches!(P::FOREIGN, Some(Hooks { local_clients: true, .. })) };
-    has_local_clients && (from.is_client() || to.is_client())
+    has_local_clients && (from.is_client() || to.is_client() || from == to)
 }
 
 pub(crate) fn hooks<P: Process>() -> Hooks<P> {

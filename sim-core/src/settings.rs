@@ -126,6 +126,9 @@ pub enum Transport {
     /// Messages arrive in the order of sending, and lost ones are sent again. If either end crashes, messages on
     /// their way are lost.
     Stream,
+    /// Like `datagram`, but an uneven delay does not let a message overtake an earlier one on its link. Only faults and
+    /// `reorder` do.
+    Ordered,
 }
 
 /// How long work takes. A node does one thing at a time; other events wait in its queue.

@@ -1,5 +1,6 @@
 //! `--strict`: what must have been tried and judged before a result counts as passed.
 
+use sim_core::fault::FaultKind;
 use sim_core::summary::{Expectation, Summary};
 use sim_core::words::join;
 use std::collections::BTreeMap;
@@ -13,14 +14,20 @@ pub fn require(summary: &mut Summary) {
         [("every fault has an effect", idle(summary)), ("every promise is judged", open(summary))];
     let warnings = reports::text::warnings(summary, false).join("; ");
     let settings = (!warnings.is_empty()).then_some(("every setting is used", warnings));
-    summary.expectations.extend(found.into_iter().chain(settings).map(|(text, missing)| {
-        Expectation {
-            scope: "strict".into(),
-            text: text.into(),
-            met: Some(missing.is_empty()),
-            measured: missing,
-            ..Expectation::default()
-        }
+    let form = summary.properties.iter().find(|one| one.property == programs::WELL_FORMED);
+    let form = form.filter(|one| one.unpromised > 0).map(|one| {
+        (
+            "every reply is well-formed",
+            format!("not in {} of {} runs", one.unpromised, summary.seeds.run),
+        )
+    });
+    let all = found.into_iter().chain(settings).chain(form);
+    summary.expectations.extend(all.map(|(text, missing)| Expectation {
+        scope: "strict".into(),
+        text: text.into(),
+        met: Some(missing.is_empty()),
+        measured: missing,
+        ..Expectation::default()
     }));
 }
 
@@ -37,8 +44,12 @@ fn idle(summary: &Summary) -> String {
     let mut told: Vec<String> = in_no_run
         .map(|(number, (_, one))| format!("fault {number} ({}) had none: {}", one.kind, one.why))
         .collect();
-    if !summary.never.is_empty() {
-        let never: Vec<String> = summary.never.iter().map(ToString::to_string).collect();
+    let is_new = |kind: &&FaultKind| {
+        !summary.never.contains(kind) && faults.values().all(|(_, one)| one.kind != **kind)
+    };
+    let never = summary.never.iter().chain(summary.missing_faults.iter().filter(is_new));
+    let never: Vec<String> = never.map(ToString::to_string).collect();
+    if !never.is_empty() {
         told.push(format!("never occurred: {}", join(&never)));
     }
     told.join("; ")

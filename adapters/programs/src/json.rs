@@ -60,6 +60,40 @@ pub fn text(value: &Value) -> String {
     parts.fold(start, |text, part| text + &part.replacen('"', "", 1))
 }
 
+/// A value whose lists and inner objects have at most this many items, and whose texts are short.
+pub fn abridged(value: &Value, most: usize) -> Value {
+    abridge(value, most, true)
+}
+
+fn abridge(value: &Value, most: usize, is_outer: bool) -> Value {
+    let inner = |value| abridge(value, most, false);
+    let more = |all: usize| Value::from(format!("{} more", all - most));
+    match value {
+        Value::Array(items) if items.len() > most + 1 => {
+            let (start, end) = (&items[..most / 2], &items[items.len() - most / 2..]);
+            start
+                .iter()
+                .map(inner)
+                .chain([more(items.len())])
+                .chain(end.iter().map(inner))
+                .collect()
+        }
+        Value::Array(items) => items.iter().map(inner).collect(),
+        Value::Object(fields) => {
+            let is_long = !is_outer && fields.len() > most + 1;
+            let kept = fields.iter().take(if is_long { most } else { usize::MAX });
+            let rest = is_long.then(|| ("…".to_owned(), more(fields.len())));
+            Value::Object(
+                kept.map(|(name, value)| (name.clone(), inner(value))).chain(rest).collect(),
+            )
+        }
+        Value::String(text) if text.chars().count() > 10 * most + 40 => {
+            String::from_iter(text.chars().take(10 * most + 40).chain(['…'])).into()
+        }
+        _ => value.clone(),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

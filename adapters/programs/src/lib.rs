@@ -8,11 +8,15 @@
 //! | `guest` | a running program: as WebAssembly, in lock step, or in real time |
 //! | `node` `message` `json` `output` | a guest as a node: its messages, and what is wrong with its output |
 //! | `services` | `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso` |
+//! | `local` | the delays of messages that bypass the network |
+//! | `journal` | what a trace cannot show by itself: services, old answers, and where a value was lost |
 //! | `workload` | the clients, and the check of their history |
 //! | `run` | what the nodes and clients of one run share |
 
 mod guest;
+mod journal;
 mod json;
+mod local;
 mod message;
 mod node;
 mod options;
@@ -27,7 +31,7 @@ pub use guest::is_stuck;
 pub use options::Options;
 pub use program::permission::{allow, is_allowed, seal};
 pub use program::{is_building, needs_permission, note};
-pub use workload::{Consistency, Topology, Workload};
+pub use workload::{Consistency, Topology, WELL_FORMED, Workload};
 
 /// The name of the protocol in scenario files.
 pub const NAME: &str = "program";

@@ -23,6 +23,8 @@ pub struct Message {
     pub kind: String,
     /// A JSON object.
     pub body: Rc<str>,
+    /// If a service answers from an old state: the newest value of the key. Only reports show it.
+    pub newest: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -74,7 +76,7 @@ struct Head {
 impl Message {
     pub fn new(src: Address, dest: Address, body: &Value) -> Message {
         let kind = body["type"].as_str().unwrap_or("message").to_owned();
-        Message { src, dest, kind, body: json::text(body).into() }
+        Message { src, dest, kind, body: json::text(body).into(), newest: None }
     }
 
     /// Reads a line that a program wrote. The error continues the sentence "n1 wrote …".
@@ -106,7 +108,7 @@ impl Message {
         let body = body.ok_or_else(|| wrong("without a body", "\"body\" must be an object"))?;
         let kind = serde_json::from_str(body).ok().and_then(|head: Head| head.kind);
         let kind = kind.as_ref().and_then(Value::as_str).unwrap_or("message");
-        Ok(Message { src, dest, kind: printable(kind, KIND), body: body.into() })
+        Ok(Message { src, dest, kind: printable(kind, KIND), body: body.into(), newest: None })
     }
 
     /// The line that a program reads.
@@ -119,22 +121,29 @@ impl Message {
         json::parse(&self.body)
     }
 
+    /// Its text in a trace. [`journal`](crate::journal) makes the name of a service its receiver or sender.
     pub fn show(&self) -> String {
+        let body = shown(&self.body);
+        let newest =
+            self.newest.iter().map(|value| format!(" (old; the newest value is {})", shown(value)));
         match (self.src, self.dest) {
-            (_, Address::Service(service)) => {
-                format!("to {}: {}", service.name(), shown(&self.body))
-            }
+            (_, Address::Service(service)) => format!("to {}: {body}", service.name()),
             (Address::Service(service), _) => {
-                format!("from {}: {}", service.name(), shown(&self.body))
+                format!("from {}: {body}{}", service.name(), String::from_iter(newest))
             }
-            _ => shown(&self.body),
+            _ => body,
         }
     }
 }
 
-/// A text of a program, for reports.
+/// A text of a program, for reports. Long JSON loses the middle of its long parts, so that all its fields stay.
 pub fn shown(text: &str) -> String {
-    printable(text, SHOWN)
+    let value = (text.len() > SHOWN).then(|| json::parse(text)).filter(|value| !value.is_null());
+    let mut shorter = value.iter().flat_map(|value| {
+        [12, 4, 2].into_iter().map(|most| json::text(&json::abridged(value, most)))
+    });
+    let fitting = shorter.find(|text| text.chars().count() <= SHOWN);
+    printable(fitting.as_deref().unwrap_or(text), SHOWN)
 }
 
 /// The same inside a sentence. Fingerprints of failures leave out what stands in backticks.
@@ -167,6 +176,14 @@ mod tests {
         ] {
             assert!(Message::read(line, 3).unwrap_err().contains(why), "{line}");
         }
+    }
+
+    #[test]
+    fn a_long_body_keeps_all_its_fields() {
+        let body = serde_json::json!({ "all": Vec::from_iter(0..500), "type": "gossip" });
+        let expected =
+            r#"{"all":[0,1,2,3,4,5,"488 more",494,495,496,497,498,499],"type":"gossip"}"#;
+        assert_eq!(shown(&body.to_string()), expected);
     }
 
     #[test]

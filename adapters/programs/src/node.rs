@@ -6,13 +6,14 @@ use crate::message::{Address, Message, quoted};
 use crate::options::Options;
 use crate::output::{Allowance, Lines, Log};
 use crate::run;
-use crate::workload::{Op, Requests, Workload, check_reply};
+use crate::services::Service;
+use crate::workload::{Op, Requests, Workload, check_reply, is_unnumbered};
 use serde::Serialize;
 use serde_json::{Value, json};
 use sim_core::foreign::{Foreign, Hooks, Shared};
 use sim_core::{Context, NodeId, Process, Request, RequestId, Span, Time};
 use std::borrow::Cow;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use wasi_host::{Clocks, Input};
 
 /// Wall clocks start in November 2023, in nanoseconds since 1970.
@@ -29,8 +30,6 @@ pub struct Node(Shared<Running>);
 pub enum Timer {
     /// The next timer of the program.
     Wake,
-    /// A message to or from a service arrives.
-    Service,
     /// The program has not answered a greeting for another second.
     Greeting,
 }
@@ -53,9 +52,6 @@ struct Running {
     inbox: VecDeque<Message>,
     /// The messages that wait until the greetings have an answer.
     held: Vec<Message>,
-    /// The messages to and from services that are on their way, by their arrival.
-    travelling: BTreeMap<(Time, u64), Message>,
-    travelled: u64,
 }
 
 type Ctx = Context<Node>;
@@ -78,6 +74,7 @@ impl Running {
     fn read_inbox(&mut self, ctx: &mut Ctx) -> Step {
         while let Some(message) = self.inbox.pop_front() {
             self.delivered += 1;
+            run::with(|run| run.journal.reads(ctx.now(), ctx.id(), &message));
             let line = message.line(self.delivered);
             self.turn(Input::Line(&line), ctx)?;
         }
@@ -118,34 +115,31 @@ impl Running {
     }
 
     fn send(&mut self, message: Message, ctx: &mut Ctx) -> Step {
-        match message.dest {
-            Address::Id(client) if client.is_client() => return self.reply(client, &message, ctx),
-            Address::Id(node) => ctx.send(node, message),
-            // A message to the node itself is counted and shown, and no fault affects it.
-            Address::Service(_) => ctx.send(ctx.id(), message),
-            Address::Greeter => return self.on_greeted(&message, ctx),
-        }
-        Ok(())
-    }
-
-    fn reply(&mut self, client: NodeId, message: &Message, ctx: &mut Ctx) -> Step {
-        let asked = run::with(|run| run.clients.asked(client).cloned());
-        let body = message.fields();
-        match asked {
-            Some(asked) if is_answer(message, &body, &asked)? => {
-                let number = asked["msg_id"].as_u64().unwrap_or_default() as u32;
-                ctx.reply(RequestId { client, number }, Json(message.body.to_string()));
+        let to = match message.dest {
+            Address::Id(client) if client.is_client() => {
+                reply(client, &message, ctx);
+                return Ok(());
             }
-            _ => ctx.log(format!("({client} does not wait for {})", message.show())),
-        }
+            Address::Id(node) => node,
+            // The world has no services. The node takes their messages, which no fault on links affects.
+            Address::Service(_) => ctx.id(),
+            Address::Greeter => return self.on_greeted(&message, ctx),
+        };
+        run::with(|run| run.journal.sends(ctx.now(), ctx.id(), &message));
+        ctx.send(to, message);
         Ok(())
     }
 
     fn on_greeted(&mut self, message: &Message, ctx: &mut Ctx) -> Step {
         let Some(greeting) = self.greetings.front() else { return Ok(()) };
-        if !is_answer(message, &message.fields(), greeting)? {
+        let body = message.fields();
+        if body["in_reply_to"] != greeting["msg_id"] && !is_unnumbered(greeting, &body) {
             return Ok(());
         }
+        check_reply(greeting, &body).map_err(|flaw| {
+            let (asked, answer) = (quoted(&greeting.to_string()), quoted(&message.body));
+            format!("answered {asked} with {answer}: {flaw}")
+        })?;
         if message.kind == "error" {
             return Err(format!("answered {} with {}", greeting["type"], quoted(&message.body)));
         }
@@ -200,48 +194,34 @@ impl Running {
         }
     }
 
-    /// Starts a message on its way to or from a service.
-    fn travel(&mut self, message: Message, ctx: &mut Ctx) {
-        let delay = run::with(|run| run.delays.draw(ctx.rng()));
-        self.travelled += 1;
-        self.travelling.insert((ctx.now() + delay, self.travelled), message);
-    }
-
-    fn arrive(&mut self, ctx: &mut Ctx) -> Step {
-        while let Some(next) = self.travelling.first_entry() {
-            if next.key().0 > ctx.now() {
-                ctx.set_timer(Timer::Service, next.key().0.since(ctx.now()));
-                break;
-            }
-            let message = next.remove();
-            let Address::Service(service) = message.dest else {
-                self.send(message, ctx)?;
-                continue;
-            };
-            let answer = run::with(|run| {
-                run.services.answer(service, message.src, &message.fields(), ctx.rng())
-            });
-            if !matches!(message.src, Address::Service(_)) {
-                self.travel(Message::new(message.dest, message.src, &answer), ctx);
+    fn serve(&mut self, service: Service, request: &Message, ctx: &mut Ctx) -> Step {
+        let (body, newest) = run::with(|run| {
+            run.services.answer(service, request.src, &request.fields(), ctx.rng())
+        });
+        match request.src {
+            Address::Service(_) => Ok(()),
+            caller => {
+                self.send(Message { newest, ..Message::new(request.dest, caller, &body) }, ctx)
             }
         }
-        Ok(())
     }
 }
 
-/// Whether a message answers a request. It is an error if it does so in the wrong form.
-fn is_answer(message: &Message, body: &Value, request: &Value) -> Result<bool, String> {
-    let wrong = |why: &str| {
-        format!("answered {} with {}: {why}", quoted(&request.to_string()), quoted(&message.body))
-    };
-    if body["in_reply_to"] == request["msg_id"] {
-        return check_reply(request, body).map(|()| true).map_err(|why| wrong(&why));
+/// Gives a message to a client if it waits for it. The client checks its form.
+fn reply(client: NodeId, message: &Message, ctx: &mut Ctx) {
+    let (body, text) = (message.fields(), Json(message.body.to_string()));
+    let number = run::with(|run| {
+        let asked = run.clients.asked(client)?;
+        let number = asked["msg_id"].as_u64().filter(|_| body["in_reply_to"] == asked["msg_id"]);
+        if is_unnumbered(asked, &body) {
+            run.clients.unnumbered.insert(client, text.clone());
+        }
+        number
+    });
+    match number {
+        Some(number) => ctx.reply(RequestId { client, number: number as u32 }, text),
+        None => ctx.log(format!("({client} does not wait for {})", message.show())),
     }
-    let is_meant = message.kind.strip_suffix("_ok").is_some_and(|kind| request["type"] == kind);
-    if is_meant && body["in_reply_to"].as_u64().is_none_or(|number| number == 0) {
-        return Err(wrong("\"in_reply_to\" must be the number in \"msg_id\" of the request"));
-    }
-    Ok(false)
 }
 
 fn greetings(ctx: &Ctx) -> VecDeque<Value> {
@@ -277,8 +257,6 @@ impl Process for Node {
             seconds_waited: 0,
             inbox: VecDeque::new(),
             held: Vec::new(),
-            travelling: BTreeMap::new(),
-            travelled: 0,
         }));
         node.step(ctx, |node, ctx| {
             let guest = run::with(|run| run.stage.start(ctx.id(), ctx.rng().bits()));
@@ -290,9 +268,8 @@ impl Process for Node {
     }
     fn on_message(&mut self, _: NodeId, message: &Message, ctx: &mut Ctx) {
         self.step(ctx, |node, ctx| {
-            if let Address::Service(_) = message.dest {
-                node.travel(message.clone(), ctx);
-                return node.arrive(ctx);
+            if let Address::Service(service) = message.dest {
+                return node.serve(service, message, ctx);
             }
             node.receive(message.clone());
             Ok(())
@@ -313,7 +290,6 @@ impl Process for Node {
                 node.wake = None;
                 node.turn(Input::Time, ctx)
             }
-            Timer::Service => node.arrive(ctx),
             Timer::Greeting => node.wait_for_greeting(ctx),
         });
     }
@@ -331,6 +307,9 @@ impl Process for Node {
 impl Foreign for Node {
     const LOCAL_CLIENTS: bool = true;
 
+    fn local_arrival(from: NodeId, own: Option<&Message>, leaves: Time) -> Time {
+        run::with(|run| run.local.arrival(from, own, leaves))
+    }
     fn kind_name(message: &Message) -> Option<Cow<'static, str>> {
         Some(message.kind.clone().into())
     }

@@ -78,6 +78,7 @@ impl Protocol for Node {
         go_on: &dyn Fn(Time) -> bool,
         simulate: Simulate,
     ) -> RunOutput {
-        run::around(job, || simulate(job, trace, go_on))
+        let is_traced = trace.as_ref().is_some_and(|trace| !trace.is_outline());
+        run::around(job, is_traced, || simulate(job, trace, go_on))
     }
 }

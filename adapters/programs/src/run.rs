@@ -1,49 +1,37 @@
 //! What the nodes and clients of one run share. A run is one thread, so this is a variable of the thread.
 
 use crate::guest::Stage;
+use crate::journal::Journal;
+use crate::local::Local;
 use crate::options::Options;
 use crate::protocol::RECOVERY;
 use crate::services::Services;
-use crate::workload::{Clients, Load, Requests, Topology, Workload};
+use crate::workload::{Clients, FINAL_READS, Load, Requests, Topology, Workload};
 use checkers::client::Backoff;
+use checkers::model::TimedViolation;
 use common::catalogue::{added_options, base_options};
 use common::{Job, RunOutput};
 use sim_core::drive::replay::text_hash;
-use sim_core::foreign::Delays;
-use sim_core::outcome::Verdict;
-use sim_core::settings::NetworkSettings;
+use sim_core::outcome::{Finding, Verdict};
 use sim_core::{Service as _, Span};
 use std::cell::RefCell;
 
 thread_local!(static RUN: RefCell<Option<Run>> = const { RefCell::new(None) });
 
+#[derive(Default)]
 pub struct Run {
+    pub seed: u64,
     pub workload: Workload,
     pub topology: Topology,
     /// The time without updates before the final reads.
     pub quiet: Span,
     pub clients: Clients,
     pub services: Services,
-    /// The delays between a node and a service.
-    pub delays: Delays,
+    pub local: Local,
+    pub journal: Journal,
     pub stage: Stage,
     /// The last output of the node that ended the run. It may contain real paths, so it is not part of the digest.
     pub last_output: Option<String>,
-}
-
-impl Default for Run {
-    fn default() -> Self {
-        Run {
-            workload: Workload::default(),
-            topology: Topology::default(),
-            quiet: Span::ZERO,
-            clients: Clients::default(),
-            services: Services::default(),
-            delays: Delays::of(&NetworkSettings::default()),
-            stage: Stage::default(),
-            last_output: None,
-        }
-    }
 }
 
 /// Gives access to the current run. Outside of runs, clients still draw examples of their operations.
@@ -56,7 +44,7 @@ pub fn options<'a>(job: &Job<'a>) -> &'a Options {
 }
 
 /// Calls `simulate` with a new run.
-pub fn around(job: &Job<'_>, simulate: impl FnOnce() -> RunOutput) -> RunOutput {
+pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutput) -> RunOutput {
     sim_core::id::name_nodes_from(0);
     let of_clients = job.clients.as_ref().map(|clients| &clients.load);
     let load = of_clients.map(base_options::<Load>).cloned().unwrap_or_default();
@@ -66,19 +54,20 @@ pub fn around(job: &Job<'_>, simulate: impl FnOnce() -> RunOutput) -> RunOutput 
         (job.seed, &job.settings, &job.plan, &job.clients, job.settle, options(job), &load);
     let inputs = format!("{inputs:?}{backoff:?}");
     RUN.set(Some(Run {
+        seed: job.seed,
         workload: load.workload,
         topology: load.topology,
         quiet: Span(job.settle.unwrap_or(RECOVERY).0 / 3),
-        delays: Delays::of(&job.settings.network),
+        clients: Clients::new(job.seed),
+        local: Local::new(job.seed, &job.settings.network, load.delay),
+        journal: Journal::new(is_traced),
         stage: Stage::new(options(job), text_hash(&inputs)),
         ..Run::default()
     }));
     let mut output = simulate();
     let run = RUN.take().unwrap_or_default();
-    let mut findings = output.outcome.findings.iter_mut();
-    if let Some(finding) = findings.find(|one| one.property == "no-panic") {
-        finding.why += &run.last_output.unwrap_or_default();
-    }
+    explain(&mut output.outcome.findings, &run);
+    output.trace.iter_mut().for_each(|trace| run.journal.complete(trace));
     if let Some(written) = &mut output.written {
         // Clients add the final reads by themselves, wherever a shorter run ends.
         written.operations.retain(|one| Requests::read_op(&one.op).is_some());
@@ -86,4 +75,30 @@ pub fn around(job: &Job<'_>, simulate: impl FnOnce() -> RunOutput) -> RunOutput 
     output.outcome.is_real_time = run.stage.is_real_time();
     run.stage.close(output.outcome.verdict() == Verdict::Broken);
     output
+}
+
+/// Adds what only the nodes and clients of a program know.
+fn explain(findings: &mut Vec<Finding>, run: &Run) {
+    for finding in findings.iter_mut().filter(|one| one.verdict == Verdict::Broken) {
+        match (finding.property.as_str(), &run.last_output, &run.clients.last_error) {
+            ("no-panic", Some(output), _) => finding.why += output,
+            ("live-again" | FINAL_READS, _, Some(error)) => {
+                let has_cause = finding.why.contains("; likely cause: ");
+                finding.why += if has_cause { "; " } else { "; likely cause: " };
+                finding.why += error;
+            }
+            _ => {}
+        }
+    }
+    if let Some(TimedViolation { violation, at, step }) = run.clients.malformed.clone() {
+        findings.push(Finding {
+            property: violation.property.to_owned(),
+            verdict: Verdict::Broken,
+            promised: false,
+            why: violation.why,
+            at: Some(at),
+            step: Some(step),
+            beyond: Vec::new(),
+        });
+    }
 }

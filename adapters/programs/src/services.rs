@@ -22,9 +22,10 @@ pub enum Service {
 
 impl Service {
     const ALL: [Service; 4] = [Service::LinKv, Service::SeqKv, Service::LwwKv, Service::LinTso];
+    pub const NAMES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
 
     pub fn name(self) -> &'static str {
-        ["lin-kv", "seq-kv", "lww-kv", "lin-tso"][self as usize]
+        Service::NAMES[self as usize]
     }
 
     pub fn named(name: &str) -> Option<Service> {
@@ -48,33 +49,40 @@ pub struct Services {
 }
 
 impl Services {
-    /// The body of the answer to a request.
+    /// The body of the answer to a request. If it is based on an old value of its key: the text of the newest one.
     pub fn answer(
         &mut self,
         service: Service,
         caller: Address,
         request: &Value,
         rng: &mut Rng,
-    ) -> Value {
+    ) -> Answer {
         self.calls += 1;
         let key = request["key"].to_string();
-        let mut answer = match service {
+        let (mut answer, newest) = match service {
             Service::LinKv => {
                 let (answer, new) = execute(request, self.linearizable.get(&key));
                 self.linearizable.extend(new.map(|new| (key, new)));
-                answer
+                (answer, None)
             }
             Service::SeqKv => self.sequential.answer(caller, key, request, rng),
             Service::LwwKv => self.last_write_wins.answer(key, request, rng),
             Service::LinTso if request["type"] == "ts" => {
                 self.timestamps += 1;
-                json!({ "type": "ts_ok", "ts": self.timestamps - 1 })
+                (json!({ "type": "ts_ok", "ts": self.timestamps - 1 }), None)
             }
-            Service::LinTso => error(10, "this service supports only ts"),
+            Service::LinTso => (error(10, "this service supports only ts"), None),
         };
         answer["in_reply_to"] = request["msg_id"].clone();
-        answer
+        (answer, newest)
     }
+}
+
+type Answer = (Value, Option<String>);
+
+/// The text of the newest value, if a request has seen another one.
+fn newer(seen: Option<&Value>, newest: Option<&Value>) -> Option<String> {
+    newest.filter(|_| seen != newest).map(text)
 }
 
 /// The answer to a request if its key has this value, and the new value if it changes.
@@ -110,7 +118,7 @@ struct Sequential {
 }
 
 impl Sequential {
-    fn answer(&mut self, caller: Address, key: String, request: &Value, rng: &mut Rng) -> Value {
+    fn answer(&mut self, caller: Address, key: String, request: &Value, rng: &mut Rng) -> Answer {
         let (seen, versions) =
             (self.seen.entry(caller).or_default(), self.versions.entry(key).or_default());
         let oldest = self.newest.saturating_sub(STATES - 1);
@@ -119,7 +127,7 @@ impl Sequential {
         let first = oldest.max(*seen);
         *seen = first + rng.below(self.newest - first + 1);
         if let (answer, None) = execute(request, value_in(*seen)) {
-            return answer;
+            return (answer, newer(value_in(*seen), value_in(self.newest)));
         }
         let (answer, new) = execute(request, value_in(self.newest));
         versions.drain(..started(oldest).saturating_sub(1));
@@ -128,7 +136,7 @@ impl Sequential {
             versions.push((self.newest, new));
         }
         *seen = self.newest;
-        answer
+        (answer, None)
     }
 }
 
@@ -141,7 +149,7 @@ struct LastWriteWins {
 }
 
 impl LastWriteWins {
-    fn answer(&mut self, key: String, request: &Value, rng: &mut Rng) -> Value {
+    fn answer(&mut self, key: String, request: &Value, rng: &mut Rng) -> Answer {
         let replicas = self.values.entry(key).or_default();
         let [from, to, asked] = [(); 3].map(|()| rng.index(REPLICAS));
         let timestamp =
@@ -150,6 +158,9 @@ impl LastWriteWins {
             replicas[to] = replicas[from].clone();
         }
         let old = replicas[asked].as_ref().map(|(_, value)| value);
+        let newest = replicas.iter().flatten().max_by_key(|(timestamp, _)| *timestamp);
+        let newest =
+            newer(old, newest.map(|(_, value)| value)).filter(|_| request["type"] != "write");
         let (answer, new) = execute(request, old);
         // A write of the same value still wins over the earlier writes of other replicas.
         let is_write = answer["type"] == "write_ok" || answer["type"] == "cas_ok";
@@ -157,7 +168,7 @@ impl LastWriteWins {
             self.writes += 1;
             replicas[asked] = Some((self.writes, value));
         }
-        answer
+        (answer, newest)
     }
 }
 
@@ -170,7 +181,8 @@ mod tests {
     fn reads(service: Service) -> Vec<[u64; 2]> {
         let (mut services, mut rng) = (Services::default(), Rng::named(1, 1));
         let mut ask = |node, request: Value| {
-            let answer = services.answer(service, Address::Id(NodeId(node)), &request, &mut rng);
+            let (answer, _) =
+                services.answer(service, Address::Id(NodeId(node)), &request, &mut rng);
             answer["value"].as_u64().unwrap_or(0)
         };
         let write_and_read = |value: u64| {

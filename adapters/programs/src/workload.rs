@@ -4,9 +4,10 @@
 //! |---|---|
 //! | `load` | the workloads and their options |
 //! | `op` `wire` | the operations: as text, and as requests and replies |
-//! | `draw` | random operations |
+//! | `draw` `pace` | random operations; when they start |
 //! | `caller` `clients` | one client; what all clients share |
-//! | `history` `check` `commits` | the verdict of the checkers of `splitbrain check`; availability; committed offsets |
+//! | `check` `history` | what clients see; the verdict of the checkers of `splitbrain check` on it |
+//! | `served` `commits` `hardness` | availability; committed offsets; how hard the run was |
 //! | `topology` | the neighbours that `broadcast` suggests |
 
 mod caller;
@@ -14,9 +15,12 @@ mod check;
 mod clients;
 mod commits;
 mod draw;
+mod hardness;
 mod history;
 mod load;
 mod op;
+mod pace;
+mod served;
 mod topology;
 mod wire;
 
@@ -24,7 +28,7 @@ pub use clients::Clients;
 pub use load::{Consistency, Load, Workload};
 pub use op::Op;
 pub use topology::Topology;
-pub use wire::check_reply;
+pub use wire::{check_reply, is_unnumbered};
 
 use crate::json::Json;
 use checkers::model::{ClientCheck, ClientsOf, Judged, Model, ServicePromise};
@@ -36,6 +40,10 @@ pub const FINAL_READS: &str = "final-reads";
 const AVAILABLE: &str = "available";
 const COMMITS: &str = "committed-offsets";
 const EACH_KIND: &str = "each-kind-served";
+const SAME_STEPS: &str = "same-steps";
+/// The property that each reply has the form that the workload demands. As in Maelstrom, it is not promised.
+#[doc(hidden)]
+pub const WELL_FORMED: &str = "well-formed";
 
 /// The properties of histories, with the names that `splitbrain check` has for them.
 const JUDGED: [(&str, &str); 11] = [
@@ -115,7 +123,8 @@ impl Model for Requests {
         }
         const {
             &[
-                always(EACH_KIND, "each kind of operation succeeds at least once"),
+                always(EACH_KIND, "each kind of request succeeds at least once"),
+                always(SAME_STEPS, "the reply to a transaction has the steps of its request"),
                 always(COMMITS, "a consumer that resumes skips no message that was not committed"),
                 always(AVAILABLE, "the required share of the operations succeeds"),
             ]
@@ -135,6 +144,18 @@ impl Model for Requests {
     }
     fn own_measures() -> Vec<OwnMeasure> {
         vec![
+            own_measure!(
+                "overlap",
+                Ratio,
+                "share of the operations that overlapped another one, until all faults healed"
+            )
+            .labelled("share of the operations that overlapped another"),
+            own_measure!(
+                "under-fault",
+                Ratio,
+                "share of the time in which a fault was active, until all faults healed"
+            )
+            .labelled("share of the time under a fault"),
             own_measure!(
                 "availability",
                 Ratio,

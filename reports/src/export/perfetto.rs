@@ -125,7 +125,7 @@ fn role(
     lives: &Lives,
     at: Time,
 ) {
-    if node.is_client() {
+    if node.is_client() || node.as_service().is_some() {
         return;
     }
     let life = lives.of(node);

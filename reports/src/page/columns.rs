@@ -13,13 +13,15 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-/// The rows of the diagram: first the nodes, then the clients.
+/// The rows of the diagram: first the nodes and the services that they call, then the clients.
 #[derive(Serialize)]
 #[serde(transparent)]
 pub(super) struct Lanes {
     list: Vec<Lane>,
     #[serde(skip)]
     nodes: usize,
+    #[serde(skip)]
+    services: Vec<NodeId>,
 }
 
 #[derive(Serialize)]
@@ -29,16 +31,30 @@ struct Lane {
 }
 
 impl Lanes {
-    pub fn new(nodes: u32, clients: u32) -> Lanes {
+    pub fn new(nodes: u32, clients: u32, trace: &Trace) -> Lanes {
+        let mut services = Vec::new();
+        for effect in trace.steps.iter().flat_map(|step| &step.effects) {
+            if let TraceEffect::Send { to: Some(to), .. } = effect
+                && to.as_service().is_some()
+                && !services.contains(to)
+            {
+                services.push(*to);
+            }
+        }
         let lane = |node: NodeId, is| Lane { name: node.to_string(), is };
-        let servers = (0..nodes).map(|place| lane(NodeId(place), "node"));
+        let servers = (0..nodes).map(NodeId).chain(services.iter().copied());
         let clients = (0..clients).map(|place| lane(NodeId::client(place), "client"));
-        Lanes { list: servers.chain(clients).collect(), nodes: nodes as usize }
+        let list = servers.map(|node| lane(node, "node")).chain(clients).collect();
+        Lanes { list, nodes: nodes as usize, services }
     }
 
-    /// The row of a node or client.
+    /// The row of a node, service or client.
     pub fn of(&self, node: NodeId) -> usize {
-        if node.is_client() { self.nodes + node.index() } else { node.index() }
+        match self.services.iter().position(|service| *service == node) {
+            Some(place) => self.nodes + place,
+            None if node.is_client() => self.nodes + self.services.len() + node.index(),
+            None => node.index(),
+        }
     }
 }
 

@@ -80,7 +80,7 @@ pub fn run(
         epoch: Explainer::new(trace, "").epoch(),
         sentences: typical::sentences(trace, outcome, true),
         timers: timers(trace).iter().map(Timer::packed).collect(),
-        statuses: Statuses::of(trace, &Lanes::new(outcome.nodes, about.clients)),
+        statuses: Statuses::of(trace, &Lanes::new(outcome.nodes, about.clients, trace)),
         run: Run::of(about, outcome, &senders, &part),
     };
     serde_json::to_vec(&answer).unwrap_or_default()

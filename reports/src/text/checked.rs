@@ -36,7 +36,11 @@ pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section>
     let tallies = summary.properties.iter().filter(|tally| !is_meant(summary, &tally.property));
     let (promised, mut others): (Vec<_>, Vec<_>) = tallies.partition(|tally| tally.promised);
     others.compact_sort_by_key(|tally| !is_general(&tally.property));
-    let protocol = if summary.protocol.is_empty() { "the protocol" } else { &summary.protocol };
+    let protocol = match summary.protocol.as_str() {
+        "" => "the protocol",
+        "program" => "the program",
+        name => name,
+    };
     let mut sections = vec![Section {
         heading: format!("Promises: what {protocol} guarantees under these faults"),
         rows: promises(summary, details, &promised),

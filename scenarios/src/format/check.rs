@@ -176,6 +176,27 @@ pub(super) fn nemesis(
     }
 }
 
+/// Checks the key `partitions` of a nemesis.
+pub(super) fn partitions(
+    nemesis: &Nemesis,
+    (interval, place): (Span, Range<usize>),
+    duration: Option<Span>,
+    found: &mut Drafts,
+) {
+    let is_left_out =
+        matches!(&nemesis.kinds, FaultKinds::These(kinds) if !kinds.contains(&FaultKind::Cut));
+    if is_left_out || nemesis.except.contains(&FaultKind::Cut) {
+        let wrong = Draft::at(place, "`partitions` has no effect without the kind `cut`");
+        return found.say(wrong.help("add \"cut\" to `kinds`, or remove `partitions`"));
+    }
+    // Some seeds have several times as many partitions as the interval gives, and one partition can be three cuts.
+    let least = Span(duration.unwrap_or_default().0 / (limits::STRIKES / 10)).max(Span::millis(1));
+    if interval < least {
+        let wrong = Draft::at(place, "this makes too many partitions");
+        found.say(wrong.help(format!("write partitions = \"{least}\" or more")));
+    }
+}
+
 /// Whether faults can wait for this event.
 pub(super) fn has_event(entry: &dyn Entry, event: &str) -> bool {
     let names_a_kind = event.starts_with("sends ") || event.starts_with("receives ");

@@ -221,7 +221,7 @@ fn document<'t>(
     };
     let messages = file.take("messages").map(|list| around.messages(list, found));
     let operations = file.take("operations").and_then(|list| around.operations(list, found));
-    let nemesis = file.nemesis(&subjects, duration.clone(), found);
+    let (nemesis, partitions) = file.nemesis(&subjects, duration.clone(), found).unzip();
     let expect = file.take("expect").map(|(_, value)| expect::section(value, &known, found));
     let run = Run {
         subjects: &subjects,
@@ -253,7 +253,7 @@ fn document<'t>(
         expect: expect.unwrap_or_default(),
         variant,
         variants: Vec::new(),
-        keys,
+        keys: Keys { partitions: partitions.flatten(), ..keys },
     })
 }
 

@@ -369,21 +369,33 @@ impl<'t> File<'t> {
         faults
     }
 
+    /// `[nemesis]`, and its key `partitions`.
     pub(super) fn nemesis(
         &mut self,
         subjects: &[Chosen],
         duration: Option<(Span, Range<usize>)>,
         found: &mut Drafts,
-    ) -> Option<Nemesis> {
-        let (key, value) = self.take("nemesis")?;
+    ) -> Option<(Nemesis, Option<Span>)> {
+        let (key, mut value) = self.take("nemesis")?;
+        let partitions = match value.get_mut() {
+            DeValue::Table(table) => table.remove("partitions"),
+            _ => None,
+        };
         let place = |name: &str| {
             let table = value.get_ref().as_table()?;
             table.get(name).map(Spanned::span)
         };
         let places = ["kinds", "except", "every", "for", "at-once", "moments"].map(place);
-        let nemesis = section("nemesis", value, &[], parse::<Nemesis>, found)?;
+        let nemesis = section("nemesis", value, &["partitions"], parse::<Nemesis>, found)?;
         let places = places.map(|place| place.unwrap_or(key.clone()));
-        check::nemesis(&nemesis, &places, subjects, duration.map(|(span, _)| span), found);
-        Some(nemesis)
+        let duration = duration.map(|(span, _)| span);
+        check::nemesis(&nemesis, &places, subjects, duration, found);
+        let partitions = partitions.and_then(|written| {
+            let place = written.span();
+            let interval = super::value::read(written, found)?;
+            check::partitions(&nemesis, (interval, place), duration, found);
+            Some(interval)
+        });
+        Some((nemesis, partitions))
     }
 }

@@ -1,5 +1,6 @@
 //! The keys that a scenario file sets. Reports warn if one of them has no effect.
 
+use sim_core::Span;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use toml::de::{DeTable, DeValue};
@@ -14,12 +15,16 @@ pub struct Keys {
     pub(crate) set: BTreeMap<String, Option<String>>,
     /// Those that `[swarm]` draws.
     pub(crate) drawn: BTreeSet<String>,
+    /// The value of `nemesis.partitions`. `Nemesis` cannot get a field for it, because programs write it as a literal.
+    pub(crate) partitions: Option<Span>,
 }
 
 impl fmt::Debug for Keys {
-    /// Shows nothing: two files with different keys may mean the same.
+    /// Shows no key: two files with different keys may mean the same.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Keys").finish_non_exhaustive()
+        let mut shown = f.debug_struct("Keys");
+        self.partitions.iter().for_each(|interval| _ = shown.field("partitions", interval));
+        shown.finish_non_exhaustive()
     }
 }
 

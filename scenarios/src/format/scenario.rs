@@ -60,6 +60,14 @@ pub struct Scenario {
 }
 
 impl Scenario {
+    /// Whether a kind of fault has occurred, if the kinds did for which `fired` is true. A partition may consist of
+    /// one-way cuts.
+    #[doc(hidden)]
+    pub fn has_occurred(&self, kind: FaultKind, fired: &dyn Fn(FaultKind) -> bool) -> bool {
+        let is_partition = kind == FaultKind::Cut && self.keys.partitions.is_some();
+        fired(kind) || is_partition && fired(FaultKind::OneWayCut)
+    }
+
     /// The scenarios to run: the variants, or this scenario if it has none.
     pub fn each(&self) -> &[Scenario] {
         match self.variants.as_slice() {

@@ -87,7 +87,7 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
          has one.",
         like,
     );
-    key("nemesis", "Random faults.", of::<Nemesis>(g));
+    key("nemesis", "Random faults.", nemesis(g));
     key(
         "expect",
         "Required results, in addition to the promises of the protocol.",
@@ -145,6 +145,15 @@ fn described(schema: Value, about: &str) -> Value {
         }
         reference => json!({ "description": about, "allOf": [reference] }),
     }
+}
+
+fn nemesis(generator: &mut SchemaGenerator) -> Value {
+    let mut table = Nemesis::json_schema(generator).to_value();
+    let about = "Cuts come and go as in Jepsen, and not as `every` and `for` say: the mean time for \
+                 which a partition lasts, and until the next one.";
+    table["properties"]["partitions"] = described(of::<Span>(generator), about);
+    generator.definitions_mut().insert("Nemesis".into(), table);
+    json!({ "$ref": "#/definitions/Nemesis" })
 }
 
 /// A fault: the keys of [`When`] with `at` or `on`, and exactly one verb.

@@ -59,7 +59,7 @@ pub fn write(
         fault(line, place, scenario.duration, &speaker, &mut out)?;
     }
     if let Some(nemesis) = &scenario.nemesis {
-        self::nemesis(nemesis, &mut out);
+        self::nemesis(nemesis, scenario.keys.partitions, &mut out);
     }
     swarm(&scenario.swarm, &mut out);
     expect(&scenario.expect, &mut out);
@@ -300,7 +300,7 @@ fn fault(
     Ok(())
 }
 
-fn nemesis(nemesis: &Nemesis, out: &mut String) {
+fn nemesis(nemesis: &Nemesis, partitions: Option<Span>, out: &mut String) {
     let Nemesis { kinds, except, every, lasts, at_once, beyond, moments, swarm } = nemesis;
     let first = Nemesis::default();
     let mut block = Block::section("nemesis");
@@ -313,6 +313,9 @@ fn nemesis(nemesis: &Nemesis, out: &mut String) {
     }
     if !except.is_empty() {
         block.value("except", list(except.iter().map(|kind| kind.name())));
+    }
+    if let Some(interval) = partitions {
+        block.text("partitions", &interval.to_string());
     }
     if *every != first.every {
         block.text("every", &every.to_string());

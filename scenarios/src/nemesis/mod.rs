@@ -9,6 +9,7 @@
 
 mod arguments;
 mod liars;
+pub(crate) mod partitions;
 mod patterns;
 mod sides;
 mod style;

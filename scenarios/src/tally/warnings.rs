@@ -1,5 +1,6 @@
 //! The settings that runs changed or ignored.
 
+use crate::format::{FaultKinds, Nemesis};
 use crate::run::Runner;
 use serde::{Deserialize, Serialize};
 use sim_core::SettingWarning;
@@ -150,4 +151,25 @@ fn for_bugs(runner: &Runner<'_>) -> Vec<SettingWarning> {
             SettingWarning::changed(&full_key(key, runner), used.get(key).unwrap_or(default), why)
         })
         .collect()
+}
+
+/// The kinds of fault that the scenario names, and that occurred in none of these runs.
+pub(super) fn missing_faults(
+    runner: &Runner<'_>,
+    fired: &BTreeMap<FaultKind, (u64, u64)>,
+    runs: u64,
+) -> Vec<FaultKind> {
+    let scenario = runner.scenario;
+    let mut kinds = Vec::from_iter(scenario.faults.iter().map(|line| line.what.kind()));
+    let is_drawn =
+        ["nemesis.kinds", "nemesis.except"].iter().any(|key| scenario.keys.is_drawn(key));
+    if let Some(Nemesis { kinds: FaultKinds::These(named), except, .. }) = &scenario.nemesis
+        && !is_drawn
+    {
+        kinds.extend(named.iter().filter(|kind| !except.contains(kind)));
+    }
+    kinds.retain(|kind| runs > 0 && !scenario.has_occurred(*kind, &|one| fired.contains_key(&one)));
+    kinds.sort_unstable();
+    kinds.dedup();
+    kinds
 }

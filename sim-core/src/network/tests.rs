@@ -19,6 +19,29 @@ fn arrivals(network: &mut Network, count: usize) -> Vec<Fate> {
 }
 
 #[test]
+fn ordered_datagrams_keep_their_order_and_are_lost_in_a_cut() {
+    let arrivals = |transport, is_cut| {
+        let mut network = network(|n| n.transport = transport);
+        if is_cut {
+            network.add_fault(1, LinkSet::All.into(), LinkFault::Cut);
+        }
+        let arrival = |number| {
+            let (now, size, kind) = (Time(number * 1_000), 10, None);
+            let sent = Sent { from: 0, to: 1, now, leaves: now, size, kind };
+            match network.fate(sent, &mut Fired::default()) {
+                Fate::Arrives { at, .. } => Some(at),
+                Fate::Lost(_) => None,
+            }
+        };
+        Vec::from_iter((0..100).filter_map(arrival))
+    };
+    let ordered = arrivals(Transport::Ordered, false);
+    assert!(ordered.len() == 100 && ordered.is_sorted());
+    assert!(!arrivals(Transport::Datagram, false).is_sorted());
+    assert_eq!(arrivals(Transport::Ordered, true), []);
+}
+
+#[test]
 fn messages_on_one_link_change_nothing_on_another() {
     let (mut quiet, mut busy) = (network(|_| {}), network(|_| {}));
     for _ in 0..100 {

@@ -4,7 +4,7 @@ use super::{Event, Stalled, World, copy};
 use crate::context::{Context, Effect, Kinds, Target};
 use crate::fact::Fact;
 use crate::fault::Role;
-use crate::foreign::{is_foreign, is_local, kind_of};
+use crate::foreign::{hooks, is_foreign, is_local, kind_of};
 use crate::injection::Pattern;
 use crate::network::{Fate, Sent};
 use crate::nodes::{Alarm, Barrier, NodeExtras};
@@ -106,6 +106,10 @@ impl<P: Process> World<P> {
             return self.send_among_liars(machine, to, message, leaves, observer);
         }
         let from = self.nodes.identity(machine);
+        if const { is_foreign::<P>() } && is_local::<P>(from, to) {
+            let at = (hooks::<P>().local_arrival)(from, Some(&message), leaves);
+            return self.push(at, Event::Message { from, to: to.0, message });
+        }
         let (source, target) = (self.env.network.address(from), self.env.network.address(to));
         if let Some(at) = self.env.network.arrival(source, target, leaves) {
             return self.push(at, Event::Message { from, to: to.0, message });
@@ -357,7 +361,7 @@ impl<P: Process> World<P> {
         observer: &mut dyn Observer<P>,
     ) {
         if const { is_foreign::<P>() } && is_local::<P>(from, to) {
-            return self.push(leaves, event);
+            return self.push((hooks::<P>().local_arrival)(from, None, leaves), event);
         }
         let (source, target) = (self.env.network.address(from), self.env.network.address(to));
         if self.env.network.transport == Transport::Stream

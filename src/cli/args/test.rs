@@ -38,7 +38,7 @@ pub struct Test {
     /// Number of clients; `2n` means two for each node
     #[arg(long, value_name = "N", default_value = "1n", value_parser = concurrency)]
     concurrency: Concurrency,
-    /// Mean delay of messages between nodes, and to and from services
+    /// Mean delay of messages between nodes, and to and from services; with 0, most take less than 1 ms
     #[arg(long, value_name = "MILLISECONDS", default_value_t = 0)]
     pub latency: u32,
     /// Distribution of this delay
@@ -47,7 +47,8 @@ pub struct Test {
     /// Faults to inject: `partition`, `kill`, `pause`, or others from `splitbrain list faults` [default: none]
     #[arg(long, value_name = "FAULT", value_delimiter = ',', value_parser = nemesis)]
     pub nemesis: Vec<Nemesis>,
-    /// Mean time for which a fault lasts, and until the next one [default: 10, at most a quarter of the time limit]
+    /// Mean time for which a fault lasts, and until the next one [default: 10; except for partitions, at most a quarter
+    /// of the time limit]
     #[arg(long, value_name = "SECONDS", value_parser = seconds)]
     pub nemesis_interval: Option<Span>,
     /// Share of the operations that must succeed: `total`, or a number from 0 to 1
@@ -59,13 +60,13 @@ pub struct Test {
     /// The neighbours that `broadcast` suggests to the nodes [default: grid]
     #[arg(long, value_name = "NAME", value_parser = PossibleValuesParser::new(Topology::NAMES))]
     pub topology: Option<String>,
-    /// Number of keys that are in use at the same time [default: 10 for transactions, otherwise 3]
+    /// Number of keys that are in use at the same time [default: 1 to 10, by seed]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
     pub key_count: Option<u32>,
     /// Maximum number of reads and writes in a transaction [default: 4]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000))]
     pub max_txn_length: Option<u32>,
-    /// Number of writes after which a new key replaces a key [default: 16]
+    /// Number of writes after which a new key replaces a key [default: 16, and more for some keys]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub max_writes_per_key: Option<u32>,
     /// Print what the nodes write to standard error, for the first run that failed, or else the first run

@@ -287,7 +287,8 @@ fn never_occurred(runner: &Runner<'_>, seeds: &Range<u64>, summary: &Summary) ->
     let end =
         if scenario.swarm.draws.is_empty() { seeds.start.saturating_add(1) } else { seeds.end };
     let mut kinds = campaign::might(runner, seeds.start..end);
-    kinds.retain(|kind| summary.fired.iter().all(|fired| fired.kind != *kind));
+    let fired = |kind| summary.fired.iter().any(|fired| fired.kind == kind);
+    kinds.retain(|kind| !scenario.has_occurred(*kind, &fired));
     kinds
 }
 

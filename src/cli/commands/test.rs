@@ -10,10 +10,13 @@ use programs::Workload;
 use reports::steps::{self, Logged};
 use scenarios::run::{Extras, Runner};
 use serde_json::json;
-use sim_core::Span;
 use sim_core::fault::FaultKind;
 use sim_core::summary::Summary;
+use sim_core::{Chance, Span};
 use std::fmt::Write as _;
+
+/// The default of `--nemesis-interval` in Maelstrom.
+const INTERVAL: Span = Span::secs(10);
 
 /// Runs the test.
 pub fn run(app: &App, args: &Test) -> Exit {
@@ -139,16 +142,23 @@ fn scenario(args: &Test, seeds: u64) -> String {
             ("max-messages", args.max_messages.map(|most| most.to_string())),
         ],
     );
+    network(args, &mut text);
+    clients(args, &mut text);
+    faults(args, &mut text);
+    text
+}
+
+fn network(args: &Test, text: &mut String) {
     let mean = Span::millis(args.latency.into());
     let delay = match args.latency_dist {
+        // Maelstrom's messages then still pass through pipes and threads, which keep their order.
+        _ if args.latency == 0 => "{ median = \"250us\", p99 = \"2ms\" }".to_owned(),
         Distribution::Constant => format!("\"{mean}\""),
         Distribution::Uniform => format!("\"0s..{}\"", mean * 2),
         Distribution::Exponential => format!("{{ mean = \"{mean}\" }}"),
     };
-    section(&mut text, "[network]", &[("delay", Some(delay))]);
-    clients(args, &mut text);
-    faults(args, &mut text);
-    text
+    let transport = (args.latency == 0).then(|| string("ordered"));
+    section(text, "[network]", &[("delay", Some(delay)), ("transport", transport)]);
 }
 
 fn clients(args: &Test, text: &mut String) {
@@ -159,6 +169,8 @@ fn clients(args: &Test, text: &mut String) {
         Workload::LinKv => Span::secs(1).max(Span::millis(args.latency.into()) * 10),
         _ => Span::secs(5),
     };
+    // Conflicts abort operations, so a required share is meant for an even pace.
+    let is_even = args.availability.is_some_and(|share| share != Chance::ALWAYS);
     let number = |number: Option<u32>| number.map(|number| number.to_string());
     section(
         text,
@@ -168,6 +180,8 @@ fn clients(args: &Test, text: &mut String) {
             ("count", number(Some(count))),
             ("interval", interval.map(|interval| format!("\"{interval}\""))),
             ("timeout", Some(format!("\"{timeout}\""))),
+            ("delay", Some(string("0s..400us"))),
+            ("bursts", is_even.then(|| "false".into())),
             ("availability", args.availability.map(|share| format!("\"{share}\""))),
             ("consistency", args.consistency_models.iter().min().map(|model| string(model.name()))),
             ("topology", args.topology.as_deref().map(string)),
@@ -189,15 +203,21 @@ fn faults(args: &Test, text: &mut String) {
     kinds.sort();
     kinds.dedup();
     let quarter = Span(args.time_limit.0 / 4);
-    let interval = args.nemesis_interval.unwrap_or(quarter.min(Span::secs(10)));
     let range = |from: Span, to: Span| Some(format!("\"{from}..{to}\""));
+    let cut = Nemesis::Kind(FaultKind::Cut);
+    let partitions = args.nemesis_interval.unwrap_or(INTERVAL);
+    let partitions = args.nemesis.contains(&cut).then(|| format!("\"{partitions}\""));
+    // The other kinds must occur also in a short test.
+    let half = Span(args.nemesis_interval.unwrap_or(quarter.min(INTERVAL)).0 / 2);
+    let has_others = args.nemesis.iter().any(|one| *one != cut);
     section(
         text,
         "[nemesis]",
         &[
             ("kinds", Some(format!("[{}]", kinds.join(", ")))),
-            ("every", range(interval, interval * 3)),
-            ("for", range(Span(interval.0 / 2), Span(interval.0 / 2 * 3))),
+            ("partitions", partitions),
+            ("every", range(half.min(quarter), (half * 5).min(quarter * 3)).filter(|_| has_others)),
+            ("for", range(half, half * 3).filter(|_| has_others)),
         ],
     );
     // While one node keeps its data, a missing fsync on the others stays hidden.

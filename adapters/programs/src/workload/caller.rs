@@ -2,7 +2,7 @@
 
 use super::clients::Left;
 use super::wire::{self, Offsets};
-use super::{Load, Op, Requests, Workload};
+use super::{Load, Op, Requests, Workload, pace};
 use crate::json::Json;
 use crate::run;
 use checkers::client::{Agenda, Backoff};
@@ -32,6 +32,9 @@ pub struct Caller {
     number: u32,
     called: u32,
     last_call: Time,
+    /// Whether its next random operation reads, and the next slot for which it has not planned one.
+    reads: bool,
+    slot: u64,
     /// How many operations in a row did not succeed.
     failures: u32,
     /// When the last update of any client can start.
@@ -75,16 +78,28 @@ impl Caller {
         });
     }
 
+    /// The start of the next random operation, if they are this far apart on average.
+    fn next_start(&mut self, interval: Span, ctx: &mut Ctx) -> Time {
+        let (load, seed) = (&self.settings.load, run::with(|run| run.seed));
+        if !(load.bursts && pace::has_bursts(seed) && interval > Span::ZERO) {
+            return self.last_call + ctx.rng().within(Span::ZERO, interval * 2);
+        }
+        let slot = self.slot.max(ctx.now().0 / interval.0);
+        self.slot = slot + 1;
+        // The stable latency is only as exact as the reads are spread out.
+        let is_alone = self.reads && load.workload.is_set();
+        pace::start(slot, interval, seed, is_alone, ctx.rng())
+    }
+
     /// Sets the timer for the next operation before the final ones.
     fn plan(&mut self, ctx: &mut Ctx) {
-        let ClientSettings { operations, interval, think, load, .. } = &self.settings;
-        let has_final_reads = load.workload.has_final_reads();
+        let ClientSettings { operations, interval, think, .. } = self.settings;
+        let has_final_reads = self.settings.load.workload.has_final_reads();
+        self.reads = ctx.rng().below(2) == 0;
         let pause = match (&self.agenda, interval) {
             (Some(agenda), _) => agenda.wait(ctx.now()),
-            _ if *operations > 0 && self.called >= *operations => None,
-            (None, Some(interval)) => Some(
-                (self.last_call + ctx.rng().within(Span::ZERO, *interval * 2)).since(ctx.now()),
-            ),
+            _ if operations > 0 && self.called >= operations => None,
+            (None, Some(interval)) => Some(self.next_start(interval, ctx).since(ctx.now())),
             (None, None) => Some(think.draw(ctx.rng())),
         };
         // It repeats no request, so `backoff` delays the next one.
@@ -122,9 +137,9 @@ impl Caller {
             (Phase::Main, Some(agenda)) => agenda.take(ctx)?,
             (Phase::Main, None) if is_late && is_kafka => Op::Poll,
             (Phase::Main, None) if is_late => Op::Read,
-            (Phase::Main, None) => {
-                run::with(|run| run.clients.drawn.op(load, !self.offsets.is_empty(), ctx.rng()))
-            }
+            (Phase::Main, None) => run::with(|run| {
+                run.clients.drawn.op(load, self.reads, !self.offsets.is_empty(), ctx.rng())
+            }),
             (Phase::FinalRead, _) if is_kafka => {
                 Op::FinalAssign(run::with(|run| run.clients.sent.keys().copied().collect()))
             }
@@ -143,6 +158,7 @@ impl Caller {
             self.set_left(Some(Left::Work), ctx);
         }
         ctx.invoke(id, op.clone());
+        run::with(|run| run.journal.asks(id, self.node(ctx)));
         let request = wire::request(&op, self.settings.load.workload, &self.offsets);
         self.open = Some(Open { id, op, polled: None });
         match request {
@@ -182,6 +198,7 @@ impl Caller {
             }
             (ending, _) => ending,
         };
+        self.learn(&op, &ending);
         self.failures = if matches!(ending, Ending::Ok(_)) { 0 } else { self.failures + 1 };
         match (&op, &ending) {
             (op, _) if !op.is_final() => self.plan(ctx),
@@ -194,6 +211,26 @@ impl Caller {
             _ => ctx.set_timer(TIMER, RETRY),
         }
         ctx.ret(id, ending);
+    }
+
+    /// Lets the end of an operation influence those that are drawn later.
+    fn learn(&mut self, op: &Op, ending: &Ending<Json>) {
+        let is_ok = matches!(ending, Ending::Ok(_));
+        let ClientSettings { operations, load, .. } = &self.settings;
+        let draws_on =
+            self.agenda.is_none() && *operations == 0 && !load.workload.has_final_reads();
+        run::with(|run| {
+            if *ending == Ending::Unknown {
+                run.clients.drawn.doubt(op);
+            }
+            if draws_on {
+                *run.clients.has_succeeded.entry(op.name()).or_default() |= is_ok;
+            }
+        });
+        // Without the committed offsets, a client that has no logs yet reads them from their start.
+        if !is_ok && matches!(op, Op::Assign(_)) && self.offsets.is_empty() {
+            self.follow_logs(op, &Json::default());
+        }
     }
 
     /// Updates the offsets after an operation on logs. Returns the highest offsets that a poll has seen.
@@ -279,6 +316,8 @@ impl Client for Caller {
             number: 0,
             called: 0,
             last_call: Time::ZERO,
+            reads: false,
+            slot: 0,
             failures: 0,
             last_update: updates.map(|one| one.at).fold(settings.persists_from, Time::max),
             open: None,

@@ -1,125 +1,141 @@
 //! Checks what clients see: that enough operations succeed, and that the results fit the workload.
 
 use super::commits::Commits;
-use super::{AVAILABLE, COMMITS, EACH_KIND, FINAL_READS, Load, Op, Requests, Workload, history};
+use super::hardness::Hardness;
+use super::served::{Blame, End, Served, Tally};
+use super::wire::{self, Flaw};
+use super::{AVAILABLE, COMMITS, EACH_KIND, FINAL_READS, SAME_STEPS};
+use super::{Load, Op, Requests, Workload, history};
 use crate::json::Json;
 use crate::message::quoted;
+use crate::run;
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, HistoryVerdict, TimedViolation};
 use histories::Figure;
+use serde_json::Value;
 use sim_core::history::History;
 use sim_core::observe::FaultPhase;
 use sim_core::{
     Answer, Chance, ClientCause, ClientEffect, Ending, Evidence, FaultStep, NodeId, Request,
-    RequestId, Settings, Span, Time, Violation,
+    RequestId, Settings, Time, Violation,
 };
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-
-/// A kind of operation is not served if it never succeeds in this many calls, or in this much waiting.
-const CALLS: u64 = 10;
-const WAITED: Span = Span::secs(5);
 
 #[derive(Default)]
 pub struct Check {
     load: Load,
     healed: Time,
-    /// The open operations, with their starts.
-    open: BTreeMap<RequestId, (Op, Time)>,
-    kinds: BTreeMap<&'static str, Tally>,
-    /// The operations that started before all faults had healed.
+    /// The open operation of each client.
+    open: BTreeMap<NodeId, Open>,
+    served: Served,
+    hardness: Hardness,
+    /// The operations that sent a request, and those of them that started before all faults had healed.
     all: Tally,
-    /// For each node: the operations that it answered count as successes, also if the answer is an error.
-    nodes: BTreeMap<NodeId, Tally>,
-    /// The node that each client has asked last.
-    asked: BTreeMap<NodeId, NodeId>,
+    in_time: Tally,
     has_faults: bool,
     final_reads: u64,
     commits: Commits,
-    wrong_commit: Option<TimedViolation>,
+    /// The first violations of `committed-offsets` and `same-steps`.
+    found: Vec<TimedViolation>,
     figures: RefCell<Vec<Figure>>,
 }
 
-#[derive(Default)]
-struct Tally {
-    ended: u64,
-    succeeded: u64,
-    waited: Span,
-    /// The first operation that did not succeed: what happened, and the time and the step of its end.
-    first_failure: Option<(String, Time, u64)>,
-}
-
-impl Tally {
-    fn add(&mut self, failure: Option<&str>, called: Time, act: &ClientAct<'_, Requests>) {
-        self.ended += 1;
-        self.succeeded += u64::from(failure.is_none());
-        self.waited += act.at.since(called);
-        if let (None, Some(failure)) = (&self.first_failure, failure) {
-            self.first_failure = Some((failure.to_owned(), act.at, act.number));
-        }
-    }
-
-    fn never_succeeds(&self) -> bool {
-        self.succeeded == 0 && (self.ended >= CALLS || self.waited >= WAITED)
-    }
-
-    fn violation(&self, property: &'static str, what: &str) -> Option<TimedViolation> {
-        let (first, at, step) = self.first_failure.clone()?;
-        Some(TimedViolation {
-            violation: Violation { property, why: format!("{what}; {first}") },
-            at,
-            step,
-        })
-    }
+struct Open {
+    id: RequestId,
+    op: Op,
+    called: Time,
+    /// The request that it waits for: its node, its body, and when it was sent.
+    request: Option<(NodeId, Value, Time)>,
 }
 
 /// Operations that fail are then only a consequence, and must not hide the cause.
 fn has_broken_node() -> bool {
-    crate::run::with(|run| run.last_output.is_some())
+    run::with(|run| run.last_output.is_some())
+}
+
+fn timed(property: &'static str, why: String, act: &ClientAct<'_, Requests>) -> TimedViolation {
+    TimedViolation { violation: Violation { property, why }, at: act.at, step: act.number }
 }
 
 impl Check {
-    fn see_end(&mut self, id: RequestId, ending: &Ending<Json>, act: &ClientAct<'_, Requests>) {
-        let Some((op, called)) = self.open.remove(&id) else { return };
-        let (failure, is_answered) = match (ending, &act.cause) {
-            (Ending::Ok(_), _) => (None, true),
-            (_, ClientCause::Answer(Answer::Done(reply))) => {
-                (Some(format!("{id} got {}", quoted(&reply.0))), true)
-            }
-            _ => (Some(format!("{id} got no answer in {}", act.at.since(called))), false),
-        };
-        let failure = failure.as_deref();
-        self.kinds.entry(op.name()).or_default().add(failure, called, act);
-        if called <= self.healed {
-            self.all.add(failure, called, act);
+    fn report(&mut self, found: TimedViolation) {
+        if self.found.iter().all(|one| one.violation.property != found.violation.property) {
+            self.found.push(found);
         }
-        if let Some(node) = self.asked.remove(&id.client) {
-            self.nodes.entry(node).or_default().add(failure.filter(|_| !is_answered), called, act);
+    }
+
+    /// Counts the end of the client's request, if it has sent one.
+    fn see_request_end(&mut self, is_ok: bool, act: &ClientAct<'_, Requests>) -> Option<End> {
+        let open = self.open.get_mut(&act.client)?;
+        let (id, (node, request, sent)) = (open.id, open.request.take()?);
+        let unnumbered = run::with(|run| run.clients.unnumbered.remove(&act.client));
+        let reply = match &act.cause {
+            _ if is_ok => None,
+            ClientCause::Answer(Answer::Done(reply)) => Some(reply),
+            _ => unnumbered.as_ref(),
+        };
+        let (took, is_answered) = (act.at.since(sent), is_ok || reply.is_some());
+        let blame = if self.hardness.is_calm_since(sent) { Blame::Counts } else { Blame::Excused };
+        let (failure, blame) = match reply {
+            _ if is_ok => (None, blame),
+            Some(reply) => {
+                let (failure, own) = self.see_bad_reply((id, node), &request, reply, act);
+                (Some(failure), own.unwrap_or(blame))
+            }
+            None => (Some(format!("{id} got no answer in {took}")), blame),
+        };
+        let end = End { failure, is_answered, blame, took, at: act.at, step: act.number };
+        // A poll of no log asks for nothing.
+        if request["offsets"].as_object().is_none_or(|offsets| !offsets.is_empty()) {
+            self.served.add(request["type"].as_str().unwrap_or_default(), node, &end);
+        }
+        Some(end)
+    }
+
+    /// Describes an error or a reply of a wrong form. If no fault can excuse it, it also says how it counts.
+    fn see_bad_reply(
+        &mut self,
+        (id, node): (RequestId, NodeId),
+        request: &Value,
+        reply: &Json,
+        act: &ClientAct<'_, Requests>,
+    ) -> (String, Option<Blame>) {
+        let (body, mut failure) = (reply.value(), format!("{id} got {}", quoted(&reply.0)));
+        let mut blame = wire::is_permanent(&body).then_some(Blame::Counts);
+        if let Err(flaw) = wire::check_reply(request, &body) {
+            let asked = quoted(&request.to_string());
+            failure = format!("{node} answered {asked} with {}: {flaw}", quoted(&reply.0));
+            blame = Some(Blame::Malformed);
+            match flaw {
+                Flaw::OtherSteps => self.report(timed(SAME_STEPS, failure.clone(), act)),
+                Flaw::Form(_) => run::with(|run| {
+                    let first = || timed(super::WELL_FORMED, failure.clone(), act);
+                    run.clients.malformed.get_or_insert_with(first);
+                }),
+            }
+        }
+        if act.at > self.healed {
+            run::with(|run| run.clients.last_error = Some(failure.clone()));
+        }
+        (failure, blame)
+    }
+
+    fn see_end(&mut self, ending: &Ending<Json>, act: &ClientAct<'_, Requests>) {
+        let is_ok = matches!(ending, Ending::Ok(_));
+        let end = self.see_request_end(is_ok, act);
+        let Some(Open { id, op, called, .. }) = self.open.remove(&act.client) else { return };
+        self.hardness.end();
+        if let Some(end) = &end {
+            self.all.add(end, is_ok);
+            if called <= self.healed {
+                self.in_time.add(end, is_ok);
+            }
         }
         if let Ending::Ok(result) = ending
             && let Some(why) = self.commits.see_result(&op, result)
         {
-            let violation = Violation { property: COMMITS, why: format!("{id} {why}") };
-            self.wrong_commit.get_or_insert(TimedViolation {
-                violation,
-                at: act.at,
-                step: act.number,
-            });
+            self.report(timed(COMMITS, format!("{id} {why}"), act));
         }
-    }
-
-    fn unserved(&self) -> Option<TimedViolation> {
-        if let Some((name, tally)) = self.kinds.iter().find(|(_, tally)| tally.never_succeeds()) {
-            return tally
-                .violation(EACH_KIND, &format!("no {name} succeeded in {} calls", tally.ended));
-        }
-        // The followers of a replicated register may ignore clients.
-        let must_answer = !self.has_faults && self.load.workload != Workload::LinKv;
-        let (node, tally) =
-            self.nodes.iter().find(|(_, tally)| must_answer && tally.never_succeeds())?;
-        tally.violation(
-            EACH_KIND,
-            &format!("{node} answered no operation, although no fault occurred"),
-        )
     }
 
     /// The share of the operations that must succeed. Like Maelstrom, `echo` demands all while the nodes are well.
@@ -127,41 +143,38 @@ impl Check {
         let needs_all = self.load.workload == Workload::Echo && !self.has_faults;
         self.load.availability.or(needs_all.then_some(Chance::ALWAYS))
     }
-
-    fn unavailable(&self) -> Option<TimedViolation> {
-        let Tally { ended, succeeded, .. } = self.all;
-        let is_short =
-            |share: &Chance| succeeded * u64::from(Chance::ALWAYS.0) < ended * u64::from(share.0);
-        let share = self.required().filter(is_short)?;
-        self.all.violation(
-            AVAILABLE,
-            &format!("{succeeded} of {ended} operations succeeded, and {share} must"),
-        )
-    }
 }
 
 impl ClientCheck<Requests> for Check {
     fn start(&mut self, clients: &ClientsOf<Requests>, settings: &Settings) {
         (self.load, self.healed) = (clients.load.clone(), clients.persists_from);
+        self.hardness = Hardness::new(self.healed);
         self.has_faults = settings.network.loss.0 > 0 || settings.network.corrupt.0 > 0;
     }
 
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.has_faults |= step.phase == FaultPhase::Strikes;
+        self.hardness.fault(step);
     }
 
     fn see(&mut self, act: &ClientAct<'_, Requests>) {
         for effect in act.effects {
             match effect {
                 ClientEffect::Invoke { id, op } => {
-                    self.open.insert(*id, (op.clone(), act.at));
+                    let open = Open { id: *id, op: op.clone(), called: act.at, request: None };
+                    self.open.insert(act.client, open);
+                    self.hardness.invoke(*id, act.at);
                     self.final_reads += u64::from(op.is_final());
                 }
                 ClientEffect::Ask { to, request: Request { op: Op::Wire(body), .. } } => {
-                    self.asked.insert(act.client, *to);
+                    // An operation sends its second request only if the first one has succeeded.
+                    self.see_request_end(true, act);
+                    if let Some(open) = self.open.get_mut(&act.client) {
+                        open.request = Some((*to, body.clone(), act.at));
+                    }
                     self.commits.see_request(body);
                 }
-                ClientEffect::Return { id, ending } => self.see_end(*id, ending, act),
+                ClientEffect::Return { ending, .. } => self.see_end(ending, act),
                 _ => {}
             }
         }
@@ -182,10 +195,11 @@ impl ClientCheck<Requests> for Check {
         if has_broken_node() {
             return Vec::new();
         }
-        [self.unserved(), self.unavailable(), self.wrong_commit.clone()]
-            .into_iter()
-            .flatten()
-            .collect()
+        // The followers of a replicated register may ignore clients.
+        let unserved =
+            self.served.violation(!self.has_faults && self.load.workload != Workload::LinKv);
+        let unavailable = self.required().and_then(|share| self.in_time.below(share));
+        unserved.into_iter().chain(unavailable).chain(self.found.iter().cloned()).collect()
     }
 
     fn concerns(&self, property: &str) -> bool {
@@ -193,23 +207,22 @@ impl ClientCheck<Requests> for Check {
             _ if has_broken_node() => false,
             AVAILABLE => self.required().is_some(),
             COMMITS => self.load.workload == Workload::Kafka,
+            SAME_STEPS => self.load.workload.has_transactions(),
             _ => true,
         }
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         match property {
-            AVAILABLE => Some(Evidence::new(self.all.ended, "operations")),
-            COMMITS => Some(Evidence::new(self.commits.listed, "listed offsets")),
-            EACH_KIND => {
-                let fewest = self.kinds.values().map(|tally| tally.succeeded).min();
-                Some(Evidence::new(fewest.unwrap_or(0), "successes of the rarest kind"))
+            AVAILABLE => {
+                Some(Evidence::new(self.in_time.ended, "operations within the time limit"))
             }
+            COMMITS => Some(Evidence::new(self.commits.listed, "listed offsets")),
+            EACH_KIND => Some(Evidence::new(self.served.fewest(), "successes of the rarest kind")),
             FINAL_READS => Some(Evidence::new(self.final_reads, "final reads")),
-            _ if property == self.load.demand().0 => Some(Evidence::new(
-                self.kinds.values().map(|tally| tally.ended).sum(),
-                "operations",
-            )),
+            _ if property == self.load.demand().0 => {
+                Some(Evidence::new(self.all.succeeded, "successful operations"))
+            }
             _ => None,
         }
     }
@@ -217,13 +230,13 @@ impl ClientCheck<Requests> for Check {
     fn counts(&self) -> Vec<(&'static str, u64)> {
         let figures = self.figures.borrow();
         let figure = |name: &str| figures.iter().find(|one| one.name == name).map(|one| one.value);
-        let unanswered = self.nodes.values().map(|tally| tally.ended - tally.succeeded).sum();
-        let succeeded: u64 = self.kinds.values().map(|tally| tally.succeeded).sum();
-        let calls = crate::run::with(|run| run.services.calls);
+        let (calls, succeeded) = (run::with(|run| run.services.calls), self.all.succeeded);
         let all = [
-            ("unanswered", Some(unanswered)),
+            ("overlap", self.hardness.overlap()),
+            ("under-fault", self.hardness.under_fault()),
+            ("unanswered", Some(self.served.unanswered())),
             ("service-calls", (1_000 * calls).checked_div(succeeded).filter(|_| calls > 0)),
-            ("availability", (1_000 * self.all.succeeded).checked_div(self.all.ended)),
+            ("availability", (1_000 * self.in_time.succeeded).checked_div(self.in_time.ended)),
             ("stable-median", figure("stable-latency.p50")),
             ("stable-max", figure("stable-latency.max").or(figure("stable-latency"))),
         ];

@@ -2,6 +2,8 @@
 
 use super::FINAL_READS;
 use super::draw::Drawn;
+use crate::json::Json;
+use checkers::model::TimedViolation;
 use serde_json::Value;
 use sim_core::NodeId;
 use std::collections::BTreeMap;
@@ -15,6 +17,14 @@ pub struct Clients {
     pub(super) asked: BTreeMap<NodeId, Value>,
     /// For each client that has not finished, its node and what is left.
     pub(super) left: BTreeMap<NodeId, (NodeId, Left)>,
+    /// For each kind of operation that clients can still draw, whether it has succeeded.
+    pub(super) has_succeeded: BTreeMap<&'static str, bool>,
+    /// For each client, a reply to its request that it ignores, because it has no `in_reply_to`.
+    pub unnumbered: BTreeMap<NodeId, Json>,
+    /// The first reply that had a wrong form.
+    pub malformed: Option<TimedViolation>,
+    /// The last error or wrong reply after all faults had healed.
+    pub last_error: Option<String>,
 }
 
 /// What a client must do before the run ends.
@@ -27,6 +37,10 @@ pub(super) enum Left {
 }
 
 impl Clients {
+    pub fn new(seed: u64) -> Clients {
+        Clients { drawn: Drawn::new(seed), ..Clients::default() }
+    }
+
     pub fn asked(&self, client: NodeId) -> Option<&Value> {
         self.asked.get(&client)
     }
@@ -38,6 +52,8 @@ impl Clients {
             Left::Work => ("", String::new()),
             Left::FinalRead => (FINAL_READS, format!("{node} did not answer a final read")),
         });
-        described.collect()
+        // Faults may have kept a kind of operation from succeeding, so it gets the recovery time.
+        let unserved = self.has_succeeded.values().filter(|has_succeeded| !**has_succeeded);
+        described.chain(unserved.map(|_| ("", String::new()))).collect()
     }
 }

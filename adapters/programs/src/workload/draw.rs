@@ -1,62 +1,151 @@
-//! Random operations. No value is written twice to a key, so that each read shows which write it saw.
+//! Random operations. They include those of Maelstrom, and the seeds and keys vary what Maelstrom fixes.
 
 use super::op::Step;
 use super::{Load, Op, Workload};
 use sim_core::Rng;
 
+/// Each operation with an unknown result can double the search for an order, so a register takes only this many.
+const UNKNOWN: u32 = 8;
+
 /// What all clients have drawn.
 #[derive(Default)]
 pub struct Drawn {
-    values: i64,
-    /// The keys that are in use, each with its number of writes.
-    keys: Vec<(i64, i64)>,
+    seed: u64,
+    /// The values of a set.
+    values: Values,
+    /// The keys that are in use.
+    keys: Vec<Key>,
     next_key: i64,
 }
 
-impl Drawn {
-    /// The next operation of a client. `is_assigned`: it has logs to poll.
-    pub fn op(&mut self, load: &Load, is_assigned: bool, rng: &mut Rng) -> Op {
-        while self.keys.len() < load.key_count as usize {
-            self.keys.push((self.next_key, 0));
-            self.next_key += 1;
-        }
-        let reads = rng.below(2) == 0;
-        match load.workload {
-            Workload::Echo => Op::Echo(format!("Please echo {}", self.value())),
-            Workload::UniqueIds => Op::Generate,
-            Workload::LinKv if reads => Op::Get { key: self.key(rng) },
-            Workload::LinKv => {
-                let (key, value) = self.write(load, rng);
-                // One of the last values, so that about half of them succeed.
-                let from = value - 1 - rng.below(3) as i64 / 2;
-                if rng.below(2) == 0 {
-                    Op::Write { key, value }
-                } else {
-                    Op::Cas { key, from, to: value }
+struct Key {
+    name: i64,
+    writes_left: u32,
+    unknown: u32,
+    values: Values,
+    /// The two values that were drawn last.
+    last: [i64; 2],
+}
+
+/// The values that are written to one place.
+#[derive(Default)]
+enum Values {
+    /// 0 to 4 in any order, as in Jepsen's registers.
+    #[default]
+    Few,
+    /// Each number once, from this one on.
+    Rising(i64),
+    /// Each number once, in any order within a block: what is left of this block, and the start of the next one.
+    Shuffled(Vec<i64>, i64),
+}
+
+impl Values {
+    fn next(&mut self, rng: &mut Rng) -> i64 {
+        const BLOCK: i64 = 8;
+        match self {
+            Values::Few => rng.below(5) as i64,
+            Values::Rising(next) => std::mem::replace(next, *next + 1),
+            Values::Shuffled(left, start) => {
+                if left.is_empty() {
+                    left.extend(*start..*start + BLOCK);
+                    *start += BLOCK;
                 }
+                left.swap_remove(rng.index(left.len()))
             }
+        }
+    }
+}
+
+impl Drawn {
+    pub fn new(seed: u64) -> Drawn {
+        let values = match seed % 2 {
+            0 => Values::Shuffled(Vec::new(), 0),
+            _ => Values::Rising(0),
+        };
+        Drawn { seed, values, ..Drawn::default() }
+    }
+
+    /// The next operation of a client, which `reads` or not. `is_assigned`: it has logs to poll.
+    pub fn op(&mut self, load: &Load, reads: bool, is_assigned: bool, rng: &mut Rng) -> Op {
+        while self.keys.len() < self.key_count(load) {
+            let key = self.new_key(load);
+            self.keys.push(key);
+        }
+        // With large numbers, two mistakes in a sum rarely cancel each other.
+        let most = if self.seed % 3 == 2 { 100 } else { 5 };
+        match load.workload {
+            Workload::Echo => Op::Echo(format!("Please echo {}", rng.below(128))),
+            Workload::UniqueIds => Op::Generate,
+            Workload::LinKv if reads => Op::Get { key: self.key(load, rng) },
+            Workload::LinKv => self.on_register(load, rng),
             Workload::Kafka => self.on_logs(load, reads, is_assigned, rng),
             Workload::TxnListAppend | Workload::TxnRwRegister => {
                 let length = 1 + rng.below(load.max_txn_length.into());
                 Op::Txn((0..length).map(|_| self.step(load, rng)).collect())
             }
             _ if reads => Op::Read,
-            Workload::Broadcast => Op::Broadcast(self.value()),
-            Workload::GSet => Op::Add(self.value()),
-            Workload::GCounter => Op::Add(rng.below(5) as i64),
-            Workload::PnCounter => Op::Add(rng.below(10) as i64 - 5),
+            Workload::Broadcast => Op::Broadcast(self.values.next(rng)),
+            Workload::GSet => Op::Add(self.values.next(rng)),
+            Workload::GCounter => Op::Add(rng.below(most) as i64),
+            Workload::PnCounter => Op::Add(rng.below(2 * most) as i64 - most as i64),
+        }
+    }
+
+    /// Notes that the result of an operation is unknown.
+    pub fn doubt(&mut self, op: &Op) {
+        if let Op::Write { key, .. } | Op::Cas { key, .. } = op
+            && let Some(key) = self.keys.iter_mut().find(|one| one.name == *key)
+        {
+            key.unknown += 1;
+        }
+    }
+
+    fn key_count(&self, load: &Load) -> usize {
+        let by_seed = match load.workload {
+            Workload::LinKv => [2, 1, 1, 3],
+            Workload::Kafka => [4, 10, 1, 10],
+            _ => [10, 10, 2, 5],
+        };
+        load.key_count.unwrap_or(by_seed[self.seed as usize % 4]) as usize
+    }
+
+    fn new_key(&mut self, load: &Load) -> Key {
+        let (name, turn) = (self.next_key, self.seed.wrapping_add(self.next_key as u64));
+        self.next_key += 1;
+        // Each read of a list returns all of it.
+        let long = if load.workload.has_transactions() { 64 } else { 256 };
+        let writes_left = load.max_writes_per_key.unwrap_or(if turn % 7 == 0 { long } else { 16 });
+        // Only a register may get a value twice: the other checkers find a write by its value.
+        let values = match (load.workload, turn % 2) {
+            (Workload::LinKv, 0) => Values::Few,
+            (Workload::LinKv, _) | (_, 0) => Values::Shuffled(Vec::new(), 0),
+            _ => Values::Rising(1),
+        };
+        Key { name, writes_left, unknown: 0, values, last: [0; 2] }
+    }
+
+    fn on_register(&mut self, load: &Load, rng: &mut Rng) -> Op {
+        let key = self.to_write(load, rng);
+        let [last, before] = key.last;
+        let value = key.values.next(rng);
+        key.last = [value, last];
+        // Two clients that expect the same value compete, and an earlier value shows a stale comparison.
+        let from = [last, last, before, before, rng.below(5) as i64][rng.index(5)];
+        match rng.below(5) {
+            0 | 1 => Op::Write { key: key.name, value },
+            _ => Op::Cas { key: key.name, from, to: value },
         }
     }
 
     fn on_logs(&mut self, load: &Load, reads: bool, is_assigned: bool, rng: &mut Rng) -> Op {
         if !reads {
-            let (key, message) = self.write(load, rng);
-            return Op::Send { key, message };
+            let key = self.to_write(load, rng);
+            return Op::Send { key: key.name, message: key.values.next(rng) };
         }
         if is_assigned && rng.below(8) > 0 {
             return Op::Poll;
         }
-        let mut keys = Vec::from_iter((0..3).map(|_| self.key(rng)));
+        let mut keys = Vec::from_iter((0..3).map(|_| self.key(load, rng)));
         keys.sort_unstable();
         keys.dedup();
         if rng.below(4) == 0 { Op::Resume(keys) } else { Op::Assign(keys) }
@@ -64,9 +153,10 @@ impl Drawn {
 
     fn step(&mut self, load: &Load, rng: &mut Rng) -> Step {
         if rng.below(2) == 0 {
-            return Step::Read(self.key(rng));
+            return Step::Read(self.key(load, rng));
         }
-        let (key, value) = self.write(load, rng);
+        let key = self.to_write(load, rng);
+        let (key, value) = (key.name, key.values.next(rng));
         if load.workload == Workload::TxnListAppend {
             Step::Append(key, value)
         } else {
@@ -74,28 +164,71 @@ impl Drawn {
         }
     }
 
-    fn value(&mut self) -> i64 {
-        self.values += 1;
-        self.values - 1
-    }
-
-    /// The first keys are used most, so that operations conflict even if there are many keys.
-    fn place(&self, rng: &mut Rng) -> usize {
-        rng.index(self.keys.len()).min(rng.index(self.keys.len()))
-    }
-
-    fn key(&self, rng: &mut Rng) -> i64 {
-        self.keys[self.place(rng)].0
-    }
-
-    /// A key, and its next value.
-    fn write(&mut self, load: &Load, rng: &mut Rng) -> (i64, i64) {
-        let place = self.place(rng);
-        if self.keys[place].1 >= load.max_writes_per_key.into() {
-            self.keys[place] = (self.next_key, 0);
-            self.next_key += 1;
+    /// The first keys are used most, so that operations conflict even if there are many keys. In Elle, each key is used
+    /// half as often as the one before.
+    fn place(&self, load: &Load, rng: &mut Rng) -> usize {
+        match load.workload {
+            Workload::LinKv => rng.index(self.keys.len()).min(rng.index(self.keys.len())),
+            _ => rng.bits().trailing_zeros() as usize % self.keys.len(),
         }
-        self.keys[place].1 += 1;
-        self.keys[place]
+    }
+
+    fn key(&self, load: &Load, rng: &mut Rng) -> i64 {
+        self.keys[self.place(load, rng)].name
+    }
+
+    /// A key that takes another write.
+    fn to_write(&mut self, load: &Load, rng: &mut Rng) -> &mut Key {
+        let place = self.place(load, rng);
+        if self.keys[place].writes_left == 0 || self.keys[place].unknown >= UNKNOWN {
+            self.keys[place] = self.new_key(load);
+        }
+        self.keys[place].writes_left -= 1;
+        &mut self.keys[place]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::collections::BTreeMap;
+
+    /// The values that 2 000 updates write to each key.
+    fn written(load: &Load, seed: u64) -> BTreeMap<i64, Vec<i64>> {
+        let (mut drawn, rng) = (Drawn::new(seed), &mut Rng::named(seed, 1));
+        let mut all = BTreeMap::<i64, Vec<i64>>::new();
+        for _ in 0..2_000 {
+            let writes = match drawn.op(load, false, true, rng) {
+                Op::Write { key, value } | Op::Send { key, message: value } => vec![(key, value)],
+                Op::Broadcast(value) => vec![(0, value)],
+                Op::Txn(steps) => Vec::from_iter(
+                    steps.iter().filter_map(|step| Some((step.parts().1, step.parts().2?))),
+                ),
+                _ => Vec::new(),
+            };
+            writes.into_iter().for_each(|(key, value)| all.entry(key).or_default().push(value));
+        }
+        all
+    }
+
+    #[test]
+    fn values_fall_and_include_zero_and_only_registers_repeat_them() {
+        use Workload::*;
+        for workload in [LinKv, Broadcast, Kafka, TxnListAppend, TxnRwRegister] {
+            let all = written(&Load::of(workload), 0);
+            assert!(all.values().any(|values| values.contains(&0) && !values.is_sorted()));
+            let repeats =
+                |values: &Vec<i64>| (1..values.len()).any(|at| values[..at].contains(&values[at]));
+            assert_eq!(all.values().any(repeats), workload == LinKv);
+        }
+    }
+
+    #[test]
+    fn a_named_number_of_writes_applies_to_each_key() {
+        let longest = |max_writes_per_key| {
+            let load = Load { max_writes_per_key, ..Load::of(Workload::Kafka) };
+            written(&load, 0).values().map(Vec::len).max()
+        };
+        assert_eq!([longest(None), longest(Some(16))], [Some(256), Some(16)]);
     }
 }

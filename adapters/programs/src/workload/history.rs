@@ -59,6 +59,11 @@ pub fn judge(
     }
     if checked.verdict == Verdict::Broken {
         verdict.blame = blame(&checked, operations, &verdict.why);
+        let cited = verdict.blame.iter().flat_map(|blame| &blame.operations);
+        let is_lost = checked.anomalies.iter().any(|name| name == "lost-element");
+        crate::run::with(|run| {
+            run.journal.blame(&Vec::from_iter(cited.copied()), is_lost, operations)
+        });
         verdict.at = verdict.blame.as_ref().map(|blame| blame.at);
     }
     (verdict, checked.figures)

@@ -4,7 +4,7 @@ use super::Topology;
 use histories::{Level, Model};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::Chance;
+use sim_core::{Chance, Span, SpanRange};
 
 /// What clients ask for.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -52,6 +52,11 @@ impl Workload {
     /// Whether its operations have keys.
     pub fn has_keys(self) -> bool {
         self.has_transactions() || matches!(self, Workload::LinKv | Workload::Kafka)
+    }
+
+    /// Whether its operations add values to a set.
+    pub(crate) fn is_set(self) -> bool {
+        matches!(self, Workload::Broadcast | Workload::GSet)
     }
 
     /// Whether reads may be stale, so that only the reads after a quiet time must show all updates.
@@ -128,12 +133,18 @@ pub struct Load {
     pub consistency: Consistency,
     /// The neighbours that `broadcast` suggests to the nodes.
     pub topology: Topology,
-    /// The number of keys that are in use at the same time. Default: 10 for transactions, otherwise 3.
-    pub key_count: u32,
-    /// A new key replaces one that has had this many writes.
-    pub max_writes_per_key: u32,
+    /// The number of keys that are in use at the same time. Default: the seed chooses 1 to 3 registers, or 1 to 10
+    /// other keys.
+    pub key_count: Option<u32>,
+    /// A new key replaces one that has had this many writes. Default: 16, and for each seventh key 64 in transactions
+    /// and otherwise 256.
+    pub max_writes_per_key: Option<u32>,
     /// The maximum number of reads and writes in a transaction.
     pub max_txn_length: u32,
+    /// Whether clients with an `interval` often start their operations at the same moment, in two of three seeds.
+    pub bursts: bool,
+    /// The time that a request or a reply takes between a client and its node.
+    pub delay: SpanRange,
 }
 
 impl Default for Load {
@@ -149,16 +160,18 @@ impl Load {
             availability: None,
             consistency: Consistency::default(),
             topology: Topology::default(),
-            key_count: if workload.has_transactions() { 10 } else { 3 },
-            max_writes_per_key: 16,
+            key_count: None,
+            max_writes_per_key: None,
             max_txn_length: 4,
+            bursts: true,
+            delay: SpanRange::exactly(Span::ZERO),
         }
     }
 
     pub fn complaint(&self) -> Option<String> {
         let limits = [
-            ("key-count", self.key_count, 10_000),
-            ("max-writes-per-key", self.max_writes_per_key, 1_000_000),
+            ("key-count", self.key_count.unwrap_or(1), 10_000),
+            ("max-writes-per-key", self.max_writes_per_key.unwrap_or(1), 1_000_000),
             ("max-txn-length", self.max_txn_length, 1_000),
         ];
         let (key, _, most) =

@@ -5,12 +5,15 @@ use crate::json::{self, Json};
 use serde_json::{Value, json};
 use sim_core::Ending;
 use std::collections::BTreeMap;
+use std::fmt;
 
 /// For each log, the next offset to poll.
 pub type Offsets = BTreeMap<String, i64>;
 
 /// The codes of errors after which a request certainly had no effect.
 const DEFINITE: [i64; 9] = [1, 10, 11, 12, 14, 20, 21, 22, 30];
+/// `not-supported` and `malformed-request`.
+const PERMANENT: [i64; 2] = [10, 12];
 const NO_SUCH_KEY: i64 = 20;
 const MISMATCH: i64 = 22;
 
@@ -60,15 +63,56 @@ fn result_field(request: &Value) -> Option<&'static str> {
     }
 }
 
-/// Checks the form of a reply. The error says what it must be.
-pub fn check_reply(request: &Value, reply: &Value) -> Result<(), String> {
+/// What is wrong with a reply.
+pub enum Flaw {
+    /// It has a wrong form. The text says what it must be.
+    Form(String),
+    /// It is about another transaction than the one that was asked for.
+    OtherSteps,
+}
+
+impl fmt::Display for Flaw {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Flaw::Form(why) => why,
+            Flaw::OtherSteps => {
+                "\"txn\" must be the steps of the request, with the results of the reads in place of null"
+            }
+        })
+    }
+}
+
+/// Whether a reply says that the program cannot execute such a request at any time.
+pub fn is_permanent(reply: &Value) -> bool {
+    reply["type"] == "error" && reply["code"].as_i64().is_some_and(|code| PERMANENT.contains(&code))
+}
+
+/// Whether a message is meant as the reply to a request, but does not name any request.
+pub fn is_unnumbered(request: &Value, reply: &Value) -> bool {
+    let kind = reply["type"].as_str().and_then(|kind| kind.strip_suffix("_ok"));
+    kind.is_some_and(|kind| request["type"] == kind)
+        && reply["in_reply_to"].as_u64().is_none_or(|number| number == 0)
+}
+
+/// Checks the form of a reply.
+pub fn check_reply(request: &Value, reply: &Value) -> Result<(), Flaw> {
+    check_form(request, reply).map_err(Flaw::Form)?;
+    let is_done = request["type"] == "txn" && reply["type"] != "error";
+    let workload = crate::run::with(|run| run.workload);
+    match is_done && !completes(&request["txn"], &reply["txn"], workload) {
+        true => Err(Flaw::OtherSteps),
+        false => Ok(()),
+    }
+}
+
+fn check_form(request: &Value, reply: &Value) -> Result<(), String> {
     let kind = request["type"].as_str().unwrap_or_default();
+    if reply["in_reply_to"] != request["msg_id"] {
+        return Err("\"in_reply_to\" must be the number in \"msg_id\" of the request".into());
+    }
+    // An error needs no code: the library for Go leaves out the code 0.
     if reply["type"] == "error" {
-        return if reply["code"].is_i64() {
-            Ok(())
-        } else {
-            Err("an error needs a number in \"code\"".into())
-        };
+        return Ok(());
     }
     if reply["type"] != format!("{kind}_ok") {
         return Err(format!("\"type\" must be \"{kind}_ok\" or \"error\""));
@@ -89,10 +133,6 @@ pub fn check_reply(request: &Value, reply: &Value) -> Result<(), String> {
         ("list_committed_offsets", _) => {
             (is_map(value, &Value::is_i64), "a map from keys to whole numbers")
         }
-        ("txn", workload) => (
-            completes(&request["txn"], value, workload),
-            "the steps of the request, with the results of the reads in place of null",
-        ),
         _ => (true, ""),
     };
     if fits { Ok(()) } else { Err(format!("\"{field}\" must be {form}")) }
@@ -122,8 +162,11 @@ fn completes(asked: &Value, done: &Value, workload: Workload) -> bool {
     steps.is_some_and(|(asked, done)| asked.len() == done.len() && asked.iter().zip(done).all(fits))
 }
 
-/// How a request ends with a reply of the right form.
+/// How a request ends with a reply. As in Maelstrom, a wrong form leaves the result unknown.
 pub fn ending(request: &Value, reply: &Value) -> Ending<Json> {
+    if check_reply(request, reply).is_err() {
+        return Ending::Unknown;
+    }
     let has_key = request.get("key").is_some();
     let code = (reply["type"] == "error").then(|| reply["code"].as_i64().unwrap_or(0));
     Ending::Ok(Json(match (request["type"].as_str(), code) {

@@ -36,7 +36,7 @@ impl Delivery {
             .all(|one| one.0 == 0)
             && matches!(
                 (&network.delay, &network.transport),
-                (Delay::Uniform(_), Transport::Datagram)
+                (Delay::Uniform(_), Transport::Datagram | Transport::Ordered)
             )
             && network.bandwidth.is_none();
         self.delay = is_reliable.then(|| network.longest_delay());

@@ -1,0 +1,152 @@
+//! The way of a value that a final read lacks: where it was last sent, and what dropped it.
+
+use super::{Entry, Journal};
+use crate::message::Address;
+use crate::workload::{Op, Requests};
+use serde_json::Value;
+use sim_core::history::Operation;
+use sim_core::trace::{Highlight, Trace, TraceCause};
+use sim_core::{Ending, NodeId, Time};
+use std::collections::BTreeSet;
+
+/// None if no value is lost.
+pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
+    let (value, read) = lost(journal)?;
+    let (node, end) = (*journal.asked.get(&read.id)?, read.returned.as_ref()?.0);
+    let has_value = carries(journal, value);
+    let has_value = |one: &&Entry| one.at <= end && has_value(one);
+    let received = Vec::from_iter(journal.read.iter().filter(has_value));
+    let sent = Vec::from_iter(journal.sent.iter().filter(has_value));
+    let to_node = sent.iter().filter(|one| one.message.dest == Address::Id(node));
+    let receives = |Entry { at, node, message }: &Entry| {
+        (*at, format!("{node} receives {value} from {}, in `{}`", message.src, message.kind))
+    };
+    let sends = |one: &Entry, last: &str| {
+        let (from, to, kind) = (one.sender(), one.message.dest, &one.message.kind);
+        let sends = (one.at, format!("{from} sends {value} to {to}, in `{kind}`. {last}"));
+        [sends].into_iter().chain(dropped(one, trace))
+    };
+    let mut clues = Vec::from_iter(received.first().map(|one| receives(one)));
+    let mut ending = String::new();
+    if let Some(last) = received.iter().rfind(|one| one.node == node) {
+        clues.push(receives(last));
+        let crash = fault_before(end, "crash", &[node], trace).filter(|(at, _)| *at >= last.at);
+        ending = if crash.is_none() { ", although it has received it".into() } else { ending };
+        clues.extend(crash);
+    } else if let Some(last) = to_node.clone().next_back() {
+        let how_often = match to_node.count() {
+            1 => format!("No other message to {node} has it"),
+            tries => format!("It is the last of {tries} messages to {node} that have it"),
+        };
+        clues.extend(sends(last, &how_often));
+    } else {
+        clues.extend(
+            sent.last()
+                .into_iter()
+                .flat_map(|last| sends(last, "It is the last message with this value")),
+        );
+        // A program may encode its values.
+        ending = format!("; no message to {node} shows this value");
+        let holder = Vec::from_iter(received.first().map(|one| one.node));
+        let crash = fault_before(end, "crash", &holder, trace);
+        clues.extend(crash.filter(|(at, _)| sent.is_empty() && *at >= journal.added[&value]));
+    }
+    clues.push((end, format!("{node} answers {} without {value}{ending}", read.id)));
+    clues.dedup();
+    let clue = |(at, text)| Highlight { at, text, kind: "Where the value was lost" };
+    Some(clues.into_iter().map(clue).collect())
+}
+
+/// The value, and the read that lacks it. The other operation of the violation has added it, or read it.
+fn lost(journal: &Journal) -> Option<(i64, &Operation<Requests>)> {
+    let [known, read] = journal.blamed.as_slice() else { return None };
+    let values = |one: &Operation<Requests>| match (&one.op, &one.returned) {
+        (Op::Broadcast(value) | Op::Add(value), _) => BTreeSet::from([*value]),
+        (_, Some((_, Ending::Ok(result)))) => {
+            result.value().as_array().into_iter().flatten().filter_map(Value::as_i64).collect()
+        }
+        _ => BTreeSet::new(),
+    };
+    let value = *values(known).difference(&values(read)).next()?;
+    journal.added.contains_key(&value).then_some((value, read))
+}
+
+/// Says whether a message has the value. Counters and clocks reach the same number, so a field counts only if it never
+/// has a number that is not a value yet.
+fn carries(journal: &Journal, value: i64) -> impl Fn(&Entry) -> bool {
+    let mut others = BTreeSet::new();
+    for one in &journal.sent {
+        numbers(&one.message.fields(), &one.message.kind, &mut |field, number| {
+            if journal.added.get(&number).is_none_or(|added| *added > one.at)
+                && !others.contains(field)
+            {
+                others.insert(field.to_owned());
+            }
+        });
+    }
+    move |one| {
+        let mut has_value = false;
+        numbers(&one.message.fields(), &one.message.kind, &mut |field, number| {
+            has_value |= number == value && !others.contains(field);
+        });
+        has_value
+    }
+}
+
+/// Visits each whole number in a value, with the name of its field. The keys of a map can be numbers, too.
+fn numbers(value: &Value, field: &str, visit: &mut dyn FnMut(&str, i64)) {
+    match value {
+        Value::Object(fields) => {
+            for (name, value) in fields {
+                match name.parse() {
+                    _ if name == "msg_id" || name == "in_reply_to" => {}
+                    Ok(number) => {
+                        visit(field, number);
+                        numbers(value, &format!("{field}.*"), visit);
+                    }
+                    Err(_) => numbers(value, &format!("{field}.{name}"), visit),
+                }
+            }
+        }
+        Value::Array(items) => {
+            for item in items {
+                match item.as_array().filter(|tuple| tuple.len() <= 3) {
+                    Some(tuple) => (tuple.iter().enumerate()).for_each(|(place, item)| {
+                        numbers(item, &format!("{field}.{place}"), visit)
+                    }),
+                    None => numbers(item, field, visit),
+                }
+            }
+        }
+        _ => value.as_i64().into_iter().for_each(|number| visit(field, number)),
+    }
+}
+
+/// When and why a message was lost, if it was.
+fn dropped(sent: &Entry, trace: &Trace) -> Option<(Time, String)> {
+    let Address::Id(to) = sent.message.dest else { return None };
+    let lost = trace.lost.iter().find(|lost| {
+        let step = trace.maker(lost.event).map(|place| &trace.steps[place]);
+        (lost.from, lost.to) == (sent.node, to) && step.is_some_and(|step| step.at == sent.at)
+    })?;
+    let ends = if lost.why == "cut" { vec![sent.node, to] } else { vec![to] };
+    let hit = if ["cut", "crash"].contains(&lost.why) { ends.as_slice() } else { &[] };
+    let cause = match fault_before(lost.at, lost.why, hit, trace) {
+        Some((at, fault)) => format!("{fault}, since {}", at.short()),
+        None => format!("the network's `{}`", lost.why),
+    };
+    Some((lost.at, format!("the message is dropped by {cause}")))
+}
+
+/// The last fault of such a kind that hit all these nodes: its time and its text.
+fn fault_before(at: Time, such: &str, nodes: &[NodeId], trace: &Trace) -> Option<(Time, String)> {
+    let before = &trace.steps[..trace.steps.partition_point(|step| step.at <= at)];
+    before.iter().rev().find_map(|step| match &step.cause {
+        TraceCause::Fault { id, kind, phase: "strikes", hit, text }
+            if kind.ends_with(such) && nodes.iter().all(|node| hit.contains(node)) =>
+        {
+            Some((step.at, format!("fault {id} ({text})")))
+        }
+        _ => None,
+    })
+}

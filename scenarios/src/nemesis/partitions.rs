@@ -1,0 +1,119 @@
+//! Partitions that come and go as in Jepsen's nemesis, for `partitions` in `[nemesis]`.
+//!
+//! Jepsen starts the first partition at once. It draws the length of each partition, and of each calm period, evenly
+//! from zero to twice an interval. Its shapes are one node, less than a third of the nodes, halves, and a ring. Here
+//! the seeds take turns at several rhythms and first shapes, so that a few seeds are sure to have each of them.
+
+use super::{Field, NAMED, numbered};
+use sim_core::fault::{Fault, FaultKind, Lasts, PlannedFault, Sides, Target, Targets};
+use sim_core::random::{Rng, Stream, key};
+use sim_core::{NodeId, Span, SpanRange, Time};
+
+/// Nodes greet each other before this.
+const AT_ONCE: SpanRange = SpanRange { from: Span::millis(20), to: Span::millis(100) };
+
+/// When the first partition starts and how long it lasts; how long the later ones and the calm periods last.
+struct Rhythm {
+    start: SpanRange,
+    first: SpanRange,
+    lasts: SpanRange,
+    calm: SpanRange,
+}
+
+impl Rhythm {
+    fn of(seed: u64, interval: Span, duration: Span) -> Rhythm {
+        let range = |from, to| SpanRange { from, to };
+        let (any, long) = (range(Span::ZERO, interval * 2), range(interval, interval * 2));
+        // Even a short run has several short partitions, and a late one.
+        let tenth = Span(interval.min(Span(duration.0 / 2)).0 / 10);
+        let start = range(AT_ONCE.from.min(tenth), AT_ONCE.to.min(tenth));
+        let jepsen = Rhythm { start, first: any, lasts: any, calm: any };
+        match seed % 5 {
+            0 => Rhythm { first: long, ..jepsen },
+            // The nodes have a leader and data when they are divided.
+            1 => Rhythm { start: range(tenth * 2, tenth * 5), first: long, ..jepsen },
+            2 => {
+                let lasts = range(Span::ZERO, tenth * 4);
+                Rhythm { start, first: lasts, lasts, calm: range(Span::ZERO, tenth * 2) }
+            }
+            3 => Rhythm { first: SpanRange::exactly(interval * 2), ..jepsen },
+            _ => jepsen,
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+enum Shape {
+    Halves,
+    One,
+    /// Each node reaches a majority, and no two nodes reach the same one.
+    Ring,
+    Third,
+    /// Halves, and one node that reaches both.
+    Bridge,
+}
+
+const SHAPES: [Shape; 5] = [Shape::Halves, Shape::One, Shape::Ring, Shape::Third, Shape::Bridge];
+
+/// The partitions of a seed, numbered from `next`. `interval` is their mean length in Jepsen.
+pub(crate) fn draw(
+    interval: Span,
+    field: &Field<'_>,
+    seed: u64,
+    mut next: u32,
+) -> Vec<PlannedFault> {
+    let rng = &mut Rng::named(key(seed, Stream::Nemesis), u64::MAX - 19);
+    let rhythm = Rhythm::of(seed, interval, field.duration);
+    let (mut at, mut lasts) = (Time::ZERO + rhythm.start.draw(rng), rhythm.first.draw(rng));
+    let mut shape = match seed % 4 {
+        3 => SHAPES[rng.index(SHAPES.len())],
+        turn => SHAPES[turn as usize],
+    };
+    let mut faults = Vec::new();
+    while at.0 < field.duration.0 && faults.len() < super::MOST {
+        lasts = lasts.max(Span(1));
+        for sides in cuts(shape, field, rng) {
+            faults.push(numbered((at, Fault::Cut { sides }, Lasts::For(lasts)), &mut next));
+        }
+        at = at + lasts + rhythm.calm.draw(rng);
+        (lasts, shape) = (rhythm.lasts.draw(rng), SHAPES[rng.index(SHAPES.len())]);
+    }
+    faults
+}
+
+/// The cuts that together have this shape.
+fn cuts(shape: Shape, field: &Field<'_>, rng: &mut Rng) -> Vec<Sides> {
+    let both_ways = |groups| vec![Sides { groups, one_way: false }];
+    if field.nodes > NAMED {
+        let some = if matches!(shape, Shape::One) { Target::Random } else { Target::Minority };
+        return both_ways(vec![vec![some], vec![Target::Rest]]);
+    }
+    let count = field.nodes as usize;
+    let order = rng.choose(&Vec::from_iter(0..field.nodes), count);
+    // The nodes at the places for which `is_in` is true.
+    let group = |is_in: &dyn Fn(usize) -> bool| -> Targets {
+        let is_chosen = |node: &u32| order.iter().position(|one| one == node).is_some_and(is_in);
+        (0..field.nodes).filter(is_chosen).map(|node| Target::Node(NodeId(node))).collect()
+    };
+    let split = |size: usize| both_ways(vec![group(&|at| at < size), group(&|at| at >= size)]);
+    let takes_one_way = field.words.survives(field.options).contains(&FaultKind::OneWayCut);
+    match shape {
+        Shape::One => split(1),
+        Shape::Third => split(((count - 1) / 3).max(1)),
+        Shape::Ring if count > 3 => {
+            let arcs = count.min(5);
+            let neighbours =
+                |arc| group(&|at| [arc, (arc + 1) % arcs].contains(&(at * arcs / count)));
+            both_ways((0..arcs).map(neighbours).collect())
+        }
+        // Each of three nodes hears only one other, so messages go round in one direction.
+        Shape::Ring if count == 3 && takes_one_way => {
+            let groups = |from| vec![group(&|at| at == from), group(&|at| at == (from + 1) % 3)];
+            (0..3).map(|from| Sides { groups: groups(from), one_way: true }).collect()
+        }
+        Shape::Ring | Shape::Bridge if count > 2 => {
+            both_ways(vec![group(&|at| at <= count / 2), group(&|at| at >= count / 2)])
+        }
+        Shape::Halves | Shape::Ring | Shape::Bridge => split(count / 2),
+    }
+}
