@@ -24,8 +24,10 @@ pub(crate) fn occurs(kind: &str, hit: &[NodeId], text: &str) -> String {
             format!("a network partition separates {} from {}", listed(one), listed(other))
         }
         [_, _, ..] if is(kind, FaultKind::Cut) => {
-            let groups = groups.join(" | ");
-            format!("a network partition separates the groups {groups}")
+            let names = Vec::from_iter(sides.split([' ', '|']).filter(|name| !name.is_empty()));
+            let overlap = (1..names.len()).any(|place| names[..place].contains(&names[place]));
+            let does = if overlap { "leaves only the links within" } else { "separates" };
+            format!("a network partition {does} the groups {sides}")
         }
         _ => text.to_owned(),
     }

@@ -19,6 +19,9 @@ const SHOWN: [(&str, &str); 8] = [
     ("lock-wait", "waiting for locks of other transactions"),
 ];
 
+/// The measures that are shown in percent.
+const SHARES: [&str; 3] = ["overlap", "under-fault", "availability"];
+
 /// The width of a number.
 const NUMBER: usize = 10;
 /// The width of a name, and of a name that has an explanation beside it.
@@ -151,15 +154,35 @@ fn numbers_of_runs(summary: &Summary, verbose: bool, layout: Layout) -> Vec<Stri
             lines.push(format!("{title}{}", layout.colour.paint(DIM, &head.concat())));
         }
         let values = [measure.min, measure.p50, measure.max];
-        let values = values.map(|value| aligned(&quantity(&measure.unit, value)));
-        lines.extend(labelled(
-            &measure.name,
-            own(measure).and_then(|own| own.label).unwrap_or_default(),
-            layout,
-            &values.concat(),
-        ));
+        let label = own(measure).and_then(|own| own.label).unwrap_or_default();
+        let values = values.map(|value| match SHARES.contains(&measure.name.as_str()) {
+            true => aligned(&percent(value)),
+            false => aligned(&quantity(&measure.unit, value)),
+        });
+        lines.extend(labelled(&measure.name, label, layout, &values.concat()));
     }
     lines
+}
+
+/// How hard the runs were on average, for a report that has no table. None if this was not measured.
+pub(crate) fn hardness(summary: &Summary) -> Option<String> {
+    let mean = |name| {
+        let measure = summary.measure(name)?;
+        measure.total.checked_div(measure.samples).map(percent)
+    };
+    Some(format!(
+        "{} of the operations overlapped another, and a fault was active for {} of the time.",
+        mean("overlap")?,
+        mean("under-fault")?
+    ))
+}
+
+/// Rounded down, so that only the whole is 100 %.
+fn percent(thousandths: u64) -> String {
+    match thousandths {
+        1..10 => format!("0.{thousandths} %"),
+        _ => format!("{} %", thousandths / 10),
+    }
 }
 
 /// A value in a table. Even a long one has a space before it.

@@ -358,6 +358,10 @@ impl Report<'_> {
         );
         self.out.push('\n');
         self.paragraph(&run, DIM);
+        let has_table = self.details.stories.is_empty() || self.details.verbose;
+        if let Some(hardness) = measured::hardness(summary).filter(|_| !has_table) {
+            self.paragraph(&hardness, DIM);
+        }
         self.paragraph(&digest, DIM);
     }
 }

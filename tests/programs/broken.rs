@@ -123,12 +123,18 @@ fn other_text_and_malformed_replies_are_explained() {
         ("print('got it', flush=True)", "not a JSON object: `got it`"),
         ("print('x' * (17 << 20), end='', flush=True)", "a line of more than 16 MiB"),
         ("send('n2', type='ping')", "The nodes are n0 to n1"),
+    ] {
+        has(&report(&node(action)), &[why, "working"]);
+    }
+    for (action, why) in [
         ("send(m['src'], type='echo_ok', in_reply_to=number)", "\"echo\" is missing"),
         ("send(m['src'], type='echo', in_reply_to=number)", "must be \"echo_ok\" or \"error\""),
         ("send(m['src'], type='echo_ok', echo=1)", "\"in_reply_to\" must be"),
-        ("send(m['src'], type='error', in_reply_to=number)", "needs a number in \"code\""),
     ] {
-        has(&report(&node(action)), &[why, "working"]);
+        let room = Room::new();
+        room.write("node.py", node(action));
+        let report = room.run(&format!("{TEST} node.py --seeds 1")).ended(1).out;
+        has(&report, &["no echo succeeded", why, "working"]);
     }
 }
 

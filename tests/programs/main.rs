@@ -5,6 +5,9 @@
 //! | module | tests |
 //! |---|---|
 //! | [`workloads`] | a right and a wrong node for each workload; the examples |
+//! | [`mistakes`] | programs with one typical mistake each |
+//! | [`hardness`] | the loads, delays and partitions, and what a run says about them |
+//! | [`reports`] | what a report shows of replies, services and lost values |
 //! | [`commands`] | the options of Maelstrom; `replay`, `shrink`, `fuzz` and `compare` |
 //! | [`broken`] | programs that do not work |
 //! | [`safety`] | who may start a program, and that none outlives the command |
@@ -13,6 +16,9 @@
 
 mod broken;
 mod commands;
+mod hardness;
+mod mistakes;
+mod reports;
 #[path = "../it/room.rs"]
 #[allow(dead_code)]
 mod room;
@@ -102,7 +108,15 @@ fn main() -> ExitCode {
         let is_ignored = name.starts_with("slow_") || !are_required && !are_met[needs as usize];
         Trial::test(name, test).with_ignored_flag(is_ignored)
     };
-    let tests = [workloads::all(), commands::all(), broken::all(), safety::all()];
+    let tests = [
+        workloads::all(),
+        mistakes::all(),
+        hardness::all(),
+        reports::all(),
+        commands::all(),
+        broken::all(),
+        safety::all(),
+    ];
     libtest_mimic::run(&Arguments::from_args(), tests.into_iter().flatten().map(trial).collect())
         .exit_code()
 }

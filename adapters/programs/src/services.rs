@@ -125,7 +125,8 @@ impl Sequential {
         let started = |state: u64| versions.partition_point(|(since, _)| *since <= state);
         let value_in = |state: u64| versions[..started(state)].last().map(|(_, value)| value);
         let first = oldest.max(*seen);
-        *seen = first + rng.below(self.newest - first + 1);
+        // Maelstrom draws evenly. A caller that is one state behind then gets an old value only half of the time.
+        *seen = first + rng.below(2) * rng.below(self.newest - first + 1);
         if let (answer, None) = execute(request, value_in(*seen)) {
             return (answer, newer(value_in(*seen), value_in(self.newest)));
         }

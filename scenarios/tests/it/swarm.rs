@@ -89,6 +89,30 @@ fn strikes_at(scenario: &Scenario, nodes: u32, nemesis: &Nemesis, seed: u64) -> 
 }
 
 #[test]
+fn partitions_replace_the_random_cuts_and_are_written_back() {
+    let file = |keys: &str| {
+        format!("title = 't'\nprotocol = 'raft'\nnodes = 5\nduration = '20s'\n[nemesis]\n{keys}")
+    };
+    let scenario = good(&file("kinds = ['cut', 'crash']\npartitions = '10s'"));
+    let again = good(&format::write(&scenario, &CATALOGUE, &[]).expect("a text"));
+    let plan = |scenario: &Scenario| {
+        let entry = CATALOGUE.get("raft").expect("a protocol");
+        scenarios::plan::draw(scenario, entry, &scenario.subjects[0].options, 3, 5).strikes
+    };
+    assert_eq!(plan(&scenario), plan(&again));
+    let (cuts, crashes): (Vec<_>, Vec<_>) =
+        plan(&scenario).into_iter().partition(|one| one.fault.kind() == FaultKind::Cut);
+    assert!(cuts.len() == 1 && crashes.iter().all(|crash| crash.id != cuts[0].id));
+    assert!(!crashes.is_empty());
+    for (keys, why) in [
+        ("kinds = ['crash']\npartitions = '1s'", "has no effect without the kind `cut`"),
+        ("partitions = '0s'", "too many partitions"),
+    ] {
+        assert!(bad(&file(keys)).contains(why), "{keys}");
+    }
+}
+
+#[test]
 fn swarms_use_every_style_and_end_in_time() {
     let swarm = Nemesis { swarm: true, ..Nemesis::default() };
     let (mut aimed, mut at_doer, mut flapping, mut swizzled) = (0, 0, 0, 0);

@@ -60,6 +60,8 @@ pub fn judge(
     if checked.verdict == Verdict::Broken {
         verdict.blame = blame(&checked, operations, &verdict.why);
         let cited = verdict.blame.iter().flat_map(|blame| &blame.operations);
+        let words = Vec::from_iter(verdict.why.split(|c: char| c != '#' && !c.is_alphanumeric()));
+        let cited = cited.filter(|id| words.contains(&id.to_string().as_str()));
         let is_lost = checked.anomalies.iter().any(|name| name == "lost-element");
         crate::run::with(|run| {
             run.journal.blame(&Vec::from_iter(cited.copied()), is_lost, operations)
