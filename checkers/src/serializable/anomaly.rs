@@ -1,11 +1,14 @@
 //! The anomalies that a history of transactions can show, by their names in the literature, and the isolation levels
 //! that each of them rules out.
 
+use std::cmp::Ordering;
 use std::fmt;
 
-/// An isolation level, from the weakest to the strongest. Here, transactions read only single keys, so Adya's PL-2.99
-/// and PL-3 differ only in their names.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+/// An isolation level. Here, transactions read only single keys, so Adya's PL-2.99 and PL-3 differ only in their names.
+///
+/// A level is greater than each level that it implies. The strong forms of snapshot isolation sort directly after
+/// snapshot isolation, although serializability does not imply them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Level {
     /// PL-1: writes of different transactions are not interleaved.
     ReadUncommitted,
@@ -23,10 +26,34 @@ pub enum Level {
     /// Serializable, in an order in which a transaction that ended comes before all that started later
     /// (Papadimitriou, 1979).
     StrictSerializable,
+    /// Snapshot isolation in which a snapshot contains the earlier transactions of its session (Daudjee and Salem,
+    /// 2006).
+    StrongSessionSnapshotIsolation,
+    /// Snapshot isolation in which a snapshot contains all transactions that had ended when its transaction started
+    /// (Daudjee and Salem, 2006).
+    StrongSnapshotIsolation,
+}
+
+impl Ord for Level {
+    fn cmp(&self, other: &Level) -> Ordering {
+        let rank = |level: Level| {
+            (
+                if level.has_snapshots() { Level::SnapshotIsolation } else { level } as u8,
+                level.stage(),
+            )
+        };
+        rank(*self).cmp(&rank(*other))
+    }
+}
+
+impl PartialOrd for Level {
+    fn partial_cmp(&self, other: &Level) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
 }
 
 impl Level {
-    /// All levels, from the weakest to the strongest.
+    /// The levels of which each implies those before it: all but the strong forms of snapshot isolation.
     pub const ALL: [Level; 7] = [
         Level::ReadUncommitted,
         Level::ReadCommitted,
@@ -37,11 +64,25 @@ impl Level {
         Level::StrictSerializable,
     ];
 
+    /// The forms of snapshot isolation, from the weakest to the strongest.
+    pub(super) const SNAPSHOTS: [Level; 3] = [
+        Level::SnapshotIsolation,
+        Level::StrongSessionSnapshotIsolation,
+        Level::StrongSnapshotIsolation,
+    ];
+
+    /// Whether a transaction reads at its start, and writes at its commit.
+    pub(super) fn has_snapshots(self) -> bool {
+        Level::SNAPSHOTS.contains(&self)
+    }
+
     /// The orders that it demands in addition to that of the data.
     pub(super) fn stage(self) -> Stage {
         match self {
-            Level::StrictSerializable => Stage::RealTime,
-            Level::StrongSessionSerializable => Stage::Process,
+            Level::StrictSerializable | Level::StrongSnapshotIsolation => Stage::RealTime,
+            Level::StrongSessionSerializable | Level::StrongSessionSnapshotIsolation => {
+                Stage::Process
+            }
             _ => Stage::Data,
         }
     }
@@ -57,6 +98,8 @@ impl fmt::Display for Level {
             Level::Serializable => "serializable",
             Level::StrongSessionSerializable => "strong session serializable",
             Level::StrictSerializable => "strict serializable",
+            Level::StrongSessionSnapshotIsolation => "strong session snapshot isolation",
+            Level::StrongSnapshotIsolation => "strong snapshot isolation",
         })
     }
 }

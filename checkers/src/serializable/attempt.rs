@@ -190,8 +190,8 @@ impl Check<'_> {
     }
 
     /// Orders the writes, to show one of the cycles. Its name must rule out no level that holds. So a history that has
-    /// snapshot isolation gets such an order. One that is serializable keeps the order of its times, and the cycle gets
-    /// the stage that is returned.
+    /// snapshot isolation gets such an order. One that lacks only the order of sessions or of real time keeps the order
+    /// of its times, and the cycle gets the stage that is returned.
     fn assume_order(
         self,
         known: &Known<'_>,
@@ -199,12 +199,13 @@ impl Check<'_> {
         unseen: &[Vec<At>],
     ) -> Option<Stage> {
         let (mut stage, mut order) = (Stage::Data, Vec::new());
-        for level in [
-            Level::ReadCommitted,
-            Level::SnapshotIsolation,
-            Level::Serializable,
-            Level::StrongSessionSerializable,
-        ] {
+        let [plain, with_sessions] = match self.demand.level.has_snapshots() {
+            true => [Level::SnapshotIsolation, Level::StrongSessionSnapshotIsolation],
+            false => [Level::Serializable, Level::StrongSessionSerializable],
+        };
+        let mut levels = vec![Level::ReadCommitted, Level::SnapshotIsolation, plain, with_sessions];
+        levels.dedup();
+        for level in levels {
             if level >= self.demand.level {
                 break;
             }
@@ -215,8 +216,8 @@ impl Check<'_> {
                 break;
             };
             match level {
-                Level::Serializable => stage = Stage::Process,
-                Level::StrongSessionSerializable => stage = Stage::RealTime,
+                _ if level == plain => stage = Stage::Process,
+                _ if level == with_sessions => stage = Stage::RealTime,
                 _ => order.push(found),
             }
         }
@@ -230,7 +231,7 @@ impl Check<'_> {
 /// but under snapshot isolation their transactions must not overlap.
 fn open_chains(known: &Known<'_>, unseen: &[Vec<At>], level: Level) -> Vec<Vec<Chain>> {
     let registers = known.keys.iter().filter(|key| !key.lists && level >= Level::SnapshotIsolation);
-    let lists = unseen.iter().filter(|_| level == Level::SnapshotIsolation);
+    let lists = unseen.iter().filter(|_| level.has_snapshots());
     let chain =
         |append: &At| Chain { is_initial: false, writes: vec![*append], readers: Vec::new() };
     let lists = lists.map(|appends| appends.iter().map(chain).collect());

@@ -96,7 +96,13 @@ impl Judgement {
     /// out every level.
     pub fn strongest(&self) -> Option<Level> {
         let holds = |level: &Level| !self.anomalies.iter().any(|one| one.name.rules_out(*level));
-        Level::ALL.into_iter().filter(|level| *level <= self.level).rev().find(holds)
+        let snapshots = Level::SNAPSHOTS.into_iter().filter(|_| self.level.has_snapshots());
+        Level::ALL
+            .into_iter()
+            .chain(snapshots)
+            .filter(|level| *level <= self.level)
+            .rev()
+            .find(holds)
     }
 
     /// Why the history does not have this level, or why the verdict is unknown. Empty if it has it.

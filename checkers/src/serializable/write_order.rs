@@ -54,7 +54,7 @@ impl<'p> Problem<'p> {
         level: Level,
         open: &'p [Vec<Chain>],
     ) -> Self {
-        let layers = if level == Level::SnapshotIsolation { 2 } else { 1 };
+        let layers = if level.has_snapshots() { 2 } else { 1 };
         let hints = vec![Hint::From(0); graph.edges.node_count() * layers as usize];
         let (marks, spans, chains) = Default::default();
         let mut problem = Problem { known, graph, level, layers, hints, marks, spans, chains };
