@@ -1,6 +1,7 @@
 //! A recorded history: operations with their results, their order and their lines.
 
 use crate::packed::Packed;
+use crate::read::Test;
 use crate::value::{Numbering, Value};
 use crate::{Error, Note};
 use std::borrow::Cow;
@@ -22,6 +23,10 @@ pub struct History {
     pub(crate) has_times: bool,
     /// Whether its calls show that values have the form `[version value]`.
     pub(crate) has_versions: bool,
+    /// The number of operations with a poll that succeeded, but whose result is not in the file.
+    pub(crate) unstored: usize,
+    /// What the file itself says about its test, if it is a log.
+    pub(crate) test: Test,
     pub(crate) notes: Notes,
     pub(crate) packed: Packed,
     /// Why only a part of it was read.
@@ -179,6 +184,12 @@ impl History {
     /// A history that a limit or the user ended before it was read. Its verdict is undecided, for this reason.
     pub fn unread(reason: String) -> History {
         History { format: "unread", stopped: Some(reason), ..History::default() }
+    }
+
+    /// Adds a note about the whole history to its report.
+    #[doc(hidden)]
+    pub fn note(&mut self, what: &str) {
+        self.notes.add(what, 0);
     }
 
     /// The same clients and keys with other operations, none of them packed.

@@ -95,7 +95,7 @@ impl Model {
         Self::ALL[self as usize].0
     }
 
-    /// The levels at which it can be judged, the strictest first. Some models have an invariant instead.
+    /// The levels at which it can be judged, each before those that it implies. Some models have an invariant instead.
     pub fn levels(self) -> &'static [Level] {
         use {Level::*, Model::*};
         match self {
@@ -103,6 +103,8 @@ impl Model {
                 StrictSerializable,
                 Sequential,
                 Serializable,
+                StrongSnapshotIsolation,
+                StrongSessionSnapshotIsolation,
                 SnapshotIsolation,
                 ReadCommitted,
                 ReadUncommitted,
@@ -228,6 +230,10 @@ pub enum Level {
     ReadUncommitted,
     /// Reads may be stale, but the final reads show all updates.
     Eventual,
+    /// Snapshot isolation in which a snapshot has all transactions that had ended when its transaction started.
+    StrongSnapshotIsolation,
+    /// Snapshot isolation in which a snapshot has the earlier transactions of its client.
+    StrongSessionSnapshotIsolation,
 }
 
 impl Level {
@@ -241,6 +247,8 @@ impl Level {
         ("read-committed", Level::ReadCommitted),
         ("read-uncommitted", Level::ReadUncommitted),
         ("eventual", Level::Eventual),
+        ("strong-snapshot-isolation", Level::StrongSnapshotIsolation),
+        ("strong-session-snapshot-isolation", Level::StrongSessionSnapshotIsolation),
     ];
 
     /// Its name on the command line.
@@ -248,6 +256,23 @@ impl Level {
         Self::ALL[self as usize].0
     }
 
+    /// Whether transactions that have this isolation level also have the other one.
+    #[doc(hidden)]
+    pub fn implies(self, other: Level) -> bool {
+        use Level::*;
+        let next: &[Level] = match self {
+            StrictSerializable => &[Sequential, StrongSnapshotIsolation],
+            Sequential => &[Serializable, StrongSessionSnapshotIsolation],
+            StrongSnapshotIsolation => &[StrongSessionSnapshotIsolation],
+            Serializable | StrongSessionSnapshotIsolation => &[SnapshotIsolation],
+            SnapshotIsolation => &[ReadCommitted],
+            ReadCommitted => &[ReadUncommitted],
+            Linearizable | ReadUncommitted | Eventual => &[],
+        };
+        self == other || next.iter().any(|weaker| weaker.implies(other))
+    }
+
+    /// Whether each operation takes effect at one instant between its call and its return.
     pub(crate) fn is_real_time(self) -> bool {
         matches!(self, Level::Linearizable | Level::StrictSerializable)
     }

@@ -23,11 +23,32 @@ const DRAWN: usize = 20_000;
 ///
 /// If an operation or an option does not fit the model. The line is 0 for an option.
 pub fn judge(history: &History, options: &Options, watch: Watch<'_>) -> Result<Checked, Error> {
+    let options = &Options { test: options.test.with_log(&history.test), ..options.clone() };
     let model = options.model.unwrap_or_else(|| Model::guess(history));
-    let level = match history.stopped {
-        Some(_) => options.level.or(model.default_level()).unwrap_or(Level::Linearizable),
-        None => level(model, options)?,
-    };
+    if history.stopped.is_some() {
+        let level = options.level.or(model.default_level()).unwrap_or(Level::Linearizable);
+        return judge_at(history, options, model, level, watch);
+    }
+    let first = level(model, options)?;
+    let mut worst = judge_at(history, options, model, first, watch)?;
+    // A test can demand levels of which none implies the other, such as serializable and strong snapshot isolation.
+    let others = options.test.isolation.iter().filter(|one| one.level != first);
+    for other in others.filter(|_| options.level.is_none() && is_transactional(model)) {
+        if worst.verdict != Verdict::Broken {
+            let checked = judge_at(history, options, model, other.level, watch)?;
+            worst = if checked.verdict > worst.verdict { checked } else { worst };
+        }
+    }
+    Ok(worst)
+}
+
+fn judge_at(
+    history: &History,
+    options: &Options,
+    model: Model,
+    level: Level,
+    watch: Watch<'_>,
+) -> Result<Checked, Error> {
     let (progress, all) = (Progress::default(), &history.operations);
     let go_on = |ordered: u64| progress.ask(watch, ordered);
     let (notes, figures) = (RefCell::new(history.notes.clone()), RefCell::default());
@@ -40,7 +61,7 @@ pub fn judge(history: &History, options: &Options, watch: Watch<'_>) -> Result<C
         )),
         None => {
             check_verbs(history, model, options)?;
-            models::judge(&task)?
+            unless_interrupted(&task, models::judge(&task)?)
         }
     };
     match (found.verdict, progress.stopped()) {
@@ -49,6 +70,7 @@ pub fn judge(history: &History, options: &Options, watch: Watch<'_>) -> Result<C
         _ => {}
     }
     note_stored_level(&task);
+    note_stored_end(&task);
     let with = |test: fn(Status) -> bool| all.iter().filter(|one| test(one.status)).count() as u64;
     let cite = |indices: &[usize]| indices.iter().map(|at| cited(history, *at)).collect();
     Ok(Checked {
@@ -73,6 +95,21 @@ pub fn judge(history: &History, options: &Options, watch: Watch<'_>) -> Result<C
         notes: task.notes.take().0,
         figures: task.figures.take(),
     })
+}
+
+/// The last reads of a test that was interrupted early are no final reads, so what they lack may be only late.
+fn unless_interrupted(task: &Task<'_>, found: Finding) -> Finding {
+    let test = &task.options.test;
+    let needs_final_reads =
+        task.model == Model::Kafka || (task.level == Level::Eventual && task.model != Model::Queue);
+    let is_missing = |name: &String| name.starts_with("lost-") || name == "not-converged";
+    let may_be_late = found.verdict == Verdict::Broken && found.anomalies.iter().all(is_missing);
+    match test.is_interrupted && !test.has_recovered && needs_final_reads && may_be_late {
+        true => Finding::undecided(
+            "the test ended before its final reads, so an update that is missing may be lost or only late",
+        ),
+        false => found,
+    }
 }
 
 /// Says so if a broken history holds with an option that is often forgotten.
@@ -120,18 +157,36 @@ fn advise(task: &Task<'_>, found: &mut Finding) {
 
 fn note_stored_level(task: &Task<'_>) {
     let (level, test) = (task.level.name(), &task.options.test);
-    let what = match &test.isolation {
+    let names =
+        Vec::from_iter(test.isolation.iter().map(|one| format!("{:.60}", one.name))).join(" and ");
+    let what = match test.isolation.as_slice() {
         _ if task.options.level.is_some() => return,
         _ if task.level == Level::Eventual && test.is_eventual => {
             "the stored test allows stale reads".into()
         }
-        Some((_, name)) if is_transactional(task.model) && name != level => {
-            format!("the stored test demands {name:.60}, but only {level} is checked")
+        all if all.is_empty() || !is_transactional(task.model) => return,
+        all if all.iter().all(|one| one.is_exact) => format!("the stored test demands {names}"),
+        all if all.iter().all(|one| one.level == task.level) => {
+            format!("the stored test demands {names}, but only {level} is checked")
         }
-        Some(_) if is_transactional(task.model) => format!("the stored test demands {level}"),
-        _ => return,
+        _ => format!(
+            "the stored test demands {names}, but only the levels that they imply are checked"
+        ),
     };
     task.notes.borrow_mut().add(&format!("{what}; --level sets another level"), 0);
+}
+
+fn note_stored_end(task: &Task<'_>) {
+    let (test, mut notes) = (&task.options.test, task.notes.borrow_mut());
+    if test.is_interrupted {
+        notes.add(
+            "the log ends before the end of its test; only the logged operations are judged",
+            0,
+        );
+    }
+    if let Some(failure) = &test.failure {
+        notes.add(&format!("the stored test {failure}"), 0);
+    }
 }
 
 fn is_transactional(model: Model) -> bool {
@@ -160,11 +215,11 @@ fn level(model: Model, options: &Options) -> Result<Level, Error> {
     let refuse = |what: String| Err(Error::new(0, format!("the model {} {what}", model.name())));
     match (options.level, levels.first()) {
         (None, _) => {
-            let isolation = options.test.isolation.as_ref().filter(|_| is_transactional(model));
+            let isolation = options.test.isolation.first().filter(|_| is_transactional(model));
             let eventual = levels
                 .last()
                 .filter(|level| options.test.is_eventual && **level == Level::Eventual);
-            let stored = isolation.map(|(level, _)| level).or(eventual).copied();
+            let stored = isolation.map(|one| &one.level).or(eventual).copied();
             Ok(stored.or(model.default_level()).unwrap_or(Level::Linearizable))
         }
         (Some(_), None) => {

@@ -8,4 +8,5 @@ mod recorder;
 #[allow(dead_code)] // the other tests use the rest
 #[path = "../it/room.rs"]
 mod room;
+mod stores;
 mod verdicts;

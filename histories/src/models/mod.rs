@@ -107,11 +107,11 @@ impl Finding {
 type Rules<'a> = &'a dyn Fn(&[usize]) -> Option<Finding>;
 
 impl Task<'_> {
-    /// Whether a linearizable history has the level of the task. For sequential consistency, real time must show the
-    /// order of each client's operations, which a coarse clock does not.
+    /// Whether real time implies the order that the level demands. For the levels with sessions, it must show the order
+    /// of each client's operations, which a coarse clock does not.
     pub fn real_time_suffices(&self) -> bool {
         let mut ended = vec![0; self.history.clients.values.len()];
-        self.level != Level::Sequential
+        !matches!(self.level, Level::Sequential | Level::StrongSessionSnapshotIsolation)
             || self.history.operations.iter().all(|one| {
                 let before = ended[one.client as usize];
                 if one.ret() != NEVER {

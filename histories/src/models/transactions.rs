@@ -51,6 +51,10 @@ fn isolation(level: Level) -> serializable::Level {
         Level::Sequential => serializable::Level::StrongSessionSerializable,
         Level::Serializable => serializable::Level::Serializable,
         Level::SnapshotIsolation => serializable::Level::SnapshotIsolation,
+        Level::StrongSnapshotIsolation => serializable::Level::StrongSnapshotIsolation,
+        Level::StrongSessionSnapshotIsolation => {
+            serializable::Level::StrongSessionSnapshotIsolation
+        }
         Level::ReadCommitted => serializable::Level::ReadCommitted,
         Level::ReadUncommitted | Level::Eventual => serializable::Level::ReadUncommitted,
     }
@@ -64,14 +68,15 @@ fn transactions(task: &Task<'_>) -> Result<Option<Vec<Transaction>>, Error> {
     let numbers: Option<Vec<u32>> = numbers.collect();
     let (mut transactions, mut keys) =
         (Vec::with_capacity(history.operations.len()), Keys::default());
+    // A session has its order even where a coarse clock lets its transactions overlap.
+    let is_by_index = task.level == Level::Sequential || !task.real_time_suffices();
     for (one, index) in history.operations.iter().zip(0u64..) {
         if !task.spend(4) {
             return Ok(None);
         }
-        // A session has its order even where a coarse clock lets its transactions overlap.
-        let (call, ret) = match task.level {
-            Level::Sequential => (2 * index, 2 * index + 1),
-            _ => (one.call.into(), one.end.into()),
+        let (call, ret) = match is_by_index {
+            true => (2 * index, 2 * index + 1),
+            false => (one.call.into(), one.end.into()),
         };
         let [invoked, returned] = match history.has_times {
             true => one.times.map(|time| Time(time.abs_diff(first))),
@@ -161,6 +166,13 @@ fn serial_order(
         |value: Option<i64>| i64::from(values.number(&value.map_or(Value::Nil, Value::Int)));
     number(initial);
     let all = &task.history.operations;
+    // A serial order proves a strong form of snapshot isolation only if it keeps the same order.
+    let level = match task.level {
+        Level::StrongSnapshotIsolation => Level::StrictSerializable,
+        Level::StrongSessionSnapshotIsolation => Level::Sequential,
+        level => level,
+    };
+    let task = &Task { level, notes: Default::default(), figures: Default::default(), ..*task };
     search(task, Vec::new(), &mut |one| {
         let micros = transactions[all.partition_point(|other| other.call < one.call)].micros.iter();
         let steps = micros.filter(|step| step.written().is_some() || one.is_ok()).map(|step| {

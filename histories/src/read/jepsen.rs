@@ -3,7 +3,7 @@
 
 use super::pairing::{Event, Pairing};
 use super::records::{self, CUT_OFF, NO_EVENT};
-use super::{Format, Reader};
+use super::{Format, Reader, Test};
 use crate::Error;
 use crate::history::Status;
 use crate::value::{Value, is_nil};
@@ -19,6 +19,7 @@ pub(super) fn read<'t>(
 ) -> Result<(), Error> {
     let mut pairing = Pairing::default();
     if format == Format::JepsenText {
+        reader.history.test = Test::of_log(text);
         lines(text, &mut pairing, reader)?;
         return pairing.finish(reader);
     }
@@ -118,7 +119,11 @@ fn status(kind: &str, line: usize) -> Result<Option<Status>, Error> {
     }
 }
 
-fn lines<'t>(text: &'t str, pairing: &mut Pairing, reader: &mut Reader<'t>) -> Result<(), Error> {
+fn lines<'t>(
+    text: &'t str,
+    pairing: &mut Pairing<'t>,
+    reader: &mut Reader<'t>,
+) -> Result<(), Error> {
     let mut parser = Parser::new("");
     for (line, words) in (1..).zip(text.split_inclusive('\n')) {
         reader.go_on()?;

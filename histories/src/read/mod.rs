@@ -68,7 +68,7 @@ pub fn history(text: &str, reading: &Reading) -> Result<History, Error> {
 /// As for [`history`].
 pub fn history_while(text: &str, reading: &Reading, watch: Watch<'_>) -> Result<History, Error> {
     let text = text.trim_start_matches('\u{feff}');
-    let format = recognise(text)?;
+    let format = recognise(text)?.ok_or_else(|| without_operations(text))?;
     let mut clock = Clock::new(reading.time_unit);
     let mut sorts = false;
     // Most files need one pass. Others turn out to have another unit of time, or events out of order.
@@ -87,6 +87,12 @@ pub fn history_while(text: &str, reading: &Reading, watch: Watch<'_>) -> Result<
             (Err(error), None) => return Err(error),
         }
     }
+}
+
+/// Whether a text is certainly no history: it is empty, or only has the other lines of a log.
+#[doc(hidden)]
+pub fn lacks_operations(text: &str) -> bool {
+    matches!(recognise(text.trim_start_matches('\u{feff}')), Ok(None))
 }
 
 /// Reads the `operations.json` of all clients of an etcd robustness test, given their names and texts.
@@ -127,12 +133,12 @@ fn is_mismatch(error: Node<'_, '_>) -> bool {
     error.items().next().unwrap_or(error).raw() == "mismatch"
 }
 
-/// The format of the first line that is an event or an operation.
-fn recognise(text: &str) -> Result<Format, Error> {
+/// The format of the first line that is an event or an operation. None if there is no such line.
+fn recognise(text: &str) -> Result<Option<Format>, Error> {
     /// A damaged map can reach to the end of the file, so only a few are tried.
     const DAMAGED: usize = 20;
     let (mut parser, mut errors) = (Parser::new(text), Vec::new());
-    let (mut rest, mut may_be_edn) = (text, false);
+    let (mut rest, mut may_be_edn, mut has_ends) = (text, false, false);
     for (number, line) in (1..).zip(text.split_inclusive('\n')) {
         let start = line.trim_start_matches([' ', '\t', '[', '(']);
         let here = &rest[line.len() - start.len()..];
@@ -144,22 +150,31 @@ fn recognise(text: &str) -> Result<Format, Error> {
                 Ok(Some(map)) => match format_of(map, records::is_json(here)) {
                     // A console log starts with the settings of its test, which can have events without a process.
                     Some(Format::JepsenEdn) if map.get("process").is_none() => may_be_edn = true,
-                    Some(format) => return Ok(format),
+                    Some(format) => return Ok(Some(format)),
                     None => {}
                 },
                 other => errors.extend(other.err()),
             }
-        } else if columns(line).is_some_and(|[_, kind, ..]| kind == ":invoke") {
-            return Ok(Format::JepsenText);
+        } else if let Some([process, kind, ..]) = columns(line) {
+            if kind == ":invoke" {
+                return Ok(Some(Format::JepsenText));
+            }
+            has_ends |= matches!(kind, ":ok" | ":fail") && !process.starts_with(':');
         }
     }
-    if may_be_edn {
-        return Ok(Format::JepsenEdn);
+    match () {
+        () if has_ends => Ok(Some(Format::JepsenText)),
+        () if test::is_log(text) => Ok(None),
+        () if may_be_edn => Ok(Some(Format::JepsenEdn)),
+        () => errors.into_iter().next().map_or(Ok(None), Err),
     }
+}
+
+fn without_operations(text: &str) -> Error {
     let what = if text.trim().is_empty() { "the file is empty" } else { "no operation was found" };
     let expected = "expected events such as {:process 0, :type :invoke, :f :read}, or lines such as \
                     {\"client\":0,\"op\":\"write\",\"value\":1,\"start\":10,\"end\":20}";
-    Err(errors.into_iter().next().unwrap_or_else(|| Error::new(1, format!("{what}; {expected}"))))
+    Error::new(1, format!("{what}; {expected}"))
 }
 
 fn format_of(map: Node<'_, '_>, is_json: bool) -> Option<Format> {

@@ -1,10 +1,15 @@
-//! Joins the call and the end of each operation. A process runs one operation at a time.
+//! Joins the call and the end of each operation. A process runs one operation at a time. In a history without any
+//! call, each operation starts directly before its end.
 
 use super::{Name, Reader};
 use crate::Error;
 use crate::history::{Fault, History, NEVER, Operation, Status, Verb};
 use crate::value::{Numbering, Value};
 use std::mem::take;
+
+const ONLY_ENDS: &str = "the history has only completions, so it is judged as sequential: each operation starts \
+                         after the one before it has ended";
+const NO_CALL: &str = "ignored an `info` event without a call";
 
 /// A call, the end of an operation, or a fault.
 #[derive(Default)]
@@ -22,8 +27,22 @@ pub struct Event<'t> {
     pub is_final: bool,
 }
 
+/// Whether a history has calls.
 #[derive(Default)]
-pub struct Pairing {
+enum Calls {
+    /// So far it has only `info` events, which decide nothing.
+    #[default]
+    Open,
+    Some,
+    /// It has none so far. If one follows, the first end lacks its call, which is this error.
+    None(Error),
+}
+
+#[derive(Default)]
+pub struct Pairing<'t> {
+    calls: Calls,
+    /// The `info` events that wait while `calls` is open.
+    waiting: Vec<(Event<'t>, Name, usize)>,
     /// For each client: its unfinished operation.
     open: Vec<Option<usize>>,
     place: u32,
@@ -36,12 +55,8 @@ pub struct Pairing {
     has_plain: bool,
 }
 
-impl Pairing {
-    pub(super) fn take<'t>(
-        &mut self,
-        event: Event<'t>,
-        reader: &mut Reader<'t>,
-    ) -> Result<(), Error> {
+impl<'t> Pairing<'t> {
+    pub(super) fn take(&mut self, event: Event<'t>, reader: &mut Reader<'t>) -> Result<(), Error> {
         self.place += 1;
         if matches!(event.process.text(), "nemesis" | ":nemesis") {
             self.fault(&event, &mut reader.history);
@@ -58,8 +73,11 @@ impl Pairing {
         }
         reader.history.has_times &= event.time.is_some();
         let name = reader.name(if event.f.is_empty() { guess(&event.value) } else { event.f });
+        if event.status.is_none() && !matches!(self.calls, Calls::Some) {
+            self.expect_calls(&mut reader.history)?;
+        }
         if name.is_ignored {
-            if event.status.is_none() {
+            if event.status.is_none() || !matches!(self.calls, Calls::Some) {
                 reader.note_ignored(name, event.line);
             }
             return Ok(());
@@ -68,10 +86,62 @@ impl Pairing {
         if client == self.open.len() {
             self.open.push(None);
         }
-        match event.status {
-            None => self.call(event, name, client, &mut reader.history),
-            Some(_) => self.end(event, name, client, &mut reader.history),
+        let history = &mut reader.history;
+        match (event.status, &self.calls) {
+            (None, _) => self.call(event, name, client, history),
+            (_, Calls::Some) => self.end(event, name, client, history),
+            (_, Calls::None(_)) => self.call_and_end(event, name, client, history),
+            (Some(Status::Unknown), Calls::Open) => {
+                self.waiting.push((event, name, client));
+                Ok(())
+            }
+            (_, Calls::Open) => {
+                self.calls = Calls::None(without_call(&event, name, history));
+                history.notes.add(ONLY_ENDS, 0);
+                let mut all = take(&mut self.waiting).into_iter().chain([(event, name, client)]);
+                all.try_for_each(|(event, name, client)| {
+                    self.call_and_end(event, name, client, history)
+                })
+            }
         }
+    }
+
+    /// From here on, each end needs its call.
+    fn expect_calls(&mut self, history: &mut History) -> Result<(), Error> {
+        self.waiting.drain(..).for_each(|(event, ..)| history.notes.add(NO_CALL, event.line));
+        match std::mem::replace(&mut self.calls, Calls::Some) {
+            Calls::None(error) => Err(error),
+            _ => Ok(()),
+        }
+    }
+
+    /// Takes an end of a history without calls.
+    fn call_and_end(
+        &mut self,
+        event: Event<'_>,
+        name: Name,
+        client: usize,
+        history: &mut History,
+    ) -> Result<(), Error> {
+        let missing = match name.verb {
+            Verb::Echo => "what was sent; expected its `invoke` before",
+            verb if event.f.is_empty() && verb != Verb::Txn => "the operation; expected an `f`",
+            _ => "",
+        };
+        if !missing.is_empty() {
+            let message = format!("without a call, this event does not show {missing}");
+            return Err(Error::new(event.line as usize, message));
+        }
+        // The result of a read does not show whether it has a key, as its call would.
+        self.has_tuples |=
+            matches!(name.verb, Verb::Write | Verb::Append | Verb::Add | Verb::Enqueue)
+                && event.value.items().len() == 2;
+        let (process, key, value) = (event.process.clone(), event.key.clone(), event.value.clone());
+        self.call(Event { process, key, value, ..event }, name, client, history)?;
+        self.place += 1;
+        self.end(event, name, client, history)?;
+        self.place += 1;
+        Ok(())
     }
 
     fn fault(&self, event: &Event<'_>, history: &mut History) {
@@ -146,14 +216,10 @@ impl Pairing {
             |at: &mut usize| event.f.is_empty() || history.operations[*at].name == name.number;
         let Some(index) = self.open[client].take_if(fits) else {
             if event.status == Some(Status::Unknown) {
-                history.notes.add("ignored an `info` event without a call", event.line);
+                history.notes.add(NO_CALL, event.line);
                 return Ok(());
             }
-            let (process, name) = (event.process, history.names.value(name.number));
-            let message = format!(
-                "process {process} ends {name} without a call; expected its `invoke` before"
-            );
-            return Err(Error::new(event.line as usize, message));
+            return Err(without_call(&event, name, history));
         };
         let one = &mut history.operations[index];
         one.status = match event.status.unwrap_or_default() {
@@ -166,12 +232,19 @@ impl Pairing {
         if complete(one, event.value) {
             history.notes.add("took the value of an `ok` that differs from its call", event.line);
         }
+        let is_bare_poll = |step: &Value| matches!(step.items(), [name] if name.text() == "poll");
+        history.unstored += usize::from(
+            matches!(one.verb, Verb::Poll | Verb::Txn)
+                && one.is_ok()
+                && one.value.items().iter().any(is_bare_poll),
+        );
         history.pack(index);
         Ok(())
     }
 
     pub(super) fn finish(self, reader: &mut Reader<'_>) -> Result<(), Error> {
         let history = &mut reader.history;
+        self.waiting.iter().for_each(|(event, ..)| history.notes.add(NO_CALL, event.line));
         // Without indices, the file may consist of the logs of several clients, one after another.
         let backwards = self.backwards.filter(|_| history.has_times && !reader.has_indices);
         reader.orders_by_time = backwards.is_some();
@@ -185,10 +258,20 @@ impl Pairing {
                 .add("the events are not in the order of their times, and were sorted", line);
         }
         if self.has_tuples && !self.has_plain {
+            if matches!(self.calls, Calls::None(_)) {
+                history.notes.add("all values are pairs, and were read as [key value]", 0);
+            }
             split_keys(history)?;
         }
         Ok(())
     }
+}
+
+fn without_call(event: &Event<'_>, name: Name, history: &History) -> Error {
+    let (process, name) = (&event.process, history.names.value(name.number));
+    let message =
+        format!("process {process} ends {name} without a call; expected its `invoke` before");
+    Error::new(event.line as usize, message)
 }
 
 /// Gives an operation the value of its end, as Knossos does. Returns whether that contradicts its call.

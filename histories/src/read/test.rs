@@ -8,12 +8,32 @@ use results::outcome::Verdict;
 /// What a stored test demanded. Each part counts only for the models that have it, and only if no option sets it.
 #[derive(Clone, Debug, Default)]
 pub struct Test {
-    /// The isolation level, and the name that the test gave it.
-    pub(crate) isolation: Option<(Level, String)>,
+    /// The consistency models that no other one of the test implies.
+    pub(crate) isolation: Vec<Isolation>,
     pub(crate) is_eventual: bool,
     pub(crate) total: Option<i64>,
     pub(crate) allows_negative: bool,
+    pub(crate) has_results: bool,
+    /// How the test failed, if the verdict of its workload does not say all of it.
+    pub(crate) failure: Option<String>,
+    /// Whether its log ends before its operations do.
+    pub(crate) is_interrupted: bool,
+    /// Whether its log has operations after the pause before the final reads.
+    pub(crate) has_recovered: bool,
 }
+
+/// A consistency model of Elle.
+#[derive(Clone, Debug)]
+pub(crate) struct Isolation {
+    pub name: String,
+    /// The strictest level that it implies.
+    pub level: Level,
+    /// Whether this level is the model itself.
+    pub is_exact: bool,
+}
+
+/// The keys under which results have the verdict of the workload.
+const WORKLOAD: [&str; 4] = ["workload", "linear", "linearizable", "indep"];
 
 /// The workloads of Maelstrom that allow stale reads, and results that only checkers of this kind report.
 const EVENTUAL: [&str; 4] = ["broadcast", "g-set", "g-counter", "pn-counter"];
@@ -30,11 +50,13 @@ impl Test {
             .chain([&models])
             .map(Value::text)
             .filter(|model| !model.is_empty());
+        let all: Vec<Isolation> = models.map(Isolation::named).collect();
+        let is_implied = |one: &Isolation| {
+            all.iter().any(|other| other.level != one.level && other.level.implies(one.level))
+        };
         let is_eventual = |name: &str| EVENTUAL.contains(&name);
         Test {
-            isolation: models
-                .map(|model| (implied(model), model.to_owned()))
-                .min_by_key(|(level, _)| *level as u8),
+            isolation: all.iter().filter(|one| !is_implied(one)).cloned().collect(),
             is_eventual: is_eventual(name)
                 || setting(log, ":workload").is_some_and(|workload| is_eventual(workload.text()))
                 || (EVENTUAL_RESULTS.iter().any(|key| results.contains(key))
@@ -42,7 +64,73 @@ impl Test {
             total: setting(log, ":total-amount").and_then(|total| total.int()),
             allows_negative: setting(log, ":negative-balances?")
                 .is_some_and(|allows| allows.text() == "true"),
+            has_results: !results.trim().is_empty(),
+            failure: failure(results),
+            ..Test::default()
         }
+    }
+
+    /// What a log says about its own test: it starts with the settings, and ends with the results.
+    pub(super) fn of_log(log: &str) -> Test {
+        let start = (SETTINGS..log.len()).find_map(|end| log.get(..end)).unwrap_or(log);
+        if !is_log(start) {
+            return Test::default();
+        }
+        let end = log.rsplit_once("Analysis complete").map_or("", |(_, end)| end);
+        // Each line of `jepsen.log` has `{GMT}` before the name of its logger.
+        let results = end
+            .split_once("jepsen.core")
+            .and_then(|(_, rest)| rest.find('{').map(|at| &rest[at..]));
+        Test {
+            is_interrupted: !log.contains("Run complete"),
+            has_recovered: (log.rsplit_once("Waiting for recovery"))
+                .is_some_and(|(_, rest)| rest.contains(":invoke")),
+            ..Test::new("", start, results.unwrap_or_default())
+        }
+    }
+
+    /// Adds what the log that holds the history says about the test.
+    pub(crate) fn with_log(&self, log: &Test) -> Test {
+        let judged = if self.has_results { self } else { log };
+        Test {
+            isolation: if self.isolation.is_empty() { log } else { self }.isolation.clone(),
+            is_eventual: self.is_eventual || log.is_eventual,
+            total: self.total.or(log.total),
+            allows_negative: self.allows_negative || log.allows_negative,
+            has_results: judged.has_results,
+            failure: judged.failure.clone(),
+            is_interrupted: log.is_interrupted && !judged.has_results,
+            has_recovered: log.has_recovered,
+        }
+    }
+}
+
+/// The settings of a test are within this many bytes from the start of its log.
+const SETTINGS: usize = 1 << 20;
+
+/// Whether a text is the log of a test of Jepsen.
+pub(super) fn is_log(text: &str) -> bool {
+    text.contains("Running test:")
+}
+
+/// Names the parts of the results that are invalid, unless the workload is the only one.
+fn failure(results: &str) -> Option<String> {
+    let mut parser = Parser::new(results.trim_start_matches('\u{feff}'));
+    let all = parser.value().ok()??;
+    let has_failed = |part: Node<'_, '_>| {
+        part.get("valid?").is_some_and(|valid| matches!(valid.raw(), "false" | "unknown"))
+    };
+    let failed = all.pairs().filter(|(_, part)| has_failed(*part)).map(|(name, _)| name.raw());
+    let (workloads, others): (Vec<&str>, Vec<&str>) =
+        failed.partition(|name| WORKLOAD.contains(name));
+    let others: Vec<String> = others.iter().map(|name| format!("`:{name:.60}`")).collect();
+    match (workloads.is_empty(), others.join(", ")) {
+        _ if !has_failed(all) => None,
+        (true, others) if others.is_empty() => (recorded_verdict(results).ok()? == Verdict::Holds)
+            .then(|| "failed outside of its workload".into()),
+        (false, others) if others.is_empty() => None,
+        (true, others) => Some(format!("failed, in {others}")),
+        (false, others) => Some(format!("also failed in {others}")),
     }
 }
 
@@ -62,16 +150,24 @@ fn setting(log: &str, key: &str) -> Option<Value> {
     })
 }
 
-/// The strictest level that a consistency model of Elle implies.
-fn implied(model: &str) -> Level {
-    match model.to_lowercase().as_str() {
-        "strict-serializable" | "strong-serializable" | "linearizable" => Level::StrictSerializable,
-        "strong-session-serializable" => Level::Sequential,
-        "serializable" | "repeatable-read" | "conflict-serializable" => Level::Serializable,
-        "parallel-snapshot-isolation" => Level::ReadCommitted,
-        other if other.ends_with("snapshot-isolation") => Level::SnapshotIsolation,
-        other if other.ends_with("read-uncommitted") => Level::ReadUncommitted,
-        _ => Level::ReadCommitted,
+impl Isolation {
+    fn named(name: &str) -> Isolation {
+        let (level, is_exact) = match name.to_lowercase().as_str() {
+            "strict-serializable" | "strong-serializable" | "linearizable" => {
+                (Level::StrictSerializable, true)
+            }
+            "strong-session-serializable" => (Level::Sequential, true),
+            "serializable" | "conflict-serializable" => (Level::Serializable, true),
+            "repeatable-read" => (Level::Serializable, false),
+            "strong-snapshot-isolation" => (Level::StrongSnapshotIsolation, true),
+            "strong-session-snapshot-isolation" => (Level::StrongSessionSnapshotIsolation, true),
+            "snapshot-isolation" => (Level::SnapshotIsolation, true),
+            other if other.ends_with("read-uncommitted") => {
+                (Level::ReadUncommitted, other == "read-uncommitted")
+            }
+            other => (Level::ReadCommitted, other == "read-committed"),
+        };
+        Isolation { name: name.into(), level, is_exact }
     }
 }
 
@@ -84,8 +180,7 @@ fn implied(model: &str) -> Level {
 pub fn recorded_verdict(results: &str) -> Result<Verdict, Error> {
     let mut parser = Parser::new(results.trim_start_matches('\u{feff}'));
     let valid = parser.value()?.and_then(|all| {
-        let parts = ["workload", "linear", "linearizable", "indep"];
-        parts.iter().find_map(|part| all.get(part)?.get("valid?")).or(all.get("valid?"))
+        WORKLOAD.iter().find_map(|part| all.get(part)?.get("valid?")).or(all.get("valid?"))
     });
     match valid.map(Node::raw) {
         Some("true") => Ok(Verdict::Holds),

@@ -1,9 +1,11 @@
 //! Tests of the readers and the models.
 
+mod completions;
 mod models;
 mod oracle;
 mod reading;
 mod sizes;
+mod snapshots;
 
 use histories::read::{self, Reading};
 use histories::{Checked, Error, Options};

@@ -235,6 +235,22 @@ fn etcd_is_judged_with_its_revisions() {
 }
 
 #[test]
+fn a_poll_without_a_stored_result_proves_nothing() {
+    let sends = "send [[:send 0 [0 :a]]]; send [[:send 0 [1 :b]]]; send [[:send 0 [2 :c]]]";
+    for (rest, verdict) in [
+        ("assign [0]; poll [[:poll]]", Unknown),
+        ("poll [[:poll {0 [[0 :a]]}]]; poll [[:poll]]; poll [[:poll {0 [[2 :c]]}]]", Unknown),
+        ("assign [0]; poll [[:poll]]; poll [[:poll {}]]", Unknown),
+        ("poll [[:poll {0 [[0 :a] [1 :b] [2 :c]]}]]; poll [[:poll]]", Unknown),
+        ("poll [[:poll]]; poll [[:poll {0 [[0 :a] [2 :c]]}]]", Broken),
+    ] {
+        let text = serial(&format!("{sends}; {rest}")).replace(":client ", ":client 0 :turn ");
+        let checked = judged(&text.replace(":op :assign", ":final true :op :assign"));
+        assert_eq!(checked.verdict, verdict, "{rest}");
+    }
+}
+
+#[test]
 fn logs_name_their_anomalies() {
     let sends = "send [[:send 0 [0 :a]]]; send [[:send 0 [1 :b]]]; send [[:send 0 [2 :c]]]";
     let all = "poll [[:poll {0 [[0 :a] [1 :b] [2 :c]]}]]";

@@ -1,6 +1,7 @@
 //! `check`: judges the histories that real systems recorded.
 
 mod input;
+mod store;
 
 use super::{App, Exit};
 use crate::cli::args::Check;

@@ -2,6 +2,7 @@
 //! anomalies and their names are those of Jepsen's test of Kafka. The isolation of transactions is not checked.
 
 mod steps;
+mod unstored;
 
 use super::{Finding, Task};
 use crate::Error;
@@ -28,13 +29,14 @@ struct Logs<'h> {
     /// The sends of each key and message.
     sends: FxHashMap<(u32, u32), Vec<usize>>,
     slots: BTreeMap<(u32, i64), Slot>,
+    /// The last end of a poll whose result is not stored, or 0.
+    unstored_until: u32,
     /// The first violation of each name.
     found: Vec<Finding>,
 }
 
 pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
-    let (names, steps_of, sends, slots, found) = Default::default();
-    let mut logs = Logs { history: task.history, names, steps: steps_of, sends, slots, found };
+    let mut logs = Logs::new(task.history);
     for (index, one) in task.history.operations.iter().enumerate() {
         let steps = steps(task.history, one, &mut logs.names)?;
         if !task.spend(steps.len()) {
@@ -44,6 +46,10 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
             if let Step::Send { key, message, .. } = step {
                 logs.sends.entry((*key, *message)).or_default().push(index);
             }
+        }
+        if steps.contains(&Step::Unstored) {
+            logs.unstored_until = logs.unstored_until.max(one.end);
+            task.notes.borrow_mut().add("the result of a poll is not stored", one.end_line);
         }
         logs.steps.push(steps);
     }
@@ -55,6 +61,10 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     let anomalies = logs.found.iter().flat_map(|found| found.anomalies.clone()).collect();
     Ok(match logs.found.into_iter().next() {
         Some(first) => Finding { anomalies, ..first },
+        None if logs.unstored_until > 0 => Finding::undecided(
+            "some polls succeeded, but the file does not have their results. Maelstrom stores the results of its \
+             final polls only in history.txt and jepsen.log: put one of them beside history.edn",
+        ),
         None if unseen > 0 => Finding::undecided(
             "some acknowledged messages were never polled, and may be lost or only late. End the test by polling \
              each log from its start. Only EDN and JSON can mark these final polls",
@@ -64,7 +74,18 @@ pub fn judge(task: &Task<'_>) -> Result<Finding, Error> {
     })
 }
 
-impl Logs<'_> {
+impl<'h> Logs<'h> {
+    fn new(history: &'h History) -> Self {
+        let (names, steps, sends, slots, found) = Default::default();
+        Logs { history, names, steps, sends, slots, unstored_until: 0, found }
+    }
+
+    /// Whether it is certain that no poll returned this message.
+    fn is_missed(&self, slot: &Slot) -> bool {
+        slot.polled_by.is_none()
+            && self.unstored_until < self.history.operations[slot.shown_by].call
+    }
+
     fn report(&mut self, name: &str, conflict: &[usize], why: impl FnOnce(&Self) -> String) {
         if self.found.iter().all(|found| found.anomalies[0] != name) {
             self.found.push(Finding::anomaly(name, conflict.into(), why(self)));
@@ -143,7 +164,7 @@ impl Logs<'_> {
         for (&(key, offset), slot) in self.slots.iter().rev() {
             match (slot.polled_by, later) {
                 (Some(poll), _) => later = Some((key, poll)),
-                (None, Some((same, poll))) if same == key => {
+                (None, Some((same, poll))) if same == key && self.is_missed(slot) => {
                     lost += 1;
                     first = Some((key, offset, slot.shown_by, poll));
                 }
@@ -183,6 +204,9 @@ impl Logs<'_> {
                 client.polled.clear();
             }
             for step in &steps {
+                if *step == Step::Unstored {
+                    client.polled.clear();
+                }
                 let lasts = if step.is_poll() { &mut client.polled } else { &mut client.sent };
                 for Record { key, offset, .. } in step.records() {
                     if let Some(before) = lasts.insert(key, (offset, index)) {
@@ -235,7 +259,7 @@ impl Logs<'_> {
         let (history, all) = (self.history, &self.history.operations);
         let Some(Rereading { assign, last_poll: Some(poll) }) = client.rereads else { return };
         let is_unseen = |((key, _), slot): &(&(u32, i64), &Slot)| {
-            slot.polled_by.is_none()
+            self.is_missed(slot)
                 && client.keys.contains(key)
                 && all[slot.shown_by].end < all[assign].call
         };

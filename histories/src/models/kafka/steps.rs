@@ -6,13 +6,14 @@ use crate::history::{History, Operation, Verb};
 use crate::value::{Numbering, Value};
 
 /// A message in a log.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 pub struct Record {
     pub key: u32,
     pub offset: i64,
     pub message: u32,
 }
 
+#[derive(PartialEq)]
 pub enum Step {
     /// The offset is known only if the send has finished.
     Send {
@@ -21,11 +22,13 @@ pub enum Step {
         message: u32,
     },
     Poll(Vec<Record>),
+    /// A poll that succeeded, but whose result is not in the file.
+    Unstored,
 }
 
 impl Step {
     pub fn is_poll(&self) -> bool {
-        matches!(self, Step::Poll(_))
+        matches!(self, Step::Poll(_) | Step::Unstored)
     }
 
     /// The messages whose offsets it shows.
@@ -35,6 +38,7 @@ impl Step {
                 (offset.map(|offset| Record { key, offset, message }), &[][..])
             }
             Step::Poll(ref records) => (None, records.as_slice()),
+            Step::Unstored => (None, &[][..]),
         };
         sent.into_iter().chain(polled.iter().copied())
     }
@@ -72,6 +76,7 @@ fn step(one: &Operation, step: &Value, names: &mut Numbering) -> Option<Step> {
     let (name, rest) = step.items().split_first()?;
     match (Verb::named(name.text()), rest) {
         (Verb::Send, [key, value]) => send(one, key, value, names),
+        (Verb::Poll, []) if one.is_ok() => Some(Step::Unstored),
         (Verb::Poll, [] | [Value::Nil]) => Some(Step::Poll(Vec::new())),
         (Verb::Poll, [Value::Map(logs)]) => poll(one, logs, names),
         _ => None,

@@ -72,7 +72,7 @@ impl Oracle {
         left.iter().enumerate().any(|(at, one)| {
             let next = [0, 1, 2].map(|key| [now[key].clone(), one.all_writes(key)].concat());
             !left.iter().any(|other| self.precedes(other, one))
-                && self.can_commit(one, states)
+                && self.can_commit(one, order, states)
                 && self.has_order(
                     &[order, &[one]].concat(),
                     &[states, &[next]].concat(),
@@ -84,8 +84,10 @@ impl Oracle {
     fn precedes(&self, one: &Txn, other: &Txn) -> bool {
         one.status == "ok"
             && match self.level {
-                Level::StrictSerializable => one.when.end < other.when.start,
-                Level::Sequential => {
+                Level::StrictSerializable | Level::StrongSnapshotIsolation => {
+                    one.when.end < other.when.start
+                }
+                Level::Sequential | Level::StrongSessionSnapshotIsolation => {
                     one.client == other.client && one.when.start < other.when.start
                 }
                 _ => false,
@@ -97,13 +99,18 @@ impl Oracle {
         if self.has_lists { all == seen } else { all.last() == seen.last() }
     }
 
-    fn can_commit(&self, one: &Txn, states: &[State]) -> bool {
+    fn can_commit(&self, one: &Txn, order: &[&Txn], states: &[State]) -> bool {
         let now = &states[states.len() - 1];
         let reads_from =
             |state: &State| one.all_reads(|key, seen, own| self.shows(&state[key], own, seen));
+        // The snapshot has all transactions that must come first.
+        let oldest =
+            order.iter().rposition(|other| self.precedes(other, one)).map_or(0, |at| at + 1);
         match self.level {
             // The first committer wins: no other transaction has written one of its keys since its snapshot.
-            Level::SnapshotIsolation => states.iter().any(|snapshot| {
+            Level::SnapshotIsolation
+            | Level::StrongSessionSnapshotIsolation
+            | Level::StrongSnapshotIsolation => states[oldest..].iter().any(|snapshot| {
                 reads_from(snapshot)
                     && (0..3).all(|key| one.all_writes(key).is_empty() || snapshot[key] == now[key])
             }),

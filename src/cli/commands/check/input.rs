@@ -1,37 +1,24 @@
 //! Finds the histories in files and folders, and reads them.
 
+use super::store::{self, LOG, STORED, Store, Stored, stored};
 use crate::cli::files;
-use histories::read::{self, MOST_BYTES, Reading, Test};
+use histories::read::{self, MOST_BYTES, Reading};
 use histories::{Error, History, Watch};
-use sim_core::outcome::Verdict;
 use std::cell::Cell;
 use std::fs;
-use std::io::Read;
 use std::path::{Path, PathBuf};
 
-/// The histories in the folder of a Jepsen test, the most exact first.
-const STORED: [&str; 4] = ["history.edn", "history.jsonl", "history.json", "history.txt"];
 /// The file of each client in an etcd robustness test.
 const OPERATIONS: &str = "operations.json";
 /// How many levels of folders are searched.
 const DEEPEST: usize = 4;
-
-/// The settings of a test are within this many bytes from the start of its log.
-const SETTINGS: u64 = 1 << 20;
-
-/// What a test stored beside its history.
-#[derive(Default)]
-pub struct Stored {
-    pub test: Test,
-    pub verdict: Option<Result<Verdict, String>>,
-}
 
 /// One history.
 #[derive(PartialEq)]
 pub enum Input {
     File(PathBuf),
     /// The history in the folder of a Jepsen or Maelstrom test.
-    Store(PathBuf),
+    Store(Store),
     /// The folder of an etcd robustness test, and the files of its clients.
     Etcd(PathBuf, Vec<PathBuf>),
     /// A folder without any history.
@@ -47,9 +34,9 @@ pub fn find(paths: &[PathBuf]) -> Vec<Input> {
         let folder = path.ancestors().nth(2).filter(|_| is_part).unwrap_or(path);
         let folder = if is_part && folder.as_os_str().is_empty() { Path::new(".") } else { folder };
         if !folder.is_dir() {
-            let is_stored = STORED.iter().any(|name| starts(path, name));
+            let is_stored = STORED.iter().chain([&LOG]).any(|name| starts(path, name));
             inputs.push(if is_stored {
-                Input::Store(path.clone())
+                Input::Store(Store::of_file(path))
             } else {
                 Input::File(path.clone())
             });
@@ -72,17 +59,9 @@ fn is_client(folder: &Path) -> bool {
     starts(folder, "client-")
 }
 
-/// The file with this name, plain or compressed.
-fn stored(folder: &Path, name: &str) -> Option<PathBuf> {
-    ["", ".gz", ".zst"]
-        .iter()
-        .map(|end| folder.join(format!("{name}{end}")))
-        .find(|path| path.is_file())
-}
-
 fn in_folder(folder: &Path, depth: usize) -> Vec<Input> {
-    if let Some(history) = STORED.iter().find_map(|name| stored(folder, name)) {
-        return vec![Input::Store(history)];
+    if let Some(store) = Store::of_folder(folder) {
+        return vec![Input::Store(store)];
     }
     // Links such as `latest` would repeat a test.
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
@@ -91,18 +70,25 @@ fn in_folder(folder: &Path, depth: usize) -> Vec<Input> {
     let mut folders: Vec<PathBuf> = folders.map(|entry| entry.path()).collect();
     folders.sort();
     let clients = folders.iter().filter(|folder| is_client(folder));
-    match clients.filter_map(|client| stored(client, OPERATIONS)).collect::<Vec<_>>() {
-        none if none.is_empty() => {
-            folders.iter().flat_map(|one| in_folder(one, depth - 1)).collect()
-        }
-        files => vec![Input::Etcd(folder.into(), files)],
+    let files: Vec<PathBuf> = clients.filter_map(|client| stored(client, OPERATIONS)).collect();
+    if !files.is_empty() {
+        return vec![Input::Etcd(folder.into(), files)];
     }
+    let mut found: Vec<Input> = folders.iter().flat_map(|one| in_folder(one, depth - 1)).collect();
+    // A test that was interrupted leaves only its log. A log above other tests is a copy of one of theirs.
+    if found.is_empty() {
+        let log = stored(folder, LOG).filter(|log| !store::lacks_operations(log));
+        found.extend(log.map(|log| Input::Store(Store::of_file(&log))));
+    }
+    found
 }
 
 impl Input {
     pub fn name(&self) -> String {
-        let (Input::File(path) | Input::Store(path) | Input::Etcd(path, _) | Input::Empty(path)) =
-            self;
+        let (Input::File(path)
+        | Input::Store(Store { history: path, .. })
+        | Input::Etcd(path, _)
+        | Input::Empty(path)) = self;
         if files::is_standard(path) { "standard input".into() } else { path.display().to_string() }
     }
 
@@ -119,11 +105,13 @@ impl Input {
         watch: Watch<'_>,
         text: &dyn Fn(&Path) -> Result<String, String>,
     ) -> Result<History, String> {
+        let file = |path: &Path| {
+            read::history_while(&text(path)?, reading, watch)
+                .map_err(|error| located(&self.name(), &error))
+        };
         match self {
-            Input::File(path) | Input::Store(path) => {
-                read::history_while(&text(path)?, reading, watch)
-                    .map_err(|error| located(&self.name(), &error))
-            }
+            Input::File(path) => file(path),
+            Input::Store(store) => store.read(&file),
             Input::Etcd(folder, paths) => {
                 let name =
                     |path: &Path| path.strip_prefix(folder).unwrap_or(path).display().to_string();
@@ -133,8 +121,8 @@ impl Input {
                     .map_err(|(name, error)| located(&folder.join(name).to_string_lossy(), &error))
             }
             Input::Empty(_) => Err(format!(
-                "{}: this folder has no test; expected {} or client-*/{OPERATIONS} in it. Name other \
-                 files directly",
+                "{}: this folder has no test; expected {}, a {LOG} with operations, or client-*/{OPERATIONS} in \
+                 it. Name other files directly",
                 self.name(),
                 STORED.join(", "),
             )),
@@ -142,27 +130,12 @@ impl Input {
     }
 
     pub fn stored(&self) -> Stored {
-        let Input::Store(history) = self else { return Stored::default() };
-        let folder = history.parent().unwrap_or(history);
-        let results = stored(folder, "results.edn").map(|path| (text(&path, &|| true), path));
-        let mut log = Vec::new();
-        // Without a log, the other sources are used.
-        let _ = fs::File::open(folder.join("jepsen.log"))
-            .and_then(|file| file.take(SETTINGS).read_to_end(&mut log));
-        // A test is stored as NAME/TIME, and `latest` is a link.
-        let real = Path::new(".").join(folder).canonicalize().unwrap_or_default();
-        let name = real.parent().and_then(Path::file_name).unwrap_or_default().to_string_lossy();
-        let summary =
-            results.as_ref().and_then(|(text, _)| text.as_deref().ok()).unwrap_or_default();
-        let test = Test::new(&name, &String::from_utf8_lossy(&log), summary);
-        let verdict = results.map(|(text, path)| {
-            read::recorded_verdict(&text?).map_err(|error| located(&path.to_string_lossy(), &error))
-        });
-        Stored { test, verdict }
+        let Input::Store(store) = self else { return Stored::default() };
+        store.stored()
     }
 }
 
-fn text(path: &Path, go_on: &dyn Fn() -> bool) -> Result<String, String> {
+pub fn text(path: &Path, go_on: &dyn Fn() -> bool) -> Result<String, String> {
     let bytes = files::read_while(path, MOST_BYTES, go_on);
     let text = bytes.and_then(|bytes| read::decode_while(bytes, go_on));
     text.map_err(|why| format!("cannot read {}: {why}", path.display()))
