@@ -38,7 +38,7 @@ const COMMITS: &str = "committed-offsets";
 const EACH_KIND: &str = "each-kind-served";
 
 /// The properties of histories, with the names that `splitbrain check` has for them.
-const JUDGED: [(&str, &str); 11] = [
+const JUDGED: [(&str, &str); 13] = [
     ("same-value", "an echo returns what it was sent"),
     ("no-duplicates", "no two requests get the same id"),
     (
@@ -62,6 +62,14 @@ const JUDGED: [(&str, &str); 11] = [
     ),
     ("read-committed", "transactions read only committed data"),
     ("read-uncommitted", "the writes of different transactions are not interleaved"),
+    (
+        "strong-snapshot-isolation",
+        "snapshot isolation in which each snapshot has all transactions that had ended before",
+    ),
+    (
+        "strong-session-snapshot-isolation",
+        "snapshot isolation in which each snapshot has the earlier transactions of its client",
+    ),
 ];
 
 /// All promises that do not belong to the service itself.

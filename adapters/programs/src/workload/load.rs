@@ -61,21 +61,8 @@ impl Workload {
     }
 }
 
-/// What transactions must guarantee. The strictest one is first.
-#[derive(
-    Clone,
-    Copy,
-    Debug,
-    Default,
-    PartialEq,
-    Eq,
-    PartialOrd,
-    Ord,
-    Hash,
-    Serialize,
-    Deserialize,
-    JsonSchema,
-)]
+/// What transactions must guarantee.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 #[allow(missing_docs)] // the promises describe them
 pub enum Consistency {
@@ -86,22 +73,47 @@ pub enum Consistency {
     SnapshotIsolation,
     ReadCommitted,
     ReadUncommitted,
+    StrongSnapshotIsolation,
+    StrongSessionSnapshotIsolation,
+}
+
+/// Each one is less than those that it implies. A greater one need not be implied.
+impl Ord for Consistency {
+    fn cmp(&self, other: &Self) -> std::cmp::Ordering {
+        let place =
+            |one: &Self| Model::ListAppend.levels().iter().position(|level| *level == one.level());
+        place(self).cmp(&place(other))
+    }
+}
+
+impl PartialOrd for Consistency {
+    fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
+        Some(self.cmp(other))
+    }
 }
 
 impl Consistency {
     /// All of them, with their names.
-    pub const ALL: [(&str, Consistency); 6] = [
+    pub const ALL: [(&str, Consistency); 8] = [
         ("strict-serializable", Consistency::StrictSerializable),
         ("strong-session-serializable", Consistency::StrongSessionSerializable),
         ("serializable", Consistency::Serializable),
         ("snapshot-isolation", Consistency::SnapshotIsolation),
         ("read-committed", Consistency::ReadCommitted),
         ("read-uncommitted", Consistency::ReadUncommitted),
+        ("strong-snapshot-isolation", Consistency::StrongSnapshotIsolation),
+        ("strong-session-snapshot-isolation", Consistency::StrongSessionSnapshotIsolation),
     ];
 
     /// Its name, which is also that of its property.
     pub fn name(self) -> &'static str {
         Self::ALL[self as usize].0
+    }
+
+    /// Whether transactions that keep this one also keep the other. Of two, neither may imply the other.
+    #[doc(hidden)]
+    pub fn implies(self, other: Consistency) -> bool {
+        self.level().implies(other.level())
     }
 
     fn level(self) -> Level {
@@ -112,6 +124,8 @@ impl Consistency {
             Consistency::SnapshotIsolation => Level::SnapshotIsolation,
             Consistency::ReadCommitted => Level::ReadCommitted,
             Consistency::ReadUncommitted => Level::ReadUncommitted,
+            Consistency::StrongSnapshotIsolation => Level::StrongSnapshotIsolation,
+            Consistency::StrongSessionSnapshotIsolation => Level::StrongSessionSnapshotIsolation,
         }
     }
 }
