@@ -279,7 +279,9 @@ fn requests(summary: &Summary) -> String {
 /// That no fault had an effect, or that a named one never occurred: the run then shows little.
 fn faults(summary: &Summary) -> String {
     let has_struck = summary.fired.iter().any(|fired| fired.times > 0);
-    let missing: Vec<String> = summary.missing_faults.iter().map(ToString::to_string).collect();
+    // A run that fails may end before a fault.
+    let missing = summary.missing_faults.iter().filter(|_| summary.seeds.broken == 0);
+    let missing: Vec<String> = missing.map(ToString::to_string).collect();
     match (summary.seeds.run, missing.len()) {
         (0, _) => String::new(),
         _ if !has_struck && !summary.no_effect.is_empty() => {

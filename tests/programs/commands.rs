@@ -61,6 +61,10 @@ fn options_that_cannot_apply_are_named() {
         &test("--consistency-models causal").refused().err,
         &["cannot check this model", "read-committed"],
     );
+    has(
+        &test("--consistency-models serializable,strong-snapshot-isolation").refused().err,
+        &["run one test for each"],
+    );
     has(&test("--nemesis twins").refused().err, &["cannot take this fault", "partition"]);
     has(
         &test("--nemesis bit-rot").refused().err,

@@ -65,10 +65,8 @@ pub(crate) fn draw(
     let rng = &mut Rng::named(key(seed, Stream::Nemesis), u64::MAX - 19);
     let rhythm = Rhythm::of(seed, interval, field.duration);
     let (mut at, mut lasts) = (Time::ZERO + rhythm.start.draw(rng), rhythm.first.draw(rng));
-    let mut shape = match seed % 4 {
-        3 => SHAPES[rng.index(SHAPES.len())],
-        turn => SHAPES[turn as usize],
-    };
+    // The last two shapes share a turn.
+    let mut shape = SHAPES[seed as usize % 4 + if seed % 4 == 3 { rng.index(2) } else { 0 }];
     let mut faults = Vec::new();
     while at.0 < field.duration.0 && faults.len() < super::MOST {
         lasts = lasts.max(Span(1));

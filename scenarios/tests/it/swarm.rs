@@ -1,5 +1,6 @@
 //! `[swarm]`: the settings that seeds draw, and the style of a nemesis with `swarm = true`.
 
+use crate::errors::bad;
 use crate::reads::{SOAK, good};
 use crate::words::CATALOGUE;
 use scenarios::format::{self, Nemesis, Scenario};
@@ -108,7 +109,7 @@ fn partitions_replace_the_random_cuts_and_are_written_back() {
         ("kinds = ['crash']\npartitions = '1s'", "has no effect without the kind `cut`"),
         ("partitions = '0s'", "too many partitions"),
     ] {
-        assert!(bad(&file(keys)).contains(why), "{keys}");
+        assert!(bad(file(keys).as_bytes()).render(false).contains(why), "{keys}");
     }
 }
 

@@ -25,7 +25,7 @@ fn ordered_datagrams_keep_their_order_and_are_lost_in_a_cut() {
         if is_cut {
             network.add_fault(1, LinkSet::All.into(), LinkFault::Cut);
         }
-        let arrival = |number| {
+        let arrival = |number: u64| {
             let (now, size, kind) = (Time(number * 1_000), 10, None);
             let sent = Sent { from: 0, to: 1, now, leaves: now, size, kind };
             match network.fate(sent, &mut Fired::default()) {

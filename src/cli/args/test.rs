@@ -258,7 +258,11 @@ fn consistency(text: &str) -> Result<Consistency, String> {
     } else {
         text
     };
-    named(text, Consistency::ALL.into(), "splitbrain cannot check this model")
+    named(
+        text,
+        [&Consistency::ALL[..], &Consistency::STRONG_SNAPSHOTS].concat(),
+        "splitbrain cannot check this model",
+    )
 }
 
 fn named<T: Copy>(text: &str, all: Vec<(&str, T)>, problem: &str) -> Result<T, String> {

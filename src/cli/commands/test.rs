@@ -28,6 +28,14 @@ fn test(app: &App, args: &Test) -> Result<Exit, String> {
         let why = "the nodes are called n0, n1 and so on; use --node-count";
         return Err(format!("--node, --nodes and --nodes-file cannot apply: {why}"));
     }
+    if let Some(strictest) = args.consistency_models.iter().min()
+        && let Some(other) = args.consistency_models.iter().find(|one| !strictest.implies(**one))
+    {
+        let (one, other) = (strictest.name(), other.name());
+        return Err(format!(
+            "--consistency-models: neither of {one} and {other} implies the other; run one test for each"
+        ));
+    }
     for (option, why) in without_effect(args) {
         app.warn(&format!("{option} has no effect: {why}"));
     }

@@ -220,7 +220,7 @@ impl ClientCheck<Requests> for Check {
             COMMITS => Some(Evidence::new(self.commits.listed, "listed offsets")),
             EACH_KIND => Some(Evidence::new(self.served.fewest(), "successes of the rarest kind")),
             FINAL_READS => Some(Evidence::new(self.final_reads, "final reads")),
-            _ if property == self.load.demand().0 => {
+            _ if property == self.load.demand().0 || property == SAME_STEPS => {
                 Some(Evidence::new(self.all.succeeded, "successful operations"))
             }
             _ => None,

@@ -98,21 +98,27 @@ impl PartialOrd for Consistency {
 }
 
 impl Consistency {
-    /// All of them, with their names.
-    pub const ALL: [(&str, Consistency); 8] = [
+    /// Those of which each implies the later ones, with their names.
+    pub const ALL: [(&str, Consistency); 6] = [
         ("strict-serializable", Consistency::StrictSerializable),
         ("strong-session-serializable", Consistency::StrongSessionSerializable),
         ("serializable", Consistency::Serializable),
         ("snapshot-isolation", Consistency::SnapshotIsolation),
         ("read-committed", Consistency::ReadCommitted),
         ("read-uncommitted", Consistency::ReadUncommitted),
+    ];
+
+    /// The others, with their names.
+    #[doc(hidden)]
+    pub const STRONG_SNAPSHOTS: [(&str, Consistency); 2] = [
         ("strong-snapshot-isolation", Consistency::StrongSnapshotIsolation),
         ("strong-session-snapshot-isolation", Consistency::StrongSessionSnapshotIsolation),
     ];
 
     /// Its name, which is also that of its property.
     pub fn name(self) -> &'static str {
-        Self::ALL[self as usize].0
+        let mut all = Self::ALL.iter().chain(&Self::STRONG_SNAPSHOTS);
+        all.find(|(_, one)| *one == self).map_or("", |(name, _)| name)
     }
 
     /// Whether transactions that keep this one also keep the other. Of two, neither may imply the other.

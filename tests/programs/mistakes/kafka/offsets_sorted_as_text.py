@@ -4,7 +4,7 @@
 
 options: --node-count 1 --concurrency 2n --time-limit 20 --rate 1000
 fails: ordered-logs
-because: poll-skip
+because: nonmonotonic-poll
 """
 
 from collections import defaultdict

@@ -4,7 +4,7 @@ smaller value and ignores it.
 
 options: --time-limit 10 --rate 10 --node-count 1 --concurrency 2n
 fails: linearizable
-because: no order can explain
+because: returned the old value
 """
 
 import node
