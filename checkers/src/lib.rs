@@ -8,6 +8,7 @@
 //! | [`serializable`] | whether transactions saw what their isolation level promises, or which anomaly |
 //! | [`shrink`] | the fewest operations that still show a violation |
 //! | [`safety`] | properties that must hold in every run: one file per checker, from facts alone |
+//! | [`properties`] | the constants for these properties |
 //! | [`liveness`] | whether the cluster recovered after all faults had healed |
 //! | [`model`] | services as sequential specifications, such as the key-value store of most scenarios |
 //! | [`client`] | client sessions: timeouts, retries, redirection |
@@ -18,6 +19,7 @@ pub mod foreign;
 pub mod linearizable;
 pub mod liveness;
 pub mod model;
+pub mod properties;
 pub mod safety;
 pub mod serializable;
 pub mod shrink;

@@ -46,6 +46,7 @@ mod disk;
 mod holdup;
 mod injection;
 mod network;
+mod property;
 mod queue;
 
 /// The plain data that describes runs, under its earlier paths.
@@ -58,7 +59,10 @@ pub use invariant::{Invariant, Safety, Violation};
 pub use node_set::NodeSet;
 pub use nodes::Nodes;
 pub use observe::{Cause, ClientCause, ClientStep, FaultStep, Machine, Observer, Step};
-pub use process::{Config, Data, NoOptions, NodeId, Op, Process, Reply};
+pub use process::{
+    Abilities, Byzantine, Config, Data, NoOptions, NodeId, Op, Process, Reply, Reporting,
+};
+pub use property::Property;
 pub use random::Rng;
 pub use results::outcome::{Evidence, SettingWarning};
 pub use results::trace::{Highlight, Status};

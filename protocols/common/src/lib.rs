@@ -2,13 +2,14 @@
 //!
 //! | modules | contents |
 //! |---|---|
-//! | [`protocol`] [`promise`] [`planted`] | what a protocol declares: its checks, promises and planted bugs |
+//! | [`protocol`] `description` [`promise`] [`planted`] | what a protocol declares: its checks, promises and planted bugs |
 //! | [`mod@catalogue`] | protocols by name, without their own types |
 //! | [`run`] | runs one seed and judges it |
 //! | [`ballot`] [`quorum`] [`lease`] [`session`] [`piece`] [`front`] [`per_machine`] [`vector_clock`] | building blocks |
 
 pub mod ballot;
 pub mod catalogue;
+mod description;
 pub mod front;
 #[doc(hidden)]
 pub mod kinds;
@@ -27,6 +28,7 @@ pub mod session;
 pub mod vector_clock;
 
 pub use catalogue::{AddedConfig, AddedOptions, Additions, Catalogue, Entry, Product};
+pub use description::{Adapter, Configured, Description, PlantedBug};
 pub use lock_measures::lock_measures;
 pub use measured::Measured;
 pub use options::first_complaint;

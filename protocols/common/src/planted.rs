@@ -12,12 +12,45 @@ pub fn serialize_mask<S: Serializer>(words: &[u64], serializer: S) -> Result<S::
     }
 }
 
-/// Declares the enum `Bug` with a description of each bug, and the set `Bugs` that the protocol queries.
+/// What [`planted_bugs!`] needs in the crate of its user.
+#[doc(hidden)]
+pub mod for_macro {
+    pub use serde_json::to_value;
+    pub use sim_core::fault::FaultKind;
+}
+
+/// The name of a property that is written as a constant or as a text.
 #[macro_export]
 #[doc(hidden)]
+macro_rules! property_name {
+    ($name:literal) => {
+        $name
+    };
+    ($property:ident) => {
+        $property.name
+    };
+}
+
+/// Declares the enum `Bug` of the bugs that can be planted in a protocol, and `Bugs`, a small set of them.
+///
+/// Each line has the variant, its id in kebab case, the properties that the bug violates, the kinds of fault that it
+/// needs, what is wrong, and where the bug is documented. The crate must depend on `serde` and `schemars`.
+///
+/// ```
+/// # use {common::planted_bugs, sim_core::Property};
+/// const ONE_VOTE: Property = Property::safety("one-vote", "a node votes once in each term");
+///
+/// planted_bugs! {
+///     ForgetsVote "forgets-vote" [ONE_VOTE] [Crash] "A node does not store its vote.", "a common mistake";
+/// }
+/// assert!(Bugs::of(&[Bug::ForgetsVote]).on(Bug::ForgetsVote));
+/// ```
+///
+/// Give the options a field `bugs: Vec<Bug>`, and name it with [`Description::bugs`](crate::Description::bugs).
+#[macro_export]
 macro_rules! planted_bugs {
     ($(
-        $bug:ident $id:literal [$($breaks:literal)+] [$($needs:ident)*] $words:literal,
+        $bug:ident $id:literal [$($breaks:tt)+] [$($needs:ident)*] $words:literal,
         $origin:literal;
     )+) => {
         /// A planted bug, which tests the checkers.
@@ -47,8 +80,8 @@ macro_rules! planted_bugs {
             pub const ABOUT: &'static [$crate::protocol::BugAbout] = &[$($crate::protocol::BugAbout {
                 id: $id,
                 origin: $origin,
-                breaks: &[$($breaks),+],
-                needs: &[$(sim_core::fault::FaultKind::$needs),*],
+                breaks: &[$($crate::property_name!($breaks)),+],
+                needs: &[$($crate::planted::for_macro::FaultKind::$needs),*],
                 about: $words,
             }),+];
 
@@ -63,6 +96,14 @@ macro_rules! planted_bugs {
             }
         }
 
+        impl $crate::PlantedBug for Bug {
+            const ALL: &'static [Bug] = Bug::ALL;
+
+            fn about(self) -> $crate::protocol::BugAbout {
+                Bug::about(self)
+            }
+        }
+
         /// A set of planted bugs.
         #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
         pub struct Bugs([u64; Bug::ALL.len().div_ceil(64)]);
@@ -73,6 +114,7 @@ macro_rules! planted_bugs {
             }
         }
 
+        #[allow(dead_code, reason = "a protocol need not use the set")]
         impl Bugs {
             /// The set of these bugs.
             pub fn of(bugs: &[Bug]) -> Bugs {
@@ -84,7 +126,6 @@ macro_rules! planted_bugs {
             }
 
             /// The set of the bugs with these identifiers.
-            #[allow(dead_code, reason = "only services get their bugs by name")]
             pub fn named(ids: &[String]) -> Bugs {
                 Bugs::of(&ids.iter().filter_map(|id| Bug::named(id)).collect::<Vec<_>>())
             }
@@ -100,14 +141,14 @@ macro_rules! planted_bugs {
         #[test]
         fn scenario_files_name_bugs_by_their_ids() {
             for bug in Bug::ALL {
-                assert_eq!(serde_json::to_value(bug).unwrap(), bug.about().id);
+                assert_eq!($crate::planted::for_macro::to_value(bug).unwrap(), bug.about().id);
             }
         }
     };
 }
 pub use planted_bugs;
 
-/// Implements the methods of [`Protocol`](crate::protocol::Protocol) that concern planted bugs, for a
+/// Implements the older hooks of [`Protocol`](crate::protocol::Protocol) that concern planted bugs, for a
 /// configuration with a field `bugs`. With `unmasked`, `Bug::config` also changes options that would hide a
 /// bug.
 #[macro_export]

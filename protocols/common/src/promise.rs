@@ -2,7 +2,7 @@
 //!
 //! A *promise* is a property that the protocol guarantees under named faults.
 
-use crate::protocol::Protocol;
+use crate::description::Terms;
 use checkers::Model;
 use checkers::model::ServicePromise;
 use sim_core::fault::FaultKind;
@@ -73,10 +73,9 @@ pub const SYNCHRONOUS: &[FaultKind] = &[
 
 /// The promises of a protocol and of its service. What a service promises holds under the faults under which the log is
 /// linearizable, except those that the service names.
-pub(crate) fn all<P: Protocol>(config: &P::Config, added: &Added) -> Vec<Promise> {
-    let remaining = P::Service::promises_with(added);
-    let own = weakened(P::promises_with(config, added), P::Service::promises(), &remaining);
-    with_service(own, &remaining)
+pub(crate) fn all<S: Model>(own: &[Promise], added: &Added) -> Vec<Promise> {
+    let remaining = S::promises_with(added);
+    with_service(weakened(own.to_vec(), S::promises(), &remaining), &remaining)
 }
 
 /// A protocol without a log makes the promises of its service itself. Added options weaken these, too.
@@ -107,9 +106,13 @@ fn with_service(mut promises: Vec<Promise>, of_service: &[ServicePromise]) -> Ve
 }
 
 /// The largest clock drift under which a property of a protocol or of its service is promised, in parts per million.
-pub(crate) fn drift_bound<P: Protocol>(config: &P::Config, property: &str) -> Option<u32> {
-    let own = P::Service::promises().iter().find(|promise| promise.property == property);
-    own.map_or_else(|| P::drift_bound(config, property), |promise| promise.drift)
+pub(crate) fn drift_bound(
+    terms: &Terms<'_>,
+    of_service: &[ServicePromise],
+    property: &str,
+) -> Option<u32> {
+    let own = of_service.iter().find(|promise| promise.property == property);
+    own.map_or_else(|| terms.drift_bound(property), |promise| promise.drift)
 }
 
 /// Compares a protocol's `PROMISES.md` with the promises in its code, in the tests of the families.

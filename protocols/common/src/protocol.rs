@@ -1,12 +1,13 @@
 //! What a protocol defines in addition to its [`Process`]: promises, checkers, planted bugs, targets and limits.
 
+use crate::description::{self, Configured, Description, has_majority, own};
 use crate::promise::Promise;
 use crate::run::{Job, RunOutput, Simulate};
 use checkers::Model;
 pub use checkers::model::BugAbout;
 use checkers::model::ClientsOf;
 use sim_core::fault::{FaultKind, Role, Target};
-use sim_core::foreign::{NO_TWINS, is_foreign};
+use sim_core::foreign::is_foreign;
 use sim_core::history::History;
 use sim_core::measure::OwnMeasure;
 use sim_core::trace::Trace;
@@ -69,7 +70,7 @@ impl<P: Process> Setup<'_, P> {
     }
 }
 
-/// The default of [`Protocol::roles`]: leader, followers and candidate.
+/// The default of [`Description::roles`]: leader, followers and candidate.
 pub fn election_roles() -> Vec<(&'static str, Target)> {
     vec![
         ("leader", Target::The(Role::Leader)),
@@ -79,258 +80,215 @@ pub fn election_roles() -> Vec<(&'static str, Target)> {
     ]
 }
 
-/// A protocol: a process, its promises, and the checks of these promises.
-///
-/// Only [`Safety`](Protocol::Safety), [`about`](Protocol::about) and [`promises`](Protocol::promises) are required.
-/// All other items have defaults for a protocol with equal nodes and majorities.
+/// A protocol: a [`Process`], its invariants, and a [`Description`] of what it promises.
 pub trait Protocol: Process<Service: Model> {
-    /// The invariants that are checked at every step, as a tuple; `()` for none.
+    /// The [invariants](sim_core::Invariant) that are checked at every step, as a tuple; `()` for none.
     type Safety: Safety<Self>;
-
-    /// The properties that require something to end. [`unfinished`](Protocol::unfinished) reports their violations.
-    const ENDINGS: &'static [&'static str] = &[];
-
-    /// The rules inside the protocol, by the fact that puts them to the test: `("leads", &["election-safety"])`. The
-    /// names are those of [`Fact::EVENTS`](sim_core::Fact::EVENTS). A run without the fact does not judge these rules.
-    /// An invariant can also count its own [evidence](sim_core::Invariant::evidence).
-    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[];
-
-    /// The kinds of message that only added options cause. They must be the last of `KINDS`. Random faults do not
-    /// single them out, so that the seeds of stored scenarios keep their faults.
-    const ADDED_KINDS: &'static [&'static str] = &[];
-
-    /// Formulas for the cost of operations without faults.
-    const CLOSED_FORMS: &'static [ClosedForm] = &[];
-
-    /// For [foreign code](sim_core::foreign): what usually makes two runs of one seed differ, as a sentence.
-    const USUAL_CAUSES: &'static str = "";
-
-    /// The number in the name of the first node.
-    const FIRST_NODE: u32 = 1;
 
     /// What the protocol is, in one sentence.
     fn about() -> &'static str;
 
-    /// The promises with these options, and the faults under which they hold. Other properties are checked too. If
-    /// one of them fails, reports say "not promised".
-    fn promises(config: &Self::Config) -> Vec<Promise>;
-
-    /// The same with added options.
-    fn promises_with(config: &Self::Config, _added: &Added) -> Vec<Promise> {
-        Self::promises(config)
+    /// What the protocol promises with these options, and what else splitbrain needs to test it.
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        description::from_hooks(options)
     }
 
-    /// Whether a property can apply to any run with these settings. If not, reports list it only if it fails.
-    fn applies(_setup: &Setup<'_, Self>, _property: &str) -> bool {
-        true
-    }
+    // Older protocols implement the following items in place of `describe`. For a protocol that has a description,
+    // the functions read it, and splitbrain does not call them.
 
-    /// The settings that the protocol changes or ignores. Reports warn about them, and `--strict` fails.
-    fn warnings(_setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
-        Vec::new()
-    }
-
-    /// The measures that its invariants add to a run, and how reports show them; see [`OwnMeasure`].
-    fn own_measures() -> Vec<OwnMeasure> {
-        Vec::new()
-    }
-
-    /// The bugs that can be planted.
-    fn bugs() -> Vec<BugAbout> {
-        Vec::new()
-    }
-
-    /// Plants a bug and changes nothing else. Returns false if there is no such bug.
-    fn plant(_config: &mut Self::Config, _bug: &str) -> bool {
-        false
-    }
-
-    /// The same for a protocol whose list of bugs is an added option. Returns the added options with the bug.
-    fn plant_added(_added: &Added, _bug: &str) -> Option<Added> {
-        None
-    }
-
-    /// Disables everything that would hide a bug, such as a second check or another option.
-    fn unmask(_config: &mut Self::Config, _bug: &str) {}
-
-    /// Whether the options contain a planted bug.
-    fn is_mutated(_config: &Self::Config) -> bool {
-        false
-    }
-
-    /// The same with added options.
-    fn is_mutated_with(config: &Self::Config, _added: &Added) -> bool {
-        Self::is_mutated(config)
-    }
-
-    /// The properties that can fail only if this one also fails or has already failed. If a bug should violate one
-    /// of them, a violation of this property also counts as finding the bug.
-    fn implied_by(_property: &str) -> &'static [&'static str] {
-        &[]
-    }
-
-    /// The planted bugs of the service and its clients in these options, if the protocol can run such services.
-    fn service_bugs(_config: &mut Self::Config) -> Option<&mut Vec<String>> {
-        None
-    }
-
-    /// The roles that faults can target.
-    fn roles() -> Vec<(&'static str, Target)> {
-        election_roles()
-    }
-
-    /// The minimum and maximum number of nodes.
-    fn sizes() -> RangeInclusive<u32> {
-        1..=1_000
-    }
-
-    /// The number of nodes that the protocol needs to tolerate this many faulty ones.
-    fn tolerating(faults: u32) -> u32 {
-        faults.saturating_mul(2).saturating_add(1)
-    }
-
-    /// The number of Byzantine nodes, out of `nodes`, that the promises tolerate.
-    fn liars(_config: &Self::Config, _nodes: u32) -> u32 {
-        0
-    }
-
-    /// Whether the cluster can make progress with the correct nodes that are up. A node that was ever Byzantine
-    /// does not count, because it may continue to send wrong messages.
-    fn can_go_on(nodes: &Nodes<Self>) -> bool {
-        let Some(members) = Self::members(nodes) else {
-            return nodes.live().count() > nodes.len() / 2;
-        };
-        let live = nodes.live().map(|(machine, _)| nodes.identity(machine));
-        members.has_majority_in(live.collect())
-    }
-
-    /// Whether a node that has decided a slot has also decided all earlier slots.
-    fn decides_in_order() -> bool {
-        true
-    }
-
-    /// The current members, if the membership can change: those of the newest configuration that is final. They
-    /// must catch up and make progress. None if every node is a member.
-    fn members(_nodes: &Nodes<Self>) -> Option<NodeSet> {
-        None
-    }
-
-    /// The members with a vote. The story of a run shows how they change with each fact `Reconfigures`.
-    fn voters(nodes: &Nodes<Self>) -> Option<NodeSet> {
-        Self::members(nodes)
-    }
-
-    /// Describes a membership change that has not ended. Used only if `change-over` is promised.
-    fn open_change(_nodes: &Nodes<Self>) -> Option<String> {
-        None
-    }
-
-    /// What started before this time and has not ended. Each entry has the property from
-    /// [`ENDINGS`](Protocol::ENDINGS) that it violates, and a description. Reports append "within 5s after all
-    /// faults had healed" to it. An entry with another name violates nothing, and only keeps the run going.
-    fn unfinished(
-        _safety: &Self::Safety,
-        _nodes: &Nodes<Self>,
-        _before: Time,
-    ) -> Vec<(&'static str, String)> {
-        Vec::new()
-    }
-
-    /// When clients accept an answer, in a cluster with this many nodes.
-    fn matching(_config: &Self::Config, _nodes: u32) -> Matching {
-        Matching::default()
-    }
-
-    /// The maximum time, after all faults have healed, until clients get answers again and all nodes have caught
-    /// up.
-    fn settle(_config: &Self::Config, _settings: &Settings) -> Span {
-        Span::secs(10)
-    }
-
-    /// The same with added options.
-    fn settle_with(config: &Self::Config, _added: &Added, settings: &Settings) -> Span {
-        Self::settle(config, settings)
-    }
-
-    /// The additional time if a live node lacks this many decided slots when all faults heal.
-    fn bring_up(_config: &Self::Config, _settings: &Settings, _slots: u64) -> Span {
-        Span::ZERO
-    }
-
-    /// How long a run continues after the cluster has recovered. In this time, clients and checkers can see late
-    /// effects of the faults. The run never exceeds the recovery time.
-    fn afterglow(_config: &Self::Config, _settings: &Settings) -> Span {
-        Span::secs(1)
-    }
-
-    /// How often a run checks whether the cluster has recovered, if that should be more often than every 50 ms. A large
-    /// cluster takes millions of steps in this time.
-    fn check_every(_config: &Self::Config) -> Option<Span> {
-        None
-    }
-
-    /// The shortest timer that the protocol sets regularly.
-    fn shortest_timer(_config: &Self::Config) -> Span {
-        Span::millis(1)
-    }
-
-    /// The maximum clock drift under which a property is promised, in parts per million. None if the property does
-    /// not depend on clocks.
-    fn drift_bound(_config: &Self::Config, _property: &str) -> Option<u32> {
-        None
-    }
-
-    /// The maximum message delay that the promises allow. None if they do not depend on time.
-    fn delay_bound(_config: &Self::Config) -> Option<Span> {
-        None
-    }
-
-    /// The option from which [`delay_bound`](Protocol::delay_bound) follows. Reports name it if the network is slower.
+    #[doc(hidden)]
+    const ENDINGS: &'static [&'static str] = &[];
+    #[doc(hidden)]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[];
+    #[doc(hidden)]
+    const ADDED_KINDS: &'static [&'static str] = &[];
+    #[doc(hidden)]
+    const CLOSED_FORMS: &'static [ClosedForm] = &[];
+    #[doc(hidden)]
+    const USUAL_CAUSES: &'static str = "";
+    #[doc(hidden)]
+    const FIRST_NODE: u32 = 1;
+    #[doc(hidden)]
     const DELAY_OPTION: &'static str = "";
 
-    /// Why the protocol cannot run with this configuration. None if it can.
-    fn complaint(_config: &Self::Config) -> Option<String> {
-        None
+    #[doc(hidden)]
+    fn promises(config: &Self::Config) -> Vec<Promise> {
+        own::<Self, _>(config, &Added::default(), |it, _| it.promised().to_vec())
     }
-
-    /// The same with the added options of its section.
-    fn complaint_with(config: &Self::Config, _added: &Added) -> Option<String> {
-        Self::complaint(config)
+    #[doc(hidden)]
+    fn promises_with(config: &Self::Config, added: &Added) -> Vec<Promise> {
+        own::<Self, _>(config, added, |it, is_own| is_own.then(|| it.promised().to_vec()))
+            .unwrap_or_else(|| Self::promises(config))
     }
-
-    /// The added options, together with what follows from them and the other options. Clients do not see `config`.
-    fn derive(_config: &Self::Config, added: Added) -> Added {
-        added
+    #[doc(hidden)]
+    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
+        own::<Self, _>(setup.config, setup.added, |it, _| it.applies(setup, property))
     }
-
-    /// Why a kind of fault cannot be injected into this protocol. None if it can.
+    #[doc(hidden)]
+    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
+        any::<Self, _>(|it| it.warnings).map_or(Vec::new(), |warnings| warnings(setup))
+    }
+    #[doc(hidden)]
+    fn own_measures() -> Vec<OwnMeasure> {
+        any::<Self, _>(|it| it.fixed.measures.clone())
+    }
+    #[doc(hidden)]
+    fn bugs() -> Vec<BugAbout> {
+        any::<Self, _>(|it| it.fixed.bugs.clone())
+    }
+    #[doc(hidden)]
+    fn plant(config: &mut Self::Config, bug: &str) -> bool {
+        any::<Self, _>(|it| it.planting.plant(config, bug))
+    }
+    #[doc(hidden)]
+    fn plant_added(added: &Added, bug: &str) -> Option<Added> {
+        any::<Self, _>(|it| it.planting.plant_added(added, bug))
+    }
+    #[doc(hidden)]
+    fn unmask(config: &mut Self::Config, bug: &str) {
+        any::<Self, _>(|it| it.planting.unmask(config, bug));
+    }
+    #[doc(hidden)]
+    fn is_mutated(config: &Self::Config) -> bool {
+        any::<Self, _>(|it| it.planting.is_planted(config, &Added::default()))
+    }
+    #[doc(hidden)]
+    fn is_mutated_with(config: &Self::Config, added: &Added) -> bool {
+        any::<Self, _>(|it| it.planting.is_planted(config, added)) || Self::is_mutated(config)
+    }
+    #[doc(hidden)]
+    fn implied_by(property: &str) -> &'static [&'static str] {
+        match any::<Self, _>(|it| it.fixed.implied_by.is_empty()) {
+            true => &[],
+            false => description::fixed::<Self>().causes(property),
+        }
+    }
+    #[doc(hidden)]
+    fn service_bugs(config: &mut Self::Config) -> Option<&mut Vec<String>> {
+        any::<Self, _>(|it| it.planting.of_service(config))
+    }
+    #[doc(hidden)]
+    fn roles() -> Vec<(&'static str, Target)> {
+        any::<Self, _>(|it| it.fixed.roles.clone())
+    }
+    #[doc(hidden)]
+    fn sizes() -> RangeInclusive<u32> {
+        any::<Self, _>(|it| it.fixed.nodes.clone())
+    }
+    #[doc(hidden)]
+    fn tolerating(faults: u32) -> u32 {
+        any::<Self, _>(|it| (it.fixed.nodes_to_tolerate)(faults))
+    }
+    #[doc(hidden)]
+    fn liars(config: &Self::Config, nodes: u32) -> u32 {
+        own::<Self, _>(config, &Added::default(), |it, _| (it.terms.byzantine_nodes)(nodes))
+    }
+    #[doc(hidden)]
+    fn can_go_on(nodes: &Nodes<Self>) -> bool {
+        let can = any::<Self, _>(|it| it.can_make_progress);
+        can.map_or_else(|| has_majority(Self::members(nodes), nodes), |can| can(nodes))
+    }
+    #[doc(hidden)]
+    fn decides_in_order() -> bool {
+        any::<Self, _>(|it| it.fixed.decides_in_order)
+    }
+    #[doc(hidden)]
+    fn members(nodes: &Nodes<Self>) -> Option<NodeSet> {
+        any::<Self, _>(|it| it.members_of(nodes))
+    }
+    #[doc(hidden)]
+    fn voters(nodes: &Nodes<Self>) -> Option<NodeSet> {
+        any::<Self, _>(|it| it.voters).unwrap_or(Self::members)(nodes)
+    }
+    #[doc(hidden)]
+    fn open_change(nodes: &Nodes<Self>) -> Option<String> {
+        any::<Self, _>(|it| it.open_change)?(nodes)
+    }
+    #[doc(hidden)]
+    fn unfinished(
+        safety: &Self::Safety,
+        nodes: &Nodes<Self>,
+        before: Time,
+    ) -> Vec<(&'static str, String)> {
+        any::<Self, _>(|it| it.unmet(safety, nodes, before))
+    }
+    #[doc(hidden)]
+    fn matching(config: &Self::Config, nodes: u32) -> Matching {
+        own::<Self, _>(config, &Added::default(), |it, _| (it.terms.matching)(nodes))
+    }
+    #[doc(hidden)]
+    fn settle(config: &Self::Config, settings: &Settings) -> Span {
+        own::<Self, _>(config, &Added::default(), |it, _| it.recovery_time_with(settings))
+    }
+    #[doc(hidden)]
+    fn settle_with(config: &Self::Config, added: &Added, settings: &Settings) -> Span {
+        own::<Self, _>(config, added, |it, is_own| is_own.then(|| it.recovery_time_with(settings)))
+            .unwrap_or_else(|| Self::settle(config, settings))
+    }
+    #[doc(hidden)]
+    fn bring_up(config: &Self::Config, settings: &Settings, slots: u64) -> Span {
+        own::<Self, _>(config, &Added::default(), |it, _| (it.terms.catch_up_time)(settings, slots))
+    }
+    #[doc(hidden)]
+    fn afterglow(config: &Self::Config, settings: &Settings) -> Span {
+        own::<Self, _>(config, &Added::default(), |it, _| (it.terms.time_after_recovery)(settings))
+    }
+    #[doc(hidden)]
+    fn check_every(config: &Self::Config) -> Option<Span> {
+        own::<Self, _>(config, &Added::default(), |it, _| it.terms.check_every)
+    }
+    #[doc(hidden)]
+    fn shortest_timer(config: &Self::Config) -> Span {
+        own::<Self, _>(config, &Added::default(), |it, _| it.terms.shortest_timer)
+    }
+    #[doc(hidden)]
+    fn drift_bound(config: &Self::Config, property: &str) -> Option<u32> {
+        own::<Self, _>(config, &Added::default(), |it, _| it.terms.drift_bound(property))
+    }
+    #[doc(hidden)]
+    fn delay_bound(config: &Self::Config) -> Option<Span> {
+        own::<Self, _>(config, &Added::default(), |it, _| Some(it.terms.max_delay?.0))
+    }
+    #[doc(hidden)]
+    fn complaint(config: &Self::Config) -> Option<String> {
+        any::<Self, _>(|it| it.invalid(config, &Added::default()))
+    }
+    #[doc(hidden)]
+    fn complaint_with(config: &Self::Config, added: &Added) -> Option<String> {
+        any::<Self, _>(|it| it.invalid(config, added)).or_else(|| Self::complaint(config))
+    }
+    #[doc(hidden)]
+    fn derive(config: &Self::Config, added: Added) -> Added {
+        any::<Self, _>(|it| it.derived(config, added))
+    }
+    #[doc(hidden)]
     fn refuses(kind: FaultKind) -> Option<&'static str> {
-        (kind == FaultKind::Twins && is_foreign::<Self>()).then_some(NO_TWINS)
+        any::<Self, _>(|it| it.fixed.refuses(kind, is_foreign::<Self>()))
     }
-
-    /// For [foreign code](sim_core::foreign): calls `simulate`, for example on a new thread.
+    #[doc(hidden)]
     fn around_run(
         job: &Job<'_>,
         trace: Option<Trace>,
         go_on: &dyn Fn(Time) -> bool,
         simulate: Simulate,
     ) -> RunOutput {
-        simulate(job, trace, go_on)
+        any::<Self, _>(|it| it.fixed.adapter.around_run)(job, trace, go_on, simulate)
     }
-
-    /// For [foreign code](sim_core::foreign): whether to run this job twice even if it does not fail.
-    fn runs_twice(_job: &Job<'_>) -> bool {
-        false
+    #[doc(hidden)]
+    fn runs_twice(job: &Job<'_>) -> bool {
+        any::<Self, _>(|it| it.fixed.adapter.runs_twice)(job)
     }
-
-    /// For [foreign code](sim_core::foreign): prepares the program that the options name, if it runs one. The error
-    /// says why it cannot run.
-    fn external(_config: &Self::Config) -> Option<Result<External, String>> {
-        None
+    #[doc(hidden)]
+    fn external(config: &Self::Config) -> Option<Result<External, String>> {
+        own::<Self, _>(config, &Added::default(), |it, _| (it.terms.program)())
     }
-
-    /// The versions of other software on which its runs depend, by name. Failure files record them.
+    #[doc(hidden)]
     fn versions() -> Vec<(String, String)> {
-        Vec::new()
+        any::<Self, _>(|it| it.fixed.adapter.versions)()
     }
+}
+
+/// Reads a part of a protocol's own description that does not depend on the options.
+fn any<P: Protocol, T>(read: impl FnOnce(&Description<'_, P>) -> T) -> T {
+    own(&P::Config::default(), &Added::default(), |it, _| read(it))
 }

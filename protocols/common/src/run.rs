@@ -28,6 +28,7 @@ mod warnings;
 pub use again::Simulate;
 
 use crate::catalogue::additions;
+use crate::description::{Configured, fixed};
 use crate::protocol::Protocol;
 use checkers::model::{Judged, Model, ServicePromise};
 use ending::{Ended, until_recovered};
@@ -158,16 +159,24 @@ fn unique(mut properties: Vec<&'static str>, of_service: &[ServicePromise]) -> V
     properties
 }
 
-type TestedBy = &'static [(&'static str, &'static [&'static str])];
-
-/// The fact that puts a property to the test; see [`Protocol::TESTED_BY`].
-pub(crate) fn tested_by(table: TestedBy, property: &str) -> Option<&'static str> {
-    table.iter().find(|(_, properties)| properties.contains(&property)).map(|(fact, _)| *fact)
+/// The names of all properties that are checked. `liveness` are those that the protocol checks itself.
+pub(crate) fn properties<P: Protocol>(liveness: &[&'static str]) -> Vec<&'static str> {
+    let mut properties = safety::<P>();
+    properties.extend(P::Service::judged().property());
+    if let Judged::ByLoad(names) = P::Service::JUDGED {
+        properties.extend(names);
+    }
+    properties.extend(GENERAL);
+    properties.extend(does_transactions::<P>().then_some(ALL_END));
+    properties.extend(liveness);
+    properties.extend(P::CHANGES_MEMBERS.then_some(CHANGE_OVER));
+    properties.extend(is_foreign::<P>().then_some(DETERMINISTIC));
+    properties
 }
 
 /// The measures that a protocol and its service declare.
 pub(crate) fn measures<P: Protocol>() -> Vec<OwnMeasure> {
-    [P::Service::own_measures(), P::own_measures()].concat()
+    [P::Service::own_measures(), fixed::<P>().measures.clone()].concat()
 }
 
 /// Whether the operations of the clients are transactions.
@@ -184,7 +193,7 @@ pub fn run<P: Protocol>(job: &Job<'_>) -> RunOutput {
     run_while::<P>(job, &|_| true)
 }
 
-/// The same, but the run stops as soon as `go_on` returns false. It is called with the virtual time, at least every
+/// Like [`run`], but the run stops as soon as `go_on` returns false. It is called with the virtual time, at least every
 /// 50 ms of this time, and while the history is checked. A run that was stopped ends with the result "unknown".
 ///
 /// # Panics
@@ -202,20 +211,35 @@ pub fn run_into<P: Protocol>(
     go_on: &dyn Fn(Time) -> bool,
 ) -> RunOutput {
     if const { is_foreign::<P>() } {
-        let once: Simulate = |job, trace, go_on| {
-            P::around_run(job, trace, go_on, |job, trace, go_on| {
-                simulate(&mut Typed::<P>::new(job, trace), job, go_on)
-            })
-        };
-        return again::confirmed(once, (job, trace), go_on, P::runs_twice(job), P::USUAL_CAUSES);
+        let once: Simulate =
+            |job, trace, go_on| (fixed::<P>().adapter.around_run)(job, trace, go_on, run_once::<P>);
+        let adapter = &fixed::<P>().adapter;
+        let twice = (adapter.runs_twice)(job);
+        return again::confirmed(once, (job, trace), go_on, twice, adapter.usual_causes);
     }
-    simulate(&mut Typed::<P>::new(job, trace), job, go_on)
+    run_once::<P>(job, trace, go_on)
+}
+
+fn run_once<P: Protocol>(
+    job: &Job<'_>,
+    trace: Option<Trace>,
+    go_on: &dyn Fn(Time) -> bool,
+) -> RunOutput {
+    let (config, mut added) = (additions::base::<P::Config>(job.options), job.added());
+    let mut own = config.clone();
+    let mut limits = Vec::new();
+    let clients = clients::settings::<P>(job, (&mut own, &mut added), &mut limits);
+    // The description comes after the clients, because the servers may have limited their added options.
+    let description = P::describe(Configured::new(config, &added));
+    let mut typed = Typed::new((job, trace), (description, &added), own, clients, limits);
+    simulate(&mut typed, job, go_on)
 }
 
 fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
     let rules = &sim.rules();
-    let mut settle =
-        job.settle.unwrap_or_else(|| sim.settle() + clients::search(job, rules.tolerating));
+    let mut settle = job.settle.unwrap_or_else(|| {
+        sim.recovery_time() + clients::search(job, rules.fixed.nodes_to_tolerate)
+    });
     let mut ended = Ended::default();
     let panicked = catch_unwind(AssertUnwindSafe(|| {
         sim.start();
@@ -242,6 +266,7 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         findings.add(property, verdict, why, judged.at, None);
     }
     findings.liveness(ended, settle);
+    findings.unchecked();
     let env = sim.environment();
     let no_effect = env.without_effect();
     let mut outcome = Outcome {

@@ -2,10 +2,11 @@
 
 use super::additions::{self, AddedOptions, Additions, LIKE, Product, added, base, join, table};
 use super::{Entry, Section};
+use crate::description::{Configured, Terms, fixed, with_default};
 use crate::promise::{self, Promise};
 use crate::protocol::{BugAbout, ClosedForm, External, Protocol};
-use crate::run::{self, ALL_END, CHANGE_OVER, DETERMINISTIC, GENERAL, Job, Options, RunOutput};
-use checkers::model::{Judged, Model, ServicePromise};
+use crate::run::{self, ALL_END, CHANGE_OVER, Job, Options, RunOutput};
+use checkers::model::{Model, ServicePromise};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -56,7 +57,7 @@ impl<P: Process> Named<P> {
         Named { form: Some(Form { about, preset }), ..Named::new(name) }
     }
 
-    /// The same with added options and products.
+    /// Gives the protocol added options and products.
     pub const fn adding(self, additions: &'static Additions) -> Self {
         Named { additions, ..self }
     }
@@ -103,6 +104,21 @@ where
         base(options)
     }
 
+    fn terms<T>(options: &Options, read: impl FnOnce(&Terms<'_>) -> T) -> T {
+        read(&P::describe(Configured::new(Self::config(options), &added(options))).terms)
+    }
+
+    fn service_bugs(config: &mut P::Config) -> Option<&mut Vec<String>> {
+        with_default::<P, _>(|it| it.planting.of_service(config))
+    }
+
+    /// The options without what would hide a bug.
+    fn unmasked(options: &Options, bug: &str) -> P::Config {
+        let mut config = Self::config(options).clone();
+        with_default::<P, _>(|it| it.planting.unmask(&mut config, bug));
+        config
+    }
+
     /// Reads the options of a section. `first` has the values of the keys that it does not set.
     fn read(
         &self,
@@ -114,13 +130,13 @@ where
         let of_service = take_bugs(&mut section, P::Service::bugs());
         let given = P::Config::deserialize(ValueDeserializer::from(section.clone()))?;
         let mut config = overlay(first, &given, &keys(&section))?;
-        if let Some(bugs) = P::service_bugs(&mut config) {
+        if let Some(bugs) = Self::service_bugs(&mut config) {
             bugs.extend(of_service);
         }
-        match P::complaint_with(&config, &added) {
+        match with_default::<P, _>(|it| it.invalid(&config, &added)) {
             Some(complaint) => Err(serde::de::Error::custom(complaint)),
             None => {
-                let added = P::derive(&config, added);
+                let added = with_default::<P, _>(|it| it.derived(&config, added));
                 Ok((config, product.map_or(added.clone(), |product| added.with(product))))
             }
         }
@@ -164,64 +180,56 @@ where
         const { is_foreign::<P>() }
     }
     fn refuses(&self, kind: FaultKind) -> Option<&'static str> {
-        P::refuses(kind)
+        fixed::<P>().refuses(kind, self.is_foreign())
     }
     fn versions(&self) -> Vec<(String, String)> {
-        P::versions()
+        (fixed::<P>().adapter.versions)()
     }
     fn first_node(&self) -> u32 {
-        P::FIRST_NODE
+        fixed::<P>().adapter.first_node
     }
     fn external(&self, options: &Options) -> Option<Result<External, String>> {
-        if const { is_foreign::<P>() } { P::external(Self::config(options)) } else { None }
+        if const { is_foreign::<P>() } {
+            Self::terms(options, |terms| (terms.program)())
+        } else {
+            None
+        }
     }
     fn roles(&self) -> Vec<(&'static str, Target)> {
-        P::roles()
+        fixed::<P>().roles.clone()
     }
     fn events(&self) -> Vec<String> {
         events(P::KINDS)
     }
     fn added_kinds(&self) -> &'static [&'static str] {
-        P::ADDED_KINDS
+        fixed::<P>().added_kinds
     }
     fn lies(&self) -> &'static [(&'static str, &'static str)] {
         P::LIES
     }
     fn liars(&self, options: &Options, nodes: u32) -> u32 {
-        P::liars(Self::config(options), nodes)
+        Self::terms(options, |terms| (terms.byzantine_nodes)(nodes))
     }
     fn makes_liars(&self, kind: FaultKind) -> bool {
         World::<P>::makes_liars(kind)
     }
     fn properties(&self) -> Vec<&'static str> {
-        let mut properties = run::safety::<P>();
-        properties.extend(<P::Service as Model>::judged().property());
-        if let Judged::ByLoad(names) = <P::Service as Model>::JUDGED {
-            properties.extend(names);
-        }
-        properties.extend(GENERAL);
-        properties.extend(run::does_transactions::<P>().then_some(ALL_END));
-        properties.extend(P::ENDINGS);
-        properties.extend(P::CHANGES_MEMBERS.then_some(CHANGE_OVER));
-        if const { is_foreign::<P>() } {
-            properties.push(DETERMINISTIC);
-        }
-        properties
+        run::properties::<P>(&fixed::<P>().liveness)
     }
     fn endings(&self) -> Vec<&'static str> {
         let mut endings = vec!["live-again", "catch-up", ALL_END, CHANGE_OVER];
-        endings.extend(P::ENDINGS);
+        endings.extend(&fixed::<P>().liveness);
         endings.extend(P::Service::ENDINGS);
         endings
     }
     fn is_internal(&self, property: &str) -> bool {
-        run::tested_by(P::TESTED_BY, property).is_some()
+        fixed::<P>().evidence_of(property).is_some()
     }
     fn service(&self) -> Option<std::any::TypeId> {
         Some(std::any::TypeId::of::<P::Service>())
     }
     fn promises(&self, options: &Options) -> Vec<Promise> {
-        promise::all::<P>(Self::config(options), &added(options))
+        Self::terms(options, |terms| promise::all::<P::Service>(&terms.promises, &added(options)))
     }
     /// Promises of the service that some of these faults break do not count.
     fn survives(&self, options: &Options) -> Vec<FaultKind> {
@@ -229,69 +237,72 @@ where
     }
     fn bugs(&self) -> Vec<BugAbout> {
         let of_service = P::Service::bugs();
-        if !of_service.is_empty() && P::service_bugs(&mut self.first_values()).is_some() {
+        if !of_service.is_empty() && Self::service_bugs(&mut self.first_values()).is_some() {
             return of_service.to_vec();
         }
-        if self.form.is_some() { Vec::new() } else { P::bugs() }
+        if self.form.is_some() { Vec::new() } else { fixed::<P>().bugs.clone() }
     }
     fn plantable_bugs(&self) -> Vec<BugAbout> {
         let own = self.bugs();
-        if own.is_empty() { P::bugs() } else { own }
+        if own.is_empty() { fixed::<P>().bugs.clone() } else { own }
     }
     fn plant(&self, options: &Options, bug: &str) -> Option<Options> {
-        let mut config = Self::config(options).clone();
-        P::unmask(&mut config, bug);
-        let is_planted = match P::service_bugs(&mut config) {
+        let mut config = Self::unmasked(options, bug);
+        let is_planted = match Self::service_bugs(&mut config) {
             Some(bugs) if P::Service::bugs().iter().any(|known| known.id == bug) => {
                 bugs.push(bug.to_owned());
                 true
             }
-            _ => P::plant(&mut config, bug),
+            _ => with_default::<P, _>(|it| it.planting.plant(&mut config, bug)),
         };
         let added = added(options);
-        let added = if is_planted { added } else { P::plant_added(&added, bug)? };
+        let added = if is_planted {
+            added
+        } else {
+            with_default::<P, _>(|it| it.planting.plant_added(&added, bug))?
+        };
         Some(join(Arc::new(config), added))
     }
     fn unmask(&self, options: &Options, bug: &str) -> Option<Options> {
-        let mut config = Self::config(options).clone();
-        P::unmask(&mut config, bug);
-        let known = [P::Service::bugs().to_vec(), P::bugs()].concat();
+        let config = Self::unmasked(options, bug);
+        let known = [P::Service::bugs().to_vec(), fixed::<P>().bugs.clone()].concat();
         known.iter().any(|known| known.id == bug).then(|| join(Arc::new(config), added(options)))
     }
     fn is_mutated(&self, options: &Options) -> bool {
         let mut config = Self::config(options).clone();
-        let of_service = P::service_bugs(&mut config).is_some_and(|bugs| !bugs.is_empty());
-        of_service || P::is_mutated_with(&config, &added(options))
+        let of_service = Self::service_bugs(&mut config).is_some_and(|bugs| !bugs.is_empty());
+        of_service || with_default::<P, _>(|it| it.planting.is_planted(&config, &added(options)))
     }
     fn implied_by(&self, property: &str) -> &'static [&'static str] {
-        P::implied_by(property)
+        fixed::<P>().causes(property)
     }
     fn closed_forms(&self) -> &'static [ClosedForm] {
-        P::CLOSED_FORMS
+        fixed::<P>().closed_forms
     }
     fn own_measures(&self) -> Vec<OwnMeasure> {
         run::measures::<P>()
     }
     fn sizes(&self) -> RangeInclusive<u32> {
-        P::sizes()
+        fixed::<P>().nodes.clone()
     }
     fn tolerating(&self, faults: u32) -> u32 {
-        P::tolerating(faults)
+        (fixed::<P>().nodes_to_tolerate)(faults)
     }
     fn settle(&self, options: &Options, settings: &Settings) -> Span {
-        P::settle_with(Self::config(options), &added(options), settings)
+        Self::terms(options, |terms| (terms.recovery_time)(settings))
     }
     fn shortest_timer(&self, options: &Options) -> Span {
-        P::shortest_timer(Self::config(options))
+        Self::terms(options, |terms| terms.shortest_timer)
     }
     fn delay_bound(&self, options: &Options) -> Option<(Span, &'static str)> {
-        Some((P::delay_bound(Self::config(options))?, P::DELAY_OPTION))
+        Self::terms(options, |terms| terms.max_delay)
     }
     fn drift_bound(&self, options: &Options) -> u32 {
-        let config = Self::config(options);
-        let promises = promise::all::<P>(config, &added(options));
-        let bounds = promises.iter().filter_map(|p| promise::drift_bound::<P>(config, p.property));
-        bounds.min().unwrap_or(1_000_000)
+        let (promises, of_service) = (self.promises(options), P::Service::promises());
+        Self::terms(options, |terms| {
+            let bound = |one: &Promise| promise::drift_bound(terms, of_service, one.property);
+            promises.iter().filter_map(bound).min().unwrap_or(1_000_000)
+        })
     }
     fn loads(&self) -> Vec<&'static str> {
         ClientOf::<P>::loads().into_iter().map(|(name, _)| name).collect()
@@ -376,7 +387,7 @@ where
     fn options_schema(&self, generator: &mut SchemaGenerator) -> Schema {
         let of_service = P::Service::bugs();
         let has_bugs =
-            !of_service.is_empty() && P::service_bugs(&mut self.first_values()).is_some();
+            !of_service.is_empty() && Self::service_bugs(&mut self.first_values()).is_some();
         let Additions { section, products, .. } = self.additions;
         if !has_bugs && section.is_empty() && products.is_empty() {
             return generator.subschema_for::<P::Config>();

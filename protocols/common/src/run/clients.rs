@@ -2,10 +2,11 @@
 
 use super::Job;
 use crate::catalogue::additions;
+use crate::description::with_default;
 use crate::protocol::Protocol;
 use checkers::client::Backoff;
 use checkers::model::ClientsOf;
-use sim_core::{Added, Client, ClientSettings, Service, SettingWarning, Span};
+use sim_core::{Added, Client, ClientSettings, Matching, Service, SettingWarning, Span};
 
 /// The settings of the clients, with the planted bugs. None if there are no clients.
 pub(super) fn settings<P: Protocol>(
@@ -17,7 +18,7 @@ pub(super) fn settings<P: Protocol>(
     type Load<P> = <ClientOf<P> as Client>::Load;
     let settings = job.clients.as_ref()?;
     let mut load = additions::base::<Load<P>>(&settings.load).clone();
-    if let Some(bugs) = P::service_bugs(config) {
+    if let Some(bugs) = with_default::<P, _>(|it| it.planting.of_service(config)) {
         <ClientOf<P> as Client>::plant(&mut load, bugs);
     }
     *warnings = <ClientOf<P> as Client>::limit(&mut load, added);
@@ -29,7 +30,7 @@ pub(super) fn settings<P: Protocol>(
         persists_from: settings.persists_from,
         operations: settings.operations,
         until: settings.until,
-        matching: P::matching(config, job.settings.nodes),
+        matching: Matching::default(),
         load,
         written: settings.written.clone(),
     })

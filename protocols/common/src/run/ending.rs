@@ -66,7 +66,7 @@ pub(super) fn until_recovered(
     }
     if job.settle.is_none() {
         let slots = sim.observers().catch_up.backlog_among(&sim.live(false).members());
-        *settle += sim.bring_up(slots);
+        *settle += sim.catch_up_time(slots);
     }
     let end = at + *settle;
     // New membership changes may start all the time, but each of them must end.
@@ -89,8 +89,8 @@ pub(super) fn until_recovered(
         if served && caught_up() && open_change.is_none() && all_ended() && !lingers() {
             // The nodes may not have noticed a permanent fault yet, and would have more to finish then.
             let apart = [FaultKind::Cut, FaultKind::OneWayCut, FaultKind::Pause];
-            let stays = !rules.endings.is_empty() && stays_apart(sim, job, &apart);
-            at = if stays { end } else { (at + rules.afterglow).min(end) };
+            let stays = !rules.fixed.liveness.is_empty() && stays_apart(sim, job, &apart);
+            at = if stays { end } else { (at + rules.time_after_recovery).min(end) };
             (recovered, goes_on) = (true, advance(sim, at));
             break;
         }
@@ -102,7 +102,7 @@ pub(super) fn until_recovered(
     let (deadline, end) = (end, end + rules.extra_time);
     let mut owed = sim.unfinished_by_clients(job.plan.heal);
     let unfinished = sim.unfinished(job.plan.heal);
-    let is_due = (recovered || is_idle) && !owed.is_empty() && sim.live(false).can_go_on;
+    let is_due = (recovered || is_idle) && !owed.is_empty() && sim.live(false).can_make_progress;
     while is_due && goes_on && !owed.is_empty() && at < end {
         at = (at + every).min(end);
         goes_on = advance(sim, at);

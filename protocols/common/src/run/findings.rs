@@ -81,7 +81,7 @@ impl Findings<'_> {
 
     fn evidence_of(&self, property: &str) -> Option<Evidence> {
         self.sim.evidence(property).or_else(|| {
-            let fact = super::tested_by(self.rules.tested_by, property)?;
+            let fact = self.rules.fixed.evidence_of(property)?;
             let of = match fact {
                 "campaigns" => "elections",
                 "leads" => "leaders",
@@ -109,6 +109,15 @@ impl Findings<'_> {
                     self.add(property, Verdict::Broken, why, Some(*at), Some(*step));
                 }
             }
+        }
+    }
+
+    /// The promises that no check knows. Without this, a forgotten invariant would go unnoticed.
+    pub fn unchecked(&mut self) {
+        let Rules { promises, checked, .. } = self.rules;
+        for promise in promises.iter().filter(|promise| !checked.contains(&promise.property)) {
+            let why = "no invariant or deadline checks it".to_owned();
+            self.add(promise.property, Verdict::NotJudged, why, None, None);
         }
     }
 

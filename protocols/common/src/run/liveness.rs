@@ -26,7 +26,7 @@ enum Due {
 impl Due {
     fn of(Findings { job, rules, sim, .. }: &Findings<'_>) -> Due {
         let live = sim.live(false);
-        if !live.can_go_on {
+        if !live.can_make_progress {
             let (live, nodes) = (live.all.len(), job.settings.nodes);
             return Due::None(format!("only {live} of {nodes} honest nodes were up at the end"));
         }
@@ -43,7 +43,7 @@ impl Due {
         };
         let well = sim.live(true);
         let kind = planned.fault.kind();
-        if well.can_go_on && !kind.is_lie() {
+        if well.can_make_progress && !kind.is_lie() {
             return Due::Some(well);
         }
         Due::None(format!(
@@ -92,9 +92,9 @@ impl Findings<'_> {
         }
         let unfinished = ended.unfinished.unwrap_or_else(|| sim.unfinished(heal));
         // Nodes can seem to agree across a partition: each side may have overwritten what it lacks.
-        let is_split = !self.rules.endings.is_empty()
+        let is_split = !self.rules.fixed.liveness.is_empty()
             && stays_apart(sim, self.job, &[FaultKind::Cut, FaultKind::OneWayCut]);
-        for property in self.rules.endings {
+        for property in &self.rules.fixed.liveness {
             checks.push((
                 property,
                 match unfinished.iter().find(|(broken, _)| broken == property) {

@@ -2,6 +2,7 @@
 
 use super::highlights::Voters;
 use super::{Job, does_transactions};
+use crate::description::Description;
 use crate::protocol::Protocol;
 use checkers::Model;
 use checkers::liveness::{AllEnd, CatchUp};
@@ -16,8 +17,8 @@ use sim_core::outcome::{Outcome, Samples};
 use sim_core::reach::Reach;
 use sim_core::trace::Trace;
 use sim_core::{
-    Cause, Claim, ClientStep, Effect, Fact, FaultStep, NodeId, Nodes, Observer, RequestId, Safety,
-    Step, Time, VecMap, Violation,
+    Cause, Claim, ClientStep, Effect, Fact, FaultStep, NodeId, NodeSet, Nodes, Observer, RequestId,
+    Safety, Step, Time, VecMap, Violation,
 };
 
 /// All observers of a run.
@@ -25,6 +26,7 @@ pub(super) struct Observers<P: Protocol> {
     pub general: Box<General>,
     pub history: History<P::Service>,
     pub safety: P::Safety,
+    pub voters: fn(&Nodes<P>) -> Option<NodeSet>,
     /// For services with promises of their own.
     pub client_check: Option<Box<dyn ClientCheck<P::Service>>>,
 }
@@ -97,9 +99,11 @@ impl General {
 }
 
 impl<P: Protocol> Observers<P> {
-    pub fn new(job: &Job<'_>, trace: Option<Trace>) -> Self {
+    pub fn new(job: &Job<'_>, trace: Option<Trace>, description: &Description<'_, P>) -> Self {
+        let in_order = description.fixed.decides_in_order;
         Observers {
-            general: General::new(job, trace, P::decides_in_order(), does_transactions::<P>()),
+            general: General::new(job, trace, in_order, does_transactions::<P>()),
+            voters: description.voters.or(description.members).unwrap_or(|_| None),
             history: History::default(),
             safety: P::Safety::default(),
             client_check: P::Service::client_check(),
@@ -129,7 +133,7 @@ impl<P: Protocol> Observer<P> for Observers<P> {
                         }
                         Fact::Reconfigures { slot, .. } if slot > general.voters.slot => {
                             general.voters.slot = slot;
-                            general.voters.see(step.at, P::voters(nodes));
+                            general.voters.see(step.at, (self.voters)(nodes));
                         }
                         _ => {}
                     }

@@ -2,8 +2,9 @@
 
 use super::judged;
 use super::observers::{General, Observers};
-use super::{Job, TestedBy, clients};
+use super::{Job, clients};
 use crate::catalogue::{Section, additions};
+use crate::description::{Description, Fixed, fixed};
 use crate::promise::{self, Promise};
 use crate::protocol::{Protocol, Setup};
 use checkers::liveness::live;
@@ -19,25 +20,25 @@ use sim_core::{
     Time, World, Written,
 };
 
-/// What a protocol declares for the options of a run. The fields are explained in [`Protocol`].
+/// What a protocol declares for the options of a run. The fields are explained in [`Description`].
 pub(super) struct Rules {
     pub promises: Vec<Promise>,
     pub safety: Vec<&'static str>,
-    pub endings: &'static [&'static str],
-    /// The endings of the service, and their time in addition to the recovery time.
+    /// All properties that are checked.
+    pub checked: Vec<&'static str>,
+    pub fixed: &'static Fixed,
+    /// The liveness properties of the service, and their time in addition to the recovery time.
     pub client_endings: &'static [&'static str],
     pub extra_time: Span,
-    pub tested_by: TestedBy,
     pub can_have_clients: bool,
     pub measures: Vec<OwnMeasure>,
     pub liars: u32,
     pub delay_bound: Option<Span>,
-    /// The same, only for the promises that do not cover delays.
+    /// The maximum delay for only the promises that do not cover delays.
     pub timely: Option<Span>,
     pub check_every: Option<Span>,
-    pub afterglow: Span,
+    pub time_after_recovery: Span,
     pub makes_liars: fn(FaultKind) -> bool,
-    pub tolerating: fn(u32) -> u32,
     /// Whether a text is an operation of the service.
     pub is_op: fn(&str) -> bool,
 }
@@ -46,7 +47,7 @@ pub(super) struct Rules {
 pub(super) struct LiveNodes {
     pub all: Vec<NodeId>,
     members: Option<NodeSet>,
-    pub can_go_on: bool,
+    pub can_make_progress: bool,
 }
 
 impl LiveNodes {
@@ -57,13 +58,13 @@ impl LiveNodes {
     }
 }
 
-/// One run of a protocol. Methods without a comment call the one of [`Protocol`] or [`World`] with the same name.
+/// One run of a protocol. Methods without a comment call the one of [`Description`] or [`World`] with the same name.
 pub(super) trait Simulation {
     fn rules(&self) -> Rules;
     /// The protocol's options, by key.
     fn options(&self) -> Section;
-    fn settle(&self) -> Span;
-    fn bring_up(&self, slots: u64) -> Span;
+    fn recovery_time(&self) -> Span;
+    fn catch_up_time(&self, slots: u64) -> Span;
     fn drift_bound(&self, property: &str) -> Option<u32>;
     fn start(&mut self);
     /// Runs until this time, for at most `limit` events.
@@ -78,7 +79,7 @@ pub(super) trait Simulation {
     fn unfinished(&self, before: Time) -> Vec<(&'static str, String)>;
     /// The violations of the service's promises.
     fn client_violations(&self) -> Vec<TimedViolation>;
-    /// What the clients still owe.
+    /// Work that clients must finish after the faults.
     fn unfinished_by_clients(&self, healed: Time) -> Vec<(&'static str, String)>;
     /// Gives the observers what is known only at the end: the order of the log, and the nodes that are up.
     fn conclude(&mut self, is_half_served: bool);
@@ -95,6 +96,7 @@ pub(super) trait Simulation {
 
 pub(super) struct Typed<'a, P: Protocol> {
     config: &'a P::Config,
+    description: Description<'a, P>,
     clients: Option<ClientsOf<P::Service>>,
     /// What the servers do not grant as the clients ask for it.
     limits: Vec<SettingWarning>,
@@ -103,26 +105,32 @@ pub(super) struct Typed<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> Typed<'a, P> {
-    pub fn new(job: &Job<'a>, trace: Option<Trace>) -> Self {
+    /// `own` are the options of the nodes.
+    pub fn new(
+        (job, trace): (&Job<'a>, Option<Trace>),
+        (description, added): (Description<'a, P>, &Added),
+        own: P::Config,
+        mut clients: Option<ClientsOf<P::Service>>,
+        limits: Vec<SettingWarning>,
+    ) -> Self {
         let config = additions::base::<P::Config>(job.options);
-        let mut added = job.added();
-        let mut observers = Observers::<P>::new(job, trace);
-        let mut own = config.clone();
-        let mut limits = Vec::new();
-        let clients = clients::settings::<P>(job, (&mut own, &mut added), &mut limits);
-        if let (Some(check), Some(clients)) = (&mut observers.client_check, &clients) {
-            check.configure(&added);
-            check.start(clients, &job.settings);
+        let mut observers = Observers::<P>::new(job, trace, &description);
+        if let Some(clients) = &mut clients {
+            clients.matching = (description.terms.matching)(job.settings.nodes);
+            if let Some(check) = &mut observers.client_check {
+                check.configure(added);
+                check.start(clients, &job.settings);
+            }
         }
         let all = clients::all::<P::Service>(job, clients.as_ref());
         let (settings, plan) = job.settings_and_plan();
         let mut world = World::new(settings, own, all, plan, job.seed)
             .with_guests(clients::guests(job))
-            .with_added(&added);
+            .with_added(added);
         if job.write_out {
             world.write_out();
         }
-        Typed { config, clients, limits, world, observers }
+        Typed { config, description, clients, limits, world, observers }
     }
 
     fn added(&self) -> &Added {
@@ -143,18 +151,18 @@ impl<'a, P: Protocol> Typed<'a, P> {
 
 impl<P: Protocol> Simulation for Typed<'_, P> {
     fn rules(&self) -> Rules {
-        let (config, settings) = (self.config, self.world.settings());
+        let (terms, settings) = (&self.description.terms, self.world.settings());
         Rules {
-            liars: P::liars(config, settings.nodes),
-            delay_bound: P::delay_bound(config),
+            liars: (terms.byzantine_nodes)(settings.nodes),
+            delay_bound: terms.max_delay.map(|(bound, _)| bound),
             timely: self.added().find::<crate::front::Timely>().map(|timely| timely.0),
-            check_every: P::check_every(config),
-            afterglow: P::afterglow(config, settings),
-            promises: promise::all::<P>(config, self.added()),
+            check_every: terms.check_every,
+            time_after_recovery: (terms.time_after_recovery)(settings),
+            promises: promise::all::<P::Service>(&terms.promises, self.added()),
             safety: super::safety::<P>(),
+            checked: super::properties::<P>(&fixed::<P>().liveness),
             measures: super::measures::<P>(),
-            endings: P::ENDINGS,
-            tested_by: P::TESTED_BY,
+            fixed: fixed::<P>(),
             can_have_clients: !<P::Service as Service>::Client::loads().is_empty(),
             client_endings: P::Service::ENDINGS,
             extra_time: self
@@ -163,25 +171,25 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
                 .as_ref()
                 .map_or(Span::ZERO, |check| check.extra_time().in_tenths()),
             makes_liars: World::<P>::makes_liars,
-            tolerating: P::tolerating,
             is_op: |text| P::Service::read_op(text).is_some(),
         }
     }
     fn options(&self) -> Section {
         additions::table(serde_json::to_value(self.config))
     }
-    fn settle(&self) -> Span {
-        P::settle_with(self.config, self.added(), self.world.settings())
+    fn recovery_time(&self) -> Span {
+        self.description.recovery_time_with(self.world.settings())
     }
-    fn bring_up(&self, slots: u64) -> Span {
-        P::bring_up(self.config, self.world.settings(), slots)
+    fn catch_up_time(&self, slots: u64) -> Span {
+        (self.description.terms.catch_up_time)(self.world.settings(), slots)
     }
     fn drift_bound(&self, property: &str) -> Option<u32> {
-        promise::drift_bound::<P>(self.config, property)
+        promise::drift_bound(&self.description.terms, P::Service::promises(), property)
     }
     fn start(&mut self) {
         self.world.start(&mut self.observers);
-        self.observers.general.voters.see(Time::ZERO, P::voters(self.world.nodes()));
+        let voters = (self.observers.voters)(self.world.nodes());
+        self.observers.general.voters.see(Time::ZERO, voters);
     }
     fn advance(&mut self, until: Time, limit: u64) -> Stopped {
         timed::run(&mut self.world, until, limit, &mut self.observers)
@@ -201,16 +209,16 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
     fn live(&self, only_well: bool) -> LiveNodes {
         let nodes = if only_well { &self.world.well() } else { self.world.nodes() };
         LiveNodes {
-            members: P::members(nodes),
-            can_go_on: P::can_go_on(nodes),
+            members: self.description.members_of(nodes),
+            can_make_progress: self.description.makes_progress(nodes),
             all: live(nodes, None),
         }
     }
     fn open_change(&self) -> Option<String> {
-        P::open_change(self.world.nodes())
+        self.description.open_change?(self.world.nodes())
     }
     fn unfinished(&self, before: Time) -> Vec<(&'static str, String)> {
-        P::unfinished(&self.observers.safety, self.world.nodes(), before)
+        self.description.unmet(&self.observers.safety, self.world.nodes(), before)
     }
     fn client_violations(&self) -> Vec<TimedViolation> {
         self.observers.client_check.as_ref().map_or(Vec::new(), |check| check.found())
@@ -222,7 +230,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         let live = self.live(false);
         let Observers { general, history, client_check, .. } = &mut self.observers;
         general.measures.expect_to_catch_up(&live.members());
-        if !live.can_go_on {
+        if !live.can_make_progress {
             general.measures.doubt_recovery(self.world.now());
         }
         if is_half_served {
@@ -235,7 +243,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
     fn applies(&self, property: &str) -> bool {
         let is_of_other_load = P::Service::promises().iter().any(|one| one.property == property)
             && self.observers.client_check.as_ref().is_some_and(|check| !check.concerns(property));
-        !is_of_other_load && P::applies(&self.setup(), property)
+        !is_of_other_load && self.description.applies(&self.setup(), property)
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let Observers { safety, client_check, .. } = &self.observers;
@@ -254,7 +262,8 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         all
     }
     fn warnings(&self) -> Vec<SettingWarning> {
-        let mut all = [P::warnings(&self.setup()), self.limits.clone()].concat();
+        let own = self.description.warnings.map_or(Vec::new(), |own| own(&self.setup()));
+        let mut all = [own, self.limits.clone()].concat();
         if let Some(clients) = &self.clients {
             all.append(&mut P::Service::warnings(clients, self.world.settings()));
             all.append(&mut P::Service::added_warnings(clients, self.added()));

@@ -1,0 +1,198 @@
+//! One value that describes a protocol: its promises, limits, times and planted bugs.
+//!
+//! | module | contents |
+//! |---|---|
+//! | `promises` `cluster` `bugs` `adapter` | the methods that build it, by topic |
+//! | `fixed` | the parts that do not depend on options; they are computed once |
+//! | `hooks` | the description of a protocol that has the older, single hooks |
+
+mod adapter;
+mod bugs;
+mod cluster;
+mod fixed;
+mod hooks;
+mod promises;
+
+pub use adapter::Adapter;
+pub use bugs::PlantedBug;
+pub(crate) use cluster::has_majority;
+pub(crate) use fixed::{Fixed, fixed};
+pub(crate) use hooks::{from_hooks, own};
+
+use crate::promise::Promise;
+use crate::protocol::{External, Protocol, Setup};
+use sim_core::{Added, Matching, NodeSet, Nodes, Process, SettingWarning, Settings, Span, Time};
+use std::ops::Deref;
+
+/// The options that a scenario has chosen for a protocol. It dereferences to the protocol's `Config`.
+pub struct Configured<'a, P: Process> {
+    /// The options of the protocol's section.
+    pub config: &'a P::Config,
+    /// The options that the protocol and its clients have gained after their release; see [`Added`].
+    pub added: &'a Added,
+    /// Whether an older hook asks. The default of `describe` must not call these hooks then.
+    is_for_hook: bool,
+}
+
+impl<'a, P: Process> Configured<'a, P> {
+    /// These options. A protocol that contains another one gets its description with them.
+    pub fn new(config: &'a P::Config, added: &'a Added) -> Self {
+        Configured { config, added, is_for_hook: false }
+    }
+}
+
+impl<P: Process> Deref for Configured<'_, P> {
+    type Target = P::Config;
+    fn deref(&self) -> &P::Config {
+        self.config
+    }
+}
+
+type Condition<P> = fn(&Setup<'_, P>) -> bool;
+type Deadline<P> = fn(&<P as Protocol>::Safety, &Nodes<P>, Time) -> Option<String>;
+type Unfinished<P> = fn(&<P as Protocol>::Safety, &Nodes<P>, Time) -> Vec<(&'static str, String)>;
+type Members<P> = fn(&Nodes<P>) -> Option<NodeSet>;
+type Timing<'a> = Box<dyn Fn(&Settings) -> Span + 'a>;
+type CatchUpTime<'a> = Box<dyn Fn(&Settings, u64) -> Span + 'a>;
+type Prepare<'a> = Box<dyn Fn() -> Option<Result<External, String>> + 'a>;
+
+/// All that splitbrain needs to know about a protocol with certain options; see [`Protocol::describe`].
+///
+/// Start with [`new`](Description::new), which fits a protocol with equal nodes and majorities, and add what differs:
+///
+/// | topic | methods |
+/// |---|---|
+/// | what is promised | [`promise`](Self::promise), [`promise_if`](Self::promise_if), [`max_drift`](Self::max_drift), [`max_delay`](Self::max_delay) |
+/// | what is checked | [`deadline`](Self::deadline), [`without`](Self::without), [`only_when`](Self::only_when), [`evidence_from`](Self::evidence_from) |
+/// | the cluster | [`nodes`](Self::nodes), [`roles`](Self::roles), [`can_make_progress`](Self::can_make_progress), [`byzantine_nodes`](Self::byzantine_nodes) |
+/// | times | [`recovery_time`](Self::recovery_time), [`shortest_timer`](Self::shortest_timer) |
+/// | options | [`validate`](Self::validate), [`warnings`](Self::warnings) |
+/// | planted bugs | [`bugs`](Self::bugs), [`unmask`](Self::unmask), [`implied_by`](Self::implied_by) |
+///
+/// Lists such as `splitbrain explain` use the description of the default options. So only promises and their bounds,
+/// conditions, times and the number of Byzantine nodes may depend on the options.
+#[must_use]
+pub struct Description<'a, P: Protocol> {
+    pub(crate) fixed: Fixed,
+    pub(crate) terms: Terms<'a>,
+    conditions: Vec<(&'static str, Condition<P>)>,
+    deadlines: Vec<(&'static str, Deadline<P>)>,
+    unfinished: Option<Unfinished<P>>,
+    /// The older hook, which knows properties by their names.
+    applies: Option<fn(&Setup<'_, P>, &str) -> bool>,
+    pub(crate) warnings: Option<fn(&Setup<'_, P>) -> Vec<SettingWarning>>,
+    pub(crate) can_make_progress: Option<fn(&Nodes<P>) -> bool>,
+    pub(crate) members: Option<Members<P>>,
+    pub(crate) voters: Option<Members<P>>,
+    pub(crate) open_change: Option<fn(&Nodes<P>) -> Option<String>>,
+    validate: Option<fn(Configured<'_, P>) -> Option<String>>,
+    derive: Option<fn(&P::Config, Added) -> Added>,
+    pub(crate) planting: bugs::Planting<P::Config>,
+}
+
+/// The parts that depend on the options, and not on the protocol's types.
+pub(crate) struct Terms<'a> {
+    pub promises: Vec<Promise>,
+    /// The properties that do not apply.
+    without: Vec<&'static str>,
+    max_drift: Vec<(&'static str, u32)>,
+    pub max_delay: Option<(Span, &'static str)>,
+    pub recovery_time: Timing<'a>,
+    pub catch_up_time: CatchUpTime<'a>,
+    pub time_after_recovery: Timing<'a>,
+    pub check_every: Option<Span>,
+    pub shortest_timer: Span,
+    pub byzantine_nodes: Box<dyn Fn(u32) -> u32 + 'a>,
+    pub matching: Box<dyn Fn(u32) -> Matching + 'a>,
+    pub program: Prepare<'a>,
+    /// Whether the protocol has no description of its own, but the older hooks.
+    has_hooks: bool,
+}
+
+impl Terms<'_> {
+    fn new() -> Self {
+        Terms {
+            promises: Vec::new(),
+            without: Vec::new(),
+            max_drift: Vec::new(),
+            max_delay: None,
+            recovery_time: Box::new(|_| Span::secs(10)),
+            catch_up_time: Box::new(|_, _| Span::ZERO),
+            time_after_recovery: Box::new(|_| Span::secs(1)),
+            check_every: None,
+            shortest_timer: Span::millis(1),
+            byzantine_nodes: Box::new(|_| 0),
+            matching: Box::new(|_| Matching::default()),
+            program: Box::new(|| None),
+            has_hooks: false,
+        }
+    }
+
+    pub fn drift_bound(&self, property: &str) -> Option<u32> {
+        self.max_drift.iter().find(|(name, _)| *name == property).map(|(_, ppm)| *ppm)
+    }
+}
+
+impl<P: Protocol> Default for Description<'_, P> {
+    fn default() -> Self {
+        Description::new()
+    }
+}
+
+impl<P: Protocol> Description<'_, P> {
+    /// A protocol that promises nothing, runs on 1 to 1 000 nodes, needs a majority of them, and recovers within 10 s.
+    pub fn new() -> Self {
+        Description {
+            fixed: Fixed::new(),
+            terms: Terms::new(),
+            conditions: Vec::new(),
+            deadlines: Vec::new(),
+            unfinished: None,
+            applies: None,
+            warnings: None,
+            can_make_progress: None,
+            members: None,
+            voters: None,
+            open_change: None,
+            validate: None,
+            derive: None,
+            planting: bugs::Planting::new(),
+        }
+    }
+
+    /// Why the protocol cannot run with some options, or None if it can. splitbrain calls `why` when it reads a
+    /// scenario, so `describe` gets only options that have passed.
+    pub fn validate(mut self, why: fn(Configured<'_, P>) -> Option<String>) -> Self {
+        self.validate = Some(why);
+        self
+    }
+
+    /// The settings that a run changes or ignores. Reports warn about them, and `--strict` fails.
+    pub fn warnings(mut self, warnings: fn(&Setup<'_, P>) -> Vec<SettingWarning>) -> Self {
+        self.warnings = Some(warnings);
+        self
+    }
+
+    /// Computes the clients' settings from the servers' options. Clients see only the added options.
+    #[doc(hidden)]
+    pub fn derive(mut self, derive: fn(&P::Config, Added) -> Added) -> Self {
+        self.derive = Some(derive);
+        self
+    }
+
+    pub(crate) fn invalid(&self, config: &P::Config, added: &Added) -> Option<String> {
+        self.validate.and_then(|why| why(Configured::new(config, added)))
+    }
+
+    pub(crate) fn derived(&self, config: &P::Config, added: Added) -> Added {
+        match self.derive {
+            Some(derive) => derive(config, added),
+            None => added,
+        }
+    }
+}
+
+/// Reads the description of the default options. Its functions do not depend on the options.
+pub(crate) fn with_default<P: Protocol, T>(read: impl FnOnce(&Description<'_, P>) -> T) -> T {
+    read(&P::describe(Configured::new(&P::Config::default(), &Added::default())))
+}

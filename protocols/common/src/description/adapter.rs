@@ -1,0 +1,58 @@
+//! What only the adapters for [foreign code](sim_core::foreign) describe.
+
+use super::Description;
+use crate::protocol::{External, Protocol};
+use crate::run::{Job, RunOutput, Simulate};
+use sim_core::Time;
+use sim_core::fault::FaultKind;
+use sim_core::trace::Trace;
+
+type Around = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool, Simulate) -> RunOutput;
+
+/// How an adapter runs foreign code. Start with the default.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+#[doc(hidden)]
+pub struct Adapter {
+    /// What usually makes two runs of one seed differ, as a sentence.
+    pub usual_causes: &'static str,
+    /// The number in the name of the first node.
+    pub first_node: u32,
+    /// Why a kind of fault cannot be injected, or None if it can. `twins` never can.
+    pub refuses: fn(FaultKind) -> Option<&'static str>,
+    /// Calls the simulation, for example on a new thread.
+    pub around_run: Around,
+    /// Whether to run a job twice even if it does not fail.
+    pub runs_twice: fn(&Job<'_>) -> bool,
+    /// The versions of other software on which its runs depend, by name. Failure files record them.
+    pub versions: fn() -> Vec<(String, String)>,
+}
+
+impl Default for Adapter {
+    fn default() -> Adapter {
+        Adapter {
+            usual_causes: "",
+            first_node: 1,
+            refuses: |_| None,
+            around_run: |job, trace, go_on, simulate| simulate(job, trace, go_on),
+            runs_twice: |_| false,
+            versions: Vec::new,
+        }
+    }
+}
+
+impl<'a, P: Protocol> Description<'a, P> {
+    /// The protocol runs foreign code. `set` changes what differs from the default.
+    #[doc(hidden)]
+    pub fn adapter(mut self, set: impl FnOnce(&mut Adapter)) -> Self {
+        set(&mut self.fixed.adapter);
+        self
+    }
+
+    /// Prepares the program that the options name. The error says why it cannot run.
+    #[doc(hidden)]
+    pub fn program(mut self, prepare: impl Fn() -> Result<External, String> + 'a) -> Self {
+        self.terms.program = Box::new(move || Some(prepare()));
+        self
+    }
+}

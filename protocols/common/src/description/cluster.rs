@@ -1,0 +1,137 @@
+//! The methods of a description that say how large the cluster is, what it needs, and how long it may take.
+
+use super::{Description, Members};
+use crate::protocol::Protocol;
+use sim_core::fault::Target;
+use sim_core::{Matching, NodeSet, Nodes, Settings, Span};
+use std::ops::RangeInclusive;
+
+impl<'a, P: Protocol> Description<'a, P> {
+    /// The minimum and maximum number of nodes. Default: 1 to 1 000.
+    pub fn nodes(mut self, nodes: RangeInclusive<u32>) -> Self {
+        self.fixed.nodes = nodes;
+        self
+    }
+
+    /// The number of nodes that the protocol needs to tolerate f faulty ones. Default: 2f + 1.
+    pub fn nodes_to_tolerate(mut self, nodes: fn(u32) -> u32) -> Self {
+        self.fixed.nodes_to_tolerate = nodes;
+        self
+    }
+
+    /// The roles that faults can target, by name. Default: `leader`, `a-follower`, `followers` and `candidate`, which
+    /// nodes claim with facts. A protocol without leaders has none: `&[]`.
+    pub fn roles(mut self, roles: &[(&'static str, Target)]) -> Self {
+        self.fixed.roles = roles.to_vec();
+        self
+    }
+
+    /// How many Byzantine nodes the promises tolerate in a cluster of n nodes. Default: none.
+    pub fn byzantine_nodes(mut self, tolerated: impl Fn(u32) -> u32 + 'a) -> Self {
+        self.terms.byzantine_nodes = Box::new(tolerated);
+        self
+    }
+
+    /// When clients accept an answer, in a cluster of n nodes. Default: the first one.
+    pub fn matching(mut self, matching: impl Fn(u32) -> Matching + 'a) -> Self {
+        self.terms.matching = Box::new(matching);
+        self
+    }
+
+    /// Whether the cluster can make progress with the correct nodes that are up. If not, liveness is not judged. A node
+    /// that was ever Byzantine does not count. Default: a majority of the [members](Self::members) is up.
+    pub fn can_make_progress(mut self, can: fn(&Nodes<P>) -> bool) -> Self {
+        self.can_make_progress = Some(can);
+        self
+    }
+
+    /// The current members, if they can change: those of the newest configuration that is final. They must catch up
+    /// and make progress. Default: all nodes.
+    pub fn members(mut self, members: Members<P>) -> Self {
+        self.members = Some(members);
+        self
+    }
+
+    /// The members with a vote. The story of a run shows how they change with each fact `Reconfigures`. Default: all
+    /// [members](Self::members).
+    pub fn voters(mut self, voters: Members<P>) -> Self {
+        self.voters = Some(voters);
+        self
+    }
+
+    /// Describes a membership change that has not ended, for the property `change-over`.
+    pub fn open_change(mut self, describe: fn(&Nodes<P>) -> Option<String>) -> Self {
+        self.open_change = Some(describe);
+        self
+    }
+
+    /// A node can decide a slot before it has decided all earlier ones.
+    pub fn decides_in_any_order(mut self) -> Self {
+        self.fixed.decides_in_order = false;
+        self
+    }
+
+    /// The last kinds of message, which only added options cause. Random faults do not single them out.
+    #[doc(hidden)]
+    pub fn added_kinds(mut self, kinds: &'static [&'static str]) -> Self {
+        self.fixed.added_kinds = kinds;
+        self
+    }
+
+    /// The maximum time, after all faults have healed, until clients get answers again, all nodes have caught up, and
+    /// all [deadlines](Self::deadline) are met. Default: 10 s.
+    pub fn recovery_time(mut self, time: impl Fn(&Settings) -> Span + 'a) -> Self {
+        self.terms.recovery_time = Box::new(time);
+        self
+    }
+
+    /// The additional recovery time if a live node lacks this many decided slots when all faults heal. Default: none.
+    pub fn catch_up_time(mut self, time: impl Fn(&Settings, u64) -> Span + 'a) -> Self {
+        self.terms.catch_up_time = Box::new(time);
+        self
+    }
+
+    /// How long a run continues after the cluster has recovered, so that clients and checks can see late effects of
+    /// the faults. The run never exceeds the recovery time. Default: 1 s.
+    pub fn time_after_recovery(mut self, time: impl Fn(&Settings) -> Span + 'a) -> Self {
+        self.terms.time_after_recovery = Box::new(time);
+        self
+    }
+
+    /// How often a run checks whether the cluster has recovered. A very large cluster takes millions of steps in the
+    /// default of 50 ms, which is also the maximum.
+    pub fn check_every(mut self, interval: Span) -> Self {
+        self.terms.check_every = Some(interval);
+        self
+    }
+
+    /// The shortest timer that the protocol sets regularly. Scenarios with too many steps are refused by it. Default:
+    /// 1 ms.
+    pub fn shortest_timer(mut self, timer: Span) -> Self {
+        self.terms.shortest_timer = timer;
+        self
+    }
+
+    /// The recovery time with these settings, for a protocol that contains this one.
+    #[doc(hidden)]
+    pub fn recovery_time_with(&self, settings: &Settings) -> Span {
+        (self.terms.recovery_time)(settings)
+    }
+
+    pub(crate) fn members_of(&self, nodes: &Nodes<P>) -> Option<NodeSet> {
+        self.members.and_then(|members| members(nodes))
+    }
+
+    pub(crate) fn makes_progress(&self, nodes: &Nodes<P>) -> bool {
+        match self.can_make_progress {
+            Some(can) => can(nodes),
+            None => has_majority(self.members_of(nodes), nodes),
+        }
+    }
+}
+
+/// Whether a majority of the members is up. None: all nodes are members.
+pub(crate) fn has_majority<P: Protocol>(members: Option<NodeSet>, nodes: &Nodes<P>) -> bool {
+    let Some(members) = members else { return nodes.live().count() > nodes.len() / 2 };
+    members.has_majority_in(nodes.live().map(|(machine, _)| nodes.identity(machine)).collect())
+}

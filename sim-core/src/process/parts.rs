@@ -1,0 +1,157 @@
+//! The parts of a [`Process`] that most protocols do not need. They are constants, so they cost nothing at run time.
+
+use super::{NodeId, Process};
+use crate::Status;
+use crate::seal::Liar;
+use crate::time::Span;
+
+/// The messages that a Byzantine node sends to a node instead of a message: none, the message itself, or others in the
+/// node's own name. The first argument is the name of the lie. None if this lie does not apply to the message.
+type Lie<M> = fn(&str, &M, NodeId, &mut Liar<'_>) -> Option<Vec<M>>;
+/// Like [`Lie`], but it also gets an earlier message of the same kind that a Byzantine node sent.
+type MixedLie<M> = fn(&str, &M, &M, NodeId, &mut Liar<'_>) -> Option<Vec<M>>;
+type Resets<P> = fn(&P) -> Vec<(NodeId, <P as Process>::Message)>;
+
+/// What Byzantine nodes of a protocol can do, for [`Process::BYZANTINE`]. Without it, they can still be silent, late or
+/// repeat old messages.
+pub struct Byzantine<P: Process> {
+    pub(super) lies: &'static [(&'static str, &'static str)],
+    pub(super) lie: Lie<P::Message>,
+    pub(super) mixed_lies: usize,
+    pub(super) mixed_lie: MixedLie<P::Message>,
+    pub(super) signed_requests: bool,
+    pub(super) disk_loss_is_byzantine: bool,
+}
+
+impl<P: Process> Byzantine<P> {
+    /// Byzantine nodes make up no messages.
+    pub const DEFAULT: Self = Byzantine {
+        lies: &[],
+        lie: |_, _, _, _| None,
+        mixed_lies: 0,
+        mixed_lie: |_, _, _, _, _| None,
+        signed_requests: false,
+        disk_loss_is_byzantine: false,
+    };
+
+    /// The false messages that a Byzantine node can send, each with a name and a description.
+    ///
+    /// `lie` gets such a name, the normal message and its receiver. It returns what the node sends instead: nothing,
+    /// the message itself, or other messages in the node's own name. None: this lie does not apply to the message.
+    pub const fn lies(
+        self,
+        lies: &'static [(&'static str, &'static str)],
+        lie: Lie<P::Message>,
+    ) -> Self {
+        Byzantine { lies, lie, ..self }
+    }
+
+    /// The last `count` [lies](Self::lies) combine a message with an earlier one of the same kind that a Byzantine node
+    /// sent. `lie` gets both. The fault `forge` uses these lies only if it names them.
+    pub const fn mixed_lies(self, count: usize, lie: MixedLie<P::Message>) -> Self {
+        Byzantine { mixed_lies: count, mixed_lie: lie, ..self }
+    }
+
+    /// Clients sign their requests, so that a node can show them to others; see
+    /// [`Context::request_seal`](crate::Context::request_seal).
+    pub const fn signed_requests(self) -> Self {
+        Byzantine { signed_requests: true, ..self }
+    }
+
+    /// A node whose disk loses synced data counts as Byzantine from then on, because it sends messages that it would
+    /// not send if it remembered everything. The protocol tolerates both kinds of node up to one total number.
+    pub const fn disk_loss_is_byzantine(self) -> Self {
+        Byzantine { disk_loss_is_byzantine: true, ..self }
+    }
+}
+
+/// What reports and the live page show of a process, for [`Process::REPORTING`].
+pub struct Reporting<P: Process> {
+    pub(super) status: fn(&P) -> Option<Status>,
+    pub(super) revision: fn(&P) -> Option<u64>,
+    pub(super) elects: fn(&P::Message) -> bool,
+}
+
+impl<P: Process> Reporting<P> {
+    /// They show only [`Process::state_summary`].
+    pub const DEFAULT: Self = Reporting { status: |_| None, revision: |_| None, elects: |_| false };
+
+    /// The state as keys and values, for the live page. With None, it shows the summary of the state.
+    pub const fn status(self, status: fn(&P) -> Option<Status>) -> Self {
+        Reporting { status, ..self }
+    }
+
+    /// A number that changes whenever the summary or the status does. A trace then writes them only after such steps,
+    /// and need not compare their texts.
+    pub const fn revision(self, revision: fn(&P) -> Option<u64>) -> Self {
+        Reporting { revision, ..self }
+    }
+
+    /// Whether a message helps to find or announce a leader. Reports count these messages as the cost of elections.
+    pub const fn election_messages(self, elects: fn(&P::Message) -> bool) -> Self {
+        Reporting { elects, ..self }
+    }
+}
+
+/// What only some processes can do, for [`Process::ABILITIES`].
+pub struct Abilities<P: Process> {
+    pub(super) changes_members: bool,
+    pub(super) hands_over: bool,
+    pub(super) has_connections: bool,
+    pub(super) resets: Resets<P>,
+    pub(super) can_lead: fn(&P) -> bool,
+    pub(super) goes_ahead_of_disk: fn(&P, &P::Message) -> bool,
+    pub(super) cuts_power: fn(&P::Message) -> Option<Span>,
+}
+
+impl<P: Process> Abilities<P> {
+    /// None of them.
+    pub const DEFAULT: Self = Abilities {
+        changes_members: false,
+        hands_over: false,
+        has_connections: false,
+        resets: |_| Vec::new(),
+        can_lead: |_| true,
+        goes_ahead_of_disk: |_, _| false,
+        cuts_power: |_| None,
+    };
+
+    /// The members of the cluster change as [`Service::members`](crate::Service::members) of an operation requests.
+    /// Other protocols never receive such an operation.
+    pub const fn changes_members(self) -> Self {
+        Abilities { changes_members: true, ..self }
+    }
+
+    /// A leader hands over its leadership as [`Service::successor`](crate::Service::successor) of an operation
+    /// requests. Other protocols never receive such an operation.
+    pub const fn hands_over(self) -> Self {
+        Abilities { hands_over: true, ..self }
+    }
+
+    /// Clients reach the process over connections, which can be [reset](crate::service::Connections).
+    pub const fn has_connections(self) -> Self {
+        Abilities { has_connections: true, ..self }
+    }
+
+    /// The messages by which other nodes notice that the process is killed and its connections are reset.
+    pub const fn resets(self, resets: Resets<P>) -> Self {
+        Abilities { resets, ..self }
+    }
+
+    /// Whether a node can become the leader. If not, it is no follower for faults either.
+    pub const fn can_lead(self, can_lead: fn(&P) -> bool) -> Self {
+        Abilities { can_lead, ..self }
+    }
+
+    /// Whether a message may leave the node before earlier writes are on disk. All others wait for the last sync that
+    /// the process requested before it sent them. Only messages that do not depend on these writes may go ahead.
+    pub const fn goes_ahead_of_disk(self, goes_ahead: fn(&P, &P::Message) -> bool) -> Self {
+        Abilities { goes_ahead_of_disk: goes_ahead, ..self }
+    }
+
+    /// For a power switch: how long a message cuts the power of its one receiver. The receiver crashes when the message
+    /// is sent, even if it is paused or cut off, and restarts after this time or when all faults heal.
+    pub const fn cuts_power(self, cuts_power: fn(&P::Message) -> Option<Span>) -> Self {
+        Abilities { cuts_power, ..self }
+    }
+}
