@@ -20,6 +20,9 @@ pub struct Options {
     pub no_explain: bool,
     /// What the test demanded that recorded the history.
     pub test: Test,
+    /// Whether explanations show times as they are. Otherwise they count from the first operation.
+    #[doc(hidden)]
+    pub keeps_times: bool,
 }
 
 /// The data type that the clients used.

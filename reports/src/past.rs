@@ -9,7 +9,7 @@ mod relate;
 pub(crate) use relate::{facts, involved, sends};
 
 use crate::senders::Senders;
-use crate::words;
+use crate::{body, words};
 use relate::{contradict, is_of};
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
@@ -319,17 +319,21 @@ impl<'a> Past<'a> {
                 self.reply_to_library(place);
             } else if replies {
                 self.weigh(place, Weight::Request);
-                self.answer_of_service(place);
+                self.message_to_program(place);
             }
         }
     }
 
-    /// The answer of a service that caused the step at this place.
-    fn answer_of_service(&mut self, place: usize) {
-        if let (Some((sender, kind)), Some(node)) = (self.sender(place), self.step(place).node)
-            && self.step(sender).node.is_some_and(|from| from.as_service().is_some())
-        {
-            self.arrows.entry(sender).or_insert_with(|| (node, kind.to_owned()));
+    /// The message that made a program answer at this place, such as the answer of a service. A program claims no
+    /// facts, so nothing else shows where its answer comes from.
+    fn message_to_program(&mut self, place: usize) {
+        let TraceStep { node: Some(node), cause: TraceCause::Message { text, .. }, .. } =
+            self.step(place)
+        else {
+            return;
+        };
+        if let Some((sender, kind)) = self.sender(place).filter(|_| body::fields(text).is_some()) {
+            self.arrows.entry(sender).or_insert_with(|| (*node, kind.to_owned()));
             self.weigh(sender, Weight::Request);
         }
     }

@@ -289,8 +289,11 @@ fn faults(summary: &Summary) -> String {
         }
         (_, 0) if has_struck => String::new(),
         (_, 0) => ", without faults".to_owned(),
-        (_, 1) => format!(", but the fault {} never occurred", listed(&missing)),
-        _ => format!(", but the faults {} never occurred", listed(&missing)),
+        (_, count) => {
+            let but = if summary.verdict() == Verdict::Broken { ";" } else { ", but" };
+            let faults = if count == 1 { "fault" } else { "faults" };
+            format!("{but} the {faults} {} never occurred", listed(&missing))
+        }
     }
 }
 

@@ -134,7 +134,7 @@ fn other_text_and_malformed_replies_are_explained() {
         let room = Room::new();
         room.write("node.py", node(action));
         let report = room.run(&format!("{TEST} node.py --seeds 1")).ended(1).out;
-        has(&report, &["no echo succeeded", why, "working"]);
+        has(&report, &["well-formed failed", why]);
     }
 }
 

@@ -164,7 +164,10 @@ for request, body in node.requests():
 ";
     let done = "def done(request):\n    global total\n    total += request['body']['delta']\n    node.reply(request)\n";
     room.write("both.py", format!("{done}{node}"));
-    let test = "test -w g-counter --bin both.py --node-count 2 --time-limit 10 --nemesis partition --seed 3";
-    has(&room.run(test).ended(0).out, &["not judged: each-kind-served"]);
+    let test = "test -w g-counter --bin both.py --node-count 2 --time-limit 10 --nemesis partition --seed 8";
+    let report = room.run(test).ended(0).out;
+    has(&report, &["not judged: each-kind-served"]);
+    // The quiet time before the final reads is no outage.
+    assert!(!report.contains("20.000s  clients receive answers again"), "{report}");
     has(&room.run(&format!("{test} wrong")).ended(1).out, &["no add succeeded"]);
 }

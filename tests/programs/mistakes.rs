@@ -1,5 +1,5 @@
-//! Programs with one mistake that people really make. Each fails with the options of its exercise, for the right reason,
-//! and its corrected form passes. So these tests measure the loads and the faults, more than the checkers.
+//! Programs with one mistake that people really make. Each fails with the options of its exercise, for the right
+//! reason, and its corrected form passes. So these tests measure the loads and the faults, more than the checkers.
 //!
 //! A file `mistakes/WORKLOAD/NAME.py` has its mistake with the argument `wrong`. Its comment has the `options`, the
 //! property that `fails`, and a word of the reason (`because`).

@@ -11,7 +11,7 @@ const WORKLOADS: [(&str, &str, [&str; 2]); 10] = [
     ("g-set", "", ["eventual", "lost-element"]),
     ("g-counter", "", ["eventual", "not-converged"]),
     ("pn-counter", "", ["eventual", "not-converged"]),
-    ("lin-kv", "", ["linearizable", "read"]),
+    ("lin-kv", "", ["linearizable", "returned"]),
     ("kafka", "", ["ordered-logs", "offset"]),
     ("txn-list-append", "", ["strict-serializable", "G-single-realtime: c"]),
     (

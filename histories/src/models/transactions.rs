@@ -63,7 +63,8 @@ fn isolation(level: Level) -> serializable::Level {
 /// None if a limit was reached.
 fn transactions(task: &Task<'_>) -> Result<Option<Vec<Transaction>>, Error> {
     let history = task.history;
-    let first = history.operations.iter().map(|one| one.times[0]).min().unwrap_or(0);
+    let starts = history.operations.iter().map(|one| one.times[0]);
+    let first = starts.min().filter(|_| !task.options.keeps_times).unwrap_or(0);
     let numbers = history.clients.values.iter().map(|client| u32::try_from(client.int()?).ok());
     let numbers: Option<Vec<u32>> = numbers.collect();
     let (mut transactions, mut keys) =

@@ -30,7 +30,7 @@ pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
     let mut ending = String::new();
     if let Some(last) = received.iter().rfind(|one| one.node == node) {
         clues.push(receives(last));
-        let crash = fault_before(end, "crash", &[node], trace).filter(|(at, _)| *at >= last.at);
+        let crash = first_crash(last, end, trace);
         ending = if crash.is_none() { ", although it has received it".into() } else { ending };
         clues.extend(crash);
     } else if let Some(last) = to_node.clone().next_back() {
@@ -47,9 +47,8 @@ pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
         );
         // A program may encode its values.
         ending = format!("; no message to {node} shows this value");
-        let holder = Vec::from_iter(received.first().map(|one| one.node));
-        let crash = fault_before(end, "crash", &holder, trace);
-        clues.extend(crash.filter(|(at, _)| sent.is_empty() && *at >= journal.added[&value]));
+        let holder = received.first().filter(|_| sent.is_empty());
+        clues.extend(holder.and_then(|holder| first_crash(holder, end, trace)));
     }
     clues.push((end, format!("{node} answers {} without {value}{ending}", read.id)));
     clues.dedup();
@@ -131,17 +130,21 @@ fn dropped(sent: &Entry, trace: &Trace) -> Option<(Time, String)> {
     })?;
     let ends = if lost.why == "cut" { vec![sent.node, to] } else { vec![to] };
     let hit = if ["cut", "crash"].contains(&lost.why) { ends.as_slice() } else { &[] };
-    let cause = match fault_before(lost.at, lost.why, hit, trace) {
+    let cause = match faults(lost.why, hit, trace).take_while(|(at, _)| *at <= lost.at).last() {
         Some((at, fault)) => format!("{fault}, since {}", at.short()),
         None => format!("the network's `{}`", lost.why),
     };
     Some((lost.at, format!("the message is dropped by {cause}")))
 }
 
-/// The last fault of such a kind that hit all these nodes: its time and its text.
-fn fault_before(at: Time, such: &str, nodes: &[NodeId], trace: &Trace) -> Option<(Time, String)> {
-    let before = &trace.steps[..trace.steps.partition_point(|step| step.at <= at)];
-    before.iter().rev().find_map(|step| match &step.cause {
+/// The first crash of a node after it has received a message.
+fn first_crash(received: &Entry, until: Time, trace: &Trace) -> Option<(Time, String)> {
+    faults("crash", &[received.node], trace).find(|(at, _)| (received.at..=until).contains(at))
+}
+
+/// The faults of such a kind that hit all these nodes, each with its time and its text.
+fn faults(such: &str, nodes: &[NodeId], trace: &Trace) -> impl Iterator<Item = (Time, String)> {
+    trace.steps.iter().filter_map(move |step| match &step.cause {
         TraceCause::Fault { id, kind, phase: "strikes", hit, text }
             if kind.ends_with(such) && nodes.iter().all(|node| hit.contains(node)) =>
         {

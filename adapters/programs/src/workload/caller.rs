@@ -111,9 +111,16 @@ impl Caller {
                     && self.agenda.is_none()
                     && ctx.now() + pause > self.healed() =>
             {
-                // One read shows how soon the cluster answers again, and the quiet time does not count as an outage.
-                let probes = self.index == 0 && self.last_call <= self.healed();
-                probes.then(|| (self.healed() + Span::millis(1)).since(ctx.now()))
+                // A read shows how soon the cluster answers again, so that the quiet time does not count as an outage.
+                // The first client sends one, and so does each client whose last operation has failed.
+                let is_first = self.index == 0 && self.last_call <= self.healed();
+                let at = (self.healed() + Span::millis(1)).max(self.last_call + RETRY);
+                let is_quiet = at.max(ctx.now()) < self.last_update + run::with(|run| run.quiet);
+                match (is_first, self.failures) {
+                    (true, _) => Some((self.healed() + Span::millis(1)).since(ctx.now())),
+                    (_, 1..) if is_quiet => Some(at.since(ctx.now())),
+                    _ => None,
+                }
             }
             pause => pause,
         };

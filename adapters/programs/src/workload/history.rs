@@ -25,7 +25,7 @@ pub fn judge(
         ..Default::default()
     };
     let mut options = Options::default();
-    (options.model, options.level) = (Some(model), level);
+    (options.model, options.level, options.keeps_times) = (Some(model), level, true);
     // The checkers ask after every few thousand steps, so this limit does not depend on the machine.
     let (asked, most) = (Cell::new(0), budget / 100 + verdict.operations);
     let watch = |_| match asked.replace(asked.get() + 1) {

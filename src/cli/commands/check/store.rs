@@ -40,7 +40,7 @@ impl Store {
     /// The test of this file. If the file has no operations, another one of its folder takes its place.
     pub fn of_file(path: &Path) -> Store {
         let named = Store { history: path.into(), skipped: None };
-        if !lacks_operations(path) {
+        if !lacks_operations(path) && !path.ends_with("results.edn") {
             return named;
         }
         let other = named.others().find(|other| !lacks_operations(other));
