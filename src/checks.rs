@@ -1,5 +1,7 @@
 //! Check properties of your own, and histories from other systems.
 //!
+//! A [`Property`] is a constant; [`properties`] has those that splitbrain checks itself. [`kit`] has parts for checks.
+//!
 //! An [`Invariant`] must hold after every step. It compares the [`Fact`]s that nodes claim, or looks into their state
 //! ([`Nodes`]). [`linearizable`] and [`serializable`] check what clients have seen, also for histories that other
 //! tools have recorded ([`recorded`](crate::recorded)).
@@ -10,7 +12,7 @@ pub use checkers::safety::{
     LeadersAgree, NoLowerLeader, Ring, SingleLeader, TruthfulAnswers,
 };
 #[doc(inline)]
-pub use checkers::{foreign, linearizable, serializable};
+pub use checkers::{foreign, kit, linearizable, properties, serializable};
 #[doc(inline)]
 pub use protocols::protocol::Setup;
 #[doc(inline)]
@@ -25,6 +27,6 @@ pub use sim_core::measure::{Better, Headline, OwnMeasure};
 pub use sim_core::own_measure;
 #[doc(inline)]
 pub use sim_core::{
-    Cause, Effect, Evidence, Fact, Highlight, Invariant, Machine, NodeSet, Nodes, Safety,
+    Cause, Effect, Evidence, Fact, Highlight, Invariant, Machine, NodeSet, Nodes, Property, Safety,
     SettingWarning, Step, Violation,
 };

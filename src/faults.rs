@@ -1,6 +1,6 @@
 //! Name the faults that a protocol tolerates, or plan them yourself.
 //!
-//! A [`Promise`](crate::node::Promise) lists a [`FaultKind`] for each kind of fault under which it holds;
+//! A [promise](crate::node::Description::promise) lists a [`FaultKind`] for each kind of fault under which it holds;
 //! [`CRASH_RECOVERY`] and [`SYNCHRONOUS`] are the usual lists. [`Nemesis`] describes random faults. A [`Plan`] has
 //! each fault with its time.
 

@@ -1,18 +1,21 @@
 //! Write the code of a node, and say what the protocol promises.
 //!
 //! [`Process`] is the code: splitbrain calls it with messages, timers and requests, and it acts through its
-//! [`Context`]. [`Protocol`] adds what splitbrain needs to test it: promises, checkers, and bugs that can be planted.
+//! [`Context`]. [`Protocol`] adds its invariants and its [`Description`]: promises, limits, and bugs that can be
+//! planted.
 
 #[doc(no_inline)]
 pub use crate::catalogue;
 
 // Building blocks that many protocols need.
 #[doc(inline)]
-pub use protocols::{BugAbout, Catalogue, ClosedForm, Promise, Protocol};
+pub use protocols::{BugAbout, Catalogue, ClosedForm, Configured, Description, PlantedBug, Promise, Protocol, planted_bugs};
 #[doc(inline)]
 pub use protocols::{ballot, front, lease, quorum, session};
 #[doc(inline)]
+pub use sim_core::context::Target as Receivers;
+#[doc(inline)]
 pub use sim_core::{
-    Authentication, Chance, Claim, Config, Context, Data, Fact, NoOptions, NodeId, NodeSet, Op,
+    Abilities, Added, Byzantine, Liar, Reporting, Status, Authentication, Chance, Claim, Config, Context, Data, Fact, NoOptions, NodeId, NodeSet, Op,
     Process, ReadPath, Reply, Rng, Seal, Span, SpanRange, Time,
 };

@@ -3,11 +3,12 @@
 //! | you want to | use |
 //! |---|---|
 //! | write the code of a node | [`Process`], with its [`Context`]; [`NodeId`], [`Time`], [`Span`], [`NoOptions`] |
-//! | say what the protocol promises | [`Protocol`], [`Promise`], and the faults: [`FaultKind`], [`CRASH_RECOVERY`] |
-//! | plant bugs that the tests must find | [`BugAbout`] |
+//! | say what the protocol promises | [`Protocol`], its [`Description`], and the faults: [`FaultKind`], [`CRASH_RECOVERY`] |
+//! | plant bugs that the tests must find | [`planted_bugs!`] |
 //! | answer clients | [`Request`], [`RequestId`], and the key-value store [`Kv`] with [`KvOp`] and [`KvReply`] |
 //! | let splitbrain check claims of the nodes | [`Fact`], [`SingleLeader`], [`Agreement`], [`ExactlyOnce`] |
-//! | check a property of your own | [`Invariant`], with [`Step`], [`Nodes`] and [`Violation`] |
+//! | check a property of your own | a [`Property`], and an [`Invariant`] with [`Step`], [`Nodes`] and [`Violation`] |
+//! | run without clients | [`NoService`] |
 //! | write another service | [`Service`], [`Client`], [`Answer`], [`Model`] |
 //! | test | [`fuzz`](fn@fuzz), [`Nemesis`], [`SpanRange`], [`Chance`] |
 //! | get all commands for it | [`main`](crate::main), with a [`Catalogue`] |
@@ -15,12 +16,16 @@
 pub use crate::fuzz;
 pub use checkers::Model;
 pub use checkers::model::kv::{Kv, KvOp, KvReply};
+pub use checkers::model::parley::NoService;
+pub use checkers::properties::{
+    AGREEMENT, CATCH_UP, EXACTLY_ONCE, LINEARIZABLE, LIVE_AGAIN, NO_PANIC, SINGLE_LEADER,
+};
 pub use checkers::safety::{Agreement, ExactlyOnce, SingleLeader};
 pub use protocols::promise::{CRASH_RECOVERY, SYNCHRONOUS};
-pub use protocols::{BugAbout, Catalogue, Promise, Protocol};
+pub use protocols::{BugAbout, Catalogue, Configured, Description, Promise, Protocol, planted_bugs};
 pub use scenarios::format::Nemesis;
 pub use sim_core::fault::FaultKind;
 pub use sim_core::{
-    Answer, Chance, Client, Context, Fact, Invariant, NoOptions, NodeId, Nodes, Process, Request,
+    Answer, Chance, Client, Context, Fact, Invariant, NoOptions, NodeId, Nodes, Process, Property, Request,
     RequestId, Service, Span, SpanRange, Step, Time, Violation,
 };

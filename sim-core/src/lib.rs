@@ -70,8 +70,10 @@ pub use results::{CompactSort, own_measure};
 pub use seal::{Authentication, Liar, Seal};
 pub use service::{
     Answer, Client, ClientContext, ClientEffect, ClientSettings, Ending, Matching, Request,
-    RequestId, Service, Written,
+    RequestId, ScriptedOperation, Service,
 };
+#[doc(hidden)]
+pub use service::Written;
 pub use settings::Settings;
 pub use sorted::{VecMap, VecSet};
 pub use time::{Chance, Span, SpanRange, Time};

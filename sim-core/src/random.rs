@@ -68,8 +68,13 @@ impl Rng {
 
     /// The position of this generator. All further draws depend only on it.
     #[inline]
-    pub fn stands(&self) -> u64 {
+    pub fn position(&self) -> u64 {
         self.0
+    }
+
+    #[doc(hidden)]
+    pub fn stands(&self) -> u64 {
+        self.position()
     }
 
     /// The next 64 bits.

@@ -31,7 +31,6 @@
 //! | [`library_example`] | a small program with its own protocol |
 //! | [`own_protocol`] | a protocol with its own measures, beside the shipped ones |
 //! | [`tidy`] | dependency rules and file rules |
-//! | [`wording`] | plain words in documents and output |
 //! | [`room`] | runs the program in a temporary directory |
 
 mod answers;
@@ -65,4 +64,3 @@ mod targets;
 mod tidy;
 mod times;
 mod verdicts;
-mod wording;

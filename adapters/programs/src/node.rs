@@ -11,7 +11,7 @@ use crate::workload::{Op, Requests, Workload, check_reply, is_unnumbered};
 use serde::Serialize;
 use serde_json::{Value, json};
 use sim_core::foreign::{Foreign, Hooks, Shared};
-use sim_core::{Context, NodeId, Process, Request, RequestId, Span, Time};
+use sim_core::{Context, NodeId, Process, Reporting, Request, RequestId, Span, Time};
 use std::borrow::Cow;
 use std::collections::VecDeque;
 use wasi_host::{Clocks, Input};
@@ -242,6 +242,7 @@ impl Process for Node {
     type Service = Requests;
     type Config = Options;
 
+    const REPORTING: Reporting<Self> = Reporting::DEFAULT.revision(|_| Some(0));
     const FOREIGN: Option<Hooks<Self>> = Hooks::ALL;
 
     fn boot(options: &Options, _: &[()], ctx: &mut Ctx) -> Self {
@@ -293,11 +294,8 @@ impl Process for Node {
             Timer::Greeting => node.wait_for_greeting(ctx),
         });
     }
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         String::new()
-    }
-    fn revision(&self) -> Option<u64> {
-        Some(0)
     }
     fn size(message: &Message) -> u32 {
         message.body.len() as u32

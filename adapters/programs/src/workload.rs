@@ -80,12 +80,9 @@ const JUDGED: [(&str, &str); 13] = [
     ),
 ];
 
-/// All promises that do not belong to the service itself.
+/// The promises about histories.
 pub fn promises() -> impl Iterator<Item = (&'static str, &'static str)> {
-    JUDGED.into_iter().chain([
-        (FINAL_READS, "each node answers the final reads, after all faults have healed"),
-        ("live-again", "clients get answers again after all faults have healed"),
-    ])
+    JUDGED.into_iter()
 }
 
 /// The operations of all workloads. Only a program executes them.

@@ -87,7 +87,7 @@ pub trait App: Sized + 'static {
         let decides = properties.contains(&"agreement");
         properties.extend(Self::Service::judged().property());
         properties.push("live-again");
-        properties.extend(has_client::<Self>().then_some(served::PROPERTY));
+        properties.extend(has_client::<Self>().then_some(served::SERVED.name));
         properties.extend(decides.then_some("catch-up"));
         Promise::all_under(Self::FAULTS, properties.into_iter().map(|name| (name, meaning(name))))
     }
@@ -112,7 +112,7 @@ fn meaning(property: &str) -> &'static str {
             "every transaction takes effect at one instant between its call and its return"
         }
         "live-again" => "after all faults have healed, new requests succeed within the time limit",
-        served::PROPERTY => "after all faults have healed, each client that asks is served again",
+        _ if property == served::SERVED.name => served::SERVED.sentence,
         "catch-up" => "after all faults have healed, every member learns all decisions in time",
         "single-leader" => "at most one node leads in each epoch",
         "agreement" => "all nodes decide the same value for each slot",

@@ -5,20 +5,15 @@ use crate::kernel::{self, Kernel, Output, Packet};
 use crate::machine::Machine;
 use crate::node::Asked;
 use crate::{App, Client, Node, Result, log, run, runtime, served, versions};
-use common::run::Simulate;
-use common::{BugAbout, Job, Promise, Protocol, RunOutput, Setup};
+use checkers::properties::{CATCH_UP, SINGLE_LEADER};
+use common::{Configured, Description, Protocol};
 use serde::Serialize;
-use sim_core::fault::Target;
 use sim_core::foreign::{Foreign, Hooks, Shared};
-use sim_core::trace::Trace;
-use sim_core::{
-    Answer, Context, NodeId, NodeSet, Nodes, Process, Reply, Request, Safety, Settings, Span, Time,
-};
+use sim_core::{Abilities, Answer, Context, NodeId, NodeSet, Nodes, Process, Reply, Request, Safety, Span, Time};
 use std::any::TypeId;
 use std::borrow::Cow;
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::ops::RangeInclusive;
 use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 
 /// The protocol that runs an [`App`]: `fuzz::<Tokio<Store>>()`, or `catalogue! { "store" => Tokio<Store> }`.
@@ -130,7 +125,10 @@ impl<A: App> Process for Tokio<A> {
     type Config = A::Config;
 
     const KINDS: &'static [&'static str] = Packet::KINDS;
-    const CHANGES_MEMBERS: bool = A::CHANGES_MEMBERS;
+    const ABILITIES: Abilities<Self> = match A::CHANGES_MEMBERS {
+        true => Abilities::DEFAULT.changes_members(),
+        false => Abilities::DEFAULT,
+    };
     const FOREIGN: Option<Hooks<Self>> = Hooks::ALL;
 
     fn boot(config: &A::Config, _: &[()], ctx: &mut Context<Self>) -> Self {
@@ -182,83 +180,63 @@ impl<A: App> Foreign for Tokio<A> {
     }
 }
 
+const USUAL_CAUSES: &str = "The usual causes are a `static` that keeps state between runs, `futures::select!`, \
+    ids of tasks, addresses in memory, and maps with `ahash` or `foldhash`. Without the shims, also `HashMap`, `rand` \
+    and `std::time`";
+
 impl<A: App> Protocol for Tokio<A> {
     type Safety = A::Safety;
-
-    const ENDINGS: &'static [&'static str] = &[served::PROPERTY];
-    const USUAL_CAUSES: &'static str = "The usual causes are a `static` that keeps state between runs, \
-        `futures::select!`, ids of tasks, addresses in memory, and maps with `ahash` or `foldhash`. Without the \
-        shims, also `HashMap`, `rand` and `std::time`";
 
     fn about() -> &'static str {
         A::ABOUT
     }
-    fn promises(config: &A::Config) -> Vec<Promise> {
-        A::promises(config)
+
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        let promises = A::promises(options.config);
+        // Random faults that aim at a leader would be wasted on a service without one.
+        let elects = A::Safety::properties().contains(&SINGLE_LEADER.name);
+        Description::<Self>::new()
+            .only_if(promises.iter().any(|one| one.property == CATCH_UP.name), &[CATCH_UP])
+            .promises(promises)
+            .only_when(|setup| has_client::<A>() && setup.clients.is_some(), &[served::SERVED])
+            .deadlines(&[served::SERVED], |_, _, healed| run::with(|run| run.served.unfinished(healed)))
+            .roles(&if elects { common::protocol::election_roles() } else { Vec::new() })
+            .nodes(A::NODES)
+            .members(members)
+            .can_make_progress(can_make_progress)
+            .recovery_time(|_| A::RECOVERY)
+            .validate(|_| runtime::COMPLAINT.map(str::to_owned))
+            .bugs_by_hand(A::bugs(), A::plant, |config, _| has_bug::<A>(config))
+            .adapter(|adapter| {
+                adapter.usual_causes = USUAL_CAUSES;
+                adapter.versions = || versions::VERSIONS.clone();
+                adapter.around_run = |job, trace, go_on, simulate| {
+                    run::isolated((TypeId::of::<A>(), A::RECOVERY), (job, trace), go_on, simulate)
+                };
+            })
     }
-    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        let is_promised = || A::promises(setup.config).iter().any(|one| one.property == property);
-        match property {
-            "catch-up" => is_promised(),
-            served::PROPERTY => has_client::<A>() && setup.clients.is_some(),
-            _ => true,
-        }
-    }
-    fn unfinished(_: &A::Safety, _: &Nodes<Self>, healed: Time) -> Vec<(&'static str, String)> {
-        run::with(|run| run.served.unfinished(healed))
-    }
-    /// Random faults that aim at a leader would be wasted on a service without one.
-    fn roles() -> Vec<(&'static str, Target)> {
-        let elects = A::Safety::properties().contains(&"single-leader");
-        if elects { common::protocol::election_roles() } else { Vec::new() }
-    }
-    fn bugs() -> Vec<BugAbout> {
-        A::bugs()
-    }
-    fn plant(config: &mut A::Config, bug: &str) -> bool {
-        A::plant(config, bug)
-    }
-    /// Planting a bug changes nothing if the options already have it.
-    fn is_mutated(config: &A::Config) -> bool {
-        A::bugs().iter().any(|bug| {
-            let mut planted = config.clone();
-            A::plant(&mut planted, bug.id) && planted == *config
-        })
-    }
-    fn sizes() -> RangeInclusive<u32> {
-        A::NODES
-    }
-    fn members(nodes: &Nodes<Self>) -> Option<NodeSet> {
-        let claims = nodes.live().filter_map(|(_, node)| node.0.get().machine.kernel().members);
-        claims.max_by_key(|(slot, _)| *slot).map(|(_, members)| members)
-    }
-    fn can_go_on(nodes: &Nodes<Self>) -> bool {
-        let Some(members) = Self::members(nodes) else {
-            return nodes.live().count() > nodes.len() / 2;
-        };
-        let live: NodeSet = nodes.live().map(|(machine, _)| nodes.identity(machine)).collect();
-        let has_quorums = |node: &Self| {
-            node.0.get().machine.kernel().quorums.iter().all(|set| set.has_majority_in(live))
-        };
-        members.has_majority_in(live) && nodes.live().all(|(_, node)| has_quorums(node))
-    }
-    fn settle(_: &A::Config, _: &Settings) -> Span {
-        A::RECOVERY
-    }
-    fn complaint(_: &A::Config) -> Option<String> {
-        runtime::COMPLAINT.map(str::to_owned)
-    }
-    fn around_run(
-        job: &Job<'_>,
-        trace: Option<Trace>,
-        go_on: &dyn Fn(Time) -> bool,
-        simulate: Simulate,
-    ) -> RunOutput {
-        run::isolated((TypeId::of::<A>(), A::RECOVERY), (job, trace), go_on, simulate)
-    }
-    fn versions() -> Vec<(String, String)> {
-        versions::VERSIONS.clone()
-    }
+}
+
+/// Planting a bug changes nothing if the options already have it.
+fn has_bug<A: App>(config: &A::Config) -> bool {
+    A::bugs().iter().any(|bug| {
+        let mut planted = config.clone();
+        A::plant(&mut planted, bug.id) && planted == *config
+    })
+}
+
+fn members<A: App>(nodes: &Nodes<Tokio<A>>) -> Option<NodeSet> {
+    let claims = nodes.live().filter_map(|(_, node)| node.0.get().machine.kernel().members);
+    claims.max_by_key(|(slot, _)| *slot).map(|(_, members)| members)
+}
+
+fn can_make_progress<A: App>(nodes: &Nodes<Tokio<A>>) -> bool {
+    let Some(members) = members(nodes) else { return nodes.live().count() > nodes.len() / 2 };
+    let live: NodeSet = nodes.live().map(|(machine, _)| nodes.identity(machine)).collect();
+    let has_quorums = |node: &Tokio<A>| {
+        node.0.get().machine.kernel().quorums.iter().all(|set| set.has_majority_in(live))
+    };
+    members.has_majority_in(live) && nodes.live().all(|(_, node)| has_quorums(node))
 }
 
 // Derived traits would demand the same of `A`.

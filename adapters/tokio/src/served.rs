@@ -1,10 +1,13 @@
 //! The property `each-client-served`. `live-again` needs only one answer, so it would miss a client library that
 //! never connects again.
 
-use sim_core::{NodeId, Span, Time};
+use sim_core::{Property, NodeId, Span, Time};
 use std::collections::BTreeMap;
 
-pub(crate) const PROPERTY: &str = "each-client-served";
+pub(crate) const SERVED: Property = Property::liveness(
+    "each-client-served",
+    "after all faults have healed, each client that asks is served again",
+);
 
 #[derive(Default)]
 pub(crate) struct Served {
@@ -35,7 +38,7 @@ impl Served {
         let unserved = |(client, calls): (&NodeId, &Calls)| {
             let (first, last) = calls.attempts.filter(|_| calls.last_success < healed)?;
             let is_late = last.since(first.max(healed)) >= self.patience;
-            Some((if is_late { PROPERTY } else { "" }, format!("no call of {client} succeeded")))
+            Some((if is_late { SERVED.name } else { "" }, format!("no call of {client} succeeded")))
         };
         self.clients.iter().filter_map(unserved).collect()
     }

@@ -1,7 +1,7 @@
 //! Fixed lists of operations: what a client asks and when, instead of random operations.
 
 use serde::Serialize;
-use sim_core::{ClientContext, ClientSettings, Rng, Service, Span, Time, Written};
+use sim_core::{ClientContext, ClientSettings, Rng, Service, Span, Time, ScriptedOperation};
 
 /// The operations of one client, in the order of their times.
 ///
@@ -26,8 +26,8 @@ struct Item<O> {
 }
 
 /// The written operations of a client. Those with the same time are taken in the order in which they are listed.
-fn latest_first(all: &[Written], client: u32) -> Option<Vec<&Written>> {
-    let mut own: Vec<&Written> = all.iter().filter(|one| one.client == client).collect();
+fn latest_first(all: &[ScriptedOperation], client: u32) -> Option<Vec<&ScriptedOperation>> {
+    let mut own: Vec<&ScriptedOperation> = all.iter().filter(|one| one.client == client).collect();
     own.sort_by_cached_key(|one| one.at.0);
     own.reverse();
     (!own.iter().any(|one| one.is_random())).then_some(own)
@@ -38,7 +38,7 @@ impl<S: Service> Agenda<S> {
     /// operation of the service are skipped.
     pub fn of<L>(settings: &ClientSettings<L>, index: u32) -> Option<Agenda<S>> {
         let mut rest = Vec::new();
-        for Written { at, op, draws, .. } in latest_first(settings.written.as_ref()?, index)? {
+        for ScriptedOperation { at, op, draws, .. } in latest_first(settings.written.as_ref()?, index)? {
             if let Some(op) = S::read_op(op) {
                 rest.push(Item { at: *at, op, draws: *draws });
             }

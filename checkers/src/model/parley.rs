@@ -5,21 +5,21 @@ use crate::client::Silent;
 use serde::Serialize;
 use sim_core::Service;
 
-/// The service.
+/// The service of a protocol that has no clients.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Parley;
+pub struct NoService;
 
-impl Service for Parley {
+impl Service for NoService {
     type Op = ();
     type Reply = ();
-    type Client = Silent<Parley>;
+    type Client = Silent<NoService>;
     fn apply(&mut self, (): &()) {}
     fn read_op(text: &str) -> Option<()> {
-        (text == Parley::show_op(&())).then_some(())
+        (text == NoService::show_op(&())).then_some(())
     }
 }
 
-impl Model for Parley {
+impl Model for NoService {
     fn access((): &()) -> Access<()> {
         Access::Read
     }
@@ -27,3 +27,6 @@ impl Model for Parley {
         true
     }
 }
+
+#[doc(hidden)]
+pub use NoService as Parley;

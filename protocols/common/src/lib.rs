@@ -8,6 +8,7 @@
 //! | [`ballot`] [`quorum`] [`lease`] [`session`] [`piece`] [`front`] [`per_machine`] [`vector_clock`] | building blocks |
 
 pub mod ballot;
+#[doc(hidden)]
 pub mod catalogue;
 mod description;
 pub mod front;
@@ -17,24 +18,39 @@ pub mod lease;
 mod lock_measures;
 mod measured;
 mod options;
+#[doc(hidden)]
 pub mod per_machine;
+#[doc(hidden)]
 pub mod piece;
+#[doc(hidden)]
 pub mod planted;
+#[doc(hidden)]
 pub mod promise;
+#[doc(hidden)]
 pub mod protocol;
 pub mod quorum;
+#[doc(hidden)]
 pub mod run;
 pub mod session;
+#[doc(hidden)]
 pub mod vector_clock;
 
-pub use catalogue::{AddedConfig, AddedOptions, Additions, Catalogue, Entry, Product};
+#[doc(hidden)]
+pub use catalogue::{AddedConfig, AddedOptions, Additions, Product};
+pub use catalogue::{Catalogue, Entry};
 pub use description::{Adapter, Configured, Description, PlantedBug};
+#[doc(hidden)]
 pub use lock_measures::lock_measures;
+#[doc(hidden)]
 pub use measured::Measured;
+#[doc(hidden)]
 pub use options::first_complaint;
 pub use promise::Promise;
-pub use protocol::{BugAbout, ClosedForm, External, Protocol, Setup};
-pub use run::{Job, Options, RunOutput, WrittenOut};
+pub use protocol::{BugAbout, ClosedForm, Protocol, Setup};
+pub use run::RunOutput;
 
 #[doc(hidden)]
-pub use run::Ran;
+pub use {
+    protocol::External,
+    run::{Job, Options, Ran, WrittenOut},
+};

@@ -41,7 +41,7 @@ use sim_core::measure::OwnMeasure;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::reach::Reach;
 use sim_core::trace::Trace;
-use sim_core::{Added, ClientSettings, Safety, Settings, Span, Time, Written};
+use sim_core::{Added, ClientSettings, Safety, Settings, Span, Time, ScriptedOperation};
 use simulation::{Simulation, Typed};
 use std::any::Any;
 use std::collections::BTreeSet;
@@ -132,7 +132,7 @@ pub struct WrittenOut {
     /// What happened to single messages, in the order of sending.
     pub messages: Vec<Disturbance>,
     /// The operations that clients called, in order.
-    pub operations: Vec<Written>,
+    pub operations: Vec<ScriptedOperation>,
 }
 
 /// The properties that are checked for all protocols.

@@ -24,9 +24,14 @@ impl<P: Process> World<P> {
         self.env.without_effect()
     }
 
+    #[doc(hidden)]
+    pub fn well(&self) -> Nodes<P> {
+        self.healthy_nodes()
+    }
+
     /// The cluster without the nodes that permanent faults affect. The rest can exchange messages with each other and
     /// with at least one client. If permanent faults divide the cluster, this is the largest part.
-    pub fn well(&self) -> Nodes<P> {
+    pub fn healthy_nodes(&self) -> Nodes<P> {
         let view = View { env: &self.env, nodes: &self.nodes };
         let healthy = view.healthy(&|client| self.clients[client as usize].paused == 0);
         let (copies, added) = (self.nodes.copies.clone(), self.nodes.added.clone());

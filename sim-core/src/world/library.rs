@@ -78,7 +78,7 @@ impl<P: Process> Event<P> {
 impl<P: Process> World<P> {
     pub(super) fn boot_library(&mut self, client: NodeId, observer: &mut dyn Observer<P>) {
         // The library draws without changing the operations that the client draws.
-        let rng = Rng::named(self.env.client_streams[client.index()].stands(), 0);
+        let rng = Rng::named(self.env.client_streams[client.index()].position(), 0);
         let mut ctx = self.library_context(client, rng);
         let Some(process) = (hooks::<P>().boot_library)(&self.config, &mut ctx) else { return };
         let library =

@@ -17,7 +17,7 @@ use sim_core::outcome::Outcome;
 use sim_core::trace::{Trace, TraceOperation};
 use sim_core::{
     Added, Client, Evidence, Highlight, NodeId, NodeSet, Safety, Service, SettingWarning, Span,
-    Time, World, Written,
+    Time, World, ScriptedOperation,
 };
 
 /// What a protocol declares for the options of a run. The fields are explained in [`Description`].
@@ -72,7 +72,7 @@ pub(super) trait Simulation {
     fn environment(&self) -> &Environment;
     fn observers(&self) -> &General;
     fn count_pending(&self) -> usize;
-    fn invoked(&self) -> &[Written];
+    fn invoked(&self) -> &[ScriptedOperation];
     /// With `only_well`, without the nodes that permanent faults affect.
     fn live(&self, only_well: bool) -> LiveNodes;
     fn open_change(&self) -> Option<String>;
@@ -203,11 +203,11 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
     fn count_pending(&self) -> usize {
         self.world.count_pending()
     }
-    fn invoked(&self) -> &[Written] {
+    fn invoked(&self) -> &[ScriptedOperation] {
         self.world.invoked()
     }
     fn live(&self, only_well: bool) -> LiveNodes {
-        let nodes = if only_well { &self.world.well() } else { self.world.nodes() };
+        let nodes = if only_well { &self.world.healthy_nodes() } else { self.world.nodes() };
         LiveNodes {
             members: self.description.members_of(nodes),
             can_make_progress: self.description.makes_progress(nodes),
