@@ -9,13 +9,17 @@ pub use crate::catalogue;
 
 // Building blocks that many protocols need.
 #[doc(inline)]
-pub use protocols::{BugAbout, Catalogue, ClosedForm, Configured, Description, PlantedBug, Promise, Protocol, planted_bugs};
+pub use protocols::{
+    BugAbout, Catalogue, ClosedForm, Configured, Description, PlantedBug, Promise, Protocol,
+    planted_bugs,
+};
 #[doc(inline)]
 pub use protocols::{ballot, front, lease, quorum, session};
 #[doc(inline)]
 pub use sim_core::context::Target as Receivers;
 #[doc(inline)]
 pub use sim_core::{
-    Abilities, Added, Byzantine, Liar, Reporting, Status, Authentication, Chance, Claim, Config, Context, Data, Fact, NoOptions, NodeId, NodeSet, Op,
-    Process, ReadPath, Reply, Rng, Seal, Span, SpanRange, Time,
+    Abilities, Added, Authentication, Byzantine, Chance, Claim, Config, Context, Data, Fact, Liar,
+    NoOptions, NodeId, NodeSet, Op, Process, ReadPath, Reply, Reporting, Rng, Seal, Span,
+    SpanRange, Status, Time,
 };

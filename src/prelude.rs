@@ -22,10 +22,12 @@ pub use checkers::properties::{
 };
 pub use checkers::safety::{Agreement, ExactlyOnce, SingleLeader};
 pub use protocols::promise::{CRASH_RECOVERY, SYNCHRONOUS};
-pub use protocols::{BugAbout, Catalogue, Configured, Description, Promise, Protocol, planted_bugs};
+pub use protocols::{
+    BugAbout, Catalogue, Configured, Description, Promise, Protocol, planted_bugs,
+};
 pub use scenarios::format::Nemesis;
 pub use sim_core::fault::FaultKind;
 pub use sim_core::{
-    Answer, Chance, Client, Context, Fact, Invariant, NoOptions, NodeId, Nodes, Process, Property, Request,
-    RequestId, Service, Span, SpanRange, Step, Time, Violation,
+    Answer, Chance, Client, Context, Fact, Invariant, NoOptions, NodeId, Nodes, Process, Property,
+    Request, RequestId, Service, Span, SpanRange, Step, Time, Violation,
 };

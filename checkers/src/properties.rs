@@ -12,7 +12,8 @@ pub const LINEARIZABLE: Property = Property::safety(
 pub const SERIALIZABLE: Property =
     Property::safety("serializable", "one order of the transactions explains all that they read");
 /// Checked in every run, and always promised.
-pub const NO_PANIC: Property = Property::safety("no-panic", "the code of the protocol does not panic");
+pub const NO_PANIC: Property =
+    Property::safety("no-panic", "the code of the protocol does not panic");
 /// Checked in every run with clients.
 pub const LIVE_AGAIN: Property =
     Property::liveness("live-again", "after all faults have healed, new requests succeed in time");

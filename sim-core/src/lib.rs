@@ -68,12 +68,12 @@ pub use results::outcome::{Evidence, SettingWarning};
 pub use results::trace::{Highlight, Status};
 pub use results::{CompactSort, own_measure};
 pub use seal::{Authentication, Liar, Seal};
+#[doc(hidden)]
+pub use service::Written;
 pub use service::{
     Answer, Client, ClientContext, ClientEffect, ClientSettings, Ending, Matching, Request,
     RequestId, ScriptedOperation, Service,
 };
-#[doc(hidden)]
-pub use service::Written;
 pub use settings::Settings;
 pub use sorted::{VecMap, VecSet};
 pub use time::{Chance, Span, SpanRange, Time};

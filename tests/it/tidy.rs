@@ -421,8 +421,10 @@ fn the_guide_for_tokio_shows_a_test_that_runs() {
 fn the_guide_for_own_protocols_shows_parts_of_an_example_that_runs() {
     let read = |path: &str| fs::read_to_string(root().join(path)).expect("readable");
     let words = |text: &str| Vec::from_iter(text.split_whitespace()).join(" ");
-    let (guide, example) = (read("docs/guides/own-protocol.md"), words(&read("examples/election.rs")));
-    let blocks = Vec::from_iter(guide.split("```rust").skip(1).filter_map(|rest| rest.split("```").next()));
+    let (guide, example) =
+        (read("docs/guides/own-protocol.md"), words(&read("examples/election.rs")));
+    let blocks =
+        Vec::from_iter(guide.split("```rust").skip(1).filter_map(|rest| rest.split("```").next()));
     assert!(blocks.len() > 5);
     blocks.iter().for_each(|block| assert!(example.contains(&words(block)), "{block}"));
 }

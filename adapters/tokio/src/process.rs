@@ -9,7 +9,9 @@ use checkers::properties::{CATCH_UP, SINGLE_LEADER};
 use common::{Configured, Description, Protocol};
 use serde::Serialize;
 use sim_core::foreign::{Foreign, Hooks, Shared};
-use sim_core::{Abilities, Answer, Context, NodeId, NodeSet, Nodes, Process, Reply, Request, Safety, Span, Time};
+use sim_core::{
+    Abilities, Answer, Context, NodeId, NodeSet, Nodes, Process, Reply, Request, Safety, Time,
+};
 use std::any::TypeId;
 use std::borrow::Cow;
 use std::fmt;
@@ -199,7 +201,9 @@ impl<A: App> Protocol for Tokio<A> {
             .only_if(promises.iter().any(|one| one.property == CATCH_UP.name), &[CATCH_UP])
             .promises(promises)
             .only_when(|setup| has_client::<A>() && setup.clients.is_some(), &[served::SERVED])
-            .deadlines(&[served::SERVED], |_, _, healed| run::with(|run| run.served.unfinished(healed)))
+            .deadlines(&[served::SERVED], |_, _, healed| {
+                run::with(|run| run.served.unfinished(healed))
+            })
             .roles(&if elects { common::protocol::election_roles() } else { Vec::new() })
             .nodes(A::NODES)
             .members(members)

@@ -1,7 +1,7 @@
 //! The property `each-client-served`. `live-again` needs only one answer, so it would miss a client library that
 //! never connects again.
 
-use sim_core::{Property, NodeId, Span, Time};
+use sim_core::{NodeId, Property, Span, Time};
 use std::collections::BTreeMap;
 
 pub(crate) const SERVED: Property = Property::liveness(

@@ -1,7 +1,7 @@
 //! Fixed lists of operations: what a client asks and when, instead of random operations.
 
 use serde::Serialize;
-use sim_core::{ClientContext, ClientSettings, Rng, Service, Span, Time, ScriptedOperation};
+use sim_core::{ClientContext, ClientSettings, Rng, ScriptedOperation, Service, Span, Time};
 
 /// The operations of one client, in the order of their times.
 ///
@@ -38,7 +38,9 @@ impl<S: Service> Agenda<S> {
     /// operation of the service are skipped.
     pub fn of<L>(settings: &ClientSettings<L>, index: u32) -> Option<Agenda<S>> {
         let mut rest = Vec::new();
-        for ScriptedOperation { at, op, draws, .. } in latest_first(settings.written.as_ref()?, index)? {
+        for ScriptedOperation { at, op, draws, .. } in
+            latest_first(settings.written.as_ref()?, index)?
+        {
             if let Some(op) = S::read_op(op) {
                 rest.push(Item { at: *at, op, draws: *draws });
             }

@@ -52,6 +52,8 @@ type Condition<P> = fn(&Setup<'_, P>) -> bool;
 type Deadline<P> = fn(&<P as Protocol>::Safety, &Nodes<P>, Time) -> Option<String>;
 type Unfinished<P> = fn(&<P as Protocol>::Safety, &Nodes<P>, Time) -> Vec<(&'static str, String)>;
 type Members<P> = fn(&Nodes<P>) -> Option<NodeSet>;
+type OpenChange<P> = fn(&Nodes<P>) -> Option<String>;
+type Warnings<P> = fn(&Setup<'_, P>) -> Vec<SettingWarning>;
 type Timing<'a> = Box<dyn Fn(&Settings) -> Span + 'a>;
 type CatchUpTime<'a> = Box<dyn Fn(&Settings, u64) -> Span + 'a>;
 type Prepare<'a> = Box<dyn Fn() -> Option<Result<External, String>> + 'a>;
@@ -80,11 +82,11 @@ pub struct Description<'a, P: Protocol> {
     unfinished: Option<Unfinished<P>>,
     /// The older hook, which knows properties by their names.
     applies: Option<fn(&Setup<'_, P>, &str) -> bool>,
-    pub(crate) warnings: Option<fn(&Setup<'_, P>) -> Vec<SettingWarning>>,
+    pub(crate) warnings: Option<Warnings<P>>,
     pub(crate) can_make_progress: Option<fn(&Nodes<P>) -> bool>,
     pub(crate) members: Option<Members<P>>,
     pub(crate) voters: Option<Members<P>>,
-    pub(crate) open_change: Option<fn(&Nodes<P>) -> Option<String>>,
+    pub(crate) open_change: Option<OpenChange<P>>,
     validate: Option<fn(Configured<'_, P>) -> Option<String>>,
     derive: Option<fn(&P::Config, Added) -> Added>,
     pub(crate) planting: bugs::Planting<P::Config>,

@@ -41,7 +41,7 @@ use sim_core::measure::OwnMeasure;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::reach::Reach;
 use sim_core::trace::Trace;
-use sim_core::{Added, ClientSettings, Safety, Settings, Span, Time, ScriptedOperation};
+use sim_core::{Added, ClientSettings, Safety, ScriptedOperation, Settings, Span, Time};
 use simulation::{Simulation, Typed};
 use std::any::Any;
 use std::collections::BTreeSet;

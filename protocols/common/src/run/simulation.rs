@@ -16,8 +16,8 @@ use sim_core::measure::OwnMeasure;
 use sim_core::outcome::Outcome;
 use sim_core::trace::{Trace, TraceOperation};
 use sim_core::{
-    Added, Client, Evidence, Highlight, NodeId, NodeSet, Safety, Service, SettingWarning, Span,
-    Time, World, ScriptedOperation,
+    Added, Client, Evidence, Highlight, NodeId, NodeSet, Safety, ScriptedOperation, Service,
+    SettingWarning, Span, Time, World,
 };
 
 /// What a protocol declares for the options of a run. The fields are explained in [`Description`].

@@ -4,7 +4,7 @@ use super::Job;
 use checkers::client::Backoff;
 use sim_core::environment::Environment;
 use sim_core::settings::Transport;
-use sim_core::{SettingWarning, ScriptedOperation};
+use sim_core::{ScriptedOperation, SettingWarning};
 
 /// These warnings, after those of the protocol and its service.
 pub(super) fn with_common(
@@ -16,7 +16,8 @@ pub(super) fn with_common(
     let has_rate = clients.is_some_and(|clients| clients.interval.is_some())
         && all.iter().all(|one| one.key != "clients.interval");
     let written = clients.and_then(|clients| clients.written.as_deref());
-    let only_written = written.is_some_and(|written| !written.iter().any(ScriptedOperation::is_random))
+    let only_written = written
+        .is_some_and(|written| !written.iter().any(ScriptedOperation::is_random))
         && all.iter().all(|one| one.key != ".operations");
     let only_jitter = job.added().find::<Backoff>().is_some_and(|set| set.backoff.is_none());
     all.extend(SettingWarning::all_ignored(&[
