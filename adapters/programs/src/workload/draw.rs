@@ -125,7 +125,7 @@ impl Drawn {
     }
 
     fn on_register(&mut self, load: &Load, rng: &mut Rng) -> Op {
-        let key = self.to_write(load, rng);
+        let key = self.writable(load, rng);
         let [last, before] = key.last;
         let value = key.values.next(rng);
         key.last = [value, last];
@@ -139,7 +139,7 @@ impl Drawn {
 
     fn on_logs(&mut self, load: &Load, reads: bool, is_assigned: bool, rng: &mut Rng) -> Op {
         if !reads {
-            let key = self.to_write(load, rng);
+            let key = self.writable(load, rng);
             return Op::Send { key: key.name, message: key.values.next(rng) };
         }
         if is_assigned && rng.below(8) > 0 {
@@ -155,7 +155,7 @@ impl Drawn {
         if rng.below(2) == 0 {
             return Step::Read(self.key(load, rng));
         }
-        let key = self.to_write(load, rng);
+        let key = self.writable(load, rng);
         let (key, value) = (key.name, key.values.next(rng));
         if load.workload == Workload::TxnListAppend {
             Step::Append(key, value)
@@ -178,7 +178,7 @@ impl Drawn {
     }
 
     /// A key that takes another write.
-    fn to_write(&mut self, load: &Load, rng: &mut Rng) -> &mut Key {
+    fn writable(&mut self, load: &Load, rng: &mut Rng) -> &mut Key {
         let place = self.place(load, rng);
         if self.keys[place].writes_left == 0 || self.keys[place].unknown >= UNKNOWN {
             self.keys[place] = self.new_key(load);
