@@ -1,6 +1,7 @@
 //! All nodes decide the same value for a slot and never change it, and the same slots lead to the same state.
 
 use super::Ring;
+use crate::properties::AGREEMENT;
 use sim_core::context::Kinds;
 use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
 
@@ -84,16 +85,16 @@ impl Agreement {
 }
 
 impl<P: Process> Invariant<P> for Agreement {
-    const PROPERTIES: &'static [&'static str] = &["agreement"];
+    const PROPERTIES: &'static [&'static str] = &[AGREEMENT.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     #[inline]
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
-        self.see(step).map_err(|why| Violation { property: "agreement", why })
+        self.see(step).map_err(|why| AGREEMENT.violation(why))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == "agreement").then(|| Evidence::new(self.checked, "decisions"))
+        (property == AGREEMENT.name).then(|| Evidence::new(self.checked, "decisions"))
     }
 }
 

@@ -1,6 +1,7 @@
 //! All nodes that decide the outcome of a transaction decide the same one and never change it. These are AC1 and AC2
 //! of Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database Systems", 1987, section 7.3.
 
+use crate::properties::{OUTCOME_STANDS, OUTCOMES_AGREE};
 use sim_core::context::Kinds;
 use sim_core::fact::Number;
 use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
@@ -34,10 +35,10 @@ impl AtomicCommitment {
             if *other == node {
                 let why =
                     format!("{node} {now} transaction {number}, but it had {before} it earlier");
-                Violation { property: "outcome-stands", why }
+                OUTCOME_STANDS.violation(why)
             } else {
                 let why = format!("{node} {now} transaction {number}, but {other} had {before} it");
-                Violation { property: "outcomes-agree", why }
+                OUTCOMES_AGREE.violation(why)
             }
         });
         self.concluded.entry((transaction, node)).or_insert(commits);
@@ -49,7 +50,7 @@ impl AtomicCommitment {
 }
 
 impl<P: Process> Invariant<P> for AtomicCommitment {
-    const PROPERTIES: &'static [&'static str] = &["outcomes-agree", "outcome-stands"];
+    const PROPERTIES: &'static [&'static str] = &[OUTCOMES_AGREE.name, OUTCOME_STANDS.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     #[inline]

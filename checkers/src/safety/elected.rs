@@ -6,6 +6,7 @@
 //! The beliefs are read from the processes themselves, with [`Elects`].
 
 use crate::model::election::{Belief, Election};
+use crate::properties::{HIGHEST_LEADS, LEADERS_AGREE, NO_LOWER_LEADER, TRUTHFUL_ANSWERS};
 use sim_core::fault::{FaultId, FaultKind};
 use sim_core::observe::FaultPhase;
 use sim_core::{
@@ -75,7 +76,7 @@ impl Calm {
 pub struct LeadersAgree(Calm);
 
 impl<P: Elects> Invariant<P> for LeadersAgree {
-    const PROPERTIES: &'static [&'static str] = &["leaders-agree"];
+    const PROPERTIES: &'static [&'static str] = &[LEADERS_AGREE.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
@@ -96,7 +97,7 @@ impl<P: Elects> Invariant<P> for LeadersAgree {
             }
             None => return Ok(()),
         };
-        Err(Violation { property: "leaders-agree", why })
+        Err(LEADERS_AGREE.violation(why))
     }
 
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
@@ -104,7 +105,7 @@ impl<P: Elects> Invariant<P> for LeadersAgree {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == "leaders-agree").then(|| self.0.evidence())
+        (property == LEADERS_AGREE.name).then(|| self.0.evidence())
     }
 }
 
@@ -121,7 +122,7 @@ fn belief(node: NodeId, leader: Option<NodeId>) -> String {
 pub struct HighestLeads(Calm);
 
 impl<P: Elects> Invariant<P> for HighestLeads {
-    const PROPERTIES: &'static [&'static str] = &["highest-leads"];
+    const PROPERTIES: &'static [&'static str] = &[HIGHEST_LEADS.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
@@ -143,7 +144,7 @@ impl<P: Elects> Invariant<P> for HighestLeads {
                 if !self.0.lasting.is_empty() {
                     why = format!("{why}, {}", self.0.circumstances(step.at));
                 }
-                Err(Violation { property: "highest-leads", why })
+                Err(HIGHEST_LEADS.violation(why))
             }
             None => Ok(()),
         }
@@ -154,7 +155,7 @@ impl<P: Elects> Invariant<P> for HighestLeads {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == "highest-leads").then(|| self.0.evidence())
+        (property == HIGHEST_LEADS.name).then(|| self.0.evidence())
     }
 }
 
@@ -163,7 +164,7 @@ impl<P: Elects> Invariant<P> for HighestLeads {
 pub struct NoLowerLeader;
 
 impl<P: Elects> Invariant<P> for NoLowerLeader {
-    const PROPERTIES: &'static [&'static str] = &["no-lower-leader"];
+    const PROPERTIES: &'static [&'static str] = &[NO_LOWER_LEADER.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
@@ -171,7 +172,7 @@ impl<P: Elects> Invariant<P> for NoLowerLeader {
         match leader.filter(|leader| *leader < step.node) {
             Some(lower) => {
                 let why = format!("{} follows {lower}, which has a lower number", step.node);
-                Err(Violation { property: "no-lower-leader", why })
+                Err(NO_LOWER_LEADER.violation(why))
             }
             None => Ok(()),
         }
@@ -203,7 +204,7 @@ impl TruthfulAnswers {
 }
 
 impl<P: Process<Service = Election>> Invariant<P> for TruthfulAnswers {
-    const PROPERTIES: &'static [&'static str] = &["truthful-answers"];
+    const PROPERTIES: &'static [&'static str] = &[TRUTHFUL_ANSWERS.name];
 
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         for effect in step.effects {
@@ -218,7 +219,7 @@ impl<P: Process<Service = Election>> Invariant<P> for TruthfulAnswers {
                     let why = format!(
                         "{from} named {node} as leader of epoch {epoch}, which {node} never led"
                     );
-                    return Err(Violation { property: "truthful-answers", why });
+                    return Err(TRUTHFUL_ANSWERS.violation(why));
                 }
                 _ => {}
             }

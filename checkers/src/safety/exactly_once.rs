@@ -1,6 +1,7 @@
 //! Each request changes the state at one slot only, even if the client sent it several times.
 
 use super::Ring;
+use crate::properties::EXACTLY_ONCE;
 use sim_core::context::Kinds;
 use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
 
@@ -52,16 +53,16 @@ impl ExactlyOnce {
 }
 
 impl<P: Process> Invariant<P> for ExactlyOnce {
-    const PROPERTIES: &'static [&'static str] = &["exactly-once"];
+    const PROPERTIES: &'static [&'static str] = &[EXACTLY_ONCE.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     #[inline]
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
-        self.see(step).map_err(|why| Violation { property: "exactly-once", why })
+        self.see(step).map_err(|why| EXACTLY_ONCE.violation(why))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == "exactly-once").then(|| Evidence::new(self.checked, "executed requests"))
+        (property == EXACTLY_ONCE.name).then(|| Evidence::new(self.checked, "executed requests"))
     }
 }
 

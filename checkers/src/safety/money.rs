@@ -2,6 +2,7 @@
 //! whenever no transaction is in progress.
 
 use crate::model::bank::{Bank, BankReply, OPENING};
+use crate::properties::{AUDITS_ADD_UP, CONSERVES_MONEY};
 use sim_core::context::Kinds;
 use sim_core::{
     Answer, Cause, Effect, Evidence, Invariant, NodeId, Nodes, Process, RequestId, Step, Violation,
@@ -32,7 +33,7 @@ impl AuditsAddUp {
 }
 
 impl<P: Process<Service = Bank>> Invariant<P> for AuditsAddUp {
-    const PROPERTIES: &'static [&'static str] = &["audits-add-up"];
+    const PROPERTIES: &'static [&'static str] = &[AUDITS_ADD_UP.name];
 
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         if let Cause::Request(request) = step.cause {
@@ -44,14 +45,14 @@ impl<P: Process<Service = Bank>> Invariant<P> for AuditsAddUp {
             {
                 self.audits += 1;
                 let judged = self.judge(step.node, *id, balances);
-                judged.map_err(|why| Violation { property: "audits-add-up", why })?;
+                judged.map_err(|why| AUDITS_ADD_UP.violation(why))?;
             }
         }
         Ok(())
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == "audits-add-up").then(|| Evidence::new(self.audits, "answered audits"))
+        (property == AUDITS_ADD_UP.name).then(|| Evidence::new(self.audits, "answered audits"))
     }
 }
 
@@ -67,7 +68,7 @@ pub trait Teller: Process<Service = Bank> {
 pub struct ConservesMoney;
 
 impl<P: Teller> Invariant<P> for ConservesMoney {
-    const PROPERTIES: &'static [&'static str] = &["conserves-money"];
+    const PROPERTIES: &'static [&'static str] = &[CONSERVES_MONEY.name];
     /// Every transaction ends with a claim, so it is enough to check steps with claims.
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
@@ -85,7 +86,7 @@ impl<P: Teller> Invariant<P> for ConservesMoney {
             "no transaction is in progress, but the accounts hold {} {more} than they opened with",
             surplus.unsigned_abs()
         );
-        Err(Violation { property: "conserves-money", why })
+        Err(CONSERVES_MONEY.violation(why))
     }
 }
 

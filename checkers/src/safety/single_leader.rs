@@ -1,5 +1,6 @@
 //! An epoch has at most one leader.
 
+use crate::properties::SINGLE_LEADER;
 use sim_core::context::Kinds;
 use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, VecMap, Violation};
 
@@ -45,16 +46,16 @@ impl SingleLeader {
 }
 
 impl<P: Process> Invariant<P> for SingleLeader {
-    const PROPERTIES: &'static [&'static str] = &["single-leader"];
+    const PROPERTIES: &'static [&'static str] = &[SINGLE_LEADER.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     #[inline]
     fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
-        self.see(step).map_err(|why| Violation { property: "single-leader", why })
+        self.see(step).map_err(|why| SINGLE_LEADER.violation(why))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == "single-leader").then(|| Evidence::new(self.checked, "leaders"))
+        (property == SINGLE_LEADER.name).then(|| Evidence::new(self.checked, "leaders"))
     }
 }
 
