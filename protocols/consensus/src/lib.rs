@@ -1,20 +1,22 @@
 //! Consensus and replicated logs that tolerate crashes: Raft, three forms of Paxos, Zab, and two baselines.
 
 #[cfg(any(feature = "raft", feature = "zab"))]
+#[doc(hidden)]
 pub mod chained_log;
 #[cfg(feature = "paxos")]
 pub mod fast_paxos;
-#[cfg(any(feature = "raft", feature = "paxos", feature = "zab"))]
-mod log_promises;
 #[cfg(feature = "paxos")]
 pub mod multi_paxos;
 #[cfg(feature = "paxos")]
 pub mod paxos;
+#[cfg(any(feature = "raft", feature = "paxos", feature = "zab", feature = "baselines"))]
+mod properties;
 #[cfg(feature = "raft")]
 pub mod raft;
 #[cfg(feature = "baselines")]
 pub mod read_one_write_all;
 #[cfg(feature = "paxos")]
+#[doc(hidden)]
 pub mod single_decree;
 #[cfg(feature = "baselines")]
 pub mod unreplicated;
@@ -45,4 +47,10 @@ pub fn all() -> Catalogue {
         #[cfg(feature = "zab")]
         "zab" => zab::Zab<checkers::model::kv::Kv>; adds zab::added::ADDITIONS,
     }
+}
+
+/// The longest time that a message takes, including the wait behind other messages at its receiver.
+#[cfg(any(feature = "raft", feature = "paxos", feature = "zab"))]
+fn longest_trip(settings: &sim_core::Settings) -> sim_core::Span {
+    settings.network.longest_delay() + settings.costs.message * 64
 }

@@ -1,30 +1,31 @@
 //! Known mistakes in implementations of Fast Paxos. Each can be planted on its own to test the checkers.
 
 use super::round::Round;
+use crate::single_decree::promises::*;
 use crate::single_decree::rules::Number;
 use common::planted_bugs;
 use common::quorum::majority;
 
 planted_bugs! {
-    FastQuorumMajority "fast-quorum-majority" ["learner-consistency" "agreement"] []
+    FastQuorumMajority "fast-quorum-majority" [LEARNER_CONSISTENCY AGREEMENT] []
         "A majority counts as a quorum in a fast round too.",
-        "negative of \"Fast Paxos\", 3.4";
-    FastRecoveryPlainRule "fast-recovery-plain-rule" ["proposal-rule" "agreement"] []
+        "breaks the rule in section 3.4 of \"Fast Paxos\"";
+    FastRecoveryPlainRule "fast-recovery-plain-rule" [PROPOSAL_RULE AGREEMENT] []
         "After a collision, the coordinator proposes any of the values, not the one that may already have been chosen.",
         "the rule of classic Paxos in a fast round (\"Fast Paxos\", 2.2.2; Vieira and Buzato)";
-    FastAnyWithoutPhase1 "fast-any-without-phase1" ["proposal-rule" "agreement"] []
+    FastAnyWithoutPhase1 "fast-any-without-phase1" [PROPOSAL_RULE AGREEMENT] []
         "The coordinator opens a fast round although acceptors have reported earlier votes.",
-        "negative of \"Fast Paxos\", 2.2.2";
-    FastVoteTwice "fast-vote-twice" ["ballot-uniqueness" "agreement"] []
+        "breaks the rule in section 2.2.2 of \"Fast Paxos\"";
+    FastVoteTwice "fast-vote-twice" [BALLOT_UNIQUENESS AGREEMENT] []
         "In a fast round, an acceptor votes for the value of one client and then for that of another.",
-        "negative of \"Fast Paxos\", 2.2.1";
-    AcceptorForgetsVote "acceptor-forgets-vote" ["agreement" "promise-integrity" "ballot-uniqueness"]
+        "breaks the rule in section 2.2.1 of \"Fast Paxos\"";
+    AcceptorForgetsVote "acceptor-forgets-vote" [AGREEMENT PROMISE_INTEGRITY BALLOT_UNIQUENESS]
         [Crash]
         "An acceptor reports a vote before the vote is on its disk, and loses it in a crash.",
-        "negative of \"Paxos Made Simple\", 2.5; the disk corruption of \"Paxos Made Live\", 5.1";
-    OwnValueDespitePromises "own-value-despite-promises" ["proposal-rule" "agreement"] []
+        "breaks the rule in section 2.5 of \"Paxos Made Simple\"; the disk corruption of \"Paxos Made Live\", 5.1";
+    OwnValueDespitePromises "own-value-despite-promises" [PROPOSAL_RULE AGREEMENT] []
         "A coordinator proposes the value of its own client and ignores the values that acceptors reported.",
-        "negative of \"Fast Paxos\", 2.2.2";
+        "breaks the rule in section 2.2.2 of \"Fast Paxos\"";
 }
 
 impl Bugs {

@@ -37,8 +37,10 @@ pub mod bugs;
 pub mod config;
 mod coordinator;
 mod learning;
+#[doc(hidden)]
 pub mod message;
 mod protocol;
+#[doc(hidden)]
 pub mod round;
 mod show;
 
@@ -132,8 +134,8 @@ impl Process for FastPaxos {
         }
     }
 
-    fn glance(&self) -> String {
-        self.node.glance(Round::classic)
+    fn state_summary(&self) -> String {
+        self.node.state_summary(Round::classic)
     }
 
     #[inline]

@@ -1,19 +1,11 @@
 //! Fast Paxos's entry in the catalogue of protocols.
 
 use super::FastPaxos;
-use super::bugs::Bug;
-use super::config::Config;
 use super::message::{Message, Vote};
 use super::round::Round;
-use crate::single_decree::Key;
-use crate::single_decree::promises;
 use crate::single_decree::rules::{Decides, Rules, Saying};
-use common::plants;
-use common::promise::Promise;
-use common::protocol::Protocol;
-use sim_core::fault::{Role, Target};
-use sim_core::{Settings, Span};
-use std::ops::RangeInclusive;
+use crate::single_decree::{Key, promises};
+use common::{Configured, Description, Protocol};
 
 impl Decides for FastPaxos {
     type Number = Round;
@@ -43,51 +35,13 @@ impl Decides for FastPaxos {
 impl Protocol for FastPaxos {
     type Safety = (Rules<Round>,);
 
-    #[rustfmt::skip]
-    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
-        ("commits", &["agreement", "validity", "integrity", "learner-consistency"]),
-        ("commits", &["ballot-uniqueness", "promise-integrity", "proposal-rule"]),
-    ];
-
     fn about() -> &'static str {
         "Paxos that sends proposals directly to the acceptors and saves one message delay (Lamport, 2006)"
     }
 
-    fn promises(_: &Config) -> Vec<Promise> {
-        promises::promises(true)
-    }
-
-    plants!(Bug);
-
-    fn implied_by(property: &str) -> &'static [&'static str] {
-        promises::implied_by(property)
-    }
-
-    fn roles() -> Vec<(&'static str, Target)> {
-        vec![
-            ("proposer", Target::A(Role::Candidate)),
-            ("proposers", Target::Every(Role::Candidate)),
-        ]
-    }
-
-    /// Decisions are independent.
-    fn decides_in_order() -> bool {
-        false
-    }
-
-    fn sizes() -> RangeInclusive<u32> {
-        1..=101
-    }
-
-    fn settle(config: &Config, settings: &Settings) -> Span {
-        config.pace().settle(settings)
-    }
-
-    fn shortest_timer(config: &Config) -> Span {
-        config.pace().shortest_timer()
-    }
-
-    fn complaint(config: &Config) -> Option<String> {
-        config.pace().complaint()
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        promises::describe::<Self>(options.pace(), true)
+            .validate(|options| options.pace().complaint())
+            .bugs(|config| &mut config.bugs)
     }
 }

@@ -4,6 +4,7 @@
 
 use super::config::{Config, Reads};
 use super::log::{Slot, Value, Vote};
+use super::promises::*;
 use super::{MultiPaxos, Role};
 use common::ballot::Ballot;
 use common::planted::majority_or_half;
@@ -12,106 +13,106 @@ use serde::Serialize;
 use sim_core::{NodeId, NodeSet, Service, Span, VecMap};
 
 planted_bugs! {
-    AcceptorForgetsPromise "acceptor-forgets-promise" ["promise-integrity" "agreement"] [Crash]
+    AcceptorForgetsPromise "acceptor-forgets-promise" [PROMISE_INTEGRITY AGREEMENT] [Crash]
         "An acceptor gives a promise before the promise is on its disk, and loses it in a crash.",
-        "negative of \"Paxos Made Simple\", 2.5; the disk corruption of \"Paxos Made Live\", 5.1";
-    AcceptorForgetsVote "acceptor-forgets-vote" ["agreement" "promise-integrity"] [Crash]
+        "breaks the rule in section 2.5 of \"Paxos Made Simple\"; the disk corruption of \"Paxos Made Live\", 5.1";
+    AcceptorForgetsVote "acceptor-forgets-vote" [AGREEMENT PROMISE_INTEGRITY] [Crash]
         "An acceptor acknowledges a vote before the vote is on its disk, and loses it in a crash.",
-        "negative of \"Paxos Made Simple\", 2.5; the disk corruption of \"Paxos Made Live\", 5.1";
-    AcceptWithoutPromiseCheck "accept-without-promise-check"
-        ["promise-integrity" "agreement"] [Cut]
+        "breaks the rule in section 2.5 of \"Paxos Made Simple\"; the disk corruption of \"Paxos Made Live\", 5.1";
+    AcceptWithoutPromiseCheck "accept-without-promise-check" [PROMISE_INTEGRITY AGREEMENT] [Cut]
         "An acceptor compares a proposal with its last vote instead of with its promise.",
         "one variable for two ballots: Sutra, \"On the correctness of Egalitarian Paxos\", 2019";
-    AcceptStrictlyGreater "accept-strictly-greater" ["live-again"] []
+    AcceptStrictlyGreater "accept-strictly-greater" [LIVE_AGAIN] []
         "An acceptor accepts only numbers higher than the one that it promised, \
          so the promised ballot can never succeed.",
         "off by one in P1a (\"Paxos Made Simple\", 2.2)";
-    QuorumHalf "quorum-half" ["proposal-rule" "agreement" "learner-consistency"] [Cut]
+    QuorumHalf "quorum-half" [PROPOSAL_RULE AGREEMENT LEARNER_CONSISTENCY] [Cut]
         "Half of an even number of acceptors counts as a majority.",
         "Elasticsearch with minimum_master_nodes left at 1";
 
-    ValueFromFirstPromise "value-from-first-promise" ["proposal-rule" "agreement"] [Cut Crash]
+    ValueFromFirstPromise "value-from-first-promise" [PROPOSAL_RULE AGREEMENT] [Cut Crash]
         "A proposer takes the first value that an acceptor reports, not the value of the highest ballot.",
-        "negative of P2c";
-    OwnValueDespitePromises "own-value-despite-promises" ["proposal-rule" "agreement"] [Crash]
+        "breaks the rule P2c of \"Paxos Made Simple\"";
+    OwnValueDespitePromises "own-value-despite-promises" [PROPOSAL_RULE AGREEMENT] [Crash]
         "A proposer proposes the value of its own client and ignores the values that acceptors reported.",
-        "negative of P2c";
-    NoopOverAccepted "noop-over-accepted" ["proposal-rule" "agreement"] [Crash]
+        "breaks the rule P2c of \"Paxos Made Simple\"";
+    NoopOverAccepted "noop-over-accepted" [PROPOSAL_RULE AGREEMENT] [Crash]
         "A new leader fills the gaps in its log with no-ops and ignores values that acceptors reported \
          for these slots.",
-        "negative of \"Paxos Made Simple\", 3";
-    NoopOverCompacted "noop-over-compacted" ["proposal-rule" "agreement"] [Cut]
+        "breaks the rule in section 3 of \"Paxos Made Simple\"";
+    NoopOverCompacted "noop-over-compacted" [PROPOSAL_RULE AGREEMENT] [Cut]
         "A new leader treats a slot as free if no acceptor reports a value, \
          although an acceptor has already compacted the slot.",
         "the garbage collection of \"Paxos Made Moderately Complex\", 4.2, without its safety conditions";
-    NoNoopFill "no-noop-fill" ["live-again" "catch-up"] [Crash Loss]
+    NoNoopFill "no-noop-fill" [LIVE_AGAIN CATCH_UP] [Crash Loss]
         "A new leader does not fill the gaps in its log.",
-        "negative of \"Paxos Made Simple\", 3";
-    NackCountsAsPromise "nack-counts-as-promise" ["proposal-rule" "agreement"] [Cut]
+        "breaks the rule in section 3 of \"Paxos Made Simple\"";
+    NackCountsAsPromise "nack-counts-as-promise" [PROPOSAL_RULE AGREEMENT] [Cut]
         "A proposer counts every answer to a Prepare message as a promise, even a refusal.",
-        "negative of \"Paxos Made Simple\", 2.2";
-    BallotReuseAfterRestart "ballot-reuse-after-restart" ["ballot-uniqueness" "agreement"] [Crash]
+        "breaks the rule in section 2.2 of \"Paxos Made Simple\"";
+    BallotReuseAfterRestart "ballot-reuse-after-restart" [BALLOT_UNIQUENESS AGREEMENT] [Crash]
         "After a crash, a proposer continues with its old ballot number.",
-        "negative of \"Paxos Made Simple\", 2.5; compare PySyncObj #201";
+        "breaks the rule in section 2.5 of \"Paxos Made Simple\"; compare PySyncObj #201";
 
-    StaleAcceptedCounted "stale-accepted-counted" ["learner-consistency" "agreement"] [Delay Cut]
+    StaleAcceptedCounted "stale-accepted-counted" [LEARNER_CONSISTENCY AGREEMENT] [Delay Cut]
         "A leader counts an acknowledgement from an earlier ballot.",
         "same kind of bug as Xraft #33";
     DuplicateAcceptedCounted "duplicate-accepted-counted"
-        ["learner-consistency" "agreement"] [Duplicate]
+        [LEARNER_CONSISTENCY AGREEMENT] [Duplicate]
         "A leader counts messages instead of acceptors, so a duplicated acknowledgement counts twice.",
         "same kind of bug as akka-raft #45 and #50";
-    LearnFromMixedBallots "learn-from-mixed-ballots" ["learner-consistency" "agreement"] [Cut Crash]
+    LearnFromMixedBallots "learn-from-mixed-ballots" [LEARNER_CONSISTENCY AGREEMENT] [Cut Crash]
         "A value counts as chosen when a majority has voted for it, even if the votes belong to different ballots.",
         "the definition of \"chosen\" applied without its ballot (\"Paxos Made Simple\", 2.2 and 2.3)";
     CommitIndexImpliesOwnValue "commit-index-implies-own-value"
-        ["learner-consistency" "state-equality"] [Cut]
+        [LEARNER_CONSISTENCY STATE_EQUALITY] [Cut]
         "A server assumes that the value it voted for in a slot was chosen, \
          even if its vote belongs to an older ballot.",
         "same kind of bug as copycat #265 and ScyllaDB #9965";
 
     OvertakenLeaderGoesOn "overtaken-leader-goes-on"
-        ["learner-consistency" "state-equality"] [Cut Delay]
+        [LEARNER_CONSISTENCY STATE_EQUALITY] [Cut Delay]
         "A leader learns that a different value than its own was chosen, and still continues its ballot.",
         "a bug of this implementation, found by its own checkers";
 
     ConfigAtChooseTime "config-at-choose-time"
-        ["reconfiguration-window" "proposal-rule" "learner-consistency"] []
+        [RECONFIGURATION_WINDOW PROPOSAL_RULE LEARNER_CONSISTENCY] []
         "The newest acceptors decide all open slots, instead of only the slots after the window (alpha).",
-        "negative of \"Paxos Made Simple\", 3";
-    NewcomersUnprepared "newcomers-unprepared" ["proposal-rule" "agreement"] []
+        "breaks the rule in section 3 of \"Paxos Made Simple\"";
+    NewcomersUnprepared "newcomers-unprepared" [PROPOSAL_RULE AGREEMENT] []
         "A leader proposes to new acceptors without a promise from them.",
-        "negative of P2c at a change of acceptors";
+        "breaks the rule P2c of \"Paxos Made Simple\" at a change of acceptors";
 
-    InstallDropsVotes "install-drops-votes" ["promise-integrity" "agreement"] [Cut]
+    InstallDropsVotes "install-drops-votes" [PROMISE_INTEGRITY AGREEMENT] [Cut]
         "A server that installs a snapshot also deletes its votes for later slots.",
-        "negative of \"Paxos Made Live\", 5.3: a snapshot belongs to the replica, a vote to the acceptor";
-    SnapshotJournalLosesVotes "snapshot-journal-loses-votes" ["promise-integrity" "agreement"] [Crash]
+        "breaks the rule in section 5.3 of \"Paxos Made Live\": a snapshot belongs to the replica, a vote to the \
+         acceptor";
+    SnapshotJournalLosesVotes "snapshot-journal-loses-votes" [PROMISE_INTEGRITY AGREEMENT] [Crash]
         "The disk file that a server writes with its snapshot lacks its votes for later slots.",
-        "negative of \"Paxos Made Live\", 5.3";
+        "breaks the rule in section 5.3 of \"Paxos Made Live\"";
     SnapshotOmitsSessions "snapshot-omits-sessions"
-        ["exactly-once" "state-equality" "linearizable"] [Crash]
+        [EXACTLY_ONCE STATE_EQUALITY LINEARIZABLE] [Crash]
         "Snapshots do not contain the client sessions.",
-        "negative of Ongaro's thesis, 6.3";
-    SnapshotChunkMix "snapshot-chunk-mix" ["state-equality" "exactly-once" "linearizable"] [Cut]
+        "breaks the rule in section 6.3 of Ongaro's thesis";
+    SnapshotChunkMix "snapshot-chunk-mix" [STATE_EQUALITY EXACTLY_ONCE LINEARIZABLE] [Cut]
         "A server combines pieces of two different snapshots.",
-        "negative of \"Paxos Made Live\", 5.3";
+        "breaks the rule in section 5.3 of \"Paxos Made Live\"";
 
-    QuorumReadsExecuted "quorum-reads-executed" ["linearizable"] []
+    QuorumReadsExecuted "quorum-reads-executed" [LINEARIZABLE] []
         "An acceptor that is asked for the last slot it voted in reports the last slot it executed.",
-        "negative of Charapko et al., 2019";
-    ReadWithoutQuorum "read-without-quorum" ["linearizable"] [Cut]
+        "breaks the rule in Charapko et al., 2019";
+    ReadWithoutQuorum "read-without-quorum" [LINEARIZABLE] [Cut]
         "A leader serves reads alone, without a lease.",
         "\"Paxos Made Live\", 5.2";
-    MasterLeaseNoWait "master-lease-no-wait" ["lease-disjointness" "linearizable"] [Cut Pause]
+    MasterLeaseNoWait "master-lease-no-wait" [LEASE_DISJOINTNESS LINEARIZABLE] [Cut Pause]
         "Acceptors give their promises to a new leader while the old leader's lease may still be valid.",
         "\"Paxos Made Live\", 5.2";
-    LeaseFromAnswers "lease-from-answers" ["lease-disjointness" "linearizable"] [Delay Cut]
+    LeaseFromAnswers "lease-from-answers" [LEASE_DISJOINTNESS LINEARIZABLE] [Delay Cut]
         "A leader counts its lease from the arrival of the answers instead of from the sending of the heartbeat.",
         "Ongaro's thesis, Fig. 6.3; YugaByte #16";
-    LeaseWithoutDrift "lease-without-drift" ["lease-disjointness" "linearizable"] [ClockDrift]
+    LeaseWithoutDrift "lease-without-drift" [LEASE_DISJOINTNESS LINEARIZABLE] [ClockDrift]
         "A leader uses its lease for as long as acceptors ignore other proposers, without a margin for clock drift.",
-        "negative of \"Paxos Made Live\", 5.2";
+        "breaks the rule in section 5.2 of \"Paxos Made Live\"";
 }
 
 impl Bug {

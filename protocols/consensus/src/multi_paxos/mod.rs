@@ -35,16 +35,23 @@
 mod acceptor;
 pub mod bugs;
 pub mod config;
+#[doc(hidden)]
 pub mod invariants;
+#[doc(hidden)]
 pub mod log;
+#[doc(hidden)]
 pub mod members;
+#[doc(hidden)]
 pub mod message;
+#[doc(hidden)]
 pub mod promises;
 mod proposer;
 mod protocol;
+#[doc(hidden)]
 pub mod reads;
 mod replica;
 mod show;
+#[doc(hidden)]
 pub mod snapshot;
 
 use bugs::Bugs;
@@ -63,6 +70,7 @@ use std::sync::Arc;
 
 /// What the proposer of a server currently does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[doc(hidden)]
 pub enum Role {
     /// It runs no ballot.
     Follower,
@@ -120,6 +128,7 @@ pub struct MultiPaxos<S: Service> {
 
 /// What a leader knows of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[doc(hidden)]
 pub struct Peer {
     /// When it last answered.
     heard: Time,
@@ -201,8 +210,8 @@ impl<S: Service> Process for MultiPaxos<S> {
         }
     }
 
-    fn glance(&self) -> String {
-        show::glance(self)
+    fn state_summary(&self) -> String {
+        show::state_summary(self)
     }
 
     #[inline]

@@ -3,61 +3,46 @@
 //!
 #![doc = include_str!("PROMISES.md")]
 
-use super::config::{Config, Reads};
-use crate::log_promises;
-use common::promise::{CRASH_RECOVERY, Promise};
-use sim_core::Span;
+use super::{Config, MultiPaxos};
+use checkers::model::kv::Kv;
+use checkers::properties;
+use common::{Promise, Protocol};
+use sim_core::{Property, Span};
 
-/// Promises that hold at any clock speed.
-const ALWAYS: &[(&str, &str)] = &[
-    ("validity", "every decided value is a request of a client, a no-op or a change of acceptors"),
-    ("agreement", "two different values are never chosen for the same slot"),
-    ("learner-consistency", "a node executes or reports only values that were chosen"),
-    (
-        "ballot-uniqueness",
-        "a ballot has one value per slot, and no node uses a ballot again after a restart",
-    ),
-    (
-        "proposal-rule",
-        "a value is proposed only if no other value can be chosen in a lower ballot (P2c)",
-    ),
-    (
-        "promise-integrity",
-        "an acceptor keeps its promises and votes, and reports all its votes to proposers",
-    ),
-    ("prefix-execution", "servers execute slots in order and without gaps"),
-    ("state-equality", "servers that have executed the same slots have the same state"),
-    log_promises::EXACTLY_ONCE,
-    (
-        "reconfiguration-window",
-        "the acceptors of a slot are those that were set `window` slots earlier (the paper's alpha)",
-    ),
-    log_promises::LIVE_AGAIN,
-    log_promises::CATCH_UP,
-];
+pub(super) use crate::properties::*;
 
-/// Multi-Paxos's promises with these options.
-///
-/// With lease reads, `linearizable` and `lease-disjointness` hold only while clocks drift by at most
-/// [`Config::lease_drift`]. A scenario with more drift is outside the promise.
-pub fn promises(config: &Config) -> Vec<Promise> {
-    let mut promises = ALWAYS.to_vec();
-    match config.reads {
-        Reads::Local => {}
-        Reads::Lease => promises.extend(log_promises::LEASE_READS),
-        Reads::Log | Reads::Quorum => {
-            promises.push(log_promises::LINEARIZABLE);
-        }
-    }
-    Promise::all_under(CRASH_RECOVERY, promises)
-}
-
-/// The largest clock drift under which a promise holds, in parts per million; none if the promise does not depend on
-/// clocks.
-pub fn drift_bound(config: &Config, property: &str) -> Option<u32> {
-    let rests = matches!(property, "linearizable" | "lease-disjointness");
-    (rests && config.reads == Reads::Lease).then_some(config.lease_drift)
-}
+pub(super) const VALIDITY: Property = Property::safety(
+    "validity",
+    "every decided value is a request of a client, a no-op or a change of acceptors",
+);
+pub(super) const AGREEMENT: Property =
+    properties::AGREEMENT.means("two different values are never chosen for the same slot");
+pub(super) const LEARNER_CONSISTENCY: Property = Property::safety(
+    "learner-consistency",
+    "a node executes or reports only values that were chosen",
+);
+pub(super) const BALLOT_UNIQUENESS: Property = Property::safety(
+    "ballot-uniqueness",
+    "a ballot has one value per slot, and no node uses a ballot again after a restart",
+);
+pub(super) const PROPOSAL_RULE: Property = Property::safety(
+    "proposal-rule",
+    "a value is proposed only if no other value can be chosen in a lower ballot (P2c)",
+);
+pub(super) const PROMISE_INTEGRITY: Property = Property::safety(
+    "promise-integrity",
+    "an acceptor keeps its promises and votes, and reports all its votes to proposers",
+);
+pub(super) const PREFIX_EXECUTION: Property =
+    Property::safety("prefix-execution", "servers execute slots in order and without gaps");
+pub(super) const STATE_EQUALITY: Property = Property::safety(
+    "state-equality",
+    "servers that have executed the same slots have the same state",
+);
+pub(super) const RECONFIGURATION_WINDOW: Property = Property::safety(
+    "reconfiguration-window",
+    "the acceptors of a slot are those that were set `window` slots earlier (the paper's alpha)",
+);
 
 /// The longest time that a live majority needs to complete a retried request after all faults have healed, if a
 /// message takes at most `delay` and a sync at most `sync`.
@@ -81,28 +66,27 @@ pub fn bring_up(config: &Config, delay: Span, sync: Span, slots: u64) -> Span {
         * slots.div_ceil(config.window.min(config.batch).max(1))
 }
 
-/// Properties whose violation causes a violation of this one. For example, an unsafe proposal is chosen, servers then
-/// execute different values, and clients get different answers.
+// Released functions that read the description.
+
+/// The promises with these options.
+pub fn promises(config: &Config) -> Vec<Promise> {
+    MultiPaxos::<Kv>::promises(config)
+}
+
+/// The largest clock drift under which a property is promised, in parts per million.
+pub fn drift_bound(config: &Config, property: &str) -> Option<u32> {
+    MultiPaxos::<Kv>::drift_bound(config, property)
+}
+
+/// The properties whose violation can cause a violation of this one.
 pub fn implied_by(property: &str) -> &'static [&'static str] {
-    match property {
-        "agreement" => &["proposal-rule", "promise-integrity", "ballot-uniqueness"],
-        "learner-consistency" => &["agreement", "ballot-uniqueness"],
-        "state-equality" => &["agreement", "learner-consistency"],
-        "exactly-once" => &["agreement", "learner-consistency", "state-equality"],
-        "linearizable" => &[
-            "agreement",
-            "learner-consistency",
-            "state-equality",
-            "exactly-once",
-            "lease-disjointness",
-        ],
-        _ => &[],
-    }
+    MultiPaxos::<Kv>::implied_by(property)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::multi_paxos::config::Reads;
     use common::promise::table;
 
     #[test]

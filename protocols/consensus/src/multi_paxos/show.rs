@@ -101,7 +101,7 @@ impl<S: Service> Debug for Record<S> {
 }
 
 /// The state of a server in one line.
-pub(super) fn glance<S: Service>(server: &MultiPaxos<S>) -> String {
+pub(super) fn state_summary<S: Service>(server: &MultiPaxos<S>) -> String {
     let MultiPaxos { promised, log, executed, service, ballot, .. } = server;
     let role = match server.role {
         Role::Follower => "follows".to_string(),

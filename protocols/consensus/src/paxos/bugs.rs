@@ -5,53 +5,53 @@
 use super::Value;
 use super::learner::Tally;
 use crate::single_decree::node::Acceptor;
+use crate::single_decree::promises::*;
 use common::ballot::Ballot;
 use common::planted_bugs;
 use sim_core::NodeId;
 
 planted_bugs! {
-    AcceptorForgetsPromise "acceptor-forgets-promise" ["promise-integrity" "agreement"] [Crash]
+    AcceptorForgetsPromise "acceptor-forgets-promise" [PROMISE_INTEGRITY AGREEMENT] [Crash]
         "An acceptor gives a promise before the promise is on its disk, and loses it in a crash.",
-        "negative of \"Paxos Made Simple\", 2.5; the disk corruption of \"Paxos Made Live\", 5.1";
-    AcceptorForgetsVote "acceptor-forgets-vote" ["agreement" "promise-integrity"] [Crash]
+        "breaks the rule in section 2.5 of \"Paxos Made Simple\"; the disk corruption of \"Paxos Made Live\", 5.1";
+    AcceptorForgetsVote "acceptor-forgets-vote" [AGREEMENT PROMISE_INTEGRITY] [Crash]
         "An acceptor reports a vote before the vote is on its disk, and loses it in a crash.",
-        "negative of \"Paxos Made Simple\", 2.5; the disk corruption of \"Paxos Made Live\", 5.1";
-    AcceptWithoutPromiseCheck "accept-without-promise-check"
-        ["promise-integrity" "agreement"] []
+        "breaks the rule in section 2.5 of \"Paxos Made Simple\"; the disk corruption of \"Paxos Made Live\", 5.1";
+    AcceptWithoutPromiseCheck "accept-without-promise-check" [PROMISE_INTEGRITY AGREEMENT] []
         "An acceptor compares a proposal with its last vote instead of with its promise.",
         "one variable for two ballots: Sutra, \"On the correctness of Egalitarian Paxos\", 2019";
-    AcceptStrictlyGreater "accept-strictly-greater" ["live-again"] []
+    AcceptStrictlyGreater "accept-strictly-greater" [LIVE_AGAIN] []
         "An acceptor accepts only numbers higher than the one that it promised, \
          so the promised ballot can never succeed.",
         "off by one in P1a (\"Paxos Made Simple\", 2.2)";
-    QuorumHalf "quorum-half" ["proposal-rule" "agreement" "learner-consistency"] []
+    QuorumHalf "quorum-half" [PROPOSAL_RULE AGREEMENT LEARNER_CONSISTENCY] []
         "Half of an even number of acceptors counts as a majority.",
         "Elasticsearch with minimum_master_nodes left at 1";
 
-    ValueFromFirstPromise "value-from-first-promise" ["proposal-rule" "agreement"] []
+    ValueFromFirstPromise "value-from-first-promise" [PROPOSAL_RULE AGREEMENT] []
         "A proposer takes the first value that an acceptor reports, not the value of the highest ballot.",
-        "negative of P2c";
-    OwnValueDespitePromises "own-value-despite-promises" ["proposal-rule" "agreement"] []
+        "breaks the rule P2c of \"Paxos Made Simple\"";
+    OwnValueDespitePromises "own-value-despite-promises" [PROPOSAL_RULE AGREEMENT] []
         "A proposer proposes the value of its own client and ignores the values that acceptors reported.",
-        "negative of P2c";
-    NackCountsAsPromise "nack-counts-as-promise" ["proposal-rule" "agreement"] []
+        "breaks the rule P2c of \"Paxos Made Simple\"";
+    NackCountsAsPromise "nack-counts-as-promise" [PROPOSAL_RULE AGREEMENT] []
         "A proposer counts every answer as a promise, even a refusal.",
-        "negative of \"Paxos Made Simple\", 2.2";
-    BallotReuseAfterRestart "ballot-reuse-after-restart" ["ballot-uniqueness" "agreement"] [Crash]
+        "breaks the rule in section 2.2 of \"Paxos Made Simple\"";
+    BallotReuseAfterRestart "ballot-reuse-after-restart" [BALLOT_UNIQUENESS AGREEMENT] [Crash]
         "After a crash, a proposer continues with its old ballot number.",
-        "negative of \"Paxos Made Simple\", 2.5; compare PySyncObj #201";
+        "breaks the rule in section 2.5 of \"Paxos Made Simple\"; compare PySyncObj #201";
 
-    StaleAcceptedCounted "stale-accepted-counted" ["learner-consistency" "agreement"] []
+    StaleAcceptedCounted "stale-accepted-counted" [LEARNER_CONSISTENCY AGREEMENT] []
         "A learner counts a vote from an earlier ballot for the newest one.",
         "same kind of bug as Xraft #33";
     DuplicateAcceptedCounted "duplicate-accepted-counted"
-        ["learner-consistency" "agreement"] [Duplicate]
+        [LEARNER_CONSISTENCY AGREEMENT] [Duplicate]
         "A learner counts messages instead of acceptors, so a duplicated vote counts twice.",
         "same kind of bug as akka-raft #45 and #50";
-    LearnFromMixedBallots "learn-from-mixed-ballots" ["learner-consistency" "agreement"] [Cut Crash]
+    LearnFromMixedBallots "learn-from-mixed-ballots" [LEARNER_CONSISTENCY AGREEMENT] [Cut Crash]
         "A value counts as chosen when a majority has voted for it, even if the votes belong to different ballots.",
         "the definition of \"chosen\" applied without its ballot (\"Paxos Made Simple\", 2.2 and 2.3)";
-    GapsNotAskedFor "gaps-not-asked-for" ["catch-up"] []
+    GapsNotAskedFor "gaps-not-asked-for" [CATCH_UP] []
         "A learner asks only for decisions after the newest one that it knows, not for gaps before it.",
         "ignores \"because of message loss, a value could be chosen with no learner ever finding out\" \
          (\"Paxos Made Simple\", 2.3)";

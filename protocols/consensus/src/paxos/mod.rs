@@ -33,9 +33,12 @@
 mod acceptor;
 pub mod bugs;
 pub mod config;
+#[doc(hidden)]
 pub mod invariants;
 mod learning;
+#[doc(hidden)]
 pub mod message;
+#[doc(hidden)]
 pub mod promises;
 mod proposer;
 mod protocol;
@@ -53,6 +56,7 @@ use serde::Serialize;
 use sim_core::{Context, NodeId, Process, Request};
 use std::sync::Arc;
 
+#[doc(hidden)]
 pub use crate::single_decree::{Key, Value, learner};
 
 /// A node.
@@ -124,8 +128,8 @@ impl Process for Paxos {
         self.pursue(key, request.op.value(), ctx);
     }
 
-    fn glance(&self) -> String {
-        self.node.glance(|ballot| ballot)
+    fn state_summary(&self) -> String {
+        self.node.state_summary(|ballot| ballot)
     }
 
     #[inline]

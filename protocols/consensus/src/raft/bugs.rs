@@ -6,225 +6,222 @@
 use super::config::{Changes, Config, Learners, Reads};
 use super::log::{Entry, Index, Log, Term};
 use super::members::Membership;
+use super::promises::*;
 use super::session::Sessions;
 use super::{Raft, Role};
 use common::planted_bugs;
 use sim_core::{Context, Data, NodeSet, Service, Span, Time};
 
 planted_bugs! {
-    VoteNotPersisted "vote-not-persisted" ["election-safety" "monotonicity"] [Crash]
+    VoteNotPersisted "vote-not-persisted" [ELECTION_SAFETY MONOTONICITY] [Crash]
         "A server grants a vote before the vote is on its disk.",
         "NodeDB #161; TiKV #1610, citing etcd #7317; akka-raft #56 (Scott et al., NSDI 2016)";
     TermResetOnRestart "term-reset-on-restart"
-        ["monotonicity" "leader-completeness" "election-safety" "log-matching"] [Crash]
+        [MONOTONICITY LEADER_COMPLETENESS ELECTION_SAFETY LOG_MATCHING] [Crash]
         "After a restart, a server takes the term from its log, not from its disk record, and forgets its vote.",
         "PySyncObj #201 and #202, in Patroni";
-    DuplicateVoteCounted "duplicate-vote-counted" ["election-safety"] [Duplicate]
+    DuplicateVoteCounted "duplicate-vote-counted" [ELECTION_SAFETY] [Duplicate]
         "A candidate counts messages instead of voters, so a duplicated vote counts twice.",
         "akka-raft #45 and #50";
-    QuorumHalf "quorum-half" ["election-safety" "leader-completeness" "state-machine-safety"] [Cut]
+    QuorumHalf "quorum-half" [ELECTION_SAFETY LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Cut]
         "Half of an even number of servers counts as a majority.",
         "akka-raft #42; Elasticsearch with minimum_master_nodes left at 1";
-    VoteClearedSameTerm "vote-cleared-same-term" ["election-safety" "monotonicity"] [Delay]
+    VoteClearedSameTerm "vote-cleared-same-term" [ELECTION_SAFETY MONOTONICITY] [Delay]
         "A server forgets its vote when it becomes a follower in the same term.",
         "redpanda pull request 19";
-    VoteIgnoresLog "vote-ignores-log" ["leader-completeness" "state-machine-safety"] [Cut]
+    VoteIgnoresLog "vote-ignores-log" [LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Cut]
         "A voter does not compare the candidate's log with its own.",
-        "negative of section 5.4.1";
-    VoteTermOnly "vote-term-only" ["leader-completeness" "state-machine-safety"] [Cut]
+        "breaks the rule in section 5.4.1 of the Raft paper";
+    VoteTermOnly "vote-term-only" [LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Cut]
         "A voter compares only the last terms of the logs, not their lengths.",
-        "negative of section 5.4.1";
-    VoteUsesCommitIndex "vote-uses-commit-index"
-        ["leader-completeness" "state-machine-safety"] [Crash]
+        "breaks the rule in section 5.4.1 of the Raft paper";
+    VoteUsesCommitIndex "vote-uses-commit-index" [LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Crash]
         "A voter compares commit indices instead of the last entries of the logs.",
         "MongoDB protocol version 0 (Jepsen, MongoDB 3.4.0-rc3)";
     StaleLeaderHeartbeatResetsTimer "stale-leader-heartbeat-resets-timer"
-        ["stale-rejection" "live-again" "catch-up"] [Cut OneWayCut Crash]
+        [STALE_REJECTION LIVE_AGAIN CATCH_UP] [Cut OneWayCut Crash]
         "A follower restarts its election timer on every heartbeat, even on one from an older term.",
         "butaneprotocol/oracles #32; openraft #2080";
     SeenVoteCountsAsGranted "seen-vote-counts-as-granted"
-        ["leader-completeness" "state-machine-safety"] [Cut]
+        [LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Cut]
         "A server that hears of a candidate with a higher term records a vote for it. \
          It later grants this vote without comparing the logs.",
         "openraft 0.10.0-alpha.2, fixed in pull request 1220";
 
-    AeSkipPrevCheck "ae-skip-prev-check" ["log-matching" "state-machine-safety"] [Cut]
+    AeSkipPrevCheck "ae-skip-prev-check" [LOG_MATCHING STATE_MACHINE_SAFETY] [Cut]
         "A follower appends entries without checking the term of the entry before them.",
-        "negative of AppendEntries step 2";
-    AeKeepStaleTail "ae-keep-stale-tail" ["log-matching" "leader-completeness"] [Cut]
+        "breaks the rule in step 2 of AppendEntries in the Raft paper";
+    AeKeepStaleTail "ae-keep-stale-tail" [LOG_MATCHING LEADER_COMPLETENESS] [Cut]
         "A follower replaces a conflicting entry but keeps the entries after it.",
         "mofa #1150 and #1151";
-    CommitMinOwnLast "commit-min-own-last" ["state-machine-safety" "leader-completeness"] [Cut]
+    CommitMinOwnLast "commit-min-own-last" [STATE_MACHINE_SAFETY LEADER_COMPLETENESS] [Cut]
         "A follower advances its commit index up to its own last entry, although that entry may differ from \
          the leader's.",
         "copycat #265; ScyllaDB #9965; rabbitmq/ra #508";
     CommitOldTermEntries "commit-old-term-entries"
-        ["commitment" "leader-completeness" "state-machine-safety"] [Cut Crash]
+        [COMMITMENT LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Cut Crash]
         "A leader commits entries of earlier terms by counting replicas (Fig. 8).",
         "Fig. 8; LogCabin #44; async-raft #108; PySyncObj #169";
     MatchFromFollowerLast "match-from-follower-last"
-        ["leader-completeness" "state-machine-safety" "live-again"] [Cut]
+        [LEADER_COMPLETENESS STATE_MACHINE_SAFETY LIVE_AGAIN] [Cut]
         "A follower acknowledges the last entry of its own log instead of the last entry that the leader sent.",
         "same kind of bug as RaftOS #25 and PySyncObj #167";
     AckFromOldTermCounted "ack-from-old-term-counted"
-        ["stale-rejection" "leader-completeness" "state-machine-safety"] [Delay Cut]
+        [STALE_REJECTION LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Delay Cut]
         "A leader counts an acknowledgement from an earlier term.",
         "same kind of bug as RaftOS #25 and PySyncObj #167";
     ReplyBeforeFsync "reply-before-fsync"
-        ["commitment" "leader-completeness" "state-machine-safety"] [Crash]
+        [COMMITMENT LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Crash]
         "A follower acknowledges entries that are not on its disk yet.",
         "robustmq #2039; compare ZOOKEEPER-4646";
     LeaderSelfCountUnsynced "leader-self-count-unsynced"
-        ["commitment" "leader-completeness" "state-machine-safety"] [Crash]
+        [COMMITMENT LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Crash]
         "A leader counts itself towards the majority before the entries are on its own disk.",
         "discussed in CockroachDB #124278";
-    TruncateOnStepdown "truncate-on-stepdown" ["leader-completeness" "state-machine-safety"] [Cut]
+    TruncateOnStepdown "truncate-on-stepdown" [LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Cut]
         "A leader that steps down drops its uncommitted entries.",
         "microsoft/CCF #5674";
-    AckClientBeforeCommit "ack-client-before-commit" ["linearizable"] [Cut]
+    AckClientBeforeCommit "ack-client-before-commit" [LINEARIZABLE] [Cut]
         "A leader answers the client when it has the entry itself, before the entry is committed.",
         "MongoDB 2.4.3 (Jepsen, 2013)";
-    NextIndexUnderflow "next-index-underflow" ["catch-up"] [Cut]
+    NextIndexUnderflow "next-index-underflow" [CATCH_UP] [Cut]
         "A leader has dropped the entries that a follower needs. \
          It keeps sending its oldest remaining entries instead of a snapshot.",
         "RaftOS #30";
 
-    ReadindexBeforeTermCommit "readindex-before-term-commit" ["linearizable"] [Crash]
+    ReadindexBeforeTermCommit "readindex-before-term-commit" [LINEARIZABLE] [Crash]
         "A leader serves reads before it has committed an entry of its own term.",
         "etcd #7331; TiKV #6340 and #9239; redisraft #22";
-    ReadindexReusesOldAcks "readindex-reuses-old-acks" ["read-confirmation" "linearizable"] [Cut Delay]
+    ReadindexReusesOldAcks "readindex-reuses-old-acks" [READ_CONFIRMATION LINEARIZABLE] [Cut Delay]
         "A leader confirms a read with a heartbeat round that started before the read arrived.",
-        "negative of thesis 6.4, step 3";
+        "breaks the rule in step 3 of section 6.4 of Ongaro's thesis";
     RefusalConfirmsRound "refusal-confirms-round"
-        ["read-confirmation" "linearizable" "lease-disjointness"] [Delay Crash]
+        [READ_CONFIRMATION LINEARIZABLE LEASE_DISJOINTNESS] [Delay Crash]
         "A leader counts the refusal of a message from its earlier term as a confirmation in its new term.",
         "a bug of this implementation, found by its own checkers";
-    FollowerReadOwnCommit "follower-read-own-commit" ["linearizable"] []
+    FollowerReadOwnCommit "follower-read-own-commit" [LINEARIZABLE] []
         "A follower serves reads at its own commit index, without asking the leader.",
-        "negative of thesis 6.4";
-    LeaseFromAckArrival "lease-from-ack-arrival" ["linearizable" "lease-disjointness"] [Delay Cut]
+        "breaks the rule in section 6.4 of Ongaro's thesis";
+    LeaseFromAckArrival "lease-from-ack-arrival" [LINEARIZABLE LEASE_DISJOINTNESS] [Delay Cut]
         "A leader counts its lease from the arrival of the answers instead of from the start of the heartbeat round.",
         "thesis, Fig. 6.3; YugaByte #16";
-    LeaseVotersDoNotWait "lease-voters-do-not-wait" ["linearizable" "lease-disjointness"] [Cut]
+    LeaseVotersDoNotWait "lease-voters-do-not-wait" [LINEARIZABLE LEASE_DISJOINTNESS] [Cut]
         "Voters answer candidates although the leader's lease may still be valid.",
         "etcd with lease reads and without CheckQuorum";
-    LeaseWallClock "lease-wall-clock" ["linearizable" "lease-disjointness"] [ClockJump Cut]
+    LeaseWallClock "lease-wall-clock" [LINEARIZABLE LEASE_DISJOINTNESS] [ClockJump Cut]
         "Leases are measured with the wall clock instead of the monotonic clock.",
         "nebula #2723; TiKV #964";
-    LeaseWithoutDrift "lease-without-drift" ["lease-disjointness" "linearizable"] [ClockDrift]
+    LeaseWithoutDrift "lease-without-drift" [LEASE_DISJOINTNESS LINEARIZABLE] [ClockDrift]
         "A leader uses its lease for as long as voters ignore candidates, without a margin for clock drift.",
-        "negative of thesis 6.4.1";
-    LeaseDriftOfOneClock "lease-drift-of-one-clock" ["lease-disjointness" "linearizable"] [ClockDrift]
+        "breaks the rule in section 6.4.1 of Ongaro's thesis";
+    LeaseDriftOfOneClock "lease-drift-of-one-clock" [LEASE_DISJOINTNESS LINEARIZABLE] [ClockDrift]
         "The margin of a lease covers the drift of the leader's clock, but not that of the voters' clocks.",
-        "negative of thesis 6.4.1";
-    TransferKeepsLease "transfer-keeps-lease" ["lease-disjointness" "linearizable"] [Delay Cut]
+        "breaks the rule in section 6.4.1 of Ongaro's thesis";
+    TransferKeepsLease "transfer-keeps-lease" [LEASE_DISJOINTNESS LINEARIZABLE] [Delay Cut]
         "A leader keeps its lease after it has asked another server to start an election.",
-        "negative of thesis 6.4.1, on leadership transfers";
+        "breaks the rule in section 6.4.1 of Ongaro's thesis, on leadership transfers";
 
-    SnapshotWrongTerm "snapshot-wrong-term" ["log-matching"] [Crash Cut]
+    SnapshotWrongTerm "snapshot-wrong-term" [LOG_MATCHING] [Crash Cut]
         "A snapshot contains the server's current term instead of the term of its last entry.",
-        "negative of section 7";
+        "breaks the rule in section 7 of the Raft paper";
     InstallKeepsConflictingTail "install-keeps-conflicting-tail"
-        ["log-matching" "leader-completeness" "state-machine-safety"] [Cut]
+        [LOG_MATCHING LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Cut]
         "A server that installs a snapshot keeps later log entries that conflict with it.",
         "hashicorp/raft #697, fixed in pull request 704";
-    InstallOlderRegresses "install-older-regresses"
-        ["monotonicity" "state-machine-safety"] [Delay Cut]
+    InstallOlderRegresses "install-older-regresses" [MONOTONICITY STATE_MACHINE_SAFETY] [Delay Cut]
         "A server installs a snapshot that is older than its commit index.",
         "RedisLabs/raft #49";
-    InstallLowersTerm "install-lowers-term" ["monotonicity" "election-safety"] [Cut Crash]
+    InstallLowersTerm "install-lowers-term" [MONOTONICITY ELECTION_SAFETY] [Cut Crash]
         "A server sets its term to the term in a snapshot, even if that term is lower.",
         "WRaft #118.4";
     SnapshotOmitsSessions "snapshot-omits-sessions"
-        ["exactly-once" "state-machine-safety" "linearizable"] [Crash]
+        [EXACTLY_ONCE STATE_MACHINE_SAFETY LINEARIZABLE] [Crash]
         "Snapshots do not contain the client sessions.",
-        "negative of thesis 6.3";
+        "breaks the rule in section 6.3 of Ongaro's thesis";
     SnapshotChunkMix "snapshot-chunk-mix"
-        ["state-machine-safety" "exactly-once" "linearizable"] [Cut Crash]
+        [STATE_MACHINE_SAFETY EXACTLY_ONCE LINEARIZABLE] [Cut Crash]
         "A server combines pieces of two different snapshots.",
-        "negative of Fig. 13, steps 2 to 4";
+        "breaks the rule in steps 2 to 4 of Fig. 13 of the Raft paper";
     InstallDropsMatchingTail "install-drops-matching-tail"
-        ["monotonicity" "commitment" "leader-completeness" "state-machine-safety"] [Delay Loss]
+        [MONOTONICITY COMMITMENT LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Delay Loss]
         "A server that installs a snapshot drops all later log entries, although its log matches the snapshot.",
-        "negative of Fig. 13, step 6";
+        "breaks the rule in step 6 of Fig. 13 of the Raft paper";
     SnapshotJournalLosesTail "snapshot-journal-loses-tail"
-        ["monotonicity" "commitment" "leader-completeness" "state-machine-safety"] [Crash]
+        [MONOTONICITY COMMITMENT LEADER_COMPLETENESS STATE_MACHINE_SAFETY] [Crash]
         "The disk file that a server writes with its snapshot lacks the log entries after the snapshot.",
-        "negative of section 7";
-    InstallBeforeSync "install-before-sync" ["monotonicity" "catch-up" "live-again"] [Crash]
+        "breaks the rule in section 7 of the Raft paper";
+    InstallBeforeSync "install-before-sync" [MONOTONICITY CATCH_UP LIVE_AGAIN] [Crash]
         "A server acknowledges a snapshot that is not on its disk yet.",
-        "negative of Fig. 13, step 5";
+        "breaks the rule in step 5 of Fig. 13 of the Raft paper";
 
     SnapshotLatestConfig "snapshot-latest-config"
-        ["configuration-safety" "leader-completeness" "election-safety" "live-again"] [Cut Crash]
+        [CONFIGURATION_SAFETY LEADER_COMPLETENESS ELECTION_SAFETY LIVE_AGAIN] [Cut Crash]
         "A snapshot contains the newest configuration in the log, even an uncommitted one, \
          instead of the one that was valid at its last entry.",
         "canonical/raft #250 and #354; async-raft #133";
     InstallKeepsConfig "install-keeps-config"
-        ["configuration-safety" "leader-completeness" "election-safety" "live-again"] [Cut]
+        [CONFIGURATION_SAFETY LEADER_COMPLETENESS ELECTION_SAFETY LIVE_AGAIN] [Cut]
         "A server that installs a snapshot keeps its old configuration.",
         "openraft #1808";
 
     SingleServerNoTermCommit "single-server-no-term-commit"
-        ["configuration-safety" "leader-completeness" "election-safety"] [Cut]
+        [CONFIGURATION_SAFETY LEADER_COMPLETENESS ELECTION_SAFETY] [Cut]
         "A leader appends a new configuration before it has committed an entry of its own term.",
         "thesis 4.1 as printed; Ongaro, raft-dev, July 2015";
-    JointOneMajority "joint-one-majority"
-        ["commitment" "election-safety" "leader-completeness"] [Cut]
+    JointOneMajority "joint-one-majority" [COMMITMENT ELECTION_SAFETY LEADER_COMPLETENESS] [Cut]
         "During joint consensus, a majority of the new voters alone decides.",
-        "negative of section 6; compare etcd/raft #372";
-    JointLeaveEarly "joint-leave-early" ["configuration-safety" "leader-completeness"] []
+        "breaks the rule in section 6 of the Raft paper; compare etcd/raft #372";
+    JointLeaveEarly "joint-leave-early" [CONFIGURATION_SAFETY LEADER_COMPLETENESS] []
         "A leader appends the new configuration (C_new) before the joint configuration (C_old,new) is committed.",
-        "negative of section 6";
+        "breaks the rule in section 6 of the Raft paper";
     ConfigEffectiveOnCommit "config-effective-on-commit"
-        ["commitment" "configuration-safety" "leader-completeness" "election-safety"] []
+        [COMMITMENT CONFIGURATION_SAFETY LEADER_COMPLETENESS ELECTION_SAFETY] []
         "A configuration takes effect when it is committed, instead of when it is appended to the log.",
         "etcd's design; CockroachDB RFC 36098; camunda #62837";
     ConfigNotReverted "config-not-reverted"
-        ["commitment" "configuration-safety" "election-safety" "live-again"] [Cut]
+        [COMMITMENT CONFIGURATION_SAFETY ELECTION_SAFETY LIVE_AGAIN] [Cut]
         "A configuration stays active after its log entry was dropped.",
-        "negative of section 6";
-    LearnerCounted "learner-counted" ["commitment" "leader-completeness"] []
+        "breaks the rule in section 6 of the Raft paper";
+    LearnerCounted "learner-counted" [COMMITMENT LEADER_COMPLETENESS] []
         "Entries stored by a learner, a server without a vote, count towards the majority.",
         "octo-im pull request 43";
-    LearnerRefusesVote "learner-refuses-vote" ["live-again"] [Crash Cut]
+    LearnerRefusesVote "learner-refuses-vote" [LIVE_AGAIN] [Crash Cut]
         "A new voter that has not yet received its configuration refuses to vote.",
         "raft-rs #57; etcd pull request 10998";
     UncommittedRemovalBlocksCampaign "uncommitted-removal-blocks-campaign"
-        ["configuration-safety" "live-again"] [Crash Cut]
+        [CONFIGURATION_SAFETY LIVE_AGAIN] [Crash Cut]
         "A server stops standing for election before its removal is committed.",
         "openraft #2091; thesis 4.2.2 requires it to stand";
 
-    PrevoteBumpsTerm "prevote-bumps-term" ["pre-vote-free"] [Cut]
+    PrevoteBumpsTerm "prevote-bumps-term" [PRE_VOTE_FREE] [Cut]
         "A server adopts the term of a pre-vote request.",
-        "negative of thesis 9.6";
-    PrevoteStaleTermReply "prevote-stale-term-reply" ["stale-rejection" "live-again"] [Cut Crash]
+        "breaks the rule in section 9.6 of Ongaro's thesis";
+    PrevoteStaleTermReply "prevote-stale-term-reply" [STALE_REJECTION LIVE_AGAIN] [Cut Crash]
         "A server drops a pre-vote request with a lower term, so the sender never learns the current term.",
         "etcd #8243 and #8501; canonical/raft #279; rabbitmq/ra #439";
-    PrevoteIgnoresLeader "prevote-ignores-leader" ["leader-stickiness"] [Cut]
+    PrevoteIgnoresLeader "prevote-ignores-leader" [LEADER_STICKINESS] [Cut]
         "A server grants a pre-vote although it hears from a leader.",
-        "negative of thesis 9.6, last paragraph";
-    PrevoteGivenUp "prevote-given-up" ["leader-stickiness"] [Cut]
+        "breaks the rule in the last paragraph of section 9.6 of Ongaro's thesis";
+    PrevoteGivenUp "prevote-given-up" [LEADER_STICKINESS] [Cut]
         "A server whose pre-vote fails starts an election anyway after the next election timeout.",
-        "negative of thesis 9.6";
-    LeaderObeysCandidates "leader-obeys-candidates" ["leader-stickiness" "lease-disjointness"] [Cut]
+        "breaks the rule in section 9.6 of Ongaro's thesis";
+    LeaderObeysCandidates "leader-obeys-candidates" [LEADER_STICKINESS LEASE_DISJOINTNESS] [Cut]
         "A leader answers candidates although a majority still follows it.",
-        "negative of thesis 4.2.3";
-    CheckQuorumNeedsAll "check-quorum-needs-all" ["leader-stickiness"] [Cut Crash]
+        "breaks the rule in section 4.2.3 of Ongaro's thesis";
+    CheckQuorumNeedsAll "check-quorum-needs-all" [LEADER_STICKINESS] [Cut Crash]
         "A leader steps down when one voter is silent, although a majority answers.",
-        "negative of thesis 6.2";
-    TransferNeverAborts "transfer-never-aborts" ["bounded-wait" "live-again"] [Loss]
+        "breaks the rule in section 6.2 of Ongaro's thesis";
+    TransferNeverAborts "transfer-never-aborts" [BOUNDED_WAIT LIVE_AGAIN] [Loss]
         "A leader keeps refusing writes after a failed leadership transfer.",
         "openraft #2088";
     TimeoutnowStaleTerm "timeoutnow-stale-term"
-        ["stale-rejection" "lease-disjointness" "linearizable"] [Delay Cut]
+        [STALE_REJECTION LEASE_DISJOINTNESS LINEARIZABLE] [Delay Cut]
         "A server obeys a TimeoutNow message from an earlier term.",
         "raft-rs #234 and #369";
-    DedupLeaderMemory "dedup-leader-memory"
-        ["exactly-once" "state-machine-safety" "linearizable"] [Crash]
+    DedupLeaderMemory "dedup-leader-memory" [EXACTLY_ONCE STATE_MACHINE_SAFETY LINEARIZABLE] [Crash]
         "Only the leader keeps client sessions, and they are lost with it.",
         "thesis 6.3";
-    SessionAutoRecreate "session-auto-recreate" ["exactly-once" "linearizable"] [Duplicate Delay]
+    SessionAutoRecreate "session-auto-recreate" [EXACTLY_ONCE LINEARIZABLE] [Duplicate Delay]
         "A server reopens an expired client session as if it were new, so a request can be executed twice.",
         "thesis 6.3";
 }

@@ -31,20 +31,28 @@
 //! | known implementation mistakes | [`bugs`], `misread` |
 
 pub mod bugs;
+#[doc(hidden)]
 pub mod change;
 pub mod config;
 mod election;
+#[doc(hidden)]
 pub mod invariants;
 pub mod lessor;
+#[doc(hidden)]
 pub mod log;
+#[doc(hidden)]
 pub mod members;
+#[doc(hidden)]
 pub mod message;
 mod misread;
+#[doc(hidden)]
 pub mod promises;
 mod protocol;
+#[doc(hidden)]
 pub mod reads;
 mod replication;
 mod show;
+#[doc(hidden)]
 pub mod snapshot;
 mod transfer;
 
@@ -60,13 +68,16 @@ use message::{Message, Record, Timer};
 use replication::Progress;
 use serde::Serialize;
 use sim_core::drive::replay::stable_hash;
-use sim_core::{Context, Fact, NodeId, NodeSet, Process, Request, Service, Time};
+use sim_core::{
+    Abilities, Context, Fact, NodeId, NodeSet, Process, Reporting, Request, Service, Time,
+};
 use snapshot::{Incoming, Snapshot};
 use std::sync::Arc;
 use transfer::Transfer;
 
 /// The current role of a server (section 5.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[doc(hidden)]
 pub enum Role {
     /// It answers requests of leaders and candidates.
     Follower,
@@ -126,9 +137,15 @@ impl<S: Service> Process for Raft<S> {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Message::<S>::KINDS;
-    const HAS_CONNECTIONS: bool = true;
-    const CHANGES_MEMBERS: bool = true;
-    const HANDS_OVER: bool = true;
+    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
+        .status(show::status)
+        .revision(|raft| Some(show::revision(raft)))
+        .election_messages(elects);
+    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
+        .has_connections()
+        .changes_members()
+        .hands_over()
+        .goes_ahead_of_disk(goes_ahead_of_disk);
 
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
         let mut raft = Raft::new(config, ctx);
@@ -199,16 +216,8 @@ impl<S: Service> Process for Raft<S> {
         }
     }
 
-    fn show_status(&self) -> Option<sim_core::Status> {
-        show::status(self)
-    }
-
-    fn glance(&self) -> String {
-        show::glance(self)
-    }
-
-    fn revision(&self) -> Option<u64> {
-        Some(show::revision(self))
+    fn state_summary(&self) -> String {
+        show::state_summary(self)
     }
 
     #[inline]
@@ -216,31 +225,31 @@ impl<S: Service> Process for Raft<S> {
         message.kind()
     }
 
-    /// AppendEntries is not among them, although a new leader announces itself with its first one.
-    #[inline]
-    fn elects(message: &Message<S>) -> bool {
-        matches!(
-            message,
-            Message::PreVote(_)
-                | Message::PreVoteReply { .. }
-                | Message::RequestVote(_)
-                | Message::Vote { .. }
-                | Message::TimeoutNow { .. }
-        )
-    }
-
     #[inline]
     fn size(message: &Message<S>) -> u32 {
         message.size()
     }
+}
 
-    /// A heartbeat mentions only the term and entries that are known to be on disk.
-    fn goes_ahead_of_disk(&self, message: &Message<S>) -> bool {
-        let is_heartbeat =
-            |append: &message::AppendEntries<S>| self.leads() && append.entries.is_empty();
-        !self.config.heartbeats_wait_for_disk
-            && matches!(message, Message::AppendEntries(append) if is_heartbeat(append))
-    }
+/// Whether a message belongs to an election. AppendEntries does not, although it announces a new leader.
+#[inline]
+fn elects<S: Service>(message: &Message<S>) -> bool {
+    matches!(
+        message,
+        Message::PreVote(_)
+            | Message::PreVoteReply { .. }
+            | Message::RequestVote(_)
+            | Message::Vote { .. }
+            | Message::TimeoutNow { .. }
+    )
+}
+
+/// A heartbeat mentions only the term and entries that are known to be on disk.
+fn goes_ahead_of_disk<S: Service>(raft: &Raft<S>, message: &Message<S>) -> bool {
+    let is_heartbeat =
+        |append: &message::AppendEntries<S>| raft.leads() && append.entries.is_empty();
+    !raft.config.heartbeats_wait_for_disk
+        && matches!(message, Message::AppendEntries(append) if is_heartbeat(append))
 }
 
 impl<S: Service> Raft<S> {

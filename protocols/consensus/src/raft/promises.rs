@@ -2,88 +2,65 @@
 //!
 #![doc = include_str!("PROMISES.md")]
 
-use super::config::{Config, Reads};
-use crate::log_promises;
-use common::promise::{CRASH_RECOVERY, Promise};
-use sim_core::Span;
+use super::{Config, Raft};
+use checkers::model::kv::Kv;
+use common::{Promise, Protocol};
+use sim_core::{Property, Span};
 
-/// Promises that hold at any clock speed.
-const ALWAYS: &[(&str, &str)] = &[
-    ("election-safety", "each term has at most one leader, elected by a majority (Fig. 3; 5.2)"),
-    ("leader-append-only", "a leader never overwrites or deletes entries of its log (Fig. 3)"),
-    (
-        "log-matching",
-        "two logs that have an entry with the same index and term are identical up to it (Fig. 3)",
-    ),
-    ("leader-completeness", "every later leader has all committed entries in its log (Fig. 3)"),
-    (
-        "state-machine-safety",
-        "two servers never apply different entries at the same index (Fig. 3)",
-    ),
-    (
-        "monotonicity",
-        "terms and commit indices never decrease, and votes and acknowledged entries are never lost, even across \
-         restarts",
-    ),
-    (
-        "stale-rejection",
-        "a server rejects messages of an older term, and they change nothing (5.1)",
-    ),
-    log_promises::EXACTLY_ONCE,
-    ("pre-vote-free", "a pre-vote changes neither a term nor a vote"),
-    (
-        "configuration-safety",
-        "two configurations that could decide without each other are never active at the same time",
-    ),
-    (
-        "commitment",
-        "a leader commits an entry of its term only when a majority of each voter group has stored it",
-    ),
-    (
-        "read-confirmation",
-        "a leader serves a read only after a majority answered heartbeats that it sent after the read arrived \
-         (thesis, 6.4)",
-    ),
-    (
-        "bounded-wait",
-        "a leader accepts writes again if a leadership transfer takes longer than an election timeout (thesis, 3.10)",
-    ),
-    log_promises::LIVE_AGAIN,
-    log_promises::CATCH_UP,
-    (
-        "change-over",
-        "after all faults have healed, every membership change is completed or dropped",
-    ),
-];
+pub(super) use crate::properties::*;
+pub(super) use checkers::properties::CHANGE_OVER;
 
-/// Raft's promises with these options.
-///
-/// With lease reads, `linearizable` and `lease-disjointness` hold only while clocks drift by at most
-/// [`Config::lease_drift`]. A scenario with more drift is outside the promise.
-pub fn promises(config: &Config) -> Vec<Promise> {
-    let mut promises = ALWAYS.to_vec();
-    if config.pre_vote && config.check_quorum {
-        promises.push((
-            "leader-stickiness",
-            "a leader that a majority hears from in time is replaced only if it asks for it, restarts or is removed",
-        ));
-    }
-    match config.reads {
-        Reads::Local => {}
-        Reads::Lease => promises.extend(log_promises::LEASE_READS),
-        Reads::Log | Reads::ReadIndex | Reads::FollowerReadIndex => {
-            promises.push(log_promises::LINEARIZABLE);
-        }
-    }
-    Promise::all_under(CRASH_RECOVERY, promises)
-}
-
-/// The largest clock drift under which a promise holds, in parts per million; none if the promise does not depend on
-/// clocks.
-pub fn drift_bound(config: &Config, property: &str) -> Option<u32> {
-    let rests = matches!(property, "linearizable" | "lease-disjointness");
-    (rests && config.reads == Reads::Lease).then_some(config.lease_drift)
-}
+pub(super) const ELECTION_SAFETY: Property = Property::safety(
+    "election-safety",
+    "each term has at most one leader, elected by a majority (Fig. 3; 5.2)",
+);
+pub(super) const LEADER_APPEND_ONLY: Property = Property::safety(
+    "leader-append-only",
+    "a leader never overwrites or deletes entries of its log (Fig. 3)",
+);
+pub(super) const LOG_MATCHING: Property = Property::safety(
+    "log-matching",
+    "two logs that have an entry with the same index and term are identical up to it (Fig. 3)",
+);
+pub(super) const LEADER_COMPLETENESS: Property = Property::safety(
+    "leader-completeness",
+    "every later leader has all committed entries in its log (Fig. 3)",
+);
+pub(super) const STATE_MACHINE_SAFETY: Property = Property::safety(
+    "state-machine-safety",
+    "two servers never apply different entries at the same index (Fig. 3)",
+);
+pub(super) const MONOTONICITY: Property = Property::safety(
+    "monotonicity",
+    "terms and commit indices never decrease, and votes and acknowledged entries are never lost, even across restarts",
+);
+pub(super) const STALE_REJECTION: Property = Property::safety(
+    "stale-rejection",
+    "a server rejects messages of an older term, and they change nothing (5.1)",
+);
+pub(super) const PRE_VOTE_FREE: Property =
+    Property::safety("pre-vote-free", "a pre-vote changes neither a term nor a vote");
+pub(super) const CONFIGURATION_SAFETY: Property = Property::safety(
+    "configuration-safety",
+    "two configurations that could decide without each other are never active at the same time",
+);
+pub(super) const COMMITMENT: Property = Property::safety(
+    "commitment",
+    "a leader commits an entry of its term only when a majority of each voter group has stored it",
+);
+pub(super) const READ_CONFIRMATION: Property = Property::safety(
+    "read-confirmation",
+    "a leader serves a read only after a majority answered heartbeats that it sent after the read arrived (thesis, \
+     6.4)",
+);
+pub(super) const BOUNDED_WAIT: Property = Property::safety(
+    "bounded-wait",
+    "a leader accepts writes again if a leadership transfer takes longer than an election timeout (thesis, 3.10)",
+);
+pub(super) const LEADER_STICKINESS: Property = Property::safety(
+    "leader-stickiness",
+    "a leader that a majority hears from in time is replaced only if it asks for it, restarts or is removed",
+);
 
 /// The longest time that a live majority needs to complete a retried request after all faults have healed, if a message
 /// takes at most `delay` and a sync at most `sync`.
@@ -109,33 +86,27 @@ pub fn bring_up(config: &Config, delay: Span, sync: Span, entries: u64) -> Span 
     (delay * 2 + sync * 2 + config.heartbeat) * entries.div_ceil(at_once)
 }
 
-/// Properties whose violation causes a violation of this one. For example, two leaders in one term write two logs, a
-/// leader that lacks a committed entry overwrites it, and servers that apply different entries give clients different
-/// answers.
+// Released functions that read the description.
+
+/// The promises with these options.
+pub fn promises(config: &Config) -> Vec<Promise> {
+    Raft::<Kv>::promises(config)
+}
+
+/// The largest clock drift under which a property is promised, in parts per million.
+pub fn drift_bound(config: &Config, property: &str) -> Option<u32> {
+    Raft::<Kv>::drift_bound(config, property)
+}
+
+/// The properties whose violation can cause a violation of this one.
 pub fn implied_by(property: &str) -> &'static [&'static str] {
-    match property {
-        "leader-completeness" => {
-            &["election-safety", "log-matching", "configuration-safety", "commitment"]
-        }
-        "election-safety" => &["configuration-safety"],
-        "log-matching" => &["election-safety"],
-        "state-machine-safety" => &["election-safety", "log-matching", "leader-completeness"],
-        "exactly-once" => &["state-machine-safety", "leader-completeness", "election-safety"],
-        "linearizable" => &[
-            "election-safety",
-            "log-matching",
-            "leader-completeness",
-            "state-machine-safety",
-            "exactly-once",
-            "lease-disjointness",
-        ],
-        _ => &[],
-    }
+    Raft::<Kv>::implied_by(property)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::raft::config::Reads;
     use common::promise::table;
 
     #[test]

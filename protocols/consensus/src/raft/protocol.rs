@@ -1,166 +1,161 @@
 //! Raft's entry in the catalogue of protocols.
 
+use super::Raft;
 use super::bugs::Bug;
-use super::config::Config;
 use super::config::Reads;
 use super::lessor::Lessor;
-use super::{Raft, promises};
+use super::promises::*;
+use crate::longest_trip;
 use checkers::Model;
-use common::ClosedForm;
-use common::Setup;
-use common::planted::{plants, unknown_bug};
-use common::promise::Promise;
-use common::protocol::Protocol;
-use sim_core::{Added, NodeId, NodeSet, Nodes, SettingWarning, Settings, Span};
-use std::ops::RangeInclusive;
+use common::planted::unknown_bug;
+use common::promise::CRASH_RECOVERY;
+use common::{ClosedForm, Configured, Description, Protocol, Setup};
+use sim_core::{NodeId, NodeSet, Nodes};
+
+const CLOSED_FORMS: &[ClosedForm] = &[
+    ClosedForm {
+        measure: "messages-per-op",
+        formula: "2(n - 1)",
+        of: |n| 2 * n.saturating_sub(1),
+        about: "a write of one entry: the leader sends it to all others, and each answers (Fig. 2)",
+    },
+    ClosedForm {
+        measure: "syncs-per-op",
+        formula: "n",
+        of: |n| n,
+        about: "a write of one entry: every server stores it before it answers (section 5.3)",
+    },
+];
 
 impl<S: Model> Protocol for Raft<S> {
     type Safety = super::invariants::Invariants;
-
-    #[rustfmt::skip]
-    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
-        ("campaigns", &["monotonicity", "stale-rejection", "pre-vote-free", "bounded-wait"]),
-        ("leads", &["election-safety", "leader-append-only", "leader-stickiness"]),
-        ("leads", &["log-matching", "configuration-safety"]),
-        ("commits", &["leader-completeness", "state-machine-safety", "commitment"]),
-        ("executes", &["exactly-once"]),
-        ("reads", &["read-confirmation"]),
-        ("leases", &["lease-disjointness"]),
-        ("reconfigures", &["change-over"]),
-    ];
-
-    const CLOSED_FORMS: &'static [ClosedForm] = &[
-        ClosedForm {
-            measure: "messages-per-op",
-            formula: "2(n - 1)",
-            of: |n| 2 * n.saturating_sub(1),
-            about: "a write of one entry: the leader sends it to all others, and each answers (Fig. 2)",
-        },
-        ClosedForm {
-            measure: "syncs-per-op",
-            formula: "n",
-            of: |n| n,
-            about: "a write of one entry: every server stores it before it answers (section 5.3)",
-        },
-    ];
 
     fn about() -> &'static str {
         "replicated log with one elected leader at a time (Ongaro and Ousterhout, 2014)"
     }
 
-    fn promises(config: &Config) -> Vec<Promise> {
-        promises::promises(config)
-    }
-
-    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        let reads = setup.config.reads;
-        match property {
-            "exactly-once" => setup.calls(|op| !S::is_read(op)),
-            "read-confirmation" => {
-                !matches!(reads, Reads::Log | Reads::Local)
-                    && setup.calls(|op| S::is_read(op) && S::belief(op, None).is_none())
-            }
-            "lease-disjointness" => reads == Reads::Lease,
-            "change-over" => setup.calls(|op| S::members(op).is_some()),
-            _ => true,
-        }
-    }
-
-    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
-        setup.config.warnings(setup.settings.nodes, setup.calls(|op| S::members(op).is_some()))
-    }
-
-    plants!(Bug, unmasked);
-
-    fn service_bugs(config: &mut Config) -> Option<&mut Vec<String>> {
-        Some(&mut config.service_bugs)
-    }
-
-    fn implied_by(property: &str) -> &'static [&'static str] {
-        promises::implied_by(property)
-    }
-
-    fn sizes() -> RangeInclusive<u32> {
-        1..=101
-    }
-
-    /// The voters, as the server with the highest commit index knows them.
-    fn members(nodes: &Nodes<Self>) -> Option<NodeSet> {
-        let furthest = nodes.live().map(|(_, raft)| raft).max_by_key(|raft| raft.commit_index())?;
-        Some(furthest.members().at(furthest.commit_index()).voters)
-    }
-
-    /// The cluster can make progress if the live servers are a majority of the members. This must hold for the
-    /// committed configuration and for the newest one in the log of a live server, because a new leader may use either.
-    ///
-    /// Without Pre-Vote, a live server with another configuration can also prevent progress. It asks the voters of that
-    /// configuration, and even if it cannot win, it raises their term again and again (thesis, section 4.2.3).
-    /// CheckQuorum protects an existing leader from this, but it does not help a candidate to win.
-    fn can_go_on(nodes: &Nodes<Self>) -> bool {
-        let servers = || nodes.live().map(|(machine, raft)| (nodes.identity(machine), raft));
-        let up: NodeSet = servers().map(|(server, _)| server).collect();
-        let Some(members) = <Self as Protocol>::members(nodes) else { return false };
-        let position = |raft: &&Raft<S>| (raft.log().last_term(), raft.log().last_index());
-        let Some(newest) = servers().map(|(_, raft)| raft).max_by_key(position) else {
-            return false;
-        };
-        let newest = newest.members().newest().1;
-        let disrupts = |(server, raft): (NodeId, &Raft<S>)| {
-            let own = raft.members().newest().1;
-            !raft.config().pre_vote && own.everybody().contains(server) && own != newest
-        };
-        members.has_majority_in(up) && newest.has_quorum(up) && !servers().any(disrupts)
-    }
-
-    fn open_change(nodes: &Nodes<Self>) -> Option<String> {
-        let members = <Self as Protocol>::members(nodes)?;
-        let servers = nodes.live().map(|(machine, raft)| (nodes.identity(machine), raft));
-        let mut members = servers.filter(|(server, _)| members.contains(*server));
-        let is_open = |raft: &Raft<S>| {
-            let (index, newest) = raft.members().newest();
-            newest.is_joint() || index > raft.commit_index()
-        };
-        let (server, raft) = members.find(|(_, raft)| is_open(raft))?;
-        let newest = raft.members().newest().1;
-        Some(format!("{server}'s change to the voters {newest} was neither committed nor dropped"))
-    }
-
-    fn settle(config: &Config, settings: &Settings) -> Span {
-        let delay = longest_trip(settings);
-        let bound = promises::settle(config, delay, settings.costs.sync.to);
-        bound.in_tenths()
-    }
-
-    fn bring_up(config: &Config, settings: &Settings, slots: u64) -> Span {
-        let delay = longest_trip(settings);
-        promises::bring_up(config, delay, settings.costs.sync.to, slots).in_tenths()
-    }
-
-    fn shortest_timer(config: &Config) -> Span {
-        config.heartbeat.min(config.election_timeout.from)
-    }
-
-    fn drift_bound(config: &Config, property: &str) -> Option<u32> {
-        promises::drift_bound(config, property)
-    }
-
-    fn derive(config: &Config, added: Added) -> Added {
-        match added.find::<Lessor>() {
-            Some(lessor) => added.with(lessor.rules(config)),
-            None => added,
-        }
-    }
-
-    fn complaint(config: &Config) -> Option<String> {
-        unknown_bug::<S>(&config.service_bugs).or_else(|| config.complaint())
-    }
-
-    fn complaint_with(config: &Config, added: &Added) -> Option<String> {
-        Self::complaint(config).or_else(|| added.find::<Lessor>()?.complaint_about(config))
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        let config = options.config;
+        let keeps_leader = config.pre_vote && config.check_quorum;
+        let has_leases = config.reads == Reads::Lease;
+        let needs_no_clock = !matches!(config.reads, Reads::Lease | Reads::Local);
+        let drift = has_leases.then_some(config.lease_drift);
+        Description::<Self>::new()
+            .promise(CRASH_RECOVERY, &[ELECTION_SAFETY, LEADER_APPEND_ONLY, LOG_MATCHING])
+            .promise(CRASH_RECOVERY, &[LEADER_COMPLETENESS, STATE_MACHINE_SAFETY, MONOTONICITY])
+            .promise(CRASH_RECOVERY, &[STALE_REJECTION, EXACTLY_ONCE, PRE_VOTE_FREE])
+            .promise(CRASH_RECOVERY, &[CONFIGURATION_SAFETY, COMMITMENT, READ_CONFIRMATION])
+            .promise(CRASH_RECOVERY, &[BOUNDED_WAIT, LIVE_AGAIN, CATCH_UP, CHANGE_OVER])
+            .promise_if(keeps_leader, CRASH_RECOVERY, &[LEADER_STICKINESS])
+            .promise_if(has_leases, CRASH_RECOVERY, &[LINEARIZABLE_WITH_LEASES, LEASE_DISJOINTNESS])
+            .promise_if(needs_no_clock, CRASH_RECOVERY, &[LINEARIZABLE])
+            .max_drift(drift, &[LINEARIZABLE, LEASE_DISJOINTNESS])
+            .only_if(has_leases, &[LEASE_DISJOINTNESS])
+            .only_when(|setup| setup.calls(|op| !S::is_read(op)), &[EXACTLY_ONCE])
+            .only_when(confirms_reads, &[READ_CONFIRMATION])
+            .only_when(changes_members, &[CHANGE_OVER])
+            .evidence_from("campaigns", &[MONOTONICITY, STALE_REJECTION, PRE_VOTE_FREE])
+            .evidence_from("campaigns", &[BOUNDED_WAIT])
+            .evidence_from("leads", &[ELECTION_SAFETY, LEADER_APPEND_ONLY, LEADER_STICKINESS])
+            .evidence_from("leads", &[LOG_MATCHING, CONFIGURATION_SAFETY])
+            .evidence_from("commits", &[LEADER_COMPLETENESS, STATE_MACHINE_SAFETY, COMMITMENT])
+            .evidence_from("executes", &[EXACTLY_ONCE])
+            .evidence_from("reads", &[READ_CONFIRMATION])
+            .evidence_from("leases", &[LEASE_DISJOINTNESS])
+            .evidence_from("reconfigures", &[CHANGE_OVER])
+            .implied_by(
+                LEADER_COMPLETENESS,
+                &[ELECTION_SAFETY, LOG_MATCHING, CONFIGURATION_SAFETY, COMMITMENT],
+            )
+            .implied_by(ELECTION_SAFETY, &[CONFIGURATION_SAFETY])
+            .implied_by(LOG_MATCHING, &[ELECTION_SAFETY])
+            .implied_by(STATE_MACHINE_SAFETY, &[ELECTION_SAFETY, LOG_MATCHING, LEADER_COMPLETENESS])
+            .implied_by(EXACTLY_ONCE, &[STATE_MACHINE_SAFETY, LEADER_COMPLETENESS, ELECTION_SAFETY])
+            .implied_by(
+                LINEARIZABLE,
+                &[
+                    ELECTION_SAFETY,
+                    LOG_MATCHING,
+                    LEADER_COMPLETENESS,
+                    STATE_MACHINE_SAFETY,
+                    EXACTLY_ONCE,
+                    LEASE_DISJOINTNESS,
+                ],
+            )
+            .closed_forms(CLOSED_FORMS)
+            .nodes(1..=101)
+            .members(members)
+            .can_make_progress(can_make_progress)
+            .open_change(open_change)
+            .recovery_time(|settings| {
+                settle(config, longest_trip(settings), settings.costs.sync.to).in_tenths()
+            })
+            .catch_up_time(|settings, slots| {
+                bring_up(config, longest_trip(settings), settings.costs.sync.to, slots).in_tenths()
+            })
+            .shortest_timer(config.heartbeat.min(config.election_timeout.from))
+            .validate(|options| {
+                unknown_bug::<S>(&options.service_bugs)
+                    .or_else(|| options.complaint())
+                    .or_else(|| options.added.find::<Lessor>()?.complaint_about(options.config))
+            })
+            .warnings(|setup| setup.config.warnings(setup.settings.nodes, changes_members(setup)))
+            .derive(|config, added| match added.find::<Lessor>() {
+                Some(lessor) => added.with(lessor.rules(config)),
+                None => added,
+            })
+            .bugs(|config| &mut config.bugs)
+            .unmask(Bug::config)
+            .service_bugs(|config| Some(&mut config.service_bugs))
     }
 }
 
-/// The longest time that a message takes, including the wait behind other messages at its receiver.
-fn longest_trip(settings: &Settings) -> Span {
-    settings.network.longest_delay() + settings.costs.message * 64
+fn confirms_reads<S: Model>(setup: &Setup<'_, Raft<S>>) -> bool {
+    !matches!(setup.config.reads, Reads::Log | Reads::Local)
+        && setup.calls(|op| S::is_read(op) && S::belief(op, None).is_none())
+}
+
+fn changes_members<S: Model>(setup: &Setup<'_, Raft<S>>) -> bool {
+    setup.calls(|op| S::members(op).is_some())
+}
+
+/// The voters, as the server with the highest commit index knows them.
+fn members<S: Model>(nodes: &Nodes<Raft<S>>) -> Option<NodeSet> {
+    let furthest = nodes.live().map(|(_, raft)| raft).max_by_key(|raft| raft.commit_index())?;
+    Some(furthest.members().at(furthest.commit_index()).voters)
+}
+
+/// The cluster can make progress if the live servers are a majority of the members. This must hold for the
+/// committed configuration and for the newest one in the log of a live server, because a new leader may use either.
+///
+/// Without Pre-Vote, a live server with another configuration can also prevent progress. It asks the voters of that
+/// configuration, and even if it cannot win, it raises their term again and again (thesis, section 4.2.3).
+/// CheckQuorum protects an existing leader from this, but it does not help a candidate to win.
+fn can_make_progress<S: Model>(nodes: &Nodes<Raft<S>>) -> bool {
+    let servers = || nodes.live().map(|(machine, raft)| (nodes.identity(machine), raft));
+    let up: NodeSet = servers().map(|(server, _)| server).collect();
+    let Some(members) = members(nodes) else { return false };
+    let position = |raft: &&Raft<S>| (raft.log().last_term(), raft.log().last_index());
+    let Some(newest) = servers().map(|(_, raft)| raft).max_by_key(position) else {
+        return false;
+    };
+    let newest = newest.members().newest().1;
+    let disrupts = |(server, raft): (NodeId, &Raft<S>)| {
+        let own = raft.members().newest().1;
+        !raft.config().pre_vote && own.everybody().contains(server) && own != newest
+    };
+    members.has_majority_in(up) && newest.has_quorum(up) && !servers().any(disrupts)
+}
+
+fn open_change<S: Model>(nodes: &Nodes<Raft<S>>) -> Option<String> {
+    let members = members(nodes)?;
+    let servers = nodes.live().map(|(machine, raft)| (nodes.identity(machine), raft));
+    let mut members = servers.filter(|(server, _)| members.contains(*server));
+    let is_open = |raft: &Raft<S>| {
+        let (index, newest) = raft.members().newest();
+        newest.is_joint() || index > raft.commit_index()
+    };
+    let (server, raft) = members.find(|(_, raft)| is_open(raft))?;
+    let newest = raft.members().newest().1;
+    Some(format!("{server}'s change to the voters {newest} was neither committed nor dropped"))
 }

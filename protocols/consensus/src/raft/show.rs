@@ -120,7 +120,7 @@ impl<S: Service> Debug for Record<S> {
     }
 }
 
-/// Changes whenever the text of [`glance`] changes. The chain stands for the whole log, and the applied index for the
+/// Changes whenever [`state_summary`] changes. The chain stands for the whole log, and the applied index for the
 /// service.
 pub(super) fn revision<S: Service>(raft: &Raft<S>) -> u64 {
     let log = &raft.log;
@@ -139,14 +139,14 @@ fn asked<S: Service>(raft: &Raft<S>) -> Option<(usize, usize)> {
 }
 
 /// The state of a server in one line.
-pub(super) fn glance<S: Service>(raft: &Raft<S>) -> String {
+pub(super) fn state_summary<S: Service>(raft: &Raft<S>) -> String {
     match raft.service.show_status() {
         Some(status) => format!("{}, {status}", without_service(raft)),
         None => format!("{}, {:?}", without_service(raft), raft.service),
     }
 }
 
-/// The same with the rows of its service, if the service has some.
+/// The summary of the server with the rows of its service. None if the service has no rows.
 pub(super) fn status<S: Service>(raft: &Raft<S>) -> Option<sim_core::Status> {
     let mut status = raft.service.show_status()?;
     let comma = if status.words.is_empty() { "" } else { ", " };

@@ -37,6 +37,7 @@ pub use bugs::{Bug, Bugs};
 use common::quorum::{agreed, majority};
 use common::session::{Known, Sessions};
 pub use config::Config;
+#[doc(hidden)]
 pub use message::{Message, Record, Slot};
 use serde::Serialize;
 use sim_core::drive::replay::stable_hash;
@@ -69,6 +70,7 @@ pub struct ReadOneWriteAll<S: Service> {
 
 /// The only timer: a message was not answered in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[doc(hidden)]
 pub struct Retry;
 
 impl<S: Service> Process for ReadOneWriteAll<S> {

@@ -142,7 +142,7 @@ impl<R: Copy + Ord + Default + Debug> Node<R> {
     }
 
     /// The state in one line. `classic` gives the round in which a ballot proposes a single value.
-    pub fn glance(&self, classic: fn(Ballot) -> R) -> String {
+    pub fn state_summary(&self, classic: fn(Ballot) -> R) -> String {
         let mut parts = Vec::new();
         for (key, proposal) in &self.proposals {
             let ballot = proposal.duel.ballot;

@@ -47,9 +47,8 @@ impl Pace {
         attempt * 20 + self.catch_up.to * 20
     }
 
-    /// The same for the network and the disks of a scenario.
-    pub fn settle(&self, settings: &Settings) -> Span {
-        let delay = settings.network.longest_delay() + settings.costs.message * 64;
-        self.recovery(delay, settings.costs.sync.to).in_tenths()
+    /// The [`recovery`](Self::recovery) time with the network and the disks of a scenario.
+    pub fn recovery_time(&self, settings: &Settings) -> Span {
+        self.recovery(crate::longest_trip(settings), settings.costs.sync.to).in_tenths()
     }
 }

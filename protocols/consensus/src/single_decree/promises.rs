@@ -2,57 +2,75 @@
 //!
 #![doc = include_str!("PROMISES.md")]
 
-use common::promise::{CRASH_RECOVERY, Promise};
+use super::pace::Pace;
+use crate::paxos::Paxos;
+use checkers::properties;
+use common::promise::CRASH_RECOVERY;
+use common::{Description, Promise, Protocol};
+use sim_core::Property;
+use sim_core::fault::{Role, Target};
 
-/// Promises that do not depend on message delays.
-const SAFETY: &[(&str, &str)] = &[
-    ("validity", "only values that a client asked for are decided"),
-    ("agreement", "two different values are never chosen for the same decision"),
-    ("integrity", "a node decides once and never changes its decision, even after a restart"),
-    ("learner-consistency", "a node executes or reports only values that were chosen"),
-    (
-        "ballot-uniqueness",
-        "a ballot has one value, and no node uses a ballot again after a restart",
-    ),
-    (
-        "proposal-rule",
-        "a value is proposed only if no other value can be chosen in a lower ballot (P2c)",
-    ),
-    (
-        "promise-integrity",
-        "an acceptor keeps its promises and votes, and reports its last vote to proposers",
-    ),
-    ("linearizable", "every operation takes effect at one instant between its call and its return"),
-];
+pub(crate) use crate::properties::{CATCH_UP, LINEARIZABLE, LIVE_AGAIN};
 
-/// Promises that need a back-off, because competing proposers may otherwise never decide.
-const LIVENESS: &[(&str, &str)] = &[
-    (
-        "live-again",
-        "after all faults have healed, the cluster completes new requests within the time limit",
-    ),
-    (
-        "catch-up",
-        "after all faults have healed, every live node learns all decisions within the time limit",
-    ),
-];
+pub(crate) const VALIDITY: Property =
+    Property::safety("validity", "only values that a client asked for are decided");
+pub(crate) const AGREEMENT: Property =
+    properties::AGREEMENT.means("two different values are never chosen for the same decision");
+pub(crate) const INTEGRITY: Property = Property::safety(
+    "integrity",
+    "a node decides once and never changes its decision, even after a restart",
+);
+pub(crate) const LEARNER_CONSISTENCY: Property = Property::safety(
+    "learner-consistency",
+    "a node executes or reports only values that were chosen",
+);
+pub(crate) const BALLOT_UNIQUENESS: Property = Property::safety(
+    "ballot-uniqueness",
+    "a ballot has one value, and no node uses a ballot again after a restart",
+);
+pub(crate) const PROPOSAL_RULE: Property = Property::safety(
+    "proposal-rule",
+    "a value is proposed only if no other value can be chosen in a lower ballot (P2c)",
+);
+pub(crate) const PROMISE_INTEGRITY: Property = Property::safety(
+    "promise-integrity",
+    "an acceptor keeps its promises and votes, and reports its last vote to proposers",
+);
 
-/// The promises. Liveness is included only if `duels_end`, that is, if proposers do not compete forever.
-pub fn promises(duels_end: bool) -> Vec<Promise> {
-    let liveness = if duels_end { LIVENESS } else { &[] };
-    Promise::all_under(CRASH_RECOVERY, SAFETY.iter().chain(liveness).copied())
+/// What both protocols have in common. They promise liveness only if `duels_end`: proposers without a back-off may
+/// compete forever.
+pub(crate) fn describe<'a, P: Protocol>(pace: Pace, duels_end: bool) -> Description<'a, P> {
+    Description::new()
+        .promise(CRASH_RECOVERY, &[VALIDITY, AGREEMENT, INTEGRITY, LEARNER_CONSISTENCY])
+        .promise(CRASH_RECOVERY, &[BALLOT_UNIQUENESS, PROPOSAL_RULE, PROMISE_INTEGRITY])
+        .promise(CRASH_RECOVERY, &[LINEARIZABLE])
+        .promise_if(duels_end, CRASH_RECOVERY, &[LIVE_AGAIN, CATCH_UP])
+        .evidence_from("commits", &[AGREEMENT, VALIDITY, INTEGRITY, LEARNER_CONSISTENCY])
+        .evidence_from("commits", &[BALLOT_UNIQUENESS, PROMISE_INTEGRITY, PROPOSAL_RULE])
+        .implied_by(AGREEMENT, &[PROPOSAL_RULE, PROMISE_INTEGRITY, BALLOT_UNIQUENESS])
+        .implied_by(LEARNER_CONSISTENCY, &[AGREEMENT, BALLOT_UNIQUENESS])
+        .implied_by(INTEGRITY, &[AGREEMENT, LEARNER_CONSISTENCY])
+        .implied_by(LINEARIZABLE, &[AGREEMENT, LEARNER_CONSISTENCY, INTEGRITY])
+        .nodes(1..=101)
+        .roles(&[
+            ("proposer", Target::A(Role::Candidate)),
+            ("proposers", Target::Every(Role::Candidate)),
+        ])
+        .decides_in_any_order()
+        .shortest_timer(pace.shortest_timer())
+        .recovery_time(move |settings| pace.recovery_time(settings))
 }
 
-/// Properties whose violation causes a violation of this one. For example, an unsafe proposal is chosen, nodes then
-/// decide different values, and clients get different answers.
+// Released functions that read the description.
+
+/// The promises. They include liveness only if `duels_end`.
+pub fn promises(duels_end: bool) -> Vec<Promise> {
+    describe::<Paxos>(Pace::default(), duels_end).promised().to_vec()
+}
+
+/// The properties whose violation can cause a violation of this one.
 pub fn implied_by(property: &str) -> &'static [&'static str] {
-    match property {
-        "agreement" => &["proposal-rule", "promise-integrity", "ballot-uniqueness"],
-        "learner-consistency" => &["agreement", "ballot-uniqueness"],
-        "integrity" => &["agreement", "learner-consistency"],
-        "linearizable" => &["agreement", "learner-consistency", "integrity"],
-        _ => &[],
-    }
+    Paxos::implied_by(property)
 }
 
 #[cfg(test)]

@@ -5,6 +5,10 @@
 //! forget them.
 
 use super::{Key, Value, Vote};
+use crate::single_decree::promises::{
+    AGREEMENT, BALLOT_UNIQUENESS, INTEGRITY, LEARNER_CONSISTENCY, PROMISE_INTEGRITY, PROPOSAL_RULE,
+    VALIDITY,
+};
 use checkers::model::decisions::Decisions;
 use common::ballot::{Ballot, Begun};
 use common::quorum::majority;
@@ -121,7 +125,7 @@ struct Poll {
     votes: SmallVec<[(Value, NodeSet); 1]>,
 }
 
-type RuleResult = Result<(), (&'static str, String)>;
+type RuleResult = Result<(), Violation>;
 
 impl<R: Number> Place<R> {
     fn new(nodes: usize) -> Place<R> {
@@ -134,7 +138,7 @@ impl<R: Number> Place<R> {
         match saying {
             Saying::Begins(ballot) => {
                 let begins = self.said[node.index()].begun.begins(node, ballot, life);
-                begins.map_err(|why| ("ballot-uniqueness", why))
+                begins.map_err(|why| BALLOT_UNIQUENESS.violation(why))
             }
             Saying::Promises { ballot, vote } => self.on_promise(node, ballot, vote),
             Saying::Proposes { ballot, value } => self.on_proposal(node, ballot, value),
@@ -155,7 +159,7 @@ impl<R: Number> Place<R> {
                 "{node} {what} ballot {ballot}, but had already promised {}",
                 said.promised
             );
-            return Err(("promise-integrity", why));
+            return Err(PROMISE_INTEGRITY.violation(why));
         }
         said.promised = ballot;
         Ok(())
@@ -171,7 +175,7 @@ impl<R: Number> Place<R> {
                 show(vote),
                 show(last)
             );
-            return Err(("promise-integrity", why));
+            return Err(PROMISE_INTEGRITY.violation(why));
         }
         // The acceptor may not have reported this vote yet, or the report may wait for the disk.
         vote.map_or(Ok(()), |vote| self.count(node, vote))
@@ -180,7 +184,7 @@ impl<R: Number> Place<R> {
     fn on_proposal(&mut self, node: NodeId, ballot: R, value: Option<Value>) -> RuleResult {
         if let Some(value) = value.filter(|value| !self.asked.contains(value)) {
             let why = format!("{node} proposed {value}, but no client asked for it");
-            return Err(("validity", why));
+            return Err(VALIDITY.violation(why));
         }
         self.propose(node, ballot, value)
     }
@@ -193,7 +197,7 @@ impl<R: Number> Place<R> {
             Some(_) if ballot.is_free() => return Ok(()),
             Some(_) => {
                 let why = format!("{node} proposed a second value in ballot {ballot}");
-                return Err(("ballot-uniqueness", why));
+                return Err(BALLOT_UNIQUENESS.violation(why));
             }
             None => poll.proposed = Some(value),
         }
@@ -210,7 +214,7 @@ impl<R: Number> Place<R> {
                     "{what} was proposed in ballot {high}, but {rival} can still be chosen in ballot {low}: \
                      enough acceptors have voted for it or may still do so"
                 );
-                return Err(("proposal-rule", why));
+                return Err(PROPOSAL_RULE.violation(why));
             }
         }
         Ok(())
@@ -255,7 +259,7 @@ impl<R: Number> Place<R> {
         let Vote { ballot, value } = vote;
         if !self.asked.contains(&value) {
             let why = format!("{node} voted for {value}, but no client asked for it");
-            return Err(("validity", why));
+            return Err(VALIDITY.violation(why));
         }
         // The proposer may have crashed after its own vote, before its proposal was sent.
         let proposed = if ballot.is_free() { None } else { Some(value) };
@@ -267,7 +271,7 @@ impl<R: Number> Place<R> {
         {
             let why =
                 format!("{node} voted for both {value} and {} in ballot {ballot}", last.value);
-            return Err(("ballot-uniqueness", why));
+            return Err(BALLOT_UNIQUENESS.violation(why));
         }
         said.vote = said.vote.filter(|last| last.ballot > ballot).or(Some(vote));
         let acceptors = self.said.len();
@@ -289,7 +293,7 @@ impl<R: Number> Place<R> {
                     "{value} was chosen in ballot {ballot} by the vote of {node}, but {other} had been \
                      chosen in ballot {first}"
                 );
-                Err(("agreement", why))
+                Err(AGREEMENT.violation(why))
             }
             known => {
                 self.chosen = known.or(Some((ballot, value)));
@@ -303,7 +307,7 @@ impl<R: Number> Place<R> {
         match said.decided {
             Some(other) if other != value => {
                 let why = format!("{node} decided {value}, but had already decided {other}");
-                return Err(("integrity", why));
+                return Err(INTEGRITY.violation(why));
             }
             _ => said.decided = Some(value),
         }
@@ -312,11 +316,11 @@ impl<R: Number> Place<R> {
             Some((ballot, chosen)) => {
                 let why =
                     format!("{node} decided {value}, but {chosen} was chosen in ballot {ballot}");
-                Err(("learner-consistency", why))
+                Err(LEARNER_CONSISTENCY.violation(why))
             }
             None => {
                 let why = format!("{node} decided {value}, but no value was chosen");
-                Err(("learner-consistency", why))
+                Err(LEARNER_CONSISTENCY.violation(why))
             }
         }
     }
@@ -338,13 +342,13 @@ impl<R: Number> Rules<R> {
 
 impl<P: Decides> Invariant<P> for Rules<P::Number> {
     const PROPERTIES: &'static [&'static str] = &[
-        "validity",
-        "agreement",
-        "integrity",
-        "learner-consistency",
-        "ballot-uniqueness",
-        "proposal-rule",
-        "promise-integrity",
+        VALIDITY.name,
+        AGREEMENT.name,
+        INTEGRITY.name,
+        LEARNER_CONSISTENCY.name,
+        BALLOT_UNIQUENESS.name,
+        PROPOSAL_RULE.name,
+        PROMISE_INTEGRITY.name,
     ];
 
     #[inline]
@@ -381,6 +385,6 @@ impl<P: Decides> Invariant<P> for Rules<P::Number> {
             };
             first = first.and(found);
         }
-        first.map_err(|(property, why)| Violation { property, why })
+        first
     }
 }

@@ -11,17 +11,17 @@
 //! clients that ask different nodes read and write different copies. Linearizability is therefore not
 //! promised, and scenarios with one node list it as an expectation.
 
+use crate::properties::LIVE_AGAIN;
 use checkers::Model;
-use common::Setup;
-use common::promise::{CRASH_RECOVERY, Promise};
-use common::protocol::Protocol;
+use checkers::properties::CATCH_UP;
+use common::promise::CRASH_RECOVERY;
 use common::session::{Known, Sessions};
+use common::{Configured, Description, Protocol};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sim_core::drive::replay::stable_hash;
 use sim_core::fact::ReadPath;
-use sim_core::fault::Target;
-use sim_core::{Context, Fact, NodeId, Nodes, Process, Request, Service, Settings, Span};
+use sim_core::{Context, Fact, NodeId, Process, Request, Service, Span};
 
 common::with_defaults! {
 /// The options of independent copies.
@@ -118,45 +118,19 @@ impl<S: Model> Protocol for Unreplicated<S> {
         "independent copies without replication, as a baseline"
     }
 
-    fn promises(_: &Config) -> Vec<Promise> {
-        let words = "after all faults have healed, the cluster completes new requests within the \
-                     time limit";
-        vec![Promise { property: "live-again", under: CRASH_RECOVERY.to_vec(), words }]
-    }
-
-    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        property != "catch-up" || setup.settings.nodes == 1
-    }
-
-    fn roles() -> Vec<(&'static str, Target)> {
-        Vec::new()
-    }
-
-    fn sizes() -> std::ops::RangeInclusive<u32> {
-        1..=1_000_000
-    }
-
-    /// One node that is up is enough.
-    fn tolerating(faults: u32) -> u32 {
-        faults.saturating_add(1)
-    }
-
-    fn can_go_on(nodes: &Nodes<Self>) -> bool {
-        nodes.live().count() > 0
-    }
-
-    /// Enough time for a client to find a node that answers, and for a slow disk to finish its queue.
-    fn settle(_: &Config, settings: &Settings) -> Span {
-        Span::secs(5) + settings.costs.sync.to * 100
-    }
-
-    /// The protocol sets no timers. This value is the shortest time in which something regularly happens.
-    fn shortest_timer(_: &Config) -> Span {
-        Span::secs(1)
-    }
-
-    fn complaint(config: &Config) -> Option<String> {
-        (config.sessions == 0).then(|| "sessions must be at least 1".to_owned())
+    fn describe(_: Configured<'_, Self>) -> Description<'_, Self> {
+        Description::<Self>::new()
+            .promise(CRASH_RECOVERY, &[LIVE_AGAIN])
+            .only_when(|setup| setup.settings.nodes == 1, &[CATCH_UP])
+            .nodes(1..=1_000_000)
+            .roles(&[])
+            .nodes_to_tolerate(|faults| faults.saturating_add(1))
+            .can_make_progress(|nodes| nodes.live().count() > 0)
+            // Enough time for a client to find a node that answers, and for a slow disk to finish its queue.
+            .recovery_time(|settings| Span::secs(5) + settings.costs.sync.to * 100)
+            // The protocol sets no timers. This is the shortest time in which something regularly happens.
+            .shortest_timer(Span::secs(1))
+            .validate(|it| (it.sessions == 0).then(|| "sessions must be at least 1".to_owned()))
     }
 }
 

@@ -5,70 +5,70 @@
 
 use super::config::{Config, Reads};
 use super::log::{Epoch, Zxid};
+use super::promises::*;
 use common::planted_bugs;
 use sim_core::NodeSet;
 
 planted_bugs! {
-    VoteSidOnly "vote-sid-only" ["live-again"] [Crash Cut]
+    VoteSidOnly "vote-sid-only" [LIVE_AGAIN] [Crash Cut]
         "Elections compare only the numbers of the servers, not their histories. Followers then refuse a leader \
          that lacks transactions, and it is elected again and again.",
-        "negative of `totalOrderPredicate` in ZooKeeper's FastLeaderElection";
-    AheadFollowerCounted "ahead-follower-counted"
-        ["durability" "total-order" "linearizable"] [Crash Cut]
+        "breaks the rule of `totalOrderPredicate` in ZooKeeper's FastLeaderElection";
+    AheadFollowerCounted "ahead-follower-counted" [DURABILITY TOTAL_ORDER LINEARIZABLE] [Crash Cut]
         "Elections ignore the histories, and a leader accepts followers with newer transactions than its own. \
          It then makes them drop these.",
-        "negative of `waitForEpochAck` in ZooKeeper's Leader";
-    QuorumHalf "quorum-half" ["single-leader" "durability" "total-order"] [Cut]
+        "breaks the rule of `waitForEpochAck` in ZooKeeper's Leader";
+    QuorumHalf "quorum-half" [SINGLE_LEADER DURABILITY TOTAL_ORDER] [Cut]
         "Half of an even number of servers counts as a quorum.",
         "Elasticsearch with minimum_master_nodes left at 1";
 
-    AcceptedEpochNotSynced "accepted-epoch-not-synced" ["epoch-monotonicity" "single-leader"] [Crash]
+    AcceptedEpochNotSynced "accepted-epoch-not-synced" [EPOCH_MONOTONICITY SINGLE_LEADER] [Crash]
         "A server accepts an epoch before this is on its disk, and forgets it in a crash.",
-        "negative of \"Zab\", phase 1, step 2";
-    HigherEpochLockedOut "higher-epoch-locked-out" ["epoch-monotonicity" "catch-up"] [Cut Crash]
+        "breaks the rule in phase 1, step 2 of \"Zab\"";
+    HigherEpochLockedOut "higher-epoch-locked-out" [EPOCH_MONOTONICITY CATCH_UP] [Cut Crash]
         "A follower that has accepted a higher epoch cannot join, because the leader keeps its own epoch.",
         "`Learner.registerWithLeader` in ZooKeeper, which refuses a lower epoch, while the leader does not react";
 
-    EpochBeforeHistory "epoch-before-history" ["synchronisation" "durability"] [Crash]
+    EpochBeforeHistory "epoch-before-history" [SYNCHRONISATION DURABILITY] [Crash]
         "A follower stores the new epoch before it has the history of this epoch. \
          After a crash, its old history looks newer than those of others.",
         "ZOOKEEPER-4643";
     NewleaderAckBeforeLog "newleader-ack-before-log"
-        ["durability" "epoch-monotonicity" "total-order"] [Crash]
+        [DURABILITY EPOCH_MONOTONICITY TOTAL_ORDER] [Crash]
         "A follower answers NEWLEADER before the history that it received is on its disk.",
         "ZOOKEEPER-3911 and ZOOKEEPER-4646";
-    NoTruncUncommitted "no-trunc-uncommitted" ["integrity" "primary-order" "total-order"] [Cut]
+    NoTruncUncommitted "no-trunc-uncommitted" [INTEGRITY PRIMARY_ORDER TOTAL_ORDER] [Cut]
         "A follower keeps transactions that the new leader does not have.",
         "ZOOKEEPER-2832";
-    CommittedlogHole "committedlog-hole" ["integrity" "primary-order" "total-order"] [Cut Crash]
+    CommittedlogHole "committedlog-hole" [INTEGRITY PRIMARY_ORDER TOTAL_ORDER] [Cut Crash]
         "Transactions that a follower receives between NEWLEADER and UPTODATE are missing in its list of recent \
          transactions. When it leads, it does not send them to followers that lack them.",
         "ZOOKEEPER-4925, in version 3.9.3";
-    UptodateCommitsAll "uptodate-commits-all" ["total-order" "durability" "linearizable"] [Cut Crash]
+    UptodateCommitsAll "uptodate-commits-all" [TOTAL_ORDER DURABILITY LINEARIZABLE] [Cut Crash]
         "At UPTODATE, a follower also executes transactions that are not committed.",
         "ZOOKEEPER-1549";
-    LateProposalLogged "late-proposal-logged" ["integrity" "primary-order" "total-order"] [Cut Crash]
+    LateProposalLogged "late-proposal-logged" [INTEGRITY PRIMARY_ORDER TOTAL_ORDER] [Cut Crash]
         "A server that has left its leader still logs the proposals that this leader has sent before.",
         "ZOOKEEPER-4712, in which the thread that writes the log outlived the follower";
 
-    LeaderServesEarly "leader-serves-early" ["primary-integrity"] [Crash]
+    LeaderServesEarly "leader-serves-early" [PRIMARY_INTEGRITY] [Crash]
         "A new leader broadcasts transactions before a quorum has its history.",
-        "negative of \"Zab\", phase 3";
-    AckBeforeLog "ack-before-log" ["durability" "total-order" "linearizable"] [Crash]
+        "breaks the rule in phase 3 of \"Zab\"";
+    AckBeforeLog "ack-before-log" [DURABILITY TOTAL_ORDER LINEARIZABLE] [Crash]
         "A follower acknowledges a transaction that is not on its disk yet.",
-        "negative of \"Zab\", phase 3; compare ZOOKEEPER-4646";
-    CounterOverflow "counter-overflow" ["primary-order"] []
+        "breaks the rule in phase 3 of \"Zab\"; compare ZOOKEEPER-4646";
+    CounterOverflow "counter-overflow" [PRIMARY_ORDER] []
         "A leader whose counter is full continues with the number of the next epoch.",
         "ZOOKEEPER-1277";
     SnapshotOmitsSessions "snapshot-omits-sessions"
-        ["replay-determinism" "exactly-once" "linearizable"] [Crash]
+        [REPLAY_DETERMINISM EXACTLY_ONCE LINEARIZABLE] [Crash]
         "Snapshots do not contain the client sessions.",
-        "negative of Ongaro's thesis, section 6.3";
+        "breaks the rule in section 6.3 of Ongaro's thesis";
 
-    SyncWithoutProposal "sync-without-proposal" ["read-confirmation" "linearizable"] [Cut]
+    SyncWithoutProposal "sync-without-proposal" [READ_CONFIRMATION LINEARIZABLE] [Cut]
         "A leader answers a sync at once if no proposal is open. A leader that was replaced then serves old data.",
         "ZooKeeper as shipped; \"ZooKeeper\", section 4.4, explains the choice";
-    SyncRidesOldProposal "sync-rides-old-proposal" ["read-confirmation" "linearizable"] [Cut Delay]
+    SyncRidesOldProposal "sync-rides-old-proposal" [READ_CONFIRMATION LINEARIZABLE] [Cut Delay]
         "A sync waits for a proposal that was made before it. \
          The acknowledgements may be older than the read, and the leader may have been replaced since.",
         "\"ZooKeeper\", section 4.4, as printed";

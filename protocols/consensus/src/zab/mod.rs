@@ -31,20 +31,29 @@
 
 pub mod added;
 pub mod bugs;
+#[doc(hidden)]
 pub mod channel;
 pub mod config;
+#[doc(hidden)]
 pub mod election;
+#[doc(hidden)]
 pub mod invariants;
+#[doc(hidden)]
 pub mod leader;
 mod learner;
+#[doc(hidden)]
 pub mod log;
+#[doc(hidden)]
 pub mod message;
 mod misread;
+#[doc(hidden)]
 pub mod promises;
 mod protocol;
+#[doc(hidden)]
 pub mod reads;
 mod sessions;
 mod show;
+#[doc(hidden)]
 pub mod snapshot;
 
 use bugs::Bugs;
@@ -58,7 +67,8 @@ use log::{Epoch, Index, Log, Txn, Zxid};
 use message::{Frame, Message, Packet, Record, Timer};
 use serde::Serialize;
 use sim_core::{
-    Context, Fact, NodeId, NodeSet, Process, Request, RequestId, Service, Time, VecSet,
+    Abilities, Context, Fact, NodeId, NodeSet, Process, Reporting, Request, RequestId, Service,
+    Time, VecSet,
 };
 use snapshot::Snapshot;
 use std::collections::BTreeSet;
@@ -66,6 +76,7 @@ use std::sync::Arc;
 
 /// What a server does (`ServerState`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[doc(hidden)]
 pub enum Role {
     /// It looks for a leader.
     Looking,
@@ -79,6 +90,7 @@ pub enum Role {
 
 /// The phase of the protocol in which a server is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[doc(hidden)]
 pub enum Phase {
     /// Phase 0: servers elect a leader.
     Election,
@@ -159,7 +171,12 @@ impl<S: Service> Process for Zab<S> {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Message::<S>::KINDS;
-    const HAS_CONNECTIONS: bool = true;
+    const REPORTING: Reporting<Self> =
+        Reporting::<Self>::DEFAULT.status(show::status).election_messages(elects);
+    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
+        .has_connections()
+        .resets(resets)
+        .goes_ahead_of_disk(goes_ahead_of_disk);
 
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
         let mut zab = Zab::new(config, ctx);
@@ -231,19 +248,8 @@ impl<S: Service> Process for Zab<S> {
         self.unanswered.insert(request.id);
     }
 
-    fn show_status(&self) -> Option<sim_core::Status> {
-        show::status(self)
-    }
-
-    fn resets(&self) -> Vec<(NodeId, Message<S>)> {
-        self.open_connections()
-            .into_iter()
-            .map(|(to, connection)| (to, Message::Closed { connection }))
-            .collect()
-    }
-
-    fn glance(&self) -> String {
-        show::glance(self)
+    fn state_summary(&self) -> String {
+        show::state_summary(self)
     }
 
     #[inline]
@@ -252,30 +258,37 @@ impl<S: Service> Process for Zab<S> {
     }
 
     #[inline]
-    fn elects(message: &Message<S>) -> bool {
-        match message {
-            Message::Notification(_) => true,
-            Message::Packet(frame) => matches!(
-                frame.packet,
-                Packet::FollowerInfo { .. }
-                    | Packet::LeaderInfo { .. }
-                    | Packet::AckEpoch { .. }
-                    | Packet::NewLeader { .. }
-                    | Packet::UpToDate
-            ),
-            _ => false,
-        }
-    }
-
-    #[inline]
     fn size(message: &Message<S>) -> u32 {
         message.size()
     }
+}
 
-    fn goes_ahead_of_disk(&self, message: &Message<S>) -> bool {
-        let is_touch = matches!(message, Message::Packet(Frame { packet: Packet::Touch(_), .. }));
-        !self.config.pings_wait_for_disk && (is_touch || matches!(message, Message::Ping { .. }))
+#[inline]
+fn elects<S: Service>(message: &Message<S>) -> bool {
+    match message {
+        Message::Notification(_) => true,
+        Message::Packet(frame) => matches!(
+            frame.packet,
+            Packet::FollowerInfo { .. }
+                | Packet::LeaderInfo { .. }
+                | Packet::AckEpoch { .. }
+                | Packet::NewLeader { .. }
+                | Packet::UpToDate
+        ),
+        _ => false,
     }
+}
+
+fn resets<S: Service>(zab: &Zab<S>) -> Vec<(NodeId, Message<S>)> {
+    zab.open_connections()
+        .into_iter()
+        .map(|(to, connection)| (to, Message::Closed { connection }))
+        .collect()
+}
+
+fn goes_ahead_of_disk<S: Service>(zab: &Zab<S>, message: &Message<S>) -> bool {
+    let is_touch = matches!(message, Message::Packet(Frame { packet: Packet::Touch(_), .. }));
+    !zab.config.pings_wait_for_disk && (is_touch || matches!(message, Message::Ping { .. }))
 }
 
 impl<S: Service> Zab<S> {

@@ -2,60 +2,53 @@
 //!
 #![doc = include_str!("PROMISES.md")]
 
-use super::config::{Config, Reads};
-use crate::log_promises;
-use common::promise::{CRASH_RECOVERY, Promise};
-use sim_core::Span;
+use super::{Config, Zab};
+use checkers::model::kv::Kv;
+use checkers::properties;
+use common::{Promise, Protocol};
+use sim_core::{Property, Span};
 
-/// Promises that do not depend on the options.
-const ALWAYS: &[(&str, &str)] = &[
-    ("single-leader", "each epoch has at most one established leader"),
-    (
-        "epoch-monotonicity",
-        "the accepted and the current epoch of a server never decrease, even across restarts",
-    ),
-    (
-        "synchronisation",
-        "a server enters an epoch only with the history with which the epoch starts",
-    ),
-    (
-        "integrity",
-        "servers log only transactions that a leader has broadcast, after the same history (\"Zab\", III)",
-    ),
-    (
-        "primary-order",
-        "transactions are logged in the order in which their leader broadcast them, after those of earlier epochs",
-    ),
-    (
-        "durability",
-        "a transaction that a quorum has acknowledged is in the history of every later leader, and only such ones are \
-         executed",
-    ),
-    ("total-order", "all servers execute the same transactions in the same order (\"Zab\", III)"),
-    (
-        "primary-integrity",
-        "a leader broadcasts only after it has executed what was executed in earlier epochs (\"Zab\", III)",
-    ),
-    (
-        "read-confirmation",
-        "a leader answers a read after a transaction is committed that it proposed after the read had arrived",
-    ),
-    ("replay-determinism", "servers that have executed the same transactions have the same state"),
-    log_promises::EXACTLY_ONCE,
-    log_promises::LIVE_AGAIN,
-    log_promises::CATCH_UP,
-];
+pub(super) use crate::properties::*;
 
-/// Zab's promises with these options.
-pub fn promises(config: &Config) -> Vec<Promise> {
-    let mut promises = ALWAYS.to_vec();
-    if config.reads == Reads::LeaderSync {
-        promises.retain(|(property, _)| *property != "read-confirmation");
-    } else if config.reads != Reads::Local {
-        promises.push(log_promises::LINEARIZABLE);
-    }
-    Promise::all_under(CRASH_RECOVERY, promises)
-}
+pub(super) const SINGLE_LEADER: Property =
+    properties::SINGLE_LEADER.means("each epoch has at most one established leader");
+pub(super) const EPOCH_MONOTONICITY: Property = Property::safety(
+    "epoch-monotonicity",
+    "the accepted and the current epoch of a server never decrease, even across restarts",
+);
+pub(super) const SYNCHRONISATION: Property = Property::safety(
+    "synchronisation",
+    "a server enters an epoch only with the history with which the epoch starts",
+);
+pub(super) const INTEGRITY: Property = Property::safety(
+    "integrity",
+    "servers log only transactions that a leader has broadcast, after the same history (\"Zab\", III)",
+);
+pub(super) const PRIMARY_ORDER: Property = Property::safety(
+    "primary-order",
+    "transactions are logged in the order in which their leader broadcast them, after those of earlier epochs",
+);
+pub(super) const DURABILITY: Property = Property::safety(
+    "durability",
+    "a transaction that a quorum has acknowledged is in the history of every later leader, and only such ones are \
+     executed",
+);
+pub(super) const TOTAL_ORDER: Property = Property::safety(
+    "total-order",
+    "all servers execute the same transactions in the same order (\"Zab\", III)",
+);
+pub(super) const PRIMARY_INTEGRITY: Property = Property::safety(
+    "primary-integrity",
+    "a leader broadcasts only after it has executed what was executed in earlier epochs (\"Zab\", III)",
+);
+pub(super) const READ_CONFIRMATION: Property = Property::safety(
+    "read-confirmation",
+    "a leader answers a read after a transaction is committed that it proposed after the read had arrived",
+);
+pub(super) const REPLAY_DETERMINISM: Property = Property::safety(
+    "replay-determinism",
+    "servers that have executed the same transactions have the same state",
+);
 
 /// The longest time that a live quorum needs to complete a retried request after all faults have healed, if a message
 /// takes at most `delay` and a sync at most `sync`.
@@ -68,28 +61,22 @@ pub fn settle(config: &Config, delay: Span, sync: Span) -> Span {
     attempt * 5 + config.patience()
 }
 
-/// Properties whose violation causes a violation of this one. For example, a leader that lacks a committed transaction
-/// makes others drop it, servers then execute different transactions, and clients get different answers.
+// Released functions that read the description.
+
+/// The promises with these options.
+pub fn promises(config: &Config) -> Vec<Promise> {
+    Zab::<Kv>::promises(config)
+}
+
+/// The properties whose violation can cause a violation of this one.
 pub fn implied_by(property: &str) -> &'static [&'static str] {
-    match property {
-        "durability" => &["single-leader", "epoch-monotonicity", "synchronisation"],
-        "total-order" => &["single-leader", "integrity", "primary-order", "durability"],
-        "replay-determinism" => &["total-order", "durability"],
-        "exactly-once" => &["total-order", "durability", "replay-determinism"],
-        "linearizable" => &[
-            "total-order",
-            "durability",
-            "replay-determinism",
-            "exactly-once",
-            "read-confirmation",
-        ],
-        _ => &[],
-    }
+    Zab::<Kv>::implied_by(property)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::zab::config::Reads;
     use common::promise::table;
 
     #[test]

@@ -1,111 +1,90 @@
 //! Zab's entry in the catalogue of protocols.
 
+use super::Zab;
 use super::bugs::Bug;
-use super::config::Config;
 use super::config::Reads;
-use super::{Zab, promises};
+use super::promises::*;
+use crate::longest_trip;
 use checkers::Model;
-use common::ClosedForm;
-use common::Setup;
-use common::planted::{plants, unknown_bug};
-use common::promise::Promise;
-use common::protocol::Protocol;
-use sim_core::{Added, NodeSet, Nodes, SettingWarning, Settings, Span};
-use std::ops::RangeInclusive;
+use common::planted::unknown_bug;
+use common::promise::CRASH_RECOVERY;
+use common::{ClosedForm, Configured, Description, Protocol, Setup};
+use sim_core::{NodeSet, Nodes, SettingWarning};
+
+const CLOSED_FORMS: &[ClosedForm] = &[
+    ClosedForm {
+        measure: "messages-per-op",
+        formula: "3(n - 1)",
+        of: |n| 3 * n.saturating_sub(1),
+        about: "a write: PROPOSAL to all others, ACK from each, and COMMIT to all (\"Zab\", section IV, phase 3)",
+    },
+    ClosedForm {
+        measure: "syncs-per-op",
+        formula: "n",
+        of: |n| n,
+        about: "a write: every server logs it before it acknowledges it (\"Zab\", section IV, phase 3)",
+    },
+];
 
 impl<S: Model> Protocol for Zab<S> {
     type Safety = super::invariants::Invariants;
-
-    #[rustfmt::skip]
-    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
-        ("leads", &["single-leader", "epoch-monotonicity", "synchronisation"]),
-        ("commits", &["integrity", "primary-order", "durability", "total-order", "primary-integrity"]),
-        ("commits", &["replay-determinism"]),
-        ("executes", &["exactly-once"]),
-        ("reads", &["read-confirmation"]),
-    ];
-
-    const CLOSED_FORMS: &'static [ClosedForm] = &[
-        ClosedForm {
-            measure: "messages-per-op",
-            formula: "3(n - 1)",
-            of: |n| 3 * n.saturating_sub(1),
-            about: "a write: PROPOSAL to all others, ACK from each, and COMMIT to all (\"Zab\", section IV, phase 3)",
-        },
-        ClosedForm {
-            measure: "syncs-per-op",
-            formula: "n",
-            of: |n| n,
-            about: "a write: every server logs it before it acknowledges it (\"Zab\", section IV, phase 3)",
-        },
-    ];
 
     fn about() -> &'static str {
         "the atomic broadcast of ZooKeeper (Junqueira, Reed and Serafini, 2011)"
     }
 
-    fn promises(config: &Config) -> Vec<Promise> {
-        promises::promises(config)
-    }
-
-    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        match property {
-            "exactly-once" => setup.calls(|op| !S::is_read(op)),
-            "read-confirmation" => setup.config.reads == Reads::Sync && setup.calls(S::is_read),
-            _ => true,
-        }
-    }
-
-    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
-        let most = setup.settings.nodes.saturating_sub(1);
-        let lowered = || SettingWarning::changed("observers", most, "at least one node must vote");
-        Vec::from_iter((setup.config.observers > most).then(lowered))
-    }
-
-    fn derive(config: &Config, added: Added) -> Added {
-        super::added::derive(config, added)
-    }
-
-    plants!(Bug, unmasked);
-
-    fn service_bugs(config: &mut Config) -> Option<&mut Vec<String>> {
-        Some(&mut config.service_bugs)
-    }
-
-    fn implied_by(property: &str) -> &'static [&'static str] {
-        promises::implied_by(property)
-    }
-
-    fn sizes() -> RangeInclusive<u32> {
-        1..=101
-    }
-
-    /// The cluster can make progress if a majority of the voters is up.
-    fn can_go_on(nodes: &Nodes<Self>) -> bool {
-        let up: NodeSet = nodes.live().map(|(machine, _)| nodes.identity(machine)).collect();
-        nodes.live().next().is_some_and(|(_, zab)| zab.voters().has_majority_in(up))
-    }
-
-    fn settle(config: &Config, settings: &Settings) -> Span {
-        let delay = longest_trip(settings);
-        promises::settle(config, delay, settings.costs.sync.to).in_tenths()
-    }
-
-    /// The leader sends everything that a follower lacks at once.
-    fn bring_up(_: &Config, settings: &Settings, slots: u64) -> Span {
-        (settings.costs.message * 2 * slots).in_tenths()
-    }
-
-    fn shortest_timer(config: &Config) -> Span {
-        config.ping().min(config.finalize_wait)
-    }
-
-    fn complaint(config: &Config) -> Option<String> {
-        unknown_bug::<S>(&config.service_bugs).or_else(|| config.complaint())
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        let config = options.config;
+        let has_fresh_reads = !matches!(config.reads, Reads::LeaderSync | Reads::Local);
+        Description::<Self>::new()
+            .promise(CRASH_RECOVERY, &[SINGLE_LEADER, EPOCH_MONOTONICITY, SYNCHRONISATION])
+            .promise(CRASH_RECOVERY, &[INTEGRITY, PRIMARY_ORDER, DURABILITY, TOTAL_ORDER])
+            .promise(CRASH_RECOVERY, &[PRIMARY_INTEGRITY])
+            .promise_if(config.reads != Reads::LeaderSync, CRASH_RECOVERY, &[READ_CONFIRMATION])
+            .promise(CRASH_RECOVERY, &[REPLAY_DETERMINISM, EXACTLY_ONCE, LIVE_AGAIN, CATCH_UP])
+            .promise_if(has_fresh_reads, CRASH_RECOVERY, &[LINEARIZABLE])
+            .only_when(|setup| setup.calls(|op| !S::is_read(op)), &[EXACTLY_ONCE])
+            .only_if(config.reads == Reads::Sync, &[READ_CONFIRMATION])
+            .only_when(|setup| setup.calls(S::is_read), &[READ_CONFIRMATION])
+            .evidence_from("leads", &[SINGLE_LEADER, EPOCH_MONOTONICITY, SYNCHRONISATION])
+            .evidence_from("commits", &[INTEGRITY, PRIMARY_ORDER, DURABILITY, TOTAL_ORDER])
+            .evidence_from("commits", &[PRIMARY_INTEGRITY, REPLAY_DETERMINISM])
+            .evidence_from("executes", &[EXACTLY_ONCE])
+            .evidence_from("reads", &[READ_CONFIRMATION])
+            .implied_by(DURABILITY, &[SINGLE_LEADER, EPOCH_MONOTONICITY, SYNCHRONISATION])
+            .implied_by(TOTAL_ORDER, &[SINGLE_LEADER, INTEGRITY, PRIMARY_ORDER, DURABILITY])
+            .implied_by(REPLAY_DETERMINISM, &[TOTAL_ORDER, DURABILITY])
+            .implied_by(EXACTLY_ONCE, &[TOTAL_ORDER, DURABILITY, REPLAY_DETERMINISM])
+            .implied_by(
+                LINEARIZABLE,
+                &[TOTAL_ORDER, DURABILITY, REPLAY_DETERMINISM, EXACTLY_ONCE, READ_CONFIRMATION],
+            )
+            .closed_forms(CLOSED_FORMS)
+            .nodes(1..=101)
+            .can_make_progress(can_make_progress)
+            .recovery_time(|settings| {
+                settle(config, longest_trip(settings), settings.costs.sync.to).in_tenths()
+            })
+            // The leader sends everything that a follower lacks at once.
+            .catch_up_time(|settings, slots| (settings.costs.message * 2 * slots).in_tenths())
+            .shortest_timer(config.ping().min(config.finalize_wait))
+            .validate(|it| unknown_bug::<S>(&it.service_bugs).or_else(|| it.complaint()))
+            .warnings(warnings)
+            .derive(super::added::derive)
+            .bugs(|config| &mut config.bugs)
+            .unmask(Bug::config)
+            .service_bugs(|config| Some(&mut config.service_bugs))
     }
 }
 
-/// The longest time that a message takes, including the wait behind other messages at its receiver.
-fn longest_trip(settings: &Settings) -> Span {
-    settings.network.longest_delay() + settings.costs.message * 64
+/// The cluster can make progress if a majority of the voters is up.
+fn can_make_progress<S: Model>(nodes: &Nodes<Zab<S>>) -> bool {
+    let up: NodeSet = nodes.live().map(|(machine, _)| nodes.identity(machine)).collect();
+    nodes.live().next().is_some_and(|(_, zab)| zab.voters().has_majority_in(up))
+}
+
+fn warnings<S: Model>(setup: &Setup<'_, Zab<S>>) -> Vec<SettingWarning> {
+    let most = setup.settings.nodes.saturating_sub(1);
+    let lowered = || SettingWarning::changed("observers", most, "at least one node must vote");
+    Vec::from_iter((setup.config.observers > most).then(lowered))
 }

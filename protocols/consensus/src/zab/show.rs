@@ -107,14 +107,14 @@ impl<S: Service> Debug for Record<S> {
 }
 
 /// The state of a server in one line.
-pub(super) fn glance<S: Service>(zab: &Zab<S>) -> String {
+pub(super) fn state_summary<S: Service>(zab: &Zab<S>) -> String {
     match zab.service.show_status() {
         Some(status) => format!("{}, {status}", without_service(zab)),
         None => format!("{}, {:?}", without_service(zab), zab.service),
     }
 }
 
-/// The same with the rows of its service, if the service has some.
+/// The summary of the server with the rows of its service. None if the service has no rows.
 pub(super) fn status<S: Service>(zab: &Zab<S>) -> Option<sim_core::Status> {
     let mut status = zab.service.show_status()?;
     let comma = if status.words.is_empty() { "" } else { ", " };

@@ -4,6 +4,7 @@ use super::super::MultiPaxos;
 use super::super::log::Slot;
 use super::super::message::Message;
 use super::{Nodes, Step};
+use crate::multi_paxos::promises::PROMISE_INTEGRITY;
 use checkers::safety::Ring;
 use common::ballot::Ballot;
 use sim_core::{Cause, Effect, Invariant, Service, Violation};
@@ -69,7 +70,7 @@ impl Said {
 }
 
 impl<S: Service> Invariant<MultiPaxos<S>> for PromiseIntegrity {
-    const PROPERTIES: &'static [&'static str] = &["promise-integrity"];
+    const PROPERTIES: &'static [&'static str] = &[PROMISE_INTEGRITY.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<S>, step: &Step<'_, S>) -> Result<(), Violation> {
@@ -93,6 +94,6 @@ impl<S: Service> Invariant<MultiPaxos<S>> for PromiseIntegrity {
         }
         let Some(wrong) = wrong else { return Ok(()) };
         let why = format!("{} {wrong}", step.node);
-        Err(Violation { property: "promise-integrity", why })
+        Err(PROMISE_INTEGRITY.violation(why))
     }
 }

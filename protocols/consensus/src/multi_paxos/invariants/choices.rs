@@ -4,6 +4,10 @@ use super::super::log::{Command, Slot, Value};
 use super::super::message::Message;
 use super::super::{MultiPaxos, Role};
 use super::{Nodes, Step};
+use crate::multi_paxos::promises::{
+    AGREEMENT, BALLOT_UNIQUENESS, LEARNER_CONSISTENCY, PROPOSAL_RULE, RECONFIGURATION_WINDOW,
+    VALIDITY,
+};
 use checkers::safety::{Ring, named};
 use common::ballot::{Ballot, Begun};
 use common::quorum::majority;
@@ -78,7 +82,7 @@ impl Place {
     }
 }
 
-type BrokenRule = Option<(&'static str, String)>;
+type BrokenRule = Option<Violation>;
 
 impl Choices {
     fn begin<S: Service>(&mut self, nodes: &Nodes<S>, machine: u32) {
@@ -122,7 +126,7 @@ impl Choices {
         if let Some(known) = place.find(ballot) {
             let why =
                 || format!("{proposer} proposed two values for slot {slot} in ballot {ballot}");
-            return ((known.value != checksum).then(|| ("ballot-uniqueness", why())), false);
+            return ((known.value != checksum).then(|| BALLOT_UNIQUENESS.violation(why())), false);
         }
         let change = match &value.command {
             Command::Acceptors(acceptors) => Some(*acceptors),
@@ -149,7 +153,7 @@ impl Choices {
         {
             let id = request.id;
             let why = format!("{node} proposed {id}, but the client did not send this request");
-            return Some(("validity", why));
+            return Some(VALIDITY.violation(why));
         }
         if slot > self.prefix + self.window {
             let why = format!(
@@ -157,7 +161,7 @@ impl Choices {
                 self.prefix + 1,
                 self.window
             );
-            return Some(("reconfiguration-window", why));
+            return Some(RECONFIGURATION_WINDOW.violation(why));
         }
         self.is_safe(node, (ballot, slot), value.checksum)
     }
@@ -179,7 +183,7 @@ impl Choices {
                 promised.len(),
                 acceptors.len()
             );
-            return Some(("proposal-rule", why));
+            return Some(PROPOSAL_RULE.violation(why));
         }
         let place = self.slots.get(slot)?;
         let mut votes: SmallVec<[_; 8]> =
@@ -195,7 +199,7 @@ impl Choices {
             "{node} proposed {value:016x} for slot {slot} in ballot {ballot}, but the highest votes of the \
              acceptors that promised are {votes:x?}"
         );
-        Some(("proposal-rule", why))
+        Some(PROPOSAL_RULE.violation(why))
     }
 
     /// Records a vote that an acceptor has reported.
@@ -206,7 +210,7 @@ impl Choices {
         let is_news = proposal.voters.insert(node);
         if !acceptors.contains(node) {
             let why = format!("{node} voted for slot {slot}, but is not an acceptor of this slot");
-            return Some(("reconfiguration-window", why));
+            return Some(RECONFIGURATION_WINDOW.violation(why));
         }
         if !is_news || !acceptors.has_majority_in(proposal.voters) {
             return None;
@@ -217,7 +221,7 @@ impl Choices {
                 "{value:016x} was chosen for slot {slot} in ballot {ballot} by the vote of {node}, but \
                  {other:016x} had been chosen in ballot {first}"
             );
-            return (other != value).then_some(("agreement", why));
+            return (other != value).then_some(AGREEMENT.violation(why));
         }
         place.chosen = Some((ballot, value));
         while self.slots.get(self.prefix + 1).is_some_and(|place| place.chosen.is_some()) {
@@ -234,14 +238,14 @@ impl Choices {
         match self.slots.at(slot)?.chosen {
             None => {
                 let why = format!("{node} executed slot {slot}, but no value was chosen for it");
-                Some(("learner-consistency", why))
+                Some(LEARNER_CONSISTENCY.violation(why))
             }
             Some((ballot, chosen)) => (chosen != value).then(|| {
                 let why = format!(
                     "{node} executed {value:016x} at slot {slot}, but {chosen:016x} was chosen \
                      in ballot {ballot}"
                 );
-                ("learner-consistency", why)
+                LEARNER_CONSISTENCY.violation(why)
             }),
         }
     }
@@ -267,7 +271,7 @@ impl Choices {
                 let why = || {
                     format!("{me} counted votes of {others} for slot {slot} that do not belong to its ballot {ballot}")
                 };
-                (!others.is_empty()).then(|| ("learner-consistency", why()))
+                (!others.is_empty()).then(|| LEARNER_CONSISTENCY.violation(why()))
             }
             Message::Learn { first, values } => {
                 (*first..).zip(values.iter()).find_map(|(slot, value)| {
@@ -277,7 +281,7 @@ impl Choices {
                          although it learned that {:016x} was chosen",
                         value.checksum
                     );
-                    (own != value.checksum).then_some(("learner-consistency", why))
+                    (own != value.checksum).then_some(LEARNER_CONSISTENCY.violation(why))
                 })
             }
             Message::Install { .. } => {
@@ -288,7 +292,7 @@ impl Choices {
                          although it installed a snapshot that covers this slot"
                     )
                 };
-                (slot <= leader.executed()).then(|| ("learner-consistency", why()))
+                (slot <= leader.executed()).then(|| LEARNER_CONSISTENCY.violation(why()))
             }
             _ => None,
         }
@@ -320,7 +324,7 @@ impl Choices {
             Message::Prepare { ballot, .. } => {
                 let (life, begun) = &mut self.begun[node.index()];
                 let begins = begun.begins(node, *ballot, *life);
-                begins.err().map(|why| ("ballot-uniqueness", why))
+                begins.err().map(|why| BALLOT_UNIQUENESS.violation(why))
             }
             Message::Promise { ballot, votes, .. } => {
                 self.promise(node, *ballot);
@@ -351,12 +355,12 @@ impl Choices {
 
 impl<S: Service> Invariant<MultiPaxos<S>> for Choices {
     const PROPERTIES: &'static [&'static str] = &[
-        "validity",
-        "ballot-uniqueness",
-        "proposal-rule",
-        "reconfiguration-window",
-        "agreement",
-        "learner-consistency",
+        VALIDITY.name,
+        BALLOT_UNIQUENESS.name,
+        PROPOSAL_RULE.name,
+        RECONFIGURATION_WINDOW.name,
+        AGREEMENT.name,
+        LEARNER_CONSISTENCY.name,
     ];
 
     #[inline]
@@ -387,7 +391,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for Choices {
                 first = first.or_else(|| self.misjudge(server, step.node, before, message));
             }
         }
-        first.map_or(Ok(()), |(property, why)| {
+        first.map_or(Ok(()), |Violation { property, why }| {
             let why = named(&why, |checksum| {
                 let mut logs = nodes.live().map(|(_, server)| server.log());
                 logs.find_map(|log| {

@@ -3,6 +3,7 @@
 use super::super::MultiPaxos;
 use super::super::log::Slot;
 use super::{Nodes, Step};
+use crate::multi_paxos::promises::{PREFIX_EXECUTION, STATE_EQUALITY};
 use checkers::safety::Agreement;
 use sim_core::context::Kinds;
 use sim_core::{Cause, Fact, Invariant, Service, Violation};
@@ -12,7 +13,7 @@ use sim_core::{Cause, Fact, Invariant, Service, Violation};
 pub struct PrefixExecution(Vec<Slot>);
 
 impl<S: Service> Invariant<MultiPaxos<S>> for PrefixExecution {
-    const PROPERTIES: &'static [&'static str] = &["prefix-execution"];
+    const PROPERTIES: &'static [&'static str] = &[PREFIX_EXECUTION.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<S>, step: &Step<'_, S>) -> Result<(), Violation> {
@@ -33,7 +34,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for PrefixExecution {
                             "{} executed slot {slot} directly after slot {last}",
                             step.node
                         );
-                        wrong = Err(Violation { property: "prefix-execution", why });
+                        wrong = Err(PREFIX_EXECUTION.violation(why));
                     }
                     *last = *slot;
                 }
@@ -50,7 +51,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for PrefixExecution {
 pub struct StateEquality(Agreement);
 
 impl<S: Service> Invariant<MultiPaxos<S>> for StateEquality {
-    const PROPERTIES: &'static [&'static str] = &["state-equality"];
+    const PROPERTIES: &'static [&'static str] = &[STATE_EQUALITY.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     #[inline]
@@ -60,7 +61,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for StateEquality {
                 && state != 0
             {
                 let reached = self.0.reach(step.node, slot, state);
-                reached.map_err(|why| Violation { property: "state-equality", why })?;
+                reached.map_err(|why| STATE_EQUALITY.violation(why))?;
             }
         }
         Ok(())

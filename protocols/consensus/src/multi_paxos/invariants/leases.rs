@@ -3,6 +3,7 @@
 use super::super::MultiPaxos;
 use super::super::message::{Message, Record};
 use super::{LeaseDisjointness, Nodes, Step};
+use crate::multi_paxos::promises::LEASE_DISJOINTNESS;
 use common::lease::let_down;
 use sim_core::context::Kinds;
 use sim_core::{Cause, Effect, Invariant, Service, Violation};
@@ -14,7 +15,7 @@ use sim_core::{Cause, Effect, Invariant, Service, Violation};
 pub struct Leases(LeaseDisjointness);
 
 impl<S: Service> Invariant<MultiPaxos<S>> for Leases {
-    const PROPERTIES: &'static [&'static str] = &["lease-disjointness"];
+    const PROPERTIES: &'static [&'static str] = &[LEASE_DISJOINTNESS.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::WRITES.and(Kinds::CLAIMS));
 
     #[inline]
@@ -25,7 +26,7 @@ impl<S: Service> Invariant<MultiPaxos<S>> for Leases {
                     continue;
                 };
                 if let Some(why) = let_down(nodes, step, ballot.proposer) {
-                    return Err(Violation { property: "lease-disjointness", why });
+                    return Err(LEASE_DISJOINTNESS.violation(why));
                 }
             }
         }

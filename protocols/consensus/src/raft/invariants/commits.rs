@@ -6,6 +6,7 @@ use super::super::log::{Index, Term};
 use super::super::message::{AppendResult, Message, Record};
 use super::super::{Raft, Role};
 use super::PerMachine;
+use crate::raft::promises::{COMMITMENT, LEADER_COMPLETENESS};
 use sim_core::context::Kinds;
 use sim_core::{Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, Violation};
 
@@ -149,7 +150,7 @@ impl Commits {
                 None => format!("ends at entry {}", log.last_index()),
             }
         );
-        Err(Violation { property: "leader-completeness", why })
+        Err(LEADER_COMPLETENESS.violation(why))
     }
 
     /// Commitment: a quorum has acknowledged what a leader decides in its own term. `newest` is the index of its
@@ -170,7 +171,7 @@ impl Commits {
                 "{me} committed entry {slot} of term {term} by counting replicas, but it leads term {}",
                 raft.term()
             );
-            return Err(Violation { property: "commitment", why });
+            return Err(COMMITMENT.violation(why));
         }
         if raft.term() < self.acknowledged.term {
             return Ok(());
@@ -184,12 +185,12 @@ impl Commits {
             "{me} committed entry {slot}, which only {holders} have acknowledged; the voters are {}",
             raft.members().at(slot)
         );
-        Err(Violation { property: "commitment", why })
+        Err(COMMITMENT.violation(why))
     }
 }
 
 impl<S: Service> Invariant<Raft<S>> for Commits {
-    const PROPERTIES: &'static [&'static str] = &["leader-completeness", "commitment"];
+    const PROPERTIES: &'static [&'static str] = &[LEADER_COMPLETENESS.name, COMMITMENT.name];
     // Any write can activate a configuration.
     const CONCERNS: Option<Kinds> = Some(Kinds::SENDS.and(Kinds::CLAIMS).and(Kinds::WRITES));
 
@@ -214,7 +215,7 @@ impl<S: Service> Invariant<Raft<S>> for Commits {
                             "{} acknowledged its log up to entry {index}, but entry {unsynced} is not on its disk yet",
                             step.node
                         );
-                        return Err(Violation { property: "commitment", why });
+                        return Err(COMMITMENT.violation(why));
                     }
                     self.acknowledge(raft, step.node, (term, index));
                 }

@@ -4,6 +4,7 @@ use super::super::Raft;
 use super::super::log::{Index, Term};
 use super::super::message::Message;
 use super::PerMachine;
+use crate::raft::promises::ELECTION_SAFETY;
 use checkers::safety::SingleLeader;
 use sim_core::context::{Kinds, Target};
 use sim_core::{Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, VecMap, Violation};
@@ -46,13 +47,13 @@ impl ElectionSafety {
 }
 
 impl<S: Service> Invariant<Raft<S>> for ElectionSafety {
-    const PROPERTIES: &'static [&'static str] = &["election-safety"];
+    const PROPERTIES: &'static [&'static str] = &[ELECTION_SAFETY.name];
     // Any write can activate a configuration.
     const CONCERNS: Option<Kinds> = Some(Kinds::SENDS.and(Kinds::CLAIMS).and(Kinds::WRITES));
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
-        let violation = |why| Err(Violation { property: "election-safety", why });
+        let violation = |why| Err(ELECTION_SAFETY.violation(why));
         if let Err(why) = self.leaders.see(step) {
             return violation(why);
         }

@@ -5,6 +5,7 @@ use super::super::log::Term;
 use super::super::message::Message;
 use super::super::{Raft, Role};
 use super::PerMachine;
+use crate::raft::promises::LEASE_DISJOINTNESS;
 use common::lease::{LeaseDisjointness, let_down};
 use sim_core::{Cause, Invariant, NodeId, Nodes, Service, Step, Time, Violation};
 
@@ -72,7 +73,7 @@ impl Leases {
 }
 
 impl<S: Service> Invariant<Raft<S>> for Leases {
-    const PROPERTIES: &'static [&'static str] = &["lease-disjointness"];
+    const PROPERTIES: &'static [&'static str] = &[LEASE_DISJOINTNESS.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
@@ -86,7 +87,7 @@ impl<S: Service> Invariant<Raft<S>> for Leases {
         let is_boot = matches!(step.cause, Cause::Boot);
         let let_down = || let_down(nodes, step, supported.filter(|_| !is_boot)?);
         if let Some(why) = why.or_else(let_down) {
-            return Err(Violation { property: "lease-disjointness", why });
+            return Err(LEASE_DISJOINTNESS.violation(why));
         }
         self.disjoint.check(nodes, step)
     }

@@ -4,6 +4,7 @@ use super::super::log::{Index, Term};
 use super::super::message::Record;
 use super::super::{Raft, Role};
 use super::PerMachine;
+use crate::raft::promises::{LEADER_APPEND_ONLY, LOG_MATCHING};
 use sim_core::context::Kinds;
 use sim_core::{Effect, Invariant, Nodes, Service, Step, Violation};
 use smallvec::SmallVec;
@@ -22,7 +23,7 @@ struct Led {
 }
 
 impl<S: Service> Invariant<Raft<S>> for LeaderAppendOnly {
-    const PROPERTIES: &'static [&'static str] = &["leader-append-only"];
+    const PROPERTIES: &'static [&'static str] = &[LEADER_APPEND_ONLY.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
@@ -42,7 +43,7 @@ impl<S: Service> Invariant<Raft<S>> for LeaderAppendOnly {
                 "{}, leader of term {term}, changed or deleted entries of its log up to entry {}",
                 step.node, before.last
             );
-            return Err(Violation { property: "leader-append-only", why });
+            return Err(LEADER_APPEND_ONLY.violation(why));
         }
         let last = log.last_index();
         *known = log.chain_at(last).map(|chain| Led { term, last, chain });
@@ -105,7 +106,7 @@ impl LogMatching {
              this entry, or equals a log with an entry of another term",
             step.node
         );
-        Err(Violation { property: "log-matching", why })
+        Err(LOG_MATCHING.violation(why))
     }
 
     fn see_entry<S: Service>(
@@ -123,7 +124,7 @@ impl LogMatching {
 }
 
 impl<S: Service> Invariant<Raft<S>> for LogMatching {
-    const PROPERTIES: &'static [&'static str] = &["log-matching"];
+    const PROPERTIES: &'static [&'static str] = &[LOG_MATCHING.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::WRITES);
 
     #[inline]

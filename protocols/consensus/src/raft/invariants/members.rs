@@ -5,6 +5,7 @@ use super::super::log::{Index, Payload};
 use super::super::members::Membership;
 use super::super::{Raft, Role};
 use super::PerMachine;
+use crate::raft::promises::CONFIGURATION_SAFETY;
 use common::quorum::majority;
 use sim_core::context::Kinds;
 use sim_core::{Fact, Invariant, NodeSet, Nodes, Service, Step, Violation};
@@ -97,7 +98,7 @@ impl ConfigurationSafety {
 }
 
 impl<S: Service> Invariant<Raft<S>> for ConfigurationSafety {
-    const PROPERTIES: &'static [&'static str] = &["configuration-safety"];
+    const PROPERTIES: &'static [&'static str] = &[CONFIGURATION_SAFETY.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::WRITES.and(Kinds::CLAIMS));
 
     #[inline]
@@ -108,7 +109,7 @@ impl<S: Service> Invariant<Raft<S>> for ConfigurationSafety {
         let before = known.replace(now);
         let violation = |why: String| {
             let why = format!("{} {why}", step.node);
-            Err(Violation { property: "configuration-safety", why })
+            Err(CONFIGURATION_SAFETY.violation(why))
         };
         if let Some(why) = Self::unlogged(raft) {
             return violation(why);

@@ -25,6 +25,7 @@ pub use succession::Succession;
 pub use terms::{Monotonicity, PreVoteFree};
 
 use super::Raft;
+use crate::raft::promises::STATE_MACHINE_SAFETY;
 use checkers::safety::{Agreement, ExactlyOnce, named};
 use common::per_machine::PerMachine;
 use sim_core::context::Kinds;
@@ -53,7 +54,7 @@ pub type Invariants = (
 pub struct StateMachineSafety(Agreement);
 
 impl<S: Service> Invariant<Raft<S>> for StateMachineSafety {
-    const PROPERTIES: &'static [&'static str] = &["state-machine-safety"];
+    const PROPERTIES: &'static [&'static str] = &[STATE_MACHINE_SAFETY.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     #[inline]
@@ -68,7 +69,7 @@ impl<S: Service> Invariant<Raft<S>> for StateMachineSafety {
                         .map(|entry| format!("{entry:?}"))
                 })
             });
-            Violation { property: "state-machine-safety", why }
+            STATE_MACHINE_SAFETY.violation(why)
         })
     }
 }

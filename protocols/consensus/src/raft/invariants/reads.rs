@@ -4,6 +4,7 @@ use super::super::log::{Index, Term};
 use super::super::message::{AppendResult, Message};
 use super::super::{Raft, Role};
 use super::PerMachine;
+use crate::raft::promises::READ_CONFIRMATION;
 use sim_core::context::Target;
 use sim_core::{
     Answer, Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, ReadPath, RequestId, Service,
@@ -118,7 +119,7 @@ impl Leading {
 }
 
 impl<S: Service> Invariant<Raft<S>> for ReadConfirmation {
-    const PROPERTIES: &'static [&'static str] = &["read-confirmation"];
+    const PROPERTIES: &'static [&'static str] = &[READ_CONFIRMATION.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
@@ -161,6 +162,6 @@ impl<S: Service> Invariant<Raft<S>> for ReadConfirmation {
             };
             wrong = wrong.or(leading.serve(served, step.node));
         }
-        wrong.map_or(Ok(()), |why| Err(Violation { property: "read-confirmation", why }))
+        wrong.map_or(Ok(()), |why| Err(READ_CONFIRMATION.violation(why)))
     }
 }

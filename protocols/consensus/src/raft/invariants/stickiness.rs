@@ -4,6 +4,7 @@ use super::super::log::Term;
 use super::super::message::{AppendResult, Message};
 use super::super::{Raft, Role};
 use super::{PerMachine, PreVoteFree};
+use crate::raft::promises::{LEADER_STICKINESS, PRE_VOTE_FREE};
 use sim_core::context::Target;
 use sim_core::{
     Cause, Effect, Invariant, NodeId, NodeSet, Nodes, Service, Span, Step, Time, Violation,
@@ -107,7 +108,7 @@ impl Known {
 }
 
 impl<S: Service> Invariant<Raft<S>> for LeaderStickiness {
-    const PROPERTIES: &'static [&'static str] = &["pre-vote-free", "leader-stickiness"];
+    const PROPERTIES: &'static [&'static str] = &[PRE_VOTE_FREE.name, LEADER_STICKINESS.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
@@ -120,7 +121,7 @@ impl<S: Service> Invariant<Raft<S>> for LeaderStickiness {
         };
         is_free?;
         let Some(why) = why else { return Ok(()) };
-        Err(Violation { property: "leader-stickiness", why: format!("{} {why}", step.node) })
+        Err(LEADER_STICKINESS.violation(format!("{} {why}", step.node)))
     }
 }
 

@@ -3,6 +3,7 @@
 use super::super::message::Timer;
 use super::super::{Raft, Role};
 use super::PerMachine;
+use crate::raft::promises::{BOUNDED_WAIT, CONFIGURATION_SAFETY};
 use sim_core::{Cause, Effect, Invariant, NodeId, Nodes, Service, Step, Violation};
 
 /// A server stands for election if and only if the cluster may need it: "a server that is not part of its own latest
@@ -19,7 +20,7 @@ pub struct Succession {
 }
 
 impl<S: Service> Invariant<Raft<S>> for Succession {
-    const PROPERTIES: &'static [&'static str] = &["configuration-safety", "bounded-wait"];
+    const PROPERTIES: &'static [&'static str] = &[CONFIGURATION_SAFETY.name, BOUNDED_WAIT.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
@@ -33,13 +34,13 @@ impl<S: Service> Invariant<Raft<S>> for Succession {
                 "{} refuses writes until {successor} leads, and has set no time limit for this",
                 step.node
             );
-            return Err(Violation { property: "bounded-wait", why });
+            return Err(BOUNDED_WAIT.violation(why));
         }
         let wrong = match step.cause {
             Cause::Timer(Timer::Election) => wrong_candidacy(raft, step.node),
             _ => None,
         };
-        wrong.map_or(Ok(()), |why| Err(Violation { property: "configuration-safety", why }))
+        wrong.map_or(Ok(()), |why| Err(CONFIGURATION_SAFETY.violation(why)))
     }
 }
 

@@ -4,6 +4,7 @@ use super::super::log::{Index, Term};
 use super::super::message::{AppendResult, Message};
 use super::super::{Raft, Role};
 use super::PerMachine;
+use crate::raft::promises::{MONOTONICITY, PRE_VOTE_FREE, STALE_REJECTION};
 use sim_core::context::{Kinds, Target};
 use sim_core::{Cause, Effect, Invariant, NodeId, NodeSet, Nodes, Service, Step, Violation};
 
@@ -230,7 +231,7 @@ fn is_to_be_answered<S: Service>(message: &Message<S>) -> bool {
 }
 
 impl<S: Service> Invariant<Raft<S>> for Monotonicity {
-    const PROPERTIES: &'static [&'static str] = &["monotonicity", "stale-rejection"];
+    const PROPERTIES: &'static [&'static str] = &[MONOTONICITY.name, STALE_REJECTION.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
@@ -267,13 +268,13 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
         }
         if let Some(wrong) = wrong {
             let why = format!("{} {wrong}", step.node);
-            return Err(Violation { property: "monotonicity", why });
+            return Err(MONOTONICITY.violation(why));
         }
         let Some((message, what)) = stale else { return Ok(()) };
         let (kind, old) = (Message::<S>::KINDS[message.kind()], message.term());
         let why =
             format!("{} received {kind} of old term {old} in term {term}, and {what}", step.node);
-        Err(Violation { property: "stale-rejection", why })
+        Err(STALE_REJECTION.violation(why))
     }
 }
 
@@ -283,7 +284,7 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
 pub struct PreVoteFree(PerMachine<(Term, Option<NodeId>)>);
 
 impl<S: Service> Invariant<Raft<S>> for PreVoteFree {
-    const PROPERTIES: &'static [&'static str] = &["pre-vote-free"];
+    const PROPERTIES: &'static [&'static str] = &[PRE_VOTE_FREE.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Raft<S>>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
@@ -313,6 +314,6 @@ impl<S: Service> Invariant<Raft<S>> for PreVoteFree {
             now.0,
             show(now.1)
         );
-        Err(Violation { property: "pre-vote-free", why })
+        Err(PRE_VOTE_FREE.violation(why))
     }
 }

@@ -3,6 +3,7 @@
 use super::super::log::{Epoch, Index};
 use super::super::message::Record;
 use super::super::{Role, Zab};
+use crate::zab::promises::{PRIMARY_INTEGRITY, REPLAY_DETERMINISM, TOTAL_ORDER};
 use checkers::safety::{Agreement, named};
 use sim_core::context::Kinds;
 use sim_core::{Effect, Fact, Invariant, Nodes, Service, Step, VecMap, Violation};
@@ -14,7 +15,7 @@ use sim_core::{Effect, Fact, Invariant, Nodes, Service, Step, VecMap, Violation}
 pub struct TotalOrder(Agreement);
 
 impl<S: Service> Invariant<Zab<S>> for TotalOrder {
-    const PROPERTIES: &'static [&'static str] = &["total-order"];
+    const PROPERTIES: &'static [&'static str] = &[TOTAL_ORDER.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     #[inline]
@@ -29,7 +30,7 @@ impl<S: Service> Invariant<Zab<S>> for TotalOrder {
                         txns.find(|txn| txn.checksum == checksum).map(|txn| format!("{txn:?}"))
                     })
                 });
-                Violation { property: "total-order", why }
+                TOTAL_ORDER.violation(why)
             })?;
         }
         Ok(())
@@ -42,7 +43,7 @@ impl<S: Service> Invariant<Zab<S>> for TotalOrder {
 pub struct ReplayDeterminism(Agreement);
 
 impl<S: Service> Invariant<Zab<S>> for ReplayDeterminism {
-    const PROPERTIES: &'static [&'static str] = &["replay-determinism"];
+    const PROPERTIES: &'static [&'static str] = &[REPLAY_DETERMINISM.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     #[inline]
@@ -52,7 +53,7 @@ impl<S: Service> Invariant<Zab<S>> for ReplayDeterminism {
                 && state != 0
             {
                 let reached = self.0.reach(step.node, slot, state);
-                reached.map_err(|why| Violation { property: "replay-determinism", why })?;
+                reached.map_err(|why| REPLAY_DETERMINISM.violation(why))?;
             }
         }
         Ok(())
@@ -71,7 +72,7 @@ pub struct PrimaryIntegrity {
 const EPOCHS: usize = 256;
 
 impl<S: Service> Invariant<Zab<S>> for PrimaryIntegrity {
-    const PROPERTIES: &'static [&'static str] = &["primary-integrity"];
+    const PROPERTIES: &'static [&'static str] = &[PRIMARY_INTEGRITY.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::WRITES.and(Kinds::CLAIMS));
 
     #[inline]
@@ -103,6 +104,6 @@ impl<S: Service> Invariant<Zab<S>> for PrimaryIntegrity {
             step.node,
             zab.applied()
         );
-        Err(Violation { property: "primary-integrity", why })
+        Err(PRIMARY_INTEGRITY.violation(why))
     }
 }

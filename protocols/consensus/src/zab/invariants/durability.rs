@@ -4,6 +4,7 @@ use super::super::log::{Epoch, Index, Zxid};
 use super::super::message::{Message, Packet, Record};
 use super::super::{Role, Zab};
 use super::PerMachine;
+use crate::zab::promises::DURABILITY;
 use sim_core::context::Kinds;
 use sim_core::{
     Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Step, VecMap, Violation,
@@ -96,12 +97,12 @@ impl Durability {
             "{me} leads epoch {epoch}, but its history {lacks}; in epoch {of}, a quorum had acknowledged transaction \
              {index}"
         );
-        Err(Violation { property: "durability", why })
+        Err(DURABILITY.violation(why))
     }
 }
 
 impl<S: Service> Invariant<Zab<S>> for Durability {
-    const PROPERTIES: &'static [&'static str] = &["durability"];
+    const PROPERTIES: &'static [&'static str] = &[DURABILITY.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Zab<S>>, step: &Step<'_, Zab<S>>) -> Result<(), Violation> {
@@ -133,7 +134,7 @@ impl<S: Service> Invariant<Zab<S>> for Durability {
                              its disk yet",
                             step.node
                         );
-                        return Err(Violation { property: "durability", why });
+                        return Err(DURABILITY.violation(why));
                     }
                     self.acknowledge(zab, zxid.epoch(), index, step.node);
                 }
@@ -143,7 +144,7 @@ impl<S: Service> Invariant<Zab<S>> for Durability {
                             "{} executed transaction {slot}, but no leader has committed it",
                             step.node
                         );
-                        return Err(Violation { property: "durability", why });
+                        return Err(DURABILITY.violation(why));
                     }
                     Fact::Decides { slot, .. } => {
                         if let Some(chain) = zab.log().chain_at(slot) {

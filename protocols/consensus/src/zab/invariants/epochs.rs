@@ -4,6 +4,7 @@ use super::super::log::{Epoch, Index};
 use super::super::message::{Message, Packet};
 use super::super::{Role, Zab};
 use super::PerMachine;
+use crate::zab::promises::{EPOCH_MONOTONICITY, SYNCHRONISATION};
 use sim_core::{Cause, Effect, Invariant, Nodes, Service, Step, VecMap, Violation};
 
 /// The accepted and the current epoch of a server never decrease, and the accepted one is never the lower one. This
@@ -56,7 +57,7 @@ fn too_low<S: Service>(step: &Step<'_, Zab<S>>) -> Option<(Epoch, Epoch)> {
 }
 
 impl<S: Service> Invariant<Zab<S>> for EpochMonotonicity {
-    const PROPERTIES: &'static [&'static str] = &["epoch-monotonicity"];
+    const PROPERTIES: &'static [&'static str] = &[EPOCH_MONOTONICITY.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Zab<S>>, step: &Step<'_, Zab<S>>) -> Result<(), Violation> {
@@ -93,7 +94,7 @@ impl<S: Service> Invariant<Zab<S>> for EpochMonotonicity {
             .or_else(is_ahead)
             .or_else(proposes_less);
         match wrong {
-            Some(why) => Err(Violation { property: "epoch-monotonicity", why }),
+            Some(why) => Err(EPOCH_MONOTONICITY.violation(why)),
             None => Ok(()),
         }
     }
@@ -112,7 +113,7 @@ pub struct Synchronisation {
 const EPOCHS: usize = 256;
 
 impl<S: Service> Invariant<Zab<S>> for Synchronisation {
-    const PROPERTIES: &'static [&'static str] = &["synchronisation"];
+    const PROPERTIES: &'static [&'static str] = &[SYNCHRONISATION.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Zab<S>>, step: &Step<'_, Zab<S>>) -> Result<(), Violation> {
@@ -144,6 +145,6 @@ impl<S: Service> Invariant<Zab<S>> for Synchronisation {
                 _ => "other ones".to_owned(),
             }
         );
-        Err(Violation { property: "synchronisation", why })
+        Err(SYNCHRONISATION.violation(why))
     }
 }

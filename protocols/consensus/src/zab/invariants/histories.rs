@@ -3,6 +3,7 @@
 use super::super::log::{Index, Zxid};
 use super::super::message::Record;
 use super::super::{Role, Zab};
+use crate::zab::promises::{INTEGRITY, PRIMARY_ORDER};
 use sim_core::context::Kinds;
 use sim_core::{Effect, Invariant, NodeId, Nodes, Service, Step, Violation};
 use std::collections::BTreeMap;
@@ -21,7 +22,7 @@ pub struct Histories {
 const TXNS: usize = 1 << 14;
 
 fn integrity(why: String) -> Result<(), Violation> {
-    Err(Violation { property: "integrity", why })
+    Err(INTEGRITY.violation(why))
 }
 
 impl Histories {
@@ -40,7 +41,7 @@ impl Histories {
         let Some(chain) = log.chain_at(index) else { return Ok(()) };
         if zab.role() == Role::Leading && zxid.epoch() != zab.current_epoch() {
             let why = format!("{me} leads epoch {}, but broadcast {zxid:?}", zab.current_epoch());
-            return Err(Violation { property: "primary-order", why });
+            return Err(PRIMARY_ORDER.violation(why));
         }
         let first = self.broadcast.first_key_value().map_or(zxid, |(first, _)| *first);
         match self.broadcast.get(&zxid) {
@@ -77,7 +78,7 @@ fn disorder(before: Zxid, zxid: Zxid) -> Option<&'static str> {
 }
 
 impl<S: Service> Invariant<Zab<S>> for Histories {
-    const PROPERTIES: &'static [&'static str] = &["integrity", "primary-order"];
+    const PROPERTIES: &'static [&'static str] = &[INTEGRITY.name, PRIMARY_ORDER.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::WRITES);
 
     #[inline]
@@ -94,7 +95,7 @@ impl<S: Service> Invariant<Zab<S>> for Histories {
             {
                 let (me, zxid) = (step.node, txn.zxid);
                 let why = format!("{me} logged {zxid:?} after {before:?}, and it is {how}");
-                return Err(Violation { property: "primary-order", why });
+                return Err(PRIMARY_ORDER.violation(why));
             }
             self.see(zab, *index, txn.zxid, step.node)?;
         }

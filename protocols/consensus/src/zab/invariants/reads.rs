@@ -5,6 +5,7 @@ use super::super::log::{Epoch, Index};
 use super::super::message::{Message, Packet};
 use super::super::{Role, Zab};
 use super::PerMachine;
+use crate::zab::promises::READ_CONFIRMATION;
 use sim_core::context::Target;
 use sim_core::{
     Answer, Cause, Effect, Fact, Invariant, NodeId, Nodes, ReadPath, RequestId, Service, Step,
@@ -70,7 +71,7 @@ impl Leading {
 }
 
 impl<S: Service> Invariant<Zab<S>> for ReadConfirmation {
-    const PROPERTIES: &'static [&'static str] = &["read-confirmation"];
+    const PROPERTIES: &'static [&'static str] = &[READ_CONFIRMATION.name];
 
     #[inline]
     fn check(&mut self, nodes: &Nodes<Zab<S>>, step: &Step<'_, Zab<S>>) -> Result<(), Violation> {
@@ -116,6 +117,6 @@ impl<S: Service> Invariant<Zab<S>> for ReadConfirmation {
             step.node,
             zab.committed()
         );
-        Err(Violation { property: "read-confirmation", why })
+        Err(READ_CONFIRMATION.violation(why))
     }
 }
