@@ -3,6 +3,7 @@
 
 use super::oral::{Path, paths};
 use super::{Algorithm, General, Message, Order};
+use crate::generals::protocol::{IC1, IC2, PRESCRIBED_CHOICE, PRESCRIBED_PATHS};
 use checkers::safety::Agreement;
 use sim_core::context::{Kinds, Target};
 use sim_core::drive::replay::stable_hash;
@@ -18,7 +19,7 @@ pub type Invariants = (Consistency, Obedience, Prescription, Choice);
 pub struct Consistency(Agreement);
 
 impl Invariant<General> for Consistency {
-    const PROPERTIES: &'static [&'static str] = &["ic1"];
+    const PROPERTIES: &'static [&'static str] = &[IC1.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     fn check(&mut self, nodes: &Nodes<General>, step: &Step<'_, General>) -> Result<(), Violation> {
@@ -26,7 +27,7 @@ impl Invariant<General> for Consistency {
         if general.commander() == step.node {
             return Ok(());
         }
-        self.0.see(step).map_err(|why| Violation { property: "ic1", why })
+        self.0.see(step).map_err(|why| IC1.violation(why))
     }
 }
 
@@ -41,7 +42,7 @@ pub struct Obedience {
 const BATTLES: usize = 16;
 
 impl Invariant<General> for Obedience {
-    const PROPERTIES: &'static [&'static str] = &["ic2"];
+    const PROPERTIES: &'static [&'static str] = &[IC2.name];
 
     fn check(&mut self, nodes: &Nodes<General>, step: &Step<'_, General>) -> Result<(), Violation> {
         let Some(general) = nodes.process(step.machine) else { return Ok(()) };
@@ -60,7 +61,7 @@ impl Invariant<General> for Obedience {
                     step.node,
                     general.commander()
                 );
-                return Err(Violation { property: "ic2", why });
+                return Err(IC2.violation(why));
             }
         }
         Ok(())
@@ -137,7 +138,7 @@ impl Prescription {
 }
 
 impl Invariant<General> for Prescription {
-    const PROPERTIES: &'static [&'static str] = &["prescribed-paths"];
+    const PROPERTIES: &'static [&'static str] = &[PRESCRIBED_PATHS.name];
 
     fn check(&mut self, nodes: &Nodes<General>, step: &Step<'_, General>) -> Result<(), Violation> {
         let Some(general) = nodes.process(step.machine) else { return Ok(()) };
@@ -165,7 +166,7 @@ impl Invariant<General> for Prescription {
                 .find(|word| sent.binary_search(word).is_err())
                 .map(|word| why("did not send a prescribed message:", word)),
         };
-        wrong.map_or(Ok(()), |why| Err(Violation { property: "prescribed-paths", why }))
+        wrong.map_or(Ok(()), |why| Err(PRESCRIBED_PATHS.violation(why)))
     }
 }
 
@@ -205,7 +206,7 @@ impl Choice {
 }
 
 impl Invariant<General> for Choice {
-    const PROPERTIES: &'static [&'static str] = &["prescribed-choice"];
+    const PROPERTIES: &'static [&'static str] = &[PRESCRIBED_CHOICE.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     fn check(&mut self, nodes: &Nodes<General>, step: &Step<'_, General>) -> Result<(), Violation> {
@@ -232,6 +233,6 @@ impl Invariant<General> for Choice {
              {battle}, but does not",
             step.node
         );
-        Err(Violation { property: "prescribed-choice", why })
+        Err(PRESCRIBED_CHOICE.violation(why))
     }
 }

@@ -24,8 +24,10 @@
 mod bugs;
 mod config;
 mod invariants;
+#[doc(hidden)]
 pub mod oral;
 mod protocol;
+#[doc(hidden)]
 pub mod signed;
 
 pub use bugs::{Bug, Bugs};
@@ -36,11 +38,12 @@ use oral::{Path, Tree};
 use serde::Serialize;
 use signed::{Orders, Signed};
 use sim_core::drive::replay::stable_hash;
-use sim_core::{Context, Fact, Liar, NodeId, Process, Span};
+use sim_core::{Byzantine, Context, Fact, Liar, NodeId, Process, Span};
 use std::fmt;
 
 /// An order (the paper's *v*).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[doc(hidden)]
 pub enum Order {
     /// The default if no order arrives (section 3: "RETREAT").
     #[default]
@@ -68,6 +71,7 @@ impl fmt::Display for Order {
 
 /// The messages between generals.
 #[derive(Clone, PartialEq, Eq, Hash, Serialize)]
+#[doc(hidden)]
 pub enum Message {
     /// "The general at the end of the path says that the one before him said that … the order is this."
     Oral {
@@ -119,11 +123,7 @@ impl Process for General {
     type Service = Parley;
     type Config = Config;
     const KINDS: &'static [&'static str] = &["oral", "signed"];
-    const LIES: &'static [(&'static str, &'static str)] = &[
-        ("reversed-order", "a traitor sends or forwards the opposite order"),
-        ("forged-path", "a traitor claims that another general sent the order"),
-        ("forged-order", "a traitor puts another general's signature on a different order"),
-    ];
+    const BYZANTINE: Byzantine<Self> = Byzantine::<Self>::DEFAULT.lies(LIES, lie);
 
     fn boot(config: &Config, _: &[()], ctx: &mut Context<Self>) -> Self {
         let general = General {
@@ -177,7 +177,7 @@ impl Process for General {
         usize::from(matches!(message, Message::Signed(_)))
     }
 
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         let heard = match self.config.algorithm {
             Algorithm::Oral => self.tree.to_string(),
             Algorithm::Signed => self.orders.to_string(),
@@ -185,33 +185,39 @@ impl Process for General {
         let obeyed = self.obeyed.map_or("nothing".to_owned(), |order| order.to_string());
         format!("battle {}: received {heard}; obeyed: {obeyed}", self.battle)
     }
+}
 
-    fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<Vec<Message>> {
-        match (lie, message) {
-            ("reversed-order", Message::Oral { battle, path, order }) => {
-                let (battle, path, order) = (*battle, path.clone(), order.reversed());
-                Some(vec![Message::Oral { battle, path, order }])
-            }
-            ("forged-path", Message::Oral { battle, path, order }) => {
-                let generals = u64::from(liar.nodes());
-                let someone = NodeId(liar.rng().below(generals) as u32);
-                let known = path.without_last();
-                let fits = someone != liar.id() && someone != to && !known.contains(someone);
-                let forged = Message::Oral {
-                    battle: *battle,
-                    path: known.then(someone),
-                    order: order.reversed(),
-                };
-                fits.then(|| vec![message.clone(), forged])
-            }
-            ("reversed-order", Message::Signed(signed)) => {
-                signed.ordered_anew(liar).map(|other| vec![Message::Signed(other)])
-            }
-            ("forged-order", Message::Signed(signed)) => {
-                Some(vec![Message::Signed(signed.altered(liar))])
-            }
-            _ => None,
+const LIES: &[(&str, &str)] = &[
+    ("reversed-order", "a traitor sends or forwards the opposite order"),
+    ("forged-path", "a traitor claims that another general sent the order"),
+    ("forged-order", "a traitor puts another general's signature on a different order"),
+];
+
+fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<Vec<Message>> {
+    match (lie, message) {
+        ("reversed-order", Message::Oral { battle, path, order }) => {
+            let (battle, path, order) = (*battle, path.clone(), order.reversed());
+            Some(vec![Message::Oral { battle, path, order }])
         }
+        ("forged-path", Message::Oral { battle, path, order }) => {
+            let generals = u64::from(liar.nodes());
+            let someone = NodeId(liar.rng().below(generals) as u32);
+            let known = path.without_last();
+            let fits = someone != liar.id() && someone != to && !known.contains(someone);
+            let forged = Message::Oral {
+                battle: *battle,
+                path: known.then(someone),
+                order: order.reversed(),
+            };
+            fits.then(|| vec![message.clone(), forged])
+        }
+        ("reversed-order", Message::Signed(signed)) => {
+            signed.ordered_anew(liar).map(|other| vec![Message::Signed(other)])
+        }
+        ("forged-order", Message::Signed(signed)) => {
+            Some(vec![Message::Signed(signed.altered(liar))])
+        }
+        _ => None,
     }
 }
 

@@ -33,7 +33,7 @@ impl Signed {
         Signed { battle, order, chain: [seal].into_iter().collect() }
     }
 
-    /// The same order with one more signature.
+    /// This order with one more signature.
     pub(super) fn countersigned(&self, ctx: &Context<General>) -> Signed {
         let mut on = self.clone();
         on.chain.push(ctx.seal(&(self.battle, self.order, self.chain.as_slice())));

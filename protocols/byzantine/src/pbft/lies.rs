@@ -163,7 +163,7 @@ fn forge<S: Service>(proposal: &PrePrepare<S>, liar: &mut Liar<'_>) -> Message<S
     Message::PrePrepare(proposal)
 }
 
-/// The same message with a changed vote.
+/// A copy of the message with a changed vote.
 fn on_vote<S: Service>(
     message: &Message<S>,
     change: impl Fn(&mut Vote),

@@ -45,17 +45,23 @@
 //! | Byzantine behaviour, and planted bugs | `lies`, [`bugs`] |
 
 pub mod bugs;
+#[doc(hidden)]
 pub mod checkpoint;
 pub mod config;
+#[doc(hidden)]
 pub mod decision;
 mod exchange;
 mod execution;
+#[doc(hidden)]
 pub mod invariants;
 mod lies;
+#[doc(hidden)]
 pub mod message;
 mod normal;
+#[doc(hidden)]
 pub mod promises;
 mod protocol;
+#[doc(hidden)]
 pub mod quorums;
 mod retransmission;
 mod show;
@@ -73,8 +79,7 @@ use message::{
 use normal::{Slot, Waiting};
 use quorums::Quorums;
 use serde::Serialize;
-use sim_core::seal::Liar;
-use sim_core::{Context, Fact, NodeId, Process, Request, Service, VecMap};
+use sim_core::{Byzantine, Context, Fact, NodeId, Process, Request, Service, VecMap};
 use std::sync::Arc;
 
 /// A replica. The one-letter names in the comments are those of the papers.
@@ -141,10 +146,11 @@ impl<S: Service> Process for Pbft<S> {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Message::<S>::KINDS;
-    const SEALED_REQUESTS: bool = true;
-    const HURT_DISKS_LIE: bool = true;
-    const LIES: &'static [(&'static str, &'static str)] = lies::LIES;
-    const MIXING_LIES: usize = 1;
+    const BYZANTINE: Byzantine<Self> = Byzantine::<Self>::DEFAULT
+        .lies(lies::LIES, lies::lie)
+        .mixed_lies(1, |_, message, earlier, to, _| exchange::with_earlier(message, earlier, to))
+        .signed_requests()
+        .disk_loss_is_byzantine();
 
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
         let mut replica = Pbft::new(config, ctx);
@@ -191,27 +197,8 @@ impl<S: Service> Process for Pbft<S> {
         }
     }
 
-    fn lie(
-        lie: &str,
-        message: &Message<S>,
-        to: NodeId,
-        liar: &mut Liar<'_>,
-    ) -> Option<Vec<Message<S>>> {
-        lies::lie(lie, message, to, liar)
-    }
-
-    fn lie_with(
-        _lie: &str,
-        message: &Message<S>,
-        earlier: &Message<S>,
-        to: NodeId,
-        _liar: &mut Liar<'_>,
-    ) -> Option<Vec<Message<S>>> {
-        exchange::with_earlier(message, earlier, to)
-    }
-
-    fn glance(&self) -> String {
-        show::glance(self)
+    fn state_summary(&self) -> String {
+        show::state_summary(self)
     }
 
     #[inline]

@@ -1,54 +1,62 @@
 //! PBFT's promises, in code and as a table. A test compares both.
 #![doc = include_str!("PROMISES.md")]
 
-use super::config::Config;
 use super::quorums::Quorums;
-use common::promise::{CRASH_RECOVERY, Promise};
-use sim_core::Span;
+use super::{Config, Pbft};
+use checkers::model::kv::Kv;
+use checkers::properties;
+use common::{Promise, Protocol};
 use sim_core::fault::FaultKind;
+use sim_core::{Property, Span};
 
-const ALWAYS: &[(&str, &str)] = &[
-    (
-        "agreement",
-        "honest replicas never commit different batches at the same sequence number, in any view",
-    ),
-    (
-        "prepared-uniqueness",
-        "within a view, honest replicas never prepare different batches at the same sequence \
-         number",
-    ),
-    ("view-change-preservation", "a committed batch keeps its sequence number in every later view"),
-    ("execution-order", "honest replicas execute batches without gaps and reach the same states"),
-    ("stable-checkpoints", "a stable checkpoint is a state that honest replicas reached"),
-    ("exactly-once", "a request changes the state at most once, even if it is sent several times"),
-    (
-        "validity",
-        "replicas execute only requests that a client sent, and each batch under its own digest",
-    ),
-    ("water-marks", "a replica accepts sequence numbers only in (h, H], and discards none of them"),
-    (
-        "one-vote",
-        "an honest replica votes for one batch per sequence number and view, and never in a view \
-         that it left",
-    ),
-    (
-        "certificates",
-        "a replica acts only on messages from as many replicas as the papers require (4.2 to 4.5)",
-    ),
-    ("linearizable", "every operation takes effect at one instant between its call and its return"),
-    (
-        "live-again",
-        "after all faults have healed, the cluster completes new requests within the time limit",
-    ),
-    (
-        "catch-up",
-        "after all faults have healed, every live replica learns all decisions within the time \
-         limit",
-    ),
-];
+pub(super) const AGREEMENT: Property = properties::AGREEMENT.means(
+    "honest replicas never commit different batches at the same sequence number, in any view",
+);
+pub(super) const PREPARED_UNIQUENESS: Property = Property::safety(
+    "prepared-uniqueness",
+    "within a view, honest replicas never prepare different batches at the same sequence number",
+);
+pub(super) const VIEW_CHANGE_PRESERVATION: Property = Property::safety(
+    "view-change-preservation",
+    "a committed batch keeps its sequence number in every later view",
+);
+pub(super) const EXECUTION_ORDER: Property = Property::safety(
+    "execution-order",
+    "honest replicas execute batches without gaps and reach the same states",
+);
+pub(super) const STABLE_CHECKPOINTS: Property = Property::safety(
+    "stable-checkpoints",
+    "a stable checkpoint is a state that honest replicas reached",
+);
+pub(super) const EXACTLY_ONCE: Property = properties::EXACTLY_ONCE
+    .means("a request changes the state at most once, even if it is sent several times");
+pub(super) const VALIDITY: Property = Property::safety(
+    "validity",
+    "replicas execute only requests that a client sent, and each batch under its own digest",
+);
+pub(super) const WATER_MARKS: Property = Property::safety(
+    "water-marks",
+    "a replica accepts sequence numbers only in (h, H], and discards none of them",
+);
+pub(super) const ONE_VOTE: Property = Property::safety(
+    "one-vote",
+    "an honest replica votes for one batch per sequence number and view, and never in a view that it left",
+);
+pub(super) const CERTIFICATES: Property = Property::safety(
+    "certificates",
+    "a replica acts only on messages from as many replicas as the papers require (4.2 to 4.5)",
+);
+pub(super) const LINEARIZABLE: Property = properties::LINEARIZABLE
+    .means("every operation takes effect at one instant between its call and its return");
+pub(super) const LIVE_AGAIN: Property = properties::LIVE_AGAIN.means(
+    "after all faults have healed, the cluster completes new requests within the time limit",
+);
+pub(super) const CATCH_UP: Property = properties::CATCH_UP.means(
+    "after all faults have healed, every live replica learns all decisions within the time limit",
+);
 
 /// Faults of at most `f` replicas, which include the loss of their disks, and of any client.
-const LIES: &[FaultKind] = &[
+pub(super) const BYZANTINE_FAULTS: &[FaultKind] = &[
     FaultKind::WipedCrash,
     FaultKind::LyingSync,
     FaultKind::BitRot,
@@ -61,11 +69,6 @@ const LIES: &[FaultKind] = &[
     FaultKind::BigMac,
     FaultKind::Twins,
 ];
-
-/// PBFT's promises. They are the same in every configuration.
-pub fn promises(_config: &Config) -> Vec<Promise> {
-    Promise::all_under(&[CRASH_RECOVERY, LIES].concat(), ALWAYS.iter().copied())
-}
 
 /// Maximum time after all faults have healed until a quorum of honest replicas executes a repeated request,
 /// if messages take up to `delay` and disk syncs up to `sync`.
@@ -92,26 +95,16 @@ pub fn settle(config: &Config, nodes: u32, delay: Span, sync: Span) -> Span {
     config.longest_timeout + turn * turns + lag + config.status * 10
 }
 
+// Released functions that read the description.
+
+/// The promises with these options.
+pub fn promises(config: &Config) -> Vec<Promise> {
+    Pbft::<Kv>::promises(config)
+}
+
 /// The properties whose violation can cause a violation of this one.
 pub fn implied_by(property: &str) -> &'static [&'static str] {
-    match property {
-        "agreement" => &["prepared-uniqueness", "view-change-preservation", "one-vote"],
-        "view-change-preservation" => &["prepared-uniqueness", "one-vote", "water-marks"],
-        "prepared-uniqueness" => &["one-vote"],
-        "execution-order" => &["agreement", "stable-checkpoints"],
-        "stable-checkpoints" => &["agreement", "execution-order"],
-        "exactly-once" => &["agreement", "execution-order", "stable-checkpoints"],
-        "linearizable" => &[
-            "agreement",
-            "prepared-uniqueness",
-            "view-change-preservation",
-            "execution-order",
-            "stable-checkpoints",
-            "exactly-once",
-            "validity",
-        ],
-        _ => &[],
-    }
+    Pbft::<Kv>::implied_by(property)
 }
 
 #[cfg(test)]

@@ -142,7 +142,7 @@ impl<S: Service> Debug for Record<S> {
 }
 
 /// A replica's state on one line.
-pub(super) fn glance<S: Service>(replica: &Pbft<S>) -> String {
+pub(super) fn state_summary<S: Service>(replica: &Pbft<S>) -> String {
     let Pbft { view, executed, service, .. } = replica;
     let role = match (replica.active, replica.leads()) {
         (false, _) => "is moving to",

@@ -3,6 +3,7 @@
 use super::super::Pbft;
 use super::super::message::{Digest, Message, PrePrepare, Seq, View, Vote};
 use super::Ghost;
+use crate::pbft::promises::{AGREEMENT, PREPARED_UNIQUENESS, VIEW_CHANGE_PRESERVATION};
 use sim_core::context::Kinds;
 use sim_core::{Effect, Fact, Invariant, NodeId, Nodes, Service, Step, Violation};
 
@@ -11,7 +12,7 @@ use sim_core::{Effect, Fact, Invariant, NodeId, Nodes, Service, Step, Violation}
 pub struct CommitAgreement(Ghost<Seq, (NodeId, View, u64)>);
 
 impl<S: Service> Invariant<Pbft<S>> for CommitAgreement {
-    const PROPERTIES: &'static [&'static str] = &["agreement"];
+    const PROPERTIES: &'static [&'static str] = &[AGREEMENT.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     fn check(&mut self, _: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
@@ -24,7 +25,7 @@ impl<S: Service> Invariant<Pbft<S>> for CommitAgreement {
                      view {before}",
                     step.node
                 );
-                return Err(Violation { property: "agreement", why });
+                return Err(AGREEMENT.violation(why));
             }
         }
         Ok(())
@@ -37,7 +38,7 @@ impl<S: Service> Invariant<Pbft<S>> for CommitAgreement {
 pub struct PreparedUniqueness(Ghost<(Seq, View), (NodeId, Digest)>);
 
 impl<S: Service> Invariant<Pbft<S>> for PreparedUniqueness {
-    const PROPERTIES: &'static [&'static str] = &["prepared-uniqueness"];
+    const PROPERTIES: &'static [&'static str] = &[PREPARED_UNIQUENESS.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::SENDS);
 
     fn check(&mut self, _: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
@@ -51,7 +52,7 @@ impl<S: Service> Invariant<Pbft<S>> for PreparedUniqueness {
                      {other:?} there",
                     step.node
                 );
-                return Err(Violation { property: "prepared-uniqueness", why });
+                return Err(PREPARED_UNIQUENESS.violation(why));
             }
         }
         Ok(())
@@ -106,7 +107,7 @@ impl ViewChangePreservation {
 }
 
 impl<S: Service> Invariant<Pbft<S>> for ViewChangePreservation {
-    const PROPERTIES: &'static [&'static str] = &["view-change-preservation"];
+    const PROPERTIES: &'static [&'static str] = &[VIEW_CHANGE_PRESERVATION.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS.and(Kinds::SENDS));
 
     fn check(&mut self, _: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
@@ -126,7 +127,7 @@ impl<S: Service> Invariant<Pbft<S>> for ViewChangePreservation {
                      another one in view {accepted}; {} showed it",
                     step.node
                 );
-                return Err(Violation { property: "view-change-preservation", why });
+                return Err(VIEW_CHANGE_PRESERVATION.violation(why));
             }
         }
         Ok(())

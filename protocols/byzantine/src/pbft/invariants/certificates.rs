@@ -11,6 +11,7 @@ use super::super::message::{
 use super::super::quorums::Quorums;
 use super::changes::Changes;
 use super::{Ghost, PerMachine};
+use crate::pbft::promises::CERTIFICATES;
 use sim_core::{
     Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Service, Span, Step, VecSet, Violation,
 };
@@ -312,7 +313,7 @@ fn prepared_at(change: &ViewChange, seq: Seq) -> Option<&Entry> {
 }
 
 impl<S: Service> Invariant<Pbft<S>> for Certificates {
-    const PROPERTIES: &'static [&'static str] = &["certificates"];
+    const PROPERTIES: &'static [&'static str] = &[CERTIFICATES.name];
 
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
         self.hear_checkpoints(nodes, step);
@@ -328,7 +329,7 @@ impl<S: Service> Invariant<Pbft<S>> for Certificates {
         }
         wrong.map_or(Ok(()), |why| {
             let why = format!("{} {why}", step.node);
-            Err(Violation { property: "certificates", why })
+            Err(CERTIFICATES.violation(why))
         })
     }
 }

@@ -3,6 +3,7 @@
 use super::super::Pbft;
 use super::super::message::{Digest, Record, Seq, StateDigest, View, Vote};
 use super::{Ghost, PerMachine};
+use crate::pbft::promises::{EXECUTION_ORDER, STABLE_CHECKPOINTS, WATER_MARKS};
 use sim_core::context::Kinds;
 use sim_core::{Cause, Effect, Fact, Invariant, NodeId, Nodes, Service, Step, VecMap, Violation};
 
@@ -21,7 +22,7 @@ impl ExecutionOrder {
 }
 
 impl<S: Service> Invariant<Pbft<S>> for ExecutionOrder {
-    const PROPERTIES: &'static [&'static str] = &["execution-order"];
+    const PROPERTIES: &'static [&'static str] = &[EXECUTION_ORDER.name];
 
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
         if let (Cause::Boot, Some(replica)) = (&step.cause, nodes.process(step.machine)) {
@@ -47,7 +48,7 @@ impl<S: Service> Invariant<Pbft<S>> for ExecutionOrder {
                 _ => None,
             };
             if let Some(why) = wrong {
-                return Err(Violation { property: "execution-order", why });
+                return Err(EXECUTION_ORDER.violation(why));
             }
         }
         Ok(())
@@ -59,7 +60,7 @@ impl<S: Service> Invariant<Pbft<S>> for ExecutionOrder {
 pub struct StableCheckpoints(Ghost<Seq, (NodeId, StateDigest)>);
 
 impl<S: Service> Invariant<Pbft<S>> for StableCheckpoints {
-    const PROPERTIES: &'static [&'static str] = &["stable-checkpoints"];
+    const PROPERTIES: &'static [&'static str] = &[STABLE_CHECKPOINTS.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
@@ -81,7 +82,7 @@ impl<S: Service> Invariant<Pbft<S>> for StableCheckpoints {
                      state there",
                     step.node
                 );
-                return Err(Violation { property: "stable-checkpoints", why });
+                return Err(STABLE_CHECKPOINTS.violation(why));
             }
         }
         Ok(())
@@ -122,7 +123,7 @@ impl WaterMarks {
 }
 
 impl<S: Service> Invariant<Pbft<S>> for WaterMarks {
-    const PROPERTIES: &'static [&'static str] = &["water-marks"];
+    const PROPERTIES: &'static [&'static str] = &[WATER_MARKS.name];
 
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
         let Some(replica) = nodes.process(step.machine) else { return Ok(()) };
@@ -158,6 +159,6 @@ impl<S: Service> Invariant<Pbft<S>> for WaterMarks {
                 _ => {}
             }
         }
-        wrong.map_or(Ok(()), |why| Err(Violation { property: "water-marks", why }))
+        wrong.map_or(Ok(()), |why| Err(WATER_MARKS.violation(why)))
     }
 }

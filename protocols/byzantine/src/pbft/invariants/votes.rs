@@ -3,6 +3,7 @@
 use super::super::Pbft;
 use super::super::message::{Digest, Message, Record, Seq, View, Vote};
 use super::{Ghost, PerMachine};
+use crate::pbft::promises::{ONE_VOTE, VALIDITY};
 use sim_core::context::Kinds;
 use sim_core::{Authentication, Cause, Effect, Invariant, NodeId, Nodes, Service, Step, Violation};
 
@@ -38,7 +39,7 @@ impl Said {
 }
 
 impl<S: Service> Invariant<Pbft<S>> for OneVote {
-    const PROPERTIES: &'static [&'static str] = &["one-vote"];
+    const PROPERTIES: &'static [&'static str] = &[ONE_VOTE.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::SENDS);
 
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
@@ -59,7 +60,7 @@ impl<S: Service> Invariant<Pbft<S>> for OneVote {
             });
             if let Some(wrong) = wrong {
                 let why = format!("{} {wrong}", step.node);
-                return Err(Violation { property: "one-vote", why });
+                return Err(ONE_VOTE.violation(why));
             }
         }
         Ok(())
@@ -107,7 +108,7 @@ const ANYBODY: NodeId = NodeId(64);
 pub struct Validity;
 
 impl<S: Service> Invariant<Pbft<S>> for Validity {
-    const PROPERTIES: &'static [&'static str] = &["validity"];
+    const PROPERTIES: &'static [&'static str] = &[VALIDITY.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::WRITES);
 
     fn check(&mut self, nodes: &Nodes<Pbft<S>>, step: &Step<'_, Pbft<S>>) -> Result<(), Violation> {
@@ -125,7 +126,7 @@ impl<S: Service> Invariant<Pbft<S>> for Validity {
                     "{} accepted a batch at {} under the digest of another batch, {:?}",
                     step.node, vote.seq, vote.digest
                 );
-                return Err(Violation { property: "validity", why });
+                return Err(VALIDITY.violation(why));
             }
             let asked = |sealed: &&super::super::message::SealedRequest<S>| {
                 let client = sealed.request.id.client;
@@ -136,7 +137,7 @@ impl<S: Service> Invariant<Pbft<S>> for Validity {
                     "{} accepted {invented:?} at {}, which the client had not sent",
                     step.node, vote.seq
                 );
-                return Err(Violation { property: "validity", why });
+                return Err(VALIDITY.violation(why));
             }
         }
         Ok(())
