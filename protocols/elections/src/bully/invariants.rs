@@ -2,6 +2,9 @@
 
 use super::original::Status;
 use super::{Bully, Message, Standing, Timer, Variant};
+use crate::bully::protocol::{
+    BOUNDED_WAIT, BULLIES, ONE_ELECTION_AT_A_TIME, SAME_COORDINATOR, SAME_TASK,
+};
 use checkers::safety::{Elects, HighestLeads, LeadersAgree, NoLowerLeader, TruthfulAnswers};
 use sim_core::context::{Kinds, Target};
 use sim_core::{Cause, Effect, Invariant, Machine, NodeId, Nodes, Span, Step, VecSet, Violation};
@@ -34,7 +37,7 @@ impl Elects for Bully {
 pub struct Bullies;
 
 impl Invariant<Bully> for Bullies {
-    const PROPERTIES: &'static [&'static str] = &["bullies"];
+    const PROPERTIES: &'static [&'static str] = &[BULLIES.name];
 
     fn check(&mut self, _: &Nodes<Bully>, step: &Step<'_, Bully>) -> Result<(), Violation> {
         let Cause::Message { from, message: Message::Election } = step.cause else {
@@ -51,7 +54,7 @@ impl Invariant<Bully> for Bullies {
                     "{} did not answer the election message of the lower node {from}",
                     step.node
                 );
-                Err(Violation { property: "bullies", why })
+                Err(BULLIES.violation(why))
             }
         }
     }
@@ -65,7 +68,7 @@ pub struct OneElectionAtATime {
 }
 
 impl Invariant<Bully> for OneElectionAtATime {
-    const PROPERTIES: &'static [&'static str] = &["one-election-at-a-time"];
+    const PROPERTIES: &'static [&'static str] = &[ONE_ELECTION_AT_A_TIME.name];
 
     fn check(&mut self, nodes: &Nodes<Bully>, step: &Step<'_, Bully>) -> Result<(), Violation> {
         if let Cause::Boot = step.cause {
@@ -88,7 +91,7 @@ impl Invariant<Bully> for OneElectionAtATime {
                      running",
                     step.node
                 );
-                Err(Violation { property: "one-election-at-a-time", why })
+                Err(ONE_ELECTION_AT_A_TIME.violation(why))
             }
             _ => Ok(()),
         }
@@ -104,7 +107,7 @@ pub struct BoundedWait {
 }
 
 impl Invariant<Bully> for BoundedWait {
-    const PROPERTIES: &'static [&'static str] = &["bounded-wait"];
+    const PROPERTIES: &'static [&'static str] = &[BOUNDED_WAIT.name];
 
     fn check(&mut self, nodes: &Nodes<Bully>, step: &Step<'_, Bully>) -> Result<(), Violation> {
         let asked = match nodes.process(step.machine).map(Bully::standing) {
@@ -122,7 +125,7 @@ impl Invariant<Bully> for BoundedWait {
             "{} got an answer from {from}, and now waits for a new leader without a time limit",
             step.node
         );
-        Err(Violation { property: "bounded-wait", why })
+        Err(BOUNDED_WAIT.violation(why))
     }
 }
 
@@ -149,7 +152,7 @@ fn differ<T: PartialEq + Copy>(
 pub struct SameCoordinator;
 
 impl Invariant<Bully> for SameCoordinator {
-    const PROPERTIES: &'static [&'static str] = &["same-coordinator"];
+    const PROPERTIES: &'static [&'static str] = &[SAME_COORDINATOR.name];
 
     fn check(&mut self, nodes: &Nodes<Bully>, step: &Step<'_, Bully>) -> Result<(), Violation> {
         let coordinator = |node: &Bully| {
@@ -161,7 +164,7 @@ impl Invariant<Bully> for SameCoordinator {
         };
         let why =
             format!("{one} has the coordinator {its}, but {other} has {others} at the same time");
-        Err(Violation { property: "same-coordinator", why })
+        Err(SAME_COORDINATOR.violation(why))
     }
 }
 
@@ -170,7 +173,7 @@ impl Invariant<Bully> for SameCoordinator {
 pub struct SameTask;
 
 impl Invariant<Bully> for SameTask {
-    const PROPERTIES: &'static [&'static str] = &["same-task"];
+    const PROPERTIES: &'static [&'static str] = &[SAME_TASK.name];
 
     fn check(&mut self, nodes: &Nodes<Bully>, step: &Step<'_, Bully>) -> Result<(), Violation> {
         let Some(mine) = nodes.process(step.machine) else { return Ok(()) };
@@ -184,6 +187,6 @@ impl Invariant<Bully> for SameTask {
             return Ok(());
         };
         let why = format!("{one} has task {its}, but {other} has task {others} at the same time");
-        Err(Violation { property: "same-task", why })
+        Err(SAME_TASK.violation(why))
     }
 }

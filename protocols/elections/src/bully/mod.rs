@@ -40,15 +40,17 @@ mod textbook;
 
 pub use bugs::{Bug, Bugs};
 pub use config::{Config, Variant};
+#[doc(hidden)]
 pub use message::{Ask, Message};
 
 use checkers::model::election::Election;
 use original::Reorganisation;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Process, Request, Service, VecSet};
+use sim_core::{Context, Fact, NodeId, Process, Reporting, Request, Service, VecSet};
 
 /// The timers of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[doc(hidden)]
 pub enum Timer {
     /// The leader has been silent for too long.
     Silence,
@@ -62,6 +64,7 @@ pub enum Timer {
 
 /// The role of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[doc(hidden)]
 pub enum Standing {
     /// It runs an election and waits for answers.
     Asks,
@@ -94,6 +97,7 @@ impl Process for Bully {
     type Service = Election;
     type Config = Config;
     const KINDS: &'static [&'static str] = Message::KINDS;
+    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT.election_messages(elects);
 
     fn boot(config: &Config, _: &[()], ctx: &mut Context<Self>) -> Self {
         let mut bully = Bully {
@@ -148,17 +152,7 @@ impl Process for Bully {
         message.kind()
     }
 
-    /// All messages except heartbeats, and the original variant's periodic check with its answer.
-    fn elects(message: &Message) -> bool {
-        !matches!(
-            message,
-            Message::Heartbeat { .. }
-                | Message::Ask { what: Ask::AreYouNormal, .. }
-                | Message::Answer { what: Ask::AreYouNormal, .. }
-        )
-    }
-
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         let standing = match self.standing {
             Standing::Asks => "runs an election".to_owned(),
             Standing::Waits => "waits for a leader".to_owned(),
@@ -167,6 +161,16 @@ impl Process for Bully {
         };
         format!("{standing}{}", self.reorganisation)
     }
+}
+
+/// All messages belong to elections, except heartbeats and the original variant's periodic check with its answer.
+fn elects(message: &Message) -> bool {
+    !matches!(
+        message,
+        Message::Heartbeat { .. }
+            | Message::Ask { what: Ask::AreYouNormal, .. }
+            | Message::Answer { what: Ask::AreYouNormal, .. }
+    )
 }
 
 impl Bully {

@@ -1,159 +1,117 @@
 //! Bully as a `Protocol`: its promises, sizes and time limits.
 
 use super::Bully;
-use super::bugs::Bug;
-use super::config::{Config, Variant};
+use super::config::Variant;
 use super::invariants::Invariants;
-use common::ClosedForm;
-use common::Setup;
-use common::plants;
-use common::promise::{Promise, SYNCHRONOUS};
-use common::protocol::Protocol;
-use sim_core::{Nodes, Settings, Span};
-use std::ops::RangeInclusive;
+use checkers::properties;
+use common::promise::SYNCHRONOUS;
+use common::{ClosedForm, Configured, Description, Protocol};
+use sim_core::{Property, Span};
 
-/// Promises of both variants.
-const PROMISES: &[(&str, &str)] = &[
-    ("leaders-agree", "after an election, all live nodes name the same leader"),
-    ("highest-leads", "after an election, the leader is the highest live node"),
-    ("no-lower-leader", "a node never follows a lower node"),
-    (
-        "truthful-answers",
-        "a node names a leader to a client only if that node led in the named epoch",
-    ),
-    (
-        "live-again",
-        "after all faults have healed, the cluster completes new requests within the time limit",
-    ),
-];
+pub(super) use crate::properties::*;
+
+pub(super) const TRUTHFUL_ANSWERS: Property = properties::TRUTHFUL_ANSWERS
+    .means("a node names a leader to a client only if that node led in the named epoch");
+pub(super) const BULLIES: Property =
+    Property::safety("bullies", "a node answers every election message from a lower node");
+pub(super) const ONE_ELECTION_AT_A_TIME: Property = Property::safety(
+    "one-election-at-a-time",
+    "a node that runs an election does not start a second one",
+);
+pub(super) const BOUNDED_WAIT: Property = Property::safety(
+    "bounded-wait",
+    "a node that got an answer waits at most T' (option `coordinator`) for the new leader",
+);
+pub(super) const SAME_COORDINATOR: Property = Property::safety(
+    "same-coordinator",
+    "nodes that work together have the same coordinator at every instant",
+);
+pub(super) const SAME_TASK: Property =
+    Property::safety("same-task", "nodes that work together have the same task at every instant");
 
 /// Further promises of the textbook variant. The original variant has neither ELECTION nor OK messages.
-const TEXTBOOK: &[(&str, &str)] = &[
-    ("bullies", "a node answers every election message from a lower node"),
-    ("one-election-at-a-time", "a node that runs an election does not start a second one"),
-    (
-        "bounded-wait",
-        "a node that got an answer waits at most T' (option `coordinator`) for the new leader",
-    ),
-];
-
+const TEXTBOOK: &[Property] = &[BULLIES, ONE_ELECTION_AT_A_TIME, BOUNDED_WAIT];
 /// Further promises of the original variant.
-const ASSERTIONS: &[(&str, &str)] = &[
-    ("same-coordinator", "nodes that work together have the same coordinator at every instant"),
-    ("same-task", "nodes that work together have the same task at every instant"),
-];
+const ORIGINAL: &[Property] = &[SAME_COORDINATOR, SAME_TASK];
+
+const CLOSED_FORMS: &[ClosedForm] = &[ClosedForm {
+    measure: "messages-per-election",
+    formula: "n² + n - 2",
+    of: |n| (n * n + n).saturating_sub(2),
+    about: "the first election, which every node starts: one ELECTION message and one OK for \
+            each pair of nodes, and two announcements from the highest node to each other \
+            node",
+}];
 
 impl Protocol for Bully {
     type Safety = Invariants;
-
-    #[rustfmt::skip]
-    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
-        ("campaigns", &["bullies", "one-election-at-a-time", "bounded-wait"]),
-        ("leads", &["no-lower-leader", "truthful-answers", "same-coordinator", "same-task"]),
-    ];
-
-    const CLOSED_FORMS: &'static [ClosedForm] = &[ClosedForm {
-        measure: "messages-per-election",
-        formula: "n² + n - 2",
-        of: |n| (n * n + n).saturating_sub(2),
-        about: "the first election, which every node starts: one ELECTION message and one OK for \
-                each pair of nodes, and two announcements from the highest node to each other \
-                node",
-    }];
 
     fn about() -> &'static str {
         "leader election: the highest live node leads (Garcia-Molina, 1982); textbook and original \
          variant"
     }
 
-    fn promises(config: &Config) -> Vec<Promise> {
-        let further = match config.variant {
-            Variant::Textbook => TEXTBOOK,
-            Variant::Original => ASSERTIONS,
-        };
-        Promise::all_under(SYNCHRONOUS, PROMISES.iter().chain(further).copied())
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        let config = options.config;
+        let is_textbook = config.variant == Variant::Textbook;
+        Description::<Self>::new()
+            .promise(SYNCHRONOUS, &[LEADERS_AGREE, HIGHEST_LEADS, NO_LOWER_LEADER])
+            .promise(SYNCHRONOUS, &[TRUTHFUL_ANSWERS, LIVE_AGAIN])
+            .promise_if(is_textbook, SYNCHRONOUS, TEXTBOOK)
+            .promise_if(!is_textbook, SYNCHRONOUS, ORIGINAL)
+            // A message and its answer must fit into `answer`.
+            .max_delay(Span((config.answer.0 / 2).saturating_sub(1)), "answer")
+            .without(&[CATCH_UP])
+            .only_if(is_textbook, TEXTBOOK)
+            .only_if(!is_textbook, ORIGINAL)
+            .only_when(|setup| setup.clients.is_some(), &[TRUTHFUL_ANSWERS])
+            .evidence_from("campaigns", &[BULLIES, ONE_ELECTION_AT_A_TIME, BOUNDED_WAIT])
+            .evidence_from("leads", &[NO_LOWER_LEADER, TRUTHFUL_ANSWERS, SAME_COORDINATOR])
+            .evidence_from("leads", &[SAME_TASK])
+            .closed_forms(CLOSED_FORMS)
+            .nodes(1..=100)
+            .nodes_to_tolerate(|faults| faults.saturating_add(1))
+            .can_make_progress(|nodes| nodes.live().count() > 0)
+            .recovery_time(|_| (config.settling() * 2 + Span::secs(1)).in_tenths())
+            // The checks compare the leaders only after the time for an election and a heartbeat.
+            .time_after_recovery(|_| config.settling() + config.heartbeat + Span::millis(100))
+            .shortest_timer(config.answer.min(config.heartbeat))
+            .validate(validate)
+            .bugs(|config| &mut config.bugs)
     }
+}
 
-    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        match property {
-            "catch-up" => false,
-            "bullies" | "one-election-at-a-time" | "bounded-wait" => {
-                setup.config.variant == Variant::Textbook
-            }
-            "same-coordinator" | "same-task" => setup.config.variant == Variant::Original,
-            "truthful-answers" => setup.clients.is_some(),
-            _ => true,
-        }
-    }
-
-    plants!(Bug);
-
-    fn sizes() -> RangeInclusive<u32> {
-        1..=100
-    }
-
-    /// One live node is enough.
-    fn tolerating(faults: u32) -> u32 {
-        faults.saturating_add(1)
-    }
-
-    fn can_go_on(nodes: &Nodes<Self>) -> bool {
-        nodes.live().count() > 0
-    }
-
-    fn settle(config: &Config, _: &Settings) -> Span {
-        (config.settling() * 2 + Span::secs(1)).in_tenths()
-    }
-
-    /// How long a run continues after all faults have healed: the checks compare the leaders only after the
-    /// time for an election, and by then every node has sent a message.
-    fn afterglow(config: &Config, _: &Settings) -> Span {
-        config.settling() + config.heartbeat + Span::millis(100)
-    }
-
-    fn shortest_timer(config: &Config) -> Span {
-        config.answer.min(config.heartbeat)
-    }
-
-    /// A message and its answer must fit into T.
-    fn delay_bound(config: &Config) -> Option<Span> {
-        Some(Span(config.answer.0 / 2 - 1))
-    }
-    const DELAY_OPTION: &'static str = "answer";
-
-    fn complaint(config: &Config) -> Option<String> {
-        let least = |span: Span| span < Span::millis(1);
-        let delay = Span(config.answer.0 / 2);
-        common::first_complaint(&[
-            (least(config.answer), "answer must be at least 1ms"),
-            (least(config.heartbeat), "heartbeat must be at least 1ms"),
-            (
-                config.coordinator < config.answer + delay,
-                "coordinator must be at least 1.5 times answer: the node that answered first waits \
-                 for answers itself, and then its announcement takes up to half of that time",
-            ),
-            (
-                config.silence < config.heartbeat + delay,
-                "silence must be at least heartbeat plus half of answer, the longest time that a \
-                 message may take; otherwise every leader counts as dead",
-            ),
-        ])
-    }
+fn validate(config: Configured<'_, Bully>) -> Option<String> {
+    let least = |span: Span| span < Span::millis(1);
+    let delay = Span(config.answer.0 / 2);
+    common::first_complaint(&[
+        (least(config.answer), "answer must be at least 1ms"),
+        (least(config.heartbeat), "heartbeat must be at least 1ms"),
+        (
+            config.coordinator < config.answer + delay,
+            "coordinator must be at least 1.5 times answer: the node that answered first waits \
+             for answers itself, and then its announcement takes up to half of that time",
+        ),
+        (
+            config.silence < config.heartbeat + delay,
+            "silence must be at least heartbeat plus half of answer, the longest time that a \
+             message may take; otherwise every leader counts as dead",
+        ),
+    ])
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use common::promise::table;
+    use crate::bully::Config;
+    use common::promise::{Promise, table};
 
     #[test]
     fn the_table_lists_the_promises_of_both_variants() {
         let original = Config { variant: Variant::Original, ..Config::default() };
         let mut promised = Bully::promises(&original);
-        let is_textbooks = |promise: &Promise| {
-            let mut names = TEXTBOOK.iter().map(|(property, _)| *property);
-            names.any(|property| property == promise.property)
-        };
+        let is_textbooks =
+            |promise: &Promise| TEXTBOOK.iter().any(|it| it.name == promise.property);
         promised.extend(Bully::promises(&Config::default()).into_iter().filter(is_textbooks));
         table::assert_says(include_str!("PROMISES.md"), &promised);
     }
@@ -164,8 +122,8 @@ mod tests {
             let config = Config { variant, ..Config::default() };
             Bully::promises(&config).iter().any(|promise| promise.property == property)
         };
-        assert!(ASSERTIONS.iter().all(|(property, _)| !promises(Variant::Textbook, property)));
-        assert!(TEXTBOOK.iter().all(|(property, _)| !promises(Variant::Original, property)));
+        assert!(ORIGINAL.iter().all(|property| !promises(Variant::Textbook, property.name)));
+        assert!(TEXTBOOK.iter().all(|property| !promises(Variant::Original, property.name)));
     }
 
     #[test]

@@ -1,43 +1,44 @@
 //! Planted bugs of ring elections, which test the checkers.
 
+use super::protocol::*;
 use common::planted_bugs;
 
 planted_bugs! {
-    RingInitiatorDeadLoop "ring-initiator-dead-loop" ["bounded-hops"] [Crash]
+    RingInitiatorDeadLoop "ring-initiator-dead-loop" [BOUNDED_HOPS] [Crash]
         "Only the node that started an election can stop its message. If that node is dead, the \
          message circulates forever.",
         "the literal form of Tanenbaum and van Steen, \"when the message gets back to the process that started it\"";
-    RingListDuplicate "ring-list-duplicate" ["list-once"] []
+    RingListDuplicate "ring-list-duplicate" [LIST_ONCE] []
         "A node adds itself to the list without checking whether the list already contains it.",
         "a mistake that puts the node that ends the round on the list twice";
-    RingCoordinatorFromStaleList "ring-coordinator-from-stale-list" ["bounded-wait" "leaders-agree"] [Crash]
+    RingCoordinatorFromStaleList "ring-coordinator-from-stale-list" [BOUNDED_WAIT LEADERS_AGREE] [Crash]
         "A node watches a new leader only after the leader's first message. If the leader dies \
          before it, no node notices.",
         "the highest node on the list may have crashed since, so nodes must watch it from its \
          announcement on";
-    RingDeadSuccessorNotSkipped "ring-dead-successor-not-skipped" ["leaders-agree"] [Crash]
+    RingDeadSuccessorNotSkipped "ring-dead-successor-not-skipped" [LEADERS_AGREE] [Crash]
         "A message goes to the next node on the ring, even if that node is dead.",
         "Tanenbaum and van Steen: \"if the successor is down, the sender skips over\" it";
-    RingLostMessageNotMissed "ring-lost-message-not-missed" ["bounded-wait" "leaders-agree"] [Crash]
+    RingLostMessageNotMissed "ring-lost-message-not-missed" [BOUNDED_WAIT LEADERS_AGREE] [Crash]
         "A node that takes part in an election waits for its end without a time limit.",
         "a node may crash after it has acknowledged the message and before it forwards it";
-    RingRecoverSilently "ring-recover-silently" ["highest-leads" "bounded-wait" "leaders-agree"] [Crash]
+    RingRecoverSilently "ring-recover-silently" [HIGHEST_LEADS BOUNDED_WAIT LEADERS_AGREE] [Crash]
         "A node that restarts waits for a leader's message instead of starting an election.",
         "the same as in Bully: the highest must lead";
-    RingConcurrentNotDiscarded "ring-concurrent-not-discarded" ["later-election-stands"] []
+    RingConcurrentNotDiscarded "ring-concurrent-not-discarded" [LATER_ELECTION_STANDS] []
         "When two elections end at about the same time, a node keeps the result that arrives last.",
         "texts call concurrent elections harmless, but their lists may differ, and then their \
          leaders differ too";
-    CrForwardSmaller "cr-forward-smaller" ["smaller-swallowed"] []
+    CrForwardSmaller "cr-forward-smaller" [SMALLER_SWALLOWED] []
         "A node forwards names that are lower than its own.",
         "Le Lann's ring does this and takes n^2 messages; Chang and Roberts 1979 improve on it";
-    CrElectedNotStopped "cr-elected-not-stopped" ["bounded-hops"] []
+    CrElectedNotStopped "cr-elected-not-stopped" [BOUNDED_HOPS] []
         "The leader forwards its own announcement after it has gone around the ring.",
         "a mistake in restatements of the second round";
-    CrParticipantFlagMissing "cr-participant-flag-missing" ["own-name-once"] []
+    CrParticipantFlagMissing "cr-participant-flag-missing" [OWN_NAME_ONCE] []
         "A node sends its own name again for every lower name that arrives.",
         "without the participant flag, the number of messages grows quickly";
-    CrDeadMax "cr-dead-max" ["bounded-hops"] [Crash]
+    CrDeadMax "cr-dead-max" [BOUNDED_HOPS] [Crash]
         "The name of a dead node circulates forever, because no node removes it.",
         "Chang and Roberts 1979 assume that no node fails during an election";
 }

@@ -1,6 +1,9 @@
 //! Checks that nodes agree on a leader and that no message circulates forever.
 
 use super::{Algorithm, Message, Ring, Says, Standing, Timer, Token};
+use crate::ring::protocol::{
+    BOUNDED_HOPS, BOUNDED_WAIT, LATER_ELECTION_STANDS, LIST_ONCE, OWN_NAME_ONCE, SMALLER_SWALLOWED,
+};
 use checkers::safety::{Elects, HighestLeads, LeadersAgree, NoLowerLeader};
 use sim_core::context::Kinds;
 use sim_core::{
@@ -44,7 +47,7 @@ fn passed<'a>(step: &'a Step<'_, Ring>) -> impl Iterator<Item = &'a Token> {
 pub struct BoundedHops;
 
 impl Invariant<Ring> for BoundedHops {
-    const PROPERTIES: &'static [&'static str] = &["bounded-hops"];
+    const PROPERTIES: &'static [&'static str] = &[BOUNDED_HOPS.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::SENDS);
 
     fn check(&mut self, nodes: &Nodes<Ring>, step: &Step<'_, Ring>) -> Result<(), Violation> {
@@ -53,7 +56,7 @@ impl Invariant<Ring> for BoundedHops {
             Some(token) => {
                 let why =
                     format!("{} forwarded a message after {bound} hops: {token:?}", step.node);
-                Err(Violation { property: "bounded-hops", why })
+                Err(BOUNDED_HOPS.violation(why))
             }
             None => Ok(()),
         }
@@ -65,7 +68,7 @@ impl Invariant<Ring> for BoundedHops {
 pub struct ListOnce;
 
 impl Invariant<Ring> for ListOnce {
-    const PROPERTIES: &'static [&'static str] = &["list-once"];
+    const PROPERTIES: &'static [&'static str] = &[LIST_ONCE.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::SENDS);
 
     fn check(&mut self, nodes: &Nodes<Ring>, step: &Step<'_, Ring>) -> Result<(), Violation> {
@@ -83,7 +86,7 @@ impl Invariant<Ring> for ListOnce {
                     "{} forwarded the list {list:?}, which repeats a node or is not in ring order",
                     step.node
                 );
-                return Err(Violation { property: "list-once", why });
+                return Err(LIST_ONCE.violation(why));
             }
         }
         Ok(())
@@ -95,7 +98,7 @@ impl Invariant<Ring> for ListOnce {
 pub struct SmallerSwallowed;
 
 impl Invariant<Ring> for SmallerSwallowed {
-    const PROPERTIES: &'static [&'static str] = &["smaller-swallowed"];
+    const PROPERTIES: &'static [&'static str] = &[SMALLER_SWALLOWED.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::SENDS);
 
     fn check(&mut self, _: &Nodes<Ring>, step: &Step<'_, Ring>) -> Result<(), Violation> {
@@ -104,7 +107,7 @@ impl Invariant<Ring> for SmallerSwallowed {
             Some(token) => {
                 let why =
                     format!("{} forwarded a name that is lower than its own: {token:?}", step.node);
-                Err(Violation { property: "smaller-swallowed", why })
+                Err(SMALLER_SWALLOWED.violation(why))
             }
             None => Ok(()),
         }
@@ -119,7 +122,7 @@ pub struct OwnNameOnce {
 }
 
 impl Invariant<Ring> for OwnNameOnce {
-    const PROPERTIES: &'static [&'static str] = &["own-name-once"];
+    const PROPERTIES: &'static [&'static str] = &[OWN_NAME_ONCE.name];
 
     fn check(&mut self, nodes: &Nodes<Ring>, step: &Step<'_, Ring>) -> Result<(), Violation> {
         let Some(ring) = nodes.process(step.machine) else { return Ok(()) };
@@ -136,7 +139,7 @@ impl Invariant<Ring> for OwnNameOnce {
         let is_own = |token: &Token| token.says == Says::Name(step.node);
         if took_part && matches!(step.cause, Cause::Message { .. }) && passed(step).any(is_own) {
             let why = format!("{} sent its own name a second time in the same election", step.node);
-            return Err(Violation { property: "own-name-once", why });
+            return Err(OWN_NAME_ONCE.violation(why));
         }
         Ok(())
     }
@@ -150,7 +153,7 @@ pub struct LaterElectionStands {
 }
 
 impl Invariant<Ring> for LaterElectionStands {
-    const PROPERTIES: &'static [&'static str] = &["later-election-stands"];
+    const PROPERTIES: &'static [&'static str] = &[LATER_ELECTION_STANDS.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     fn check(&mut self, _: &Nodes<Ring>, step: &Step<'_, Ring>) -> Result<(), Violation> {
@@ -166,7 +169,7 @@ impl Invariant<Ring> for LaterElectionStands {
                      {epoch}",
                     step.node
                 );
-                return Err(Violation { property: "later-election-stands", why });
+                return Err(LATER_ELECTION_STANDS.violation(why));
             }
             *newest = epoch;
         }
@@ -180,7 +183,7 @@ impl Invariant<Ring> for LaterElectionStands {
 pub struct BoundedWait;
 
 impl Invariant<Ring> for BoundedWait {
-    const PROPERTIES: &'static [&'static str] = &["bounded-wait"];
+    const PROPERTIES: &'static [&'static str] = &[BOUNDED_WAIT.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     fn check(&mut self, _: &Nodes<Ring>, step: &Step<'_, Ring>) -> Result<(), Violation> {
@@ -194,10 +197,8 @@ impl Invariant<Ring> for BoundedWait {
             return Ok(());
         };
         let limits = |effect: &Effect<Ring>| matches!(effect, Effect::SetTimer { timer, .. } if *timer == limit);
-        if step.effects.iter().any(limits) {
-            return Ok(());
-        }
-        let why = format!("{} waits for {what} without a time limit", step.node);
-        Err(Violation { property: "bounded-wait", why })
+        BOUNDED_WAIT.require(step.effects.iter().any(limits), || {
+            format!("{} waits for {what} without a time limit", step.node)
+        })
     }
 }

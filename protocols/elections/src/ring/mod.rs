@@ -35,23 +35,28 @@
 mod bugs;
 mod config;
 mod invariants;
+#[doc(hidden)]
 pub mod list;
 mod message;
+#[doc(hidden)]
 pub mod names;
+#[doc(hidden)]
 pub mod passing;
 mod protocol;
 
 pub use bugs::{Bug, Bugs};
 pub use config::{Algorithm, Config};
+#[doc(hidden)]
 pub use message::{Message, Says, Token};
 
 use checkers::model::election::Election;
 use passing::Outbox;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Process, Request, Service, VecMap, VecSet};
+use sim_core::{Context, Fact, NodeId, Process, Reporting, Request, Service, VecMap, VecSet};
 
 /// The timers of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[doc(hidden)]
 pub enum Timer {
     /// The leader has been silent for too long.
     Silence,
@@ -65,6 +70,7 @@ pub enum Timer {
 
 /// The role of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+#[doc(hidden)]
 pub enum Standing {
     /// It knows no leader.
     Alone,
@@ -102,6 +108,9 @@ impl Process for Ring {
     type Service = Election;
     type Config = Config;
     const KINDS: &'static [&'static str] = Message::KINDS;
+    /// The papers count only the messages that go around the ring. Acknowledgements belong to the links.
+    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
+        .election_messages(|message| matches!(message, Message::Pass { .. }));
 
     fn boot(config: &Config, _: &[()], ctx: &mut Context<Self>) -> Self {
         let mut ring = Ring {
@@ -159,16 +168,11 @@ impl Process for Ring {
         message.kind()
     }
 
-    /// Only the messages that the papers count. Acknowledgements belong to the links.
-    fn elects(message: &Message) -> bool {
-        matches!(message, Message::Pass { .. })
-    }
-
     fn size(message: &Message) -> u32 {
         message.size()
     }
 
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         match self.standing {
             Standing::Alone => "knows no leader".to_owned(),
             Standing::TakesPart => "takes part in an election".to_owned(),

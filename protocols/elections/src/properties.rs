@@ -1,0 +1,16 @@
+//! The properties that both elections promise in the same words.
+
+use checkers::properties;
+use sim_core::Property;
+
+pub(crate) use checkers::properties::CATCH_UP;
+
+pub(crate) const LEADERS_AGREE: Property =
+    properties::LEADERS_AGREE.means("after an election, all live nodes name the same leader");
+pub(crate) const HIGHEST_LEADS: Property =
+    properties::HIGHEST_LEADS.means("after an election, the leader is the highest live node");
+pub(crate) const NO_LOWER_LEADER: Property =
+    properties::NO_LOWER_LEADER.means("a node never follows a lower node");
+pub(crate) const LIVE_AGAIN: Property = properties::LIVE_AGAIN.means(
+    "after all faults have healed, the cluster completes new requests within the time limit",
+);
