@@ -1,78 +1,79 @@
 //! Planted bugs of sagas, which test the checkers.
 
 use super::config::{Config, Locks, Style};
+use super::promises::*;
 use common::planted_bugs;
 use sim_core::{Chance, Span};
 
 planted_bugs! {
-    DualWrite "dual-write" ["outbox-drains"] [Crash]
+    DualWrite "dual-write" [OUTBOX_DRAINS] [Crash]
         "A service sends an event after its transaction instead of storing it within the \
          transaction. A crash in between loses the event.",
         "the reason for the transactional outbox (Richardson, section 3.3.7); SuuCat #9";
-    SendBeforeCommit "send-before-commit" ["message-iff-state"] []
+    SendBeforeCommit "send-before-commit" [MESSAGE_IFF_STATE] []
         "A service sends an event before its transaction is on disk.",
         "the reason for the transactional outbox, in the opposite order";
-    IdemRecordSeparateTxn "idem-record-separate-txn" ["steps-once"] [Crash]
+    IdemRecordSeparateTxn "idem-record-separate-txn" [STEPS_ONCE] [Crash]
         "A service records that a step is done in a second transaction. A crash in between makes \
          the step run twice.",
         "in practice, consumers that store processed messages outside the business transaction";
-    IdemKeyPerAttempt "idem-key-per-attempt" ["steps-once"] [Loss]
+    IdemKeyPerAttempt "idem-key-per-attempt" [STEPS_ONCE] [Loss]
         "Every attempt of a step has a new idempotency key.",
         "in practice, retries that generate a new request id";
-    EmptyCompensationRuns "empty-compensation-runs" ["undo-what-was-done"] [Cut]
+    EmptyCompensationRuns "empty-compensation-runs" [UNDO_WHAT_WAS_DONE] [Cut]
         "A compensation runs although its step was never done.",
         "Seata TCC: the empty rollback, fixed by the fence table in 1.5.1";
-    DanglingTry "dangling-try" ["undo-what-was-done"] [Delay]
+    DanglingTry "dangling-try" [UNDO_WHAT_WAS_DONE] [Delay]
         "A step that arrives after its own compensation is still executed.",
         "Seata TCC: suspension, fixed by the fence table in 1.5.1";
-    CompensateForwardOrder "compensate-forward-order" ["reverse-order"] []
+    CompensateForwardOrder "compensate-forward-order" [REVERSE_ORDER] []
         "Steps are undone in the order in which they were done, not in reverse.",
         "violates Garcia-Molina and Salem 1987, section 2: compensations run from Cj to C1";
-    CompensateIncludesFailedStep "compensate-includes-failed-step" ["undo-what-was-done"] []
+    CompensateIncludesFailedStep "compensate-includes-failed-step" [UNDO_WHAT_WAS_DONE] []
         "The step that was refused is also undone.",
         "an off-by-one error, in practice";
     TimeoutIsFailureNoFence "timeout-is-failure-no-fence"
-        ["saga-atomicity" "reverse-order" "conservation"] [Cut]
+        [SAGA_ATOMICITY REVERSE_ORDER CONSERVATION] [Cut]
         "A step without an answer in time counts as failed, but nothing prevents it from running \
          later.",
         "the same kind of fault as Seata's suspension";
-    OrchestratorForgetsInflight "orchestrator-forgets-inflight" ["steps-once"] [Crash]
+    OrchestratorForgetsInflight "orchestrator-forgets-inflight" [STEPS_ONCE] [Crash]
         "After a restart, an orchestrator repeats the current step with a new idempotency key.",
         "in practice, workflows that restart after the last completed step";
-    RetryAfterPivotAborts "retry-after-pivot-aborts" ["no-return-past-pivot"] []
+    RetryAfterPivotAborts "retry-after-pivot-aborts" [NO_RETURN_PAST_PIVOT] []
         "A saga is undone because a step after the pivot cannot run at the moment.",
         "violates Richardson, section 4.3.2: retriable steps";
-    CompensationFailureIgnored "compensation-failure-ignored" ["saga-atomicity" "reverse-order"] []
+    CompensationFailureIgnored "compensation-failure-ignored" [SAGA_ATOMICITY REVERSE_ORDER] []
         "A compensation that cannot run at the moment counts as done.",
         "in practice, handlers that log the error and continue";
-    TerminalRedeliveryReruns "terminal-redelivery-reruns" ["steps-once"] [Duplicate]
+    TerminalRedeliveryReruns "terminal-redelivery-reruns" [STEPS_ONCE] [Duplicate]
         "A service forgets a step when its event is acknowledged. It runs the step again when the \
          request arrives again.",
         "booking #23, blocker 4: an event is handled although the saga is complete";
-    OutboxGapSkip "outbox-gap-skip" ["outbox-drains"] [Loss]
+    OutboxGapSkip "outbox-gap-skip" [OUTBOX_DRAINS] [Loss]
         "A service remembers only the highest event number that it has sent, and skips lower \
          numbers that it has not sent.",
         "postgresql-event-sourcing #2; Eventuous #222";
-    OutboxParallelRelay "outbox-parallel-relay" ["order-per-key"] []
+    OutboxParallelRelay "outbox-parallel-relay" [ORDER_PER_KEY] []
         "A service sends the next event about an item before the previous one is acknowledged.",
         "in practice, two relays for one outbox; postgresql-event-sourcing #16";
-    OffsetCommitBeforeProcessing "offset-commit-before-processing" ["message-iff-state"] []
+    OffsetCommitBeforeProcessing "offset-commit-before-processing" [MESSAGE_IFF_STATE] []
         "A service acknowledges an event before it has handled it.",
         "booking #23: the consumer's automatic commit";
-    ChoreoMissedEventNoTimeout "choreo-missed-event-no-timeout" ["sagas-end"] [Crash]
+    ChoreoMissedEventNoTimeout "choreo-missed-event-no-timeout" [SAGAS_END] [Crash]
         "After an event was given up, no service asks about the state of its saga.",
         "in practice, choreographies without a watchdog";
-    SemanticLockNotReleased "semantic-lock-not-released" ["locks-released"] []
+    SemanticLockNotReleased "semantic-lock-not-released" [LOCKS_RELEASED] []
         "A compensation does not release the semantic lock of its step.",
         "violates Richardson, section 4.3.3";
-    MarkForgottenAtBoot "mark-forgotten-at-boot" ["marks-exclude"] [Crash]
+    MarkForgottenAtBoot "mark-forgotten-at-boot" [MARKS_EXCLUDE] [Crash]
         "After a restart, a service has forgotten its semantic locks.",
         "in practice, locks that are only in memory; compare locks-not-rebuilt of two-phase commit";
-    StaleReadCheck "stale-read-check" ["never-negative" "conservation"] []
+    StaleReadCheck "stale-read-check" [NEVER_NEGATIVE CONSERVATION] []
         "A service checks a step against data that it read several transactions earlier.",
         "omits the countermeasures reread value and version file (Frank and Zahle, 1998)";
     StandbyNotFenced "standby-not-fenced"
-        ["no-return-past-pivot" "saga-atomicity" "truthful-outcomes" "reverse-order" "undo-what-was-done"] [Pause]
+        [NO_RETURN_PAST_PIVOT SAGA_ATOMICITY TRUTHFUL_OUTCOMES REVERSE_ORDER UNDO_WHAT_WAS_DONE] [Pause]
         "The log accepts entries from an orchestrator that was replaced.",
         "leader election without fencing tokens (Kleppmann, \"How to do distributed locking\", 2016)";
 }

@@ -43,20 +43,27 @@ mod message;
 mod orchestrator;
 mod orders;
 mod outbox;
+mod promises;
 mod protocol;
 mod questions;
 mod record;
 mod show;
+#[doc(hidden)]
 pub mod steps;
 mod transfer;
 
 pub use bugs::{Bug, Bugs};
 pub use config::{Config, Locks, Style};
+#[doc(hidden)]
 pub use host::Row;
+#[doc(hidden)]
 pub use layout::Layout;
+#[doc(hidden)]
 pub use message::{Event, Message, Order, SagaId, Verdict};
 #[doc(hidden)]
+#[doc(hidden)]
 pub use record::SagaEnding as Outcome;
+#[doc(hidden)]
 pub use record::{Act, Cause, Entry, Lacks, Local, Record, SagaEnding, What};
 pub use steps::{Kind, Sagas, Step, Steps, Why};
 
@@ -71,6 +78,7 @@ use sim_core::{Context, Fact, NodeId, Process, Request, RequestId, VecMap, VecSe
 
 /// The timers of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[doc(hidden)]
 pub enum Timer {
     /// The orchestrator checks for missing answers.
     Resend,
@@ -206,7 +214,7 @@ impl<S: Sagas> Process for Saga<S> {
         message.kind()
     }
 
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         self.show()
     }
 

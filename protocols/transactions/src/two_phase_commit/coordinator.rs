@@ -379,7 +379,7 @@ impl Coordinator {
         self.open.keys().copied()
     }
 
-    pub(super) fn glance(&self) -> String {
+    pub(super) fn state_summary(&self) -> String {
         let open = self.open.iter().map(|(tx, open)| {
             let phase = match open.phase {
                 Phase::Working => "working".to_owned(),

@@ -45,11 +45,16 @@
 
 mod bugs;
 pub mod config;
+#[doc(hidden)]
 pub mod coordinator;
 mod decision;
+#[doc(hidden)]
 pub mod invariants;
+#[doc(hidden)]
 pub mod locks;
+#[doc(hidden)]
 pub mod message;
+#[doc(hidden)]
 pub mod participant;
 mod promises;
 mod protocol;
@@ -59,8 +64,11 @@ mod termination;
 
 pub use bugs::{Bug, Bugs};
 pub use config::{Config, Deadlock, Variant};
+#[doc(hidden)]
 pub use coordinator::Coordinator;
+#[doc(hidden)]
 pub use message::{Message, Record, Tx, Vote};
+#[doc(hidden)]
 pub use participant::Participant;
 
 use checkers::model::bank::Bank;
@@ -69,6 +77,7 @@ use sim_core::{Context, NodeId, Process, Request, Span, Time};
 use std::sync::Arc;
 
 /// The coordinator's node.
+#[doc(hidden)]
 pub const COORDINATOR: NodeId = NodeId(0);
 
 /// A node.
@@ -84,6 +93,7 @@ type Ctx = Context<TwoPhaseCommit>;
 
 /// The timers of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[doc(hidden)]
 pub enum Timer {
     /// Coordinator: an answer is missing.
     Retry,
@@ -180,10 +190,10 @@ impl Process for TwoPhaseCommit {
         message.size()
     }
 
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         match self {
-            TwoPhaseCommit::Coordinator(node) => node.glance(),
-            TwoPhaseCommit::Participant(node) => node.glance(),
+            TwoPhaseCommit::Coordinator(node) => node.state_summary(),
+            TwoPhaseCommit::Participant(node) => node.state_summary(),
         }
     }
 }

@@ -241,7 +241,7 @@ impl Participant {
         }
     }
 
-    /// Aborts its part of the transaction and tells the coordinator.
+    /// Aborts its part of the transaction and informs the coordinator.
     fn fail(&mut self, tx: Tx, ctx: &mut Ctx) {
         self.refuse(tx, ctx);
         ctx.send(COORDINATOR, Message::Failed { tx });
@@ -417,7 +417,7 @@ impl Participant {
         self.branches.is_empty()
     }
 
-    pub(super) fn glance(&self) -> String {
+    pub(super) fn state_summary(&self) -> String {
         let branches = self.branches.iter().map(|(tx, branch)| match &branch.stage {
             Stage::Waiting => format!("{tx:?} waits for locks"),
             Stage::Worked { writes, .. } => format!("{tx:?} has done {}", show::writes(writes)),

@@ -4,90 +4,83 @@ use super::TwoPhaseCommit;
 use super::bugs::Bug;
 use super::config::Config;
 use super::invariants::Invariants;
-use super::promises;
+use super::promises::*;
 use checkers::model::bank::BankOp;
-use common::Setup;
-use common::plants;
-use common::promise::Promise;
-use common::protocol::Protocol;
+use checkers::properties::CATCH_UP;
+use common::promise::CRASH_RECOVERY;
+use common::{Configured, Description, Protocol};
 use sim_core::fault::{Role, Target};
-use sim_core::{Nodes, Settings, Span};
-use std::ops::RangeInclusive;
+use sim_core::{Settings, Span};
 
 impl Protocol for TwoPhaseCommit {
     type Safety = Invariants;
-
-    #[rustfmt::skip]
-    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
-        ("begins", &["all-end", "write-ahead", "runs-once", "audits-add-up"]),
-        ("votes", &["commit-needs-every-yes", "yes-of-all-commits", "in-doubt-locks", "never-alone"]),
-        ("concludes", &["outcome-stands", "forgotten-when-all-know", "presumption"]),
-        ("concludes", &["told-the-truth", "conserves-money"]),
-    ];
 
     fn about() -> &'static str {
         "atomic commit at all sites or at none; blocks while the coordinator is down (Gray, 1978)"
     }
 
-    fn promises(_: &Config) -> Vec<Promise> {
-        promises::promises()
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        let config = options.config;
+        let isolation = [OUTCOMES_AGREE, IN_DOUBT_LOCKS, COMMIT_NEEDS_EVERY_YES, RUNS_ONCE];
+        Description::<Self>::new()
+            .promise(CRASH_RECOVERY, &[OUTCOMES_AGREE, OUTCOME_STANDS, COMMIT_NEEDS_EVERY_YES])
+            .promise(CRASH_RECOVERY, &[YES_OF_ALL_COMMITS, IN_DOUBT_LOCKS, WRITE_AHEAD])
+            .promise(CRASH_RECOVERY, &[FORGOTTEN_WHEN_ALL_KNOW, PRESUMPTION, TOLD_THE_TRUTH])
+            .promise(CRASH_RECOVERY, &[RUNS_ONCE, NEVER_ALONE, AUDITS_ADD_UP, CONSERVES_MONEY])
+            .promise(CRASH_RECOVERY, &[SERIALIZABLE, LIVE_AGAIN, ALL_END])
+            .without(&[CATCH_UP])
+            .only_when(|run| run.calls(|op| matches!(op, BankOp::Audit { .. })), &[AUDITS_ADD_UP])
+            .only_when(|run| run.calls(|op| matches!(op, BankOp::Lists(_))), &[SERIALIZABLE])
+            .evidence_from("begins", &[ALL_END, WRITE_AHEAD, RUNS_ONCE, AUDITS_ADD_UP])
+            .evidence_from("votes", &[COMMIT_NEEDS_EVERY_YES, YES_OF_ALL_COMMITS, IN_DOUBT_LOCKS])
+            .evidence_from("votes", &[NEVER_ALONE])
+            .evidence_from("concludes", &[OUTCOME_STANDS, FORGOTTEN_WHEN_ALL_KNOW, PRESUMPTION])
+            .evidence_from("concludes", &[TOLD_THE_TRUTH, CONSERVES_MONEY])
+            .implied_by(OUTCOMES_AGREE, &[OUTCOME_STANDS, PRESUMPTION, WRITE_AHEAD])
+            .implied_by(SERIALIZABLE, &isolation)
+            .implied_by(AUDITS_ADD_UP, &isolation)
+            .implied_by(CONSERVES_MONEY, &isolation)
+            // One coordinator and at least one participant.
+            .nodes(2..=64)
+            .roles(&[
+                ("coordinator", Target::The(Role::Leader)),
+                ("a-participant", Target::A(Role::Follower)),
+                ("participants", Target::Every(Role::Follower)),
+                ("a-follower", Target::A(Role::Follower)),
+                ("followers", Target::Every(Role::Follower)),
+            ])
+            // Each participant holds data that no other node has. So no number of nodes tolerates a lost disk, and a
+            // transaction may need every node.
+            .nodes_to_tolerate(|_| u32::MAX)
+            .can_make_progress(|nodes| nodes.live().count() == nodes.len())
+            .recovery_time(|settings| recovery_time(config, settings))
+            .shortest_timer(config.retry.min(config.inquire).min(config.lock_wait))
+            .validate(|options| options.complaint())
+            .bugs(|config| &mut config.bugs)
+            .unmask(Bug::config)
     }
+}
 
-    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        match property {
-            "catch-up" => false,
-            "audits-add-up" => setup.calls(|op| matches!(op, BankOp::Audit { .. })),
-            "serializable" => setup.calls(|op| matches!(op, BankOp::Lists(_))),
-            _ => true,
-        }
-    }
+/// Participants in doubt ask and get an answer, and those not in doubt abort after a time limit. Then
+/// transactions that waited for locks continue or abort as well. With realistic loss rates, twenty rounds
+/// in a row never fail.
+fn recovery_time(config: &Config, settings: &Settings) -> Span {
+    let delay = settings.network.longest_delay();
+    let disk = settings.costs.sync.to * 4;
+    let round = config.retry.max(config.inquire) + delay * 3 + disk;
+    round * 20 + config.give_up * 2 + config.idle + config.lock_wait + Span::secs(2)
+}
 
-    plants!(Bug, unmasked);
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use common::promise::table;
 
-    fn implied_by(property: &str) -> &'static [&'static str] {
-        promises::implied_by(property)
-    }
-
-    fn roles() -> Vec<(&'static str, Target)> {
-        vec![
-            ("coordinator", Target::The(Role::Leader)),
-            ("a-participant", Target::A(Role::Follower)),
-            ("participants", Target::Every(Role::Follower)),
-            ("a-follower", Target::A(Role::Follower)),
-            ("followers", Target::Every(Role::Follower)),
-        ]
-    }
-
-    /// One coordinator and at least one participant.
-    fn sizes() -> RangeInclusive<u32> {
-        2..=64
-    }
-
-    /// Each participant holds data that no other node has, so no number of nodes tolerates a lost disk.
-    fn tolerating(_: u32) -> u32 {
-        u32::MAX
-    }
-
-    /// A transaction needs the coordinator and the participants that hold its accounts.
-    fn can_go_on(nodes: &Nodes<Self>) -> bool {
-        nodes.live().count() == nodes.len()
-    }
-
-    /// Participants in doubt ask and get an answer, and those not in doubt abort after a time limit. Then
-    /// transactions that waited for locks continue or abort as well. With realistic loss rates, twenty rounds
-    /// in a row never fail.
-    fn settle(config: &Config, settings: &Settings) -> Span {
-        let delay = settings.network.longest_delay();
-        let disk = settings.costs.sync.to * 4;
-        let round = config.retry.max(config.inquire) + delay * 3 + disk;
-        round * 20 + config.give_up * 2 + config.idle + config.lock_wait + Span::secs(2)
-    }
-
-    fn shortest_timer(config: &Config) -> Span {
-        config.retry.min(config.inquire).min(config.lock_wait)
-    }
-
-    fn complaint(config: &Config) -> Option<String> {
-        config.complaint()
+    #[test]
+    fn the_table_lists_the_promises_of_the_code() {
+        table::assert_says(
+            include_str!("PROMISES.md"),
+            &TwoPhaseCommit::promises(&Config::default()),
+        );
     }
 }

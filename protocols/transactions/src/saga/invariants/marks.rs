@@ -1,6 +1,7 @@
 //! S9, with semantic locks: only the saga that holds a semantic lock changes the locked data.
 
 use super::history::SagaHistories;
+use crate::saga::promises::MARKS_EXCLUDE;
 use crate::saga::{Locks, Saga, Sagas};
 use sim_core::fact::Number;
 use sim_core::{Fact, Invariant, Nodes, Step, VecMap, Violation};
@@ -47,7 +48,7 @@ impl<S: Sagas> MarksExclude<S> {
 }
 
 impl<S: Sagas> Invariant<Saga<S>> for MarksExclude<S> {
-    const PROPERTIES: &'static [&'static str] = &["marks-exclude"];
+    const PROPERTIES: &'static [&'static str] = &[MARKS_EXCLUDE.name];
 
     fn check(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
         let Some(process) = nodes.process(step.machine) else { return Ok(()) };
@@ -69,7 +70,7 @@ impl<S: Sagas> Invariant<Saga<S>> for MarksExclude<S> {
                     "{node} did step {number} of saga {saga}, which changes data that saga {other} \
                      has locked"
                 );
-                result = Err(Violation { property: "marks-exclude", why });
+                result = Err(MARKS_EXCLUDE.violation(why));
             }
         }
         result

@@ -2,6 +2,7 @@
 //! direction, every event of a committed transaction is acknowledged or becomes a dead letter.
 
 use super::history::{SagaHistories, SagaHistory};
+use crate::saga::promises::MESSAGE_IFF_STATE;
 use crate::saga::{Event, Message, Saga, Sagas, Style, Verdict, What, number};
 use sim_core::context::Target;
 use sim_core::{
@@ -104,7 +105,7 @@ fn is_handled<S: Sagas>(event: &Event<S>, history: &SagaHistory) -> bool {
 }
 
 impl<S: Sagas> Invariant<Saga<S>> for MessageIffState<S> {
-    const PROPERTIES: &'static [&'static str] = &["message-iff-state"];
+    const PROPERTIES: &'static [&'static str] = &[MESSAGE_IFF_STATE.name];
 
     fn check(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
         self.histories.hear(step);
@@ -127,7 +128,7 @@ impl<S: Sagas> Invariant<Saga<S>> for MessageIffState<S> {
                         "{node} sent {to} the message \"{message:?}\", but the transaction that it \
                          reports is not on disk"
                     );
-                    result = Err(Violation { property: "message-iff-state", why });
+                    result = Err(MESSAGE_IFF_STATE.violation(why));
                 }
                 _ => {}
             }

@@ -12,6 +12,7 @@ mod rules;
 mod truthful;
 
 use super::{Saga, Sagas};
+use crate::saga::promises::{LOCKS_RELEASED, OUTBOX_DRAINS, SAGAS_END};
 use marks::MarksExclude;
 use messages::MessageIffState;
 use per_key::OrderPerKey;
@@ -36,9 +37,6 @@ pub type Invariants<S> = (
     <S as Sagas>::Views,
 );
 
-/// The properties that require something to end.
-pub const ENDINGS: &[&str] = &["sagas-end", "outbox-drains", "locks-released"];
-
 /// Everything that started before this time and should have ended: sagas (L1), events without acknowledgement
 /// (L2), and semantic locks of sagas that have ended (L4).
 pub fn unfinished<S: Sagas>(
@@ -61,6 +59,6 @@ pub fn unfinished<S: Sagas>(
             nodes.identity(machine)
         ))
     });
-    let found = [("sagas-end", saga), ("outbox-drains", event), ("locks-released", mark)];
-    found.into_iter().filter_map(|(property, what)| Some((property, what?))).collect()
+    let found = [(SAGAS_END, saga), (OUTBOX_DRAINS, event), (LOCKS_RELEASED, mark)];
+    found.into_iter().filter_map(|(property, what)| Some((property.name, what?))).collect()
 }

@@ -1,6 +1,7 @@
 //! S7: each service handles events about the same item in the order in which they occurred. Dead letters that
 //! are sent again later are exempt.
 
+use crate::saga::promises::ORDER_PER_KEY;
 use crate::saga::{Event, Message, Saga, Sagas};
 use sim_core::context::Target;
 use sim_core::{Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, VecMap, Violation};
@@ -52,7 +53,7 @@ impl<S: Sagas> OrderPerKey<S> {
 }
 
 impl<S: Sagas> Invariant<Saga<S>> for OrderPerKey<S> {
-    const PROPERTIES: &'static [&'static str] = &["order-per-key"];
+    const PROPERTIES: &'static [&'static str] = &[ORDER_PER_KEY.name];
 
     fn check(&mut self, _: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
         if let Cause::Message { from, message: Message::Event(event) } = &step.cause {
@@ -70,6 +71,6 @@ impl<S: Sagas> Invariant<Saga<S>> for OrderPerKey<S> {
                 _ => {}
             }
         }
-        result.map_err(|why| Violation { property: "order-per-key", why })
+        result.map_err(|why| ORDER_PER_KEY.violation(why))
     }
 }

@@ -2,6 +2,7 @@
 //! negative.
 
 use super::history::SagaHistories;
+use crate::saga::promises::{CONSERVATION, NEVER_NEGATIVE};
 use crate::saga::{Saga, Sagas};
 use sim_core::context::Kinds;
 use sim_core::{Fact, Invariant, NodeId, Nodes, Step, VecMap, Violation};
@@ -37,7 +38,7 @@ impl<S: Sagas> Conservation<S> {
 }
 
 impl<S: Sagas> Invariant<Saga<S>> for Conservation<S> {
-    const PROPERTIES: &'static [&'static str] = &["conservation"];
+    const PROPERTIES: &'static [&'static str] = &[CONSERVATION.name];
 
     fn check(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
         self.histories.hear(step);
@@ -60,7 +61,7 @@ impl<S: Sagas> Invariant<Saga<S>> for Conservation<S> {
         match (!services.is_empty()).then(|| S::imbalance(&services)).flatten() {
             Some(why) => {
                 let why = format!("no saga is open, but the amounts do not add up: {why}");
-                Err(Violation { property: "conservation", why })
+                Err(CONSERVATION.violation(why))
             }
             None => Ok(()),
         }
@@ -72,7 +73,7 @@ impl<S: Sagas> Invariant<Saga<S>> for Conservation<S> {
 pub struct NeverNegative;
 
 impl<S: Sagas> Invariant<Saga<S>> for NeverNegative {
-    const PROPERTIES: &'static [&'static str] = &["never-negative"];
+    const PROPERTIES: &'static [&'static str] = &[NEVER_NEGATIVE.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::WRITES);
 
     fn check(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
@@ -80,7 +81,7 @@ impl<S: Sagas> Invariant<Saga<S>> for NeverNegative {
         match shortage {
             Some(what) => {
                 let why = format!("{} has a negative amount: {what}", step.node);
-                Err(Violation { property: "never-negative", why })
+                Err(NEVER_NEGATIVE.violation(why))
             }
             None => Ok(()),
         }

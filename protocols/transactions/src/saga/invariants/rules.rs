@@ -1,15 +1,18 @@
 //! The rules for a single saga, checked against its history.
 
 use super::history::{SagaHistories, SagaHistory};
+use crate::saga::promises::{
+    NO_RETURN_PAST_PIVOT, REVERSE_ORDER, SAGA_ATOMICITY, STEPS_ONCE, UNDO_WHAT_WAS_DONE,
+};
 use crate::saga::{Saga, Sagas};
 use sim_core::context::Kinds;
-use sim_core::{Fact, Invariant, NodeId, Nodes, Step, Violation};
+use sim_core::{Fact, Invariant, NodeId, Nodes, Property, Step, Violation};
 use std::marker::PhantomData;
 
 /// A property of a single saga.
 pub trait Rule: Default + 'static {
-    /// The name of the property. It never changes.
-    const NAME: &'static str;
+    /// The property that the rule checks.
+    const PROPERTY: Property;
 
     /// Whether a new fact is allowed after the saga's history so far.
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String>;
@@ -30,7 +33,7 @@ impl<S: Sagas, R> Default for Judged<S, R> {
 }
 
 impl<S: Sagas, R: Rule> Invariant<Saga<S>> for Judged<S, R> {
-    const PROPERTIES: &'static [&'static str] = &[R::NAME];
+    const PROPERTIES: &'static [&'static str] = &[R::PROPERTY.name];
     const CONCERNS: Option<Kinds> = None;
 
     fn check(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
@@ -41,7 +44,7 @@ impl<S: Sagas, R: Rule> Invariant<Saga<S>> for Judged<S, R> {
                 self.courses.see(nodes, step, fact, |history| R::judge(history, step.node, fact));
             result = result.and(judged.map(|_| ()));
         }
-        result.map_err(|why| Violation { property: R::NAME, why })
+        result.map_err(|why| R::PROPERTY.violation(why))
     }
 }
 
@@ -51,7 +54,7 @@ impl<S: Sagas, R: Rule> Invariant<Saga<S>> for Judged<S, R> {
 pub struct Atomicity;
 
 impl Rule for Atomicity {
-    const NAME: &'static str = "saga-atomicity";
+    const PROPERTY: Property = SAGA_ATOMICITY;
 
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
         let name = history.name();
@@ -88,7 +91,7 @@ impl Rule for Atomicity {
 pub struct StepsOnce;
 
 impl Rule for StepsOnce {
-    const NAME: &'static str = "steps-once";
+    const PROPERTY: Property = STEPS_ONCE;
 
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
         let name = history.name();
@@ -109,7 +112,7 @@ impl Rule for StepsOnce {
 pub struct UndoWhatWasDone;
 
 impl Rule for UndoWhatWasDone {
-    const NAME: &'static str = "undo-what-was-done";
+    const PROPERTY: Property = UNDO_WHAT_WAS_DONE;
 
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
         let name = history.name();
@@ -133,7 +136,7 @@ impl Rule for UndoWhatWasDone {
 pub struct ReverseOrder;
 
 impl Rule for ReverseOrder {
-    const NAME: &'static str = "reverse-order";
+    const PROPERTY: Property = REVERSE_ORDER;
 
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
         let name = history.name();
@@ -172,7 +175,7 @@ impl Rule for ReverseOrder {
 pub struct NoReturn;
 
 impl Rule for NoReturn {
-    const NAME: &'static str = "no-return-past-pivot";
+    const PROPERTY: Property = NO_RETURN_PAST_PIVOT;
 
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String> {
         let (name, point) = (history.name(), history.point);

@@ -1,6 +1,7 @@
 //! S8: the outcome that a client receives is final and correct.
 
 use super::history::{SagaHistories, SagaHistory};
+use crate::saga::promises::TRUTHFUL_OUTCOMES;
 use crate::saga::{Saga, Sagas, number};
 use sim_core::{Answer, Claim, Effect, Fact, Invariant, Nodes, Step, Violation};
 use std::collections::BTreeMap;
@@ -69,7 +70,7 @@ impl<S: Sagas> TruthfulOutcomes<S> {
 }
 
 impl<S: Sagas> Invariant<Saga<S>> for TruthfulOutcomes<S> {
-    const PROPERTIES: &'static [&'static str] = &["truthful-outcomes"];
+    const PROPERTIES: &'static [&'static str] = &[TRUTHFUL_OUTCOMES.name];
 
     fn check(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
         self.histories.hear(step);
@@ -88,6 +89,6 @@ impl<S: Sagas> Invariant<Saga<S>> for TruthfulOutcomes<S> {
                 _ => {}
             }
         }
-        result.map_err(|why| Violation { property: "truthful-outcomes", why })
+        result.map_err(|why| TRUTHFUL_OUTCOMES.violation(why))
     }
 }

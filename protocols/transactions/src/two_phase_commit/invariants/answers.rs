@@ -5,6 +5,7 @@ use super::super::message::{Message, Record, Tx};
 use super::super::show::outcome;
 use super::super::{COORDINATOR, TwoPhaseCommit};
 use super::{Nodes, Past, Step};
+use crate::two_phase_commit::promises::{NEVER_ALONE, PRESUMPTION, RUNS_ONCE, TOLD_THE_TRUTH};
 use checkers::model::bank::{BankReply, Step as Work};
 use sim_core::context::{Kinds, Target};
 use sim_core::{Answer, Cause, Effect, Fact, Invariant, NodeId, RequestId, VecSet, Violation};
@@ -30,12 +31,12 @@ impl Presumption {
             "{by} reported the outcome \"{now}\" for transaction {tx:?}, but {other} had reported \
              \"{before}\""
         );
-        Err(Violation { property: "presumption", why })
+        Err(PRESUMPTION.violation(why))
     }
 }
 
 impl Invariant<TwoPhaseCommit> for Presumption {
-    const PROPERTIES: &'static [&'static str] = &["presumption"];
+    const PROPERTIES: &'static [&'static str] = &[PRESUMPTION.name];
 
     fn check(&mut self, _: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         for fact in step.facts() {
@@ -113,7 +114,7 @@ impl ToldTheTruth {
                 "transaction {tx:?} committed for request {id}, whose client had already received \
                  a failure answer"
             );
-            return Err(Violation { property: "told-the-truth", why });
+            return Err(TOLD_THE_TRUTH.violation(why));
         }
         match fate.done.replace(tx) {
             Some(other) if other != tx => {
@@ -121,7 +122,7 @@ impl ToldTheTruth {
                     "transaction {tx:?} executed request {id}, which transaction {other:?} had \
                      already executed"
                 );
-                Err(Violation { property: "runs-once", why })
+                Err(RUNS_ONCE.violation(why))
             }
             _ => Ok(()),
         }
@@ -141,7 +142,7 @@ impl ToldTheTruth {
             "the client of request {id} had received a {told} answer, but {node} {did} transaction {tx:?}, \
              which was to execute the request"
         );
-        Err(Violation { property: "told-the-truth", why })
+        Err(TOLD_THE_TRUTH.violation(why))
     }
 
     /// A read-only transaction has no record of its own. A checkpoint with its answer is the first record of
@@ -185,12 +186,12 @@ impl ToldTheTruth {
             }
             (true, None) => return Ok(()),
         };
-        Err(Violation { property: "told-the-truth", why })
+        Err(TOLD_THE_TRUTH.violation(why))
     }
 }
 
 impl Invariant<TwoPhaseCommit> for ToldTheTruth {
-    const PROPERTIES: &'static [&'static str] = &["told-the-truth", "runs-once"];
+    const PROPERTIES: &'static [&'static str] = &[TOLD_THE_TRUTH.name, RUNS_ONCE.name];
 
     fn check(&mut self, _: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         if step.node != COORDINATOR {
@@ -255,12 +256,12 @@ impl NeverAlone {
             return Ok(());
         }
         let why = format!("{node} decided on its own to {} transaction {tx:?}", outcome(commits));
-        Err(Violation { property: "never-alone", why })
+        Err(NEVER_ALONE.violation(why))
     }
 }
 
 impl Invariant<TwoPhaseCommit> for NeverAlone {
-    const PROPERTIES: &'static [&'static str] = &["never-alone"];
+    const PROPERTIES: &'static [&'static str] = &[NEVER_ALONE.name];
 
     fn check(&mut self, _: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         if step.node == COORDINATOR {

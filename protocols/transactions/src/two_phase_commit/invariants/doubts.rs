@@ -5,6 +5,7 @@ use super::super::TwoPhaseCommit;
 use super::super::message::{Record, Tx, Write};
 use super::super::participant::locked_by;
 use super::{Nodes, Step};
+use crate::two_phase_commit::promises::IN_DOUBT_LOCKS;
 use checkers::model::bank::Item;
 use sim_core::context::Kinds;
 use sim_core::{Fact, Invariant, Machine, VecMap, VecSet, Violation};
@@ -51,7 +52,7 @@ fn promised<'l>(log: impl DoubleEndedIterator<Item = &'l Record>, tx: Tx) -> Opt
 }
 
 impl Invariant<TwoPhaseCommit> for InDoubtLocks {
-    const PROPERTIES: &'static [&'static str] = &["in-doubt-locks"];
+    const PROPERTIES: &'static [&'static str] = &[IN_DOUBT_LOCKS.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
@@ -73,10 +74,8 @@ impl Invariant<TwoPhaseCommit> for InDoubtLocks {
                     let tx = Tx(transaction);
                     let items = node.locked(tx).into_iter().flatten().map(|(item, _)| item);
                     let given = self.acquire(machine, tx, items);
-                    given.map_err(|why| Violation {
-                        property: "in-doubt-locks",
-                        why: format!("{} {why}", step.node),
-                    })?;
+                    given
+                        .map_err(|why| IN_DOUBT_LOCKS.violation(format!("{} {why}", step.node)))?;
                 }
                 _ => {}
             }

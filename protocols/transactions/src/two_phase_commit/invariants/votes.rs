@@ -4,6 +4,7 @@
 use super::super::message::{Message, Tx, Vote};
 use super::super::{COORDINATOR, TwoPhaseCommit};
 use super::{Nodes, Past, Step};
+use crate::two_phase_commit::promises::{COMMIT_NEEDS_EVERY_YES, YES_OF_ALL_COMMITS};
 use sim_core::context::Target;
 use sim_core::{Cause, Effect, Fact, Invariant, NodeSet, VecSet, Violation};
 
@@ -38,13 +39,13 @@ impl Votes {
                 let why = format!(
                     "transaction {tx:?} committed, but its participant {node} had not voted yes"
                 );
-                Err(Violation { property: "commit-needs-every-yes", why })
+                Err(COMMIT_NEEDS_EVERY_YES.violation(why))
             }
             (false, _) if voting.works == voting.heard && !voting.works.is_empty() => {
                 let why = format!(
                     "transaction {tx:?} aborted, although all participants had voted yes in time"
                 );
-                Err(Violation { property: "yes-of-all-commits", why })
+                Err(YES_OF_ALL_COMMITS.violation(why))
             }
             _ => Ok(()),
         }
@@ -52,7 +53,8 @@ impl Votes {
 }
 
 impl Invariant<TwoPhaseCommit> for Votes {
-    const PROPERTIES: &'static [&'static str] = &["commit-needs-every-yes", "yes-of-all-commits"];
+    const PROPERTIES: &'static [&'static str] =
+        &[COMMIT_NEEDS_EVERY_YES.name, YES_OF_ALL_COMMITS.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let node = step.node;

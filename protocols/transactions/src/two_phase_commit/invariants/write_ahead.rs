@@ -5,6 +5,7 @@ use super::super::config::Variant;
 use super::super::message::{Message, Record, Tx, Vote};
 use super::super::{COORDINATOR, Coordinator, TwoPhaseCommit};
 use super::{Nodes, Past, Step, TRANSACTIONS};
+use crate::two_phase_commit::promises::{FORGOTTEN_WHEN_ALL_KNOW, WRITE_AHEAD};
 use sim_core::context::Kinds;
 use sim_core::{Claim, Effect, Fact, Invariant, NodeId, VecMap, Violation};
 use std::collections::BTreeSet;
@@ -145,7 +146,7 @@ fn rests(message: &Message) -> bool {
 }
 
 impl Invariant<TwoPhaseCommit> for WriteAhead {
-    const PROPERTIES: &'static [&'static str] = &["write-ahead"];
+    const PROPERTIES: &'static [&'static str] = &[WRITE_AHEAD.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let log = nodes.durable(step.machine);
@@ -180,7 +181,7 @@ impl Invariant<TwoPhaseCommit> for WriteAhead {
         }
         found.map_err(|why: String| {
             let why = format!("{} {why}", step.node);
-            Violation { property: "write-ahead", why }
+            WRITE_AHEAD.violation(why)
         })
     }
 }
@@ -201,7 +202,7 @@ struct Ends {
 }
 
 impl Invariant<TwoPhaseCommit> for ForgottenWhenAllKnow {
-    const PROPERTIES: &'static [&'static str] = &["forgotten-when-all-know"];
+    const PROPERTIES: &'static [&'static str] = &[FORGOTTEN_WHEN_ALL_KNOW.name];
     const CONCERNS: Option<Kinds> = Some(Kinds::CLAIMS);
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
@@ -233,7 +234,7 @@ impl Invariant<TwoPhaseCommit> for ForgottenWhenAllKnow {
                              doubt",
                             step.node
                         );
-                        return Err(Violation { property: "forgotten-when-all-know", why });
+                        return Err(FORGOTTEN_WHEN_ALL_KNOW.violation(why));
                     }
                 }
                 _ => {}
