@@ -6,7 +6,7 @@
 //! | [`epidemic`] | the protocol `epidemic`: one piece of news, and the formulas for it |
 //! | [`database`] | the protocol `gossip`: keys with timestamps, and death certificates |
 //! | [`crdt`] | the protocol `crdt`: counter, set, register and list |
-//! | `checks`, `protocol` | the checks, measures and promises that all three share |
+//! | `properties`, `checks`, `protocol` | the properties, and the checks and time limits that all three share |
 
 mod bits;
 mod checks;
@@ -15,6 +15,7 @@ pub mod database;
 pub mod epidemic;
 mod measures;
 pub mod node;
+mod properties;
 mod protocol;
 #[cfg(test)]
 mod tests;

@@ -1,14 +1,7 @@
 //! What the invariants of this crate share.
 
 use sim_core::context::Target;
-use sim_core::fault::FaultKind;
-use sim_core::observe::FaultPhase;
-use sim_core::{
-    Cause, Effect, FaultStep, Invariant, NodeId, NodeSet, Nodes, Process, Span, Step, Violation,
-};
-
-/// A check remembers at most this many events for the story of a run.
-const MOST_HIGHLIGHTS: usize = 2_000;
+use sim_core::{Effect, NodeId, Process, Span, Step};
 
 /// The records that a step appends to the disk.
 pub fn appended<'a, P: Process>(step: &Step<'a, P>) -> impl Iterator<Item = &'a P::Record> {
@@ -32,48 +25,4 @@ pub fn timer_set<P: Process>(step: &Step<'_, P>, wanted: P::Timer) -> Option<Spa
         Effect::SetTimer { timer, after } if *timer == wanted => Some(*after),
         _ => None,
     })
-}
-
-/// Keeps an event for the story of the run, if there is room.
-pub fn remember<T>(events: &mut Vec<T>, event: T) {
-    if events.len() < MOST_HIGHLIGHTS {
-        events.push(event);
-    }
-}
-
-/// Returns a violation of the property, with a formatted sentence, unless the condition holds.
-macro_rules! require {
-    ($holds:expr, $property:expr, $($why:tt)+) => {{
-        let holds: bool = $holds;
-        if !holds {
-            return Err(sim_core::Violation { property: $property, why: format!($($why)+) });
-        }
-    }};
-}
-pub(crate) use require;
-
-/// A damaged disk excuses a violation only if a node has restarted from it.
-#[derive(Default)]
-pub struct DamagedDisks {
-    damaged: NodeSet,
-    was_read: bool,
-}
-
-impl<P: Process> Invariant<P> for DamagedDisks {
-    const PROPERTIES: &'static [&'static str] = &[];
-
-    fn check(&mut self, _: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
-        self.was_read |= matches!(step.cause, Cause::Boot) && self.damaged.contains(step.node);
-        Ok(())
-    }
-
-    fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
-        if step.kind.hurts_disks() && step.phase == FaultPhase::Strikes {
-            self.damaged = self.damaged.or(step.hit.iter().copied().collect());
-        }
-    }
-
-    fn excuses(&self, _: &str, kind: FaultKind) -> bool {
-        self.was_read || !kind.hurts_disks()
-    }
 }

@@ -4,12 +4,12 @@
 use super::interest::{Coins, Contacts, Interest};
 use super::{Inspect, Marks, includes, own_update};
 use crate::node::{Exchange, Gossip, Message, Record, Rules};
+use crate::properties::CALLS_MADE;
 use sim_core::context::Target;
 use sim_core::{
     Cause, Effect, Evidence, Invariant, Machine, Nodes, Span, Step, Time, VecMap, Violation,
 };
 
-const PROPERTY: &str = "calls-made";
 /// All nodes run the same code. Only the first ones are followed, so that large clusters stay fast.
 const FOLLOWED: Machine = 16;
 
@@ -38,7 +38,7 @@ const NAMES: [&str; 8] = [
 ];
 
 #[derive(Default)]
-struct Ledger {
+struct Account {
     /// By kind: the messages that are due, at least and at most, and those that were sent.
     due: [(u64, u64); NAMES.len()],
     sent: [u64; NAMES.len()],
@@ -52,7 +52,7 @@ struct Ledger {
 
 #[derive(Default)]
 pub struct Calls {
-    ledgers: VecMap<Machine, Ledger>,
+    accounts: VecMap<Machine, Account>,
     coins: Coins,
     messages: u64,
 }
@@ -65,7 +65,7 @@ fn pulls(exchange: Exchange) -> bool {
     exchange != Exchange::Off && exchange != Exchange::Push
 }
 
-impl Ledger {
+impl Account {
     fn owe(&mut self, kind: Kind, is_due: bool, count: u8) {
         let count = if is_due { count.into() } else { 0 };
         self.owe_between(kind, (count, count));
@@ -218,11 +218,11 @@ impl Calls {
         step: &Step<'_, Gossip<R>>,
     ) -> Result<(), String> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
-        let ledger = self.ledgers.entry(step.machine).or_default();
+        let account = self.accounts.entry(step.machine).or_default();
         if matches!(step.cause, Cause::Boot) {
-            *ledger = Ledger::default();
+            *account = Account::default();
         }
-        ledger.note_cause(node, step, &mut self.coins);
+        account.note_cause(node, step, &mut self.coins);
         for effect in step.effects {
             match effect {
                 Effect::Send { to, message } if *to != Target::One(step.node) => {
@@ -232,19 +232,19 @@ impl Calls {
                     {
                         return Err("sent a digest that does not match its data".into());
                     }
-                    ledger.note_message(message);
+                    account.note_message(message);
                 }
                 Effect::SetTimer { after, .. } => {
                     let (clock, ends_round) =
                         (nodes.clock(step.machine, step.at), matches!(step.cause, Cause::Timer(_)));
-                    ledger.has_timer =
-                        !ledger.has_timer && is_on_time(&node.rules, clock, *after, ends_round);
+                    account.has_timer =
+                        !account.has_timer && is_on_time(&node.rules, clock, *after, ends_round);
                 }
                 _ => {}
             }
         }
         if !nodes.waits_for_disk(step.machine) {
-            self.messages += ledger.balance(&node.rules)?;
+            self.messages += account.balance(&node.rules)?;
         }
         match self.coins.are_fair(node.rules.k) {
             true => Ok(()),
@@ -254,7 +254,7 @@ impl Calls {
 }
 
 impl<R: Inspect> Invariant<Gossip<R>> for Calls {
-    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+    const PROPERTIES: &'static [&'static str] = &[CALLS_MADE.name];
 
     #[inline]
     fn check(
@@ -266,10 +266,11 @@ impl<R: Inspect> Invariant<Gossip<R>> for Calls {
             return Ok(());
         }
         self.follow(nodes, step)
-            .map_err(|what| Violation { property: PROPERTY, why: format!("{} {what}", step.node) })
+            .map_err(|what| CALLS_MADE.violation(format!("{} {what}", step.node)))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == PROPERTY).then(|| Evidence::new(self.messages, "messages between nodes"))
+        (property == CALLS_MADE.name)
+            .then(|| Evidence::new(self.messages, "messages between nodes"))
     }
 }

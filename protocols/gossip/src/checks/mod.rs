@@ -1,13 +1,11 @@
 //! The checks that all three protocols share.
 
 mod calls;
-mod disks;
 mod interest;
 mod replies;
 mod spread;
 
 pub use calls::Calls;
-pub use disks::DamagedDisks;
 pub use replies::Replies;
 pub use spread::Spread;
 pub(crate) use spread::{brought, check_stored, own_update};

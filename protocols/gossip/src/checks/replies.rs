@@ -2,12 +2,11 @@
 
 use super::{Inspect, own_update};
 use crate::node::Gossip;
+use crate::properties::TRUE_REPLIES;
 use sim_core::{
     Answer, Cause, Effect, Evidence, Invariant, Machine, Nodes, Reply, RequestId, Service, Step,
     Violation,
 };
-
-const PROPERTY: &str = "true-replies";
 
 #[derive(Default)]
 pub struct Replies<R: Inspect> {
@@ -17,15 +16,14 @@ pub struct Replies<R: Inspect> {
 }
 
 impl<R: Inspect> Invariant<Gossip<R>> for Replies<R> {
-    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+    const PROPERTIES: &'static [&'static str] = &[TRUE_REPLIES.name];
 
     fn check(
         &mut self,
         nodes: &Nodes<Gossip<R>>,
         step: &Step<'_, Gossip<R>>,
     ) -> Result<(), Violation> {
-        let fail =
-            |what| Err(Violation { property: PROPERTY, why: format!("{} {what}", step.node) });
+        let fail = |what| Err(TRUE_REPLIES.violation(format!("{} {what}", step.node)));
         match (&step.cause, nodes.process(step.machine)) {
             (Cause::Boot, _) => self.due.retain(|one| one.0 != step.machine),
             (Cause::Request(request), Some(node)) => {
@@ -58,6 +56,6 @@ impl<R: Inspect> Invariant<Gossip<R>> for Replies<R> {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == PROPERTY).then(|| Evidence::new(self.count, "replies to clients"))
+        (property == TRUE_REPLIES.name).then(|| Evidence::new(self.count, "replies to clients"))
     }
 }

@@ -4,6 +4,7 @@
 use super::{Inspect, MOST_HIGHLIGHTS};
 use crate::bits::Bits;
 use crate::node::{Gossip, Record, Rules};
+use crate::properties::{CONVERGENCE, DURABILITY};
 use sim_core::context::{Kinds, Target};
 use sim_core::outcome::{Outcome, Samples};
 use sim_core::{
@@ -55,12 +56,9 @@ pub(crate) fn own_update<'a, R: Inspect>(step: &Step<'a, Gossip<R>>) -> Option<&
 
 /// A step that has changed a replica must write to the disk.
 pub(crate) fn check_stored<R: Inspect>(step: &Step<'_, Gossip<R>>) -> Result<(), Violation> {
-    if step.kinds.any_of(Kinds::WRITES) || matches!(step.cause, Cause::Boot) {
-        return Ok(());
-    }
-    Err(Violation {
-        property: "durability",
-        why: format!("{} did not store an update that it had received", step.node),
+    let is_stored = step.kinds.any_of(Kinds::WRITES) || matches!(step.cause, Cause::Boot);
+    DURABILITY.require(is_stored, || {
+        format!("{} did not store an update that it had received", step.node)
     })
 }
 
@@ -75,7 +73,7 @@ pub(crate) fn brought<'a, R: Inspect>(step: &Step<'a, Gossip<R>>) -> Option<&'a 
 }
 
 impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
-    const PROPERTIES: &'static [&'static str] = if R::DURABLE { &["durability"] } else { &[] };
+    const PROPERTIES: &'static [&'static str] = if R::DURABLE { &[DURABILITY.name] } else { &[] };
 
     #[inline]
     fn check(
@@ -106,11 +104,11 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let (count, of) = match property {
-            "durability" => (
+            _ if property == DURABILITY.name => (
                 self.updates.iter().filter(|one| one.is_acknowledged).count(),
                 "acknowledged updates",
             ),
-            "convergence" => {
+            _ if property == CONVERGENCE.name => {
                 (self.made_by(self.due.get()).count(), "updates before the faults had healed")
             }
             _ => return None,
@@ -271,7 +269,7 @@ impl<R: Inspect> Spread<R> {
         };
         let Some(lost) = lost else { return Ok(()) };
         let why = format!("{} restarted without `{lost:?}`, which it had {had}", step.node);
-        Err(Violation { property: "durability", why })
+        Err(DURABILITY.violation(why))
     }
 
     /// Updates that are on the disk of a node, but not in its replica. Anti-entropy would soon hide this.

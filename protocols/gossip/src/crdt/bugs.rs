@@ -1,25 +1,27 @@
 //! Planted bugs of the data types, which test the checkers.
 
+use crate::properties::{NO_LOST_UPDATE, STRONG_CONVERGENCE};
+
 common::planted_bugs! {
-    CounterSharesSum "counter-shares-sum" ["no-lost-update"] []
+    CounterSharesSum "counter-shares-sum" [NO_LOST_UPDATE] []
         "All nodes add to the same sum, so the maximum of two replicas loses increments.",
         "a merge that converges, but to a wrong value";
-    CounterOverwritten "counter-overwritten" ["strong-convergence"] []
+    CounterOverwritten "counter-overwritten" [STRONG_CONVERGENCE] []
         "A counter that arrives replaces the node's own, although both have changed.",
         "a merge that is not commutative";
-    AddKeepsOldTag "add-keeps-old-tag" ["no-lost-update"] []
+    AddKeepsOldTag "add-keeps-old-tag" [NO_LOST_UPDATE] []
         "Adding an element that is already there does nothing, so a concurrent remove wins.",
         "a shortcut that is correct only in a sequential set";
-    RemovedComesBack "removed-comes-back" ["no-lost-update"] []
+    RemovedComesBack "removed-comes-back" [NO_LOST_UPDATE] []
         "A merge takes all values of the other replica, also those that this node has removed.",
         "a union that ignores the version vector";
-    SiblingsDropped "siblings-dropped" ["no-lost-update"] []
+    SiblingsDropped "siblings-dropped" [NO_LOST_UPDATE] []
         "A register keeps only one of several concurrent writes.",
         "treats concurrent writes as ordered";
-    ListOrderedByArrival "list-ordered-by-arrival" ["strong-convergence"] []
+    ListOrderedByArrival "list-ordered-by-arrival" [STRONG_CONVERGENCE] []
         "Concurrent inserts at the same place are ordered by their arrival.",
         "a merge that is not commutative";
-    IndexCountsTombstones "index-counts-tombstones" ["no-lost-update"] []
+    IndexCountsTombstones "index-counts-tombstones" [NO_LOST_UPDATE] []
         "The index of an insert counts deleted elements, so the element lands too far left.",
         "confuses the stored list with the visible one";
 }

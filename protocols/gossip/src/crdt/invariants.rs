@@ -6,6 +6,7 @@ use super::service::{DataType, Value};
 use super::specification::History;
 use crate::checks::{Inspect, brought, check_stored};
 use crate::node::Gossip;
+use crate::properties::{NO_LOST_UPDATE, STRONG_CONVERGENCE};
 use common::vector_clock::VectorClock;
 use sim_core::{Cause, Evidence, Invariant, Machine, NodeId, Nodes, Step, VecMap, Violation};
 use std::collections::BTreeMap;
@@ -33,7 +34,7 @@ pub struct NoLostUpdate {
 }
 
 impl Invariant<Node> for NoLostUpdate {
-    const PROPERTIES: &'static [&'static str] = &["no-lost-update"];
+    const PROPERTIES: &'static [&'static str] = &[NO_LOST_UPDATE.name];
 
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
         if let Cause::Boot = step.cause {
@@ -61,27 +62,28 @@ impl Invariant<Node> for NoLostUpdate {
                 let node = step.node;
                 let why =
                     format!("the {name:?} of {node} is `{has:?}`, but its updates give `{due:?}`");
-                return Err(Violation { property: "no-lost-update", why });
+                return Err(NO_LOST_UPDATE.violation(why));
             }
             if !dots(seen).eq(dots(&object.seen)) {
                 let why = format!(
                     "the {name:?} of {} miscounts the updates that have reached it",
                     step.node
                 );
-                return Err(Violation { property: "no-lost-update", why });
+                return Err(NO_LOST_UPDATE.violation(why));
             }
         }
         if let (Some(node), Some(updates)) = (nodes.process(step.machine), brought(step))
             && !node.replica.has(updates)
         {
             let why = format!("{} ignored `{updates:?}`", step.node);
-            return Err(Violation { property: "no-lost-update", why });
+            return Err(NO_LOST_UPDATE.violation(why));
         }
         Ok(())
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == "no-lost-update").then(|| Evidence::new(self.compared, "arrivals of updates"))
+        (property == NO_LOST_UPDATE.name)
+            .then(|| Evidence::new(self.compared, "arrivals of updates"))
     }
 }
 
@@ -93,7 +95,7 @@ pub struct StrongConvergence {
 }
 
 impl Invariant<Node> for StrongConvergence {
-    const PROPERTIES: &'static [&'static str] = &["strong-convergence"];
+    const PROPERTIES: &'static [&'static str] = &[STRONG_CONVERGENCE.name];
 
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
         if let (Cause::Boot, Some(node)) = (&step.cause, nodes.process(step.machine)) {
@@ -114,14 +116,14 @@ impl Invariant<Node> for StrongConvergence {
                     "{first} and {node} have seen the same updates of the {name:?}, but have \
                      `{had:?}` and `{has:?}`"
                 );
-                return Err(Violation { property: "strong-convergence", why });
+                return Err(STRONG_CONVERGENCE.violation(why));
             }
         }
         Ok(())
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == "strong-convergence")
+        (property == STRONG_CONVERGENCE.name)
             .then(|| Evidence::new(self.compared, "replicas with the same updates"))
     }
 }

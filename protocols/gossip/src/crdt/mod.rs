@@ -17,17 +17,19 @@ mod objects;
 mod service;
 mod specification;
 
-pub use bugs::{Bug, Bugs};
+pub use bugs::Bug;
+#[doc(hidden)]
+pub use bugs::Bugs;
 pub use objects::Objects;
 
-use crate::checks::{Calls, DamagedDisks, Replies, Spread};
+use crate::checks::{Calls, Replies, Spread};
 use crate::node::{Gossip, options};
-use crate::protocol::{CALLS_MADE, DURABILITY, LIVE_AGAIN, TRUE_REPLIES, convergence, gossips};
+use crate::properties::*;
+use crate::protocol::gossips;
+use checkers::kit::DamagedDisks;
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol, Setup};
+use common::{Configured, Description, Protocol};
 use invariants::{NoLostUpdate, StrongConvergence};
-use sim_core::SettingWarning;
-use std::ops::RangeInclusive;
 
 options! {
     /// The options of `crdt`.
@@ -41,41 +43,19 @@ impl Protocol for Gossip<Objects> {
     type Safety =
         (Spread<Objects>, StrongConvergence, NoLostUpdate, Replies<Objects>, Calls, DamagedDisks);
 
-    gossips!();
-    common::plants!(Bug);
-
     fn about() -> &'static str {
         "a counter, a set, a register and a list that merge without conflicts, spread by gossip"
     }
 
-    fn promises(config: &CrdtOptions) -> Vec<Promise> {
-        let always = [
-            ("strong-convergence", "replicas that have seen the same updates have the same value"),
-            (
-                "no-lost-update",
-                "an object shows the effect of every update that has reached its node",
-            ),
-            DURABILITY,
-            TRUE_REPLIES,
-            CALLS_MADE,
-            LIVE_AGAIN,
-        ];
-        Promise::all_under(CRASH_RECOVERY, always.into_iter().chain(convergence(&config.rules())))
-    }
-
-    fn applies(_: &Setup<'_, Self>, property: &str) -> bool {
-        property != "catch-up"
-    }
-
-    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
-        setup.config.rules().warnings()
-    }
-
-    fn sizes() -> RangeInclusive<u32> {
-        2..=100
-    }
-
-    fn complaint(config: &CrdtOptions) -> Option<String> {
-        config.rules().complaint()
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        gossips::<Self>(options.rules())
+            .promise(CRASH_RECOVERY, &[STRONG_CONVERGENCE, NO_LOST_UPDATE, DURABILITY])
+            .promise(CRASH_RECOVERY, &[TRUE_REPLIES, CALLS_MADE, LIVE_AGAIN])
+            .promise_if(options.rules().converges(), CRASH_RECOVERY, &[CONVERGENCE])
+            .deadline(CONVERGENCE, |(spread, ..), nodes, healed| spread.lagging(nodes, healed))
+            .nodes(2..=100)
+            .validate(|options| options.rules().validate())
+            .warnings(|setup| setup.config.rules().warnings())
+            .bugs(|config| &mut config.bugs)
     }
 }

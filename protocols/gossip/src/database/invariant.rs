@@ -4,6 +4,7 @@ use super::entries::{Entries, Entry};
 use super::service::Key;
 use crate::checks::{MOST_HIGHLIGHTS, brought, own_update};
 use crate::node::Gossip;
+use crate::properties::{MONOTONICITY, NO_RESURRECTION, VALIDITY};
 use sim_core::outcome::Outcome;
 use sim_core::{
     Cause, Evidence, Highlight, Invariant, Machine, NodeId, Nodes, Step, Time, VecMap, Violation,
@@ -28,7 +29,8 @@ fn write((key, entry): (&Key, &Entry)) -> Write {
 }
 
 impl Invariant<Gossip<Entries>> for Versions {
-    const PROPERTIES: &'static [&'static str] = &["validity", "monotonicity", "no-resurrection"];
+    const PROPERTIES: &'static [&'static str] =
+        &[VALIDITY.name, MONOTONICITY.name, NO_RESURRECTION.name];
 
     fn check(
         &mut self,
@@ -52,13 +54,12 @@ impl Invariant<Gossip<Entries>> for Versions {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        match property {
-            "validity" | "monotonicity" => {
-                Some(Evidence::new(self.arrivals, "arrivals of entries"))
-            }
-            "no-resurrection" => Some(Evidence::new(self.deletes, "arrivals of deletes")),
-            _ => None,
+        if property == NO_RESURRECTION.name {
+            return Some(Evidence::new(self.deletes, "arrivals of deletes"));
         }
+        Self::PROPERTIES
+            .contains(&property)
+            .then(|| Evidence::new(self.arrivals, "arrivals of entries"))
     }
 
     fn highlights(&self) -> Vec<Highlight> {
@@ -92,13 +93,13 @@ impl Versions {
         let property = match has {
             Some(has) if !self.written.contains(&write((&key, has))) => {
                 let why = format!("{} has {key:?} = {has}, which no client wrote", step.node);
-                return Err(Violation { property: "validity", why });
+                return Err(VALIDITY.violation(why));
             }
             Some(has) if has.stamp() >= newest.stamp() => return Ok(()),
-            _ if newest.value.is_some() => "monotonicity",
+            _ if newest.value.is_some() => MONOTONICITY,
             Some(has) if has.value.is_some() => {
                 self.resurrected.entry((step.machine, write((&key, has)))).or_insert(step.at);
-                "no-resurrection"
+                NO_RESURRECTION
             }
             _ => return Ok(()),
         };
@@ -107,6 +108,6 @@ impl Versions {
             "{} has {key:?} = {has}, although it had received {key:?} = {newest}",
             step.node
         );
-        Err(Violation { property, why })
+        Err(property.violation(why))
     }
 }

@@ -4,13 +4,12 @@ use super::entries::{Entries, Entry};
 use super::service::{Key, Op};
 use crate::checks::{brought, check_stored, own_update};
 use crate::node::Gossip;
+use crate::properties::{CERTIFICATES_EXPIRE, MONOTONICITY, VALIDITY};
 use sim_core::fault::FaultKind;
 use sim_core::{Cause, Evidence, FaultStep, Invariant, Machine, NodeId, Time, VecMap, Violation};
 
 type Nodes = sim_core::Nodes<Gossip<Entries>>;
 type Step<'a> = sim_core::Step<'a, Gossip<Entries>>;
-
-const PROPERTY: &str = "certificates-expire";
 
 #[derive(Default)]
 struct Followed {
@@ -59,7 +58,7 @@ impl Followed {
                     continue;
                 }
                 let why = format!("{} dropped {key:?} = {old}", step.node);
-                return Err(Violation { property: "monotonicity", why });
+                return Err(MONOTONICITY.violation(why));
             };
             let Some(wall) = wall else { continue };
             let is_old = wall.max(old.version.activated) - old.version.activated >= keep.0;
@@ -76,7 +75,7 @@ impl Followed {
                     "the certificate of {key:?} at {} should be {state} at its age",
                     step.node
                 );
-                return Err(Violation { property: PROPERTY, why });
+                return Err(CERTIFICATES_EXPIRE.violation(why));
             }
         }
         Ok(expired)
@@ -98,7 +97,7 @@ impl Followed {
             && let Some(has) = has.filter(|has| has.value.is_some() && has.stamp() < new.stamp())
         {
             let why = format!("{me} keeps {key:?} = {has} when its certificate arrives");
-            return Err(Violation { property: PROPERTY, why });
+            return Err(CERTIFICATES_EXPIRE.violation(why));
         }
         let woken =
             old.filter(|old| old.is_dormant && new.value.is_some() && new.stamp() < old.stamp());
@@ -108,14 +107,14 @@ impl Followed {
             let why = format!(
                 "{me} received the deleted {key:?} = {new}, but did not activate its certificate"
             );
-            return Err(Violation { property: PROPERTY, why });
+            return Err(CERTIFICATES_EXPIRE.violation(why));
         }
         Ok(())
     }
 }
 
 impl Invariant<Gossip<Entries>> for Lifetimes {
-    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+    const PROPERTIES: &'static [&'static str] = &[CERTIFICATES_EXPIRE.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
@@ -134,7 +133,7 @@ impl Invariant<Gossip<Entries>> for Lifetimes {
                         "{me} wrote {update:?}, which does not match {} and its time",
                         request.id
                     );
-                    verdict = Err(Violation { property: "validity", why });
+                    verdict = Err(VALIDITY.violation(why));
                 }
                 own.offset.take_if(|_| self.jumped == Some(step.at));
             }
@@ -157,7 +156,8 @@ impl Invariant<Gossip<Entries>> for Lifetimes {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == PROPERTY).then(|| Evidence::new(self.expired, "expired certificates"))
+        (property == CERTIFICATES_EXPIRE.name)
+            .then(|| Evidence::new(self.expired, "expired certificates"))
     }
 }
 

@@ -10,16 +10,19 @@ mod invariant;
 mod lifetimes;
 mod service;
 
-pub use bugs::{Bug, Bugs};
+pub use bugs::Bug;
+#[doc(hidden)]
+pub use bugs::Bugs;
 pub use entries::Entries;
 
-use crate::checks::{Calls, DamagedDisks, Replies, Spread};
+use crate::checks::{Calls, Replies, Spread};
 use crate::node::{Gossip, options};
-use crate::protocol::{CALLS_MADE, DURABILITY, LIVE_AGAIN, TRUE_REPLIES, convergence, gossips};
+use crate::properties::*;
+use crate::protocol::gossips;
+use checkers::kit::DamagedDisks;
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol, Setup};
+use common::{Configured, Description, Protocol, Setup};
 use sim_core::{SettingWarning, Span};
-use std::ops::RangeInclusive;
 
 options! {
     /// The options of `gossip`.
@@ -44,73 +47,54 @@ impl Protocol for Gossip<Entries> {
         DamagedDisks,
     );
 
-    gossips!();
-    common::plants!(Bug);
-
     fn about() -> &'static str {
         "a database whose writes and deletes spread by gossip (Demers et al., 1987)"
     }
 
-    fn promises(config: &GossipOptions) -> Vec<Promise> {
-        let mut promises = vec![
-            ("validity", "every entry of a node was written by a client, with this timestamp"),
-            ("monotonicity", "a node keeps the newest value that it has received"),
-            TRUE_REPLIES,
-            CALLS_MADE,
-            LIVE_AGAIN,
-        ];
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         // A node can be away for longer than any certificate lasts. The delete is then undone.
-        if config.keep_certificates.is_none() {
-            let stays_deleted = "a node that has received a delete never has an older value again";
-            promises.extend([("no-resurrection", stays_deleted), DURABILITY]);
-            promises.extend(convergence(&config.rules()));
-        } else {
-            let words =
-                "a certificate expires at its age, and the deleted value wakes a dormant one";
-            promises.push(("certificates-expire", words));
+        let (rules, expires) = (options.rules(), options.keep_certificates.is_some());
+        gossips::<Self>(rules)
+            .promise(
+                CRASH_RECOVERY,
+                &[VALIDITY, MONOTONICITY, TRUE_REPLIES, CALLS_MADE, LIVE_AGAIN],
+            )
+            .promise_if(!expires, CRASH_RECOVERY, &[NO_RESURRECTION, DURABILITY])
+            .promise_if(!expires && rules.converges(), CRASH_RECOVERY, &[CONVERGENCE])
+            .promise_if(expires, CRASH_RECOVERY, &[CERTIFICATES_EXPIRE])
+            .deadline(CONVERGENCE, |(spread, ..), nodes, healed| spread.lagging(nodes, healed))
+            .only_when(deletes, &[NO_RESURRECTION, CERTIFICATES_EXPIRE])
+            .only_if(expires, &[CERTIFICATES_EXPIRE])
+            .nodes(2..=10_000)
+            .validate(|options| validate(options.config))
+            .warnings(warnings)
+            .bugs(|config| &mut config.bugs)
+    }
+}
+
+fn deletes(setup: &Setup<'_, Gossip<Entries>>) -> bool {
+    setup.clients.is_some_and(service::can_delete)
+}
+
+fn warnings(setup: &Setup<'_, Gossip<Entries>>) -> Vec<SettingWarning> {
+    let (mut all, nodes) = (setup.config.rules().warnings(), setup.settings.nodes);
+    if !deletes(setup) {
+        let ignored = |key| SettingWarning::ignored(key, "no client deletes a key");
+        all.extend(["keep-certificates", "dormant"].map(ignored));
+    } else if setup.config.dormant > nodes {
+        let why = format!("the cluster has only {nodes} nodes");
+        all.push(SettingWarning::changed("dormant", nodes, &why));
+    }
+    all
+}
+
+fn validate(config: &GossipOptions) -> Option<String> {
+    let why = match config.keep_certificates {
+        Some(Span::ZERO) => "keep-certificates must be longer than 0s",
+        None if config.dormant > 0 => {
+            "only expired certificates are dormant; set keep-certificates"
         }
-        Promise::all_under(CRASH_RECOVERY, promises)
-    }
-
-    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        let deletes = || setup.clients.is_some_and(service::can_delete);
-        match property {
-            "catch-up" => false,
-            "no-resurrection" => deletes(),
-            "certificates-expire" => setup.config.keep_certificates.is_some() && deletes(),
-            _ => true,
-        }
-    }
-
-    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
-        let (mut all, nodes) = (setup.config.rules().warnings(), setup.settings.nodes);
-        if !setup.clients.is_some_and(service::can_delete) {
-            all.extend(
-                ["keep-certificates", "dormant"]
-                    .map(|key| SettingWarning::ignored(key, "no client deletes a key")),
-            );
-        } else if setup.config.dormant > nodes {
-            all.push(SettingWarning::changed(
-                "dormant",
-                nodes,
-                &format!("the cluster has only {nodes} nodes"),
-            ));
-        }
-        all
-    }
-
-    fn sizes() -> RangeInclusive<u32> {
-        2..=10_000
-    }
-
-    fn complaint(config: &GossipOptions) -> Option<String> {
-        let why = match config.keep_certificates {
-            Some(Span::ZERO) => "keep-certificates must be longer than 0s",
-            None if config.dormant > 0 => {
-                "only expired certificates are dormant; set keep-certificates"
-            }
-            _ => return config.rules().complaint(),
-        };
-        Some(why.to_owned())
-    }
+        _ => return config.rules().validate(),
+    };
+    Some(why.to_owned())
 }

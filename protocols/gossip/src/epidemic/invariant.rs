@@ -4,6 +4,8 @@ use super::{News, theory};
 use crate::bits::Bits;
 use crate::checks::{Inspect, Marks, brought};
 use crate::node::Gossip;
+use crate::properties::{MONOTONICITY, VALIDITY};
+use sim_core::fault::FaultKind;
 use sim_core::outcome::Outcome;
 use sim_core::{Cause, Evidence, Invariant, Nodes, Step, Time, Violation};
 
@@ -34,7 +36,7 @@ impl Inspect for News {
 }
 
 impl Invariant<Gossip<News>> for Hearsay {
-    const PROPERTIES: &'static [&'static str] = &["validity", "monotonicity"];
+    const PROPERTIES: &'static [&'static str] = &[VALIDITY.name, MONOTONICITY.name];
 
     #[inline]
     fn check(
@@ -61,17 +63,22 @@ impl Invariant<Gossip<News>> for Hearsay {
         }
         let knows = nodes.process(step.machine).map(|node| node.replica.0);
         let (property, what) = match (knows, self.since_start.has(step.machine)) {
-            (Some(true), false) => ("validity", "knows the news, but has not received it"),
-            (Some(false), true) => ("monotonicity", "has received the news, but does not know it"),
+            (Some(true), false) => (VALIDITY, "knows the news, but has not received it"),
+            (Some(false), true) => (MONOTONICITY, "has received the news, but does not know it"),
             _ => return Ok(()),
         };
-        Err(Violation { property, why: format!("{} {what}", step.node) })
+        Err(property.violation(format!("{} {what}", step.node)))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         Self::PROPERTIES
             .contains(&property)
             .then(|| Evidence::new(self.receipts, "arrivals of the news"))
+    }
+
+    /// Nodes store nothing, so a damaged disk causes no violation.
+    fn excuses(&self, _: &str, kind: FaultKind) -> bool {
+        !kind.hurts_disks()
     }
 
     fn add_measures(&self, nodes: &Nodes<Gossip<News>>, _: Time, outcome: &mut Outcome) {

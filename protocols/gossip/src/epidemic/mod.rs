@@ -5,16 +5,16 @@
 mod invariant;
 mod theory;
 
-use crate::checks::{Calls, DamagedDisks, Spread};
+use crate::checks::{Calls, Spread};
 use crate::node::{Gossip, Replica, Rules, Site, options};
-use crate::protocol::{CALLS_MADE, convergence, gossips};
+use crate::properties::{CALLS_MADE, CONVERGENCE, LIVE_AGAIN, MONOTONICITY, VALIDITY};
+use crate::protocol::gossips;
 use checkers::model::parley::Parley;
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol, Setup};
+use common::{Configured, Description, Protocol};
 use serde::Serialize;
-use sim_core::{NodeId, SettingWarning};
+use sim_core::NodeId;
 use std::fmt;
-use std::ops::RangeInclusive;
 
 options! {
     /// The options of `epidemic`.
@@ -79,36 +79,23 @@ impl Replica for News {
 }
 
 impl Protocol for Gossip<News> {
-    type Safety = (Spread<News>, invariant::Hearsay, Calls, DamagedDisks);
-
-    gossips!();
+    type Safety = (Spread<News>, invariant::Hearsay, Calls);
 
     fn about() -> &'static str {
         "one piece of news spreads by gossip, among up to a million nodes (Demers et al., 1987)"
     }
 
-    fn promises(config: &EpidemicOptions) -> Vec<Promise> {
-        let always = [
-            ("validity", "a node hears the news only from a node that has heard it"),
-            ("monotonicity", "a node that has received the news knows it until it crashes"),
-            CALLS_MADE,
-        ];
-        Promise::all_under(CRASH_RECOVERY, always.into_iter().chain(convergence(&config.rules())))
-    }
-
-    fn applies(_: &Setup<'_, Self>, property: &str) -> bool {
-        !["catch-up", "live-again"].contains(&property)
-    }
-
-    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
-        setup.config.rules().warnings()
-    }
-
-    fn sizes() -> RangeInclusive<u32> {
-        2..=1_000_000
-    }
-
-    fn complaint(config: &EpidemicOptions) -> Option<String> {
-        config.rules().complaint()
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        let validity = VALIDITY.means("a node hears the news only from a node that has heard it");
+        let monotonicity =
+            MONOTONICITY.means("a node that has received the news knows it until it crashes");
+        gossips::<Self>(options.rules())
+            .promise(CRASH_RECOVERY, &[validity, monotonicity, CALLS_MADE])
+            .promise_if(options.rules().converges(), CRASH_RECOVERY, &[CONVERGENCE])
+            .deadline(CONVERGENCE, |(spread, ..), nodes, healed| spread.lagging(nodes, healed))
+            .without(&[LIVE_AGAIN])
+            .nodes(2..=1_000_000)
+            .validate(|options| options.rules().validate())
+            .warnings(|setup| setup.config.rules().warnings())
     }
 }

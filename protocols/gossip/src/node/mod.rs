@@ -1,4 +1,4 @@
-//! The node that all protocols of this crate share. It spreads any [`Replica`] in the three ways of Demers et al.,
+//! The node that all protocols of this crate share. It spreads any data in the three ways of Demers et al.,
 //! "Epidemic Algorithms for Replicated Database Maintenance", PODC 1987, alone or combined.
 //!
 //! | module | contents |
@@ -16,10 +16,10 @@ mod rules;
 mod rumours;
 
 pub use added::RumourOptions;
-pub use message::{Message, Record};
-pub use replica::{Replica, Site};
 pub(crate) use rules::options;
-pub use rules::{Exchange, LosesInterest, Rules};
+pub use rules::{Exchange, LosesInterest};
+#[doc(hidden)]
+pub use {message::Message, message::Record, replica::Replica, replica::Site, rules::Rules};
 
 use rumours::Rumour;
 use serde::Serialize;
@@ -41,6 +41,7 @@ pub struct Gossip<R: Replica> {
 }
 
 /// The only timer.
+#[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Round;
 
@@ -129,7 +130,7 @@ impl<R: Replica> Process for Gossip<R> {
         message.size() as u32
     }
 
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         match self.hot.len() {
             0 => format!("{:?}", self.replica),
             hot => format!("{:?}; hot rumours: {hot}", self.replica),

@@ -63,7 +63,7 @@ pub struct Rules {
 }
 
 impl Rules {
-    /// The same with the added options.
+    /// These rules, changed by the added options.
     pub(super) fn with(self, options: RumourOptions) -> Rules {
         let has_feedback = self.feedback && self.rumours != Exchange::Off;
         Rules {
@@ -76,7 +76,7 @@ impl Rules {
     }
 
     /// The first invalid option and how to correct it, if there is one.
-    pub(crate) fn complaint(&self) -> Option<String> {
+    pub(crate) fn validate(&self) -> Option<String> {
         let is_silent =
             !self.direct_mail && [self.anti_entropy, self.rumours] == [Exchange::Off; 2];
         let rounds = Span::millis(1)..=Span::secs(60);
@@ -87,6 +87,11 @@ impl Rules {
             (self.k == 0, "k must be at least 1"),
             (is_silent, "no update can spread; switch on anti-entropy, rumours or direct-mail"),
         ])
+    }
+
+    /// Only anti-entropy promises to reach every node.
+    pub(crate) fn converges(&self) -> bool {
+        self.anti_entropy != Exchange::Off
     }
 
     /// The options that others switch off.
@@ -119,7 +124,7 @@ impl Rules {
 
     /// The time in which all nodes must have all updates. Push is slowest, with 1.7 log2 n exchanges on average. Each
     /// further exchange divides the chance that a node was missed by e.
-    pub(crate) fn settle(&self, settings: &Settings) -> Span {
+    pub(crate) fn recovery_time(&self, settings: &Settings) -> Span {
         let network = &settings.network;
         let exchange = self.round * self.anti_entropy_every.into()
             + (network.longest_delay() + settings.costs.sync.to) * 3;
@@ -131,7 +136,7 @@ impl Rules {
     }
 
     /// Rumours still cause traffic after all nodes have heard them.
-    pub(crate) fn afterglow(&self) -> Span {
+    pub(crate) fn time_after_recovery(&self) -> Span {
         let rounds = if self.rumours == Exchange::Off { 0 } else { 8 * u64::from(self.k) };
         self.round * rounds
     }

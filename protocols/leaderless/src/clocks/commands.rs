@@ -1,15 +1,15 @@
 //! Each command and each message causes exactly its event, and clients get true answers.
 
+use super::properties::EVENTS_COUNTED;
 use super::service::{Command, Reading};
 use super::{Clocks, Event};
-use crate::checks::{appended, remember, require, sent};
+use crate::checks::{appended, sent};
+use checkers::kit::Highlights;
 use sim_core::{
     Answer, Cause, Effect, Evidence, Highlight, Invariant, Machine, NodeId, Nodes, RequestId, Step,
-    Time, VecMap, Violation,
+    VecMap, Violation,
 };
 use std::collections::VecDeque;
-
-const PROPERTY: &str = "events-counted";
 
 /// The last event of a node, and what it must still send.
 struct Owed {
@@ -23,11 +23,11 @@ pub struct Commands {
     owed: VecMap<Machine, Owed>,
     count: u64,
     /// The receiver, the sender and the event of each receipt.
-    receipts: Vec<(Time, NodeId, NodeId, Event)>,
+    receipts: Highlights<(NodeId, NodeId, Event)>,
 }
 
 impl Invariant<Clocks> for Commands {
-    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+    const PROPERTIES: &'static [&'static str] = &[EVENTS_COUNTED.name];
 
     fn check(&mut self, nodes: &Nodes<Clocks>, step: &Step<'_, Clocks>) -> Result<(), Violation> {
         let Some(Clocks { last, .. }) = nodes.process(step.machine) else { return Ok(()) };
@@ -39,7 +39,7 @@ impl Invariant<Clocks> for Commands {
         let me = step.node;
         let (is_event, is_update) = match step.cause {
             Cause::Message { from, .. } => {
-                remember(&mut self.receipts, (step.at, me, from, last.clone()));
+                self.receipts.push(step.at, (me, from, last.clone()));
                 (true, false)
             }
             Cause::Request(request) => {
@@ -67,51 +67,39 @@ impl Invariant<Clocks> for Commands {
         let before = std::mem::replace(&mut owed.last, last.clone());
         let is_counted = last.vector.get(me) == before.vector.get(me) + u64::from(is_event)
             && last.version.get(me) == before.version.get(me) + u64::from(is_update);
-        require!(
-            is_counted,
-            PROPERTY,
-            "{me} miscounts its own events: ({last:?}) follows ({before:?})"
-        );
-        require!(
-            appended(step).eq(is_event.then_some(last)),
-            PROPERTY,
-            "{me} does not store each event once"
-        );
+        EVENTS_COUNTED.require(is_counted, || {
+            format!("{me} miscounts its own events: ({last:?}) follows ({before:?})")
+        })?;
+        EVENTS_COUNTED.require(appended(step).eq(is_event.then_some(last)), || {
+            format!("{me} does not store each event once")
+        })?;
         for (to, message) in sent(step) {
             let due = owed.messages.pop_front();
-            require!(
-                due.is_some_and(|due| (due.0, &due.1) == (to, message)),
-                PROPERTY,
-                "{me} sent {to} another message than the client asked for"
-            );
+            let is_due = due.is_some_and(|due| (due.0, &due.1) == (to, message));
+            EVENTS_COUNTED.require(is_due, || {
+                format!("{me} sent {to} another message than the client asked for")
+            })?;
         }
         for effect in step.effects {
             if let Effect::Reply { id, answer } = effect {
-                require!(
-                    owed.replies.pop_front() == Some((*id, answer.clone())),
-                    PROPERTY,
-                    "{me} gave a wrong answer to {id}"
-                );
+                let is_right = owed.replies.pop_front() == Some((*id, answer.clone()));
+                EVENTS_COUNTED.require(is_right, || format!("{me} gave a wrong answer to {id}"))?;
             }
         }
         let is_done = owed.messages.is_empty() && owed.replies.is_empty();
-        require!(
-            is_done || nodes.waits_for_disk(step.machine),
-            PROPERTY,
-            "{me} did not complete a command"
-        );
-        Ok(())
+        EVENTS_COUNTED.require(is_done || nodes.waits_for_disk(step.machine), || {
+            format!("{me} did not complete a command")
+        })
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == PROPERTY).then(|| Evidence::new(self.count, "commands"))
+        (property == EVENTS_COUNTED.name).then(|| Evidence::new(self.count, "commands"))
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        let highlights = self.receipts.iter().map(|(at, node, from, event)| {
+        self.receipts.show(|(node, from, event)| {
             let text = format!("{node} receives a message from {from}, and now has {event:?}");
-            Highlight { at: *at, text, kind: "received messages" }
-        });
-        highlights.collect()
+            ("received messages", text)
+        })
     }
 }

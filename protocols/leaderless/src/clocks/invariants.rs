@@ -1,5 +1,6 @@
 //! Compares the clocks with the relation "happened before", which is computed from the steps and without any clock.
 
+use super::properties::{CLOCK_CONDITION, VECTOR_ORDER, VERSION_ORDER};
 use super::service::Command;
 use super::{Clocks, Event};
 use crate::checks::appended;
@@ -79,25 +80,25 @@ fn at_most(first: &VectorClock, second: &VectorClock) -> bool {
 fn compare(old: &Seen, new: &Seen, is_cause: bool) -> Result<(), Violation> {
     let (first, second) = (&old.event, &new.event);
     let property = if is_cause && first.lamport >= second.lamport {
-        "clock-condition"
+        CLOCK_CONDITION
     } else if at_most(&first.vector, &second.vector) != is_cause
         || at_most(&second.vector, &first.vector)
     {
-        "vector-order"
+        VECTOR_ORDER
     } else if old.is_update && at_most(&first.version, &second.version) != is_cause {
-        "version-order"
+        VERSION_ORDER
     } else {
         return Ok(());
     };
     let relation = if is_cause { "happened before" } else { "is concurrent with" };
     let why =
         format!("an event at {} ({first:?}) {relation} one at {} ({second:?})", old.node, new.node);
-    Err(Violation { property, why })
+    Err(property.violation(why))
 }
 
 impl Invariant<Clocks> for HappenedBefore {
     const PROPERTIES: &'static [&'static str] =
-        &["clock-condition", "vector-order", "version-order"];
+        &[CLOCK_CONDITION.name, VECTOR_ORDER.name, VERSION_ORDER.name];
 
     fn check(&mut self, nodes: &Nodes<Clocks>, step: &Step<'_, Clocks>) -> Result<(), Violation> {
         if let (Cause::Boot, Some(node)) = (&step.cause, nodes.process(step.machine)) {
@@ -115,14 +116,13 @@ impl Invariant<Clocks> for HappenedBefore {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        Some(match property {
-            "clock-condition" => Evidence::new(self.ordered, "ordered pairs of events"),
-            "vector-order" => Evidence::new(self.ordered + self.concurrent, "pairs of events"),
-            "version-order" => {
-                Evidence::new(self.after_update, "pairs of an update and a later event")
-            }
-            _ => return None,
-        })
+        let cases = [
+            (CLOCK_CONDITION, self.ordered, "ordered pairs of events"),
+            (VECTOR_ORDER, self.ordered + self.concurrent, "pairs of events"),
+            (VERSION_ORDER, self.after_update, "pairs of an update and a later event"),
+        ];
+        let (_, count, of) = cases.into_iter().find(|(one, ..)| one.name == property)?;
+        Some(Evidence::new(count, of))
     }
 
     fn add_measures(&self, _: &Nodes<Clocks>, _: Time, outcome: &mut Outcome) {

@@ -4,6 +4,7 @@
 mod bugs;
 mod commands;
 mod invariants;
+pub(crate) mod properties;
 mod protocol;
 mod service;
 
@@ -115,7 +116,7 @@ impl Process for Clocks {
         36 + 4 * (sent.vector.width() + sent.version.width()) as u32
     }
 
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         format!("{:?}", self.last)
     }
 }

@@ -3,15 +3,14 @@
 use super::bugs::Bug;
 use super::commands::Commands;
 use super::invariants::HappenedBefore;
+use super::properties::{CLOCK_CONDITION, EVENTS_COUNTED, LIVE_AGAIN, VECTOR_ORDER, VERSION_ORDER};
 use super::{Clocks, MOST_NODES};
-use crate::checks::DamagedDisks;
+use checkers::kit::DamagedDisks;
+use checkers::properties::CATCH_UP;
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol, Setup};
+use common::{Configured, Description, Protocol, Setup};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::Nodes;
-use sim_core::fault::Target;
-use std::ops::RangeInclusive;
 
 /// The options of the logical clocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
@@ -21,20 +20,6 @@ pub struct Config {
     pub bugs: Vec<Bug>,
 }
 
-const PROMISES: [(&str, &str); 5] = [
-    ("events-counted", "each command and message causes exactly its event, and answers are true"),
-    ("clock-condition", "an event that happened before another has a lower Lamport time"),
-    (
-        "vector-order",
-        "an event has a lower vector clock than another exactly if it happened before it",
-    ),
-    ("version-order", "a version vector includes exactly the updates that have reached its node"),
-    (
-        "live-again",
-        "after all faults have healed and every node is up, new requests succeed in time",
-    ),
-];
-
 impl Protocol for Clocks {
     type Safety = (HappenedBefore, Commands, DamagedDisks);
 
@@ -42,39 +27,24 @@ impl Protocol for Clocks {
         "Lamport clocks, vector clocks and version vectors, checked against true causality"
     }
 
-    fn promises(_: &Config) -> Vec<Promise> {
-        Promise::all_under(CRASH_RECOVERY, PROMISES)
+    fn describe(_: Configured<'_, Self>) -> Description<'_, Self> {
+        Description::<Self>::new()
+            .promise(
+                CRASH_RECOVERY,
+                &[EVENTS_COUNTED, CLOCK_CONDITION, VECTOR_ORDER, VERSION_ORDER, LIVE_AGAIN],
+            )
+            .without(&[CATCH_UP])
+            .only_when(can_update, &[VERSION_ORDER])
+            .measures(crate::measures::clocks())
+            .nodes(1..=MOST_NODES)
+            .roles(&[])
+            // A client waits for the node that its command names.
+            .can_make_progress(|nodes| nodes.live().count() == nodes.len())
+            .bugs(|config| &mut config.bugs)
     }
+}
 
-    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        match property {
-            "catch-up" => false,
-            "version-order" => {
-                let written = setup.clients.and_then(|clients| clients.written.as_ref());
-                written.is_none_or(|all| {
-                    all.iter().any(|one| one.is_random() || one.op.contains("update"))
-                })
-            }
-            _ => true,
-        }
-    }
-
-    common::plants!(Bug);
-
-    fn sizes() -> RangeInclusive<u32> {
-        1..=MOST_NODES
-    }
-
-    fn roles() -> Vec<(&'static str, Target)> {
-        Vec::new()
-    }
-
-    /// A client waits for the node that its command names.
-    fn can_go_on(nodes: &Nodes<Self>) -> bool {
-        nodes.live().count() == nodes.len()
-    }
-
-    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
-        crate::measures::clocks()
-    }
+fn can_update(setup: &Setup<'_, Clocks>) -> bool {
+    let written = setup.clients.and_then(|clients| clients.written.as_ref());
+    written.is_none_or(|all| all.iter().any(|one| one.is_random() || one.op.contains("update")))
 }

@@ -1,76 +1,77 @@
 //! Planted bugs of the Dynamo-style store, which test the checkers.
 
 use super::config::{Config, Conflicts, ReadRepair, RingChange, Tombstones};
+use super::properties::*;
 use sim_core::Span;
 
 common::planted_bugs! {
-    BlindPutOverwrites "blind-put-overwrites" ["no-lost-write"] []
+    BlindPutOverwrites "blind-put-overwrites" [NO_LOST_WRITE] []
         "A put without a context replaces all versions at its coordinator.",
         "violates section 4.4 of DeCandia et al., Dynamo, SOSP 2007";
-    ClientContextDropped "client-context-dropped" ["no-lost-write" "true-siblings"] []
+    ClientContextDropped "client-context-dropped" [NO_LOST_WRITE TRUE_SIBLINGS] []
         "A new version descends from the coordinator's copy instead of what the client has read.",
         "violates section 4.4 of the Dynamo paper";
-    ClockWithoutDot "clock-without-dot" ["no-lost-write"] []
+    ClockWithoutDot "clock-without-dot" [NO_LOST_WRITE] []
         "A version counts as newer than all earlier versions of the same coordinator.",
         "plain version vectors: Preguica et al., Dotted Version Vectors, 2010";
-    ClockPruned "clock-pruned" ["true-siblings"] []
+    ClockPruned "clock-pruned" [TRUE_SIBLINGS] []
         "A clock keeps only two counters, so a replaced version looks concurrent.",
         "clock truncation, section 4.4 of the Dynamo paper";
-    ActorIdReuse "actor-id-reuse" ["no-lost-write"] [Cut]
+    ActorIdReuse "actor-id-reuse" [NO_LOST_WRITE] [Cut]
         "A substitute forgets its counter after a handoff, and numbers another write alike.",
         "riak_kv #679";
-    TieKeepsLocal "tie-keeps-local" ["replicas-converge"] []
+    TieKeepsLocal "tie-keeps-local" [REPLICAS_CONVERGE] []
         "With last write wins, each replica keeps its own version if the times are equal.",
         "a merge must not depend on the order of arrival";
-    ReadOneOfR "read-one-of-r" ["fresh-reads"] []
+    ReadOneOfR "read-one-of-r" [FRESH_READS] []
         "A read returns the first answer instead of waiting for R.",
         "violates section 4.5 of the Dynamo paper";
-    QuorumCountsHints "quorum-counts-hints" ["fresh-reads"] [Cut]
+    QuorumCountsHints "quorum-counts-hints" [FRESH_READS] [Cut]
         "Substitutes count towards W although quorums are strict.",
         "confuses sections 4.5 and 4.6 of the Dynamo paper";
-    AckBeforeDurable "ack-before-durable" ["no-lost-write" "fresh-reads"] [Crash]
+    AckBeforeDurable "ack-before-durable" [NO_LOST_WRITE FRESH_READS] [Crash]
         "A replica acknowledges writes at once, and syncs its disk only periodically.",
         "violates the write-ahead rule";
-    SessionIgnored "session-ignored" ["read-your-writes"] []
+    SessionIgnored "session-ignored" [READ_YOUR_WRITES] []
         "A read does not wait for the versions that its client already knows.",
         "violates the session guarantees";
-    RepairNotAwaited "repair-not-awaited" ["monotonic-reads"] []
+    RepairNotAwaited "repair-not-awaited" [MONOTONIC_READS] []
         "A read with blocking repair replies before W nodes have its result.",
         "the new-old inversion of Attiya, Bar-Noy and Dolev, JACM 1995";
-    RepairOverwrites "repair-overwrites" ["no-lost-write" "fresh-reads"] []
+    RepairOverwrites "repair-overwrites" [NO_LOST_WRITE FRESH_READS] []
         "A repair replaces the copy of a replica instead of being merged into it.",
         "violates section 4.4 of the Dynamo paper";
-    HintOverwritesNewer "hint-overwrites-newer" ["no-lost-write"] [Cut]
+    HintOverwritesNewer "hint-overwrites-newer" [NO_LOST_WRITE] [Cut]
         "A handoff replaces the copy of a replica instead of being merged into it.",
         "compare riak_kv #847";
-    HintDeletedBeforeAck "hint-deleted-before-ack" ["no-lost-write" "hints-delivered"] [Cut]
+    HintDeletedBeforeAck "hint-deleted-before-ack" [NO_LOST_WRITE HINTS_DELIVERED] [Cut]
         "A substitute removes a hint as soon as it has sent it.",
         "violates section 4.6 of the Dynamo paper";
-    TombstoneGcEarly "tombstone-gc-early" ["no-lost-write" "fresh-reads"] []
+    TombstoneGcEarly "tombstone-gc-early" [NO_LOST_WRITE FRESH_READS] []
         "A replica periodically removes tombstones, although others may still have the value.",
         "compare ScyllaDB #8970 and #3560";
-    MerkleIgnoresVersions "merkle-ignores-versions" ["replicas-converge"] []
+    MerkleIgnoresVersions "merkle-ignores-versions" [REPLICAS_CONVERGE] []
         "A Merkle tree covers the number of siblings of each key, but not their contents.",
         "violates section 4.7 of the Dynamo paper";
-    HintCountsForW "hint-counts-for-w" ["fresh-reads" "writes-on-quorum"] [Cut]
+    HintCountsForW "hint-counts-for-w" [FRESH_READS WRITES_ON_QUORUM] [Cut]
         "A coordinator acknowledges a write after a timeout, because it keeps hints.",
         "Cassandra does so only at the consistency level ANY";
-    HintSentOnce "hint-sent-once" ["hints-kept"] []
+    HintSentOnce "hint-sent-once" [HINTS_KEPT] []
         "A coordinator removes a hint as soon as it has sent it.",
         "violates the page Hints of Cassandra's manual";
-    GraceInMilliseconds "grace-in-milliseconds" ["tombstones-kept"] []
+    GraceInMilliseconds "grace-in-milliseconds" [TOMBSTONES_KEPT] []
         "A replica takes the seconds of the grace for milliseconds.",
         "a slip of units";
-    ReapAfterQuorum "reap-after-quorum" ["tombstones-kept"] [Cut]
+    ReapAfterQuorum "reap-after-quorum" [TOMBSTONES_KEPT] [Cut]
         "Replicas reap a tombstone that only a quorum has.",
         "omits the check that riak_kv #1869 describes";
-    PurgeForgetsCounter "purge-forgets-counter" ["no-lost-write"] []
+    PurgeForgetsCounter "purge-forgets-counter" [NO_LOST_WRITE] []
         "A replica removes its counter with a tombstone, which then replaces a new write elsewhere.",
         "compare riak_kv #679";
-    PendingNotWritten "pending-not-written" ["writes-on-quorum" "fresh-reads"] []
+    PendingNotWritten "pending-not-written" [WRITES_ON_QUORUM FRESH_READS] []
         "While the ring changes, writes go only to the replicas that serve reads.",
         "omits the pending replicas of Cassandra";
-    StreamNotAwaited "stream-not-awaited" ["writes-on-quorum" "fresh-reads"] []
+    StreamNotAwaited "stream-not-awaited" [WRITES_ON_QUORUM FRESH_READS] []
         "A new replica serves reads although the stream of its keys was not acknowledged.",
         "violates section 4.9 of the Dynamo paper";
 }

@@ -139,7 +139,7 @@ pub enum ReadRepair {
 
 impl Config {
     /// The first invalid option and how to correct it, if there is one.
-    pub fn complaint(&self) -> Option<String> {
+    pub fn validate(&self) -> Option<String> {
         for (name, value, most, reason) in [
             ("n", self.n, super::MOST_NODES, ""),
             ("r", self.r, self.n, ", or raise n"),

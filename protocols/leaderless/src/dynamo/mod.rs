@@ -23,6 +23,7 @@ mod invariants;
 mod membership;
 mod merkle;
 mod message;
+pub(crate) mod properties;
 mod protocol;
 mod quorum;
 mod replica;
@@ -42,7 +43,7 @@ pub(crate) use replica::Record;
 use replica::Stored;
 use ring::Ring;
 use serde::Serialize;
-use sim_core::{Context, NodeId, NodeSet, Process, Request, Span, Time, VecMap, VecSet};
+use sim_core::{Context, NodeId, NodeSet, Process, Reporting, Request, Span, Time, VecMap, VecSet};
 use version::Siblings;
 
 const MOST_NODES: u32 = 64;
@@ -124,6 +125,7 @@ impl Process for Dynamo {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Message::KINDS;
+    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT.status(|node| Some(node.view()));
 
     fn boot(config: &Config, disk: &[Record], ctx: &mut Ctx) -> Dynamo {
         let mut node = Dynamo {
@@ -217,12 +219,8 @@ impl Process for Dynamo {
         message.bytes()
     }
 
-    fn show_status(&self) -> Option<sim_core::Status> {
-        Some(self.view())
-    }
-
     /// The first keys. A trace with all keys in every step would be too large.
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         message::show(self.data.iter().take(16).map(|(key, stored)| (key, &stored.siblings)))
     }
 }

@@ -1,28 +1,30 @@
 //! Planted bugs of the snapshot algorithm, which test the checkers.
 
+use super::properties::*;
+
 common::planted_bugs! {
-    RecordAfterMarker "record-after-marker" ["channel-states"] []
+    RecordAfterMarker "record-after-marker" [CHANNEL_STATES] []
         "The application takes a step between the markers and the recording of its state.",
         "violates the marker-sending rule of Chandy and Lamport, TOCS 1985";
-    MarkerAfterMessage "marker-after-message" ["consistent-cut"] []
+    MarkerAfterMessage "marker-after-message" [CONSISTENT_CUT] []
         "The application takes a step between the recording of its state and the markers.",
         "violates the marker-sending rule";
-    NoChannelRecord "no-channel-record" ["snapshot-total"] []
+    NoChannelRecord "no-channel-record" [SNAPSHOT_TOTAL] []
         "A snapshot ignores the messages in flight.",
         "violates the marker-receiving rule";
-    SecondMarkerRerecords "second-marker-rerecords" ["consistent-cut"] []
+    SecondMarkerRerecords "second-marker-rerecords" [CONSISTENT_CUT] []
         "A node records its state again at each marker.",
         "violates the marker-receiving rule";
-    ConcurrentIdsMixed "concurrent-ids-mixed" ["channel-states"] []
+    ConcurrentIdsMixed "concurrent-ids-mixed" [CHANNEL_STATES] []
         "A marker of one snapshot stops the recording of its channel for all snapshots.",
         "concurrent snapshots need separate recordings";
-    NoMarkerBack "no-marker-back" ["snapshot-ends"] []
+    NoMarkerBack "no-marker-back" [SNAPSHOT_ENDS] []
         "A node sends no marker to the initiator.",
         "violates the marker-sending rule";
-    GrantInFlightIgnored "grant-in-flight-ignored" ["no-phantom-deadlock"] []
+    GrantInFlightIgnored "grant-in-flight-ignored" [NO_PHANTOM_DEADLOCK] []
         "The deadlock detector counts a node as blocked although its grant is in a channel.",
         "a global state includes the channels";
-    OnlyMutualWaits "only-mutual-waits" ["deadlock-detected"] []
+    OnlyMutualWaits "only-mutual-waits" [DEADLOCK_DETECTED] []
         "The deadlock detector finds only cycles of two nodes.",
         "a cycle in the wait-for graph can have any length";
 }

@@ -35,13 +35,13 @@ pub enum Application {
     Money,
     /// Each holds its own lock while it waits for that of a random other node.
     Locks,
-    /// The same, but only for nodes with a higher number, which prevents deadlocks.
+    /// Like `locks`, but a node waits only for nodes with a higher number, which prevents deadlocks.
     OrderedLocks,
 }
 
 impl Config {
     /// The first invalid option and how to correct it, if there is one.
-    pub fn complaint(&self) -> Option<String> {
+    pub fn validate(&self) -> Option<String> {
         if self.initiators == 0 {
             return Some("initiators is 0; write at least 1".into());
         }

@@ -11,6 +11,7 @@ mod global_state;
 mod invariants;
 mod markers;
 mod message;
+pub(crate) mod properties;
 mod protocol;
 
 use application::{Note, State};
@@ -135,7 +136,7 @@ impl Process for ChandyLamport {
         packet.kind()
     }
 
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         let state = match (self.config.application, self.state.waits_for) {
             (Application::Money, _) => format!("balance {}", self.state.balance),
             (_, Some(holder)) => format!("waits for {holder}"),

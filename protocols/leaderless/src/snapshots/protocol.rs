@@ -1,115 +1,62 @@
 //! The snapshot algorithm as a `Protocol`: its promises and time limits.
 
 use super::ChandyLamport;
-use super::bugs::Bug;
-use super::config::{Application, Config};
+use super::config::Application;
 use super::invariants::{Channels, ConsistentCut, Money, NoPhantom, Wire};
+use super::properties::*;
+use checkers::properties::{CATCH_UP, LIVE_AGAIN};
 use common::promise::CRASH_RECOVERY;
-use common::{ClosedForm, Promise, Protocol, Setup};
-use sim_core::fault::{FaultKind, Target};
-use sim_core::{Nodes, SettingWarning, Settings, Span, Time};
-use std::ops::RangeInclusive;
+use common::{ClosedForm, Configured, Description, Protocol, Setup};
+use sim_core::fault::FaultKind;
+use sim_core::{SettingWarning, Span};
 
-const WITH_FIFO: [(&str, &str); 5] = [
-    ("consistent-cut", "a snapshot that has the receipt of a message also has its sending"),
-    ("channel-states", "a recorded channel has exactly the messages that cross the cut"),
-    ("snapshot-total", "a snapshot has all the money, at the nodes or in the channels"),
-    ("no-phantom-deadlock", "a node that a snapshot shows in a deadlock waits forever"),
-    ("deadlock-detected", "a snapshot shows every deadlock that existed at its start"),
-];
-
-const ALWAYS: [(&str, &str); 3] = [
-    ("snapshot-ends", "after all faults have healed, every snapshot ends in time"),
-    ("reliable-channels", "a channel acknowledges each message and delivers it once"),
-    ("application-runs", "the application keeps running, and its state follows from its messages"),
-];
+const MARKERS: ClosedForm = ClosedForm {
+    measure: "markers-per-snapshot",
+    formula: "n(n - 1)",
+    of: |n| n * n.saturating_sub(1),
+    about: "one marker on each directed channel",
+};
 
 impl Protocol for ChandyLamport {
     type Safety = (ConsistentCut, Money, NoPhantom, Channels, Wire);
-
-    const ENDINGS: &'static [&'static str] = &["snapshot-ends"];
-
-    const CLOSED_FORMS: &'static [ClosedForm] = &[ClosedForm {
-        measure: "markers-per-snapshot",
-        formula: "n(n - 1)",
-        of: |n| n * n.saturating_sub(1),
-        about: "one marker on each directed channel",
-    }];
 
     fn about() -> &'static str {
         "consistent snapshots that count money and detect deadlocks (Chandy and Lamport, 1985)"
     }
 
-    fn promises(config: &Config) -> Vec<Promise> {
-        let mut under = CRASH_RECOVERY.to_vec();
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        let (config, mut under) = (options.config, CRASH_RECOVERY.to_vec());
         under.retain(|kind| !kind.is_crash() && *kind != FaultKind::Restart);
-        Promise::all_under(&under, WITH_FIFO.into_iter().filter(|_| config.fifo).chain(ALWAYS))
+        Description::<Self>::new()
+            .promise_if(config.fifo, &under, &[CONSISTENT_CUT, CHANNEL_STATES, SNAPSHOT_TOTAL])
+            .promise_if(config.fifo, &under, &[NO_PHANTOM_DEADLOCK, DEADLOCK_DETECTED])
+            .promise(&under, &[SNAPSHOT_ENDS, RELIABLE_CHANNELS, APPLICATION_RUNS])
+            .deadline(SNAPSHOT_ENDS, |(.., wire), _, healed| wire.unfinished(healed))
+            .without(&[CATCH_UP, LIVE_AGAIN])
+            .only_if(config.application == Application::Money, &[SNAPSHOT_TOTAL])
+            .only_if(config.application != Application::Money, &[NO_PHANTOM_DEADLOCK])
+            .only_if(config.application == Application::Locks, &[DEADLOCK_DETECTED])
+            .measures(crate::measures::snapshots())
+            .closed_forms(&[MARKERS])
+            .nodes(2..=32)
+            .roles(&[])
+            // A snapshot needs every node.
+            .nodes_to_tolerate(|faults| if faults == 0 { 2 } else { u32::MAX })
+            .can_make_progress(|nodes| nodes.live().count() == nodes.len())
+            // Two waves of markers and the parts, each with many retries.
+            .recovery_time(|settings| {
+                (config.retry + settings.network.longest_delay()) * 40 + Span::secs(2)
+            })
+            .shortest_timer(config.think.from.min(config.retry).min(config.interval))
+            .validate(|options| options.config.validate())
+            .warnings(warnings)
+            .bugs(|config| &mut config.bugs)
     }
+}
 
-    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        let application = setup.config.application;
-        match property {
-            "catch-up" | "live-again" => false,
-            "snapshot-total" => application == Application::Money,
-            "no-phantom-deadlock" => application != Application::Money,
-            "deadlock-detected" => application == Application::Locks,
-            _ => true,
-        }
-    }
-
-    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
-        let nodes = setup.settings.nodes;
-        let lowered = || {
-            SettingWarning::changed(
-                "initiators",
-                nodes,
-                &format!("the cluster has only {nodes} nodes"),
-            )
-        };
-        Vec::from_iter((setup.config.initiators > nodes).then(lowered))
-    }
-
-    common::plants!(Bug);
-
-    fn roles() -> Vec<(&'static str, Target)> {
-        Vec::new()
-    }
-
-    fn sizes() -> RangeInclusive<u32> {
-        2..=32
-    }
-
-    /// A snapshot needs every node.
-    fn tolerating(faults: u32) -> u32 {
-        if faults == 0 { 2 } else { u32::MAX }
-    }
-
-    fn can_go_on(nodes: &Nodes<Self>) -> bool {
-        nodes.live().count() == nodes.len()
-    }
-
-    fn unfinished(
-        (.., wire): &Self::Safety,
-        _: &Nodes<Self>,
-        before: Time,
-    ) -> Vec<(&'static str, String)> {
-        Vec::from_iter(wire.unfinished(before).map(|what| ("snapshot-ends", what)))
-    }
-
-    /// Two waves of markers and the parts, each with many retries.
-    fn settle(config: &Config, settings: &Settings) -> Span {
-        (config.retry + settings.network.longest_delay()) * 40 + Span::secs(2)
-    }
-
-    fn shortest_timer(config: &Config) -> Span {
-        config.think.from.min(config.retry).min(config.interval)
-    }
-
-    fn complaint(config: &Config) -> Option<String> {
-        config.complaint()
-    }
-
-    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
-        crate::measures::snapshots()
-    }
+fn warnings(setup: &Setup<'_, ChandyLamport>) -> Vec<SettingWarning> {
+    let nodes = setup.settings.nodes;
+    let why = format!("the cluster has only {nodes} nodes");
+    let lowered = || SettingWarning::changed("initiators", nodes, &why);
+    Vec::from_iter((setup.config.initiators > nodes).then(lowered))
 }

@@ -1,7 +1,7 @@
 //! What a partition costs a business. Only the answers to clients count, so the measures fit any store.
 
 use super::{Action, Item, Key, Op, Reply, Store, Value};
-use crate::checks::remember;
+use checkers::kit::Highlights;
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::{ClientEffect, Ending, Highlight, RequestId, Span, Time, VecMap, VecSet};
 
@@ -15,7 +15,7 @@ pub struct Damage {
     /// For keys with a limit: the confirmed items, their sum, and the limit.
     sold: VecMap<Key, (VecSet<Item>, u64, u32)>,
     /// The confirmations beyond a limit, with the sum and the limit.
-    excesses: Vec<(Time, Key, u64, u32)>,
+    excesses: Highlights<(Key, u64, u32)>,
     likes: Vec<(Time, Item)>,
     /// The start and the result of the last read of the likes.
     last_count: Option<(Time, Vec<Value>)>,
@@ -42,7 +42,7 @@ impl Damage {
                     *sum += u64::from(item.amount);
                 }
                 if *sum > u64::from(*highest) {
-                    remember(&mut self.excesses, (now, key, *sum, *highest));
+                    self.excesses.push(now, (key, *sum, *highest));
                 }
             }
             _ => {}
@@ -79,11 +79,10 @@ impl ClientCheck<Store> for Damage {
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        let highlights = self.excesses.iter().map(|&(at, key, sum, limit)| {
+        self.excesses.show(|&(key, sum, limit)| {
             let text = format!("the confirmed adds to {key:?} reach {sum}; the limit is {limit}");
-            Highlight { at, text, kind: "adds beyond a limit" }
-        });
-        highlights.collect()
+            ("adds beyond a limit", text)
+        })
     }
 
     fn counts(&self) -> Vec<(&'static str, u64)> {

@@ -5,6 +5,7 @@ use super::lineage::{Lineage, rank};
 use super::placement::Placement;
 use crate::dynamo::Dynamo;
 use crate::dynamo::config::Conflicts;
+use crate::dynamo::properties::{NO_LOST_WRITE, TRUE_SIBLINGS};
 use crate::store::{Action, Key, Reply, VersionId};
 use common::Measured;
 use sim_core::outcome::Outcome;
@@ -59,7 +60,7 @@ impl Durability {
             "the write {} to {key:?} was acknowledged, but no node has it or a write that has seen it",
             self.lineage.show(*first)
         );
-        Err(Violation { property: "no-lost-write", why })
+        Err(NO_LOST_WRITE.violation(why))
     }
 
     fn siblings_are_concurrent(&self, node: NodeId, change: &Change) -> Result<(), Violation> {
@@ -73,7 +74,7 @@ impl Durability {
             return Ok(());
         };
         let why = format!("{node} keeps {key:?} = {seen:?} beside a write that has seen it");
-        Err(Violation { property: "true-siblings", why })
+        Err(TRUE_SIBLINGS.violation(why))
     }
 
     fn acknowledge(&mut self, key: Key, id: RequestId, new: &[VersionId]) -> Result<(), Violation> {
@@ -117,7 +118,7 @@ impl Durability {
 }
 
 impl Invariant<Dynamo> for Durability {
-    const PROPERTIES: &'static [&'static str] = &["no-lost-write", "true-siblings"];
+    const PROPERTIES: &'static [&'static str] = &[NO_LOST_WRITE.name, TRUE_SIBLINGS.name];
 
     fn check(&mut self, nodes: &Nodes<Dynamo>, step: &Step<'_, Dynamo>) -> Result<(), Violation> {
         if let Some(node) = nodes.process(step.machine) {
@@ -162,11 +163,10 @@ impl Invariant<Dynamo> for Durability {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let writes = self.acknowledged.values().map(|writes| writes.len() as u64);
-        match property {
-            "no-lost-write" => Some(Evidence::new(writes.sum(), "acknowledged writes")),
-            "true-siblings" => Some(Evidence::new(self.changes, "changes of copies")),
-            _ => None,
+        if property == NO_LOST_WRITE.name {
+            return Some(Evidence::new(writes.sum(), "acknowledged writes"));
         }
+        (property == TRUE_SIBLINGS.name).then(|| Evidence::new(self.changes, "changes of copies"))
     }
 
     fn add_measures(&self, _: &Nodes<Dynamo>, _: Time, outcome: &mut Outcome) {

@@ -4,7 +4,7 @@ use super::{Nodes, Step};
 use crate::checks::sent;
 use crate::dynamo::message::{Message, RoundId};
 use crate::store::Key;
-use sim_core::{Cause, Effect, Machine, NodeSet, RequestId, VecMap, Violation};
+use sim_core::{Cause, Effect, Machine, NodeSet, Property, RequestId, VecMap, Violation};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Duty {
@@ -49,7 +49,7 @@ impl Duties {
     /// Removes the duties that a step meets, and reports one that it leaves undone. It must see every step.
     pub fn check(
         &mut self,
-        property: &'static str,
+        property: Property,
         nodes: &Nodes,
         step: &Step<'_>,
     ) -> Result<(), Violation> {
@@ -77,6 +77,6 @@ impl Duties {
             Duty::Confirm(key, _) => format!("acknowledge the handoff of {key:?} from {to}"),
             Duty::Send(kind) => format!("send the message `{kind}` to {to} when it was due"),
         };
-        Err(Violation { property, why: format!("{} did not {what}", step.node) })
+        Err(property.violation(format!("{} did not {what}", step.node)))
     }
 }

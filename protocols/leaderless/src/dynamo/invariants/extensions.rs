@@ -8,6 +8,7 @@ use super::placement::Placement;
 use super::tombstones::Purges;
 use super::{Nodes, Step};
 use crate::dynamo::Dynamo;
+use crate::dynamo::properties::*;
 use crate::store::{Key, Reply};
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Outcome;
@@ -40,14 +41,14 @@ impl Extensions {
     pub fn unfinished(&self, nodes: &Nodes, before: Time) -> Vec<(&'static str, String)> {
         let hint = self.hints.unfinished(&self.known, nodes, before);
         let change = self.membership.unfinished(before);
-        let both = [("hints-delivered", hint), ("ring-changes-end", change)];
-        both.into_iter().filter_map(|(property, what)| Some((property, what?))).collect()
+        let both = [(HINTS_DELIVERED, hint), (RING_CHANGES_END, change)];
+        both.into_iter().filter_map(|(property, what)| Some((property.name, what?))).collect()
     }
 }
 
 impl Invariant<Dynamo> for Extensions {
     const PROPERTIES: &'static [&'static str] =
-        &["hints-kept", "tombstones-kept", "no-resurrection", "writes-on-quorum"];
+        &[HINTS_KEPT.name, TOMBSTONES_KEPT.name, NO_RESURRECTION.name, WRITES_ON_QUORUM.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(node @ Dynamo { config, .. }) = nodes.process(step.machine) else { return Ok(()) };

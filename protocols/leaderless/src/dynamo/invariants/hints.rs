@@ -2,20 +2,20 @@
 
 use super::extensions::Known;
 use super::{Nodes, Step};
-use crate::checks::{appended, remember, require, sent};
+use crate::checks::{appended, sent};
 use crate::dynamo::Dynamo;
 use crate::dynamo::config::Tombstones;
 use crate::dynamo::message::{Message, RoundId};
+use crate::dynamo::properties::{HINTS_DELIVERED, HINTS_KEPT};
 use crate::dynamo::quorum::Phase;
 use crate::dynamo::replica::Record;
 use crate::dynamo::version::Siblings;
 use crate::store::{Action, Key};
+use checkers::kit::Highlights;
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{Cause, Evidence, Highlight, Machine, NodeId, NodeSet, Time, VecMap, Violation};
 use std::cell::Cell;
-
-const PROPERTY: &str = "hints-kept";
 
 struct Write {
     key: Key,
@@ -43,7 +43,7 @@ pub struct Hints {
     due: Cell<Time>,
     ended: u64,
     replayed: u64,
-    story: Vec<(Time, NodeId, Key, NodeId)>,
+    story: Highlights<(NodeId, Key, NodeId)>,
 }
 
 impl Hints {
@@ -107,12 +107,12 @@ impl Hints {
             if let Some(hint) = hint {
                 kept.push(Kept { siblings: hint.siblings.clone(), at: step.at, written: wall });
                 self.times.push(step.at);
-                remember(&mut self.story, (step.at, me, *key, *to));
-                require!(
-                    ended.iter().any(|write| write.key == *key && is_in_window(write, *to)),
-                    PROPERTY,
-                    "{me} keeps a hint for {to}, which missed no write of {key:?} within the hint window"
-                );
+                self.story.push(step.at, (me, *key, *to));
+                let is_due =
+                    ended.iter().any(|write| write.key == *key && is_in_window(write, *to));
+                HINTS_KEPT.require(is_due, || {
+                    format!("{me} keeps a hint for {to}, which missed no write of {key:?} within the hint window")
+                })?;
                 continue;
             }
             let (kept, theirs) = (std::mem::take(kept), known.copies.at(*key, to.0));
@@ -124,22 +124,21 @@ impl Hints {
                 && times
                     .is_none_or(|(now, written)| now.since(written) >= node.config.tombstone_grace);
             self.replayed += u64::from(is_delivered);
-            require!(
-                is_delivered || has_expired,
-                PROPERTY,
-                "{me} removed its hint for {key:?} before {to} had the versions"
-            );
+            HINTS_KEPT.require(is_delivered || has_expired, || {
+                format!("{me} removed its hint for {key:?} before {to} had the versions")
+            })?;
         }
         for write @ Write { key, siblings, .. } in &ended {
             for replica in write.asked.iter().filter(|replica| is_in_window(write, *replica)) {
                 let has =
                     |copy: &Siblings| known.lineage.first_lacking(*key, copy, siblings).is_none();
-                require!(
-                    has(&known.copies.at(*key, replica.0))
-                        || node.hints.get(&(replica, *key)).is_some_and(|hint| has(&hint.siblings)),
-                    PROPERTY,
-                    "{replica} missed {key:?} = {siblings:?}, but {me} keeps no hint for it"
-                );
+                let is_kept = has(&known.copies.at(*key, replica.0))
+                    || node.hints.get(&(replica, *key)).is_some_and(|hint| has(&hint.siblings));
+                HINTS_KEPT.require(is_kept, || {
+                    format!(
+                        "{replica} missed {key:?} = {siblings:?}, but {me} keeps no hint for it"
+                    )
+                })?;
             }
         }
         Ok(())
@@ -160,19 +159,17 @@ impl Hints {
 
     pub fn evidence(&self, property: &str) -> Option<Evidence> {
         let due = self.times.partition_point(|at| *at <= self.due.get());
-        match property {
-            PROPERTY => Some(Evidence::new(self.ended, "writes to other replicas")),
-            "hints-delivered" if self.is_used => Some(Evidence::new(due as u64, "hints")),
-            _ => None,
+        if property == HINTS_KEPT.name {
+            return Some(Evidence::new(self.ended, "writes to other replicas"));
         }
+        (property == HINTS_DELIVERED.name && self.is_used)
+            .then(|| Evidence::new(due as u64, "hints"))
     }
 
     pub fn highlights(&self) -> Vec<Highlight> {
-        let highlights = self.story.iter().map(|&(at, node, key, replica)| {
-            let text = format!("{node} keeps a hint of {key:?} for {replica}");
-            Highlight { at, text, kind: "hints" }
-        });
-        highlights.collect()
+        self.story.show(|&(node, key, replica)| {
+            ("hints", format!("{node} keeps a hint of {key:?} for {replica}"))
+        })
     }
 
     pub fn add_measures(&self, outcome: &mut Outcome) {

@@ -4,15 +4,13 @@ use super::copies::Change;
 use super::extensions::Known;
 use super::placement::ring_for_reads;
 use super::{Nodes, Step};
-use crate::checks::require;
 use crate::dynamo::Dynamo;
+use crate::dynamo::properties::{RING_CHANGES_END, WRITES_ON_QUORUM};
 use crate::store::{Key, VersionId};
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{Evidence, Highlight, NodeId, NodeSet, Span, Time, VecMap, Violation};
 use std::cell::Cell;
-
-const PROPERTY: &str = "writes-on-quorum";
 
 #[derive(Default)]
 pub struct Membership {
@@ -75,13 +73,13 @@ impl Membership {
             for replicas in self.replicas.get(&key).copied().unwrap_or_default() {
                 let has_it = |node: &NodeId| lineage.covers(&copies.at(key, node.0), version);
                 let holders = replicas.iter().filter(has_it).count();
-                require!(
-                    holders >= self.w,
-                    PROPERTY,
-                    "the acknowledged write {} to {key:?} is on {holders} of the replicas {replicas}, but W is {}",
-                    lineage.show(version.id),
-                    self.w
-                );
+                WRITES_ON_QUORUM.require(holders >= self.w, || {
+                    format!(
+                        "the acknowledged write {} to {key:?} is on {holders} of the replicas {replicas}, but W is {}",
+                        lineage.show(version.id),
+                        self.w
+                    )
+                })?;
             }
         }
         Ok(())
@@ -120,11 +118,11 @@ impl Membership {
 
     pub fn evidence(&self, property: &str) -> Option<Evidence> {
         let due = self.changes().filter(|(at, ..)| *at <= self.due.get()).count();
-        match property {
-            PROPERTY => Some(Evidence::new(self.writes, "acknowledged writes")),
-            "ring-changes-end" => Some(Evidence::new(due as u64, "changes of the ring")),
-            _ => None,
+        if property == WRITES_ON_QUORUM.name {
+            return Some(Evidence::new(self.writes, "acknowledged writes"));
         }
+        (property == RING_CHANGES_END.name)
+            .then(|| Evidence::new(due as u64, "changes of the ring"))
     }
 
     pub fn highlights(&self) -> Vec<Highlight> {

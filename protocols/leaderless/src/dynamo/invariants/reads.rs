@@ -3,12 +3,13 @@
 use super::lineage::Lineage;
 use crate::dynamo::Dynamo;
 use crate::dynamo::config::Conflicts;
+use crate::dynamo::properties::{FRESH_READS, MONOTONIC_READS, READ_YOUR_WRITES};
 use crate::store::{Key, Reply, VersionId};
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
-    ClientEffect, ClientStep, Ending, Evidence, Invariant, NodeId, Nodes, RequestId, Span, Step,
-    Time, VecMap, Violation,
+    ClientEffect, ClientStep, Ending, Evidence, Invariant, NodeId, Nodes, Property, RequestId,
+    Span, Step, Time, VecMap, Violation,
 };
 
 /// Measures of reads by the time since the last write of their key, each with its lower bound.
@@ -22,10 +23,10 @@ const AGES: [(&str, Span); 3] = [
 pub const FRESH: usize = 0;
 pub const OWN_WRITES: usize = 1;
 pub const MONOTONIC: usize = 2;
-const GUARANTEES: [(&str, &str); 3] = [
-    ("fresh-reads", "had been acknowledged"),
-    ("read-your-writes", "the same client had completed"),
-    ("monotonic-reads", "the same client had read"),
+const GUARANTEES: [(Property, &str); 3] = [
+    (FRESH_READS, "had been acknowledged"),
+    (READ_YOUR_WRITES, "the same client had completed"),
+    (MONOTONIC_READS, "the same client had read"),
 ];
 
 /// The reads that put each guarantee to the test.
@@ -118,7 +119,7 @@ impl<const GUARANTEE: usize> Reads<GUARANTEE> {
         let (key, write) = (call.key, self.lineage.show(missed.id));
         let why =
             format!("the read {id} of {key:?} missed the write {write}, which {reason} before");
-        Err(Violation { property, why })
+        Err(property.violation(why))
     }
 
     fn ended(
@@ -146,7 +147,7 @@ impl<const GUARANTEE: usize> Reads<GUARANTEE> {
 }
 
 impl<const GUARANTEE: usize> Invariant<Dynamo> for Reads<GUARANTEE> {
-    const PROPERTIES: &'static [&'static str] = &[GUARANTEES[GUARANTEE].0];
+    const PROPERTIES: &'static [&'static str] = &[GUARANTEES[GUARANTEE].0.name];
 
     fn check(&mut self, nodes: &Nodes<Dynamo>, step: &Step<'_, Dynamo>) -> Result<(), Violation> {
         if let Some(node) = nodes.process(step.machine) {
@@ -172,7 +173,8 @@ impl<const GUARANTEE: usize> Invariant<Dynamo> for Reads<GUARANTEE> {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let reads = self.by_age.iter().map(|(_, all)| all).sum();
-        (property == GUARANTEES[GUARANTEE].0).then(|| Evidence::new(reads, EVIDENCE[GUARANTEE]))
+        (property == GUARANTEES[GUARANTEE].0.name)
+            .then(|| Evidence::new(reads, EVIDENCE[GUARANTEE]))
     }
 
     fn add_measures(&self, _: &Nodes<Dynamo>, _: Time, outcome: &mut Outcome) {

@@ -4,6 +4,7 @@ use super::copies::{AllCopies, Change};
 use super::lineage::{Lineage, rank};
 use super::placement::{Placement, ring_for_reads};
 use crate::dynamo::Dynamo;
+use crate::dynamo::properties::{HINTS_DELIVERED, REPLICAS_CONVERGE};
 use crate::dynamo::version::{Siblings, Version};
 use crate::store::{Key, VersionId};
 use common::Measured;
@@ -180,15 +181,15 @@ impl Repairs {
             let has_it = |peer: &NodeId| {
                 *peer != replica && self.lineage.covers(&self.copies.at(key, peer.0), version)
             };
-            let is_reported = found.contains_key("replicas-converge");
+            let is_reported = found.contains_key(REPLICAS_CONVERGE.name);
             let sources = [
-                ("replicas-converge", peers.find(|peer| !is_reported && has_it(peer))),
-                ("hints-delivered", substitutes.iter().find(is_up)),
+                (REPLICAS_CONVERGE, peers.find(|peer| !is_reported && has_it(peer))),
+                (HINTS_DELIVERED, substitutes.iter().find(is_up)),
             ];
             for (property, source) in sources {
                 let Some(source) = source else { continue };
                 let what = || format!("{replica} did not get {key:?} = {version:?} from {source}");
-                found.entry(property).or_insert_with(what);
+                found.entry(property.name).or_insert_with(what);
             }
         }
         found.into_iter().collect()
@@ -225,8 +226,10 @@ impl Invariant<Dynamo> for Repairs {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let (times, of) = match property {
-            "replicas-converge" => (&self.opened, "versions that a replica lacked"),
-            "hints-delivered" => (&self.hinted, "hints"),
+            _ if property == REPLICAS_CONVERGE.name => {
+                (&self.opened, "versions that a replica lacked")
+            }
+            _ if property == HINTS_DELIVERED.name => (&self.hinted, "hints"),
             _ => return None,
         };
         Some(Evidence::new(times.partition_point(|at| *at <= self.due.get()) as u64, of))

@@ -7,17 +7,16 @@ use super::lineage::Lineage;
 use super::placement::Placement;
 use super::routing::overdue;
 use super::{Nodes, Step};
-use crate::checks::{require, sent, timer_set};
+use crate::checks::{sent, timer_set};
 use crate::dynamo::config::{FanOut, ReadRepair};
 use crate::dynamo::message::{Message, RoundId};
+use crate::dynamo::properties::{QUORUM_ROUNDS, READS_REPAIR};
 use crate::dynamo::quorum::{Phase, Round};
 use crate::dynamo::version::Siblings;
 use crate::dynamo::{Dynamo, Timer};
 use crate::store::Key;
 use sim_core::{Cause, Evidence, Invariant, Machine, NodeId, NodeSet, Time, VecMap, Violation};
 
-const ROUNDS: &str = "quorum-rounds";
-const REPAIRS: &str = "reads-repair";
 /// The documented number of timeouts after which a coordinator gives up.
 const TIMEOUTS: u32 = 10;
 
@@ -104,42 +103,33 @@ impl Watched {
     fn check(&self, node: &Dynamo, holds_messages: bool) -> Result<(), Violation> {
         let Watched { key, quorum, width, .. } = *self;
         let (me, asked, answers) = (node.me, self.asked.len(), self.answers.len());
-        require!(
+        QUORUM_ROUNDS.require(
             holds_messages || asked == width || asked > width && self.timeouts > 0,
-            ROUNDS,
-            "{me} asked {asked} nodes about {key:?} instead of {width}"
-        );
-        require!(
-            node.config.sloppy || self.asked.without(self.replicas).is_empty(),
-            ROUNDS,
-            "{me} used a substitute for {key:?}, although quorums are strict"
-        );
+            || format!("{me} asked {asked} nodes about {key:?} instead of {width}"),
+        )?;
+        let is_allowed = node.config.sloppy || self.asked.without(self.replicas).is_empty();
+        QUORUM_ROUNDS.require(is_allowed, || {
+            format!("{me} used a substitute for {key:?}, although quorums are strict")
+        })?;
         // A substitute that has read for an add also writes, even if the replicas are back by then.
         let is_substitute = !self.replicas.contains(me) && self.asked.contains(me);
-        require!(
+        QUORUM_ROUNDS.require(
             self.timeouts > 0
                 || is_substitute
                 || self.healthy.len() < width
                 || self.asked.without(self.healthy).is_empty(),
-            ROUNDS,
-            "{me} passed over a replica of {key:?} that was not silent"
-        );
-        require!(
-            !self.is_decided || answers >= quorum,
-            ROUNDS,
-            "{me} accepted {answers} answers about {key:?} as a quorum of {quorum}"
-        );
-        require!(
+            || format!("{me} passed over a replica of {key:?} that was not silent"),
+        )?;
+        QUORUM_ROUNDS.require(!self.is_decided || answers >= quorum, || {
+            format!("{me} accepted {answers} answers about {key:?} as a quorum of {quorum}")
+        })?;
+        QUORUM_ROUNDS.require(
             self.is_decided || answers < quorum || self.is_read && node.config.sessions,
-            ROUNDS,
-            "{me} waits for more than its quorum of {quorum} answers about {key:?}"
-        );
-        require!(
-            self.timeouts < TIMEOUTS,
-            ROUNDS,
-            "{me} still asks about {key:?} after {TIMEOUTS} timeouts"
-        );
-        Ok(())
+            || format!("{me} waits for more than its quorum of {quorum} answers about {key:?}"),
+        )?;
+        QUORUM_ROUNDS.require(self.timeouts < TIMEOUTS, || {
+            format!("{me} still asks about {key:?} after {TIMEOUTS} timeouts")
+        })
     }
 }
 
@@ -184,11 +174,9 @@ impl Rounds {
 
     fn on_end(&mut self, round: &Watched, node: &Dynamo, step: &Step<'_>) -> Result<(), Violation> {
         let (me, key) = (step.node, round.key);
-        require!(
-            round.timeouts > 0 || round.answers.len() >= round.width,
-            ROUNDS,
-            "{me} stopped waiting for answers about {key:?} before the timeout"
-        );
+        QUORUM_ROUNDS.require(round.timeouts > 0 || round.answers.len() >= round.width, || {
+            format!("{me} stopped waiting for answers about {key:?} before the timeout")
+        })?;
         if !round.is_read || node.config.read_repair == ReadRepair::Off {
             return Ok(());
         }
@@ -203,11 +191,9 @@ impl Rounds {
             round.answers.iter().filter(|(one, _)| round.replicas.contains(**one))
         {
             if *replica == me {
-                require!(
-                    !is_outdated(&copy(node, key).siblings),
-                    REPAIRS,
-                    "{me} did not repair its own copy of {key:?} after a read"
-                );
+                READS_REPAIR.require(!is_outdated(&copy(node, key).siblings), || {
+                    format!("{me} did not repair its own copy of {key:?} after a read")
+                })?;
             } else if is_outdated(answer) {
                 self.repairs.add(step, Duty::Repair(key), NodeSet::of(*replica));
             }
@@ -217,7 +203,7 @@ impl Rounds {
 }
 
 impl Invariant<Dynamo> for Rounds {
-    const PROPERTIES: &'static [&'static str] = &[ROUNDS, REPAIRS];
+    const PROPERTIES: &'static [&'static str] = &[QUORUM_ROUNDS.name, READS_REPAIR.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
@@ -255,17 +241,17 @@ impl Invariant<Dynamo> for Rounds {
         for round in &ended {
             verdict = verdict.and(self.on_end(round, node, step));
         }
-        let retried = self.retries.check(ROUNDS, nodes, step);
-        self.repairs.check(REPAIRS, nodes, step).and(retried).and(verdict)?;
-        require!(is_timed, ROUNDS, "{} waits for answers without its timeout", step.node);
-        Ok(())
+        let retried = self.retries.check(QUORUM_ROUNDS, nodes, step);
+        self.repairs.check(READS_REPAIR, nodes, step).and(retried).and(verdict)?;
+        QUORUM_ROUNDS
+            .require(is_timed, || format!("{} waits for answers without its timeout", step.node))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        match property {
-            ROUNDS => Some(Evidence::new(self.rounds, "rounds with other nodes")),
-            REPAIRS => Some(Evidence::new(self.reads, "reads of several copies")),
-            _ => None,
+        if property == READS_REPAIR.name {
+            return Some(Evidence::new(self.reads, "reads of several copies"));
         }
+        (property == QUORUM_ROUNDS.name)
+            .then(|| Evidence::new(self.rounds, "rounds with other nodes"))
     }
 }

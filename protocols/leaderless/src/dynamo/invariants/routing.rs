@@ -3,17 +3,16 @@
 use super::duties::{Duties, Duty};
 use super::placement::Placement;
 use super::{Nodes, Step};
-use crate::checks::{require, sent};
+use crate::checks::sent;
 use crate::dynamo::config::{Conflicts, Coordinator};
 use crate::dynamo::message::Message;
+use crate::dynamo::properties::REQUESTS_ROUTED;
 use crate::dynamo::{Dynamo, Timer};
 use crate::store::{Action, Store};
 use sim_core::{
     Answer, Cause, Effect, Evidence, Invariant, Machine, NodeId, NodeSet, Request, Time, VecMap,
     Violation,
 };
-
-const PROPERTY: &str = "requests-routed";
 
 /// The peers that have owed an answer for a whole timeout. [`Routing`] compares these times with the messages.
 pub fn overdue(node: &Dynamo, clock: Time) -> NodeSet {
@@ -53,13 +52,9 @@ impl Routing {
         for peer in questions.map(|(to, _)| to).chain(held.copied()) {
             owed.entry(peer).or_insert(nodes.clock(step.machine, step.at));
         }
-        require!(
-            *owed == node.silent,
-            PROPERTY,
-            "{} has lost track of which peers owe it an answer",
-            step.node
-        );
-        Ok(())
+        REQUESTS_ROUTED.require(*owed == node.silent, || {
+            format!("{} has lost track of which peers owe it an answer", step.node)
+        })
     }
 
     fn on_request(
@@ -79,7 +74,8 @@ impl Routing {
         let next = if coordinates { NodeSet::default() } else { replicas.without(silent) };
         let rounds =
             node.rounds.values().filter(|one| one.request.id == id && !one.is_decided).count();
-        require!(rounds <= 1, PROPERTY, "{me} coordinates {id} twice at the same time");
+        REQUESTS_ROUTED
+            .require(rounds <= 1, || format!("{me} coordinates {id} twice at the same time"))?;
         if rounds == 0 || !next.is_empty() {
             self.duties.add(step, Duty::Handle(id), next);
         }
@@ -87,17 +83,14 @@ impl Routing {
             |one: &Effect<Dynamo>| matches!(one, Effect::Reply { answer: Answer::Refused(_), .. });
         let is_misdirected = matches!(step.cause, Cause::Message { .. }) && node.rings.len() > 1;
         let may_refuse = !coordinates && (is_misdirected || !node.config.sloppy && next.is_empty());
-        require!(
-            may_refuse || !step.effects.iter().any(refuses),
-            PROPERTY,
-            "{me} refused {id}, although a node could coordinate it"
-        );
-        Ok(())
+        REQUESTS_ROUTED.require(may_refuse || !step.effects.iter().any(refuses), || {
+            format!("{me} refused {id}, although a node could coordinate it")
+        })
     }
 }
 
 impl Invariant<Dynamo> for Routing {
-    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+    const PROPERTIES: &'static [&'static str] = &[REQUESTS_ROUTED.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
@@ -119,10 +112,11 @@ impl Invariant<Dynamo> for Routing {
             }
             _ => {}
         }
-        self.duties.check(PROPERTY, nodes, step)
+        self.duties.check(REQUESTS_ROUTED, nodes, step)
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == PROPERTY).then(|| Evidence::new(self.requests, "requests at nodes"))
+        (property == REQUESTS_ROUTED.name)
+            .then(|| Evidence::new(self.requests, "requests at nodes"))
     }
 }

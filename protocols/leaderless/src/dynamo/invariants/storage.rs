@@ -4,15 +4,14 @@ use super::copies::{AllCopies, Change, copy, purged};
 use super::lineage::Lineage;
 use super::placement::Placement;
 use super::{Nodes, Step};
-use crate::checks::{remember, require};
 use crate::dynamo::Dynamo;
 use crate::dynamo::config::Conflicts;
 use crate::dynamo::message::Message;
+use crate::dynamo::properties::VERSIONS_STORED;
 use crate::dynamo::version::{Siblings, Stamp};
 use crate::store::Key;
+use checkers::kit::Highlights;
 use sim_core::{Cause, Evidence, Highlight, Invariant, NodeId, Time, Violation};
-
-const PROPERTY: &str = "versions-stored";
 
 #[derive(Default)]
 pub struct Storage {
@@ -21,8 +20,8 @@ pub struct Storage {
     copies: AllCopies,
     changes: u64,
     /// The substitute, the key and the replica of each hint that was accepted, and of each that was handed off.
-    accepted: Vec<(Time, NodeId, Key, NodeId)>,
-    handed_off: Vec<(Time, NodeId, Key, NodeId)>,
+    accepted: Highlights<(NodeId, Key, NodeId)>,
+    handed_off: Highlights<(NodeId, Key, NodeId)>,
 }
 
 impl Storage {
@@ -31,45 +30,42 @@ impl Storage {
         let replicas = self.placement.replicas(*key, node);
         self.changes += 1;
         for replica in new.hints.without(old.hints).iter() {
-            remember(&mut self.accepted, (at, me, *key, replica));
-            require!(
+            self.accepted.push(at, (me, *key, replica));
+            VERSIONS_STORED.require(
                 replicas.contains(replica) && !replicas.contains(me),
-                PROPERTY,
-                "{me} substitutes for {replica}, but the replicas of {key:?} are {replicas}"
-            );
+                || {
+                    format!(
+                        "{me} substitutes for {replica}, but the replicas of {key:?} are {replicas}"
+                    )
+                },
+            )?;
         }
         for replica in old.hints.without(new.hints).iter() {
             let theirs = self.copies.at(*key, replica.0);
-            require!(
+            VERSIONS_STORED.require(
                 self.lineage.first_lacking(*key, &theirs, &old.siblings).is_none(),
-                PROPERTY,
-                "{me} removed its hint for {key:?} before {replica} had the versions"
-            );
-            remember(&mut self.handed_off, (at, me, *key, replica));
+                || format!("{me} removed its hint for {key:?} before {replica} had the versions"),
+            )?;
+            self.handed_off.push(at, (me, *key, replica));
         }
-        require!(
+        VERSIONS_STORED.require(
             node.config.conflicts == Conflicts::Siblings || new.siblings.iter().count() <= 1,
-            PROPERTY,
-            "{me} keeps siblings of {key:?}, although the last write wins"
-        );
+            || format!("{me} keeps siblings of {key:?}, although the last write wins"),
+        )?;
         if self.placement.so_far(*key, node).contains(me) || !new.hints.is_empty() {
             return self.check_has(*key, &old.siblings, node);
         }
-        require!(
+        VERSIONS_STORED.require(
             self.lineage.first_lacking(*key, &old.siblings, &new.siblings).is_none(),
-            PROPERTY,
-            "{me} stores {key:?} without a hint, but its replicas are {replicas}"
-        );
+            || format!("{me} stores {key:?} without a hint, but its replicas are {replicas}"),
+        )?;
         let has_counter = new.siblings.iter().any(|one| match &one.stamp {
             Stamp::Causal { dot, past } => dot.0 == me || past.get(me) > 0,
             Stamp::Wall { .. } => false,
         });
-        require!(
-            has_counter || new.siblings.iter().next().is_none(),
-            PROPERTY,
-            "{me} keeps its copy of {key:?} after the last handoff"
-        );
-        Ok(())
+        VERSIONS_STORED.require(has_counter || new.siblings.iter().next().is_none(), || {
+            format!("{me} keeps its copy of {key:?} after the last handoff")
+        })
     }
 
     fn check_has(&self, key: Key, due: &Siblings, node: &Dynamo) -> Result<(), Violation> {
@@ -80,12 +76,12 @@ impl Storage {
             "{} received {key:?} = {version:?}, but has neither it nor a newer version",
             node.me
         );
-        Err(Violation { property: PROPERTY, why })
+        Err(VERSIONS_STORED.violation(why))
     }
 }
 
 impl Invariant<Dynamo> for Storage {
-    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+    const PROPERTIES: &'static [&'static str] = &[VERSIONS_STORED.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
@@ -99,12 +95,9 @@ impl Invariant<Dynamo> for Storage {
         }
         let Cause::Message { message, .. } = step.cause else { return Ok(()) };
         if let Message::Write { key, hint: Some(replica), .. } = message {
-            require!(
-                copy(node, *key).hints.contains(*replica),
-                PROPERTY,
-                "{} accepted {key:?} for {replica} without a hint",
-                step.node
-            );
+            VERSIONS_STORED.require(copy(node, *key).hints.contains(*replica), || {
+                format!("{} accepted {key:?} for {replica} without a hint", step.node)
+            })?;
         }
         match message {
             Message::Write { key, siblings, .. }
@@ -118,18 +111,16 @@ impl Invariant<Dynamo> for Storage {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == PROPERTY).then(|| Evidence::new(self.changes, "changes of copies"))
+        (property == VERSIONS_STORED.name).then(|| Evidence::new(self.changes, "changes of copies"))
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        let accepted = self.accepted.iter().map(|&(at, node, key, replica)| {
-            let text = format!("{node} stores {key:?} as a substitute for {replica}");
-            Highlight { at, text, kind: "hints" }
+        let accepted = self.accepted.show(|&(node, key, replica)| {
+            ("hints", format!("{node} stores {key:?} as a substitute for {replica}"))
         });
-        let handed_off = self.handed_off.iter().map(|&(at, node, key, replica)| {
-            let text = format!("{node} completes the handoff of {key:?} to {replica}");
-            Highlight { at, text, kind: "handoffs" }
+        let handed_off = self.handed_off.show(|&(node, key, replica)| {
+            ("handoffs", format!("{node} completes the handoff of {key:?} to {replica}"))
         });
-        accepted.chain(handed_off).collect()
+        [accepted, handed_off].concat()
     }
 }

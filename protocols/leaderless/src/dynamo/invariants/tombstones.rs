@@ -3,18 +3,17 @@
 use super::copies::{Change, purged, written};
 use super::extensions::Known;
 use super::{Nodes, Step};
-use crate::checks::{remember, require};
 use crate::dynamo::config::Tombstones;
+use crate::dynamo::properties::{NO_RESURRECTION, TOMBSTONES_KEPT};
 use crate::dynamo::version::Version;
 use crate::dynamo::{Dynamo, Timer};
 use crate::store::{Key, VersionId};
+use checkers::kit::Highlights;
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{Cause, Evidence, Highlight, NodeId, NodeSet, RequestId, Time, VecMap, Violation};
 use std::collections::BTreeMap;
 use std::rc::Rc;
-
-const PROPERTY: &str = "tombstones-kept";
 
 #[derive(Default)]
 pub struct Purges {
@@ -26,7 +25,7 @@ pub struct Purges {
     removed: VecMap<Key, VecMap<VersionId, (Time, Rc<Version>)>>,
     purges: u64,
     resurrected: u64,
-    story: Vec<(Time, NodeId, Key)>,
+    story: Highlights<(NodeId, Key)>,
 }
 
 fn is_tombstone(version: &Version) -> bool {
@@ -76,23 +75,21 @@ impl Purges {
         };
         for (key, tombstones) in purged(step) {
             self.purges += 1;
-            remember(&mut self.story, (step.at, me, key));
+            self.story.push(step.at, (me, key));
             let old = changes.iter().find(|one| one.key == key).map(|one| &one.old);
-            require!(
-                old.is_some_and(|old| old.siblings == *tombstones && old.hints.is_empty())
-                    && tombstones.iter().all(|one| is_old(one) != Some(false)),
-                PROPERTY,
-                "{me} removed {key:?} = {tombstones:?} before its grace of {grace} had passed{}",
-                if rule == Tombstones::Reap { " with it on all replicas" } else { "" }
-            );
+            let is_due = old.is_some_and(|old| old.siblings == *tombstones && old.hints.is_empty())
+                && tombstones.iter().all(|one| is_old(one) != Some(false));
+            TOMBSTONES_KEPT.require(is_due, || {
+                let place = if rule == Tombstones::Reap { " with it on all replicas" } else { "" };
+                format!("{me} removed {key:?} = {tombstones:?} before its grace of {grace} had passed{place}")
+            })?;
         }
         if rule == Tombstones::Expire && matches!(step.cause, Cause::Timer(Timer::Repair)) {
             for (key, stored) in node.data.iter().filter(|(_, one)| one.hints.is_empty()) {
-                require!(
-                    stored.siblings.iter().any(|one| is_old(one) != Some(true)),
-                    PROPERTY,
-                    "{me} keeps the tombstone of {key:?} after its grace of {grace}"
-                );
+                let may_stay = stored.siblings.iter().any(|one| is_old(one) != Some(true));
+                TOMBSTONES_KEPT.require(may_stay, || {
+                    format!("{me} keeps the tombstone of {key:?} after its grace of {grace}")
+                })?;
             }
         }
         Ok(())
@@ -142,22 +139,19 @@ impl Purges {
                 tombstone.request,
                 at.short()
             );
-            return Err(Violation { property: "no-resurrection", why });
+            return Err(NO_RESURRECTION.violation(why));
         }
         Ok(())
     }
 
     pub fn evidence(&self, property: &str) -> Option<Evidence> {
-        let is_own = property == PROPERTY || property == "no-resurrection";
+        let is_own = property == TOMBSTONES_KEPT.name || property == NO_RESURRECTION.name;
         is_own.then(|| Evidence::new(self.deleted.len() as u64, "tombstones"))
     }
 
     pub fn highlights(&self) -> Vec<Highlight> {
-        let highlights = self.story.iter().map(|&(at, node, key)| {
-            let text = format!("{node} removes the tombstone of {key:?}");
-            Highlight { at, text, kind: "purges" }
-        });
-        highlights.collect()
+        self.story
+            .show(|&(node, key)| ("purges", format!("{node} removes the tombstone of {key:?}")))
     }
 
     pub fn add_measures(&self, outcome: &mut Outcome) {

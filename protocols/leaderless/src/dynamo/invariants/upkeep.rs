@@ -5,15 +5,15 @@ use super::duties::{Duties, Duty};
 use super::placement::Placement;
 use super::routing::overdue;
 use super::{Nodes, Step};
-use crate::checks::{appended, require, sent, timer_set};
+use crate::checks::{appended, sent, timer_set};
 use crate::dynamo::config::ReadRepair;
 use crate::dynamo::message::Message;
+use crate::dynamo::properties::BACKGROUND_WORK;
 use crate::dynamo::replica::Record;
 use crate::dynamo::version::Siblings;
 use crate::dynamo::{Dynamo, Timer, ring};
 use sim_core::{Cause, Effect, Evidence, Invariant, Machine, NodeId, NodeSet, VecMap, Violation};
 
-const PROPERTY: &str = "background-work";
 /// After a repair interval, a log has at most this many records more than two for each key and hint.
 const SPARE_RECORDS: usize = 100;
 
@@ -56,22 +56,19 @@ impl Upkeep {
                     Record::Counter(counter) => *counter == node.counter,
                     Record::Purge(..) => false,
                 });
-                require!(
+                BACKGROUND_WORK.require(
                     kept.count()
                         == entries + usize::from(node.stage > 0) + usize::from(node.counter > 0),
-                    PROPERTY,
-                    "{me} lost a copy when it compacted its log"
-                );
+                    || format!("{me} lost a copy when it compacted its log"),
+                )?;
             }
             *length += usize::from(matches!(effect, Effect::Append { .. }));
         }
-        require!(
+        BACKGROUND_WORK.require(
             !matches!(step.cause, Cause::Timer(Timer::Repair))
                 || *length <= 2 * entries + SPARE_RECORDS,
-            PROPERTY,
-            "{me} did not compact its log of {length} records"
-        );
-        Ok(())
+            || format!("{me} did not compact its log of {length} records"),
+        )
     }
 
     fn on_interval(&mut self, node: &Dynamo, nodes: &Nodes, step: &Step<'_>) {
@@ -117,19 +114,17 @@ impl Upkeep {
                 let [(1, root)] = hashes[..] else { return Ok(()) };
                 let digest = common.fold(0, |all, (_, stored)| all ^ digest_of(&stored.siblings));
                 let last = self.roots.insert(pair, (digest, root));
-                require!(
-                    last.is_none_or(|last| last.0 != digest || last.1 == root),
-                    PROPERTY,
-                    "{me} and {to} have different Merkle trees for the same versions"
-                );
+                let is_same = last.is_none_or(|last| last.0 != digest || last.1 == root);
+                BACKGROUND_WORK.require(is_same, || {
+                    format!("{me} and {to} have different Merkle trees for the same versions")
+                })?;
             }
             Message::Leaves { leaves, copies } => {
                 let leaf = |key| (1 << depth) + (ring::hash(key) >> (64 - depth)) as u32;
-                require!(
+                BACKGROUND_WORK.require(
                     common.all(|(key, _)| copies.contains_key(key) == leaves.contains(&leaf(*key))),
-                    PROPERTY,
-                    "{me} sent {to} other keys than those of the leaves that differ"
-                );
+                    || format!("{me} sent {to} other keys than those of the leaves that differ"),
+                )?;
             }
             _ => {}
         }
@@ -150,12 +145,9 @@ impl Upkeep {
             Message::HandoffAck { key, digest } => {
                 let own = copy(node, *key);
                 let has_changed = digest_of(&own.siblings) != *digest;
-                require!(
-                    has_changed || !own.hints.contains(from),
-                    PROPERTY,
-                    "{} keeps its hint for {key:?} after the handoff to {from}",
-                    step.node
-                );
+                BACKGROUND_WORK.require(has_changed || !own.hints.contains(from), || {
+                    format!("{} keeps its hint for {key:?} after the handoff to {from}", step.node)
+                })?;
             }
             Message::Leaves { copies, .. } => {
                 for (key, _) in
@@ -175,7 +167,7 @@ impl Upkeep {
 }
 
 impl Invariant<Dynamo> for Upkeep {
-    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+    const PROPERTIES: &'static [&'static str] = &[BACKGROUND_WORK.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(node @ Dynamo { me, config, .. }) = nodes.process(step.machine) else {
@@ -194,11 +186,9 @@ impl Invariant<Dynamo> for Upkeep {
         }
         if matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Repair)) {
             let next = timer_set(step, Timer::Repair);
-            require!(
-                next.is_some_and(|after| after <= config.repair_interval),
-                PROPERTY,
-                "{me} plans no repair within the next interval"
-            );
+            let is_planned = next.is_some_and(|after| after <= config.repair_interval);
+            BACKGROUND_WORK
+                .require(is_planned, || format!("{me} plans no repair within the next interval"))?;
         }
         for (to, message) in sent(step) {
             if !matches!(step.cause, Cause::Synced) {
@@ -212,12 +202,15 @@ impl Invariant<Dynamo> for Upkeep {
                 Message::Repair(_) => config.anti_entropy || config.read_repair != ReadRepair::Off,
                 _ => true,
             };
-            require!(is_allowed, PROPERTY, "{me} uses a kind of repair that is switched off");
+            BACKGROUND_WORK.require(is_allowed, || {
+                format!("{me} uses a kind of repair that is switched off")
+            })?;
         }
-        self.duties.check(PROPERTY, nodes, step)
+        self.duties.check(BACKGROUND_WORK, nodes, step)
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == PROPERTY).then(|| Evidence::new(self.intervals, "repair intervals"))
+        (property == BACKGROUND_WORK.name)
+            .then(|| Evidence::new(self.intervals, "repair intervals"))
     }
 }

@@ -2,11 +2,12 @@
 
 use super::copies::written;
 use super::{Nodes, Step};
-use crate::checks::{remember, require};
 use crate::dynamo::Dynamo;
 use crate::dynamo::config::Conflicts;
+use crate::dynamo::properties::VALID_VALUES;
 use crate::dynamo::version::{Stamp, Version};
 use crate::store::{Action, Item, Key, Op, Reply, Value, VersionId};
+use checkers::kit::Highlights;
 use sim_core::fault::FaultKind;
 use sim_core::{
     Cause, ClientEffect, ClientStep, Ending, Evidence, FaultStep, Highlight, Invariant, Machine,
@@ -14,8 +15,6 @@ use sim_core::{
 };
 use std::collections::BTreeMap;
 use std::rc::Rc;
-
-const PROPERTY: &str = "valid-values";
 
 #[derive(Default)]
 pub struct Values {
@@ -32,7 +31,7 @@ pub struct Values {
     jumped: Option<Time>,
     replies: u64,
     /// The reads that returned siblings, with their number.
-    conflicts: Vec<(Time, NodeId, Key, usize)>,
+    conflicts: Highlights<(NodeId, Key, usize)>,
 }
 
 fn total<'a>(items: impl Iterator<Item = &'a Item>) -> u64 {
@@ -93,20 +92,17 @@ impl Values {
         if let Reply::Values(values, context) = reply {
             self.last_read.insert((id.client, op.key), context.versions.clone());
             if values.len() > 1 {
-                remember(&mut self.conflicts, (at, id.client, op.key, values.len()));
+                self.conflicts.push(at, (id.client, op.key, values.len()));
             }
         }
-        require!(
-            self.is_valid(id, op, reply),
-            PROPERTY,
-            "{op:?} ({id}) returned {reply:?}, which does not match the stored versions"
-        );
-        Ok(())
+        VALID_VALUES.require(self.is_valid(id, op, reply), || {
+            format!("{op:?} ({id}) returned {reply:?}, which does not match the stored versions")
+        })
     }
 }
 
 impl Invariant<Dynamo> for Values {
-    const PROPERTIES: &'static [&'static str] = &[PROPERTY];
+    const PROPERTIES: &'static [&'static str] = &[VALID_VALUES.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         if let (Cause::Boot, Some(node)) = (&step.cause, nodes.process(step.machine)) {
@@ -118,21 +114,20 @@ impl Invariant<Dynamo> for Values {
                 continue;
             }
             let (me, id) = (step.node, version.request);
-            require!(
-                self.is_requested(key, version),
-                PROPERTY,
-                "{me} wrote {key:?} = {version:?}, which does not match the request {id}"
-            );
+            VALID_VALUES.require(self.is_requested(key, version), || {
+                format!("{me} wrote {key:?} = {version:?}, which does not match the request {id}")
+            })?;
             let Stamp::Wall { millis } = version.stamp else { continue };
             if self.jumped == Some(step.at) {
                 continue;
             }
             let offset = millis as i64 - (nodes.clock(step.machine, step.at).0 / 1_000_000) as i64;
-            require!(
-                self.offsets.entry(step.machine).or_insert(offset).abs_diff(offset) <= 1,
-                PROPERTY,
-                "{me} wrote {key:?} = {version:?} with a time that is not that of its clock"
-            );
+            let first = *self.offsets.entry(step.machine).or_insert(offset);
+            VALID_VALUES.require(first.abs_diff(offset) <= 1, || {
+                format!(
+                    "{me} wrote {key:?} = {version:?} with a time that is not that of its clock"
+                )
+            })?;
         }
         Ok(())
     }
@@ -161,14 +156,12 @@ impl Invariant<Dynamo> for Values {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == PROPERTY).then(|| Evidence::new(self.replies, "replies to clients"))
+        (property == VALID_VALUES.name).then(|| Evidence::new(self.replies, "replies to clients"))
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        let highlights = self.conflicts.iter().map(|&(at, client, key, count)| {
-            let text = format!("{client} reads {count} siblings of {key:?}");
-            Highlight { at, text, kind: "reads of siblings" }
-        });
-        highlights.collect()
+        self.conflicts.show(|&(client, key, count)| {
+            ("reads of siblings", format!("{client} reads {count} siblings of {key:?}"))
+        })
     }
 }

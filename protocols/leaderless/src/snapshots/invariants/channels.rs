@@ -1,15 +1,14 @@
 //! Computes the state of each node from the packets. The checks of snapshots can then rely on its counts of notes.
 
 use super::{Nodes, Step};
-use crate::checks::{require, sent, timer_set};
+use crate::checks::{sent, timer_set};
 use crate::snapshots::application::{Note, OPENING_BALANCE};
 use crate::snapshots::config::Application;
 use crate::snapshots::message::{Packet, Payload};
+use crate::snapshots::properties::{APPLICATION_RUNS, RELIABLE_CHANNELS};
 use crate::snapshots::{ChandyLamport, Timer};
+use checkers::kit::Ledger;
 use sim_core::{Cause, Evidence, Invariant, Machine, NodeId, NodeSet, VecMap, VecSet, Violation};
-
-const CHANNELS: &str = "reliable-channels";
-const APPLICATION: &str = "application-runs";
 
 /// What a node has exchanged with one peer.
 #[derive(Default)]
@@ -36,8 +35,7 @@ struct Account {
 #[derive(Default)]
 pub struct Channels {
     accounts: VecMap<Machine, Account>,
-    packets: u64,
-    steps: u64,
+    ledger: Ledger,
 }
 
 impl Account {
@@ -69,11 +67,9 @@ impl Account {
             let Packet::Data(number, payload) = packet else { continue };
             let link = self.links.entry(to).or_default();
             if *number != link.next_out {
-                require!(
-                    link.unacknowledged.contains(number),
-                    CHANNELS,
-                    "{me} sent {packet:?} to {to}, which is neither new nor unacknowledged"
-                );
+                RELIABLE_CHANNELS.require(link.unacknowledged.contains(number), || {
+                    format!("{me} sent {packet:?} to {to}, which is neither new nor unacknowledged")
+                })?;
                 continue;
             }
             link.next_out += 1;
@@ -95,18 +91,16 @@ impl Account {
                     has_asked && self.waits_for.is_none()
                 }
             };
-            require!(
-                is_allowed && to != me,
-                APPLICATION,
-                "{me} sent {packet:?} to {to} against the rules of the application"
-            );
+            APPLICATION_RUNS.require(is_allowed && to != me, || {
+                format!("{me} sent {packet:?} to {to} against the rules of the application")
+            })?;
         }
         Ok(())
     }
 }
 
 impl Invariant<ChandyLamport> for Channels {
-    const PROPERTIES: &'static [&'static str] = &[CHANNELS, APPLICATION];
+    const PROPERTIES: &'static [&'static str] = &[RELIABLE_CHANNELS.name, APPLICATION_RUNS.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(ChandyLamport { config, state, .. }) = nodes.process(step.machine) else {
@@ -119,61 +113,53 @@ impl Invariant<ChandyLamport> for Channels {
                 own.links.entry(from).or_default().unacknowledged.remove(number);
             }
             Cause::Message { from, message: packet @ Packet::Data(number, payload) } => {
-                self.packets += 1;
+                self.ledger.count(RELIABLE_CHANNELS);
                 own.receive(from, *number, payload, config.fifo);
-                require!(
-                    sent(step).any(|one| one == (from, &Packet::Ack(*number))),
-                    CHANNELS,
-                    "{me} did not acknowledge {packet:?} of {from}"
-                );
+                let is_acknowledged = sent(step).any(|one| one == (from, &Packet::Ack(*number)));
+                RELIABLE_CHANNELS.require(is_acknowledged, || {
+                    format!("{me} did not acknowledge {packet:?} of {from}")
+                })?;
             }
             Cause::Timer(Timer::Step) => {
-                self.steps += 1;
+                self.ledger.count(APPLICATION_RUNS);
                 let may_rest = config.application == Application::OrderedLocks && me.0 > 0
                     || own.waits_for.is_some()
                     || state.balance == 0;
-                require!(
-                    may_rest || sent(step).next().is_some(),
-                    APPLICATION,
-                    "the application of {me} skipped a step"
-                );
+                APPLICATION_RUNS.require(may_rest || sent(step).next().is_some(), || {
+                    format!("the application of {me} skipped a step")
+                })?;
             }
             _ => {}
         }
         own.send(config.application, step)?;
         for (peer, link) in &own.links {
             let counted = (state.sent[peer.index()], state.received[peer.index()]);
-            require!(
-                counted == (link.notes_out, link.notes_in),
-                CHANNELS,
-                "{me} did not count each message from and to {peer} once and in its turn"
-            );
+            RELIABLE_CHANNELS.require(counted == (link.notes_out, link.notes_in), || {
+                format!("{me} did not count each message from and to {peer} once and in its turn")
+            })?;
         }
         let is_right = (OPENING_BALANCE + own.earned).checked_sub(own.spent) == Some(state.balance)
             && state.waits_for == own.waits_for;
-        require!(is_right, APPLICATION, "the state of {me} does not follow from its messages");
-        require!(
-            own.waits_for.is_some() || own.applicants.is_empty(),
-            APPLICATION,
-            "{me} is free, but does not grant its lock to {}",
-            own.applicants
-        );
+        APPLICATION_RUNS
+            .require(is_right, || format!("the state of {me} does not follow from its messages"))?;
+        APPLICATION_RUNS.require(own.waits_for.is_some() || own.applicants.is_empty(), || {
+            format!("{me} is free, but does not grant its lock to {}", own.applicants)
+        })?;
         if matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Step)) {
             let pauses = config.think.from..=config.think.to;
-            require!(
+            APPLICATION_RUNS.require(
                 timer_set(step, Timer::Step).is_some_and(|after| pauses.contains(&after)),
-                APPLICATION,
-                "the application of {me} plans no step after its pause"
-            );
+                || format!("the application of {me} plans no step after its pause"),
+            )?;
         }
         Ok(())
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        match property {
-            CHANNELS => Some(Evidence::new(self.packets, "received messages")),
-            APPLICATION => Some(Evidence::new(self.steps, "steps of the application")),
-            _ => None,
-        }
+        let cases = [
+            (RELIABLE_CHANNELS, "received messages"),
+            (APPLICATION_RUNS, "steps of the application"),
+        ];
+        self.ledger.evidence(property, &cases)
     }
 }

@@ -1,10 +1,11 @@
 //! A snapshot has all the money.
 
 use super::{Nodes, Step};
-use crate::checks::{appended, require};
+use crate::checks::appended;
 use crate::snapshots::ChandyLamport;
 use crate::snapshots::application::{Note, OPENING_BALANCE};
 use crate::snapshots::message::Snapshot;
+use crate::snapshots::properties::SNAPSHOT_TOTAL;
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{Invariant, Time, Violation};
@@ -16,7 +17,7 @@ pub struct Money {
 }
 
 impl Invariant<ChandyLamport> for Money {
-    const PROPERTIES: &'static [&'static str] = &["snapshot-total"];
+    const PROPERTIES: &'static [&'static str] = &[SNAPSHOT_TOTAL.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         for Snapshot { id, state, .. } in appended(step) {
@@ -33,14 +34,13 @@ impl Invariant<ChandyLamport> for Money {
                 (at_nodes.saturating_add(in_flight), OPENING_BALANCE * nodes.len() as u64);
             self.counted.push(counted);
             self.in_flight.push(in_flight);
-            require!(
+            SNAPSHOT_TOTAL.require(
                 (state.money(), state.money_in_flight()) == (counted, in_flight),
-                "snapshot-total",
-                "{id:?} reports other sums than its parts have"
-            );
+                || format!("{id:?} reports other sums than its parts have"),
+            )?;
             if counted != total {
                 let why = format!("{id:?} counts {counted}, but the nodes started with {total}");
-                return Err(Violation { property: "snapshot-total", why });
+                return Err(SNAPSHOT_TOTAL.violation(why));
             }
         }
         Ok(())

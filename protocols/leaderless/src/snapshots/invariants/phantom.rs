@@ -3,6 +3,7 @@
 use super::{Nodes, Step};
 use crate::checks::appended;
 use crate::snapshots::ChandyLamport;
+use crate::snapshots::properties::NO_PHANTOM_DEADLOCK;
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{Invariant, NodeSet, Time, Violation};
@@ -14,7 +15,7 @@ pub struct NoPhantom {
 }
 
 impl Invariant<ChandyLamport> for NoPhantom {
-    const PROPERTIES: &'static [&'static str] = &["no-phantom-deadlock"];
+    const PROPERTIES: &'static [&'static str] = &[NO_PHANTOM_DEADLOCK.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         self.reported = appended(step).fold(self.reported, |all, new| all.or(new.deadlocked));
@@ -22,7 +23,7 @@ impl Invariant<ChandyLamport> for NoPhantom {
             nodes.process(step.machine).is_some_and(|node| node.state.waits_for.is_none());
         if is_free && self.reported.contains(step.node) {
             let why = format!("a snapshot showed {} in a deadlock, but it runs again", step.node);
-            return Err(Violation { property: "no-phantom-deadlock", why });
+            return Err(NO_PHANTOM_DEADLOCK.violation(why));
         }
         Ok(())
     }

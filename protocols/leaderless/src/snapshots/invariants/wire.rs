@@ -1,10 +1,12 @@
 //! Compares each snapshot with the messages that were really in flight, and with the real deadlocks.
 
 use super::{Nodes, Step, crossings};
-use crate::checks::{appended, remember, sent, timer_set};
+use crate::checks::{appended, sent, timer_set};
 use crate::snapshots::application::Note;
 use crate::snapshots::message::{Packet, Payload, Snapshot, SnapshotId};
+use crate::snapshots::properties::*;
 use crate::snapshots::{ChandyLamport, Timer};
+use checkers::kit::Highlights;
 use common::Measured;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Outcome;
@@ -34,7 +36,7 @@ pub struct Wire {
     /// The number of snapshots that started during a deadlock.
     in_deadlock: u64,
     /// Complete snapshots, with the number of messages in flight and the deadlocked nodes.
-    ended: Vec<(Time, SnapshotId, usize, NodeSet)>,
+    ended: Highlights<(SnapshotId, usize, NodeSet)>,
 }
 
 impl Wire {
@@ -83,7 +85,7 @@ impl Wire {
         self.markers += open.markers;
         self.in_deadlock += u64::from(!open.deadlocked_at_start.is_empty());
         let in_flight = crossings(state).map(|(.., notes)| notes.len()).sum();
-        remember(&mut self.ended, (now, *id, in_flight, *deadlocked));
+        self.ended.push(now, (*id, in_flight, *deadlocked));
         self.durations.push((now - open.started).0);
         for (from, to, notes) in crossings(state) {
             let recorded = &state.0[&to].channels[from.index()];
@@ -91,20 +93,20 @@ impl Wire {
             if recorded != crossing {
                 let why =
                     format!("{id:?} has {recorded:?} from {from} to {to} instead of {crossing:?}");
-                return Err(Violation { property: "channel-states", why });
+                return Err(CHANNEL_STATES.violation(why));
             }
         }
         let missed = open.deadlocked_at_start.without(*deadlocked);
         if !missed.is_empty() {
             let why = format!("{id:?} misses the deadlock of {missed}, which existed at its start");
-            return Err(Violation { property: "deadlock-detected", why });
+            return Err(DEADLOCK_DETECTED.violation(why));
         }
         Ok(())
     }
 }
 
 impl Invariant<ChandyLamport> for Wire {
-    const PROPERTIES: &'static [&'static str] = &["channel-states", "deadlock-detected"];
+    const PROPERTIES: &'static [&'static str] = &[CHANNEL_STATES.name, DEADLOCK_DETECTED.name];
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         self.has_restarted |= matches!(step.cause, Cause::Boot) && !self.booted.insert(step.node);
@@ -136,39 +138,31 @@ impl Invariant<ChandyLamport> for Wire {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        match property {
-            "deadlock-detected" => Some(Evidence::new(self.in_deadlock, "snapshots of a deadlock")),
-            "consistent-cut"
-            | "channel-states"
-            | "snapshot-total"
-            | "no-phantom-deadlock"
-            | "snapshot-ends" => {
-                Some(Evidence::new(self.durations.len() as u64, "complete snapshots"))
-            }
-            _ => None,
+        if property == DEADLOCK_DETECTED.name {
+            return Some(Evidence::new(self.in_deadlock, "snapshots of a deadlock"));
         }
+        let all =
+            [CONSISTENT_CUT, CHANNEL_STATES, SNAPSHOT_TOTAL, NO_PHANTOM_DEADLOCK, SNAPSHOT_ENDS];
+        let is_counted = all.iter().any(|one| one.name == property);
+        is_counted.then(|| Evidence::new(self.durations.len() as u64, "complete snapshots"))
     }
 
     /// Nodes never read their disks. A node that stays down blocks snapshots, but cannot make them wrong.
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {
         if kind.is_crash() {
-            self.has_restarted || property == "snapshot-ends"
+            self.has_restarted || property == SNAPSHOT_ENDS.name
         } else {
             !kind.hurts_disks()
         }
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        let highlights = self.ended.iter().map(|&(at, id, in_flight, deadlocked)| {
-            let (text, kind) = match deadlocked.is_empty() {
-                true => (format!("{id:?} ends; messages in flight: {in_flight}"), "snapshots"),
-                false => {
-                    (format!("{id:?} shows a deadlock of {deadlocked}"), "snapshots of a deadlock")
-                }
-            };
-            Highlight { at, text, kind }
-        });
-        highlights.collect()
+        self.ended.show(|&(id, in_flight, deadlocked)| match deadlocked.is_empty() {
+            true => ("snapshots", format!("{id:?} ends; messages in flight: {in_flight}")),
+            false => {
+                ("snapshots of a deadlock", format!("{id:?} shows a deadlock of {deadlocked}"))
+            }
+        })
     }
 
     fn add_measures(&self, _: &Nodes, end: Time, outcome: &mut Outcome) {

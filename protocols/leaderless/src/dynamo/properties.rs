@@ -1,0 +1,70 @@
+//! The properties of the Dynamo-style store.
+
+use sim_core::Property;
+
+pub const NO_LOST_WRITE: Property = Property::safety(
+    "no-lost-write",
+    "an acknowledged write stays until a write that has seen it replaces it",
+);
+pub const TRUE_SIBLINGS: Property =
+    Property::safety("true-siblings", "no version is stored beside one that its writer had read");
+pub const FRESH_READS: Property = Property::safety(
+    "fresh-reads",
+    "a read reflects all writes that were acknowledged before it started",
+);
+pub const READ_YOUR_WRITES: Property = Property::safety(
+    "read-your-writes",
+    "a read reflects the acknowledged writes of its own client",
+);
+pub const MONOTONIC_READS: Property = Property::safety(
+    "monotonic-reads",
+    "a read reflects everything that its client has read before",
+);
+pub const REPLICAS_CONVERGE: Property = Property::liveness(
+    "replicas-converge",
+    "after all faults have healed, all replicas of a key get each other's versions",
+);
+pub const HINTS_DELIVERED: Property = Property::liveness(
+    "hints-delivered",
+    "after all faults have healed, each replica gets the hints that are kept for it",
+);
+pub const VALID_VALUES: Property =
+    Property::safety("valid-values", "versions and replies have the values that clients wrote");
+pub const VERSIONS_STORED: Property = Property::safety(
+    "versions-stored",
+    "a node keeps each version that reaches it, or a newer one",
+);
+pub const REQUESTS_ROUTED: Property = Property::safety(
+    "requests-routed",
+    "requests go to replicas that answer, and silent nodes are probed",
+);
+pub const QUORUM_ROUNDS: Property = Property::safety(
+    "quorum-rounds",
+    "a coordinator asks enough nodes, waits for its quorum, and retries",
+);
+pub const READS_REPAIR: Property =
+    Property::safety("reads-repair", "a read repairs the outdated replicas that answered it");
+pub const BACKGROUND_WORK: Property = Property::safety(
+    "background-work",
+    "handoffs, anti-entropy and compaction run in their intervals",
+);
+pub const HINTS_KEPT: Property = Property::safety(
+    "hints-kept",
+    "a coordinator keeps what a replica has missed within the hint window",
+);
+pub const TOMBSTONES_KEPT: Property = Property::safety(
+    "tombstones-kept",
+    "a replica removes a tombstone only when its grace has passed",
+);
+pub const NO_RESURRECTION: Property = Property::safety(
+    "no-resurrection",
+    "a read never returns a deleted value after its tombstone was removed",
+);
+pub const WRITES_ON_QUORUM: Property = Property::safety(
+    "writes-on-quorum",
+    "an acknowledged write is on W of the replicas that serve reads",
+);
+pub const RING_CHANGES_END: Property = Property::liveness(
+    "ring-changes-end",
+    "after all faults have healed, each join and leave ends",
+);
