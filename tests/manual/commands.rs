@@ -1,4 +1,4 @@
-//! Runs the commands of the README and of the guides, page by page, and compares what they print.
+//! Runs the commands of the README, the guides and some other pages, and compares what they print.
 
 use crate::page::{self, Block, Page};
 use crate::shell::{Shell, lacks};
@@ -8,6 +8,8 @@ use libtest_mimic::Trial;
 pub fn all() -> Vec<Trial> {
     let mut names = page::below("docs/guides");
     names.extend(["README.md", "docs/reference/commands.md"].map(String::from));
+    let systems = ["raft", "paxos", "byzantine", "elections", "transactions"];
+    names.extend(systems.map(|name| format!("docs/systems/{name}.md")));
     let mut trials = vec![trial("commands::output_is_compared".into(), output_is_compared)];
     for name in names {
         let page = Page::read(&name);

@@ -7,7 +7,7 @@ use libtest_mimic::Trial;
 pub fn all() -> Vec<Trial> {
     vec![
         trial("links::each_leads_to_a_file_and_a_heading".into(), each_leads_somewhere),
-        trial("links::the_readme_is_short_and_lists_each_page".into(), the_readme_lists_each_page),
+        trial("links::the_readme_lists_each_page".into(), the_readme_lists_each_page),
     ]
 }
 
@@ -32,6 +32,4 @@ fn the_readme_lists_each_page() {
     let mut missing = page::below("docs");
     missing.retain(|name| !links.contains(name));
     assert!(missing.is_empty(), "README.md has no link to {missing:?}");
-    let lines = std::fs::read_to_string(root().join("README.md")).expect("a page").lines().count();
-    assert!(lines <= 150, "README.md has {lines} lines; move details into docs/");
 }

@@ -1,5 +1,6 @@
 //! `docs/reference/scenarios.md` against the schema, the reader and the catalogue: its keys, defaults, values, lists
-//! and examples. `options.rs` writes its tables of options.
+//! and examples. `options.rs` writes its tables of options. The parts `## Options` of five pages in `docs/systems` count
+//! as parts of the page, because they have the keys of its protocols.
 //!
 //! A table of the page is known by the head of its first column, and belongs to the section that the heading above it
 //! names: below `` ## `[network]` `` every row of a table with the head `Key` is a key of `[network]`.
@@ -17,6 +18,17 @@ use std::sync::atomic::AtomicBool;
 static PAGE: LazyLock<String> = LazyLock::new(|| {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/scenarios.md");
     fs::read_to_string(path).expect("the page is there")
+});
+
+/// The parts `## Options` of the pages about protocols. A `###` heading names the section of each table.
+static OPTIONS: LazyLock<String> = LazyLock::new(|| {
+    let options = |name: &str| {
+        let path = format!("{}/../docs/systems/{name}.md", env!("CARGO_MANIFEST_DIR"));
+        let text = fs::read_to_string(path).expect("the page is there");
+        let part = text.split("\n## ").find(|part| part.starts_with("Options\n"));
+        part.expect("the page has options").to_owned()
+    };
+    ["raft", "paxos", "byzantine", "elections", "transactions"].map(options).join("\n")
 });
 
 /// A row of a table.
@@ -53,7 +65,7 @@ fn codes(text: &str) -> Vec<&str> {
     text.split('`').skip(1).step_by(2).collect()
 }
 
-/// The protocols that the page describes. The other families have their own pages.
+/// The protocols in the page's table of protocols. `options.rs` alone checks the keys of the other families.
 fn all() -> protocols::Catalogue {
     use protocols::{coordination, gossip, leaderless, membership};
     let others =
@@ -67,7 +79,7 @@ fn rows() -> Vec<Row> {
     let (mut rows, mut table) = (Vec::<Row>::new(), None::<String>);
     let (mut above, mut sections) = (String::new(), vec![String::new()]);
     let mut fenced = false;
-    for line in PAGE.lines() {
+    for line in PAGE.lines().chain(OPTIONS.lines()) {
         fenced ^= line.starts_with("```");
         let Some(line) = line.strip_prefix("| ").filter(|_| !fenced) else {
             table = table.filter(|_| line.starts_with("|-"));
