@@ -9,6 +9,7 @@
 //! | [`shrink`] | the fewest operations that still show a violation |
 //! | [`safety`] | properties that must hold in every run: one file per checker, from facts alone |
 //! | [`properties`] | the constants for these properties |
+//! | [`kit`] | parts for your own checks |
 //! | [`liveness`] | whether the cluster recovered after all faults had healed |
 //! | [`model`] | services as sequential specifications, such as the key-value store of most scenarios |
 //! | [`client`] | client sessions: timeouts, retries, redirection |
@@ -16,6 +17,7 @@
 
 pub mod client;
 pub mod foreign;
+pub mod kit;
 pub mod linearizable;
 pub mod liveness;
 pub mod model;
