@@ -48,7 +48,7 @@ impl Ledger {
         self.step
     }
 
-    /// Counts one case of a property, and records a violation unless it `holds`. `why` is called only for the first one.
+    /// Counts one case of a property, and records a violation unless it `holds`. Only the first one calls `why`.
     pub fn require(&mut self, property: Property, holds: bool, why: impl FnOnce() -> String) {
         self.count(property);
         if !holds && self.violation(property.name).is_none() {

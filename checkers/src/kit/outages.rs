@@ -50,6 +50,12 @@ impl Outages {
             self.ended.extend(ends.then_some((*process, step.at)));
             !ends
         });
+        if starts && is_crash {
+            // A crash ends a pause: the process runs again when it restarts.
+            for one in self.open.iter_mut().filter(|one| step.hit.contains(&one.process)) {
+                (one.fault, one.is_crash) = (step.id, true);
+            }
+        }
         if starts && (is_crash || step.kind == FaultKind::Pause) {
             let outage = |&process| Outage { fault: step.id, process, since: step.at, is_crash };
             self.open.extend(step.hit.iter().map(outage));
@@ -104,6 +110,16 @@ mod tests {
         see(&mut outages, 4, 2, FaultKind::Pause, FaultPhase::Heals);
         assert!(outages.was_stopped_since(NODE, Time(4)));
         assert!(!outages.was_stopped_since(NODE, Time(5)));
+    }
+
+    #[test]
+    fn a_crash_ends_a_pause() {
+        let mut outages = Outages::default();
+        see(&mut outages, 1, 1, FaultKind::Pause, FaultPhase::Strikes);
+        see(&mut outages, 2, 2, FaultKind::Crash, FaultPhase::Strikes);
+        assert_eq!((outages.since(NODE), outages.is_paused(NODE)), (Some(Time(1)), false));
+        see(&mut outages, 3, 2, FaultKind::Crash, FaultPhase::Heals);
+        assert!(!outages.is_stopped(NODE));
     }
 
     #[test]

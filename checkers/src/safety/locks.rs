@@ -6,87 +6,90 @@
 //! `fenced`: the protected system accepts no write with an old token after one with a newer token. This must hold even
 //! then.
 
+mod holders;
+
+#[doc(hidden)]
+pub use holders::Holders;
+
 use crate::model::{ClientAct, ClientCheck, TimedViolation};
-use sim_core::{ClientEffect, Evidence, Fact, NodeId, Service, Time, VecMap, Violation};
+use sim_core::{ClientEffect, Evidence, Fact, FaultStep, NodeId, Property, Service, Time, VecMap};
+
+/// Checked by [`Locks`].
+pub const MUTUAL_EXCLUSION: Property = Property::safety(
+    "mutual-exclusion",
+    "two clients never believe at the same time that they hold the same lock, unless one was paused",
+);
+/// Checked by [`Locks`].
+pub const FENCED: Property = Property::safety(
+    "fenced",
+    "the database accepts no write with an old fencing token after one with a newer token",
+);
 
 /// What clients and protected systems have claimed about locks.
 #[derive(Clone, Debug, Default)]
 pub struct Locks {
-    /// By lock and client: its token and since when it believes that it holds the lock.
-    holders: VecMap<(u64, NodeId), (u64, Time)>,
+    locks: VecMap<u64, Holders>,
+    /// A lock that no claim has named yet. It has seen all faults.
+    unused: Holders,
     /// By lock and token: the client that got it.
     takers: VecMap<(u64, u64), NodeId>,
-    /// By lock: the newest token of an accepted write.
-    newest: VecMap<u64, u64>,
-    /// The lock and the older token of the first violation of `mutual-exclusion`, until the older holder writes.
-    overlap: Option<(u64, u64)>,
-    found: Vec<TimedViolation>,
-    grants: u64,
-    writes: u64,
+    /// The violated properties in the order of their discovery, each with its first lock.
+    violated: Vec<(&'static str, u64)>,
 }
 
 impl Locks {
     /// Records a claim of a client.
     pub fn claim(&mut self, client: NodeId, at: Time, step: u64, fact: &Fact) {
-        match *fact {
-            Fact::Enters { lock, token } => self.enter(client, lock, token, at, step),
-            Fact::Leaves { lock, .. } => drop(self.holders.remove(&(lock, client))),
-            Fact::Writes { lock, token } => self.write(lock, token, true, at, step),
-            Fact::Rejects { lock, token } => self.write(lock, token, false, at, step),
-            _ => {}
-        }
-    }
-
-    fn enter(&mut self, client: NodeId, lock: u64, token: u64, at: Time, step: u64) {
-        self.grants += 1;
-        let all = (lock, NodeId(0))..=(lock, NodeId(u32::MAX));
-        let mut others = self.holders.range(all).map(|((_, other), taken)| (*other, *taken));
-        if let Some((other, (old, since))) = others.find(|(other, _)| *other != client) {
-            let (now, at, since) = (at, at.short(), since.short());
-            let why = format!(
-                "{client} took lock {lock} at {at} with token {token}, but {other} still believed that it held the \
-                 lock, with token {old} since {since}"
-            );
-            let is_first = self.find("mutual-exclusion", why, now, step);
-            self.overlap = self.overlap.or(is_first.then_some((lock, old)));
-        }
-        self.holders.insert((lock, client), (token, at));
-        self.takers.insert((lock, token), client);
-    }
-
-    fn write(&mut self, lock: u64, token: u64, accepted: bool, at: Time, step: u64) {
-        self.writes += 1;
-        let writer = self.takers.get(&(lock, token)).map_or("a client".into(), NodeId::to_string);
-        let newest = self.newest.get(&lock).copied().unwrap_or(0);
-        if token < newest && self.overlap == Some((lock, token)) {
-            let result = if accepted { "accepted" } else { "refused" };
-            let at = at.short();
-            let more =
-                format!("; {writer} wrote at {at} with its old token, and the write was {result}");
-            let overlap = self.found.iter_mut();
-            let overlap = overlap.filter(|one| one.violation.property == "mutual-exclusion");
-            overlap.for_each(|one| one.violation.why.push_str(&more));
-            self.overlap = None;
-        }
-        if !accepted {
+        let (Fact::Enters { lock, token }
+        | Fact::Leaves { lock, token }
+        | Fact::Writes { lock, token }
+        | Fact::Rejects { lock, token }) = *fact
+        else {
             return;
+        };
+        let holders = self.locks.entry(lock).or_insert_with(|| self.unused.clone());
+        (holders.lock, holders.checks_late_grants) = (lock, true);
+        holders.advance(at, step);
+        match fact {
+            Fact::Enters { .. } => {
+                holders.enter(client, token, None);
+                self.takers.insert((lock, token), client);
+            }
+            Fact::Leaves { .. } => holders.leave(client),
+            _ => {
+                let writer =
+                    self.takers.get(&(lock, token)).map_or("a client".into(), NodeId::to_string);
+                holders.write_token(&writer, token, matches!(fact, Fact::Writes { .. }));
+            }
         }
-        if token < newest {
-            let why = format!(
-                "a write of {writer} with token {token} was accepted after one with token {newest}"
-            );
-            self.find("fenced", why, at, step);
+        for TimedViolation { violation, .. } in holders.found() {
+            if self.violated.iter().all(|(known, _)| *known != violation.property) {
+                self.violated.push((violation.property, lock));
+            }
         }
-        self.newest.insert(lock, newest.max(token));
     }
 
-    /// Records a violation. Returns false if the property was violated before.
-    fn find(&mut self, property: &'static str, why: String, at: Time, step: u64) -> bool {
-        let is_first = self.found.iter().all(|one| one.violation.property != property);
-        if is_first {
-            self.found.push(TimedViolation { violation: Violation { property, why }, at, step });
-        }
-        is_first
+    /// Looks at a fault that starts or heals. A client that crashes stops holding its locks.
+    #[doc(hidden)]
+    pub fn see_fault(&mut self, step: &FaultStep<'_>) {
+        self.locks.values_mut().chain([&mut self.unused]).for_each(|lock| lock.fault(step));
+    }
+
+    /// Whether the earlier holder was paused whenever two clients held a lock.
+    #[doc(hidden)]
+    pub fn pauses_explain_overlaps(&self) -> bool {
+        !self.locks.values().any(Holders::has_unexcused_overlap)
+    }
+
+    fn violations(&self) -> Vec<TimedViolation> {
+        let find = |(property, lock): &(&str, u64)| {
+            self.locks
+                .get(lock)?
+                .found()
+                .into_iter()
+                .find(|one| one.violation.property == *property)
+        };
+        self.violated.iter().filter_map(find).collect()
     }
 }
 
@@ -99,21 +102,23 @@ impl<S: Service> ClientCheck<S> for Locks {
         }
     }
     fn found(&self) -> Vec<TimedViolation> {
-        self.found.clone()
+        self.violations()
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        match property {
-            "mutual-exclusion" => Some(Evidence::new(self.grants, "grants of the lock")),
-            "fenced" => Some(Evidence::new(self.writes, "writes under the lock")),
-            _ => None,
-        }
+        let of_locks = self.locks.values().filter_map(|lock| lock.evidence(property));
+        Some(Evidence {
+            count: of_locks.map(|one| one.count).sum(),
+            ..self.unused.evidence(property)?
+        })
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use sim_core::fault::{FaultId, FaultKind};
+    use sim_core::observe::FaultPhase;
 
     const C1: NodeId = NodeId::client(0);
     const C2: NodeId = NodeId::client(1);
@@ -124,7 +129,11 @@ mod tests {
         for (second, (client, fact)) in (1..).zip(claims) {
             locks.claim(*client, Time(second * 1_000_000_000), second, fact);
         }
-        locks.found.into_iter().map(|one| (one.violation.property, one.violation.why)).collect()
+        locks
+            .violations()
+            .into_iter()
+            .map(|one| (one.violation.property, one.violation.why))
+            .collect()
     }
 
     fn enters(token: u64) -> Fact {
@@ -139,6 +148,35 @@ mod tests {
         let claims =
             [(C1, enters(5)), writes(5), (C1, leaves), (C2, enters(7)), writes(7), other_lock];
         assert!(found(&claims).is_empty());
+    }
+
+    #[test]
+    fn a_pause_of_the_holder_explains_an_overlap_and_its_crash_prevents_one() {
+        let see = |locks: &mut Locks, kind, client| {
+            let (at, id, phase) = (Time(2), FaultId { fault: 1, nth: 1 }, FaultPhase::Strikes);
+            locks.see_fault(&FaultStep {
+                at,
+                number: 0,
+                next_event: 0,
+                id,
+                kind,
+                phase,
+                hit: &[client],
+                words: "",
+            });
+        };
+        for (kind, hit, overlaps, is_explained) in [
+            (FaultKind::Pause, C1, true, true),
+            (FaultKind::Pause, DATABASE, true, false),
+            (FaultKind::Crash, C1, false, true),
+        ] {
+            let mut locks = Locks::default();
+            locks.claim(C1, Time(1), 1, &enters(5));
+            see(&mut locks, kind, hit);
+            locks.claim(C2, Time(3), 3, &enters(7));
+            assert_eq!(locks.violations().len(), usize::from(overlaps));
+            assert_eq!(locks.pauses_explain_overlaps(), is_explained);
+        }
     }
 
     #[test]

@@ -3,6 +3,7 @@
 mod checking;
 pub mod consul;
 mod measures;
+mod properties;
 pub mod swim;
 
 use common::{Catalogue, family};

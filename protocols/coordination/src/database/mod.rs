@@ -111,7 +111,7 @@ impl Process for Database {
         self.run(ctx);
     }
 
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         self.locks.show(|age| self.name(age))
     }
 }

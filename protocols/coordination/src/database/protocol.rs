@@ -3,18 +3,17 @@
 use super::Database;
 use super::bugs::Bug;
 use super::config::{Config, Deadlocks, Granularity};
-use super::invariants::attempts::{Attempts, RULES};
+use super::invariants::attempts::Attempts;
 use super::invariants::compatible::CompatibleLocks;
 use super::invariants::cycles::Cycles;
-use super::invariants::queues::{FAIR, Queues};
+use super::invariants::queues::Queues;
 use super::rows::{ReadValues, Rows, Statement};
 use super::workload::Transactions;
+use crate::properties::*;
 use checkers::client::Paced;
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol, Setup};
-use sim_core::fault::Target;
-use sim_core::{Chance, Service, SettingWarning, Settings, Span};
-use std::ops::RangeInclusive;
+use common::{Configured, Description, Protocol, Setup};
+use sim_core::{Chance, Service, SettingWarning, Span};
 
 impl Protocol for Database {
     type Safety = (CompatibleLocks, Cycles, Queues, Attempts);
@@ -23,117 +22,91 @@ impl Protocol for Database {
         "one database server with two-phase locking or optimistic validation"
     }
 
-    fn promises(config: &Config) -> Vec<Promise> {
-        let mut promises = vec![
-            ("serializable", "one order of the transactions explains all that they read"),
-            (
-                "compatible-locks",
-                "no transaction has a lock on a row for which another has an exclusive lock",
-            ),
-            (
-                "needed-victims",
-                "the detector aborts only transactions that are still part of a deadlock",
-            ),
-            FAIR,
-            RULES,
-        ];
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        let config = options.config;
+        let Config { optimistic, deadlocks, .. } = *config;
         let prevents = [Deadlocks::Ordering, Deadlocks::WaitDie, Deadlocks::WoundWait];
-        if config.optimistic || prevents.contains(&config.deadlocks) {
-            promises.push(("no-deadlock", "transactions never wait for each other in a cycle"));
-        }
-        if config.optimistic || config.deadlocks != Deadlocks::Ignore {
-            promises
-                .push(("all-end", "after all faults have healed, every attempt commits or aborts"));
-            promises.push(("live-again", "after all faults have healed, new transactions commit"));
-        }
-        Promise::all_under(CRASH_RECOVERY, promises)
-    }
-
-    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        let Config { optimistic, deadlocks, .. } = *setup.config;
-        match property {
-            "catch-up" => false,
-            "compatible-locks" | "fair-locks" | "no-deadlock" => !optimistic,
-            "needed-victims" => !optimistic && deadlocks == Deadlocks::Detection,
-            _ => true,
-        }
-    }
-
-    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
-        let Config { optimistic, deadlocks, granularity, .. } = *setup.config;
-        let never_aborts = matches!(deadlocks, Deadlocks::Ordering | Deadlocks::Ignore);
-        let mut ignored = if optimistic {
-            let keys = [
-                "deadlocks",
-                "granularity",
-                "intention-locks",
-                "lock-cost",
-                "detect-every",
-                "lock-timeout",
-            ];
-            keys.map(|key| (true, key, "optimistic transactions take no locks")).to_vec()
-        } else {
-            vec![
-                (
-                    deadlocks != Deadlocks::Detection,
-                    "detect-every",
-                    "only the strategy `detection` has a detector",
-                ),
-                (
-                    deadlocks != Deadlocks::Timeout,
-                    "lock-timeout",
-                    "only the strategy `timeout` limits a wait",
-                ),
-                (never_aborts, "back-off", "this strategy never aborts a transaction"),
-                (
-                    granularity == Granularity::Database,
-                    "intention-locks",
-                    "the database has only one lock",
-                ),
-            ]
-        };
-        let only_scans =
-            setup.clients.is_some_and(|clients| clients.load.scans == Chance::percent(100));
-        ignored.push((only_scans, "clients.updates", "all statements are scans"));
-        ignored
-            .iter()
-            .filter(|one| one.0)
-            .map(|(_, key, why)| SettingWarning::ignored(key, why))
-            .collect()
-    }
-
-    common::plants!(Bug);
-
-    fn roles() -> Vec<(&'static str, Target)> {
-        Vec::new()
-    }
-    fn sizes() -> RangeInclusive<u32> {
-        1..=1
-    }
-    fn tolerating(faults: u32) -> u32 {
-        if faults == 0 { 1 } else { u32::MAX }
-    }
-    /// Time for a deadlock of each open transaction.
-    fn settle(config: &Config, _: &Settings) -> Span {
-        let each =
-            config.statement.to + config.detect_every + config.lock_timeout + config.back_off;
-        (each * super::CONNECTIONS as u64).max(Span::secs(10))
-    }
-    fn shortest_timer(config: &Config) -> Span {
-        config.shortest()
-    }
-    fn complaint(config: &Config) -> Option<String> {
-        let why = "statement, detect-every, lock-timeout and back-off must be at least 10us";
-        (config.shortest() < Span::micros(10)).then(|| why.to_owned())
-    }
-
-    fn own_measures() -> Vec<sim_core::measure::OwnMeasure> {
-        let mut all = crate::measures::database();
-        for measure in all.iter_mut().filter(|one| one.measure.name == "deadlock-time") {
+        let liveness = [
+            ALL_END.means("after all faults have healed, every attempt commits or aborts"),
+            LIVE_AGAIN.means("after all faults have healed, new transactions commit"),
+        ];
+        let mut measures = crate::measures::database();
+        for measure in measures.iter_mut().filter(|one| one.measure.name == "deadlock-time") {
             measure.label = Some("from a deadlock to its end");
         }
-        all
+        Description::<Self>::new()
+            .promise(
+                CRASH_RECOVERY,
+                &[SERIALIZABLE, COMPATIBLE_LOCKS, NEEDED_VICTIMS, FAIR_LOCKS, RETRY_RULES],
+            )
+            .promise_if(optimistic || prevents.contains(&deadlocks), CRASH_RECOVERY, &[NO_DEADLOCK])
+            .promise_if(optimistic || deadlocks != Deadlocks::Ignore, CRASH_RECOVERY, &liveness)
+            .without(&[CATCH_UP])
+            .only_if(!optimistic, &[COMPATIBLE_LOCKS, FAIR_LOCKS, NO_DEADLOCK, NEEDED_VICTIMS])
+            .only_if(deadlocks == Deadlocks::Detection, &[NEEDED_VICTIMS])
+            .nodes(1..=1)
+            .nodes_to_tolerate(|faults| if faults == 0 { 1 } else { u32::MAX })
+            .roles(&[])
+            .recovery_time(|_| recovery_time(config))
+            .shortest_timer(config.shortest())
+            .validate(|options| {
+                let why =
+                    "statement, detect-every, lock-timeout and back-off must be at least 10us";
+                (options.shortest() < Span::micros(10)).then(|| why.to_owned())
+            })
+            .warnings(warnings)
+            .measures(measures)
+            .bugs::<Bug>(|config| &mut config.bugs)
     }
+}
+
+/// Time for a deadlock of each open transaction.
+fn recovery_time(config: &Config) -> Span {
+    let each = config.statement.to + config.detect_every + config.lock_timeout + config.back_off;
+    (each * super::CONNECTIONS as u64).max(Span::secs(10))
+}
+
+fn warnings(setup: &Setup<'_, Database>) -> Vec<SettingWarning> {
+    let Config { optimistic, deadlocks, granularity, .. } = *setup.config;
+    let never_aborts = matches!(deadlocks, Deadlocks::Ordering | Deadlocks::Ignore);
+    let mut ignored = if optimistic {
+        let keys = [
+            "deadlocks",
+            "granularity",
+            "intention-locks",
+            "lock-cost",
+            "detect-every",
+            "lock-timeout",
+        ];
+        keys.map(|key| (true, key, "optimistic transactions take no locks")).to_vec()
+    } else {
+        vec![
+            (
+                deadlocks != Deadlocks::Detection,
+                "detect-every",
+                "only the strategy `detection` has a detector",
+            ),
+            (
+                deadlocks != Deadlocks::Timeout,
+                "lock-timeout",
+                "only the strategy `timeout` limits a wait",
+            ),
+            (never_aborts, "back-off", "this strategy never aborts a transaction"),
+            (
+                granularity == Granularity::Database,
+                "intention-locks",
+                "the database has only one lock",
+            ),
+        ]
+    };
+    let only_scans =
+        setup.clients.is_some_and(|clients| clients.load.scans == Chance::percent(100));
+    ignored.push((only_scans, "clients.updates", "all statements are scans"));
+    ignored
+        .iter()
+        .filter(|one| one.0)
+        .map(|(_, key, why)| SettingWarning::ignored(key, why))
+        .collect()
 }
 
 impl Service for Rows {

@@ -24,7 +24,7 @@ pub const STORE: Additions = Additions {
     }],
 };
 
-/// The same for `etcd-recipes`.
+/// The added options of `etcd-recipes`.
 pub const RECIPES: Additions = Additions {
     section: &[LESSOR, CONNECTIONS],
     clients: &[AddedOptions::of::<Holder>(), REQUIRE_LEADER],

@@ -6,11 +6,11 @@
 
 use super::service::{EtcdOp, EtcdReply, EtcdService};
 use super::store::{Change, Edit, Keys, StoreOp, StoreReply, StoreResult};
+use crate::properties::GAPLESS_WATCHES;
 use crate::properties::report::evidence;
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::{
     Answer, ClientCause, ClientEffect, Ending, Evidence, NodeId, RequestId, VecMap, VecSet,
-    Violation,
 };
 
 /// A change of a key: its revision and the key.
@@ -67,12 +67,12 @@ impl ClientCheck<EtcdService> for Watches {
             wrong = wrong.or(more);
         }
         if let Some(why) = wrong.filter(|_| self.found.is_empty()) {
-            let violation = Violation { property: "gapless-watches", why };
+            let violation = GAPLESS_WATCHES.violation(why);
             self.found.push(TimedViolation { violation, at: act.at, step: act.number });
         }
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        evidence("gapless-watches", self.answers.len(), property)
+        evidence(GAPLESS_WATCHES, self.answers.len(), property)
     }
     fn found(&self) -> Vec<TimedViolation> {
         self.found.clone()

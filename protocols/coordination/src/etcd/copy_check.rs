@@ -5,6 +5,7 @@ use super::service::{EtcdOp, EtcdReply, EtcdService};
 use super::store::{Compare, Keys, StoreOp, StoreReply, StoreResult};
 use crate::properties::faults::Faults;
 use crate::properties::report::Report;
+use crate::properties::{GAPLESS_WATCHES, PROGRESS, TRUE_COPIES};
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
 use sim_core::{
     Answer, ClientCause, ClientEffect, Ending, Evidence, FaultStep, Highlight, NodeId, RequestId,
@@ -57,7 +58,7 @@ impl Copies {
                 let why = format!(
                     "{client} did not open its watch again, although it had missed an answer"
                 );
-                self.report.judge("gapless-watches", Some(why));
+                self.report.judge(GAPLESS_WATCHES, Some(why));
             }
             &StoreResult::Compacted(gone) if gone > copy.revision => {
                 copy.is_compacted = true;
@@ -83,7 +84,7 @@ impl Copies {
             if !is_copied {
                 let why =
                     format!("{client} relied on its copy of {key}, but had not read this key");
-                return self.report.judge("true-copies", Some(why));
+                return self.report.judge(TRUE_COPIES, Some(why));
             }
             let right = copy.changed.get(key).copied().unwrap_or(0);
             let why = || {
@@ -91,7 +92,7 @@ impl Copies {
                     "{client} had {key} of revision {used} in its copy, but had received revision {right}"
                 )
             };
-            self.report.judge("true-copies", (*used != right).then(why));
+            self.report.judge(TRUE_COPIES, (*used != right).then(why));
         }
     }
 }
@@ -105,7 +106,7 @@ impl ClientCheck<EtcdService> for Copies {
         if self.is_off {
             return;
         }
-        (self.report.now, self.report.step) = (act.at, act.number);
+        self.report.advance(act.at, act.number);
         if let (Some((_, id)), ClientCause::Answer(Answer::Done(EtcdReply::Store(reply)))) =
             (act.answered, act.cause)
         {
@@ -154,7 +155,7 @@ impl ClientCheck<EtcdService> for Copies {
             copy.revision < self.goal && (self.is_endless || !copy.is_compacted) && !is_hindered
         });
         let what = |(client, _)| {
-            ("progress", format!("the copy of {client} did not reach revision {}", self.goal))
+            (PROGRESS.name, format!("the copy of {client} did not reach revision {}", self.goal))
         };
         Vec::from_iter(late.map(what))
     }

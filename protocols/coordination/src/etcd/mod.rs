@@ -1,15 +1,20 @@
-//! etcd: the [`store`], its clients ([`lock`], [`copies`], [`elector`]) and their [`checks`].
+//! etcd: the [`store`], its clients (`lock`, `copies`, `elector`) and their `checks`.
 //!
 //! This module connects the service to its clients and checks, so that the state machine imports neither.
 
 pub(crate) mod added;
 pub mod bugs;
+#[doc(hidden)]
 pub mod checks;
+#[doc(hidden)]
 pub mod client;
+#[doc(hidden)]
 pub mod copies;
 mod copy_check;
+#[doc(hidden)]
 pub mod elector;
 pub mod load;
+#[doc(hidden)]
 pub mod lock;
 pub mod service;
 mod show;
@@ -19,15 +24,13 @@ pub(crate) mod watch;
 
 pub use service::{EtcdOp, EtcdReply, EtcdService};
 
-use crate::locks::checks::{LOCK_AGAIN, LockCheck, progress::Turns};
+use crate::locks::checks::{LockCheck, progress::Turns};
+use crate::properties::Combined;
 use crate::properties::oracle::Exactly;
 use crate::properties::progress::{Goal, Workers};
 use crate::properties::replay::Replay;
 use crate::properties::sessions::{Purpose, SessionOps, Status};
-use crate::properties::{
-    Combined, FENCED, MUTUAL_EXCLUSION, PROGRESS, SESSIONS_KEPT, TIMELY_EXPIRY, WATCHES_FIRE,
-    always,
-};
+use crate::properties::*;
 use crate::resources::payments::{Paid, Payments};
 use crate::session::{application, unused_settings};
 use added::{Locking, Mutex};
@@ -99,7 +102,7 @@ impl Service for EtcdService {
 }
 
 impl Model for EtcdService {
-    const ENDINGS: &'static [&'static str] = &["lock-again", "progress"];
+    const ENDINGS: &'static [&'static str] = &[LOCK_AGAIN.name, PROGRESS.name];
 
     fn specification() -> Option<Box<dyn Specification<Self>>> {
         Some(Box::new(Exactly(Box::new(StoreRules::default()))))
@@ -142,21 +145,15 @@ impl Model for EtcdService {
     }
     fn promises() -> &'static [ServicePromise] {
         const PROMISES: &[ServicePromise] = &[
-            MUTUAL_EXCLUSION,
-            always(
-                "gapless-watches",
-                "a watch reports all changes in the order of their revisions, also after it was opened again",
-            ),
-            FENCED,
-            WATCHES_FIRE,
-            always(
-                "true-copies",
-                "the copy of a client has exactly the changes that it has received",
-            ),
-            TIMELY_EXPIRY,
-            SESSIONS_KEPT,
-            LOCK_AGAIN,
-            PROGRESS,
+            in_time(MUTUAL_EXCLUSION),
+            always(GAPLESS_WATCHES),
+            always(FENCED),
+            undisturbed(WATCHES_FIRE),
+            always(TRUE_COPIES),
+            timed(TIMELY_EXPIRY),
+            always(SESSIONS_KEPT),
+            timed(LOCK_AGAIN),
+            always(PROGRESS),
         ];
         PROMISES
     }
@@ -188,7 +185,7 @@ impl Model for EtcdService {
             ),
             Box::new(Watches::default()),
             Box::new(copy_check::Copies::default()),
-            Box::new(Replay::new(Some(Box::new(StoreRules::default())), &["timely-expiry"])),
+            Box::new(Replay::new(Some(Box::new(StoreRules::default())), &[TIMELY_EXPIRY])),
             Box::new(Workers::new(goal)),
         ];
         Some(Box::new(Combined::new(applies, checks)))
@@ -203,13 +200,13 @@ fn applies(clients: &ClientsOf<EtcdService>, count: u32, property: &str) -> bool
     let locks = clients.load.recipe == Recipe::Lock;
     match property {
         _ if clients.load.recipe == Recipe::Kubernetes => {
-            ["mutual-exclusion", "fenced", "progress"].contains(&property)
+            is_one_of(property, &[MUTUAL_EXCLUSION, FENCED, PROGRESS])
         }
-        "progress" | "timely-expiry" => true,
+        _ if is_one_of(property, &[PROGRESS, TIMELY_EXPIRY]) => true,
         // A single worker does not wait.
-        "gapless-watches" | "watches-fire" => !locks || count > 2,
-        "true-copies" => !locks,
-        "lock-again" => locks && clients.operations == 0,
+        _ if is_one_of(property, &[GAPLESS_WATCHES, WATCHES_FIRE]) => !locks || count > 2,
+        _ if property == TRUE_COPIES.name => !locks,
+        _ if property == LOCK_AGAIN.name => locks && clients.operations == 0,
         _ => locks,
     }
 }

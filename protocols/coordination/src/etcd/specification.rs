@@ -4,7 +4,9 @@ use super::service::{EtcdOp, EtcdReply, EtcdService};
 use super::store::{
     Change, Compare, Edit, Entry, Keys, StoreError, StoreOp, StoreReply, StoreResult,
 };
+use crate::properties::GAPLESS_WATCHES;
 use crate::properties::oracle::{Journal, Leases, Ledger, Oracle, difference};
+use sim_core::Property;
 use sim_core::VecSet;
 
 #[derive(Default)]
@@ -156,7 +158,7 @@ impl Oracle<EtcdService> for StoreRules {
         let EtcdReply::Store(reply) = answer else { return None };
         matches!(reply.result, StoreResult::Changes { .. }).then_some(reply.revision)
     }
-    fn judge_answer(&self, watch: &EtcdOp, answer: &EtcdReply) -> (&'static str, Option<String>) {
+    fn judge_answer(&self, watch: &EtcdOp, answer: &EtcdReply) -> (Property, Option<String>) {
         let wrong = || {
             let EtcdOp::Store(StoreOp::Watch { keys, after, .. }) = watch else { return None };
             let EtcdReply::Store(reply) = answer else { return None };
@@ -174,7 +176,7 @@ impl Oracle<EtcdService> for StoreRules {
                 difference::<EtcdService>(&right, answer)?
             ))
         };
-        ("gapless-watches", wrong())
+        (GAPLESS_WATCHES, wrong())
     }
     fn is_served(&self, watch: &EtcdOp, answers: &[EtcdReply]) -> Option<bool> {
         let EtcdOp::Store(StoreOp::Watch { keys, after, .. }) = watch else { return None };

@@ -26,7 +26,7 @@ pub const REDIS: Additions = Additions {
     }],
 };
 
-/// The same for `redlock`.
+/// The added options of `redlock`.
 pub const REDLOCK: Additions = Additions {
     section: &[AddedOptions::of::<KeyOptions>()],
     clients: APPLICATION,

@@ -1,22 +1,24 @@
 //! Planted bugs of Redlock and its clients.
 
+use crate::properties::MUTUAL_EXCLUSION;
+
 common::planted_bugs! {
-    HalfIsEnough "half-is-enough" ["mutual-exclusion"] []
+    HalfIsEnough "half-is-enough" [MUTUAL_EXCLUSION] []
         "A client takes the lock with N/2 instances instead of N/2 + 1.",
-        "negative of Redis documentation, \"Distributed Locks\", step 3";
-    TimeFromAnswer "time-from-answer" ["mutual-exclusion"] [Cut]
+        "breaks a rule in the Redis documentation, \"Distributed Locks\", step 3";
+    TimeFromAnswer "time-from-answer" [MUTUAL_EXCLUSION] [Cut]
         "A client counts the expiry from the last answer, and not from the start of its attempt.",
-        "negative of Redis documentation, \"Distributed Locks\", step 4";
-    DriftIgnored "drift-ignored" ["mutual-exclusion"] [Cut ClockDrift]
+        "breaks a rule in the Redis documentation, \"Distributed Locks\", step 4";
+    DriftIgnored "drift-ignored" [MUTUAL_EXCLUSION] [Cut ClockDrift]
         "A client relies on the whole expiry, although the clocks of the instances may run faster than its own.",
-        "negative of Redis documentation, \"Distributed Locks\": the clock drift";
-    UnlocksForOthers "unlocks-for-others" ["mutual-exclusion"] []
+        "breaks a rule in the Redis documentation, \"Distributed Locks\": the clock drift";
+    UnlocksForOthers "unlocks-for-others" [MUTUAL_EXCLUSION] []
         "A client releases the lock with a plain `DEL`, without comparing the value.",
         "Redis documentation, \"Distributed Locks\": the correct implementation with a single instance";
-    ExtendsOnMinority "extends-on-minority" ["mutual-exclusion"] [Cut]
+    ExtendsOnMinority "extends-on-minority" [MUTUAL_EXCLUSION] [Cut]
         "A client believes that its lock is extended when one instance has agreed.",
-        "negative of Redis documentation, \"Distributed Locks\": extending the lock";
-    ForgetsOnRestart "forgets-on-restart" ["mutual-exclusion"] [Crash]
+        "breaks a rule in the Redis documentation, \"Distributed Locks\": extending the lock";
+    ForgetsOnRestart "forgets-on-restart" [MUTUAL_EXCLUSION] [Crash]
         "An instance restarts without its keys, and serves at once.",
         "Kleppmann, \"How to do distributed locking\", 2016; Redis documentation: delayed restarts";
 }

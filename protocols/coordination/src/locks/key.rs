@@ -122,7 +122,7 @@ impl TimedKey {
         reply
     }
 
-    /// The same with added options.
+    /// Executes a command at this time of the wall clock, with the added options.
     pub fn execute(&mut self, command: &Command, wall: Time, options: KeyOptions) -> Reply {
         match command {
             Command::Take(..) if !options.owner_retakes && self.owner(wall).is_some() => Reply::No,

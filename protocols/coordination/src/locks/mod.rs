@@ -28,14 +28,12 @@ pub mod worker;
 pub use key::Reply;
 pub use service::{Consensus, Kind, Lock, LockService, Op};
 
-use crate::properties::{FENCED, MUTUAL_EXCLUSION};
+use crate::properties::*;
 use crate::resources::payments::{Paid, Pay, PaymentOps};
 use crate::session::application;
 use checkers::model::{
     BugAbout, ClientCheck, ClientsOf, Judged, Model, ServicePromise, Specification,
 };
-use checks::LOCK_AGAIN;
-use checks::workers::{UPKEEP, VALID_GRANT};
 use sim_core::{Added, Service, SettingWarning, Settings, Span};
 
 impl<K: Kind> Service for Lock<K> {
@@ -85,7 +83,7 @@ impl<K: Kind> PaymentOps for Lock<K> {
 
 impl<K: Kind> Model for Lock<K> {
     const JUDGED: Judged<Self> = if K::AGREE { Judged::Linearizable } else { Judged::Beliefs };
-    const ENDINGS: &'static [&'static str] = &[LOCK_AGAIN.property];
+    const ENDINGS: &'static [&'static str] = &[LOCK_AGAIN.name];
 
     fn specification() -> Option<Box<dyn Specification<Self>>> {
         Some(Box::new(specification::Rules::default()))
@@ -114,12 +112,15 @@ impl<K: Kind> Model for Lock<K> {
         application::promises(Self::promises(), added)
     }
     fn promises() -> &'static [ServicePromise] {
-        // Servers that do not agree name the faults themselves, in their own promises.
-        const CHECKED: ServicePromise = ServicePromise { except: &[], ..MUTUAL_EXCLUSION };
-        if K::AGREE {
-            &[MUTUAL_EXCLUSION, FENCED, LOCK_AGAIN, VALID_GRANT, UPKEEP]
-        } else {
-            &[CHECKED, FENCED, LOCK_AGAIN, VALID_GRANT, UPKEEP]
+        const {
+            // Servers that do not agree name the faults themselves, in their own promises.
+            &[
+                if K::AGREE { in_time(MUTUAL_EXCLUSION) } else { timed(MUTUAL_EXCLUSION) },
+                always(FENCED),
+                timed(LOCK_AGAIN),
+                always(VALID_GRANT),
+                always(RENEW_AND_RELEASE),
+            ]
         }
     }
     fn bugs() -> &'static [BugAbout] {

@@ -21,29 +21,30 @@ mod server;
 mod view;
 
 pub(super) use deployment::Deployment;
+#[doc(hidden)]
 pub use packet::Packet;
 
 use super::checks::answers::{Answers, KeyServer};
 use super::key::{KeyOptions, Owner, Reply, TimedKey};
 use super::promises::exclusive_under;
 use super::service::{Kind, Lock, Op};
+use crate::properties::{FAILOVER_RULES, MIN_REPLICAS, ONE_PRIMARY, SENTINEL_RULES, WAIT_RULES};
 use bugs::Bug;
 use common::promise::CRASH_RECOVERY;
-use common::protocol::{BugAbout, election_roles};
-use common::{Promise, Protocol, Setup};
+use common::protocol::election_roles;
+use common::{Configured, Description, Protocol, Setup};
 use deployment::Mode;
-use failover::{Failover, ONE_PRIMARY, RULES};
+use failover::Failover;
 use host::Host;
-use replica_rules::{MIN_REPLICAS, ReplicaRules, WAIT_RULES};
+use replica_rules::ReplicaRules;
 use schemars::JsonSchema;
-use sentinel_rules::{SENTINEL_RULES, SentinelRules};
+use sentinel_rules::SentinelRules;
 use serde::{Deserialize, Serialize};
 use sim_core::fault::{FaultKind, Role, Target};
 use sim_core::{
-    Added, Answer, Context, Fact, NodeId, Nodes, Process, Request, SettingWarning, Settings, Span,
-    Time, VecMap,
+    Abilities, Added, Answer, Context, Fact, NodeId, Nodes, Process, Reporting, Request,
+    SettingWarning, Span, Time, VecMap,
 };
-use std::ops::RangeInclusive;
 
 /// One server is the primary.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -110,7 +111,11 @@ impl Process for Redis {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = &["replicate", "is-down", "vote", "promote"];
-    const HAS_CONNECTIONS: bool = true;
+    const REPORTING: Reporting<Self> =
+        Reporting::<Self>::DEFAULT.status(|redis| Some(redis.status()));
+    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
+        .has_connections()
+        .resets(|redis| redis.server().map(server::Server::resets).unwrap_or_default());
 
     fn boot(config: &Config, disk: &[(View, u64)], ctx: &mut Context<Self>) -> Self {
         let (view, voted) = disk.last().copied().unwrap_or_default();
@@ -202,10 +207,6 @@ impl Process for Redis {
         }
     }
 
-    fn resets(&self) -> Vec<(NodeId, Message)> {
-        self.server().map(server::Server::resets).unwrap_or_default()
-    }
-
     /// Random faults draw from the kinds, so a new kind would change stored runs. Heartbeats count as `replicate`.
     fn kind(message: &Message) -> usize {
         match message {
@@ -216,11 +217,7 @@ impl Process for Redis {
         }
     }
 
-    fn show_status(&self) -> Option<sim_core::Status> {
-        Some(self.status())
-    }
-
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         if let Some(host) = &self.host {
             return host.to_string();
         }
@@ -307,113 +304,87 @@ impl KeyServer for Redis {
 impl Protocol for Redis {
     type Safety = (Answers, Failover, SentinelRules, ReplicaRules);
 
-    const ENDINGS: &'static [&'static str] = &[ONE_PRIMARY.0];
-
     fn about() -> &'static str {
         "a lock on one Redis primary, with asynchronous replicas and failover"
     }
-    /// The lock is exclusive only under faults that can neither restart the primary nor start a failover.
-    fn promises(_: &Config) -> Vec<Promise> {
-        let under =
-            [FaultKind::Duplicate, FaultKind::SlowDisk, FaultKind::FullDisk, FaultKind::ClockDrift];
-        [exclusive_under(&under), Promise::all_under(CRASH_RECOVERY, [RULES, ONE_PRIMARY])].concat()
-    }
-    fn promises_with(config: &Config, added: &Added) -> Vec<Promise> {
-        let mut all = Self::promises(config);
-        if let Some(options) = with_sentinels(added) {
-            all.retain(|promise| promise.property != RULES.0);
-            let mut rules = vec![SENTINEL_RULES];
-            rules.extend((options.wait_replicas > 0).then_some(WAIT_RULES));
-            rules.extend((options.min_replicas_to_write > 0).then_some(MIN_REPLICAS));
-            for rule in rules {
-                all.extend(Promise::all_under(CRASH_RECOVERY, [rule]));
-            }
-        }
-        all
-    }
-    fn applies(setup: &Setup<'_, Self>, property: &str) -> bool {
-        let nodes = setup.settings.nodes;
-        let layout = with_sentinels(setup.added).map(|options| options.layout(nodes));
-        let conditions = [
-            ("catch-up", false),
-            (RULES.0, nodes > 1 && layout.is_none()),
-            (ONE_PRIMARY.0, nodes > 1),
-            (SENTINEL_RULES.0, layout.is_some_and(|layout| layout.servers > 1)),
-            (WAIT_RULES.0, layout.is_some_and(|layout| layout.wait_replicas > 0)),
-            (MIN_REPLICAS.0, layout.is_some_and(|layout| layout.min_replicas > 0)),
-        ];
-        !conditions.contains(&(property, false))
-    }
-    fn bugs() -> Vec<BugAbout> {
-        Bug::ABOUT.to_vec()
-    }
-    fn plant_added(added: &Added, bug: &str) -> Option<Added> {
-        let mut options = added.get::<Deployment>();
-        options.bugs.push(Bug::named(bug)?);
-        Some(added.with(options))
-    }
-    fn is_mutated_with(_: &Config, added: &Added) -> bool {
-        !added.get::<Deployment>().bugs.is_empty()
-    }
-    fn roles() -> Vec<(&'static str, Target)> {
-        [election_roles(), vec![("primary", Target::The(Role::Leader))]].concat()
-    }
-    /// With sentinels: enough of them for a failover, and a server with the replicas that it needs.
-    fn can_go_on(nodes: &Nodes<Self>) -> bool {
-        let Some(options) = with_sentinels(nodes.added()) else {
-            return nodes.live().count() > nodes.len() / 2;
-        };
-        let layout = options.layout(nodes.len() as u32);
-        let servers = nodes.live().filter_map(|(_, redis)| redis.server()).count() as u32;
-        let sentinels = nodes.live().filter_map(|(_, redis)| redis.sentinel()).count() as u32;
-        servers > layout.wait_replicas.max(layout.min_replicas)
-            && sentinels >= layout.quorum.max(layout.sentinels / 2 + 1)
-    }
-    fn warnings(setup: &Setup<'_, Self>) -> Vec<SettingWarning> {
-        if let Some(options) = with_sentinels(setup.added) {
-            let mut all = options.warnings(setup.settings.nodes);
-            if options.wait_replicas > 0
-                && setup.clients.is_some_and(|clients| clients.timeout <= options.wait_timeout)
-            {
-                let why = "a worker repeats its take after clients.timeout, and its own key then blocks it; \
-                    write a shorter wait-timeout or a longer clients.timeout";
-                all.push(SettingWarning::changed("wait-timeout", "clients.timeout", why));
-            }
-            return all;
-        }
-        let ignored = || SettingWarning::ignored("down-after", "a single server has no failover");
-        Vec::from_iter((setup.settings.nodes == 1).then(ignored))
-    }
-    fn unfinished(
-        (_, failover, ..): &Self::Safety,
-        _: &Nodes<Self>,
-        healed: Time,
-    ) -> Vec<(&'static str, String)> {
-        let missing = || (ONE_PRIMARY.0, "the nodes did not agree on a live primary".to_owned());
-        Vec::from_iter((failover.agreed < Some(healed)).then(missing))
-    }
-    fn sizes() -> RangeInclusive<u32> {
-        1..=101
-    }
-    fn settle(config: &Config, _: &Settings) -> Span {
-        config.down_after * 5 + Span::secs(10)
-    }
-    /// TILT mode and the correction of roles take up to a minute. Several elections in a row can fail.
-    fn settle_with(config: &Config, added: &Added, settings: &Settings) -> Span {
-        let more = with_sentinels(added).map_or(Span::ZERO, |options| {
+
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        let (config, sentinels) = (options.config, with_sentinels(options.added));
+        let waits = sentinels.is_some_and(|it| it.wait_replicas > 0);
+        let needs_replicas = sentinels.is_some_and(|it| it.min_replicas_to_write > 0);
+        // TILT mode and the correction of roles take up to a minute. Several elections in a row can fail.
+        let for_sentinels = sentinels.map_or(Span::ZERO, |options| {
             let election = options.failover_timeout * 2 + Span::secs(10);
             Span::secs(60) + election * 4 + options.repl_diskless_sync_delay * 2
         });
-        Self::settle(config, settings) + more
+        // The lock is exclusive only under faults that can neither restart the primary nor start a failover.
+        let under =
+            [FaultKind::Duplicate, FaultKind::SlowDisk, FaultKind::FullDisk, FaultKind::ClockDrift];
+        exclusive_under::<Self>(&under)
+            .promise_if(sentinels.is_none(), CRASH_RECOVERY, &[FAILOVER_RULES])
+            .promise(CRASH_RECOVERY, &[ONE_PRIMARY])
+            .promise_if(sentinels.is_some(), CRASH_RECOVERY, &[SENTINEL_RULES])
+            .promise_if(waits, CRASH_RECOVERY, &[WAIT_RULES])
+            .promise_if(needs_replicas, CRASH_RECOVERY, &[MIN_REPLICAS])
+            .max_delay(Span(config.down_after.0 / 2), "down-after")
+            .deadline(ONE_PRIMARY, |(_, failover, ..), _, healed| {
+                let missing = || "the nodes did not agree on a live primary".to_owned();
+                (failover.agreed < Some(healed)).then(missing)
+            })
+            .only_if(sentinels.is_none(), &[FAILOVER_RULES])
+            .only_when(|setup| setup.settings.nodes > 1, &[FAILOVER_RULES, ONE_PRIMARY])
+            .only_when(|setup| layout(setup).is_some_and(|it| it.servers > 1), &[SENTINEL_RULES])
+            .only_when(|setup| layout(setup).is_some_and(|it| it.wait_replicas > 0), &[WAIT_RULES])
+            .only_when(|setup| layout(setup).is_some_and(|it| it.min_replicas > 0), &[MIN_REPLICAS])
+            .roles(&[election_roles(), vec![("primary", Target::The(Role::Leader))]].concat())
+            .can_make_progress(can_make_progress)
+            .recovery_time(move |_| config.down_after * 5 + Span::secs(10) + for_sentinels)
+            .shortest_timer(Span(config.down_after.0 / 10))
+            .validate(|options| {
+                let why = || "down-after must be at least 1ms".to_owned();
+                (options.down_after < Span::millis(1)).then(why)
+            })
+            .warnings(warnings)
+            .added_bugs(Bug::ABOUT.to_vec(), plant, |added| {
+                !added.get::<Deployment>().bugs.is_empty()
+            })
     }
-    fn shortest_timer(config: &Config) -> Span {
-        Span(config.down_after.0 / 10)
+}
+
+fn layout(setup: &Setup<'_, Redis>) -> Option<deployment::Layout> {
+    with_sentinels(setup.added).map(|options| options.layout(setup.settings.nodes))
+}
+
+fn plant(added: &Added, bug: &str) -> Option<Added> {
+    let mut options = added.get::<Deployment>();
+    options.bugs.push(Bug::named(bug)?);
+    Some(added.with(options))
+}
+
+/// With sentinels: enough of them for a failover, and a server with the replicas that it needs.
+fn can_make_progress(nodes: &Nodes<Redis>) -> bool {
+    let Some(options) = with_sentinels(nodes.added()) else {
+        return nodes.live().count() > nodes.len() / 2;
+    };
+    let layout = options.layout(nodes.len() as u32);
+    let servers = nodes.live().filter_map(|(_, redis)| redis.server()).count() as u32;
+    let sentinels = nodes.live().filter_map(|(_, redis)| redis.sentinel()).count() as u32;
+    servers > layout.wait_replicas.max(layout.min_replicas)
+        && sentinels >= layout.quorum.max(layout.sentinels / 2 + 1)
+}
+
+fn warnings(setup: &Setup<'_, Redis>) -> Vec<SettingWarning> {
+    if let Some(options) = with_sentinels(setup.added) {
+        let mut all = options.warnings(setup.settings.nodes);
+        if options.wait_replicas > 0
+            && setup.clients.is_some_and(|clients| clients.timeout <= options.wait_timeout)
+        {
+            let why = "a worker repeats its take after clients.timeout, and its own key then blocks it; \
+                    write a shorter wait-timeout or a longer clients.timeout";
+            all.push(SettingWarning::changed("wait-timeout", "clients.timeout", why));
+        }
+        return all;
     }
-    fn delay_bound(config: &Config) -> Option<Span> {
-        Some(Span(config.down_after.0 / 2))
-    }
-    const DELAY_OPTION: &'static str = "down-after";
-    fn complaint(config: &Config) -> Option<String> {
-        (config.down_after < Span::millis(1)).then(|| "down-after must be at least 1ms".to_owned())
-    }
+    let ignored = || SettingWarning::ignored("down-after", "a single server has no failover");
+    Vec::from_iter((setup.settings.nodes == 1).then(ignored))
 }

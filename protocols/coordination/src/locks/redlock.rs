@@ -11,12 +11,11 @@ use super::key::{KeyOptions, Owner, Reply, TimedKey};
 use super::promises::exclusive_under;
 use super::service::{Kind, Lock, Op};
 use common::promise::CRASH_RECOVERY;
-use common::{Promise, Protocol, Setup};
+use common::{Configured, Description, Protocol};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::fault::{FaultKind, Target};
-use sim_core::{Context, NodeId, Process, Request, Settings, Span, Time};
-use std::ops::RangeInclusive;
+use sim_core::fault::FaultKind;
+use sim_core::{Context, NodeId, Process, Reporting, Request, Span, Time};
 
 /// The servers are independent.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -55,6 +54,8 @@ impl Process for Instance {
     type Record = TimedKey;
     type Service = Lock<Independent>;
     type Config = Config;
+    const REPORTING: Reporting<Self> =
+        Reporting::<Self>::DEFAULT.status(|instance| Some(instance.key.view()));
 
     fn boot(config: &Config, disk: &[TimedKey], ctx: &mut Context<Self>) -> Self {
         let stored = disk.last().filter(|_| !Bugs::named(&config.bugs).on(Bug::ForgetsOnRestart));
@@ -87,11 +88,7 @@ impl Process for Instance {
         ctx.reply(request.id, reply);
     }
 
-    fn show_status(&self) -> Option<sim_core::Status> {
-        Some(self.key.view())
-    }
-
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         self.key.to_string()
     }
 }
@@ -113,34 +110,26 @@ impl Protocol for Instance {
     fn about() -> &'static str {
         "a lock on a majority of independent Redis instances"
     }
-    fn promises(config: &Config) -> Vec<Promise> {
+
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        let config = options.config;
         let forgets = config.in_memory && config.restart_delay == Span::ZERO;
         let mut under = CRASH_RECOVERY.to_vec();
         under.retain(|kind| !matches!(kind, FaultKind::Pause | FaultKind::ClockJump));
         under.retain(|kind| !(forgets && kind.is_crash()));
-        exclusive_under(&under)
+        exclusive_under::<Self>(&under)
+            .roles(&[])
+            .recovery_time(|_| config.restart_delay + Span::secs(10))
+            .validate(|options| unknown_bug(options.config))
+            .service_bugs(|config| Some(&mut config.bugs))
     }
-    fn applies(_: &Setup<'_, Self>, property: &str) -> bool {
-        property != "catch-up"
-    }
-    fn service_bugs(config: &mut Config) -> Option<&mut Vec<String>> {
-        Some(&mut config.bugs)
-    }
-    fn roles() -> Vec<(&'static str, Target)> {
-        Vec::new()
-    }
-    fn sizes() -> RangeInclusive<u32> {
-        1..=101
-    }
-    fn settle(config: &Config, _: &Settings) -> Span {
-        config.restart_delay + Span::secs(10)
-    }
-    fn complaint(config: &Config) -> Option<String> {
-        let unknown = config.bugs.iter().find(|id| Bug::named(id).is_none())?;
-        Some(format!(
-            "there is no bug `{unknown}`; `splitbrain list bugs --protocol redlock` shows all"
-        ))
-    }
+}
+
+fn unknown_bug(config: &Config) -> Option<String> {
+    let unknown = config.bugs.iter().find(|id| Bug::named(id).is_none())?;
+    Some(format!(
+        "there is no bug `{unknown}`; `splitbrain list bugs --protocol redlock` shows all"
+    ))
 }
 
 #[cfg(test)]
@@ -148,7 +137,9 @@ mod tests {
     use super::*;
     use crate::locks::key::Command;
     use sim_core::context::Kinds;
-    use sim_core::{Answer, Cause, Effect, FaultStep, Invariant, Nodes, RequestId, Step, World};
+    use sim_core::{
+        Answer, Cause, Effect, FaultStep, Invariant, Nodes, RequestId, Settings, Step, World,
+    };
 
     /// Whether a server may give this reply to a second client, 1 s after a grant for 5 s and a jump of its clock.
     fn is_allowed(jump: Span, reply: Reply) -> bool {

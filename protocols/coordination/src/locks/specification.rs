@@ -35,7 +35,7 @@ pub(super) fn next_owner(owner: Option<Owner>, command: Command) -> Result<Optio
     }
 }
 
-/// The same if the lock is taken with `SET NX`, which fails whenever the key exists.
+/// The next owner if the lock is taken with `SET NX`, which fails whenever the key exists.
 pub(super) fn next_owner_nx(owner: Option<Owner>, command: Command) -> Result<Option<Owner>, ()> {
     match (command, owner) {
         (Command::Take(..), Some(_)) => Err(()),

@@ -1,5 +1,6 @@
 //! Several checks of clients as one.
 
+use crate::properties::NO_ORPHANS;
 use crate::session::application::{Application, CARE};
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, Model, TimedViolation};
 use sim_core::fault::FaultKind;
@@ -32,7 +33,7 @@ impl<S: Model> Combined<S> {
 
     /// A forgotten place blocks the queue of a lock. `no-orphans` reports the cause, so the effect is not judged.
     fn is_blocked(&self) -> bool {
-        self.found().iter().any(|found| found.violation.property == "no-orphans")
+        self.found().iter().any(|found| found.violation.property == NO_ORPHANS.name)
     }
 }
 

@@ -3,6 +3,7 @@
 use super::DRIFT;
 use super::oracle::Leases;
 use super::report::Report;
+use crate::properties::TIMELY_EXPIRY;
 use sim_core::{NodeId, Span, Time, VecMap};
 
 /// By session: its client, and when this client sent the last renewal that the log has executed.
@@ -15,7 +16,7 @@ impl Expiry {
         self.0.get_mut(&session).into_iter().for_each(|(_, last)| *last = sent.max(*last));
     }
 
-    /// The log has executed a request that was sent or proposed at `report.now`. The service then has these timeouts.
+    /// The log has executed a request that was sent or proposed at `report.now()`. The service then has these timeouts.
     pub fn see(
         &mut self,
         sender: NodeId,
@@ -24,7 +25,7 @@ impl Expiry {
         report: &mut Report,
     ) {
         if let Some(session) = leases.renewed.take() {
-            self.0.insert(session, (sender, report.now));
+            self.0.insert(session, (sender, report.now()));
             let expiries = || leases.open.values().map(|(expiry, _)| expiry);
             let why = || {
                 let (right, actual) = (list(&mut expiries()), list(&mut timeouts.iter()));
@@ -32,21 +33,21 @@ impl Expiry {
                     "the open sessions must expire after [{right}], but the service has the timeouts [{actual}]"
                 )
             };
-            report.judge("timely-expiry", expiries().ne(timeouts).then(why));
+            report.judge(TIMELY_EXPIRY, expiries().ne(timeouts).then(why));
         }
         let Some((session, expiry)) = leases.expired.take() else { return };
         let Some(&(client, renewed)) = self.0.get(&session) else { return };
         report.highlight("expired sessions", client, session, |client, session| {
             format!("session {session} of {client} expires")
         });
-        let lasted = report.now - renewed;
+        let lasted = report.now() - renewed;
         let is_early =
             u128::from(lasted.0) * u128::from(1_000_001 + DRIFT) < u128::from(expiry.0) * 1_000_000;
         let why = || {
             let lasted = lasted.short();
             format!("session {session} expired {lasted} after {client} had renewed it for {expiry}")
         };
-        report.judge("timely-expiry", is_early.then(why));
+        report.judge(TIMELY_EXPIRY, is_early.then(why));
     }
 }
 

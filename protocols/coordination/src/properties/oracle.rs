@@ -2,6 +2,7 @@
 
 use crate::resources::payments::{Paid, Pay};
 use checkers::model::Specification;
+use sim_core::Property;
 use sim_core::{Service, Span, VecMap};
 use std::collections::BTreeMap;
 
@@ -14,7 +15,7 @@ pub trait Oracle<S: Service> {
     /// The revision that an answer to a watch describes. Without one, the newest possible state must explain it.
     fn revision_of(&self, answer: &S::Reply) -> Option<u64>;
     /// The property that covers an answer to a watch, and what is wrong with the answer.
-    fn judge_answer(&self, watch: &S::Op, answer: &S::Reply) -> (&'static str, Option<String>);
+    fn judge_answer(&self, watch: &S::Op, answer: &S::Reply) -> (Property, Option<String>);
     /// Whether these are the answers that a replica in this state owes to a watch. None if it owes none.
     fn is_served(&self, watch: &S::Op, answers: &[S::Reply]) -> Option<bool>;
 }

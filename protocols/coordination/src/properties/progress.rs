@@ -2,6 +2,7 @@
 
 use super::report::Report;
 use super::sessions::{Purpose, SessionOps, Sessions, Status};
+use crate::properties::PROGRESS;
 use checkers::client::Backoff;
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
 use sim_core::{
@@ -69,7 +70,7 @@ impl Progress {
     }
 
     pub fn has_healed(&self) -> bool {
-        self.sessions.report.now >= self.sessions.healed
+        self.sessions.report.now() >= self.sessions.healed
     }
 
     pub fn end_turn(&mut self, client: NodeId) {
@@ -142,7 +143,7 @@ impl Progress {
     }
 
     pub fn unfinished(&self, missing: Option<String>) -> Vec<(&'static str, String)> {
-        Vec::from_iter(missing.filter(|_| !self.is_hindered()).map(|what| ("progress", what)))
+        Vec::from_iter(missing.filter(|_| !self.is_hindered()).map(|what| (PROGRESS.name, what)))
     }
 
     pub fn not_judged() -> Evidence {
@@ -230,7 +231,7 @@ impl<S: SessionOps> ClientCheck<S> for Workers<S> {
         if act.client.index() >= progress.workers.len() {
             return;
         }
-        progress.sessions.report.now = act.at;
+        progress.sessions.report.set_time(act.at);
         if self.goal == Goal::LeaderPays {
             progress.attempt(act.client);
         } else if !is_random {
@@ -264,7 +265,9 @@ impl<S: SessionOps> ClientCheck<S> for Workers<S> {
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
         match property {
-            "progress" => Some(self.progress.evidence(self.missing().is_some())),
+            _ if property == PROGRESS.name => {
+                Some(self.progress.evidence(self.missing().is_some()))
+            }
             _ => self.report().evidence(property),
         }
     }

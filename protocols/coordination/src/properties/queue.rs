@@ -1,6 +1,7 @@
 //! The checks of a lock with a queue: `first-come`, `no-herd` and `no-orphans`.
 
 use super::report::Report;
+use crate::properties::{FIRST_COME, NO_HERD, NO_ORPHANS};
 use sim_core::{NodeId, VecMap};
 use std::collections::BTreeMap;
 
@@ -29,7 +30,7 @@ impl QueueCheck {
                  and {other} at place {newest}"
             ),
         };
-        report.judge("first-come", self.newest.filter(|(newest, _)| token < *newest).map(why));
+        report.judge(FIRST_COME, self.newest.filter(|(newest, _)| token < *newest).map(why));
         self.newest = self.newest.max(Some((token, client)));
     }
 
@@ -50,7 +51,7 @@ impl QueueCheck {
             }
             false => format!("the end of {key} woke {low}, {high}: all of them watched it"),
         };
-        report.judge("no-herd", (first != client).then(why));
+        report.judge(NO_HERD, (first != client).then(why));
     }
 
     /// A client has listed the queue: the session and the name of each place.
@@ -67,6 +68,6 @@ impl QueueCheck {
                  gets the lock until the session ends"
             ),
         };
-        report.judge("no-orphans", twice.map(why));
+        report.judge(NO_ORPHANS, twice.map(why));
     }
 }

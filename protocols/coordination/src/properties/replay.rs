@@ -5,8 +5,10 @@ use super::delivery::Delivery;
 use super::expiry::Expiry;
 use super::oracle::Oracle;
 use super::report::Report;
+use crate::properties::{WATCHES_FIRE, is_one_of};
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
 use common::front::{FIRST_RENEWAL, SessionRules, Watches};
+use sim_core::Property;
 use sim_core::history::Operation;
 use sim_core::service::CONNECTION;
 use sim_core::{
@@ -21,7 +23,7 @@ const SAME_REPLICA: u32 = 40;
 pub struct Replay<S: Service> {
     oracle: Option<Box<dyn Oracle<S>>>,
     /// The properties that no other check judges.
-    own: &'static [&'static str],
+    own: &'static [Property],
     watches: Vec<Watch<S>>,
     /// By request: its place in `watches`.
     places: BTreeMap<RequestId, usize>,
@@ -75,7 +77,7 @@ fn step_at(steps: &[(Time, u64)], at: Time) -> u64 {
 }
 
 impl<S: Service> Replay<S> {
-    pub fn new(oracle: Option<Box<dyn Oracle<S>>>, own: &'static [&'static str]) -> Self {
+    pub fn new(oracle: Option<Box<dyn Oracle<S>>>, own: &'static [Property]) -> Self {
         let (watches, places, receipts, delivery, steps, report) = Default::default();
         Replay {
             oracle,
@@ -103,7 +105,7 @@ impl<S: Service> Replay<S> {
             let (op, answer) = (S::show_op(op), S::show_reply(&answers[receipt.answer]));
             format!("{replica} answered \"{op}\" of {client} with \"{answer}\", but {wrong}")
         };
-        (self.report.now, self.report.step) = (receipt.at, receipt.step);
+        self.report.advance(receipt.at, receipt.step);
         self.report.judge(property, wrong.map(why));
     }
 
@@ -121,13 +123,13 @@ impl<S: Service> Replay<S> {
                 "{replica} reached revision {revision} while \"{op}\" was open there, but {client} {what}"
             )
         };
-        self.report.judge("watches-fire", (!is_served).then(why));
+        self.report.judge(WATCHES_FIRE, (!is_served).then(why));
     }
 
     /// Returns false if the order does not explain the replies. `linearizable` judges this.
     fn replay(&mut self, oracle: &mut dyn Oracle<S>, order: &[&Operation<S>]) -> bool {
         let (mut named, mut others) = in_turn(&self.receipts);
-        let mut witnessed = self.delivery.by_witness(self.report.now);
+        let mut witnessed = self.delivery.by_witness(self.report.now());
         let (mut service, mut expiry) = (S::default(), Expiry::default());
         for operation in order {
             while let Some(receipt) = named.pop_if(|one| one.revision <= Some(oracle.revision())) {
@@ -144,8 +146,7 @@ impl<S: Service> Replay<S> {
             };
             service.apply(&operation.op);
             let timeouts: Vec<Span> = service.timeouts().iter().map(|timeout| timeout.1).collect();
-            (self.report.now, self.report.step) =
-                (operation.invoked, step_at(&self.steps, operation.invoked));
+            self.report.advance(operation.invoked, step_at(&self.steps, operation.invoked));
             // A fault can keep the leader from learning of a renewal that bypassed the log.
             if let Some((session, _)) = oracle.leases().expired
                 && let Some(&sent) = self.confirmed.get(&session)
@@ -156,7 +157,7 @@ impl<S: Service> Replay<S> {
             }
             expiry.see(operation.id.client, oracle.leases(), &timeouts, &mut self.report);
             for watch in witnessed.remove(&operation.id).unwrap_or_default() {
-                (self.report.now, self.report.step) = (ended, step_at(&self.steps, ended));
+                self.report.advance(ended, step_at(&self.steps, ended));
                 self.judge_delivery(oracle, watch);
             }
         }
@@ -177,7 +178,7 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
     }
     fn see(&mut self, act: &ClientAct<'_, S>) {
         let (Some(oracle), at, step) = (&self.oracle, act.at, act.number) else { return };
-        self.report.now = at;
+        self.report.set_time(at);
         if let Some((_, id)) = act.answered
             && let Some(&watch) = self.places.get(&id)
         {
@@ -213,11 +214,12 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
                     let (replica, in_a_row) = self.newest.entry(client).or_default();
                     (*replica, *in_a_row) = (*to, if replica == to { *in_a_row + 1 } else { 1 });
                     if self.moves && self.nodes > 1 && *in_a_row == SAME_REPLICA {
-                        self.report.step = step;
+                        let now = self.report.now();
+                        self.report.advance(now, step);
                         let why = format!(
                             "{client} opened {SAME_REPLICA} watches in a row at {to}, and none elsewhere"
                         );
-                        self.report.judge("watches-fire", Some(why));
+                        self.report.judge(WATCHES_FIRE, Some(why));
                     }
                     self.places.insert(request.id, self.watches.len());
                     self.watches.push(Watch { client, replica: *to, op, answers: Vec::new() });
@@ -255,8 +257,8 @@ impl<S: Service> ClientCheck<S> for Replay<S> {
     fn concerns(&self, property: &str) -> bool {
         let can_judge = self.oracle.is_some() && !self.lacks_order;
         match property {
-            "watches-fire" => can_judge && self.delivery.delay.is_some(),
-            _ => can_judge || !self.own.contains(&property),
+            _ if property == WATCHES_FIRE.name => can_judge && self.delivery.delay.is_some(),
+            _ => can_judge || !is_one_of(property, self.own),
         }
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {

@@ -5,6 +5,7 @@
 
 use super::faults::Faults;
 use super::report::Report;
+use crate::properties::SESSIONS_KEPT;
 use crate::session::application::{Application, stops_in_time};
 use checkers::model::ClientAct;
 use common::front::{Deadline, FIRST_RENEWAL, SessionRules};
@@ -107,7 +108,7 @@ impl Sessions {
     }
 
     pub fn see<S: SessionOps>(&mut self, act: &ClientAct<'_, S>) {
-        (self.report.now, self.report.step) = (act.at, act.number);
+        self.report.advance(act.at, act.number);
         self.wake(act.client);
         if let (ClientCause::Answer(Answer::Done(reply)), Some((_, id))) = (act.cause, act.answered)
             && self
@@ -145,7 +146,7 @@ impl Sessions {
     fn wake(&mut self, client: NodeId) {
         let ((_, lasts), poll) = (self.lasts(), self.habits.rules.renewal_check);
         let (own, now, expiry) =
-            (self.clients.entry(client).or_default(), self.report.now, self.expiry);
+            (self.clients.entry(client).or_default(), self.report.now(), self.expiry);
         (own.ends_turn, own.is_outdated) = (false, false);
         let Some((session, renewed)) = own.session.filter(|_| !own.drifts) else { return };
         let why = if now > own.informed.max(renewed + lasts) {
@@ -161,15 +162,16 @@ impl Sessions {
         } else {
             return;
         };
-        self.report.judge("sessions-kept", Some(why));
+        self.report.judge(SESSIONS_KEPT, Some(why));
     }
 
     /// After a pause, a client handles old answers before its timers. It must look at the time itself.
     fn enter(&mut self, client: NodeId) {
         let (own, (_, lasts)) = (&self.clients[&client], self.lasts());
-        if own.session.is_none_or(|(_, renewed)| !own.drifts && self.report.now > renewed + lasts) {
+        if own.session.is_none_or(|(_, renewed)| !own.drifts && self.report.now() > renewed + lasts)
+        {
             let why = format!("{client} took the lock although the time of its session was over");
-            self.report.judge("sessions-kept", Some(why));
+            self.report.judge(SESSIONS_KEPT, Some(why));
         }
     }
 
@@ -181,12 +183,12 @@ impl Sessions {
             let old = std::mem::replace(&mut own.direct, new);
             own.calls -= u32::from(old.is_some_and(|old| self.calls.remove(&old).is_some()));
         }
-        self.calls.insert(id, (purpose, self.report.now));
+        self.calls.insert(id, (purpose, self.report.now()));
         own.calls += u32::from(purpose != Purpose::Outside);
         match (purpose, own.unclosed) {
             (Purpose::Open, Some(old)) => {
                 let why = format!("{client} opened a new session without closing session {old}");
-                self.report.judge("sessions-kept", Some(why));
+                self.report.judge(SESSIONS_KEPT, Some(why));
             }
             (Purpose::Close(session), Some(old)) if session == old => {
                 own.unclosed = None;
@@ -199,7 +201,7 @@ impl Sessions {
     fn end(&mut self, id: RequestId, status: Status) {
         let Some((purpose, sent)) = self.calls.remove(&id) else { return };
         let (lasts, _) = self.lasts();
-        let (own, now) = (self.clients.entry(id.client).or_default(), self.report.now);
+        let (own, now) = (self.clients.entry(id.client).or_default(), self.report.now());
         (own.ends_turn, own.is_outdated) =
             (purpose == Purpose::Outside, status == Status::Outdated);
         if purpose != Purpose::Outside {
@@ -217,13 +219,13 @@ impl Sessions {
         // After a pause, a client may look at its old deadline before it reads the answer.
         own.is_outdated |= from_answer && own.session.is_some_and(|(_, old)| now - old >= lasts);
         (own.session, own.informed) = (Some((session, start)), now);
-        self.report.judge("sessions-kept", None);
+        self.report.judge(SESSIONS_KEPT, None);
     }
 
     fn give_up(&mut self, client: NodeId) {
         let (lasts, _) = self.lasts();
         let (own, now, expiry) =
-            (self.clients.entry(client).or_default(), self.report.now, self.expiry);
+            (self.clients.entry(client).or_default(), self.report.now(), self.expiry);
         let Some((session, renewed)) = own.session.take().filter(|_| !own.ends_turn) else {
             return;
         };
@@ -240,7 +242,7 @@ impl Sessions {
             let why = format!(
                 "{client} gave up session {session} only {age} after it had renewed it for {expiry}"
             );
-            self.report.judge("sessions-kept", Some(why));
+            self.report.judge(SESSIONS_KEPT, Some(why));
         }
     }
 
@@ -273,8 +275,8 @@ impl Sessions {
 
     /// A pause excuses a violation in this report only if it kept a client from giving up its session before.
     pub fn excuses(&self, report: &Report, property: &str, kind: FaultKind) -> bool {
-        match report.verdicts.get(property) {
-            Some(Some(found)) if kind == FaultKind::Pause && !self.habits.trusts_servers => {
+        match report.violation(property) {
+            Some(found) if kind == FaultKind::Pause && !self.habits.trusts_servers => {
                 self.overslept(found.at).is_some()
             }
             _ => true,

@@ -5,17 +5,19 @@
 //! | [`coordinator`] | the calls that recipes make, and how the store and the tree execute them |
 //! | `runner` | runs a program in a session |
 //! | `programs` | the recipes, one in each file |
-//! | [`note`] | what programs report about themselves, and send to each other |
+//! | `note` | what programs report about themselves, and send to each other |
 //! | `checks` | the checks of what clients send and receive |
 //! | `specification` | what the calls must return |
-//! | [`client`] | which client runs what |
+//! | `client` | which client runs what |
 //! | [`load`], [`bugs`] | the options, and the usual mistakes |
 
 pub mod bugs;
 mod checks;
+#[doc(hidden)]
 pub mod client;
 pub mod coordinator;
 pub mod load;
+#[doc(hidden)]
 pub mod note;
 mod programs;
 mod runner;
@@ -28,6 +30,7 @@ use crate::properties::Combined;
 use crate::properties::oracle::Exactly;
 use crate::properties::replay::Replay;
 use crate::properties::sessions::{Purpose, SessionOps, Status};
+use crate::properties::{PROGRESS, TIMELY_EXPIRY, TRUE_EVENTS};
 use crate::resources::payments::{Paid, Pay, PaymentOps};
 use crate::resources::tasks::Task;
 use crate::session::application;
@@ -110,7 +113,7 @@ impl<C: Coordinator> PaymentOps for Recipes<C> {
 }
 
 impl<C: Coordinator> Model for Recipes<C> {
-    const ENDINGS: &'static [&'static str] = &["progress"];
+    const ENDINGS: &'static [&'static str] = &[PROGRESS.name];
 
     fn specification() -> Option<Box<dyn Specification<Self>>> {
         Some(Box::new(Exactly(CallRules::of()?)))
@@ -134,7 +137,7 @@ impl<C: Coordinator> Model for Recipes<C> {
         let checks: Vec<Box<dyn ClientCheck<Self>>> = vec![
             Box::new(checks::Holding::default()),
             Box::new(checks::Checks::default()),
-            Box::new(Replay::new(CallRules::of(), &["timely-expiry", "true-events"])),
+            Box::new(Replay::new(CallRules::of(), &[TIMELY_EXPIRY, TRUE_EVENTS])),
         ];
         Some(Box::new(Combined::new(checks::applies, checks)))
     }

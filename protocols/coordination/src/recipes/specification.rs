@@ -3,8 +3,10 @@
 
 use super::coordinator::{Call, CallResult, Coordinator, Edit, Entry, Until, Watch};
 use super::service::{Op, Recipes, Reply};
+use crate::properties::TRUE_EVENTS;
 use crate::properties::oracle::{Journal, Leases, Ledger, Oracle};
 use crate::resources::tasks::Task;
+use sim_core::Property;
 use sim_core::{CompactSort, VecSet};
 
 /// The store of etcd keeps at least this many revisions for watches.
@@ -178,14 +180,14 @@ impl<C: Coordinator> Oracle<Recipes<C>> for CallRules {
     fn revision_of(&self, _: &Reply) -> Option<u64> {
         None
     }
-    fn judge_answer(&self, watch: &Op, answer: &Reply) -> (&'static str, Option<String>) {
+    fn judge_answer(&self, watch: &Op, answer: &Reply) -> (Property, Option<String>) {
         let is_true = match (watch, answer) {
             (Op::Watch(Some(watch)), Reply::Call(CallResult::Changed)) => self.has_changed(watch),
             (Op::Watch(Some(watch)), Reply::Call(CallResult::Cancelled)) => self.may_cancel(watch),
             _ => false,
         };
         let why = || format!("nothing up to revision {} explains this", self.revision);
-        ("true-events", (!is_true).then(why))
+        (TRUE_EVENTS, (!is_true).then(why))
     }
     fn is_served(&self, watch: &Op, answers: &[Reply]) -> Option<bool> {
         let Op::Watch(Some(watch)) = watch else { return None };

@@ -1,5 +1,6 @@
 //! What applications do with a lock: options in `[clients]` that all workers share, and the promises that remain.
 
+use crate::properties::{MUTUAL_EXCLUSION, RENEW_AND_RELEASE, SESSIONS_KEPT, VALID_GRANT};
 use checkers::model::ServicePromise;
 use common::front::{SessionRules, Timely};
 use common::{AddedConfig, AddedOptions, Additions};
@@ -78,7 +79,7 @@ impl Application {
 }
 
 /// The rules for workers that a careless one does not follow.
-pub const CARE: [&str; 3] = ["sessions-kept", "valid-grant", "renew-and-release"];
+pub const CARE: [&str; 3] = [SESSIONS_KEPT.name, VALID_GRANT.name, RENEW_AND_RELEASE.name];
 
 /// Marks a load whose holders rely on timely answers.
 #[derive(Clone, Copy)]
@@ -113,7 +114,7 @@ pub fn promises(all: &[ServicePromise], added: &Added) -> Vec<ServicePromise> {
     let (application, stops_in_time) = (added.get::<Application>(), stops_in_time(added));
     let weaken = |&promise: &ServicePromise| {
         let is_exclusive =
-            promise.property == "mutual-exclusion" || promise.except.contains(&FaultKind::Pause);
+            promise.property == MUTUAL_EXCLUSION.name || promise.except.contains(&FaultKind::Pause);
         match is_exclusive {
             true if !application.renew => None,
             true if !stops_in_time => Some(ServicePromise { except: HINDRANCES, ..promise }),

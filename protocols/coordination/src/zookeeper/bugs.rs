@@ -1,49 +1,51 @@
 //! Planted bugs of the tree and of the lock on it. They test the checkers.
 
+use crate::properties::*;
+
 common::planted_bugs! {
-    ExpiresActiveSession "expires-active-session" ["linearizable"] []
+    ExpiresActiveSession "expires-active-session" [LINEARIZABLE] []
         "The tree ends a session although it had a request after the leader had proposed its end.",
-        "negative of the rule that the session's last request counts";
-    ReadsDoNotRenew "reads-do-not-renew" ["linearizable"] []
+        "breaks the rule that the session's last request counts";
+    ReadsDoNotRenew "reads-do-not-renew" [LINEARIZABLE] []
         "A request that only reads does not renew the session.",
         "ClickHouse Keeper, issue 111102";
-    EphemeralsSurvive "ephemerals-survive" ["linearizable"] []
+    EphemeralsSurvive "ephemerals-survive" [LINEARIZABLE] []
         "The ephemeral nodes of a session stay when it ends.",
         "compare ZOOKEEPER-2355";
-    MultiPartial "multi-partial" ["linearizable"] []
+    MultiPartial "multi-partial" [LINEARIZABLE] []
         "If one of several changes is refused, the changes before it stay.",
-        "negative of `multi` in ZooKeeper's Programmer's Guide";
-    VersionNotChecked "version-not-checked" ["linearizable"] []
+        "breaks a rule of `multi` in ZooKeeper's Programmer's Guide";
+    VersionNotChecked "version-not-checked" [LINEARIZABLE] []
         "The data of a node is replaced although its version is not the expected one.",
-        "negative of the conditional updates in ZooKeeper's Programmer's Guide";
-    ReadsOldState "reads-old-state" ["session-order"] []
+        "breaks the conditional updates in ZooKeeper's Programmer's Guide";
+    ReadsOldState "reads-old-state" [SESSION_ORDER] []
         "A replica answers a read although the client has already seen a newer state.",
-        "negative of the single system image in ZooKeeper's Programmer's Guide";
-    CreateRetriedBlindly "create-retried-blindly" ["no-orphans"] []
+        "breaks the single system image in ZooKeeper's Programmer's Guide";
+    CreateRetriedBlindly "create-retried-blindly" [NO_ORPHANS] []
         "A client whose `create` was not answered joins the queue again, without looking for its first node.",
         "ZooKeeper recipes, \"Recoverable Errors and the GUID\"; zk-ruby, issue 54";
-    ReleaseNotRepeated "release-not-repeated" ["no-orphans"] []
+    ReleaseNotRepeated "release-not-repeated" [NO_ORPHANS] []
         "A client forgets its node although the request to delete it was not answered.",
         "CURATOR-678";
-    WatchesHolder "watches-holder" ["no-herd"] []
+    WatchesHolder "watches-holder" [NO_HERD] []
         "All waiting clients watch the node of the client that has the lock, so that its end wakes the herd.",
         "Hunt and others, \"ZooKeeper\", 2010, section 2.4: simple locks";
-    SortsWholeNames "sorts-whole-names" ["mutual-exclusion" "first-come"] []
+    SortsWholeNames "sorts-whole-names" [MUTUAL_EXCLUSION FIRST_COME] []
         "Clients sort the queue by the whole names, which start with the session, and not by the numbers.",
         "ZooKeeper recipes: the lowest sequence number has the lock; Kazoo's lock explains the mistake";
-    EntersWithoutCheck "enters-without-check" ["mutual-exclusion"] [Cut]
+    EntersWithoutCheck "enters-without-check" [MUTUAL_EXCLUSION] [Cut]
         "A client takes the lock when the node before its own is gone, without listing the queue again.",
         "ZooKeeper recipes, \"Locks\": after the notification, go to step 2";
-    SuspensionIgnored "suspension-ignored" ["mutual-exclusion"] [Cut]
+    SuspensionIgnored "suspension-ignored" [MUTUAL_EXCLUSION] [Cut]
         "A client without a connection still believes that it holds the lock.",
         "CURATOR-206";
-    AdoptsOldNode "adopts-old-node" ["mutual-exclusion"] [Cut]
+    AdoptsOldNode "adopts-old-node" [MUTUAL_EXCLUSION] [Cut]
         "A client with a new session takes the lock by the node of its last one, which is about to be deleted.",
         "CURATOR-604";
-    WatchFiresEarly "watch-fires-early" ["true-events"] []
+    WatchFiresEarly "watch-fires-early" [TRUE_EVENTS] []
         "A replica that has not caught up reports that a watched node was deleted, because it does not have it yet.",
-        "negative of the order of watches in ZooKeeper's Programmer's Guide";
-    ChildrenNotSorted "children-not-sorted" ["mutual-exclusion" "first-come"] []
+        "breaks the order of watches in ZooKeeper's Programmer's Guide";
+    ChildrenNotSorted "children-not-sorted" [MUTUAL_EXCLUSION FIRST_COME] []
         "A client assumes that the list of children is sorted, and waits only for the nodes listed before its own.",
         "ZooKeeper's `getChildren` guarantees no order; measured in 3.8.0";
 }

@@ -1,13 +1,17 @@
-//! ZooKeeper: the [`tree`], its clients ([`lock`], [`editor`]) and their [`checks`].
+//! ZooKeeper: the [`tree`], its clients (`lock`, `editor`) and their `checks`.
 //!
 //! This module connects the service to its clients and checks, so that the state machine imports neither.
 
 pub(crate) mod added;
 pub mod bugs;
+#[doc(hidden)]
 pub mod checks;
+#[doc(hidden)]
 pub mod client;
+#[doc(hidden)]
 pub mod editor;
 pub mod load;
+#[doc(hidden)]
 pub mod lock;
 pub mod service;
 mod specification;
@@ -15,15 +19,13 @@ pub mod tree;
 
 pub use service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
 
-use crate::locks::checks::{LOCK_AGAIN, LockCheck, progress::Turns};
+use crate::locks::checks::{LockCheck, progress::Turns};
+use crate::properties::Combined;
 use crate::properties::oracle::Exactly;
 use crate::properties::progress::{Goal, Workers};
 use crate::properties::replay::Replay;
 use crate::properties::sessions::{Purpose, SessionOps, Status};
-use crate::properties::{
-    Combined, FENCED, MUTUAL_EXCLUSION, PROGRESS, SESSIONS_KEPT, TIMELY_EXPIRY, TRUE_EVENTS,
-    WATCHES_FIRE, always, in_time,
-};
+use crate::properties::*;
 use crate::resources::payments::{Paid, Payments};
 use crate::session::{application, unused_settings};
 use bugs::{Bug, Bugs};
@@ -90,7 +92,7 @@ impl Service for ZooKeeperService {
 }
 
 impl Model for ZooKeeperService {
-    const ENDINGS: &'static [&'static str] = &["lock-again", "progress"];
+    const ENDINGS: &'static [&'static str] = &[LOCK_AGAIN.name, PROGRESS.name];
 
     fn specification() -> Option<Box<dyn Specification<Self>>> {
         Some(Box::new(Exactly(Box::new(TreeRules::default()))))
@@ -119,34 +121,19 @@ impl Model for ZooKeeperService {
     }
     fn promises() -> &'static [ServicePromise] {
         const PROMISES: &[ServicePromise] = &[
-            MUTUAL_EXCLUSION,
-            FENCED,
-            in_time(
-                "first-come",
-                "clients get the lock in the order in which they joined its queue, unless one was paused",
-            ),
-            always(
-                "no-herd",
-                "when a client leaves the queue of the lock, at most one other client wakes up",
-            ),
-            always(
-                "no-orphans",
-                "no session has two places in the queue of the lock, so that no place is forgotten",
-            ),
-            always(
-                "session-order",
-                "a client never reads a state that is older than what it has seen, its own changes included",
-            ),
-            TRUE_EVENTS,
-            always(
-                "true-reads",
-                "a read at a replica returns the state that the tree had at the zxid of the reply",
-            ),
-            WATCHES_FIRE,
-            TIMELY_EXPIRY,
-            SESSIONS_KEPT,
-            LOCK_AGAIN,
-            PROGRESS,
+            in_time(MUTUAL_EXCLUSION),
+            always(FENCED),
+            in_time(FIRST_COME),
+            always(NO_HERD),
+            always(NO_ORPHANS),
+            always(SESSION_ORDER),
+            always(TRUE_EVENTS),
+            always(TRUE_READS),
+            undisturbed(WATCHES_FIRE),
+            timed(TIMELY_EXPIRY),
+            always(SESSIONS_KEPT),
+            timed(LOCK_AGAIN),
+            always(PROGRESS),
         ];
         PROMISES
     }
@@ -180,7 +167,7 @@ impl Model for ZooKeeperService {
             Box::new(Events::default()),
             Box::new(Replay::new(
                 Some(Box::new(TreeRules::default())),
-                &["timely-expiry", "true-reads"],
+                &[TIMELY_EXPIRY, TRUE_READS],
             )),
             Box::new(Workers::new(goal)),
         ];
@@ -200,12 +187,14 @@ fn joins_queue(op: &ZooKeeperOp) -> bool {
 fn applies(clients: &ClientsOf<ZooKeeperService>, count: u32, property: &str) -> bool {
     let locks = clients.load.recipe == Recipe::Lock;
     match property {
-        "progress" | "timely-expiry" => true,
+        _ if is_one_of(property, &[PROGRESS, TIMELY_EXPIRY]) => true,
         // A single worker does not wait.
-        "true-events" | "watches-fire" => !locks || count > 2,
-        "no-herd" => locks && count > 2,
-        "session-order" | "true-reads" => !locks || clients.load.local_reads,
-        "lock-again" => locks && clients.operations == 0,
+        _ if is_one_of(property, &[TRUE_EVENTS, WATCHES_FIRE]) => !locks || count > 2,
+        _ if property == NO_HERD.name => locks && count > 2,
+        _ if is_one_of(property, &[SESSION_ORDER, TRUE_READS]) => {
+            !locks || clients.load.local_reads
+        }
+        _ if property == LOCK_AGAIN.name => locks && clients.operations == 0,
         _ => locks,
     }
 }

@@ -3,6 +3,8 @@
 use super::service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
 use super::tree::{Ask, Change, Edit, Event, Node, Refusal, TreeOp, TreeReply, TreeResult};
 use crate::properties::oracle::{Journal, Leases, Ledger, Oracle, Recorded, difference};
+use crate::properties::{TRUE_EVENTS, TRUE_READS};
+use sim_core::Property;
 
 pub struct TreeRules {
     zxid: u64,
@@ -256,7 +258,7 @@ impl Oracle<ZooKeeperService> for TreeRules {
         &self,
         watch: &ZooKeeperOp,
         answer: &ZooKeeperReply,
-    ) -> (&'static str, Option<String>) {
+    ) -> (Property, Option<String>) {
         let zxid = self.zxid;
         // A watch that is further behind may have been open for the last zxid, or not.
         let is_next =
@@ -272,7 +274,7 @@ impl Oracle<ZooKeeperService> for TreeRules {
             });
         let is_read = matches!(watch, ZooKeeperOp::Tree(TreeOp::Read { .. }));
         let wrong = right.map(|right| format!("at zxid {zxid} the specification requires {right}"));
-        (if is_read { "true-reads" } else { "true-events" }, wrong)
+        (if is_read { TRUE_READS } else { TRUE_EVENTS }, wrong)
     }
     fn is_served(&self, watch: &ZooKeeperOp, answers: &[ZooKeeperReply]) -> Option<bool> {
         self.answer(watch).map(|_| answers.len() == 1)

@@ -6,13 +6,15 @@ use super::api::{
 use super::bugs::{Bug, Bugs};
 use super::clients::Participant;
 use super::config::SessionChecks;
-use super::invariants::{CLIENT_PROMISES, Clients};
+use super::invariants::Clients;
 use super::layout::Dc;
 use super::rules::{Access, Rules, Token};
 use super::specification::CatalogSpecification;
 use super::store::Store;
+use crate::properties::{APPLICATION_RULES, CALLS_ANSWERED, LOCK_PROGRESS, LOCK_RECIPE};
 use checkers::model::{ClientCheck, Model, ServicePromise, Specification};
 use serde::Serialize;
+use sim_core::Property;
 use sim_core::{NodeId, Service, Span, VecMap, VecSet};
 
 /// The state of one data center.
@@ -287,14 +289,24 @@ impl Service for Catalog {
 }
 
 impl Model for Catalog {
-    const ENDINGS: &'static [&'static str] = &["calls-answered", "lock-progress"];
+    const ENDINGS: &'static [&'static str] = &[CALLS_ANSWERED.name, LOCK_PROGRESS.name];
 
     fn specification() -> Option<Box<dyn Specification<Catalog>>> {
         Some(Box::<CatalogSpecification>::default())
     }
 
     fn promises() -> &'static [ServicePromise] {
-        CLIENT_PROMISES
+        const fn always(Property { name, sentence, .. }: Property) -> ServicePromise {
+            ServicePromise { property: name, except: &[], drift: None, words: sentence }
+        }
+        const {
+            &[
+                always(APPLICATION_RULES),
+                always(LOCK_RECIPE),
+                always(CALLS_ANSWERED),
+                always(LOCK_PROGRESS),
+            ]
+        }
     }
 
     fn client_check() -> Option<Box<dyn ClientCheck<Catalog>>> {

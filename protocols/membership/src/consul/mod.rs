@@ -10,8 +10,8 @@
 //! | [`api`] | requests and replies |
 //! | [`catalog`], `store`, [`rules`] | the replicated state of one data center |
 //! | [`clients`] | applications, and the database behind them |
-//! | [`layout`] | which node and client belongs where |
-//! | [`invariants`], [`bugs`] | the checks, and the planted bugs that test them |
+//! | `layout` | which node and client belongs where |
+//! | `invariants`, [`bugs`] | the checks, and the planted bugs that test them |
 
 pub(crate) mod added;
 pub mod agent;
@@ -20,7 +20,9 @@ pub mod bugs;
 pub mod catalog;
 pub mod clients;
 pub mod config;
+#[doc(hidden)]
 pub mod invariants;
+#[doc(hidden)]
 pub mod layout;
 mod protocol;
 pub mod rules;

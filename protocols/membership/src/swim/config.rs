@@ -129,7 +129,7 @@ impl Config {
         self.settling_with(&Mechanisms::default(), members)
     }
 
-    /// The same with the mechanisms of memberlist.
+    /// Like [`settling`](Self::settling), with the mechanisms of memberlist.
     pub fn settling_with(&self, mechanisms: &Mechanisms, members: u32) -> Span {
         let size = members as usize;
         let push_pull = mechanisms.push_pull_every(self, size);

@@ -19,9 +19,11 @@ pub mod churn;
 pub mod config;
 mod dissemination;
 mod fallback;
+#[doc(hidden)]
 pub mod invariants;
 mod joining;
 pub mod mechanisms;
+#[doc(hidden)]
 pub mod message;
 mod probing;
 mod protocol;
@@ -36,8 +38,9 @@ use joining::{Agenda, Phase};
 pub use mechanisms::Mechanisms;
 use message::{Belief, Body, Message, Probe, Status, Timer, Update};
 use probing::Pending;
-pub(crate) use protocol::LIST_PROMISES;
+pub(crate) use protocol::{LIST_PROMISES, recovery_time, shortest_timer};
 use serde::Serialize;
+use sim_core::Reporting;
 use sim_core::{Context, NodeId, Process, Span, Time, VecMap};
 use std::collections::BTreeMap;
 use suspicion::Suspicion;
@@ -82,7 +85,7 @@ impl Swim {
         Swim::join_with(config, Mechanisms::default(), group, ctx)
     }
 
-    /// The same with the mechanisms of memberlist, such as [`Mechanisms::SERF`].
+    /// Like [`join`](Self::join), with the mechanisms of memberlist, such as [`Mechanisms::SERF`].
     pub fn join_with(
         config: &Config,
         mechanisms: Mechanisms,
@@ -169,6 +172,7 @@ impl Process for Swim {
 
     const KINDS: &'static [&'static str] =
         &["ping", "ping-req", "ack", "nack", "gossip", "push-pull", "push-pull-reply", "tcp-ping"];
+    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT.status(|swim| Some(swim.view()));
 
     fn boot(config: &Config, _: &[()], ctx: &mut Context<Self>) -> Self {
         let churn: Churn = ctx.added().get();
@@ -253,11 +257,7 @@ impl Process for Swim {
         32 + 16 * (listed + message.updates.len()) as u32
     }
 
-    fn show_status(&self) -> Option<sim_core::Status> {
-        Some(self.view())
-    }
-
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         if self.phase == Phase::Outside {
             return "outside the group".to_owned();
         }

@@ -7,14 +7,10 @@ use crate::database::rows::Statement;
 use crate::database::transaction::Transaction;
 use crate::database::{Age, Database, Record, Timer};
 use crate::locks::checks::require;
+use crate::properties::{ALL_END, RETRY_RULES};
 use sim_core::{
     Answer, Cause, Effect, Evidence, Invariant, Nodes, RequestId, Step, Time, VecMap, Violation,
 };
-
-pub const RULES: (&str, &str) = (
-    "retry-rules",
-    "a transaction waits and aborts as the strategy says, and is repeated until it commits and is answered",
-);
 
 /// An open transaction after the last step.
 #[derive(Clone, Copy)]
@@ -116,7 +112,7 @@ impl Attempts {
 }
 
 impl Invariant<Database> for Attempts {
-    const PROPERTIES: &'static [&'static str] = &[RULES.0];
+    const PROPERTIES: &'static [&'static str] = &[RETRY_RULES.name];
 
     fn check(
         &mut self,
@@ -161,13 +157,11 @@ impl Invariant<Database> for Attempts {
                 .map(|id| (*id, "committed without a complete answer")));
             self.unanswered.clear();
         }
-        wrong.map_or(Ok(()), |(id, what)| {
-            Err(Violation { property: RULES.0, why: format!("{id} {what}") })
-        })
+        wrong.map_or(Ok(()), |(id, what)| Err(RETRY_RULES.violation(format!("{id} {what}"))))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        [RULES.0, "all-end"]
+        [RETRY_RULES.name, ALL_END.name]
             .contains(&property)
             .then(|| Evidence::new(self.count, "attempts of transactions"))
     }

@@ -2,6 +2,7 @@
 
 use crate::database::Database;
 use crate::database::table::Mode;
+use crate::properties::{COMPATIBLE_LOCKS, FAIR_LOCKS};
 use sim_core::outcome::Outcome;
 use sim_core::{Cause, Evidence, Invariant, Nodes, Step, Time, Violation};
 
@@ -15,7 +16,7 @@ pub struct CompatibleLocks {
 }
 
 impl Invariant<Database> for CompatibleLocks {
-    const PROPERTIES: &'static [&'static str] = &["compatible-locks"];
+    const PROPERTIES: &'static [&'static str] = &[COMPATIBLE_LOCKS.name];
 
     fn check(
         &mut self,
@@ -40,14 +41,14 @@ impl Invariant<Database> for CompatibleLocks {
                 let why = format!(
                     "{writer} had an exclusive lock on {resource} while {other} had a lock on {its}"
                 );
-                return Err(Violation { property: "compatible-locks", why });
+                return Err(COMPATIBLE_LOCKS.violation(why));
             }
         }
         Ok(())
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        let is_own = ["compatible-locks", super::queues::FAIR.0].contains(&property);
+        let is_own = [COMPATIBLE_LOCKS.name, FAIR_LOCKS.name].contains(&property);
         is_own.then(|| Evidence::new(self.earlier + self.granted, "granted locks"))
     }
 

@@ -3,7 +3,8 @@
 use super::in_the_way;
 use crate::database::config::Deadlocks;
 use crate::database::{Age, Database, Timer};
-use crate::locks::checks::MAX_SHOWN;
+use crate::locks::checks::Shown;
+use crate::properties::{NEEDED_VICTIMS, NO_DEADLOCK, RETRY_RULES};
 use sim_core::outcome::{Outcome, Samples};
 use sim_core::words::join;
 use sim_core::{
@@ -64,19 +65,17 @@ pub struct Cycles {
     waits: u64,
     victims: u64,
     /// The transactions of a deadlock, or one victim.
-    shown: Vec<(Time, Vec<RequestId>)>,
+    shown: Shown<Vec<RequestId>>,
 }
 
 fn wrong_strategy(why: String) -> Violation {
-    Violation { property: super::attempts::RULES.0, why }
+    RETRY_RULES.violation(why)
 }
 
 impl Cycles {
     fn show(&mut self, database: &Database, at: Time, ages: &[Age]) {
-        if self.shown.len() < MAX_SHOWN {
-            let open = ages.iter().filter_map(|age| database.open.get(age));
-            self.shown.push((at, open.map(|open| open.request.id).collect()));
-        }
+        let open = ages.iter().filter_map(|age| database.open.get(age));
+        self.shown.push(at, open.map(|open| open.request.id).collect());
     }
 
     fn after_detector(&mut self, database: &Database, at: Time) -> Option<Violation> {
@@ -92,7 +91,7 @@ impl Cycles {
                     "the detector aborted {}, which was not part of a deadlock any more",
                     open.request.id
                 );
-                return Some(Violation { property: "needed-victims", why });
+                return Some(NEEDED_VICTIMS.violation(why));
             }
             victims.push(*age);
         }
@@ -136,15 +135,12 @@ impl Cycles {
             self.show(database, at, &stuck);
         }
         let names: Vec<String> = stuck.into_iter().map(|age| database.name(age)).collect();
-        Some(Violation {
-            property: "no-deadlock",
-            why: format!("{} waited for each other's locks", join(&names)),
-        })
+        Some(NO_DEADLOCK.violation(format!("{} waited for each other's locks", join(&names))))
     }
 }
 
 impl Invariant<Database> for Cycles {
-    const PROPERTIES: &'static [&'static str] = &["no-deadlock", "needed-victims"];
+    const PROPERTIES: &'static [&'static str] = &[NO_DEADLOCK.name, NEEDED_VICTIMS.name];
 
     fn check(
         &mut self,
@@ -166,21 +162,23 @@ impl Invariant<Database> for Cycles {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         match property {
-            "no-deadlock" => Some(Evidence::new(self.waits, "waits for a lock")),
-            "needed-victims" => Some(Evidence::new(self.victims, "victims of the detector")),
+            _ if property == NO_DEADLOCK.name => {
+                Some(Evidence::new(self.waits, "waits for a lock"))
+            }
+            _ if property == NEEDED_VICTIMS.name => {
+                Some(Evidence::new(self.victims, "victims of the detector"))
+            }
             _ => None,
         }
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        let show = |(at, ids): &(Time, Vec<RequestId>)| {
+        self.shown.show(|ids| {
             let names = join(&ids.iter().map(RequestId::to_string).collect::<Vec<_>>());
-            let (text, kind) = match ids.len() {
-                1 => (format!("the detector aborts {names}"), "victims of the detector"),
-                _ => (format!("{names} wait for each other's locks"), "deadlocks"),
-            };
-            Highlight { at: *at, text, kind }
-        };
-        self.shown.iter().map(show).collect()
+            match ids.len() {
+                1 => ("victims of the detector", format!("the detector aborts {names}")),
+                _ => ("deadlocks", format!("{names} wait for each other's locks")),
+            }
+        })
     }
 }

@@ -5,12 +5,8 @@ use crate::database::config::Granularity;
 use crate::database::rows::Statement;
 use crate::database::table::{Lock, Mode, Resource};
 use crate::database::{Age, Database};
+use crate::properties::FAIR_LOCKS;
 use sim_core::{Cause, Invariant, Nodes, Step, VecMap, Violation};
-
-pub const FAIR: (&str, &str) = (
-    "fair-locks",
-    "transactions lock only what they need, and get free locks in the order of the queue, upgrades first",
-);
 
 /// The locks that had a queue after the last step.
 #[derive(Default)]
@@ -81,7 +77,7 @@ impl Queues {
 }
 
 impl Invariant<Database> for Queues {
-    const PROPERTIES: &'static [&'static str] = &[FAIR.0];
+    const PROPERTIES: &'static [&'static str] = &[FAIR_LOCKS.name];
 
     fn check(
         &mut self,
@@ -93,10 +89,7 @@ impl Invariant<Database> for Queues {
         let locks = || database.locks.locks.iter();
         let wrong = locks().find_map(|(resource, lock)| {
             let (age, what) = self.mistake(database, *resource, lock)?;
-            Some(Violation {
-                property: FAIR.0,
-                why: format!("{} {what} {resource}", database.name(age)),
-            })
+            Some(FAIR_LOCKS.violation(format!("{} {what} {resource}", database.name(age))))
         });
         let queued = locks().filter(|(_, lock)| !lock.queue.is_empty());
         self.0 = queued.map(|(resource, lock)| (*resource, lock.clone())).collect();

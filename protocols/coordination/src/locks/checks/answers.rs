@@ -6,17 +6,13 @@
 use crate::locks::key::{Command, KeyOptions, Owner, Reply};
 use crate::locks::service::{Kind, Lock, Op};
 use crate::locks::specification::{next_owner, next_owner_nx};
+use crate::properties::KEY_RULES;
 use sim_core::fault::FaultKind;
 use sim_core::{
     Answer, Cause, Effect, Evidence, FaultStep, Invariant, NodeId, Nodes, Process, RequestId, Span,
     Step, Time, VecMap, Violation,
 };
 use std::collections::VecDeque;
-
-pub const KEY_RULES: (&str, &str) = (
-    "key-rules",
-    "a server keeps the key for its owner until it is released or expires, and no longer",
-);
 
 /// A server with one key.
 pub trait KeyServer: Process<Service = Lock<Self::Kind>> {
@@ -151,7 +147,7 @@ pub struct Answers {
 }
 
 impl<P: KeyServer> Invariant<P> for Answers {
-    const PROPERTIES: &'static [&'static str] = &[KEY_RULES.0];
+    const PROPERTIES: &'static [&'static str] = &[KEY_RULES.name];
 
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         let Some(process) = nodes.process(step.machine) else { return Ok(()) };
@@ -195,9 +191,7 @@ impl<P: KeyServer> Invariant<P> for Answers {
         }
         // The server has ignored the commands that are left.
         while !nodes.waits_for_disk(step.machine) && server.next_command().is_some() {}
-        wrong.map_or(Ok(()), |what| {
-            Err(Violation { property: KEY_RULES.0, why: format!("{} {what}", step.node) })
-        })
+        wrong.map_or(Ok(()), |what| Err(KEY_RULES.violation(format!("{} {what}", step.node))))
     }
 
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
@@ -207,7 +201,7 @@ impl<P: KeyServer> Invariant<P> for Answers {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == KEY_RULES.0).then(|| Evidence::new(self.count, "answers of the servers"))
+        (property == KEY_RULES.name).then(|| Evidence::new(self.count, "answers of the servers"))
     }
 }
 

@@ -1,24 +1,25 @@
 //! Combines the checks of the clients of Redis, Redlock and the lock service.
 
 use super::progress::Turns;
-use super::workers::{UPKEEP, VALID_GRANT, WorkerCheck};
-use super::{LOCK_AGAIN, LockCheck, MAX_SHOWN};
+use super::workers::WorkerCheck;
+use super::{LockCheck, Shown};
 use crate::locks::key::{Command, Reply};
 use crate::locks::service::{Kind, Lock, Op};
 use crate::locks::worker::Load;
+use crate::properties::{LOCK_AGAIN, MUTUAL_EXCLUSION, RENEW_AND_RELEASE, VALID_GRANT};
 use crate::session::application::{Application, CARE};
+use checkers::kit::Ledger;
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::fault::FaultKind;
 use sim_core::observe::FaultPhase;
 use sim_core::{
     Added, ClientSettings, Evidence, FaultStep, Highlight, NodeId, Settings, Span, Time, VecSet,
-    Violation,
 };
 
 pub struct Clients<K: Kind> {
     lock: LockCheck<Lock<K>>,
     workers: Vec<WorkerCheck>,
-    found: Vec<TimedViolation>,
+    ledger: Ledger,
     expiry: Span,
     max_attempts: u32,
     is_careless: bool,
@@ -27,7 +28,7 @@ pub struct Clients<K: Kind> {
     /// Whether the pause of a server can have started a failover that lost the lock.
     paused_primary: bool,
     /// When a holder had held the lock for a whole expiry.
-    renewed: Vec<(Time, NodeId)>,
+    renewed: Shown<NodeId>,
 }
 
 impl<K: Kind> Default for Clients<K> {
@@ -37,11 +38,11 @@ impl<K: Kind> Default for Clients<K> {
             |reply| if let Reply::Paid(paid) = reply { Some(paid) } else { None },
         )
         .with_waits(|op| matches!(op, Op::Lock(Command::Take(..))));
-        let (workers, found, expiry, renewed, is_careless, drifting) = Default::default();
+        let (workers, ledger, expiry, renewed, is_careless, drifting) = Default::default();
         Clients {
             lock,
             workers,
-            found,
+            ledger,
             expiry,
             max_attempts: 0,
             paused_primary: false,
@@ -80,10 +81,9 @@ impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
         if let Err((property, what)) = worker.see(act, is_stalled)
             && !self.is_careless
             && !self.drifting.contains(&client)
-            && self.found.iter().all(|known| known.violation.property != property)
         {
-            let violation = Violation { property, why: format!("{client} {what}") };
-            self.found.push(TimedViolation { violation, at, step });
+            self.ledger.advance(at, step);
+            self.ledger.fail(property, format!("{client} {what}"));
         }
         if self.max_attempts > 0 {
             self.lock.progress.wants(client, (1..self.max_attempts).contains(&worker.attempts));
@@ -91,10 +91,9 @@ impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
         if worker.holds_since.is_none()
             && !is_stalled
             && !self.is_careless
-            && self.renewed.len() < MAX_SHOWN
+            && let Some(end) = since.map(|since| since + self.expiry).filter(|end| *end < at)
         {
-            let first_end = since.map(|since| since + self.expiry).filter(|end| *end < at);
-            self.renewed.extend(first_end.map(|end| (end, client)));
+            self.renewed.push(end, client);
         }
     }
     fn fault(&mut self, step: &FaultStep<'_>) {
@@ -113,7 +112,7 @@ impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
         self.paused_primary |= pauses_server && !K::AGREE && !K::INDEPENDENT;
     }
     fn found(&self) -> Vec<TimedViolation> {
-        [self.lock.found(), self.found.clone()].concat()
+        [self.lock.found(), self.ledger.found()].concat()
     }
     fn concerns(&self, property: &str) -> bool {
         !(self.is_careless && CARE.contains(&property))
@@ -128,31 +127,31 @@ impl<K: Kind> ClientCheck<Lock<K>> for Clients<K> {
         self.lock.samples()
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        let is_own = [VALID_GRANT.property, UPKEEP.property].contains(&property);
-        self.lock.evidence(if is_own { "mutual-exclusion" } else { property })
+        let is_own = [VALID_GRANT.name, RENEW_AND_RELEASE.name].contains(&property);
+        self.lock.evidence(if is_own { MUTUAL_EXCLUSION.name } else { property })
     }
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {
         self.paused_primary || self.lock.excuses(property, kind)
     }
     fn highlights(&self) -> Vec<Highlight> {
-        let mut all = self.lock.highlights();
-        for &(at, client) in &self.renewed {
+        let expiry = self.expiry;
+        let renewed = self.renewed.show(|client| {
             let text = format!(
-                "{client} keeps the lock beyond its expiry of {} only because it renews it",
-                self.expiry
+                "{client} keeps the lock beyond its expiry of {expiry} only because it renews it"
             );
-            all.push(Highlight { at, text, kind: "turns that depend on renewals" });
-        }
-        all
+            ("turns that depend on renewals", text)
+        });
+        [self.lock.highlights(), renewed].concat()
     }
     /// These locks have no queue, so a worker may never get one. But it must keep asking.
     fn unfinished(&self, healed: Time) -> Vec<(&'static str, String)> {
         let mut all = self.lock.unfinished(healed);
-        let waiting = self.lock.progress.waiting(&|client| self.lock.holders.is_stopped(client));
+        let waiting =
+            self.lock.progress.waiting(&|client| self.lock.holders.outages().is_stopped(client));
         if let Some(client) =
             waiting.iter().find(|one| self.workers[one.index()].last_attempt < healed)
         {
-            all.push((LOCK_AGAIN.property, format!("{client} did not ask for the lock")));
+            all.push((LOCK_AGAIN.name, format!("{client} did not ask for the lock")));
         }
         all
     }

@@ -2,18 +2,18 @@
 
 pub(super) mod answers;
 pub(super) mod clients;
-pub(crate) mod holders;
 mod occupancy;
 pub(crate) mod progress;
 mod waits;
 pub(super) mod workers;
 
-use crate::properties::DRIFT;
+use crate::properties::{FENCED, LIVE_AGAIN, LOCK_AGAIN, MUTUAL_EXCLUSION, is_one_of};
+use crate::resources::LOCK;
 use crate::resources::payments::{Paid, PaymentOps};
 use crate::session::application::{Application, stops_in_time};
 use checkers::client::Backoff;
-use checkers::model::{ClientAct, ClientCheck, ClientsOf, ServicePromise, TimedViolation};
-use holders::Holders;
+use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
+use checkers::safety::locks::Holders;
 use occupancy::Occupancy;
 use progress::{Progress, Turns};
 use sim_core::fault::FaultKind;
@@ -25,16 +25,11 @@ use sim_core::{
 use std::collections::BTreeMap;
 use waits::Waits;
 
-/// The ending of a lock.
-pub(crate) const LOCK_AGAIN: ServicePromise = ServicePromise {
-    property: "lock-again",
-    except: &[],
-    drift: Some(DRIFT),
-    words: "after all faults have healed, a waiting client gets the lock and finishes its work",
-};
-
 /// The maximum number of events of one kind that a check keeps for the story of a run.
 pub(crate) const MAX_SHOWN: usize = 1_000;
+
+/// The events of one kind that a check keeps for the story of a run.
+pub(crate) type Shown<T> = checkers::kit::Highlights<T, MAX_SHOWN>;
 
 /// Fails with these words unless the condition holds.
 pub(crate) fn require(holds: bool, otherwise: &'static str) -> Result<(), &'static str> {
@@ -113,6 +108,7 @@ impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
         }
     }
     fn see(&mut self, act: &ClientAct<'_, S>) {
+        self.holders.lock = LOCK;
         self.holders.advance(act.at, act.number);
         let asked = act.answered.and_then(|(_, id)| self.open.get(&id).copied());
         for effect in act.effects {
@@ -150,7 +146,11 @@ impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.holders.fault(step);
         self.occupancy.set(self.holders.count(), step.at);
-        for &client in step.hit.iter().filter(|client| self.holders.is_down(**client)) {
+        for &client in step
+            .hit
+            .iter()
+            .filter(|client| client.is_client() && self.holders.outages().is_down(**client))
+        {
             self.waits.iter_mut().for_each(|waits| waits.crash(client));
         }
     }
@@ -158,14 +158,14 @@ impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
         self.holders.found()
     }
     fn concerns(&self, property: &str) -> bool {
-        self.has_lock || !["mutual-exclusion", "fenced", LOCK_AGAIN.property].contains(&property)
+        self.has_lock || !is_one_of(property, &[MUTUAL_EXCLUSION, FENCED, LOCK_AGAIN])
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
         // Answers that never give a client the lock are no service.
-        if property == "live-again" && self.has_lock {
-            return self.holders.evidence("mutual-exclusion");
+        if property == LIVE_AGAIN.name && self.has_lock {
+            return self.holders.evidence(MUTUAL_EXCLUSION.name);
         }
-        let turns = (property == LOCK_AGAIN.property).then(|| self.progress.evidence());
+        let turns = (property == LOCK_AGAIN.name).then(|| self.progress.evidence());
         turns.or_else(|| self.holders.evidence(property))
     }
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {
@@ -175,8 +175,8 @@ impl<S: PaymentOps> ClientCheck<S> for LockCheck<S> {
         self.holders.highlights()
     }
     fn unfinished(&self, _: Time) -> Vec<(&'static str, String)> {
-        let missing = self.progress.missing(&|client| self.holders.is_stopped(client));
-        Vec::from_iter(missing.map(|what| (LOCK_AGAIN.property, what)))
+        let missing = self.progress.missing(&|client| self.holders.outages().is_stopped(client));
+        Vec::from_iter(missing.map(|what| (LOCK_AGAIN.name, what)))
     }
     fn extra_time(&self) -> Span {
         self.progress.time

@@ -5,26 +5,18 @@
 
 use crate::locks::key::{Command, Owner, Reply};
 use crate::locks::service::{Kind, Lock, Op};
-use crate::properties::always;
-use checkers::model::{ClientAct, ServicePromise};
+use crate::properties::{RENEW_AND_RELEASE, VALID_GRANT};
+use checkers::model::ClientAct;
+use sim_core::Property;
 use sim_core::{
     Answer, ClientCause, ClientEffect, Fact, NodeId, RequestId, Span, Time, VecMap, VecSet,
 };
 
-pub const VALID_GRANT: ServicePromise = always(
-    "valid-grant",
-    "a holder that is not paused uses the lock only while a grant or a renewal covers it",
-);
-pub const UPKEEP: ServicePromise = always(
-    "renew-and-release",
-    "a worker uses the lock that it got, renews it during its work, and releases it afterwards",
-);
-
 /// A property, and what the worker did wrong.
-type Judged = Result<(), (&'static str, &'static str)>;
+type Judged = Result<(), (Property, &'static str)>;
 
-fn require(holds: bool, promise: ServicePromise, otherwise: &'static str) -> Judged {
-    if holds { Ok(()) } else { Err((promise.property, otherwise)) }
+fn require(holds: bool, property: Property, otherwise: &'static str) -> Judged {
+    if holds { Ok(()) } else { Err((property, otherwise)) }
 }
 
 /// An open request to take or to renew the lock.
@@ -119,7 +111,7 @@ impl WorkerCheck {
         }
         require(now <= self.valid_until, VALID_GRANT, "kept the lock after its grant had ended")?;
         let renews = self.asked.is_some() || (now - self.granted) * 2 <= self.expiry;
-        require(renews, UPKEEP, "did not renew its lock after half of the expiry")
+        require(renews, RENEW_AND_RELEASE, "did not renew its lock after half of the expiry")
     }
 
     fn answer(
@@ -163,7 +155,7 @@ impl WorkerCheck {
             Op::Lock(Command::Extend(owner)) => {
                 self.asked = asked;
                 let holds = self.holds_since.is_some() && self.owner == Some(owner);
-                require(holds, UPKEEP, "renewed a lock that it did not hold")
+                require(holds, RENEW_AND_RELEASE, "renewed a lock that it did not hold")
             }
             Op::Lock(command) => {
                 self.has_key = false;
@@ -173,7 +165,11 @@ impl WorkerCheck {
                     "kept a lock that it had released",
                 )?;
                 let is_own = self.owner.map(Command::Release) == Some(command);
-                require(is_own, UPKEEP, "released the lock without naming itself as the owner")
+                require(
+                    is_own,
+                    RENEW_AND_RELEASE,
+                    "released the lock without naming itself as the owner",
+                )
             }
         }
     }
@@ -189,14 +185,22 @@ impl WorkerCheck {
 
     fn after_step(&self, now: Time) -> Judged {
         if let Some(asked) = &self.asked {
-            return require(asked.servers.len() >= self.servers, UPKEEP, "did not ask all servers");
+            return require(
+                asked.servers.len() >= self.servers,
+                RENEW_AND_RELEASE,
+                "did not ask all servers",
+            );
         }
         let holds = self.holds_since.is_some();
         require(
             holds || now >= self.valid_until,
-            UPKEEP,
+            RENEW_AND_RELEASE,
             "gave up a valid lock before it had paid",
         )?;
-        require(holds || !self.has_key, UPKEEP, "did not release a lock that it no longer used")
+        require(
+            holds || !self.has_key,
+            RENEW_AND_RELEASE,
+            "did not release a lock that it no longer used",
+        )
     }
 }

@@ -117,7 +117,7 @@ impl Grantor {
         ctx.sync();
     }
 
-    pub(super) fn glance(&self) -> String {
+    pub(super) fn state_summary(&self) -> String {
         let Stored { holder: Some(holder), epoch, newest } = self.stored else {
             return "the lease is free".to_owned();
         };

@@ -25,6 +25,7 @@ pub use config::{Config, Fencing};
 use candidate::Candidate;
 use grantor::{Grantor, Stored};
 use serde::Serialize;
+use sim_core::Abilities;
 use sim_core::{Context, NodeId, Process, Span, Time};
 use switch::Switch;
 
@@ -97,6 +98,9 @@ impl Process for Node {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = &["acquire", "granted", "write", "power-off"];
+    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
+        .can_lead(|node| matches!(node, Node::Candidate(_)))
+        .cuts_power(|message| if let Message::PowerCut(off) = message { Some(*off) } else { None });
 
     fn boot(config: &Config, disk: &[Stored], ctx: &mut Context<Self>) -> Self {
         match (ctx.id(), SwitchOptions::of(config, ctx.added(), ctx.nodes())) {
@@ -131,14 +135,6 @@ impl Process for Node {
         }
     }
 
-    fn can_lead(&self) -> bool {
-        matches!(self, Node::Candidate(_))
-    }
-
-    fn cuts_power(message: &Message) -> Option<Span> {
-        if let Message::PowerCut(off) = message { Some(*off) } else { None }
-    }
-
     fn kind(message: &Message) -> usize {
         match message {
             Message::Acquire(_) => 0,
@@ -151,10 +147,10 @@ impl Process for Node {
         }
     }
 
-    fn glance(&self) -> String {
+    fn state_summary(&self) -> String {
         match self {
-            Node::Grantor(grantor) => grantor.glance(),
-            Node::Switch(switch) => switch.glance(),
+            Node::Grantor(grantor) => grantor.state_summary(),
+            Node::Switch(switch) => switch.state_summary(),
             Node::Candidate(Candidate { leads: Some(epoch), .. }) => {
                 format!("leads in epoch {epoch}")
             }

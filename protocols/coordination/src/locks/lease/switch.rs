@@ -48,7 +48,7 @@ impl Switch {
         }
     }
 
-    pub(super) fn glance(&self) -> String {
+    pub(super) fn state_summary(&self) -> String {
         match self.busy {
             Some((_, target)) => format!("power switch: switches {target} off"),
             None => "power switch: waits for an order".to_owned(),

@@ -1,25 +1,27 @@
 //! Planted bugs of the sentinels and of replication. They need `failover = "sentinel"`.
 
+use crate::properties::{MIN_REPLICAS, ONE_PRIMARY, SENTINEL_RULES, WAIT_RULES};
+
 common::planted_bugs! {
-    DownTooEarly "down-too-early" ["sentinel-rules"] [Crash]
+    DownTooEarly "down-too-early" [SENTINEL_RULES] [Crash]
         "A sentinel takes the primary for down after half of `down-after`.",
-        "negative of Redis documentation, \"High availability with Redis Sentinel\": SDOWN";
-    QuorumElects "quorum-elects" ["sentinel-rules"] [Crash]
+        "breaks a rule in the Redis documentation, \"High availability with Redis Sentinel\": SDOWN";
+    QuorumElects "quorum-elects" [SENTINEL_RULES] [Crash]
         "A sentinel leads a failover with the votes of a quorum, although they are no majority.",
-        "negative of Redis documentation, \"High availability with Redis Sentinel\": the quorum";
-    VotesTwice "votes-twice" ["sentinel-rules"] [Crash]
+        "breaks a rule in the Redis documentation, \"High availability with Redis Sentinel\": the quorum";
+    VotesTwice "votes-twice" [SENTINEL_RULES] [Crash]
         "A sentinel votes for each sentinel that asks in its current epoch.",
-        "negative of `sentinelVoteLeader` in Redis";
-    IgnoresOffsets "ignores-offsets" ["sentinel-rules"] [Crash Cut]
+        "breaks a rule of `sentinelVoteLeader` in Redis";
+    IgnoresOffsets "ignores-offsets" [SENTINEL_RULES] [Crash Cut]
         "The leader of a failover promotes a replica without comparing the replication offsets.",
-        "negative of `compareSlavesForPromotion` in Redis";
-    OldPrimaryStays "old-primary-stays" ["one-primary"] [Cut]
+        "breaks a rule of `compareSlavesForPromotion` in Redis";
+    OldPrimaryStays "old-primary-stays" [ONE_PRIMARY] [Cut]
         "The sentinels never make a replaced primary a replica.",
-        "negative of `+convert-to-slave` in Redis";
-    WaitCountsLinks "wait-counts-links" ["wait-rules"] []
+        "breaks a rule of `+convert-to-slave` in Redis";
+    WaitCountsLinks "wait-counts-links" [WAIT_RULES] []
         "`WAIT` counts the connected replicas, whatever they have acknowledged.",
-        "negative of Redis documentation, \"WAIT\"";
-    IgnoresLag "ignores-lag" ["min-replicas"] [Cut]
+        "breaks a rule in the Redis documentation, \"WAIT\"";
+    IgnoresLag "ignores-lag" [MIN_REPLICAS] [Cut]
         "A primary counts silent replicas for `min-replicas-to-write`.",
-        "negative of `refreshGoodSlavesCount` in Redis";
+        "breaks a rule of `refreshGoodSlavesCount` in Redis";
 }

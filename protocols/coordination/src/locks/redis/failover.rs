@@ -5,19 +5,13 @@
 use super::host::Host;
 use super::{Message, Redis, View};
 use crate::locks::checks::{MAX_SHOWN, require};
+use crate::properties::{FAILOVER_RULES, MUTUAL_EXCLUSION, ONE_PRIMARY};
 use sim_core::context::Target;
 use sim_core::fault::FaultKind;
 use sim_core::{
     Answer, Cause, Effect, Evidence, Fact, FaultStep, Highlight, Invariant, NodeId, Nodes, Step,
     Time, VecMap, Violation,
 };
-
-pub const RULES: (&str, &str) = (
-    "failover-rules",
-    "the primary replicates each change, and a majority replaces a silent primary by its most complete replica",
-);
-pub const ONE_PRIMARY: (&str, &str) =
-    ("one-primary", "after all faults have healed, all nodes follow the same live primary");
 
 type Judged = Result<(), &'static str>;
 
@@ -228,7 +222,7 @@ impl Failover {
 }
 
 impl Invariant<Redis> for Failover {
-    const PROPERTIES: &'static [&'static str] = &[RULES.0];
+    const PROPERTIES: &'static [&'static str] = &[FAILOVER_RULES.name];
 
     fn check(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Result<(), Violation> {
         let Some(redis) = nodes.process(step.machine) else { return Ok(()) };
@@ -252,7 +246,7 @@ impl Invariant<Redis> for Failover {
         }
         let judged = seen.step(redis, step, nodes.clock(step.machine, step.at), nodes.len());
         let judged = judged.and(seen.effects(redis, step, nodes.waits_for_disk(step.machine)));
-        judged.map_err(|what| Violation { property: RULES.0, why: format!("{} {what}", step.node) })
+        judged.map_err(|what| FAILOVER_RULES.violation(format!("{} {what}", step.node)))
     }
 
     fn fault(&mut self, _: &Nodes<Redis>, step: &FaultStep<'_>) {
@@ -261,7 +255,7 @@ impl Invariant<Redis> for Failover {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        let is_own = [RULES.0, ONE_PRIMARY.0].contains(&property);
+        let is_own = [FAILOVER_RULES.name, ONE_PRIMARY.name].contains(&property);
         is_own.then(|| Evidence::new(self.messages, "messages between the servers"))
     }
 
@@ -275,7 +269,7 @@ impl Invariant<Redis> for Failover {
                     || self.primary_restarted && (kind.is_crash() || kind == FaultKind::Restart)
             }
         };
-        property != "mutual-exclusion" || directly || !self.promotions.is_empty()
+        property != MUTUAL_EXCLUSION.name || directly || !self.promotions.is_empty()
     }
 
     fn highlights(&self) -> Vec<Highlight> {

@@ -4,19 +4,11 @@ use super::packet::Packet;
 use super::{Message, Redis, with_sentinels};
 use crate::locks::key::{Command, Reply};
 use crate::locks::service::Op;
+use crate::properties::{MIN_REPLICAS, WAIT_RULES};
 use sim_core::{
     Answer, Cause, Effect, Evidence, Invariant, NodeId, Nodes, RequestId, Span, Step, Time, VecMap,
     VecSet, Violation,
 };
-
-pub const WAIT_RULES: (&str, &str) = (
-    "wait-rules",
-    "a primary confirms a grant or an extension only after `wait-replicas` replicas have copied it",
-);
-pub const MIN_REPLICAS: (&str, &str) = (
-    "min-replicas",
-    "a primary executes a command only if it has recently heard from `min-replicas-to-write` replicas",
-);
 
 /// A grant or an extension whose answer was not sent yet.
 struct Unconfirmed {
@@ -42,7 +34,7 @@ pub struct ReplicaRules {
 }
 
 impl Invariant<Redis> for ReplicaRules {
-    const PROPERTIES: &'static [&'static str] = &[WAIT_RULES.0, MIN_REPLICAS.0];
+    const PROPERTIES: &'static [&'static str] = &[WAIT_RULES.name, MIN_REPLICAS.name];
 
     fn check(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Result<(), Violation> {
         let server = nodes.process(step.machine).and_then(Redis::server);
@@ -79,7 +71,7 @@ impl Invariant<Redis> for ReplicaRules {
                     let why = format!(
                         "{me} executed a command although it had heard from {good} of its replicas in {limit}"
                     );
-                    judged = Err(Violation { property: MIN_REPLICAS.0, why });
+                    judged = Err(MIN_REPLICAS.violation(why));
                 }
                 if let Op::Lock(Command::Take(..) | Command::Extend(_)) = request.op
                     && server.result != Some(Reply::No)
@@ -105,7 +97,7 @@ impl Invariant<Redis> for ReplicaRules {
                         "{me} confirmed the lock of {} when {copies} of its replicas had it",
                         id.client
                     );
-                    judged = Err(Violation { property: WAIT_RULES.0, why });
+                    judged = Err(WAIT_RULES.violation(why));
                 }
             }
         }
@@ -113,10 +105,9 @@ impl Invariant<Redis> for ReplicaRules {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        let waits =
-            (property == WAIT_RULES.0).then(|| Evidence::new(self.confirmed, "answers after WAIT"));
-        waits
-            .or((property == MIN_REPLICAS.0)
-                .then(|| Evidence::new(self.commands, "executed commands")))
+        let waits = (property == WAIT_RULES.name)
+            .then(|| Evidence::new(self.confirmed, "answers after WAIT"));
+        waits.or((property == MIN_REPLICAS.name)
+            .then(|| Evidence::new(self.commands, "executed commands")))
     }
 }

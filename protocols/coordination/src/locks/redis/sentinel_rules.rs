@@ -5,14 +5,10 @@ use super::packet::Packet;
 use super::sentinel::{Phase, Sentinel};
 use super::{Message, Redis, with_sentinels};
 use crate::locks::checks::require;
+use crate::properties::SENTINEL_RULES;
 use sim_core::{
     Cause, Effect, Evidence, Invariant, NodeId, Nodes, Span, Step, Time, VecMap, VecSet, Violation,
 };
-
-pub const SENTINEL_RULES: (&str, &str) = (
-    "sentinel-rules",
-    "a failover needs a quorum that misses the primary and a majority of votes, and promotes the most complete replica",
-);
 
 /// For how long Sentinel relies on a reply.
 const RECENT: Span = Span::secs(5);
@@ -146,17 +142,16 @@ impl SentinelRules {
 }
 
 impl Invariant<Redis> for SentinelRules {
-    const PROPERTIES: &'static [&'static str] = &[SENTINEL_RULES.0];
+    const PROPERTIES: &'static [&'static str] = &[SENTINEL_RULES.name];
 
     fn check(&mut self, nodes: &Nodes<Redis>, step: &Step<'_, Redis>) -> Result<(), Violation> {
-        self.judge(nodes, step).map_err(|what| Violation {
-            property: SENTINEL_RULES.0,
-            why: format!("the sentinel of {} {what}", step.node),
+        self.judge(nodes, step).map_err(|what| {
+            SENTINEL_RULES.violation(format!("the sentinel of {} {what}", step.node))
         })
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == SENTINEL_RULES.0)
+        (property == SENTINEL_RULES.name)
             .then(|| Evidence::new(self.decisions, "decisions of sentinels"))
     }
 }

@@ -2,6 +2,7 @@
 //! none to a full queue. `first-come`: consumers claim the oldest free item.
 
 use super::{Call, CallResult, Check, Note, Observation, Report, Run};
+use crate::properties::{FIRST_COME, WITHIN_LIMIT};
 use crate::recipes::coordinator::{Edit, Entry};
 use crate::recipes::programs::queue::ITEM;
 use sim_core::{NodeId, VecMap, VecSet};
@@ -30,7 +31,7 @@ impl Check for Backlog {
                 [Edit::Create(..), ..] => {
                     let why =
                         || format!("{client} added an item to a queue that already had {CAPACITY}");
-                    report.judge("within-limit", (items(keys).count() >= CAPACITY).then(why));
+                    report.judge(WITHIN_LIMIT, (items(keys).count() >= CAPACITY).then(why));
                 }
                 [.., Edit::Ephemeral(claim, _)] => {
                     let mut claims = items(keys).map(|item| item.key.replace("item", "claim"));
@@ -38,7 +39,7 @@ impl Check for Backlog {
                     let why = || {
                         format!("{client} created {claim}, which is not for the oldest free item")
                     };
-                    report.judge("first-come", (oldest.as_ref() != Some(claim)).then(why));
+                    report.judge(FIRST_COME, (oldest.as_ref() != Some(claim)).then(why));
                 }
                 [Edit::Check(claim, _), .., Edit::Delete(item)] => {
                     let owner =
@@ -48,7 +49,7 @@ impl Check for Backlog {
                         let why = format!(
                             "{client} did not remove {item} together with a claim of its own"
                         );
-                        report.judge("first-come", Some(why));
+                        report.judge(FIRST_COME, Some(why));
                     }
                 }
                 _ => {}

@@ -1,6 +1,7 @@
 //! `all-together`: no member passes a barrier too early.
 
 use super::{Check, Note, Observation, Report, Run};
+use crate::properties::ALL_TOGETHER;
 use sim_core::{NodeId, VecMap, VecSet};
 
 #[derive(Default)]
@@ -31,7 +32,7 @@ impl Check for Barrier {
                 let missing = (0..run.workers).map(NodeId::client).find(is_missing);
                 let why =
                     |other| format!("{client} started round {round} before {other} had arrived");
-                report.judge("all-together", missing.map(why));
+                report.judge(ALL_TOGETHER, missing.map(why));
             }
             Note::Finishes(_) | Note::LosesSession => {
                 self.busy.remove(&client);
@@ -39,14 +40,14 @@ impl Check for Barrier {
                     let why = format!(
                         "{client} finished round {round} without having started it in this session"
                     );
-                    report.judge("all-together", Some(why));
+                    report.judge(ALL_TOGETHER, Some(why));
                 }
             }
             Note::Departs(_) => {
                 let busy = self.busy.iter().find(|(_, its)| **its <= round);
                 let why =
                     |(other, _)| format!("{client} left round {round} before {other} had finished");
-                report.judge("all-together", busy.map(why));
+                report.judge(ALL_TOGETHER, busy.map(why));
                 report.complete(true);
                 if round > self.completed {
                     self.completed = round;

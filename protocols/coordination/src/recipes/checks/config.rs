@@ -2,6 +2,7 @@
 
 use super::rollout::published;
 use super::{Call, CallResult, Check, Note, Observation, Report, Run};
+use crate::properties::{SAFE_ROLLOUT, WHOLE_CONFIG};
 use crate::recipes::programs::config::{FOLDER, HARMFUL, INVALID};
 use sim_core::{NodeId, Time, VecMap, VecSet};
 
@@ -63,7 +64,7 @@ impl Check for Config {
                 self.sent[usize::from(for_all)] = Some(version.clone());
                 if *version != self.newest {
                     self.newest.clone_from(version);
-                    self.published.insert(version.clone(), report.now);
+                    self.published.insert(version.clone(), report.now());
                 }
             }
             Observation::Result(Call::List(_, folder), _, CallResult::Found(_, keys))
@@ -72,11 +73,11 @@ impl Check for Config {
                 self.read.extend(keys.first().map(|host| (client, host.value.clone())));
             }
             Observation::Note(Note::Uses(values)) => {
-                report.judge("whole-config", self.mistake(client, values));
+                report.judge(WHOLE_CONFIG, self.mistake(client, values));
                 let Some(version) = values.first() else { return };
                 if run.load.staged && client.index() != 1 && version.ends_with(HARMFUL) {
                     report.judge(
-                        "safe-rollout",
+                        SAFE_ROLLOUT,
                         Some(format!("{client} used \"{version}\", which only the canary may get")),
                     );
                 }

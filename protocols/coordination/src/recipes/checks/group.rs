@@ -2,6 +2,7 @@
 //! `true-views`: a member publishes in a view that names the members that it has read.
 
 use super::{Call, Check, Note, Observation, Report, Run};
+use crate::properties::{SAME_MESSAGES, TRUE_VIEWS};
 use crate::recipes::coordinator::Edit;
 use crate::recipes::programs::group::VIEW;
 use sim_core::{NodeId, VecMap, VecSet};
@@ -37,7 +38,7 @@ impl Check for Group {
                 run.progress.attempt(client);
                 if self.views.get(&client) == Some(text) {
                     report.judge(
-                        "true-views",
+                        TRUE_VIEWS,
                         Some(format!("{client} published the current view again")),
                     );
                 }
@@ -54,7 +55,7 @@ impl Check for Group {
                         "{client} published \"{text}\" for the members [{named}], and had read the members [{read}]"
                     )
                 };
-                report.judge("true-views", (!is_true).then(why));
+                report.judge(TRUE_VIEWS, (!is_true).then(why));
             }
             _ => {}
         }
@@ -115,6 +116,6 @@ impl Group {
         };
         *place += 1;
         report.complete(!text.starts_with(VIEW));
-        report.judge("same-messages", wrong);
+        report.judge(SAME_MESSAGES, wrong);
     }
 }

@@ -2,6 +2,7 @@
 
 use super::registry::owners;
 use super::{Call, Check, Note, Observation, Report, Run};
+use crate::properties::HEALTH_CHECKED;
 use crate::recipes::coordinator::Edit;
 use sim_core::{NodeId, VecMap};
 
@@ -45,7 +46,7 @@ impl Check for Health {
                         "{client} kept {to} registered after {missed} health checks without an answer"
                     )
                 };
-                report.judge("health-checked", (missed > MISSES && is_listed && is_idle).then(why));
+                report.judge(HEALTH_CHECKED, (missed > MISSES && is_listed && is_idle).then(why));
             }
             Observation::Call(Call::Edit(_, edits)) => {
                 for edit in edits {
@@ -61,7 +62,7 @@ impl Check for Health {
                                 "{client} removed {name}, which had not missed {MISSES} health checks"
                             )
                         };
-                        report.judge("health-checked", (!instance.has_failed).then(why));
+                        report.judge(HEALTH_CHECKED, (!instance.has_failed).then(why));
                     } else {
                         instance.has_failed = instance.unanswered > MISSES;
                     }

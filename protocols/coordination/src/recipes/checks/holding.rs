@@ -1,6 +1,7 @@
 //! Shows readers and tasks to the check of `mutual-exclusion` and `fenced`, which sees writers and payments itself.
 
 use crate::locks::checks::LockCheck;
+use crate::properties::MUTUAL_EXCLUSION;
 use crate::recipes::coordinator::Coordinator;
 use crate::recipes::load::{Load, Recipe};
 use crate::recipes::note::Note;
@@ -88,14 +89,14 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Holding<C> {
     }
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.lock.fault(step);
-        self.holders.retain(|holder, _| !self.lock.holders.is_down(*holder));
+        self.holders.retain(|holder, _| !self.lock.holders.outages().is_down(*holder));
     }
     fn found(&self) -> Vec<TimedViolation> {
         self.lock.holders.found()
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let mut evidence = self.lock.holders.evidence(property)?;
-        evidence.count += if property == "mutual-exclusion" { self.reads } else { 0 };
+        evidence.count += if property == MUTUAL_EXCLUSION.name { self.reads } else { 0 };
         Some(evidence)
     }
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {

@@ -1,6 +1,7 @@
 //! How many clients work at a time: `within-limit` for a semaphore.
 
 use super::{Check, Note, Observation, Report, Run};
+use crate::properties::WITHIN_LIMIT;
 use crate::recipes::load::Recipe;
 use sim_core::words::join;
 use sim_core::{NodeId, VecSet};
@@ -34,7 +35,7 @@ impl Check for Limits {
                         join(&names)
                     )
                 };
-                report.judge("within-limit", (self.sharers.len() > permits as usize).then(why));
+                report.judge(WITHIN_LIMIT, (self.sharers.len() > permits as usize).then(why));
             }
             Observation::Note(Note::Releases) => report.complete(self.sharers.remove(&client)),
             Observation::Crashed => _ = self.sharers.remove(&client),

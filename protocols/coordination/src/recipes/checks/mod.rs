@@ -24,6 +24,7 @@ use super::note::Note;
 use super::service::{Op, Recipes, Reply};
 use crate::properties::progress::{Progress, participants};
 use crate::properties::report::Report;
+use crate::properties::*;
 use crate::resources::payments::Paid;
 use crate::resources::tasks::Task;
 use checkers::client::Backoff;
@@ -185,7 +186,7 @@ impl Checks {
         let is_old = self.watches.get(&client).is_some_and(|(_, first)| number < *first);
         if is_old && reads && *result == CallResult::Changed {
             self.report.judge(
-                "true-events",
+                TRUE_EVENTS,
                 Some(format!("{client} was woken by a watch that it had closed")),
             );
         }
@@ -228,7 +229,7 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
         self.run.progress.sessions.habits = sessions.habits;
     }
     fn see(&mut self, act: &ClientAct<'_, Recipes<C>>) {
-        (self.report.now, self.report.step) = (act.at, act.number);
+        self.report.advance(act.at, act.number);
         self.run.progress.sessions.see(act);
         match (act.cause, act.answered) {
             (ClientCause::Answer(Answer::Done(Reply::Call(result))), Some((_, id)))
@@ -268,7 +269,7 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
         }
     }
     fn fault(&mut self, step: &FaultStep<'_>) {
-        self.report.now = step.at;
+        self.report.set_time(step.at);
         self.run.progress.sessions.fault(step);
         if step.kind.is_crash() && step.phase == FaultPhase::Strikes {
             for &client in step.hit.iter().filter(|one| one.is_client()) {
@@ -287,16 +288,22 @@ impl<C: Coordinator> ClientCheck<Recipes<C>> for Checks {
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
         match property {
-            "progress" if duties::is_stopped(&self.run) => Some(Progress::not_judged()),
-            "progress" => Some(self.run.progress.evidence(self.missing().is_some())),
-            "sessions-kept" => self.run.progress.sessions.report.evidence(property),
+            _ if property == PROGRESS.name && duties::is_stopped(&self.run) => {
+                Some(Progress::not_judged())
+            }
+            _ if property == PROGRESS.name => {
+                Some(self.run.progress.evidence(self.missing().is_some()))
+            }
+            _ if property == SESSIONS_KEPT.name => {
+                self.run.progress.sessions.report.evidence(property)
+            }
             _ => self.report.evidence(property),
         }
     }
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {
         // These recipes rely on no timer of a session.
         let is_timeless = matches!(self.run.load.recipe, Recipe::RateLimit | Recipe::Queue)
-            && matches!(property, "within-limit" | "first-come");
+            && is_one_of(property, &[WITHIN_LIMIT, FIRST_COME]);
         !(is_timeless && kind == FaultKind::Pause)
             && self.run.progress.sessions.excuses(&self.report, property, kind)
     }

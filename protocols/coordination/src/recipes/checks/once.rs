@@ -1,6 +1,7 @@
 //! `each-once`: no task, order or item of a queue is completed twice or lost.
 
 use super::{Call, CallResult, Check, Note, Observation, Report, Run};
+use crate::properties::EACH_ONCE;
 use crate::recipes::coordinator::Edit;
 use crate::recipes::programs::{orders, queue};
 use sim_core::{NodeId, RequestId};
@@ -25,7 +26,7 @@ impl Once {
         let first = self.completed.insert(name.to_owned(), client);
         report.complete(first.is_none());
         let why = |first| format!("{name} was completed twice: by {first}, and then by {client}");
-        report.judge("each-once", first.map(why));
+        report.judge(EACH_ONCE, first.map(why));
         first.is_some()
     }
 
@@ -37,7 +38,7 @@ impl Once {
                 let next = next.and_then(|entry| entry.value.parse::<u64>().ok()).unwrap_or(0) + 1;
                 if order.parse().is_ok_and(|order: u64| order > next) {
                     report.judge(
-                        "each-once",
+                        EACH_ONCE,
                         Some(format!(
                             "{client} processed order {order}, but order {next} was next"
                         )),
@@ -65,7 +66,7 @@ impl Check for Once {
                     format!("{client} executed task {number}, but task {next} was never executed")
                 };
                 if number > next {
-                    report.judge("each-once", Some(why()));
+                    report.judge(EACH_ONCE, Some(why()));
                 }
                 let again = self.complete(&format!("task {number}"), client, report);
                 report.count("done-twice", again);
@@ -91,7 +92,7 @@ impl Check for Once {
                     )
                 };
                 if !self.processed.contains(name) {
-                    report.judge("each-once", Some(why()));
+                    report.judge(EACH_ONCE, Some(why()));
                 }
             }
             _ => {}

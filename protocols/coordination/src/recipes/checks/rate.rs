@@ -2,6 +2,7 @@
 //! if they are taken.
 
 use super::{Call, CallResult, Check, Note, Observation, Report, Run};
+use crate::properties::{NO_NEEDLESS_WAIT, WITHIN_LIMIT};
 use sim_core::{NodeId, VecMap};
 
 #[derive(Default)]
@@ -17,8 +18,8 @@ pub struct Rate {
 impl Check for Rate {
     fn see(&mut self, client: NodeId, seen: Observation<'_>, run: &mut Run, report: &mut Report) {
         let (limit, period) = (run.load.permits, run.load.period);
-        if report.now.0 / period.0 > self.window {
-            (self.window, self.admitted, self.taken) = (report.now.0 / period.0, 0, 0);
+        if report.now().0 / period.0 > self.window {
+            (self.window, self.admitted, self.taken) = (report.now().0 / period.0, 0, 0);
         }
         let is_in_time = self.asked.get(&client) == Some(&self.window);
         match seen {
@@ -40,8 +41,8 @@ impl Check for Rate {
                         "{client} sent request {count} in a window of {period}, but the limit is {limit}"
                     )
                 };
-                report.judge("within-limit", (count > limit).then(why));
-                report.judge("no-needless-wait", None);
+                report.judge(WITHIN_LIMIT, (count > limit).then(why));
+                report.judge(NO_NEEDLESS_WAIT, None);
                 if count == limit {
                     report.highlight("full windows", client, limit.into(), |client, limit| {
                         format!("{client} uses permit {limit}, the last of this window")
@@ -56,7 +57,7 @@ impl Check for Rate {
                         "{client} refused a request although only {taken} of {limit} permits were taken"
                     )
                 };
-                report.judge("no-needless-wait", (taken < limit).then(why));
+                report.judge(NO_NEEDLESS_WAIT, (taken < limit).then(why));
             }
             _ => {}
         }

@@ -1,6 +1,7 @@
 //! `no-dead-entries`, and what a stopped instance costs its callers.
 
 use super::{Call, CallResult, Check, Note, Observation, Report, Run};
+use crate::properties::NO_DEAD_ENTRIES;
 use crate::recipes::coordinator::Entry;
 use crate::recipes::load::{Discovery, Registration};
 use crate::recipes::programs::registry::FOLDER;
@@ -56,7 +57,7 @@ impl Check for Registry {
         match seen {
             Observation::Sent(to, Note::Call(_, number)) => {
                 if client == caller {
-                    self.call = Some((*number, report.now, false));
+                    self.call = Some((*number, report.now(), false));
                 }
                 if client == chooser {
                     let why = || {
@@ -65,7 +66,7 @@ impl Check for Registry {
                         )
                     };
                     report.judge(
-                        "no-dead-entries",
+                        NO_DEAD_ENTRIES,
                         (!instances(run.last_read(client)).contains(&to)).then(why),
                     );
                 }
@@ -77,10 +78,10 @@ impl Check for Registry {
                 }
             }
             Observation::Result(Call::Close(session), ..) => {
-                self.closed.insert(*session, report.now);
+                self.closed.insert(*session, report.now());
             }
             Observation::Paused(true) if self.listed.1.contains(&client) => {
-                self.paused.entry(client).or_insert(report.now);
+                self.paused.entry(client).or_insert(report.now());
             }
             Observation::Paused(false) => drop(self.paused.remove(&client)),
             Observation::Result(
@@ -96,7 +97,7 @@ impl Check for Registry {
                         .short();
                     Some(format!("{client} found {}, whose session had ended by {end}", entry.key))
                 });
-                report.judge("no-dead-entries", dead);
+                report.judge(NO_DEAD_ENTRIES, dead);
                 if *revision > self.listed.0 {
                     let old = std::mem::replace(&mut self.listed, (*revision, instances(keys)));
                     report.highlight_members(&old.1, &self.listed.1);
@@ -120,7 +121,7 @@ impl Check for Registry {
             Observation::Note(Note::Called(reported)) => {
                 let served =
                     self.call.take().filter(|(.., is_served)| *is_served && reported.is_some());
-                let took = served.map(|(_, since, _)| report.now - since);
+                let took = served.map(|(_, since, _)| report.now() - since);
                 if took.is_some() {
                     run.progress.complete(client);
                 }

@@ -1,6 +1,7 @@
 //! `safe-rollout`: the publisher waits for the canary's report, and then promotes the version or rolls it back.
 
 use super::{Call, CallResult, Check, Observation, Report, Run};
+use crate::properties::SAFE_ROLLOUT;
 use crate::recipes::coordinator::Edit;
 use crate::recipes::programs::config::{FOLDER, HARMFUL};
 use sim_core::NodeId;
@@ -49,7 +50,7 @@ impl Check for Rollout {
                 let Some((version, for_all)) = published(call) else { return };
                 let wrong = self.publish(version, for_all && run.load.staged);
                 report.judge(
-                    "safe-rollout",
+                    SAFE_ROLLOUT,
                     wrong.map(|how| format!("{client} published \"{version}\" {how}")),
                 );
             }

@@ -2,6 +2,7 @@
 
 use super::{Call, CallResult, Check, Note, Observation, Report, Run};
 use crate::properties::queue::QueueCheck;
+use crate::properties::{FIRST_COME, NO_NEEDLESS_WAIT};
 use crate::recipes::coordinator::{Edit, Until};
 use crate::recipes::load::Recipe;
 use crate::recipes::programs::mutex::FOLDER;
@@ -47,7 +48,7 @@ impl Check for Waiting {
                 self.queue.enter(client, place, report);
                 if self.places.insert(client, place) == Some(place) {
                     report.judge(
-                        "first-come",
+                        FIRST_COME,
                         Some(format!("{client} took another turn without releasing the lock")),
                     );
                 }
@@ -69,7 +70,7 @@ impl Check for Waiting {
                 let why =
                     |_| format!("the reader {client} waited for {key}, which is a reader, too");
                 report.judge(
-                    "no-needless-wait",
+                    NO_NEEDLESS_WAIT,
                     entry(key).filter(|other| other.value == "reader").map(why),
                 );
             }
@@ -80,9 +81,9 @@ impl Check for Waiting {
                         read.len()
                     )
                 };
-                report.judge("no-needless-wait", (read.len() < permits).then(why));
+                report.judge(NO_NEEDLESS_WAIT, (read.len() < permits).then(why));
             }
-            Observation::Note(Note::Shares(_)) => report.judge("no-needless-wait", None),
+            Observation::Note(Note::Shares(_)) => report.judge(NO_NEEDLESS_WAIT, None),
             Observation::Result(Call::List(_, folder), _, CallResult::Found(_, queue))
                 if folder == FOLDER =>
             {

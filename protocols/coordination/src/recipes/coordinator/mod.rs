@@ -42,7 +42,7 @@ pub enum Call {
     Renew(u64),
     /// Ends this session, and deletes its ephemeral keys.
     Close(u64),
-    /// The same, proposed by the leader. It has no effect if the session was renewed meanwhile.
+    /// The leader ends a session. This has no effect if the session was renewed meanwhile.
     Expire {
         /// The session.
         session: u64,
@@ -62,7 +62,7 @@ pub enum Call {
 pub enum Edit {
     /// Creates a key with a value. The key must not exist.
     Create(String, String),
-    /// The same for a key that is deleted when the session ends.
+    /// Creates a key that is deleted when the session ends.
     Ephemeral(String, String),
     /// Sets the value of a key, whether it exists or not.
     Put(String, String),

@@ -1,11 +1,12 @@
 //! The check of the tree's watches: `true-events`. An event is newer than what its client had seen, and no later list
 //! of children contradicts it.
 
-use crate::properties::report::evidence;
+use crate::properties::TRUE_EVENTS;
+use crate::properties::report::Report;
 use crate::zookeeper::service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
 use crate::zookeeper::tree::{Event, TreeOp, TreeReply, TreeResult};
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
-use sim_core::{Answer, ClientCause, ClientEffect, Evidence, RequestId, Violation};
+use sim_core::{Answer, ClientCause, ClientEffect, Evidence, RequestId};
 use std::collections::BTreeMap;
 
 /// The watches of a run.
@@ -15,8 +16,7 @@ pub struct Events {
     watches: BTreeMap<RequestId, u64>,
     /// By name: the zxid at which a node of the lock was reported as deleted. No such name is used again.
     deleted: BTreeMap<String, u64>,
-    events: usize,
-    found: Option<TimedViolation>,
+    report: Report,
 }
 
 impl Events {
@@ -24,7 +24,7 @@ impl Events {
         let zxid = reply.zxid;
         match &reply.result {
             TreeResult::Event { path, event } => {
-                self.events += 1;
+                self.report.judge(TRUE_EVENTS, None);
                 if let (Event::Deleted, Some(name)) = (event, path.strip_prefix("/lock/")) {
                     self.deleted.entry(name.to_owned()).or_insert(zxid);
                 }
@@ -51,8 +51,8 @@ impl ClientCheck<ZooKeeperService> for Events {
             (act.answered, act.cause)
             && let Some(why) = self.contradiction(id, reply)
         {
-            let violation = Violation { property: "true-events", why };
-            self.found.get_or_insert(TimedViolation { violation, at: act.at, step: act.number });
+            self.report.advance(act.at, act.number);
+            self.report.fail(TRUE_EVENTS, why);
         }
         for effect in act.effects {
             if let ClientEffect::Ask { request, .. } = effect
@@ -63,9 +63,9 @@ impl ClientCheck<ZooKeeperService> for Events {
         }
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        evidence("true-events", self.events, property)
+        self.report.evidence(property).filter(|_| property == TRUE_EVENTS.name)
     }
     fn found(&self) -> Vec<TimedViolation> {
-        self.found.iter().cloned().collect()
+        self.report.found()
     }
 }

@@ -1,5 +1,6 @@
 //! Shows the lock of ZooKeeper to the checks of a queue.
 
+use crate::properties::WATCHES_FIRE;
 use crate::properties::queue::QueueCheck;
 use crate::properties::report::Report;
 use crate::properties::sessions::Sessions;
@@ -42,7 +43,7 @@ impl ClientCheck<ZooKeeperService> for Queue {
         sessions.see(act);
         let (session, place) =
             (sessions.clients[&act.client].session, places.entry(act.client).or_default());
-        (report.now, report.step) = (act.at, act.number);
+        report.advance(act.at, act.number);
         if let ClientCause::Answer(Answer::Done(ZooKeeperReply::Tree(reply))) = act.cause {
             match &reply.result {
                 TreeResult::Children(names) => {
@@ -67,7 +68,7 @@ impl ClientCheck<ZooKeeperService> for Queue {
                             "{} was notified about {path}, and did not read the queue",
                             act.client
                         );
-                        report.judge("watches-fire", Some(why));
+                        report.judge(WATCHES_FIRE, Some(why));
                     }
                 }
                 _ => {}

@@ -2,13 +2,12 @@
 //!
 //! **Source.** ZooKeeper's Programmer's Guide, "Consistency Guarantees": a single system image.
 
+use crate::properties::SESSION_ORDER;
 use crate::properties::report::evidence;
 use crate::zookeeper::service::{ZooKeeperOp, ZooKeeperReply, ZooKeeperService};
 use crate::zookeeper::tree::TreeOp;
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
-use sim_core::{
-    Answer, ClientCause, ClientEffect, Evidence, NodeId, RequestId, Time, VecMap, Violation,
-};
+use sim_core::{Answer, ClientCause, ClientEffect, Evidence, NodeId, RequestId, Time, VecMap};
 use std::collections::BTreeMap;
 
 /// What the clients have seen.
@@ -41,7 +40,7 @@ impl ClientCheck<ZooKeeperService> for SessionOrder {
                     "{} had seen zxid {seen}, and then read the older state {} at {node}",
                     act.client, reply.zxid
                 );
-                let violation = Violation { property: "session-order", why };
+                let violation = SESSION_ORDER.violation(why);
                 self.found.push(TimedViolation { violation, at: act.at, step: act.number });
             }
             let seen = self.seen.entry(act.client).or_default();
@@ -65,7 +64,7 @@ impl ClientCheck<ZooKeeperService> for SessionOrder {
         vec![("read-lag", self.lags.clone())]
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        evidence("session-order", self.lags.len(), property)
+        evidence(SESSION_ORDER, self.lags.len(), property)
     }
     fn found(&self) -> Vec<TimedViolation> {
         self.found.clone()

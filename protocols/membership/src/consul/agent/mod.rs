@@ -11,6 +11,7 @@
 
 mod election;
 mod health;
+#[doc(hidden)]
 pub mod message;
 mod pools;
 mod routing;
@@ -29,6 +30,7 @@ use consensus::raft::message::Record;
 use message::{Message, Pool, Rpc, Timer};
 use serde::Serialize;
 use server::Server;
+use sim_core::{Abilities, Reporting};
 use sim_core::{Context, NodeId, Process, Request, Span, Time, VecSet};
 use waiting::Held;
 
@@ -80,6 +82,17 @@ impl Process for Agent {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Message::KINDS;
+    const REPORTING: Reporting<Self> =
+        Reporting::<Self>::DEFAULT.status(|agent| Some(agent.view())).election_messages(
+            |message| matches!(message, Message::Raft(inner) if Raft::elects(inner)),
+        );
+    const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
+        // Roles describe the servers of the first data center.
+        .can_lead(|agent| agent.server.is_some() && agent.dc == Dc::PRIMARY)
+        // SWIM stores nothing, so a server with a hanging disk still answers probes.
+        .goes_ahead_of_disk(|agent, message| {
+            matches!(message, Message::Swim(..)) && !agent.config.has(Bug::GossipWaitsForDisk)
+        });
 
     fn boot(config: &Config, disk: &[Record<Catalog>], ctx: &mut Context<Self>) -> Self {
         let layout = Layout::new(config, ctx.nodes());
@@ -156,26 +169,9 @@ impl Process for Agent {
         message.size()
     }
 
-    fn elects(message: &Message) -> bool {
-        matches!(message, Message::Raft(message) if Raft::elects(message))
-    }
-
-    /// SWIM stores nothing, so a server with a hanging disk still answers probes.
-    fn goes_ahead_of_disk(&self, message: &Message) -> bool {
-        matches!(message, Message::Swim(..)) && !self.config.has(Bug::GossipWaitsForDisk)
-    }
-
-    fn show_status(&self) -> Option<sim_core::Status> {
-        Some(self.view())
-    }
-
-    /// Roles describe the servers of the first data center.
-    fn can_lead(&self) -> bool {
-        self.server.is_some() && self.dc == Dc::PRIMARY
-    }
-
-    fn glance(&self) -> String {
-        let own = format!("{:?}, {}, checks {:?}", self.dc, self.lan.glance(), self.registry);
+    fn state_summary(&self) -> String {
+        let own =
+            format!("{:?}, {}, checks {:?}", self.dc, self.lan.state_summary(), self.registry);
         let Some(raft) = self.raft() else { return own };
         let lock = match raft.service().lock {
             Lock::Free => "free".to_owned(),

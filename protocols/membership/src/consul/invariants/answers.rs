@@ -1,11 +1,12 @@
 //! Compares the answers that clients get with the catalog and with the layout of the cluster.
 
 use super::{Newest, Places, passes};
-use crate::checking::{evidence_of, require};
+use crate::checking::evidence_of;
 use crate::consul::Agent;
 use crate::consul::api::{Call, Op, Reply};
 use crate::consul::layout::Dc;
 use crate::consul::specification::permission;
+use crate::properties::{ACCESS_RULES, HEALTHY_LOOKUPS, SEPARATE_CATALOGS};
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
@@ -43,11 +44,11 @@ impl Answers {
     ) -> Result<(), Violation> {
         let Some(places) = self.places else { return Ok(()) };
         let (node, (_, catalog)) = (places.host(instance), &self.newest.0[&dc]);
-        require(places.dc(node) == dc, "separate-catalogs", || {
+        SEPARATE_CATALOGS.require(places.dc(node) == dc, || {
             format!("{client} asked {dc:?}, but got {instance} of another data center")
         })?;
         let is_healthy = passes(catalog, node, instance) && !catalog.failed.contains(&node);
-        require(is_healthy || self.changed.get(&dc) > Some(&start), "healthy-lookups", || {
+        HEALTHY_LOOKUPS.require(is_healthy || self.changed.get(&dc) > Some(&start), || {
             format!("{client} got {instance}, although the catalog had recorded its failure")
         })
     }
@@ -72,7 +73,7 @@ impl Answers {
             return Ok(());
         };
         self.decisions += u64::from(!rules.by_client.is_empty());
-        require(is_denied != is_allowed, "access-rules", || {
+        ACCESS_RULES.require(is_denied != is_allowed, || {
             format!(
                 "{client} has access {access:?} to {resource:?} in {dc:?}, but {call:?} returned {reply:?}"
             )
@@ -82,7 +83,7 @@ impl Answers {
 
 impl Invariant<Agent> for Answers {
     const PROPERTIES: &'static [&'static str] =
-        &["access-rules", "healthy-lookups", "separate-catalogs"];
+        &[ACCESS_RULES.name, HEALTHY_LOOKUPS.name, SEPARATE_CATALOGS.name];
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         let Some(agent) = nodes.process(step.machine) else { return Ok(()) };
@@ -117,9 +118,9 @@ impl Invariant<Agent> for Answers {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let rows = [
-            ("access-rules", self.decisions, "answers under access rules"),
-            ("healthy-lookups", self.instances, "instances in the answers to lookups"),
-            ("separate-catalogs", self.instances, "instances in the answers to lookups"),
+            (ACCESS_RULES, self.decisions, "answers under access rules"),
+            (HEALTHY_LOOKUPS, self.instances, "instances in the answers to lookups"),
+            (SEPARATE_CATALOGS, self.instances, "instances in the answers to lookups"),
         ];
         evidence_of(property, &rows)
     }

@@ -3,20 +3,22 @@
 use super::Places;
 use crate::consul::Agent;
 use crate::consul::config::DRIFT;
+use crate::properties::*;
 use crate::swim::LIST_PROMISES;
+use sim_core::Property;
 use sim_core::fault::FaultKind;
 use sim_core::{Cause, FaultStep, Invariant, NodeId, Nodes, Span, Step, Time, Violation};
 
 /// The properties that do not depend on the catalog, in addition to those of the member lists.
-const WITHOUT_CATALOG: [&str; 8] = [
-    "swim-rules",
-    "truthful-checks",
-    "checks-reported",
-    "requests-routed",
-    "separate-catalogs",
-    "application-rules",
-    "lock-recipe",
-    "fenced",
+const WITHOUT_CATALOG: [Property; 8] = [
+    SWIM_RULES,
+    TRUTHFUL_CHECKS,
+    CHECKS_REPORTED,
+    REQUESTS_ROUTED,
+    SEPARATE_CATALOGS,
+    APPLICATION_RULES,
+    LOCK_RECIPE,
+    FENCED,
 ];
 
 /// Decides what the faults of disks and clocks excuse.
@@ -59,14 +61,13 @@ impl Invariant<Agent> for Causes {
     }
 
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {
-        let is_of_lists = LIST_PROMISES.iter().any(|(name, _)| *name == property);
+        let needs_catalog =
+            LIST_PROMISES.iter().chain(&WITHOUT_CATALOG).all(|one| one.name != property);
         match kind {
             FaultKind::ClockDrift => {
-                self.has_bad_clock || self.has_drifting_client && property == "mutual-exclusion"
+                self.has_bad_clock || self.has_drifting_client && property == MUTUAL_EXCLUSION.name
             }
-            _ if kind.hurts_disks() => {
-                self.has_bad_disk && !is_of_lists && !WITHOUT_CATALOG.contains(&property)
-            }
+            _ if kind.hurts_disks() => self.has_bad_disk && needs_catalog,
             _ => true,
         }
     }

@@ -5,6 +5,7 @@ use crate::checking::evidence_of;
 use crate::consul::Agent;
 use crate::consul::catalog::Catalog;
 use crate::consul::layout::Dc;
+use crate::properties::{CATALOG_CONVERGES, RULES_REPLICATE};
 use sim_core::{Evidence, FaultStep, Invariant, Machine, NodeId, Nodes, Step, VecMap, Violation};
 
 /// Counts what [`diverged`] compares. Without running servers, nothing can differ.
@@ -35,9 +36,9 @@ impl Invariant<Agent> for Convergence {
         let with_rules =
             |dc| self.servers.values().filter(|one| **one == (Dc(dc), true)).count() as u64;
         let rows = [
-            ("catalog-converges", self.servers.len() as u64, "catalogs on running servers"),
+            (CATALOG_CONVERGES, self.servers.len() as u64, "catalogs on running servers"),
             (
-                "rules-replicate",
+                RULES_REPLICATE,
                 with_rules(0).min(with_rules(1)),
                 "copies of access rules in both data centers",
             ),
@@ -57,12 +58,12 @@ pub fn diverged(nodes: &Nodes<Agent>) -> Vec<(&'static str, String)> {
         let places = Places::new(&agent.config, nodes.len());
         let what =
             places.agents(places.dc(server)).find_map(|node| missed(catalog, node, nodes))?;
-        Some(("catalog-converges", format!("the catalog of {server} had not recorded {what}")))
+        Some((CATALOG_CONVERGES.name, format!("the catalog of {server} had not recorded {what}")))
     });
     let newest = servers().map(|(.., catalog)| &catalog.rules).max_by_key(|rules| rules.version);
     let outdated = servers().find(|(.., catalog)| Some(&catalog.rules) != newest);
     let outdated = outdated.map(|(server, ..)| {
-        ("rules-replicate", format!("{server} had not received the newest access rules"))
+        (RULES_REPLICATE.name, format!("{server} had not received the newest access rules"))
     });
     wrong.into_iter().chain(outdated).collect()
 }

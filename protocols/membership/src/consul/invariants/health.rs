@@ -1,11 +1,13 @@
 //! Compares health checks with what instances really did, and measures how well discovery avoids failed ones.
 
-use super::{Newest, Outages, listed};
-use crate::checking::{MOST_HIGHLIGHTS, evidence_of, require};
+use super::{Newest, listed};
+use crate::checking::{Story, evidence_of};
 use crate::consul::Agent;
 use crate::consul::agent::message::Timer;
 use crate::consul::api::{Asker, Direct, Op, Reply};
 use crate::consul::config::Check;
+use crate::properties::TRUTHFUL_CHECKS;
+use checkers::kit::Outages;
 use common::Measured;
 use sim_core::fault::FaultId;
 use sim_core::observe::FaultPhase;
@@ -39,8 +41,8 @@ pub struct Health {
     calls: VecMap<RequestId, (Time, bool)>,
     outages: Outages,
     passed: u64,
-    /// The instances that the catalog stopped listing: when, and their node if that was the reason.
-    story: Vec<(Time, NodeId, Option<NodeId>)>,
+    /// The instances that the catalog stopped listing, each with its node if that was the reason.
+    story: Story<(NodeId, Option<NodeId>)>,
 }
 
 impl Health {
@@ -55,7 +57,7 @@ impl Health {
                 }
                 Check::Active | Check::Synthetic => (signs.was_asked, "answered no check"),
             };
-            require(has_succeeded || !passes, "truthful-checks", || {
+            TRUTHFUL_CHECKS.require(has_succeeded || !passes, || {
                 format!(
                     "{node} keeps {instance} as passing, but {instance} {lack} in the last interval"
                 )
@@ -71,20 +73,14 @@ impl Health {
 }
 
 impl Invariant<Agent> for Health {
-    const PROPERTIES: &'static [&'static str] = &["truthful-checks"];
+    const PROPERTIES: &'static [&'static str] = &[TRUTHFUL_CHECKS.name];
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         if let Some((_, old, new)) = self.newest.advance(nodes, step) {
             let healthy = listed(new);
             for (node, instance) in listed(&old).into_iter().filter(|one| !healthy.contains(one)) {
                 self.note_deregistration(instance, node, step.at);
-                if self.story.len() < MOST_HIGHLIGHTS {
-                    self.story.push((
-                        step.at,
-                        instance,
-                        new.failed.contains(&node).then_some(node),
-                    ));
-                }
+                self.story.push(step.at, (instance, new.failed.contains(&node).then_some(node)));
             }
         }
         match (&step.cause, nodes.process(step.machine)) {
@@ -128,21 +124,16 @@ impl Invariant<Agent> for Health {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        evidence_of(property, &[("truthful-checks", self.passed, "passing checks")])
+        evidence_of(property, &[(TRUTHFUL_CHECKS, self.passed, "passing checks")])
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        let show = |&(at, instance, node): &(Time, NodeId, Option<NodeId>)| {
+        self.story.show(|(instance, node)| {
             let why = node.map_or("its check does not pass".to_owned(), |node| {
                 format!("{node} counts as dead")
             });
-            Highlight {
-                at,
-                text: format!("the catalog stops listing {instance}, because {why}"),
-                kind: "deregistrations",
-            }
-        };
-        self.story.iter().map(show).collect()
+            ("deregistrations", format!("the catalog stops listing {instance}, because {why}"))
+        })
     }
 
     fn add_measures(&self, _: &Nodes<Agent>, end: Time, outcome: &mut Outcome) {

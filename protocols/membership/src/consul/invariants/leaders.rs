@@ -1,13 +1,14 @@
 //! A leader writes the verdicts of SWIM, expired sessions and the ends of lock-delays to the catalog, each at its time.
 
 use super::{Places, SOON, leads, live_servers, proposals, proposes, sent, timer};
-use crate::checking::{evidence_of, require};
+use crate::checking::evidence_of;
 use crate::consul::Agent;
 use crate::consul::added::Options;
 use crate::consul::agent::message::{Message, Timer};
 use crate::consul::api::{SessionId, Update};
 use crate::consul::catalog::{Catalog, Lock};
 use crate::consul::layout::Dc;
+use crate::properties::TIMELY_UPDATES;
 use crate::swim::message::Status;
 use consensus::raft::message::Timer::Heartbeat;
 use sim_core::{Cause, Evidence, Invariant, Machine, Nodes, Step, Time, VecMap, Violation};
@@ -32,7 +33,7 @@ fn check_proposals(step: &Step<'_, Agent>, due: &[Update]) -> Result<(), Violati
     } else {
         return Ok(());
     };
-    Err(Violation { property: "timely-updates", why })
+    Err(TIMELY_UPDATES.violation(why))
 }
 
 /// The sessions whose lock-delay runs, each once.
@@ -71,7 +72,7 @@ fn check_fetch(
         Message::FetchRules(catalog.rules.version),
     );
     let asks = sent(step).any(|(to, message)| servers.contains(&to) && *message == fetch);
-    require(asks || servers.is_empty() || places.dc(step.node) == Dc(0), "timely-updates", || {
+    TIMELY_UPDATES.require(asks || servers.is_empty() || places.dc(step.node) == Dc(0), || {
         format!("the leader {} did not ask dc1 for new access rules", step.node)
     })
 }
@@ -130,14 +131,14 @@ impl Leaders {
 }
 
 impl Invariant<Agent> for Leaders {
-    const PROPERTIES: &'static [&'static str] = &["timely-updates"];
+    const PROPERTIES: &'static [&'static str] = &[TIMELY_UPDATES.name];
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         let Some(agent) = nodes.process(step.machine).filter(|agent| agent.raft().is_some()) else {
             return Ok(());
         };
         if matches!(step.cause, Cause::Boot | Cause::Timer(Timer::Reconcile)) {
-            require(timer(step, Timer::Reconcile) == Some(SOON), "timely-updates", || {
+            TIMELY_UPDATES.require(timer(step, Timer::Reconcile) == Some(SOON), || {
                 format!(
                     "{} does not compare its member list with the catalog every {SOON}",
                     step.node
@@ -167,7 +168,7 @@ impl Invariant<Agent> for Leaders {
         evidence_of(
             property,
             &[(
-                "timely-updates",
+                TIMELY_UPDATES,
                 self.rounds,
                 "comparisons of a leader's member list with the catalog",
             )],

@@ -1,10 +1,10 @@
 //! Each agent is a member of the right groups of SWIM, and follows the rules of SWIM in each of them.
 
 use super::Places;
-use crate::checking::require;
 use crate::consul::Agent;
 use crate::consul::added::Options;
 use crate::consul::agent::message::{Message, Pool, Timer};
+use crate::properties::{PROBE_PACE, SWIM_RULES};
 use crate::swim::invariants::{Act, Conduct, Event};
 use crate::swim::{Config, Mechanisms};
 use sim_core::context::Target;
@@ -25,7 +25,7 @@ fn check_groups(node: NodeId, agent: &Agent, places: Places) -> Result<(), Viola
     let is_right = agent.lan.list().keys().copied().eq(places.agents(places.dc(node)))
         && wan.eq(places.nodes().filter(|one| is_in_wan && places.is_server(*one)))
         && agent.raft().is_some() == places.is_server(node);
-    require(is_right, "swim-rules", || {
+    SWIM_RULES.require(is_right, || {
         format!("{node} joined other groups than its place in the cluster requires")
     })
 }
@@ -71,12 +71,12 @@ impl Pools {
         }
         conduct
             .see(step.machine, &act)
-            .map_err(|found| Violation { property: "swim-rules", ..found })
+            .map_err(|found| Violation { property: SWIM_RULES.name, ..found })
     }
 }
 
 impl Invariant<Agent> for Pools {
-    const PROPERTIES: &'static [&'static str] = &["swim-rules"];
+    const PROPERTIES: &'static [&'static str] = &[SWIM_RULES.name];
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         let Some(agent) = nodes.process(step.machine) else { return Ok(()) };
@@ -99,6 +99,6 @@ impl Invariant<Agent> for Pools {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        self.lan.evidence("probe-pace").filter(|_| property == "swim-rules")
+        self.lan.evidence(PROBE_PACE.name).filter(|_| property == SWIM_RULES.name)
     }
 }

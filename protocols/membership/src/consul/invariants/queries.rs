@@ -1,10 +1,11 @@
 //! Blocking queries, counters and lookups of one service, as servers hold them and clients see them.
 
-use crate::checking::{evidence_of, require};
+use crate::checking::evidence_of;
 use crate::consul::Agent;
 use crate::consul::added::{Edits, Options, Usage};
 use crate::consul::api::{Call, Index, Key, Op, Reply, Write};
 use crate::consul::layout::Dc;
+use crate::properties::{BLOCKING_QUERIES, NO_LOST_UPDATE, SEPARATE_SERVICES};
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
@@ -35,12 +36,12 @@ fn check_held(agent: &Agent, node: NodeId, now: Time) -> Result<(), Violation> {
     agent.blocked().iter().try_for_each(|held| {
         let Op::Call(.., Call::Watch(query, known, _)) = held.request.op else { return Ok(()) };
         let (client, index) = (held.request.id.client, raft.service().store.index(query));
-        require(index <= known, "blocking-queries", || {
+        BLOCKING_QUERIES.require(index <= known, || {
             format!(
                 "{node} holds the query of {client} for {query:?} after index {known}, but has index {index}"
             )
         })?;
-        require(now < held.until, "blocking-queries", || {
+        BLOCKING_QUERIES.require(now < held.until, || {
             format!("{node} holds the query of {client} for longer than its wait time")
         })
     })
@@ -57,7 +58,7 @@ impl Queries {
                 let changed = self.applied.get(&(dc, *index)).filter(|_| known > 0);
                 self.delays.extend(changed.filter(|_| *index > known).map(|at| (now - *at).0));
                 let is_over = now - sent + Span(wait.0.div_ceil(100)) >= wait;
-                require(*index > known || is_over, "blocking-queries", || {
+                BLOCKING_QUERIES.require(*index > known || is_over, || {
                     let waited = (now - sent).short();
                     format!(
                         "the query of {client} returned after {waited} of {wait}, without a change"
@@ -72,11 +73,11 @@ impl Queries {
                 };
                 self.lost += 1;
                 let why = format!("{other} and {client} both incremented key {key} to {value}");
-                Err(Violation { property: "no-lost-update", why })
+                Err(NO_LOST_UPDATE.violation(why))
             }
             (Call::LookupIn(service), Reply::Instances(all)) => all.iter().try_for_each(|one| {
                 self.instances += 1;
-                require(one.index() as u32 % self.services == service, "separate-services", || {
+                SEPARATE_SERVICES.require(one.index() as u32 % self.services == service, || {
                     format!(
                         "{client} looked up service {service}, but got {one} of another service"
                     )
@@ -89,7 +90,7 @@ impl Queries {
 
 impl Invariant<Agent> for Queries {
     const PROPERTIES: &'static [&'static str] =
-        &["blocking-queries", "no-lost-update", "separate-services"];
+        &[BLOCKING_QUERIES.name, NO_LOST_UPDATE.name, SEPARATE_SERVICES.name];
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         if let Cause::Boot = step.cause {
@@ -132,9 +133,9 @@ impl Invariant<Agent> for Queries {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let rows = [
-            ("blocking-queries", self.answers, "answers to blocking queries"),
-            ("no-lost-update", self.written.len() as u64, "increments of counters"),
-            ("separate-services", self.instances, "instances in the answers to lookups"),
+            (BLOCKING_QUERIES, self.answers, "answers to blocking queries"),
+            (NO_LOST_UPDATE, self.written.len() as u64, "increments of counters"),
+            (SEPARATE_SERVICES, self.instances, "instances in the answers to lookups"),
         ];
         evidence_of(property, &rows)
     }

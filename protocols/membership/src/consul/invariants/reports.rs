@@ -1,11 +1,12 @@
 //! An agent checks each instance in each interval, and reports each change at once and until the catalog has it.
 
 use super::{SOON, replies, timer};
-use crate::checking::{evidence_of, require, when};
+use crate::checking::{evidence_of, when};
 use crate::consul::Agent;
 use crate::consul::agent::message::{Message, Timer};
 use crate::consul::api::{Direct, Op, Registry, Reply};
 use crate::consul::config::Check;
+use crate::properties::CHECKS_REPORTED;
 use sim_core::{
     Answer, Cause, Evidence, Invariant, Machine, NodeId, Nodes, Request, Step, Time, VecMap,
     VecSet, Violation,
@@ -80,7 +81,7 @@ impl Record {
             .then_some(agent.config.check_interval);
         for (name, due) in [(Timer::Report, report), (Timer::Check, check)] {
             let (node, set) = (step.node, timer(step, name));
-            require(set == due, "checks-reported", || match due {
+            CHECKS_REPORTED.require(set == due, || match due {
                 Some(_) => format!("{node} did not set its timer {name:?} to expire {}", when(due)),
                 None => format!("{node} moved its timer {name:?} without a reason"),
             })?;
@@ -90,7 +91,7 @@ impl Record {
 }
 
 impl Invariant<Agent> for Reports {
-    const PROPERTIES: &'static [&'static str] = &["checks-reported"];
+    const PROPERTIES: &'static [&'static str] = &[CHECKS_REPORTED.name];
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         let Some(agent) = nodes.process(step.machine) else { return Ok(()) };
@@ -101,7 +102,7 @@ impl Invariant<Agent> for Reports {
         };
         let has_changed = record.counts() != before && !matches!(step.cause, Cause::Boot);
         self.changes += u64::from(has_changed);
-        require(agent.registry == record.health, "checks-reported", || {
+        CHECKS_REPORTED.require(agent.registry == record.health, || {
             format!(
                 "{node} has the checks {:?}, but their true results are {:?}",
                 agent.registry, record.health
@@ -111,7 +112,7 @@ impl Invariant<Agent> for Reports {
         for instance in checked {
             let is_sent =
                 replies(step).any(|(id, answer)| id.client == instance && *answer == check);
-            require(is_sent || nodes.waits_for_disk(step.machine), "checks-reported", || {
+            CHECKS_REPORTED.require(is_sent || nodes.waits_for_disk(step.machine), || {
                 format!("{node} did not start the check of {instance}")
             })?;
         }
@@ -119,6 +120,6 @@ impl Invariant<Agent> for Reports {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        evidence_of(property, &[("checks-reported", self.changes, "changes of health checks")])
+        evidence_of(property, &[(CHECKS_REPORTED, self.changes, "changes of health checks")])
     }
 }

@@ -1,13 +1,14 @@
 //! Each request takes its next step towards a server that can answer it. Retries would hide a wrong step.
 
 use super::{Places, leads, live_servers, proposals, replies, sent};
-use crate::checking::{evidence_of, require};
+use crate::checking::evidence_of;
 use crate::consul::Agent;
 use crate::consul::added::Options;
 use crate::consul::agent::message::{Message, Rpc, Timer};
 use crate::consul::api::{Direct, Op, Reply, Update};
 use crate::consul::config::Reads;
 use crate::consul::specification::only_reads;
+use crate::properties::REQUESTS_ROUTED;
 use sim_core::{
     Answer, Cause, Evidence, Invariant, NodeId, Nodes, Request, RequestId, Span, Step, Time,
     Violation,
@@ -33,7 +34,7 @@ struct Hop<'a> {
 
 impl Hop<'_> {
     fn must(&self, does: bool, what: &dyn Fn() -> String) -> Result<(), Violation> {
-        require(does, "requests-routed", || format!("{} did not {}", self.step.node, what()))
+        REQUESTS_ROUTED.require(does, || format!("{} did not {}", self.step.node, what()))
     }
 
     /// The answer that it gives to the client or to the client's agent.
@@ -141,7 +142,7 @@ impl Hop<'_> {
 }
 
 impl Invariant<Agent> for Routes {
-    const PROPERTIES: &'static [&'static str] = &["requests-routed"];
+    const PROPERTIES: &'static [&'static str] = &[REQUESTS_ROUTED.name];
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         if let Cause::Boot = step.cause {
@@ -180,9 +181,6 @@ impl Invariant<Agent> for Routes {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        evidence_of(
-            property,
-            &[("requests-routed", self.requests, "requests and answers at agents")],
-        )
+        evidence_of(property, &[(REQUESTS_ROUTED, self.requests, "requests and answers at agents")])
     }
 }

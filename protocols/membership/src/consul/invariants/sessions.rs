@@ -1,13 +1,14 @@
 //! The contract of sessions and locks, in true time.
 
 use super::{Newest, passes};
-use crate::checking::{MOST_HIGHLIGHTS, evidence_of, require};
+use crate::checking::{Story, evidence_of};
 use crate::consul::Agent;
 use crate::consul::api::{Call, Op, Reply, SessionId, Terms};
 use crate::consul::catalog::{Catalog, Lock};
 use crate::consul::config::SessionChecks;
 use crate::consul::layout::Dc;
 use crate::consul::specification::may_exist;
+use crate::properties::{GROWING_SEQUENCER, LOCK_DELAY, SESSION_HEALTH, SESSION_TTL};
 use common::Measured;
 use sim_core::outcome::Outcome;
 use sim_core::{
@@ -33,8 +34,8 @@ pub struct Sessions {
     renewals: u64,
     created: u64,
     grants: u64,
-    /// The sessions that ended while they held the lock: when, and their owners.
-    story: Vec<(Time, NodeId)>,
+    /// The owners of the sessions that ended while they held the lock.
+    story: Story<NodeId>,
 }
 
 impl Sessions {
@@ -56,11 +57,11 @@ impl Sessions {
             return Ok(());
         }
         self.invalidated += 1;
-        if is_taken && self.story.len() < MOST_HIGHLIGHTS {
-            self.story.push((at, terms.owner));
+        if is_taken {
+            self.story.push(at, terms.owner);
         }
         let (SessionChecks::None, Some(renewed)) = (terms.checks, renewed) else { return Ok(()) };
-        require(terms.ttl.is_some_and(|ttl| at >= renewed + ttl), "session-ttl", || {
+        SESSION_TTL.require(terms.ttl.is_some_and(|ttl| at >= renewed + ttl), || {
             let (owner, lived) = (terms.owner, (at - renewed).short());
             format!(
                 "session {id} of {owner} ended {lived} after a renewal, before its time to live was over"
@@ -78,7 +79,7 @@ impl Sessions {
         let is_acquired = matches!(new.lock, Lock::Held(_)) && new.lock != old.lock;
         self.grants += u64::from(is_acquired);
         let (before, after) = (old.lock_index, new.lock_index);
-        require(after >= before + u64::from(is_acquired), "growing-sequencer", || {
+        GROWING_SEQUENCER.require(after >= before + u64::from(is_acquired), || {
             format!(
                 "the lock of {dc:?} changed its holder, and its index went from {before} to {after}"
             )
@@ -88,7 +89,7 @@ impl Sessions {
         {
             let waited = at - since;
             self.waits.push(waited.0);
-            require(waited + Span(delay.0.div_ceil(100)) >= delay, "lock-delay", || {
+            LOCK_DELAY.require(waited + Span(delay.0.div_ceil(100)) >= delay, || {
                 let waited = waited.short();
                 format!(
                     "the lock of {dc:?} was acquired {waited} after a session lost it, but the delay is {delay}"
@@ -104,7 +105,7 @@ fn check_state(dc: Dc, catalog: &Catalog) -> Result<(), Violation> {
         let Terms { node, owner, .. } = session.terms;
         let is_healthy =
             may_exist(&session.terms, catalog.failed.contains(&node), passes(catalog, node, owner));
-        require(is_healthy, "session-health", || {
+        SESSION_HEALTH.require(is_healthy, || {
             format!(
                 "session {id} of {} continues, although one of its checks has failed",
                 session.terms.owner
@@ -112,14 +113,14 @@ fn check_state(dc: Dc, catalog: &Catalog) -> Result<(), Violation> {
         })?;
     }
     let Lock::Held(id) = catalog.lock else { return Ok(()) };
-    require(catalog.sessions.contains_key(&id), "session-health", || {
+    SESSION_HEALTH.require(catalog.sessions.contains_key(&id), || {
         format!("session {id} has ended, but still holds the lock of {dc:?}")
     })
 }
 
 impl Invariant<Agent> for Sessions {
     const PROPERTIES: &'static [&'static str] =
-        &["session-health", "session-ttl", "lock-delay", "growing-sequencer"];
+        &[SESSION_HEALTH.name, SESSION_TTL.name, LOCK_DELAY.name, GROWING_SEQUENCER.name];
 
     fn check(&mut self, nodes: &Nodes<Agent>, step: &Step<'_, Agent>) -> Result<(), Violation> {
         let Some((dc, old, new)) = self.newest.advance(nodes, step) else { return Ok(()) };
@@ -164,25 +165,24 @@ impl Invariant<Agent> for Sessions {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let rows = [
-            ("session-health", self.created, "sessions"),
-            ("session-ttl", self.renewals, "renewals of sessions"),
+            (SESSION_HEALTH, self.created, "sessions"),
+            (SESSION_TTL, self.renewals, "renewals of sessions"),
             (
-                "lock-delay",
+                LOCK_DELAY,
                 (self.waits.len() + self.taken.len()) as u64,
                 "sessions that ended while they held the lock",
             ),
-            ("growing-sequencer", self.grants, "grants of the lock"),
+            (GROWING_SEQUENCER, self.grants, "grants of the lock"),
         ];
         evidence_of(property, &rows)
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        let show = |&(at, owner): &(Time, NodeId)| Highlight {
-            at,
-            text: format!("the catalog ends the session of {owner} and takes the lock from it"),
-            kind: "ended sessions",
-        };
-        self.story.iter().map(show).collect()
+        self.story.show(|owner| {
+            let text =
+                format!("the catalog ends the session of {owner} and takes the lock from it");
+            ("ended sessions", text)
+        })
     }
 
     fn add_measures(&self, _: &Nodes<Agent>, end: Time, outcome: &mut Outcome) {

@@ -1,7 +1,8 @@
 //! Compares the lists with the truth: how fast crashes are detected, and how often running nodes are accused.
 
 use super::{Change, Lists, Member, is_in};
-use crate::checking::{MOST_HIGHLIGHTS, evidence_of};
+use crate::checking::{Story, evidence_of};
+use crate::properties::{CRASHES_DETECTED, MEMBERS_REJOIN};
 use crate::swim::joining::Phase;
 use crate::swim::message::Status;
 use common::Measured;
@@ -34,14 +35,14 @@ pub struct Detection {
     healthy_deaths: u64,
     /// By observer and member: when the observer last started to list the member as dead.
     buried: BTreeMap<(NodeId, NodeId), Time>,
-    /// The same for its current suspicion.
+    /// By observer and member: when the current suspicion started.
     suspected: BTreeMap<(NodeId, NodeId), Time>,
     returns: u64,
     are_all_down: bool,
     /// The members whose last event in the story is a death, with its incarnation.
     absent: VecMap<NodeId, u32>,
-    /// Each with its time, the observer and the member.
-    story: Vec<(Time, NodeId, NodeId, News)>,
+    /// Each with the observer and the member.
+    story: Story<(NodeId, NodeId, News)>,
 }
 
 /// A member is declared dead in one of four states, or it returns.
@@ -83,7 +84,7 @@ impl Detection {
         let missed = self.down.keys().find_map(|member| {
             let observer = unaware(nodes, *member)?;
             Some((
-                "crashes-detected",
+                CRASHES_DETECTED.name,
                 format!("{observer} had not declared the crashed {member} dead"),
             ))
         });
@@ -92,7 +93,7 @@ impl Detection {
             let is_running = nodes.process(member.0).is_some() && !self.away.contains(member);
             (is_listed && *since <= before && is_running).then(|| {
                 (
-                    "members-rejoin",
+                    MEMBERS_REJOIN.name,
                     format!("the running {member} had not returned to the list of {observer}"),
                 )
             })
@@ -129,9 +130,7 @@ impl Detection {
             News::Returns => self.absent.remove(&member),
             _ => self.absent.insert(member, new.incarnation),
         };
-        if self.story.len() < MOST_HIGHLIGHTS {
-            self.story.push((at, observer, member, news));
-        }
+        self.story.push(at, (observer, member, news));
     }
 
     fn note_accusation<P: Member>(&mut self, nodes: &Nodes<P>, change: &Change, at: Time) {
@@ -201,16 +200,16 @@ impl<P: Member> Invariant<P> for Detection {
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let crashes = if self.are_all_down { 0 } else { self.down.len() as u64 };
         let rows = [
-            ("crashes-detected", crashes, "lasting crashes for a running member to detect"),
-            ("members-rejoin", self.returns, "returns of members that were listed as dead"),
+            (CRASHES_DETECTED, crashes, "lasting crashes for a running member to detect"),
+            (MEMBERS_REJOIN, self.returns, "returns of members that were listed as dead"),
         ];
         evidence_of(property, &rows)
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        let show = |&(at, observer, member, news): &(Time, NodeId, NodeId, News)| {
+        self.story.show(|&(observer, member, news)| {
             let death = format!("{observer} declares {member} dead");
-            let (kind, text) = match news {
+            match news {
                 News::Up => ("false deaths", format!("{death}, although {member} is up")),
                 News::Paused => {
                     ("false deaths", format!("{death}, although {member} is only paused"))
@@ -222,10 +221,8 @@ impl<P: Member> Invariant<P> for Detection {
                 News::Returns => {
                     ("returns of members", format!("{observer} lists {member} as alive again"))
                 }
-            };
-            Highlight { at, text, kind }
-        };
-        self.story.iter().map(show).collect()
+            }
+        })
     }
 
     fn add_measures(&self, nodes: &Nodes<P>, end: Time, outcome: &mut Outcome) {

@@ -1,7 +1,8 @@
 //! The rules and the costs of probes.
 
 use super::{Change, Lists, is_in};
-use crate::checking::{evidence_of, require};
+use crate::checking::evidence_of;
+use crate::properties::{BOUNDED_PROBE_GAP, INDIRECT_PROBES, JUSTIFIED_SUSPICION};
 use crate::swim::Swim;
 use crate::swim::joining::Phase;
 use crate::swim::message::{Body, Probe, Segment, Timer};
@@ -63,7 +64,7 @@ impl Probes {
         };
         let (gap, most) = (period - last, 2 * (swim.list.len() as u64 - 1) - 1);
         self.gaps.push(gap);
-        require(gap <= most, "bounded-probe-gap", || {
+        BOUNDED_PROBE_GAP.require(gap <= most, || {
             format!(
                 "{origin} did not probe {target} for {gap} periods, but round-robin needs at most {most}"
             )
@@ -82,13 +83,13 @@ impl Probes {
         let forgotten = self.unprobed.insert(origin, living.map(|(member, _)| *member).collect());
         let Some(target) = forgotten.as_ref().and_then(VecSet::first) else { return Ok(()) };
         let why = format!("{origin} did not probe {target} in the last {rounds} periods");
-        Err(Violation { property: "bounded-probe-gap", why })
+        Err(BOUNDED_PROBE_GAP.violation(why))
     }
 
     fn check_accusation(&self, node: NodeId, change: &Change) -> Result<(), Violation> {
         let Change { member, new, .. } = change;
         let has_failed = |open: &Open| open.probe.target == *member && !open.is_answered;
-        require(self.open.get(&node).is_some_and(has_failed), "justified-suspicion", || {
+        JUSTIFIED_SUSPICION.require(self.open.get(&node).is_some_and(has_failed), || {
             format!("{node} changed {member} to {new:?}, although no probe of it had failed")
         })
     }
@@ -103,7 +104,7 @@ impl Probes {
         let available = others.filter(|(_, belief)| is_in(**belief)).count();
         let due = available.min(swim.config.relays as usize);
         self.timeouts += u64::from(due > 0);
-        require(asked == due, "indirect-probes", || {
+        INDIRECT_PROBES.require(asked == due, || {
             format!(
                 "{origin} got no answer from {target}, and asked {asked} relays instead of {due}"
             )
@@ -120,7 +121,7 @@ fn sent<'a>(step: &Step<'a, Swim>) -> impl Iterator<Item = &'a Body> {
 
 impl Invariant<Swim> for Probes {
     const PROPERTIES: &'static [&'static str] =
-        &["indirect-probes", "justified-suspicion", "bounded-probe-gap"];
+        &[INDIRECT_PROBES.name, JUSTIFIED_SUSPICION.name, BOUNDED_PROBE_GAP.name];
 
     fn check(&mut self, nodes: &Nodes<Swim>, step: &Step<'_, Swim>) -> Result<(), Violation> {
         let Some(swim) = nodes.process(step.machine) else { return Ok(()) };
@@ -177,9 +178,9 @@ impl Invariant<Swim> for Probes {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let rows = [
-            ("indirect-probes", self.timeouts, "probes that needed a relay"),
-            ("justified-suspicion", self.accusations, "accusations"),
-            ("bounded-probe-gap", self.gaps.len() as u64, "repeated probes of a member"),
+            (INDIRECT_PROBES, self.timeouts, "probes that needed a relay"),
+            (JUSTIFIED_SUSPICION, self.accusations, "accusations"),
+            (BOUNDED_PROBE_GAP, self.gaps.len() as u64, "repeated probes of a member"),
         ];
         evidence_of(property, &rows)
     }

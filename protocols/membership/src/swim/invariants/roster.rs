@@ -1,7 +1,8 @@
 //! Compares the lists with the nodes that have really joined and left.
 
 use super::{Change, Lists, is_in, rank};
-use crate::checking::{MOST_HIGHLIGHTS, evidence_of, require};
+use crate::checking::{Story, evidence_of};
+use crate::properties::{JOINS_SPREAD, LEAVES_SPREAD, TRUTHFUL_LEAVES};
 use crate::swim::joining::Phase;
 use crate::swim::message::{Belief, Status};
 use crate::swim::{Churn, Swim};
@@ -33,7 +34,7 @@ pub struct Roster {
     /// The running members. Empty without a permanent one, because then no join or leave is judged.
     members: VecSet<NodeId>,
     entries: u64,
-    story: Vec<Highlight>,
+    story: Story<String>,
 }
 
 fn members(nodes: &Nodes<Swim>) -> impl Iterator<Item = &Swim> {
@@ -85,9 +86,9 @@ impl Roster {
             all.push(("coming-change", String::new()));
         }
         if has_anchor(nodes) {
-            all.extend(open_join(nodes).map(|why| ("joins-spread", why)));
+            all.extend(open_join(nodes).map(|why| (JOINS_SPREAD.name, why)));
             let leave = self.away.iter().find_map(|node| open_leave(nodes, *node));
-            all.extend(leave.map(|why| ("leaves-spread", why)));
+            all.extend(leave.map(|why| (LEAVES_SPREAD.name, why)));
         }
         all
     }
@@ -97,12 +98,6 @@ impl Roster {
         self.members = members(nodes).map(|swim| swim.id).filter(|_| is_judged).collect();
     }
 
-    fn show(&mut self, at: Time, text: String) {
-        if self.story.len() < MOST_HIGHLIGHTS {
-            self.story.push(Highlight { at, text, kind: "reports of joins and leaves" });
-        }
-    }
-
     fn note_phase(&mut self, swim: &Swim, at: Time) {
         let node = swim.id;
         if !matches!(swim.phase, Phase::Outside | Phase::Leaving) {
@@ -110,7 +105,7 @@ impl Roster {
                 self.joined.insert(node);
                 self.worst.remove(&node);
                 self.spreading.insert(node, at);
-                self.show(at, format!("{node} starts to join"));
+                self.story.push(at, format!("{node} starts to join"));
             }
         } else if self.away.insert(node) {
             self.spreading.remove(&node);
@@ -118,7 +113,7 @@ impl Roster {
                 self.left.insert(node);
                 self.worst.insert(node, Status::Alive);
                 self.spreading.insert(node, at);
-                self.show(at, format!("{node} starts to leave"));
+                self.story.push(at, format!("{node} starts to leave"));
             }
         }
     }
@@ -144,13 +139,13 @@ impl Roster {
             let times = if has_left { &mut self.leave_times } else { &mut self.join_times };
             times.push((at - since).0);
             let state = if has_left { "left" } else { "a member" };
-            self.show(at, format!("all members list {member} as {state}"));
+            self.story.push(at, format!("all members list {member} as {state}"));
         }
     }
 }
 
 impl Invariant<Swim> for Roster {
-    const PROPERTIES: &'static [&'static str] = &["truthful-leaves"];
+    const PROPERTIES: &'static [&'static str] = &[TRUTHFUL_LEAVES.name];
 
     fn check(&mut self, nodes: &Nodes<Swim>, step: &Step<'_, Swim>) -> Result<(), Violation> {
         let Some(swim) = nodes.process(step.machine).filter(|swim| swim.agenda.is_some()) else {
@@ -170,7 +165,7 @@ impl Invariant<Swim> for Roster {
             }
             let is_true =
                 new.status != Status::Left || self.announced.contains(&(member, new.incarnation));
-            result = result.and(require(is_true, "truthful-leaves", || {
+            result = result.and(TRUTHFUL_LEAVES.require(is_true, || {
                 format!(
                     "{} lists {member} as {new:?}, but {member} has not announced this",
                     step.node
@@ -192,15 +187,15 @@ impl Invariant<Swim> for Roster {
         let joined = self.joined.iter().filter(|node| self.members.contains(node)).count();
         let left = self.left.iter().filter(|node| self.away.contains(node)).count();
         let rows = [
-            ("truthful-leaves", self.entries, "changes of member lists"),
-            ("joins-spread", count(joined), "lasting joins while a permanent member runs"),
-            ("leaves-spread", count(left), "lasting leaves while a permanent member runs"),
+            (TRUTHFUL_LEAVES, self.entries, "changes of member lists"),
+            (JOINS_SPREAD, count(joined), "lasting joins while a permanent member runs"),
+            (LEAVES_SPREAD, count(left), "lasting leaves while a permanent member runs"),
         ];
         evidence_of(property, &rows)
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        self.story.clone()
+        self.story.show(|text| ("reports of joins and leaves", text.clone()))
     }
 
     fn add_measures(&self, nodes: &Nodes<Swim>, end: Time, outcome: &mut Outcome) {

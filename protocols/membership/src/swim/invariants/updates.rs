@@ -1,7 +1,8 @@
 //! The rules by which an entry of a list may change.
 
 use super::{Change, Lists, Member, ROUNDING, least_suspicion, rank, size};
-use crate::checking::{evidence_of, require};
+use crate::checking::evidence_of;
+use crate::properties::{OWN_INCARNATION, TIME_TO_REFUTE, UPDATE_ORDER};
 use crate::swim::Swim;
 use crate::swim::joining::Phase;
 use crate::swim::message::{Belief, Status, Update};
@@ -38,10 +39,10 @@ impl Updates {
         }
         self.changes += 1;
         self.raised += u64::from(new.incarnation > old.incarnation);
-        require(rank(*new) > rank(*old), "update-order", || {
+        UPDATE_ORDER.require(rank(*new) > rank(*old), || {
             format!("{node} changed {member} from {old:?} back to {new:?}")
         })?;
-        require(new.incarnation <= *issued, "own-incarnation", || {
+        OWN_INCARNATION.require(new.incarnation <= *issued, || {
             format!(
                 "{node} lists {member} as {new:?}, but {member} has only reached incarnation {issued}"
             )
@@ -54,7 +55,7 @@ impl Updates {
         let was_suspect = *old == Belief { status: Status::Suspect, ..*new };
         let waited = if was_suspect { now.since(since) } else { Span::ZERO };
         let least = least_suspicion(&swim.config, members);
-        require(waited + ROUNDING >= least, "time-to-refute", || {
+        TIME_TO_REFUTE.require(waited + ROUNDING >= least, || {
             let (waited, least) = (waited.short(), least.short());
             format!(
                 "{node} declared {member} dead after a suspicion of {waited}, but the minimum is {least}"
@@ -65,7 +66,7 @@ impl Updates {
 
 impl<P: Member> Invariant<P> for Updates {
     const PROPERTIES: &'static [&'static str] =
-        &["update-order", "own-incarnation", "time-to-refute"];
+        &[UPDATE_ORDER.name, OWN_INCARNATION.name, TIME_TO_REFUTE.name];
 
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
         let Some(swim) = nodes.process(step.machine).map(P::swim) else { return Ok(()) };
@@ -88,7 +89,7 @@ impl<P: Member> Invariant<P> for Updates {
         }
         for Update { member, belief, .. } in received.iter().filter(|one| one.member != node) {
             let kept = swim.list[member];
-            result = result.and(require(rank(kept) >= rank(*belief), "update-order", || {
+            result = result.and(UPDATE_ORDER.require(rank(kept) >= rank(*belief), || {
                 format!("{node} received {belief:?} about {member}, but lists it as {kept:?}")
             }));
         }
@@ -97,9 +98,9 @@ impl<P: Member> Invariant<P> for Updates {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let rows = [
-            ("update-order", self.changes, "changes of member lists"),
-            ("own-incarnation", self.raised, "raised incarnation numbers"),
-            ("time-to-refute", self.verdicts, "members declared dead"),
+            (UPDATE_ORDER, self.changes, "changes of member lists"),
+            (OWN_INCARNATION, self.raised, "raised incarnation numbers"),
+            (TIME_TO_REFUTE, self.verdicts, "members declared dead"),
         ];
         evidence_of(property, &rows)
     }

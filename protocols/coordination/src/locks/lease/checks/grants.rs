@@ -1,18 +1,14 @@
 //! `grantor-rules`: the grantor, judged by its messages, its disk and its own clock. No pause or drift excuses it.
 
-use crate::locks::checks::{MAX_SHOWN, require};
+use crate::locks::checks::{Shown, require};
 use crate::locks::lease::grantor::Stored;
 use crate::locks::lease::{Config, Fencing, Message, Node};
+use crate::properties::GRANTOR_RULES;
 use sim_core::context::Target;
 use sim_core::{
     Cause, Effect, Evidence, Highlight, Invariant, NodeId, Nodes, Step, Time, VecMap, Violation,
 };
 use std::collections::BTreeMap;
-
-pub const RULES: (&str, &str) = (
-    "grantor-rules",
-    "the grantor renews a running lease, and starts a new epoch when it has ended, with STONITH after a power-off",
-);
 
 /// The last grant.
 #[derive(Clone, Copy)]
@@ -34,7 +30,7 @@ pub struct Grants {
     /// By epoch: when the grantor wrote it to its disk, while the grant may still wait for the disk.
     written: VecMap<u64, Time>,
     count: u64,
-    orders: Vec<(Time, NodeId)>,
+    orders: Shown<NodeId>,
     has_switch: bool,
     /// The order to the switch since the last grant and restart, and whether its confirmation has arrived.
     order: Option<u64>,
@@ -105,7 +101,7 @@ impl Grants {
 }
 
 impl Invariant<Node> for Grants {
-    const PROPERTIES: &'static [&'static str] = &[RULES.0];
+    const PROPERTIES: &'static [&'static str] = &[GRANTOR_RULES.name];
 
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
         let Some(Node::Grantor(grantor)) = nodes.process(step.machine) else { return Ok(()) };
@@ -148,7 +144,7 @@ impl Invariant<Node> for Grants {
                     judged = judged.and(require(is_holder, "ordered to power off the wrong node"));
                 }
                 judged = judged.and(self.order(to, now, config));
-                self.orders.extend((self.orders.len() < MAX_SHOWN).then_some((step.at, to)));
+                self.orders.push(step.at, to);
             }
         }
         if !nodes.waits_for_disk(step.machine) {
@@ -161,19 +157,16 @@ impl Invariant<Node> for Grants {
             // An order may wait for the disk.
             lease.ordered.get_or_insert(now);
         }
-        judged.map_err(|what| Violation { property: RULES.0, why: format!("{} {what}", step.node) })
+        judged.map_err(|what| GRANTOR_RULES.violation(format!("{} {what}", step.node)))
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == RULES.0).then(|| Evidence::new(self.count, "grants and renewals of the lease"))
+        (property == GRANTOR_RULES.name)
+            .then(|| Evidence::new(self.count, "grants and renewals of the lease"))
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        let show = |&(at, node): &(Time, NodeId)| Highlight {
-            at,
-            text: format!("the grantor orders to power off {node}"),
-            kind: "power-off orders",
-        };
-        self.orders.iter().map(show).collect()
+        self.orders
+            .show(|node| ("power-off orders", format!("the grantor orders to power off {node}")))
     }
 }

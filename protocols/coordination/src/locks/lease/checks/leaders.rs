@@ -1,7 +1,9 @@
 //! `mutual-exclusion`, `fenced` and `writes-again` for a lock whose holders are nodes.
 
-use crate::locks::checks::holders::Holders;
 use crate::locks::lease::{Fencing, Message, Node};
+use crate::properties::{FENCED, GRANTOR_RULES, MUTUAL_EXCLUSION, VALID_GRANT, WRITES_AGAIN};
+use crate::resources::LOCK;
+use checkers::safety::locks::Holders;
 use sim_core::context::Target;
 use sim_core::fault::FaultKind;
 use sim_core::{
@@ -36,15 +38,14 @@ impl Leaders {
             self.last_write = self.last_write.max(*self.sent.get(&writer)?);
         }
         let why = || format!("a write of {writer} with token {token} was refused without a reason");
-        (!accepted && !may_refuse)
-            .then(|| Violation { property: super::grants::RULES.0, why: why() })
+        (!accepted && !may_refuse).then(|| GRANTOR_RULES.violation(why()))
     }
 
     fn new_violation(&mut self, node: NodeId) -> Option<Violation> {
         let mut found = self.holders.found().into_iter().map(|found| found.violation);
         let new = found.find(|one| !self.reported.contains(&one.property))?;
         self.reported.push(new.property);
-        if new.property == "mutual-exclusion" {
+        if new.property == MUTUAL_EXCLUSION.name {
             let is_slow = self.slowed.iter().any(|slow| *slow != node && self.holders.holds(*slow));
             self.excused = (self.holders.excuses(new.property, FaultKind::Pause), is_slow);
         }
@@ -53,9 +54,10 @@ impl Leaders {
 }
 
 impl Invariant<Node> for Leaders {
-    const PROPERTIES: &'static [&'static str] = &["mutual-exclusion", "fenced"];
+    const PROPERTIES: &'static [&'static str] = &[MUTUAL_EXCLUSION.name, FENCED.name];
 
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
+        self.holders.lock = LOCK;
         self.holders.advance(step.at, step.number);
         match (&step.cause, nodes.process(step.machine)) {
             (Cause::Boot, Some(Node::Grantor(_))) => self.received.clear(),
@@ -110,16 +112,17 @@ impl Invariant<Node> for Leaders {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         self.holders.evidence(match property {
-            "writes-again" => "fenced",
-            "valid-grant" => "mutual-exclusion",
+            _ if property == WRITES_AGAIN.name => FENCED.name,
+            _ if property == VALID_GRANT.name => MUTUAL_EXCLUSION.name,
             other => other,
         })
     }
 
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {
-        match (property, kind) {
-            ("mutual-exclusion", FaultKind::Pause) => self.excused.0,
-            ("mutual-exclusion", FaultKind::SlowNode) => self.excused.1,
+        match kind {
+            _ if property != MUTUAL_EXCLUSION.name => true,
+            FaultKind::Pause => self.excused.0,
+            FaultKind::SlowNode => self.excused.1,
             _ => true,
         }
     }

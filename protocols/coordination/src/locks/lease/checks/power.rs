@@ -1,17 +1,11 @@
 //! `powered-off-first`: a takeover is judged by what happened to the old holder, not by what the switch reported.
 
-use crate::locks::checks::MAX_SHOWN;
+use crate::locks::checks::Shown;
 use crate::locks::lease::{Message, Node};
+use crate::properties::POWERED_OFF_FIRST;
 use sim_core::context::Target;
 use sim_core::observe::FaultPhase;
-use sim_core::{
-    Effect, Evidence, FaultStep, Highlight, Invariant, NodeId, Nodes, Step, Time, Violation,
-};
-
-pub const POWERED_OFF: (&str, &str) = (
-    "powered-off-first",
-    "a new epoch starts only after the last holder has been down, at some time since its last grant",
-);
+use sim_core::{Effect, Evidence, FaultStep, Highlight, Invariant, NodeId, Nodes, Step, Violation};
 
 /// The last grant.
 struct Grant {
@@ -26,19 +20,19 @@ pub struct Power {
     has_switch: bool,
     last: Option<Grant>,
     takeovers: u64,
-    cuts: Vec<(Time, NodeId)>,
+    cuts: Shown<NodeId>,
 }
 
 impl Invariant<Node> for Power {
-    const PROPERTIES: &'static [&'static str] = &[POWERED_OFF.0];
+    const PROPERTIES: &'static [&'static str] = &[POWERED_OFF_FIRST.name];
 
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
         self.has_switch |= matches!(nodes.process(step.machine), Some(Node::Switch(_)));
         let mut judged = Ok(());
         for effect in step.effects.iter().filter(|_| self.has_switch) {
             let Effect::Send { to: Target::One(to), ref message } = *effect else { continue };
-            if matches!(message, Message::PowerCut(_)) && self.cuts.len() < MAX_SHOWN {
-                self.cuts.push((step.at, to));
+            if matches!(message, Message::PowerCut(_)) {
+                self.cuts.push(step.at, to);
             }
             let Message::Granted { epoch, .. } = *message else { continue };
             let new = Grant { holder: to, epoch, was_down: nodes.process(to.0).is_none() };
@@ -52,7 +46,7 @@ impl Invariant<Node> for Power {
                     "{} granted epoch {epoch} to {to}, but {holder}, which had epoch {last}, never lost its power",
                     step.node
                 );
-                judged = Err(Violation { property: POWERED_OFF.0, why });
+                judged = Err(POWERED_OFF_FIRST.violation(why));
             }
         }
         judged
@@ -66,15 +60,10 @@ impl Invariant<Node> for Power {
     }
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        (property == POWERED_OFF.0).then(|| Evidence::new(self.takeovers, "takeovers"))
+        (property == POWERED_OFF_FIRST.name).then(|| Evidence::new(self.takeovers, "takeovers"))
     }
 
     fn highlights(&self) -> Vec<Highlight> {
-        let show = |&(at, node): &(Time, NodeId)| Highlight {
-            at,
-            text: format!("the switch cuts the power of {node}"),
-            kind: "power cuts",
-        };
-        self.cuts.iter().map(show).collect()
+        self.cuts.show(|node| ("power cuts", format!("the switch cuts the power of {node}")))
     }
 }

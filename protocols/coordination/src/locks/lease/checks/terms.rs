@@ -4,14 +4,10 @@
 
 use crate::locks::checks::require;
 use crate::locks::lease::{Config, Message, Node, Timer};
+use crate::properties::VALID_GRANT;
 use sim_core::{
     Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Span, Step, Time, VecMap, Violation,
 };
-
-pub const VALID_GRANT: (&str, &str) = (
-    "valid-grant",
-    "a candidate leads and writes exactly while a grant covers it, and asks for the next in time",
-);
 
 #[derive(Default)]
 struct Term {
@@ -86,16 +82,13 @@ impl Term {
 pub struct Terms(VecMap<NodeId, Term>);
 
 impl Invariant<Node> for Terms {
-    const PROPERTIES: &'static [&'static str] = &[VALID_GRANT.0];
+    const PROPERTIES: &'static [&'static str] = &[VALID_GRANT.name];
 
     fn check(&mut self, nodes: &Nodes<Node>, step: &Step<'_, Node>) -> Result<(), Violation> {
         let Some(Node::Candidate(candidate)) = nodes.process(step.machine) else { return Ok(()) };
         let now = nodes.clock(step.machine, step.at);
         let judged = self.0.entry(step.node).or_default().step(step, now, &candidate.config);
-        judged.map_err(|what| Violation {
-            property: VALID_GRANT.0,
-            why: format!("{} {what}", step.node),
-        })
+        judged.map_err(|what| VALID_GRANT.violation(format!("{} {what}", step.node)))
     }
 }
 

@@ -1,11 +1,11 @@
 //! `application-rules`: an application registers, answers, looks up and calls instances as its settings require.
 
 use super::{Act, Duties, Duty, Open};
-use crate::checking::require;
 use crate::consul::api::{Asker, Call, Direct, Op, Reply};
 use crate::consul::config::Check;
 use crate::consul::layout::Dc;
 use crate::consul::rules::Token;
+use crate::properties::APPLICATION_RULES;
 use sim_core::{
     Answer, Chance, ClientCause, ClientEffect, NodeId, Request, Span, Time, VecMap, Violation,
 };
@@ -18,7 +18,7 @@ pub struct Application {
 }
 
 fn must(act: &Act<'_>, does: bool, what: &str) -> Result<(), Violation> {
-    require(does, "application-rules", || format!("{} did not {what}", act.step.client))
+    APPLICATION_RULES.require(does, || format!("{} did not {what}", act.step.client))
 }
 
 impl Application {

@@ -1,8 +1,8 @@
 //! What a client must do next, and when.
 
 use super::Act;
-use crate::checking::require;
-use sim_core::{NodeId, Span, SpanRange, Time, VecMap, Violation};
+use crate::properties::{APPLICATION_RULES, LOCK_RECIPE};
+use sim_core::{NodeId, Property, Span, SpanRange, Time, VecMap, Violation};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Duty {
@@ -18,16 +18,16 @@ pub enum Duty {
 
 impl Duty {
     /// Its property, and what the client must do.
-    fn about(self) -> (&'static str, &'static str) {
+    fn about(self) -> (Property, &'static str) {
         match self {
-            Duty::Greet => ("application-rules", "ask its agent for the options"),
-            Duty::Register => ("application-rules", "register with its agent"),
-            Duty::ChangeRule => ("application-rules", "change the next access rule"),
-            Duty::LookUp => ("application-rules", "look up instances"),
-            Duty::FailOver => ("application-rules", "ask the other data center"),
-            Duty::Call => ("lock-recipe", "make its next call for the lock"),
-            Duty::Finish => ("lock-recipe", "finish its work"),
-            Duty::Stop => ("lock-recipe", "give up the lock"),
+            Duty::Greet => (APPLICATION_RULES, "ask its agent for the options"),
+            Duty::Register => (APPLICATION_RULES, "register with its agent"),
+            Duty::ChangeRule => (APPLICATION_RULES, "change the next access rule"),
+            Duty::LookUp => (APPLICATION_RULES, "look up instances"),
+            Duty::FailOver => (APPLICATION_RULES, "ask the other data center"),
+            Duty::Call => (LOCK_RECIPE, "make its next call for the lock"),
+            Duty::Finish => (LOCK_RECIPE, "finish its work"),
+            Duty::Stop => (LOCK_RECIPE, "give up the lock"),
         }
     }
 }
@@ -79,7 +79,7 @@ impl Duties {
     /// The client does this now.
     pub fn check_done(&mut self, duty: Duty, act: &Act<'_>) -> Result<(), Violation> {
         let (property, what) = duty.about();
-        require(self.take(duty, act.step.at), property, || {
+        property.require(self.take(duty, act.step.at), || {
             format!("{} decided to {what}, which was not due", act.step.client)
         })
     }
@@ -91,9 +91,7 @@ impl Duties {
             return Ok(());
         };
         let (property, what) = duty.about();
-        Err(Violation {
-            property,
-            why: format!("{client} did not {what}, which was due at {}", latest.short()),
-        })
+        Err(property
+            .violation(format!("{client} did not {what}, which was due at {}", latest.short())))
     }
 }

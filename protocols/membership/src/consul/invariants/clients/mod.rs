@@ -6,14 +6,16 @@ mod duties;
 mod progress;
 mod recipe;
 
-use super::{Outages, Places};
+use super::Places;
 use crate::checking::evidence_of;
 use crate::consul::Config;
 use crate::consul::added::{Options, Usage};
 use crate::consul::api::{Call, Direct, Op, Reply};
 use crate::consul::catalog::Catalog;
 use crate::consul::layout::Dc;
-use checkers::model::{ClientAct, ClientCheck, ClientsOf, ServicePromise, TimedViolation};
+use crate::properties::{APPLICATION_RULES, CALLS_ANSWERED, LOCK_PROGRESS, LOCK_RECIPE};
+use checkers::kit::Outages;
+use checkers::model::{ClientAct, ClientCheck, ClientsOf, TimedViolation};
 use duties::{Duties, Duty};
 use sim_core::fault::FaultKind;
 use sim_core::observe::FaultPhase;
@@ -21,29 +23,6 @@ use sim_core::{
     Added, Answer, ClientCause, ClientEffect, Ending, Evidence, Fact, FaultStep, NodeId, RequestId,
     Settings, Span, Time, VecMap, Violation,
 };
-
-const fn promise(property: &'static str, words: &'static str) -> ServicePromise {
-    ServicePromise { property, except: &[], drift: None, words }
-}
-
-pub const CLIENT_PROMISES: &[ServicePromise] = &[
-    promise(
-        "application-rules",
-        "an application registers, answers, looks up and calls instances as its settings require",
-    ),
-    promise(
-        "lock-recipe",
-        "a worker uses the lock only after a grant, and renews, writes and releases in time",
-    ),
-    promise(
-        "calls-answered",
-        "after all faults have healed, the servers answer each application whose agent runs",
-    ),
-    promise(
-        "lock-progress",
-        "after all faults have healed, a lock that a worker wants has a running holder again",
-    ),
-];
 
 /// How often all clients are examined for something that they should have done.
 const SWEEP: Span = Span::millis(100);
@@ -203,7 +182,7 @@ impl Clients {
             application.start(act, duties);
             recipe.start(act, duties);
         }
-        if !self.outages.hinder(client, step.at) {
+        if !self.outages.was_stopped_since(client, step.at) {
             duties.check_overdue(client, step.at)?;
         }
         application.check(act, duties).and(recipe.check(act, duties))
@@ -215,7 +194,7 @@ impl Clients {
         }
         self.swept = now;
         self.all()
-            .filter(|(one, _)| !self.outages.hinder(*one, now))
+            .filter(|(one, _)| !self.outages.was_stopped_since(*one, now))
             .try_for_each(|(one, record)| record.duties.check_overdue(one, now))
     }
 
@@ -261,15 +240,15 @@ impl ClientCheck<Catalog> for Clients {
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let sum = |count: fn(&Record) -> u64| self.records.iter().map(count).sum();
         let rows = [
-            ("application-rules", sum(|one| one.application.steps), "steps of applications"),
-            ("lock-recipe", sum(|one| one.recipe.grants), "grants of the lock"),
+            (APPLICATION_RULES, sum(|one| one.application.steps), "steps of applications"),
+            (LOCK_RECIPE, sum(|one| one.recipe.grants), "grants of the lock"),
             (
-                "calls-answered",
+                CALLS_ANSWERED,
                 sum(|one| one.progress.answers),
                 "answers after all faults had healed",
             ),
             (
-                "lock-progress",
+                LOCK_PROGRESS,
                 sum(|one| one.progress.uses),
                 "uses of the lock after all faults had healed",
             ),

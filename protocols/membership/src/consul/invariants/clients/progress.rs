@@ -5,6 +5,7 @@ use crate::consul::api::{Call, Reply};
 use crate::consul::catalog::Catalog;
 use crate::consul::config::SessionChecks;
 use crate::consul::layout::Dc;
+use crate::properties::{CALLS_ANSWERED, LOCK_PROGRESS};
 use checkers::model::ClientsOf;
 use sim_core::{NodeId, Span};
 
@@ -88,7 +89,7 @@ pub fn unfinished(clients: &Clients) -> Vec<(&'static str, String)> {
     };
     let mut all = Vec::new();
     if let Some((client, _)) = clients.all().find(waits) {
-        all.push(("calls-answered", format!("no new call of {client} succeeded")));
+        all.push((CALLS_ANSWERED.name, format!("no new call of {client} succeeded")));
     }
 
     let fits =
@@ -119,7 +120,7 @@ pub fn unfinished(clients: &Clients) -> Vec<(&'static str, String)> {
             && let Some((client, _)) = workers().find(wants)
         {
             all.push((
-                "lock-progress",
+                LOCK_PROGRESS.name,
                 format!("{client} wanted the lock of {dc:?}, but no worker used it"),
             ));
         }

@@ -3,8 +3,8 @@
 //! The end of a session frees the lock in any case, and would hide a missing renewal or release.
 
 use super::{Act, Duties, Duty, Open};
-use crate::checking::require;
 use crate::consul::api::{Call, Direct, Reply, SessionId, Terms};
+use crate::properties::LOCK_RECIPE;
 use sim_core::{ClientEffect, Fact, RequestId, Span, Violation};
 
 #[derive(Default)]
@@ -39,7 +39,7 @@ impl Recipe {
             ClientEffect::Claim(Fact::Enters { lock, token }) => Some((lock, token)),
             _ => None,
         });
-        require(entered == granted, "lock-recipe", || match granted {
+        LOCK_RECIPE.require(entered == granted, || match granted {
             Some((_, token)) => {
                 format!("{client} got lock {lock} with token {token}, but did not start to use it")
             }
@@ -56,7 +56,7 @@ impl Recipe {
                 ttl: act.config.session_ttl,
                 lock_delay: act.config.lock_delay,
             }));
-            require((open.dc, open.call) == (act.dc, due), "lock-recipe", || {
+            LOCK_RECIPE.require((open.dc, open.call) == (act.dc, due), || {
                 match (open.call, due) {
                     (Call::Create(_), Call::Create(_)) => {
                         format!("{client} created a session that differs from its options")
@@ -121,7 +121,7 @@ impl Recipe {
         let Some((session, token)) =
             self.held.take_if(|(_, token)| act.claims(Fact::Leaves { lock, token: *token }))
         else {
-            return require(write.is_none(), "lock-recipe", || {
+            return LOCK_RECIPE.require(write.is_none(), || {
                 format!("{client} wrote, but not at the end of its turn at the lock")
             });
         };
@@ -129,7 +129,7 @@ impl Recipe {
         self.next = Some(Call::Release(session));
         duties.expect(Duty::Call, now);
         let due = act.database.map(|database| (database, Direct::Write(act.dc, token)));
-        require(is_done && write == due || must_stop && write.is_none(), "lock-recipe", || {
+        LOCK_RECIPE.require(is_done && write == due || must_stop && write.is_none(), || {
             format!(
                 "{client} left the lock without finishing its work and writing with token {token}"
             )

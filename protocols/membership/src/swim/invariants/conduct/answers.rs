@@ -1,7 +1,8 @@
 //! `probes-answered`: a member answers each ping, and as a relay passes on probes and their results.
 
 use super::{Act, Event};
-use crate::checking::{require, when};
+use crate::checking::when;
+use crate::properties::PROBES_ANSWERED;
 use crate::swim::message::{Body, Probe, Timer};
 use sim_core::{NodeId, VecMap, Violation};
 
@@ -36,7 +37,7 @@ impl Answers {
             _ => return Ok(()),
         };
         let due = due.as_ref().map(|(to, body)| (*to, body));
-        require(act.bodies().eq(due), "probes-answered", || {
+        PROBES_ANSWERED.require(act.bodies().eq(due), || {
             let (sent, due) = (show(&mut act.bodies()), show(&mut due.into_iter()));
             format!("{} sent {sent}, but had to send {due}", act.node)
         })
@@ -54,7 +55,7 @@ fn check_nack_time(act: &Act<'_>, origin: NodeId) -> Result<(), Violation> {
     let left = if is_early { (act.config.period - timeout).min(timeout) } else { timeout };
     let allowed = if is_early { left.0 / 10 * 5..left.0 } else { left.0..left.0 + 1 };
     let set = act.timer(Timer::Relay(origin));
-    require(set.is_some_and(|set| allowed.contains(&set.0)), "probes-answered", || {
+    PROBES_ANSWERED.require(set.is_some_and(|set| allowed.contains(&set.0)), || {
         format!(
             "{} has {left} to relay a probe of {origin}, but its timer expires {}",
             act.node,

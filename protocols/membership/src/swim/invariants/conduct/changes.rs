@@ -1,13 +1,12 @@
 //! `planned-changes`: a node joins and leaves at the planned times, and is silent while it is outside the group.
 
 use super::{Act, Event};
-use crate::checking::{require, when};
+use crate::checking::when;
+use crate::properties::PLANNED_CHANGES;
 use crate::swim::churn::{Change, Churn};
 use crate::swim::joining::Phase;
 use crate::swim::message::{Belief, Body, Status, Timer};
 use sim_core::{NodeId, Span, Time, Violation};
-
-const PROPERTY: &str = "planned-changes";
 
 #[derive(Default)]
 pub struct Changes {
@@ -18,7 +17,7 @@ pub struct Changes {
 
 fn require_timer(act: &Act<'_>, timer: Timer, from: Span, to: Span) -> Result<(), Violation> {
     let set = act.timer(timer);
-    require(set.is_some_and(|set| (from..=to).contains(&set)), PROPERTY, || {
+    PLANNED_CHANGES.require(set.is_some_and(|set| (from..=to).contains(&set)), || {
         let (due, set) = (when(Some(to)), when(set));
         format!(
             "the timer {timer:?} of {} must expire {due} at the latest, but expires {set}",
@@ -35,7 +34,7 @@ fn check_first_list(act: &Act<'_>, churn: &Churn, is_founder: bool) -> Result<()
         (belief.incarnation, belief.status)
             == if is_known { (1, Status::Alive) } else { (0, Status::Left) }
     };
-    require(act.swim.list.iter().all(is_right), PROPERTY, || {
+    PLANNED_CHANGES.require(act.swim.list.iter().all(is_right), || {
         format!("{} started with the wrong list {:?}", act.node, act.swim.list)
     })
 }
@@ -50,7 +49,8 @@ impl Changes {
             (Event::Timer(Timer::Join), Phase::Joining(Some(seed))) => {
                 let asks =
                     act.bodies().any(|(to, body)| to == seed && matches!(body, Body::PushPull(_)));
-                require(asks, PROPERTY, || format!("{node} did not contact its seed {seed}"))?;
+                PLANNED_CHANGES
+                    .require(asks, || format!("{node} did not contact its seed {seed}"))?;
                 require_timer(act, Timer::Join, churn.retry_join, churn.retry_join)?;
             }
             (Event::Message(from, message), Phase::Joining(Some(seed)))
@@ -61,8 +61,9 @@ impl Changes {
             _ => {}
         }
         let (phase, due) = (act.swim.phase, self.phase);
-        require(phase == due, PROPERTY, || format!("{node} is {phase:?}, but must be {due:?}"))?;
-        require(due != Phase::Outside || act.sent.is_empty(), PROPERTY, || {
+        PLANNED_CHANGES
+            .require(phase == due, || format!("{node} is {phase:?}, but must be {due:?}"))?;
+        PLANNED_CHANGES.require(due != Phase::Outside || act.sent.is_empty(), || {
             format!("{node} sent a message, although it is outside the group")
         })?;
         Ok(due != Phase::Outside)
@@ -83,7 +84,7 @@ impl Changes {
             }
             Some(_) if !is_boot => {
                 (self.phase, act.announces) = (Phase::Leaving, Some(Status::Left));
-                require(act.swim.list[&act.node].status == Status::Left, PROPERTY, || {
+                PLANNED_CHANGES.require(act.swim.list[&act.node].status == Status::Left, || {
                     format!("{} left without announcing it", act.node)
                 })?;
                 require_timer(act, Timer::Stop, churn.leave_delay, churn.leave_delay)?;

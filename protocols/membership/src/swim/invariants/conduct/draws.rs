@@ -1,7 +1,7 @@
 //! With random targets, a member sometimes probes the same peer twice in a row. This is a part of `probe-pace`.
 
 use super::{Act, Event};
-use crate::checking::require;
+use crate::properties::PROBE_PACE;
 use crate::swim::config::Targets;
 use crate::swim::message::Timer;
 use sim_core::{NodeId, VecMap, Violation};
@@ -25,9 +25,8 @@ impl Draws {
             self.expected += 1.0 / act.peers().count() as f64;
         }
         // By Chernoff's bound, fair draws fail this in fewer than one of 10^12 runs.
-        require(
+        PROBE_PACE.require(
             self.expected < 60.0 || f64::from(self.repeats) * 6.0 > self.expected,
-            "probe-pace",
             || {
                 format!(
                     "members repeated their target {} times, but random targets repeat about {:.0} times",

@@ -1,7 +1,8 @@
 //! `lists-exchanged`: a member regularly exchanges its whole list with a live member, and with the dead ones in turn.
 
 use super::{Act, Event};
-use crate::checking::{require, when};
+use crate::checking::when;
+use crate::properties::LISTS_EXCHANGED;
 use crate::swim::invariants::size;
 use crate::swim::message::{Belief, Body, Message, Status, Timer};
 use sim_core::{NodeId, Violation};
@@ -23,7 +24,7 @@ impl Exchanges {
                 let answers = act.bodies().any(|(to, body)| {
                     to == from && matches!(body, Body::PushPullReply(list) if is_whole(act, list))
                 });
-                require(answers, "lists-exchanged", || {
+                LISTS_EXCHANGED.require(answers, || {
                     format!("{} did not answer the list of {from} with its own", act.node)
                 })
             }
@@ -38,7 +39,7 @@ impl Exchanges {
         let every = act.config.push_pull * (1..).find(is_enough).unwrap_or(1);
         let fits =
             set.is_some_and(|set| set == every || set < every && matches!(act.event, Event::Start));
-        require(fits, "lists-exchanged", || {
+        LISTS_EXCHANGED.require(fits, || {
             format!("{node} must exchange lists every {every}, but its timer expires {}", when(set))
         })?;
         let lists = act
@@ -46,11 +47,11 @@ impl Exchanges {
             .filter(|(_, body)| matches!(body, Body::PushPull(list) if is_whole(act, list)));
         let asked: Vec<NodeId> = lists.map(|(to, _)| to).collect();
         let live = asked.iter().filter(|to| act.is_peer(**to)).count();
-        require(live == act.peers().take(1).count(), "lists-exchanged", || {
+        LISTS_EXCHANGED.require(live == act.peers().take(1).count(), || {
             format!("{node} sent its list to {live} live members instead of one")
         })?;
         if !act.mechanisms.reconnect {
-            return require(asked.len() == live, "lists-exchanged", || {
+            return LISTS_EXCHANGED.require(asked.len() == live, || {
                 format!("{node} sent its list to a dead member, although reconnect is off")
             });
         }
@@ -58,7 +59,7 @@ impl Exchanges {
         let later = dead.clone().find(|one| **one > self.last_dead.unwrap_or(node));
         let Some(next) = later.or_else(|| dead.next()) else { return Ok(()) };
         self.last_dead = Some(*next);
-        require(asked.contains(next), "lists-exchanged", || {
+        LISTS_EXCHANGED.require(asked.contains(next), || {
             format!("{node} did not send its list to {next}, the next member that it lists as dead")
         })
     }

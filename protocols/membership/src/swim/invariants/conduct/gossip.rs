@@ -1,7 +1,7 @@
 //! `updates-spread`: a member sends each update as often as its options require, on probes and in rounds of gossip.
 
 use super::{Act, Event};
-use crate::checking::require;
+use crate::properties::UPDATES_SPREAD;
 use crate::swim::invariants::size;
 use crate::swim::message::{Body, Message, Status, Timer, Update};
 use sim_core::{NodeId, Span, Time, VecMap, VecSet, Violation};
@@ -41,18 +41,17 @@ impl Gossip {
                 .collect();
             let (reached, due) =
                 (reached.len(), act.peers().chain(self.deaths.keys()).take(fanout).count());
-            require(
-                reached == due || reached < due && self.owed.is_empty(),
-                "updates-spread",
-                || format!("{node} gossiped to {reached} members instead of {due}"),
-            )?;
+            UPDATES_SPREAD
+                .require(reached == due || reached < due && self.owed.is_empty(), || {
+                    format!("{node} gossiped to {reached} members instead of {due}")
+                })?;
         }
         let every = act.mechanisms.gossip_interval.unwrap_or(Span(act.config.period.0 / 5));
         if let Some(set) = act.timer(Timer::Gossip) {
             let postpones = self.has_timer && was_waiting;
             self.has_timer = set == every && !postpones;
         }
-        require(self.has_timer || self.owed.is_empty() || fanout == 0, "updates-spread", || {
+        UPDATES_SPREAD.require(self.has_timer || self.owed.is_empty() || fanout == 0, || {
             format!("{node} has news, but does not gossip every {every}")
         })
     }
@@ -72,16 +71,16 @@ impl Gossip {
         {
             let informs =
                 updates.first().is_some_and(|one| (one.member, one.belief) == (to, belief));
-            require(informs, "updates-spread", || {
+            UPDATES_SPREAD.require(informs, || {
                 format!("{node} pinged the suspect {to} without informing it")
             })?;
             (updates, room) = (&updates[1..], room - 1);
         }
         let (sent, due) = (updates.len(), room.min(self.owed.len()));
-        require(sent == due, "updates-spread", || {
+        UPDATES_SPREAD.require(sent == due, || {
             format!("{node} sent {sent} updates to {to} instead of {due}")
         })?;
-        require(sent > 0 || message.body != Body::Gossip, "updates-spread", || {
+        UPDATES_SPREAD.require(sent > 0 || message.body != Body::Gossip, || {
             format!("{node} gossiped to {to} without news")
         })?;
         let omitted = self.owed.values().filter(|(update, _)| !updates.contains(update));
@@ -93,7 +92,7 @@ impl Gossip {
                 let why = format!(
                     "{node} sent {update:?} to {to}, which is not among its least sent news"
                 );
-                return Err(Violation { property: "updates-spread", why });
+                return Err(UPDATES_SPREAD.violation(why));
             };
             *times += 1;
         }

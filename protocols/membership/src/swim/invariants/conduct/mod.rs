@@ -14,6 +14,7 @@ mod verdicts;
 
 use super::is_in;
 use crate::checking::evidence_of;
+use crate::properties::*;
 use crate::swim::message::{Body, Message, Status, Timer};
 use crate::swim::{Churn, Config, Mechanisms, Swim};
 use sim_core::context::Target;
@@ -142,13 +143,13 @@ impl Conduct {
 
 impl Invariant<Swim> for Conduct {
     const PROPERTIES: &'static [&'static str] = &[
-        "timely-verdicts",
-        "probe-pace",
-        "probes-answered",
-        "updates-spread",
-        "lists-exchanged",
-        "tcp-fallback",
-        "planned-changes",
+        TIMELY_VERDICTS.name,
+        PROBE_PACE.name,
+        PROBES_ANSWERED.name,
+        UPDATES_SPREAD.name,
+        LISTS_EXCHANGED.name,
+        TCP_FALLBACK.name,
+        PLANNED_CHANGES.name,
     ];
 
     fn check(&mut self, nodes: &Nodes<Swim>, step: &Step<'_, Swim>) -> Result<(), Violation> {
@@ -181,13 +182,13 @@ impl Invariant<Swim> for Conduct {
 
     fn evidence(&self, property: &str) -> Option<Evidence> {
         let rows = [
-            ("timely-verdicts", self.updates, "updates of member lists"),
-            ("updates-spread", self.updates, "updates of member lists"),
-            ("probe-pace", self.periods, "protocol periods"),
-            ("probes-answered", self.pings, "received pings"),
-            ("lists-exchanged", self.exchanges, "exchanges of lists"),
-            ("tcp-fallback", self.segments, "received segments of pings over TCP"),
-            ("planned-changes", self.announcements, "joins and leaves"),
+            (TIMELY_VERDICTS, self.updates, "updates of member lists"),
+            (UPDATES_SPREAD, self.updates, "updates of member lists"),
+            (PROBE_PACE, self.periods, "protocol periods"),
+            (PROBES_ANSWERED, self.pings, "received pings"),
+            (LISTS_EXCHANGED, self.exchanges, "exchanges of lists"),
+            (TCP_FALLBACK, self.segments, "received segments of pings over TCP"),
+            (PLANNED_CHANGES, self.announcements, "joins and leaves"),
         ];
         evidence_of(property, &rows)
     }

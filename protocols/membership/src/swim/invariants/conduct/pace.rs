@@ -1,7 +1,8 @@
 //! `probe-pace`: a member probes one peer in each period. Only Lifeguard's local health changes the period.
 
 use super::{Act, Event};
-use crate::checking::{require, when};
+use crate::checking::when;
+use crate::properties::PROBE_PACE;
 use crate::swim::mechanisms::Stretches;
 use crate::swim::message::{Belief, Body, Probe, Segment, Status, Timer, Update};
 use sim_core::{NodeId, Span, Time, VecSet, Violation};
@@ -47,7 +48,7 @@ impl Pace {
                 let (set, period) = (act.timer(Timer::Period), act.config.period);
                 let fits =
                     set.is_some_and(|set| set == period || set < period && !act.config.in_step);
-                require(fits, "probe-pace", || {
+                PROBE_PACE.require(fits, || {
                     format!(
                         "{node} has a period of {period}, but its first one starts {}",
                         when(set)
@@ -59,7 +60,7 @@ impl Pace {
                 for (relay, _) in act.bodies() {
                     let is_new = self.silent.get_or_insert_default().insert(relay);
                     let helps = act.is_peer(relay) && open.is_some_and(|open| open.target != relay);
-                    require(is_new && helps, "probe-pace", || {
+                    PROBE_PACE.require(is_new && helps, || {
                         format!("{node} asked {relay} as a relay, which cannot help its probe")
                     })?;
                 }
@@ -103,7 +104,7 @@ impl Pace {
             let timeout = act.config.timeout * if only_deadline { 1 } else { factor };
             return require_timer(act, Timer::Ping, Some(timeout));
         }
-        require(act.sent.is_empty() && act.peers().next().is_none(), "probe-pace", || {
+        PROBE_PACE.require(act.sent.is_empty() && act.peers().next().is_none(), || {
             format!("{node} did not start its period with one new probe of a live member")
         })
     }
@@ -111,7 +112,7 @@ impl Pace {
 
 fn require_timer(act: &Act<'_>, timer: Timer, due: Option<Span>) -> Result<(), Violation> {
     let set = act.timer(timer);
-    require(set == due, "probe-pace", || {
+    PROBE_PACE.require(set == due, || {
         let (due, set) = (when(due), when(set));
         format!("the timer {timer:?} of {} must expire {due}, but expires {set}", act.node)
     })

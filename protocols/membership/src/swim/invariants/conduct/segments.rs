@@ -1,7 +1,8 @@
 //! `tcp-fallback`: a member pings a silent target over TCP, resends lost segments, and answers such pings.
 
 use super::{Act, Event};
-use crate::checking::{require, when};
+use crate::checking::when;
+use crate::properties::TCP_FALLBACK;
 use crate::swim::message::{Body, Probe, Segment, Timer};
 use sim_core::{Span, Time, Violation};
 
@@ -41,7 +42,7 @@ impl Segments {
             Body::Tcp(segment, probe) => Some((*to, segment, probe)),
             _ => None,
         });
-        require(sent.eq(due), "tcp-fallback", || match due {
+        TCP_FALLBACK.require(sent.eq(due), || match due {
             Some((to, segment, probe)) => {
                 format!("{} had to send {segment:?} over TCP to {to} ({probe:?})", act.node)
             }
@@ -50,7 +51,7 @@ impl Segments {
         let Some((.., wait)) = own else { return Ok(()) };
         self.last = own;
         let set = act.timer(Timer::Resend);
-        require(set == Some(wait), "tcp-fallback", || {
+        TCP_FALLBACK.require(set == Some(wait), || {
             let (due, set) = (when(Some(wait)), when(set));
             format!("{} must resend its segment {due}, but its timer expires {set}", act.node)
         })

@@ -1,7 +1,8 @@
 //! `timely-verdicts`: a member accuses, refutes and declares dead exactly when its probes and messages require it.
 
 use super::{Act, Event};
-use crate::checking::{require, when};
+use crate::checking::when;
+use crate::properties::TIMELY_VERDICTS;
 use crate::swim::invariants::{ROUNDING, least_suspicion, rank};
 use crate::swim::mechanisms::Confirmations;
 use crate::swim::message::{Belief, Body, Status, Timer, Update};
@@ -115,7 +116,7 @@ impl Verdicts {
         }
         for Update { member, .. } in heard {
             let (kept, due) = (act.swim.list[&member], self.known(member));
-            require(kept == due, "timely-verdicts", || {
+            TIMELY_VERDICTS.require(kept == due, || {
                 format!(
                     "{node} lists {member} as {kept:?}, but its probes and messages require {due:?}"
                 )
@@ -126,7 +127,7 @@ impl Verdicts {
             let due = (*since + duration(act, *members, accusers.len())).since(act.now);
             let set = act.timer(Timer::Suspicion(*member));
             let is_right = set.is_some_and(|set| set.0.abs_diff(due.0) <= ROUNDING.0);
-            require(is_right, "timely-verdicts", || {
+            TIMELY_VERDICTS.require(is_right, || {
                 let (set, due) = (when(set), when(Some(due)));
                 format!(
                     "{node} must end its suspicion of {member} {due}, but its timer expires {set}"
