@@ -4,6 +4,7 @@
 //! for its protocol: it runs one seed or many. [`hunt`] checks that a planted bug is found.
 
 mod fuzz;
+pub(crate) mod seeds;
 
 pub use fuzz::{Fuzz, fuzz};
 #[doc(inline)]

@@ -71,7 +71,9 @@ pub(crate) const NEVER: u32 = u32::MAX;
 
 /// How an operation ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub(crate) enum Status {
+#[non_exhaustive]
+pub enum Status {
+    /// It took effect.
     Ok,
     /// It had no effect, and shows nothing.
     Fail,
@@ -168,7 +170,7 @@ impl Operation {
         self.expected_of(&self.value, what)
     }
 
-    /// The same, if its value is packed.
+    /// The error for a packed value of the wrong form.
     pub fn expected_of(&self, value: &Value, what: &str) -> Error {
         let line = if self.verb.returns() && self.is_ok() { self.end_line } else { self.line };
         Error::new(line as usize, format!("the value is {value}; expected {what}"))
@@ -252,7 +254,7 @@ impl History {
         self.by_key_with(|_| false)
     }
 
-    /// The same, with those failed operations that pass a test.
+    /// The indices of the operations on each key, with those failed ones that pass a test.
     pub(crate) fn by_key_with(&self, keeps: fn(&Operation) -> bool) -> Vec<Vec<usize>> {
         let mut keys = vec![Vec::new(); self.keys.values.len()];
         for (index, one) in self.operations.iter().enumerate() {

@@ -50,6 +50,14 @@ impl Value {
         }
     }
 
+    /// Reads one value in JSON. None if the text has none, or nests too deeply.
+    #[doc(hidden)]
+    pub fn from_json(text: &str) -> Option<Value> {
+        let mut parser = Parser::new(text);
+        parser.expect_json(true);
+        parser.value().ok()?.map(Value::of)
+    }
+
     pub(crate) fn is_nil(&self) -> bool {
         matches!(self, Value::Nil)
     }

@@ -3,7 +3,7 @@
 use crate::colour::{BAD, Colour, DIM, GOOD, NAME, WARN};
 use crate::layout::Layout;
 use crate::lives::{Life, Lives, is_crash};
-use crate::past::{Matters, Row, facts};
+use crate::past::{RelevantSteps, Row, facts};
 use crate::words::{count, cut, width, wrap};
 use anstyle::{AnsiColor, Style};
 use results::fault::Role;
@@ -40,19 +40,19 @@ const LEGEND: [(char, &str); 6] = [
 /// Draws the steps that matter. `explain` describes a step; it gets the state of the nodes before it.
 pub(crate) fn draw(
     trace: &Trace,
-    matters: &Matters,
+    relevant: &RelevantSteps,
     explain: impl Fn(&Row, &Lives) -> String,
     layout: Layout,
 ) -> String {
-    if matters.rows.is_empty() || matters.columns.is_empty() {
+    if relevant.rows.is_empty() || relevant.columns.is_empty() {
         return String::new();
     }
-    let mut diagram = Diagram::new(&matters.columns, layout);
+    let mut diagram = Diagram::new(&relevant.columns, layout);
     diagram.head();
-    let told = elisions(&matters.rows);
+    let told = elisions(&relevant.rows);
     let (mut lives, mut next) = (Lives::default(), 0);
     let mut last = None;
-    for (number, row) in matters.rows.iter().enumerate() {
+    for (number, row) in relevant.rows.iter().enumerate() {
         for step in &trace.steps[next..row.step] {
             lives.advance(step);
         }

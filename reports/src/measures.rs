@@ -34,7 +34,7 @@ pub fn csv(all: &[MeasuredRuns]) -> String {
     whole(table)
 }
 
-/// The same for a comparison, with the name of the contender in the first column.
+/// The measures of a comparison as CSV, with the name of the contender in the first column.
 pub fn compared_csv(compared: &Compared) -> String {
     let mut table = csv::Writer::from_writer(Vec::new());
     // Writing into memory cannot fail.

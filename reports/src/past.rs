@@ -31,7 +31,7 @@ const MAX_BOOTS: usize = 4;
 const MAX_LOSSES: usize = 2;
 
 /// The steps that explain a violation, and their nodes.
-pub(crate) struct Matters {
+pub(crate) struct RelevantSteps {
     /// The steps in the order of time.
     pub(crate) rows: Vec<Row>,
     /// Nodes by number, then clients.
@@ -67,9 +67,9 @@ enum Weight {
 }
 
 /// Picks the steps that explain a violation.
-pub(crate) fn matters(trace: &Trace, breach: &SeedViolation) -> Matters {
+pub(crate) fn relevant_steps(trace: &Trace, breach: &SeedViolation) -> RelevantSteps {
     let Some(end) = end_of(trace, breach) else {
-        return Matters { rows: Vec::new(), columns: Vec::new(), end: None };
+        return RelevantSteps { rows: Vec::new(), columns: Vec::new(), end: None };
     };
     let named = words::named(&breach.why);
     let mut past = Past::new(trace, end);
@@ -427,7 +427,7 @@ impl<'a> Past<'a> {
     }
 
     /// The most important steps of the nodes that have a column. Of equally important steps, the latest are kept.
-    fn pick(self, named: &[NodeId]) -> Matters {
+    fn pick(self, named: &[NodeId]) -> RelevantSteps {
         let mut ranked: Vec<(Weight, Reverse<usize>)> =
             self.weights.iter().map(|(place, weight)| (*weight, Reverse(*place))).collect();
         ranked.compact_sort_by(Ord::cmp);
@@ -449,7 +449,7 @@ impl<'a> Past<'a> {
             rows.push(Row { step: place, origin: self.origin(place), arrow, elided: between });
             last = place + 1;
         }
-        Matters { rows, columns, end: Some(self.end) }
+        RelevantSteps { rows, columns, end: Some(self.end) }
     }
 
     fn columns(&self, named: &[NodeId], ranked: &[(Weight, Reverse<usize>)]) -> Vec<NodeId> {

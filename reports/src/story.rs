@@ -4,7 +4,7 @@ use crate::colour::{BAD, DIM, NAME};
 use crate::diagram::draw;
 use crate::explain::Explainer;
 use crate::layout::Layout;
-use crate::past::{involved, matters};
+use crate::past::{involved, relevant_steps};
 use crate::words::{self, count, counted, cut, instant, width, wrap};
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceEffect, TraceStep};
@@ -41,8 +41,8 @@ pub fn tale(
 ) -> String {
     let layout = layout.into();
     let mut out = head(breach, about_property, layout);
-    let matters = matters(trace, breach);
-    let Some(end) = matters.end else {
+    let relevant = relevant_steps(trace, breach);
+    let Some(end) = relevant.end else {
         out.push_str("\nNo steps were recorded.\n");
         return out;
     };
@@ -52,7 +52,7 @@ pub fn tale(
         out.push_str(&operations);
         out.push_str(&order(breach, trace, layout));
     }
-    let (shown, steps) = (matters.rows.len() as u64, trace.steps[end].number);
+    let (shown, steps) = (relevant.rows.len() as u64, trace.steps[end].number);
     let heading = layout.colour.paint(NAME, "How it happened:");
     let _ = writeln!(
         out,
@@ -68,9 +68,9 @@ pub fn tale(
             false => words,
         }
     };
-    out.push_str(&draw(trace, &matters, explain, layout));
+    out.push_str(&draw(trace, &relevant, explain, layout));
     out += &clues(breach, trace, layout);
-    out + &highlights(breach, trace, layout) + &log(&trace.steps[..=end], &matters.columns, layout)
+    out + &highlights(breach, trace, layout) + &log(&trace.steps[..=end], &relevant.columns, layout)
 }
 
 /// The events that explain a wrong history, if the violation is about it.

@@ -111,7 +111,7 @@ pub fn unlike_product(summary: &Summary) -> Option<String> {
     let keys: Vec<String> = product.known.iter().map(|name| format!("like = \"{name}\"")).collect();
     let keys = keys.join(" or ");
     Some(format!(
-        "these settings are not the product's, and can be safer; for its own, write {keys}"
+        "the real product has other defaults and may fail sooner; to use them, write {keys}"
     ))
 }
 

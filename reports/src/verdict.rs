@@ -28,7 +28,7 @@ pub(crate) fn of(summary: &Summary) -> Verdict {
     }
 }
 
-/// The same for one run.
+/// The verdict on one run.
 pub(crate) fn of_run(outcome: &Outcome) -> Verdict {
     let is_empty = !outcome.findings.is_empty() && outcome.findings.iter().all(|one| !one.promised);
     if is_empty { Verdict::NotJudged } else { outcome.verdict() }

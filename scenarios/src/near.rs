@@ -55,7 +55,7 @@ pub fn did_you_mean<'a>(bad: &str, known: impl IntoIterator<Item = &'a str>) -> 
     question(&nearest(bad, known))
 }
 
-/// The same question with these names.
+/// The question `did you mean …?` with these names.
 pub(crate) fn question(names: &[&str]) -> Option<String> {
     let names: Vec<String> = names.iter().map(|name| format!("`{name}`")).collect();
     (!names.is_empty()).then(|| format!("did you mean {}?", results::words::either(&names)))

@@ -36,16 +36,17 @@ pub fn draw(
     let mut strikes: Vec<PlannedFault> =
         scenario.faults.iter().flat_map(|line| repeated(line, stream, heal)).collect();
     if let Some(settings) = &scenario.nemesis {
-        let field = nemesis::Field::of(scenario, entry, options, nodes);
+        let cluster = nemesis::ClusterInfo::of(scenario, entry, options, nodes);
         let first = scenario.faults.iter().map(|line| line.id + 1).max().unwrap_or(1);
-        let has_cuts = || nemesis::allowed(settings, &field).contains(&FaultKind::Cut);
+        let has_cuts = || nemesis::allowed(settings, &cluster).contains(&FaultKind::Cut);
         match scenario.keys.partitions.filter(|_| has_cuts()) {
-            None => strikes.extend(nemesis::draw(settings, &field, seed, first)),
+            None => strikes.extend(nemesis::draw(settings, &cluster, seed, first)),
             Some(interval) => {
-                let cuts = nemesis::partitions::draw(interval, &field, seed, first);
+                let cuts = nemesis::partitions::draw(interval, &cluster, seed, first);
                 let (mut others, first) = (settings.clone(), first + cuts.len() as u32);
                 others.except.push(FaultKind::Cut);
-                strikes.extend(cuts.into_iter().chain(nemesis::draw(&others, &field, seed, first)));
+                strikes
+                    .extend(cuts.into_iter().chain(nemesis::draw(&others, &cluster, seed, first)));
             }
         }
     }

@@ -7,7 +7,7 @@ mod bugs;
 
 use crate::campaign::corpus::Input;
 use crate::format::{self, Bound, Choices, Clients, Expect, FaultKinds, Scenario, Subject, Wanted};
-use crate::nemesis::{self, Field};
+use crate::nemesis::{self, ClusterInfo};
 use crate::plan;
 use crate::tally::Collector;
 use common::run::DETERMINISTIC;
@@ -91,7 +91,7 @@ pub struct Case<'a> {
     pub scenario: Cow<'a, Scenario>,
     /// The options of the protocol, as drawn.
     pub drawn: Options,
-    /// The same options with the planted bugs.
+    /// The drawn options with the planted bugs.
     pub options: Options,
     /// The options of the load.
     pub load: Option<Options>,
@@ -215,7 +215,7 @@ impl<'a> Runner<'a> {
         Runner::changed(catalogue, name, scenario, subject, change)
     }
 
-    /// The same runner with the settings that let a bug show, but without the bug.
+    /// Prepares the protocol with the settings that let a bug show, but without the bug.
     ///
     /// # Errors
     ///
@@ -254,7 +254,7 @@ impl<'a> Runner<'a> {
         if let Some(why) = external.as_ref().and_then(|external| refusal(scenario, external)) {
             return Err(why);
         }
-        let idle_bugs = bugs::Idle::of(bugs::planted_in(entry, &options));
+        let idle_bugs = bugs::Idle::of(entry.planted(&options));
         Ok(Runner {
             name,
             scenario,
@@ -308,7 +308,7 @@ impl<'a> Runner<'a> {
 
     /// The bugs that the scenario itself plants in the protocol, by id.
     pub fn own_bugs(&self) -> Vec<String> {
-        bugs::planted_in(self.entry, &self.subject.options)
+        self.entry.planted(&self.subject.options)
     }
 
     /// All planted bugs, by id.
@@ -402,14 +402,14 @@ impl<'a> Runner<'a> {
         let mut kinds: Vec<FaultKind> =
             scenario.faults.iter().map(|line| line.what.kind()).collect();
         if let Some(nemesis) = &scenario.nemesis {
-            kinds.extend(nemesis::allowed(nemesis, &self.field(case)));
+            kinds.extend(nemesis::allowed(nemesis, &self.cluster(case)));
         }
         kinds
     }
 
     /// The cluster that the nemesis of a case works on.
-    pub(crate) fn field<'b>(&'b self, case: &'b Case<'_>) -> Field<'b> {
-        Field::of(&case.scenario, self.entry, &case.drawn, case.nodes)
+    pub(crate) fn cluster<'b>(&'b self, case: &'b Case<'_>) -> ClusterInfo<'b> {
+        ClusterInfo::of(&case.scenario, self.entry, &case.drawn, case.nodes)
     }
 
     /// The events that a search can aim faults at.
@@ -428,7 +428,7 @@ impl<'a> Runner<'a> {
         self.entry.run(&case.job(extras))
     }
 
-    /// The same, but the run is given up as soon as `is_stopped` returns true.
+    /// Runs a case, but gives it up as soon as `is_stopped` returns true.
     pub fn run_unless(
         &self,
         case: &Case<'_>,
@@ -465,7 +465,8 @@ impl<'a> Runner<'a> {
         self.run_all_watched(seeds, stop, seen, &|_| ())
     }
 
-    /// The same. A program is slow, so `first_at` gets the virtual time of its first seed from time to time.
+    /// Like [`run_all`](Self::run_all). A program is slow, so `first_at` gets the virtual time of its first seed from
+    /// time to time.
     pub fn run_all_watched(
         &self,
         seeds: Range<u64>,
@@ -496,7 +497,7 @@ impl<'a> Runner<'a> {
         first.merge(self.collect(seeds.start + 1..seeds.end, stop, seen)).sum_up(self, seeds.start)
     }
 
-    /// The same, with a result to which more seeds can be added.
+    /// Runs every seed of a range on all cores. More seeds can be added to the result.
     pub(crate) fn collect(
         &self,
         seeds: Range<u64>,

@@ -98,7 +98,7 @@ impl Collector {
         self.add_run(outcome, BTreeSet::new(), expect);
     }
 
-    /// The same for a run in which these planted bugs did not act.
+    /// Adds a run in which these planted bugs did not act.
     pub(crate) fn add_run(
         &mut self,
         outcome: Outcome,
@@ -406,8 +406,8 @@ impl Collector {
     }
 
     /// What a search covered: the kinds of fault that were possible, and the states that were reached.
-    pub fn hunted(&self, might: &[FaultKind]) -> Hunt {
-        let never = might.iter().copied().filter(|kind| !self.fired.contains_key(kind));
+    pub fn hunted(&self, possible_faults: &[FaultKind]) -> Hunt {
+        let never = possible_faults.iter().copied().filter(|kind| !self.fired.contains_key(kind));
         let transitions = self.transitions.iter().map(|(transition, seeds)| {
             let [from, to] = transition.to_be_bytes().map(event_name);
             (from.to_owned(), to.to_owned(), *seeds)

@@ -5,6 +5,7 @@ mod check;
 mod test;
 mod values;
 
+use crate::testing::seeds::Seeds;
 pub use check::Check;
 use clap::builder::styling::{AnsiColor, Styles};
 use clap::{Args, Parser, Subcommand, ValueEnum};
@@ -13,7 +14,7 @@ use sim_core::Span;
 use std::path::PathBuf;
 #[cfg(feature = "programs")]
 pub use test::{Distribution, Nemesis, Test};
-pub use values::{Export, Seeds, Shard};
+pub use values::{Export, Shard};
 
 /// The exit codes, printed below the list of commands.
 pub const EXIT_CODES: &str = "\

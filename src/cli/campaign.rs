@@ -1,13 +1,13 @@
 //! What `fuzz` and `merge` share: the scenarios to search, and the report of the results.
 
-use crate::cli::commands::{App, Exit};
+use crate::cli::app::{App, Exit};
+use crate::cli::error::Error;
 use crate::cli::external;
-use crate::cli::failure_store::{FailureStore, shape_of};
 use crate::cli::files::write_whole;
 use crate::cli::names;
 use crate::cli::sources::{self, Source};
-use crate::cli::strict;
-use protocols::Catalogue;
+use crate::cli::{strict, summary};
+use crate::failures::{FailureStore, shape_of};
 use reports::known::Known;
 use scenarios::campaign::share::{Hunted, Share};
 use scenarios::campaign::{RANGE, Search};
@@ -23,15 +23,16 @@ use std::path::Path;
 /// # Errors
 ///
 /// If there is no such scenario or protocol, or a scenario cannot be read.
-pub fn sources(app: &App, named: &[String], protocols: &[String]) -> Result<Vec<Source>, String> {
+pub fn sources(app: &App, named: &[String], protocols: &[String]) -> Result<Vec<Source>, Error> {
     for name in protocols {
         if external::needs_path(names::protocol(app.catalogue, name)?) && named.is_empty() {
-            return Err(format!("`{name}` needs a scenario; write one with `test --save FILE`"));
+            return Err(
+                format!("`{name}` needs a scenario; write one with `test --save FILE`").into()
+            );
         }
     }
-    let colour = app.colours_errors();
     if !named.is_empty() {
-        return named.iter().map(|what| sources::find(app.catalogue, what, colour)).collect();
+        return named.iter().map(|what| sources::find(app.catalogue, what)).collect();
     }
     let wanted = |name: &str| protocols.is_empty() || protocols.iter().any(|p| p == name);
     let entries =
@@ -40,25 +41,16 @@ pub fn sources(app: &App, named: &[String], protocols: &[String]) -> Result<Vec<
         let name = format!("{}/swarm", entry.name());
         // A user's protocol may have the name of a shipped one, but other options.
         let fits = |text: &str| {
-            entry.is_shipped()
-                || sources::read(app.catalogue, &name, text.as_bytes(), false).is_ok()
+            entry.is_shipped() || sources::read(app.catalogue, &name, text.as_bytes()).is_ok()
         };
         match library::named(&name).filter(|shipped| fits(shipped.text)) {
             Some(shipped) => Some((name, shipped.text.to_owned())),
             // The swarm test of a protocol also draws its other forms.
-            None if protocols.is_empty() && is_form(app.catalogue, entry.name()) => None,
+            None if protocols.is_empty() && names::is_form(app.catalogue, entry.name()) => None,
             None => Some((name, swarm_of(entry))),
         }
     });
-    swarms
-        .map(|(name, text)| sources::read(app.catalogue, &name, text.as_bytes(), colour))
-        .collect()
-}
-
-/// Whether the catalogue has the protocol under a shorter name, too.
-pub fn is_form(catalogue: Catalogue, name: &str) -> bool {
-    let longer = |entry: &str| name.strip_prefix(entry).is_some_and(|rest| rest.starts_with('-'));
-    catalogue.iter().any(|entry| longer(entry.name()))
+    swarms.map(|(name, text)| sources::read(app.catalogue, &name, text.as_bytes())).collect()
 }
 
 /// The swarm test for a protocol that ships without one.
@@ -77,7 +69,7 @@ fn swarm_of(entry: &dyn protocols::Entry) -> String {
 }
 
 /// The kinds of fault that can occur in a search. Drawn settings can exclude a kind, so this asks several seeds.
-pub fn might(runner: &Runner<'_>, seeds: Range<u64>) -> Vec<FaultKind> {
+pub fn possible_faults(runner: &Runner<'_>, seeds: Range<u64>) -> Vec<FaultKind> {
     let drawn = seeds.take(32).flat_map(|seed| runner.allowed(&runner.case(seed)));
     let mut kinds: Vec<FaultKind> = drawn.collect();
     kinds.sort_unstable();
@@ -117,7 +109,7 @@ pub fn tell(
         strict::require(&mut summary);
     }
     summary.hunt = Some(hunt);
-    let summary = store.tell(app, summary);
+    let summary = summary::print(app, store, summary);
     let mut exit = Exit::of(&summary);
     if is_empty {
         exit = exit.and(nothing_to_do(app, runner, hunted.search, is_strict));
@@ -140,7 +132,7 @@ fn nothing_to_do(app: &App, runner: &Runner<'_>, search: Search, is_strict: bool
         runner.name
     );
     if is_strict {
-        return app.complain(&words);
+        return app.complain(words);
     }
     app.warn(&words);
     Exit::Held
@@ -190,5 +182,5 @@ pub fn complain(
     store: impl IntoIterator<Item = String>,
 ) -> Exit {
     let unwritten = reports.into_iter().flatten().filter_map(Result::err).chain(store);
-    unwritten.fold(exit, |exit, problem| exit.and(app.complain(&problem)))
+    unwritten.fold(exit, |exit, problem| exit.and(app.complain(problem)))
 }

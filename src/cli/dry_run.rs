@@ -1,6 +1,6 @@
 //! `run --dry-run`: the planned faults of one seed, in the words of a scenario file.
 
-use crate::cli::commands::{App, Exit};
+use crate::cli::app::{App, Exit};
 use scenarios::explicit::explicit;
 use scenarios::run::{Case, Runner};
 use sim_core::NodeId;

@@ -47,6 +47,12 @@ pub fn is_other_program(options: &protocols::Options) -> bool {
     })
 }
 
+/// Whether this is the property that the replies of a program have the right form.
+#[cfg(feature = "programs")]
+pub fn is_form_of_replies(property: &str) -> bool {
+    property == programs::WELL_FORMED
+}
+
 #[cfg(feature = "programs")]
 pub use programs::{is_building, is_stuck, seal};
 
@@ -55,6 +61,9 @@ mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
     pub fn needs_path(_: &dyn protocols::Entry) -> bool {
+        false
+    }
+    pub fn is_form_of_replies(_: &str) -> bool {
         false
     }
     pub fn is_stuck() -> bool {

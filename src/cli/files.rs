@@ -1,5 +1,6 @@
 //! Files that the command reads and writes. `-` is standard input and standard output.
 
+use crate::failures::file;
 use std::fs;
 use std::io::{self, Read as _, Write as _};
 use std::path::Path;
@@ -36,7 +37,6 @@ pub fn is_json(path: &Path) -> bool {
 ///
 /// If the directory or the file cannot be written; the message names it.
 pub fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
-    let failed = |e: io::Error| format!("cannot write {}: {e}", path.display());
     if is_standard(path) {
         let mut out = io::stdout().lock();
         return match out.write_all(text).and_then(|()| out.flush()) {
@@ -45,44 +45,7 @@ pub fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
             written => written.map_err(|e| format!("cannot write to standard output: {e}")),
         };
     }
-    match fs::metadata(path) {
-        Ok(known) if known.is_dir() => {
-            return Err(format!("cannot write {}: it is a directory", path.display()));
-        }
-        // A pipe or a device, such as /dev/null, cannot be replaced by a file.
-        Ok(known) if !known.is_file() => {
-            let file = fs::File::options().write(true).open(path);
-            return file.and_then(|mut file| file.write_all(text)).map_err(failed);
-        }
-        _ => {}
-    }
-    // A symbolic link stays, and the file that it points to is replaced.
-    let target = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
-    replace(&target, text).map_err(failed)
-}
-
-/// Writes to a temporary file in the same directory, which then gets the name.
-fn replace(path: &Path, text: &[u8]) -> io::Result<()> {
-    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
-    if let Some(folder) = folder {
-        fs::create_dir_all(folder)?;
-    }
-    let name = path.file_name().map(|name| name.to_string_lossy().into_owned());
-    // Several processes may write to one directory: each has a temporary file of its own.
-    let (name, id) = (name.unwrap_or_default(), std::process::id());
-    let temporary = path.with_file_name(format!(".{name}.{id}.new"));
-    let written = fs::File::create(&temporary)
-        .and_then(|mut file| file.write_all(text).and_then(|()| file.sync_all()))
-        .and_then(|()| fs::rename(&temporary, path));
-    if written.is_err() {
-        // The first error is the one to report.
-        let _ = fs::remove_file(&temporary);
-        return written;
-    }
-    // The new name must survive a power failure, too. Some systems cannot open a directory; there, this is left out.
-    let folder = folder.unwrap_or(Path::new("."));
-    let _ = fs::File::open(folder).and_then(|folder| folder.sync_all());
-    Ok(())
+    file::write_whole(path, text)
 }
 
 /// Reads a file of at most `most` bytes; `-` is standard input.

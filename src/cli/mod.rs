@@ -1,13 +1,15 @@
-//! The command line. `args` defines the commands and options, `commands` has one file for each command, and the other
-//! modules are what several commands share.
+//! The command line. `args` defines the commands and options, `commands` has one file for each command, and `app` and
+//! the other modules are what several commands share.
 
+pub mod app;
 pub mod args;
 pub mod campaign;
 pub mod commands;
 pub mod corpus;
 pub mod dry_run;
+pub mod error;
 pub mod external;
-pub mod failure_store;
+pub mod failure_file;
 pub mod files;
 pub mod measures;
 pub mod names;
@@ -20,5 +22,6 @@ pub mod serve;
 pub mod sites;
 pub mod sources;
 pub mod strict;
+pub mod summary;
 pub mod terminal;
 pub mod twice;

@@ -4,7 +4,7 @@
 //! so. An unknown name is an error that suggests the nearest names.
 
 use crate::cli::args::Command;
-use crate::cli::{campaign, program};
+use crate::cli::program;
 use protocols::{Catalogue, Entry};
 use scenarios::near;
 
@@ -139,8 +139,14 @@ pub fn bugs_of(catalogue: Catalogue, protocol: &str, bugs: &[String]) -> Vec<Str
 fn with_bugs(catalogue: Catalogue, bugs: &[Bug]) -> Vec<String> {
     let has_all = |entry: &&'static dyn Entry| bugs.iter().all(|bug| bug.is_of(*entry));
     let all: Vec<&str> = catalogue.iter().filter(has_all).map(|entry| entry.name()).collect();
-    let first = all.iter().copied().filter(|name| !campaign::is_form(catalogue, name));
+    let first = all.iter().copied().filter(|name| !is_form(catalogue, name));
     let first: Vec<&str> = first.collect();
     let names = if first.is_empty() { all } else { first };
     names.into_iter().map(str::to_owned).collect()
+}
+
+/// Whether the catalogue has the protocol under a shorter name, too.
+pub fn is_form(catalogue: Catalogue, name: &str) -> bool {
+    let longer = |entry: &str| name.strip_prefix(entry).is_some_and(|rest| rest.starts_with('-'));
+    catalogue.iter().any(|entry| longer(entry.name()))
 }

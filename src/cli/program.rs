@@ -11,6 +11,8 @@ use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
+pub use crate::failures::file::quoted;
+
 static STARTED: OnceLock<Started> = OnceLock::new();
 
 /// The name and the start of a command line, each with the option `--allow` of this one.
@@ -32,7 +34,7 @@ pub fn typed() -> &'static str {
     ALLOWING.get().or(STARTED.get()).map_or("splitbrain", |started| &started.typed)
 }
 
-/// The same for a file, which must not depend on where the program lies.
+/// The start of such a command line in a file, which must not depend on where the program lies.
 pub fn stored() -> &'static str {
     ALLOWING.get().map_or(name(), |allowing| &allowing.name)
 }
@@ -72,15 +74,6 @@ pub fn repeat_seeds_with_this_command() {
 /// A text in which hints start with `splitbrain`, with what the user types instead.
 pub fn in_hints(text: &str) -> String {
     text.replace("`splitbrain ", &format!("`{} ", typed()))
-}
-
-/// A path or a name as a shell takes it: in quotes if it needs them.
-pub fn quoted(word: &str) -> String {
-    let is_plain = |c: char| c.is_alphanumeric() || "-_./\\:@=+,%~".contains(c);
-    if !word.is_empty() && word.chars().all(is_plain) {
-        return word.to_owned();
-    }
-    format!("'{}'", word.replace('\'', r"'\''"))
 }
 
 /// Notes how this program was started. `is_json`: its output is read by a program.
@@ -161,12 +154,5 @@ mod tests {
         cargo.is_here = false;
         let all = "cargo run --profile dist -p failover --bin other --";
         assert_eq!(typed("t/dist/other", Some(&cargo)), all);
-    }
-
-    #[test]
-    fn words_are_quoted_where_a_shell_needs_it() {
-        assert_eq!(quoted("raft/reads@lease"), "raft/reads@lease");
-        assert_eq!(quoted("my file"), "'my file'");
-        assert_eq!(quoted("it's"), r"'it'\''s'");
     }
 }

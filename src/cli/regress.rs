@@ -1,18 +1,18 @@
 //! Known failures, which run before anything else: the failure files of a directory, and the regression scenarios that
 //! `shrink` has written.
 
-use crate::cli::commands::replay::{Kept, why_it_departs};
-use crate::cli::commands::{App, Exit, on_cores};
+use crate::cli::app::{App, Exit, on_cores};
+use crate::cli::error::Error;
+use crate::cli::failure_file::{Kept, why_it_departs};
 use crate::cli::report::layout;
 use crate::cli::sources::{self, Source};
 use crate::cli::{external, names, program, terminal};
-use protocols::Entry;
+use crate::failures::plants_others;
 use reports::known::{Fate, Kind, Known};
 use scenarios::failure::Replayed;
 use scenarios::fingerprint::fingerprint;
-use scenarios::format::{Scenario, Subject};
+use scenarios::format::Scenario;
 use scenarios::run::{Extras, Runner};
-use serde_json::Value;
 use sim_core::outcome::Verdict;
 use sim_core::summary::{SeedViolation, Summary};
 use std::collections::BTreeSet;
@@ -50,8 +50,8 @@ impl Regressions<'_> {
                 continue;
             }
             let file = path.display().to_string();
-            let played = sources::find(app.catalogue, &file, false)
-                .and_then(|source| self.play_one(app, &source));
+            let played = sources::find(app.catalogue, &file)
+                .and_then(|source| Ok(self.play_one(app, &source)?));
             all.extend(played.unwrap_or_else(|why| vec![unplayable(Kind::Regression, file, why)]));
         }
         Ok(all)
@@ -80,7 +80,7 @@ impl Regressions<'_> {
                 break;
             }
             let mut known = of_scenario(scenario, &summary);
-            if plants_others(runner.entry(), subject, self.bugs) {
+            if plants_others(&runner, self.bugs) {
                 excuse(&mut known);
             }
             all.push(known);
@@ -90,18 +90,10 @@ impl Regressions<'_> {
 }
 
 /// A file that cannot be read or run.
-fn unplayable(kind: Kind, file: String, why: String) -> Known {
-    let mut known = Known::new(kind, file, Fate::Unplayable, why);
+fn unplayable(kind: Kind, file: String, why: Error) -> Known {
+    let mut known = Known::new(kind, file, Fate::Unplayable, why.to_string());
     known.replay = format!("{} replay {}", program::typed(), program::quoted(&known.file));
     known
-}
-
-/// Whether a scenario itself plants bugs, and none of these.
-pub fn plants_others(entry: &dyn Entry, subject: &Subject, bugs: &[String]) -> bool {
-    let options = entry.write_options(&subject.options);
-    let own = options.get("bugs").and_then(Value::as_array);
-    let mut own = own.into_iter().flatten().filter_map(Value::as_str);
-    entry.is_mutated(&subject.options) && !own.any(|own| bugs.iter().any(|bug| bug == own))
 }
 
 /// A regression that plants a bug documents this bug: its failure says nothing about a product without the bug.
@@ -165,7 +157,7 @@ pub fn replay_all(app: &App, folder: &Path) -> Result<Vec<Known>, String> {
     Ok(replayed.collect())
 }
 
-fn replay_one(app: &App, path: PathBuf) -> Result<Known, String> {
+fn replay_one(app: &App, path: PathBuf) -> Result<Known, Error> {
     let file = path.display().to_string();
     let kept = Kept::read(app, path)?;
     let runner = kept.runner(app)?;

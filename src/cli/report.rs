@@ -1,9 +1,10 @@
 //! Reports of a single run: an HTML page, and the formats of other tools. Also the layout of all reports.
 
-use crate::cli::args::Export;
-use crate::cli::commands::{App, about_property};
+use crate::cli::app::App;
+use crate::cli::args::{Compare, Export};
 use crate::cli::files::write_whole;
 use crate::cli::{program, terminal};
+use crate::failures::story::{about_property, is_huge};
 use reports::export::{self, Shown};
 use reports::page::{About, page};
 use reports::{Colour, Layout, story};
@@ -13,16 +14,12 @@ use scenarios::tally;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::summary::SeedViolation;
 use sim_core::trace::Trace;
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 /// The colours and the width of reports in the terminal.
 pub fn layout(app: &App) -> Layout {
     Layout::new(app.colour(), Some(terminal::width()))
-}
-
-/// Whether the steps of a run may need gigabytes. They are then recorded only if the user asks for them.
-pub fn is_huge(case: &Case<'_>) -> bool {
-    case.nodes > 20_000
 }
 
 /// Warns before the steps of such a run are recorded.
@@ -153,7 +150,7 @@ pub fn by_seed(runner: &Runner<'_>, seed: u64) -> String {
     program::seed_command(seed).unwrap_or_else(|| format!("{}{seed}{bugs}", before_seed(runner)))
 }
 
-/// The same command without the seed at its end, and without planted bugs.
+/// The command that repeats a run, without the seed at its end and without planted bugs.
 pub fn before_seed(runner: &Runner<'_>) -> String {
     let protocol = match runner.scenario.subjects.as_slice() {
         [_] => String::new(),
@@ -161,4 +158,19 @@ pub fn before_seed(runner: &Runner<'_>) -> String {
     };
     let (program, name) = (program::typed(), program::quoted(&runner.name));
     format!("{program} replay {name}{protocol} --seed ")
+}
+
+/// The command that gives the same comparison.
+pub fn same_comparison(args: &Compare, seeds: &Range<u64>) -> String {
+    let mut words = vec![format!("{} compare", program::typed())];
+    words.extend(args.matrix.then(|| "--matrix".to_owned()));
+    words.extend(args.scenarios.iter().map(|name| program::quoted(name)));
+    if !args.protocol.is_empty() {
+        words.push(format!("--protocol {}", args.protocol.join(",")));
+    }
+    if !args.bug.is_empty() {
+        words.push(format!("--bug {}", args.bug.join(",")));
+    }
+    words.push(format!("--seeds {}..{}", seeds.start, seeds.end));
+    words.join(" ")
 }

@@ -1,5 +1,6 @@
 //! Finds scenarios: files, shipped ones, and standard input.
 
+use crate::cli::error::Error;
 use crate::cli::{files, names, program, terminal};
 use protocols::{Catalogue, Entry};
 use scenarios::format::{self, Scenario, limits};
@@ -22,45 +23,42 @@ pub struct Source {
 ///
 /// # Errors
 ///
-/// All problems of the scenario, ready to be printed.
-pub fn find(catalogue: Catalogue, what: &str, colour: bool) -> Result<Source, String> {
+/// All problems of the scenario.
+pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
     let path = Path::new(what);
     if files::is_standard(path) || path.exists() && !path.is_dir() {
-        return read_file(catalogue, what, colour);
+        return read_file(catalogue, what);
     }
     if let Some(shipped) = shipped(what) {
-        return read(catalogue, shipped.name, shipped.text.as_bytes(), colour);
+        return read(catalogue, shipped.name, shipped.text.as_bytes());
     }
     if path.is_dir() {
         let files = program::quoted(what.trim_end_matches('/'));
         let program = program::typed();
         return Err(format!(
             "{what} is a directory; name its scenarios: {program} run {files}/*.toml"
-        ));
+        )
+        .into());
     }
     if let Some((file, variant)) = what.rsplit_once('@') {
-        return variant_of(catalogue, file, variant, colour);
+        return variant_of(catalogue, file, variant);
     }
     let with_ending = format!("{what}.toml");
     if Path::new(&with_ending).is_file() {
-        return read_file(catalogue, &with_ending, colour);
+        return read_file(catalogue, &with_ending);
     }
     if let Some(protocols) = protocols(catalogue, what).filter(|all| all.len() > 1) {
-        return family(catalogue, &protocols, colour);
+        return family(catalogue, &protocols);
     }
-    Err(unknown(catalogue, what))
+    Err(unknown(catalogue, what).into())
 }
 
 /// The scenario that compares these protocols, or the forms of them that have one service.
-fn family(
-    catalogue: Catalogue,
-    typed: &[&'static dyn Entry],
-    colour: bool,
-) -> Result<Source, String> {
+fn family(catalogue: Catalogue, typed: &[&'static dyn Entry]) -> Result<Source, Error> {
     let protocols = comparable(catalogue, typed)?;
     let names: Vec<&str> = protocols.iter().map(|entry| entry.name()).collect();
     let text = library::family_scenario(catalogue, &protocols);
-    let mut source = read(catalogue, &names.join(","), text.as_bytes(), colour)?;
+    let mut source = read(catalogue, &names.join(","), text.as_bytes())?;
     let forms = library::fitting_forms(catalogue, typed).unwrap_or_default();
     for (entry, form) in typed.iter().zip(forms).filter(|(entry, form)| entry.name() != form.name())
     {
@@ -154,24 +152,19 @@ pub fn shipped(what: &str) -> Option<&'static Shipped> {
 }
 
 /// Finds one variant of a scenario.
-fn variant_of(
-    catalogue: Catalogue,
-    file: &str,
-    variant: &str,
-    colour: bool,
-) -> Result<Source, String> {
-    let Source { name, text, scenario } = find(catalogue, file, colour)?;
+fn variant_of(catalogue: Catalogue, file: &str, variant: &str) -> Result<Source, Error> {
+    let Source { name, text, scenario } = find(catalogue, file)?;
     let variants = scenario.each().iter().filter_map(|one| one.variant.as_ref());
     let names: Vec<String> = variants.map(|variant| variant.name.clone()).collect();
     let same = names.iter().find(|name| near::is_same(name, variant));
     let called = format!("{name}@{}", same.map_or(variant, String::as_str));
     match scenario.called(&called) {
         (_, scenario) if scenario.variant.is_some() => Ok(Source { name, text, scenario }),
-        _ if names.is_empty() => Err(format!("{file} has no variants")),
+        _ if names.is_empty() => Err(format!("{file} has no variants").into()),
         _ => {
             let help = near::did_you_mean(variant, names.iter().map(String::as_str));
             let help = help.unwrap_or_else(|| format!("it has {}", names.join(", ")));
-            Err(format!("{file} has no variant `{variant}`; {help}"))
+            Err(format!("{file} has no variant `{variant}`; {help}").into())
         }
     }
 }
@@ -180,31 +173,26 @@ fn variant_of(
 ///
 /// # Errors
 ///
-/// All problems of the scenario, ready to be printed.
-pub fn read(
-    catalogue: Catalogue,
-    name: &str,
-    bytes: &[u8],
-    colour: bool,
-) -> Result<Source, String> {
+/// All problems of the scenario.
+pub fn read(catalogue: Catalogue, name: &str, bytes: &[u8]) -> Result<Source, Error> {
     let shown = if name == files::STANDARD { "standard input" } else { name };
-    let scenario = format::read(bytes, shown, &catalogue)
-        .map_err(|problems| program::in_hints(&problems.render(colour)))?;
+    let scenario = format::read(bytes, shown, &catalogue).map_err(Error::Scenario)?;
     let text = format::text_of(bytes).into_owned();
     let (name, scenario) = scenario.called(name);
     Ok(Source { name: name.to_owned(), text, scenario })
 }
 
-fn read_file(catalogue: Catalogue, what: &str, colour: bool) -> Result<Source, String> {
+fn read_file(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
     let bytes = files::read_whole(Path::new(what), limits::FILE)
         .map_err(|why| format!("cannot read {what} as a scenario: {why}"))?;
     if bytes.trim_ascii_start().starts_with(b"{") {
         let (program, file) = (program::typed(), program::quoted(what));
         return Err(format!(
             "{what} is JSON, and a scenario is TOML; to replay a failure: {program} replay {file}"
-        ));
+        )
+        .into());
     }
-    read(catalogue, what, &bytes, colour)
+    read(catalogue, what, &bytes)
 }
 
 fn unknown(catalogue: Catalogue, what: &str) -> String {

@@ -1,5 +1,6 @@
 //! `--strict`: what must have been tried and judged before a result counts as passed.
 
+use crate::cli::external;
 use sim_core::fault::FaultKind;
 use sim_core::summary::{Expectation, Summary};
 use sim_core::words::join;
@@ -14,7 +15,7 @@ pub fn require(summary: &mut Summary) {
         [("every fault has an effect", idle(summary)), ("every promise is judged", open(summary))];
     let warnings = reports::text::warnings(summary, false).join("; ");
     let settings = (!warnings.is_empty()).then_some(("every setting is used", warnings));
-    let form = summary.properties.iter().find(|one| one.property == programs::WELL_FORMED);
+    let form = summary.properties.iter().find(|one| external::is_form_of_replies(&one.property));
     let form = form.filter(|one| one.unpromised > 0).map(|one| {
         (
             "every reply is well-formed",

@@ -10,7 +10,7 @@ use anstream::stream::RawStream;
 use std::io::{IsTerminal as _, Write as _};
 
 /// The width where no terminal has one, and the maximum: longer lines are hard to read.
-pub const WIDTH: usize = 100;
+pub const WIDTH: usize = reports::words::WIDTH;
 
 /// The minimum width; a narrower terminal wraps by itself.
 const NARROW: usize = 40;

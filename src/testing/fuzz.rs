@@ -15,15 +15,14 @@
 
 #![allow(clippy::disallowed_methods)] // the environment says what a test replays
 
-use crate::cli::args::Seeds;
-use crate::cli::failure_store::{FailureStore, Find};
-use crate::cli::files::write_whole;
-use crate::cli::regress::plants_others;
+use super::seeds::Seeds;
+use crate::failures::file::write_whole;
+use crate::failures::{FailureStore, Find, plants_others};
 use protocols::catalogue::Named;
-use protocols::{Catalogue, Entry, Protocol};
+use protocols::{Catalogue, Entry, Options, Protocol};
 use scenarios::campaign::{self, Portion, Run, Search, Target, Watch};
 use scenarios::failure::Failure;
-use scenarios::format::{self, Count, Nemesis, Scenario};
+use scenarios::format::{self, Count, Nemesis, Scenario, Subject};
 use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{Task, shrink};
 use sim_core::foreign::is_foreign;
@@ -70,17 +69,9 @@ where
     // A catalogue lives as long as the program, and a test creates only one or two.
     let name: &'static str = Box::leak(name.into_boxed_str());
     let entry: &'static dyn Entry = Box::leak(Box::new(Named::<P>::new(name)));
-    let catalogue = Catalogue(Box::leak(Box::new([entry])));
-    let nodes = 3.clamp(*entry.sizes().start(), *entry.sizes().end());
-    let clients = if entry.loads().is_empty() { "" } else { "[clients]\ncount = 3\n" };
-    let text = format!(
-        "title = \"{name} survives\"\nprotocol = \"{name}\"\nnodes = {nodes}\nduration = \"12s\"\n{clients}"
-    );
-    let mut scenario = read(catalogue, &text, name);
-    scenario.nemesis = Some(Nemesis::default());
     Fuzz {
-        catalogue,
-        scenario,
+        catalogue: only(entry),
+        scenario: first_scenario(entry),
         bugs: Vec::new(),
         seeds: 0..200,
         search: Search::default(),
@@ -102,6 +93,58 @@ where
     /// Sets the options of the protocol.
     pub fn config(mut self, config: P::Config) -> Self {
         self.scenario.subjects[0].options = Arc::new(config);
+        self
+    }
+    /// Sets the options of the protocol as in its section of a scenario file, without the heading. They replace those
+    /// of earlier calls, also of [`config`](Self::config). Added options and `like` need
+    /// [`listed_in`](Self::listed_in) first.
+    ///
+    /// ```no_run
+    /// use splitbrain::{prelude::*, protocols::raft::Raft};
+    ///
+    /// fuzz::<Raft<Kv>>().options("heartbeat = '20ms'").check();
+    /// ```
+    ///
+    /// # Panics
+    ///
+    /// If the text has errors. The message shows them as for a file.
+    #[track_caller]
+    pub fn options(mut self, toml: &str) -> Self {
+        self.scenario.subjects[0].options = read_options(self.catalogue.0[0], toml);
+        self
+    }
+    /// Runs the protocol that a catalogue, such as [`all()`](crate::all), has under this name. It then has the same
+    /// defaults, added options and values of `like` as on the command line. This resets the scenario, so call it first.
+    ///
+    /// # Panics
+    ///
+    /// If the catalogue has no such protocol, or one with another type of options.
+    #[track_caller]
+    pub fn listed_in(mut self, catalogue: Catalogue, name: &str) -> Self {
+        let entry = catalogue.get(name).filter(|entry| entry.default_options().is::<P::Config>());
+        let Some(entry) = entry else {
+            panic!("the catalogue does not list {} as `{name}`", std::any::type_name::<P>());
+        };
+        (self.catalogue, self.scenario) = (only(entry), first_scenario(entry));
+        self
+    }
+    /// Replaces all settings and the seeds with those of a complete scenario file. Use it for the sections that have no
+    /// method here, such as `[clocks]`, `[[faults]]` and `[swarm]`. Later calls change this scenario.
+    ///
+    /// Its `protocol` is the name of the type, such as `my-protocol` for `MyProtocol`, or else the name that
+    /// [`listed_in`](Self::listed_in) got. The search checks promises and `holds` in `[expect]`, but no measures.
+    ///
+    /// # Panics
+    ///
+    /// If the text has errors or variants. The message shows errors as for a file.
+    #[track_caller]
+    pub fn scenario(mut self, toml: &str) -> Self {
+        self.scenario = match format::read(toml.as_bytes(), "scenario", &self.catalogue) {
+            Ok(scenario) if scenario.variants.is_empty() => scenario,
+            Ok(_) => panic!("a search runs one scenario; remove [variants] and [sweep]"),
+            Err(problems) => panic!("\n{problems}"),
+        };
+        self.seeds = self.scenario.own_seeds();
         self
     }
     /// Sets the number of clients, and their pause between an answer and the next request.
@@ -184,11 +227,11 @@ where
     }
 
     fn hunt(&self) -> Result<(), String> {
-        let words = self.catalogue;
-        let text = format::write(&self.scenario, &words, &[])?;
+        let text = format::write(&self.scenario, &self.catalogue, &[])?;
         let name = self.scenario.subjects[0].protocol.clone();
         // Failure files contain this text, so the search uses the scenario as it is read from it.
-        let scenario = format::read(text.as_bytes(), &name, &words).map_err(|e| e.to_string())?;
+        let scenario =
+            format::read(text.as_bytes(), &name, &self.catalogue).map_err(|e| e.to_string())?;
         let mut places = Places::new();
         if let Some(folder) = &self.regressions {
             (places.regressions, places.keeps) = (folder.clone(), true);
@@ -236,12 +279,11 @@ where
             property: &failure.verdict.property,
             budget: 2_000,
         };
-        let words = self.catalogue;
         let shrunk = shrink(&task, &AtomicBool::new(false), &|_, _| ());
         let written = shrunk.and_then(|shrunk| {
             let mut scenario = shrunk.scenario;
             scenario.title = format!("{} fails", failure.verdict.property);
-            format::write(&scenario, &words, std::slice::from_ref(&failure.verdict.why))
+            format::write(&scenario, &self.catalogue, std::slice::from_ref(&failure.verdict.why))
         });
         if let Ok(text) = written {
             story.push_str(&format!("\nThe smallest scenario that fails in this way:\n\n{text}\n"));
@@ -272,7 +314,7 @@ where
                 .map_err(|problems| problems.to_string())?;
             for (scenario, subject) in scenario.members() {
                 let runner = Runner::new(self.catalogue, &name, scenario, subject, &self.bugs)?;
-                if plants_others(runner.entry(), subject, &self.bugs) {
+                if plants_others(&runner, &self.bugs) {
                     continue;
                 }
                 self.play_one(&runner, &text, places)?;
@@ -317,11 +359,27 @@ where
     }
 }
 
-/// Reads a scenario that this module has written.
-fn read(catalogue: Catalogue, text: &str, name: &str) -> Scenario {
-    match format::read(text.as_bytes(), name, &catalogue) {
-        Ok(scenario) => scenario,
-        Err(problems) => panic!("{problems}"),
+fn only(entry: &'static dyn Entry) -> Catalogue {
+    Catalogue(Box::leak(Box::new([entry])))
+}
+
+/// The scenario with which a search starts.
+fn first_scenario(entry: &dyn Entry) -> Scenario {
+    let protocol = entry.name().to_owned();
+    let title = format!("{protocol} survives");
+    let subject = Subject { protocol, options: read_options(entry, ""), load: None };
+    let nodes = 3.clamp(*entry.sizes().start(), *entry.sizes().end());
+    let mut scenario = Scenario::new(title, subject, nodes, Span::secs(12));
+    scenario.clients.count = if entry.loads().is_empty() { 0 } else { 3 };
+    scenario.nemesis = Some(Nemesis::default());
+    scenario
+}
+
+#[track_caller]
+fn read_options(entry: &dyn Entry, toml: &str) -> Options {
+    match format::read_options(toml, &format!("[{}]", entry.name()), entry) {
+        Ok(options) => options,
+        Err(problems) => panic!("\n{problems}"),
     }
 }
 

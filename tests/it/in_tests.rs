@@ -85,3 +85,44 @@ fn what_breaks_them_panics_with_its_story_and_is_kept() {
     let again = hunt();
     assert!(again.contains("fails again"), "{again}");
 }
+
+/// The message with which a call panics.
+fn panic_of<T>(call: impl FnOnce() -> T) -> String {
+    let Err(panicked) = catch_unwind(AssertUnwindSafe(call)) else { panic!("no panic") };
+    let literal = panicked.downcast_ref::<&str>().map(|text| (*text).to_owned());
+    literal.unwrap_or_else(|| *panicked.downcast::<String>().expect("a message"))
+}
+
+#[test]
+fn options_reach_the_protocol_and_their_errors_show_the_line() {
+    let raft = || fuzz::<splitbrain::protocols::raft::Raft<Kv>>().seeds(0..20);
+    assert_eq!(raft().options("heartbeat = '20ms'").seeds(0..2).find(), None);
+    let crashes = "title = 't'\nprotocol = 'raft'\nnodes = 3\nduration = '3s'\nseeds = 20\n\
+                   [[faults]]\nat = '1s'\ncrash = 'all'\nfor = '100ms'";
+    assert_eq!(raft().scenario(crashes).seeds(0..2).find(), None);
+    assert!(
+        raft().scenario(crashes).options("bugs = ['ack-client-before-commit']").find().is_some()
+    );
+    let error = panic_of(|| raft().options("\nheartbaet = '20ms'"));
+    assert!(error.contains("--> [raft]:2:1") && error.contains("heartbeat"), "{error}");
+    assert!(panic_of(|| raft().options("heartbeat =")).contains("--> [raft]:1"));
+}
+
+#[test]
+fn a_listed_protocol_has_its_products() {
+    let zab = fuzz::<splitbrain::protocols::zab::Zab<Kv>>;
+    let like = "like = 'zookeeper-3.8'";
+    assert!(panic_of(|| zab().options(like)).contains("unknown key `like`"));
+    assert_eq!(zab().listed_in(splitbrain::all(), "zab").options(like).seeds(0..2).find(), None);
+    assert!(panic_of(|| zab().listed_in(splitbrain::all(), "raft")).contains("does not list"));
+}
+
+#[test]
+fn a_scenario_sets_the_other_sections() {
+    let head = "title = 't'\nprotocol = 'notebook'\nnodes = 1\nduration = '2s'\nseeds = 20\n";
+    let hasty = |rest: &str| fuzz::<Notebook<true>>().scenario(&format!("{head}{rest}"));
+    assert_eq!(hasty("").find(), None);
+    assert!(hasty("[[faults]]\nat = '1s'\ncrash = 'n1'\nfor = '100ms'").find().is_some());
+    assert!(panic_of(|| hasty("[clocks]\nskwe = '1s'")).contains("--> scenario:7:1"));
+    assert!(panic_of(|| hasty("[sweep]\nduration = ['1s', '2s']")).contains("one scenario"));
+}

@@ -21,11 +21,11 @@ fn text(room: &Room, lines: &str, code: i32) -> String {
 fn a_run_without_like_says_so_and_strict_accepts_it() {
     let room = Room::new();
     let plain = "protocol = \"lock-service\"\n";
-    assert!(!text(&room, plain, 0).contains("not the product's"));
+    assert!(!text(&room, plain, 0).contains("other defaults"));
     let out = text(&room, "protocol = \"etcd\"\nlike = \"etcd-3.4\"\n", 0);
-    assert!(out.contains("etcd like etcd-3.4") && !out.contains("not the product's"), "{out}");
+    assert!(out.contains("etcd like etcd-3.4") && !out.contains("other defaults"), "{out}");
     let out = text(&room, "protocol = \"etcd\"\n", 0);
-    assert!(out.contains("not the product's") && out.contains("like = \"etcd-3.4\""), "{out}");
+    assert!(out.contains("other defaults") && out.contains("like = \"etcd-3.4\""), "{out}");
     room.run("run s.toml --strict").ended(0);
 }
 
@@ -199,7 +199,7 @@ fn new_writes_the_product_into_the_file() {
 fn locks_that_are_only_named_are_compared_with_the_settings_of_their_products() {
     let room = Room::new();
     let out = room.run("compare etcd redlock --seeds 2").ended(0).out;
-    assert!(out.contains("locks/compared") && !out.contains("not the product's"), "{out}");
+    assert!(out.contains("locks/compared") && !out.contains("other defaults"), "{out}");
     let out = room.run("compare keeper lock-service --seeds 2").ended(0).out;
     assert!(out.contains("locks/compared"), "{out}");
 }

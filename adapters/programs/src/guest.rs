@@ -15,24 +15,12 @@ mod lock_step;
 mod real_time;
 mod stuck;
 
-pub use child::output_of;
-pub use lock_step::{Interpreter, Language};
-pub use real_time::Tapes;
-pub use stuck::is_stuck;
+pub use child::{Child, output_of};
+pub use lock_step::{Interpreter, Language, LockStep};
+pub use real_time::{Pace, RealTime, Tapes};
+pub use stuck::{Watched, is_stuck};
 
-use crate::options::Options;
-use crate::program::{self, Form, Program};
-use child::Child;
-use lock_step::LockStep;
-use real_time::{Pace, RealTime};
-use sim_core::NodeId;
 use sim_core::files::FileSystem;
-use std::path::PathBuf;
-use std::process::Command;
-use std::rc::Rc;
-use std::sync::Arc;
-use stuck::Watched;
-use tempfile::TempDir;
 use wasi_host::{Clocks, End, Input, Instance, MOST_MEMORY, MOST_OUTPUT, Turn};
 
 pub trait Guest {
@@ -72,88 +60,5 @@ pub fn describe(end: &End, when: &str) -> String {
         End::TooMuchOutput => {
             format!("wrote more than {} MiB without waiting{when}", MOST_OUTPUT >> 20)
         }
-    }
-}
-
-/// Where the programs of one run start.
-pub struct Stage {
-    program: Result<Arc<Program>, String>,
-    /// The hash of everything that determines the run.
-    name: u64,
-    /// The real files of the run. Each node has its own directory, which survives its crashes.
-    directory: Option<TempDir>,
-    /// For a run in real time.
-    pace: Option<Rc<Pace>>,
-}
-
-impl Default for Stage {
-    fn default() -> Self {
-        Stage {
-            program: Err("a program runs only in a scenario".into()),
-            name: 0,
-            directory: None,
-            pace: None,
-        }
-    }
-}
-
-impl Stage {
-    pub fn new(options: &Options, name: u64) -> Stage {
-        let program = program::load(options);
-        let pace = match program.as_ref().map(|program| &program.form) {
-            Ok(Form::RealTime { tapes, .. }) => Some(Rc::new(Pace::new(tapes.clone(), name))),
-            _ => None,
-        };
-        Stage { program, name, directory: None, pace }
-    }
-
-    pub fn is_real_time(&self) -> bool {
-        self.pace.is_some()
-    }
-
-    pub fn start(&mut self, node: NodeId, seed: u64) -> Result<Box<dyn Guest>, String> {
-        let program = self.program.clone()?;
-        let args = &program.options.args;
-        Ok(match &program.form {
-            Form::Wasi(module) => {
-                let instance = module.start(&[&["node".into()], &args[..]].concat(), seed);
-                Box::new(Watched::new(instance, (self.name, seed)))
-            }
-            Form::LockStep(interpreter) => {
-                let (directory, home) = self.directories(node)?;
-                let mut command = interpreter.command(&directory, seed)?;
-                command.arg(&program.path).args(args).current_dir(home);
-                let process = LockStep::new(Child::start(command, &directory)?, seed);
-                Box::new(Watched::new(process, (self.name, seed)))
-            }
-            Form::RealTime { interpreter, .. } => {
-                let (directory, home) = self.directories(node)?;
-                let mut command = Command::new(interpreter.as_ref().unwrap_or(&program.path));
-                command
-                    .args(interpreter.as_ref().map(|_| &program.path))
-                    .args(args)
-                    .current_dir(home);
-                let pace = self.pace.clone().expect("set for this form");
-                Box::new(RealTime::start(|| Child::start(command, &directory), pace)?)
-            }
-        })
-    }
-
-    /// The directory of the run, and that of a node inside it.
-    fn directories(&mut self, node: NodeId) -> Result<(PathBuf, PathBuf), String> {
-        let wrong = |why| format!("cannot create a temporary directory: {why}");
-        let directory = match self.directory.take() {
-            Some(directory) => directory,
-            None => TempDir::with_prefix("splitbrain-").map_err(wrong)?,
-        };
-        let directory = self.directory.insert(directory).path();
-        let home = directory.join(node.to_string());
-        std::fs::create_dir_all(&home).map_err(wrong)?;
-        Ok((directory.to_owned(), home))
-    }
-
-    /// Ends the run.
-    pub fn close(self, has_failed: bool) {
-        self.pace.iter().for_each(|pace| pace.keep(has_failed));
     }
 }

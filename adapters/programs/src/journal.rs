@@ -3,12 +3,13 @@
 
 mod lost;
 
-use crate::message::{Address, Message, quoted, shown};
-use crate::services::Service;
-use crate::workload::{Op, Requests};
+use crate::address::{Address, Service};
+use crate::json::{Json, quoted, shown};
+use crate::message::Message;
+use crate::operations::Op;
 use sim_core::history::Operation;
 use sim_core::trace::{Highlight, Trace, TraceCause, TraceEffect};
-use sim_core::{NodeId, RequestId, Time};
+use sim_core::{Ending, NodeId, RequestId, Time};
 use std::collections::BTreeMap;
 
 /// The most old answers that a report lists.
@@ -23,9 +24,17 @@ pub struct Journal {
     /// The node that each operation has asked.
     asked: BTreeMap<RequestId, NodeId>,
     /// The operations that the violation names.
-    blamed: Vec<Operation<Requests>>,
+    blamed: Vec<Blamed>,
     /// When each value was added to the set, if one of them is lost.
     added: BTreeMap<i64, Time>,
+}
+
+/// An operation, as its client saw it.
+struct Blamed {
+    id: RequestId,
+    op: Op,
+    invoked: Time,
+    returned: Option<(Time, Ending<Json>)>,
 }
 
 struct Entry {
@@ -52,9 +61,15 @@ impl Journal {
     }
 
     /// Notes the operations that a violation names, and whether it is that a value is lost.
-    pub fn blame(&mut self, ids: &[RequestId], is_lost: bool, all: &[Operation<Requests>]) {
+    pub fn blame<S>(&mut self, ids: &[RequestId], is_lost: bool, all: &[Operation<S>])
+    where
+        S: sim_core::Service<Op = Op, Reply = Json>,
+    {
         for one in all.iter().filter(|_| self.is_kept) {
-            self.blamed.extend(ids.contains(&one.id).then(|| one.clone()));
+            if ids.contains(&one.id) {
+                let (op, returned) = (one.op.clone(), one.returned.clone());
+                self.blamed.push(Blamed { id: one.id, op, invoked: one.invoked, returned });
+            }
             if let (Op::Broadcast(value) | Op::Add(value), true) = (&one.op, is_lost) {
                 self.added.entry(*value).or_insert(one.invoked);
             }
@@ -83,7 +98,7 @@ impl Journal {
     fn old_answers(&self) -> Vec<Highlight> {
         let clue = |Entry { at, node, message }: &Entry| {
             let newest = shown(message.newest.as_ref()?);
-            let is_open = |one: &&Operation<Requests>| {
+            let is_open = |one: &&Blamed| {
                 self.asked.get(&one.id) == Some(node)
                     && one.invoked <= *at
                     && one.returned.as_ref().is_none_or(|(end, _)| at <= end)

@@ -1,12 +1,14 @@
 //! JSON whose whole numbers stay exact. Programs make ids of 128 bits, which `serde_json` would round.
 
-use crate::message::shown;
 use serde::Serialize;
 use serde_json::Value;
 use std::fmt;
 
 /// Starts the string that stands for a large number inside a [`Value`].
 const LARGE: &str = r#""\u0000large number "#;
+
+/// The most characters of a message or a value that reports show.
+const SHOWN: usize = 300;
 
 /// The text of a JSON value. It is empty for an operation without a result.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Serialize)]
@@ -92,6 +94,29 @@ fn abridge(value: &Value, most: usize, is_outer: bool) -> Value {
         }
         _ => value.clone(),
     }
+}
+
+/// A text of a program, for reports. Long JSON loses the middle of its long parts, so that all its fields stay.
+pub fn shown(text: &str) -> String {
+    let value = (text.len() > SHOWN).then(|| parse(text)).filter(|value| !value.is_null());
+    let mut shorter = value
+        .iter()
+        .flat_map(|value| [12, 4, 2].into_iter().map(|most| self::text(&abridged(value, most))));
+    let fitting = shorter.find(|text| text.chars().count() <= SHOWN);
+    printable(fitting.as_deref().unwrap_or(text), SHOWN)
+}
+
+/// A text as [`shown`] gives it, for use inside a sentence. Fingerprints leave out what stands in backticks.
+pub fn quoted(text: &str) -> String {
+    format!("`{}`", shown(text).replace('`', "'"))
+}
+
+/// At most this many characters, and none that controls a terminal.
+pub fn printable(text: &str, most: usize) -> String {
+    let mut all = text.chars().map(|c| if c.is_control() { ' ' } else { c });
+    let mut start: String = all.by_ref().take(most).collect();
+    start.extend(all.next().map(|_| '…'));
+    start
 }
 
 #[cfg(test)]

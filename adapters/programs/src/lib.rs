@@ -5,33 +5,40 @@
 //! |---|---|
 //! | `options` `protocol` | the protocol `program`: its section in a scenario, and its promises |
 //! | `program` | finds out what a program is, builds it, and decides whether it may start |
-//! | `guest` | a running program: as WebAssembly, in lock step, or in real time |
-//! | `node` `message` `json` `output` | a guest as a node: its messages, and what is wrong with its output |
+//! | `guest` `stage` | a running program: as WebAssembly, in lock step, or in real time; where it starts |
+//! | `node` `message` `address` `json` `output` | a guest as a node: its messages, and what is wrong with its output |
 //! | `services` | `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso` |
 //! | `local` | the delays of messages that bypass the network |
 //! | `journal` | what a trace cannot show by itself: services, old answers, and where a value was lost |
+//! | `operations` | the workloads, their options and their operations |
 //! | `workload` | the clients, and the check of their history |
 //! | `run` | what the nodes and clients of one run share |
 
+mod address;
 mod guest;
 mod journal;
 mod json;
 mod local;
 mod message;
 mod node;
+mod operations;
 mod options;
 mod output;
 mod program;
 mod protocol;
 mod run;
 mod services;
+mod stage;
 mod workload;
 
 pub use guest::is_stuck;
+#[doc(hidden)]
+pub use operations::Load;
+pub use operations::{Consistency, Topology, Workload};
 pub use options::Options;
 pub use program::permission::{allow, is_allowed, seal};
 pub use program::{is_building, needs_permission, note};
-pub use workload::{Consistency, Topology, WELL_FORMED, Workload};
+pub use workload::WELL_FORMED;
 
 /// The name of the protocol in scenario files.
 pub const NAME: &str = "program";

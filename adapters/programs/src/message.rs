@@ -1,16 +1,12 @@
-//! A message of Maelstrom's protocol, and the names in it.
+//! A message of Maelstrom's protocol.
 
-use crate::json;
-use crate::services::Service;
+use crate::address::{Address, Service};
+use crate::json::{self, printable, quoted, shown};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use serde_json::value::RawValue;
-use sim_core::NodeId;
-use std::fmt;
 use std::rc::Rc;
 
-/// The most characters of a message or a value that reports show.
-const SHOWN: usize = 300;
 /// The most characters of a `type`. Reports count the messages of each type.
 const KIND: usize = 60;
 
@@ -25,38 +21,6 @@ pub struct Message {
     pub body: Rc<str>,
     /// If a service answers from an old state: the newest value of the key. Only reports show it.
     pub newest: Option<String>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub enum Address {
-    /// A node or a client.
-    Id(NodeId),
-    /// The client `c0`, which sends `init` and `topology`.
-    Greeter,
-    Service(Service),
-}
-
-impl fmt::Display for Address {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Address::Id(id) => id.fmt(f),
-            Address::Greeter => f.write_str("c0"),
-            Address::Service(service) => f.write_str(service.name()),
-        }
-    }
-}
-
-impl Address {
-    fn named(name: &str, nodes: u32) -> Option<Address> {
-        let number = name.get(1..).and_then(|digits| digits.parse::<u16>().ok()).map(u32::from);
-        let address = match (name.get(..1)?, number) {
-            ("n", Some(number)) if number < nodes => Address::Id(NodeId(number)),
-            ("c", Some(0)) => Address::Greeter,
-            ("c", Some(number)) => Address::Id(NodeId::client(number - 1)),
-            _ => Address::Service(Service::named(name)?),
-        };
-        Some(address)
-    }
 }
 
 #[derive(Deserialize)]
@@ -134,29 +98,6 @@ impl Message {
             _ => body,
         }
     }
-}
-
-/// A text of a program, for reports. Long JSON loses the middle of its long parts, so that all its fields stay.
-pub fn shown(text: &str) -> String {
-    let value = (text.len() > SHOWN).then(|| json::parse(text)).filter(|value| !value.is_null());
-    let mut shorter = value.iter().flat_map(|value| {
-        [12, 4, 2].into_iter().map(|most| json::text(&json::abridged(value, most)))
-    });
-    let fitting = shorter.find(|text| text.chars().count() <= SHOWN);
-    printable(fitting.as_deref().unwrap_or(text), SHOWN)
-}
-
-/// The same inside a sentence. Fingerprints of failures leave out what stands in backticks.
-pub fn quoted(text: &str) -> String {
-    format!("`{}`", shown(text).replace('`', "'"))
-}
-
-/// At most this many characters, and none that controls a terminal.
-fn printable(text: &str, most: usize) -> String {
-    let mut all = text.chars().map(|c| if c.is_control() { ' ' } else { c });
-    let mut start: String = all.by_ref().take(most).collect();
-    start.extend(all.next().map(|_| '…'));
-    start
 }
 
 #[cfg(test)]

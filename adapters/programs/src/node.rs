@@ -1,12 +1,12 @@
 //! A running program as a node: events of the world become its lines, and its lines become effects.
 
+use crate::address::{Address, Service};
 use crate::guest::{self, Guest};
-use crate::json::Json;
-use crate::message::{Address, Message, quoted};
+use crate::json::{Json, quoted};
+use crate::message::Message;
 use crate::options::Options;
 use crate::output::{Allowance, Lines, Log};
 use crate::run;
-use crate::services::Service;
 use crate::workload::{Op, Requests, Workload, check_reply, is_unnumbered};
 use serde::Serialize;
 use serde_json::{Value, json};

@@ -1,6 +1,7 @@
 //! The output of a program: its lines, their limits, and what it wrote last.
 
-use crate::message::{Message, quoted, shown};
+use crate::json::{quoted, shown};
+use crate::message::Message;
 use sim_core::{Span, Time};
 use std::collections::BTreeMap;
 

@@ -1,19 +1,19 @@
 //! What the nodes and clients of one run share. A run is one thread, so this is a variable of the thread.
 
-use crate::guest::Stage;
 use crate::journal::Journal;
 use crate::local::Local;
+use crate::operations::{Clients, FINAL_READS, Load, Op, Topology, Workload};
 use crate::options::Options;
 use crate::protocol::RECOVERY;
 use crate::services::Services;
-use crate::workload::{Clients, FINAL_READS, Load, Requests, Topology, Workload};
+use crate::stage::Stage;
 use checkers::client::Backoff;
 use checkers::model::TimedViolation;
 use common::catalogue::{added_options, base_options};
 use common::{Job, RunOutput};
+use sim_core::Span;
 use sim_core::drive::replay::text_hash;
 use sim_core::outcome::{Finding, Verdict};
-use sim_core::{Service as _, Span};
 use std::cell::RefCell;
 
 thread_local!(static RUN: RefCell<Option<Run>> = const { RefCell::new(None) });
@@ -70,7 +70,7 @@ pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutp
     output.trace.iter_mut().for_each(|trace| run.journal.complete(trace));
     if let Some(written) = &mut output.written {
         // Clients add the final reads by themselves, wherever a shorter run ends.
-        written.operations.retain(|one| Requests::read_op(&one.op).is_some());
+        written.operations.retain(|one| Op::read(&one.op).is_some());
     }
     output.outcome.is_real_time = run.stage.is_real_time();
     run.stage.close(output.outcome.verdict() == Verdict::Broken);

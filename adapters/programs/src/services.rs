@@ -1,8 +1,7 @@
 //! The services that nodes can call. No fault affects them.
 
+use crate::address::{Address, Service};
 use crate::json::text;
-use crate::message::Address;
-use serde::Serialize;
 use serde_json::{Value, json};
 use sim_core::Rng;
 use std::collections::BTreeMap;
@@ -11,31 +10,6 @@ use std::collections::BTreeMap;
 const STATES: u64 = 32;
 /// The number of replicas of `lww-kv`.
 const REPLICAS: usize = 5;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub enum Service {
-    LinKv,
-    SeqKv,
-    LwwKv,
-    LinTso,
-}
-
-impl Service {
-    const ALL: [Service; 4] = [Service::LinKv, Service::SeqKv, Service::LwwKv, Service::LinTso];
-    pub const NAMES: [&str; 4] = ["lin-kv", "seq-kv", "lww-kv", "lin-tso"];
-
-    pub fn name(self) -> &'static str {
-        Service::NAMES[self as usize]
-    }
-
-    pub fn named(name: &str) -> Option<Service> {
-        Service::ALL.into_iter().find(|service| service.name() == name)
-    }
-
-    pub fn names() -> String {
-        sim_core::words::join(&Service::ALL.map(|service| service.name().to_owned()))
-    }
-}
 
 /// Keys are any JSON, so the maps have their text.
 #[derive(Default)]

@@ -1,33 +1,22 @@
-//! The workloads of Maelstrom: what clients ask, and how the answers are judged.
+//! Runs the workloads of Maelstrom: clients send requests, and checks judge the answers.
 //!
 //! | module | its job |
 //! |---|---|
-//! | `load` | the workloads and their options |
-//! | `op` `wire` | the operations: as text, and as requests and replies |
-//! | `draw` `pace` | random operations; when they start |
-//! | `caller` `clients` | one client; what all clients share |
+//! | `caller` `pace` | one client; when its operations start |
+//! | `wire` | operations as requests and replies |
 //! | `check` `history` | what clients see; the verdict of the checkers of `splitbrain check` on it |
 //! | `served` `commits` `hardness` | availability; committed offsets; how hard the run was |
-//! | `topology` | the neighbours that `broadcast` suggests |
 
 mod caller;
 mod check;
-mod clients;
 mod commits;
-mod draw;
 mod hardness;
 mod history;
-mod load;
-mod op;
 mod pace;
 mod served;
-mod topology;
 mod wire;
 
-pub use clients::Clients;
-pub use load::{Consistency, Load, Workload};
-pub use op::Op;
-pub use topology::Topology;
+pub use crate::operations::{FINAL_READS, Load, Op, Workload};
 pub use wire::{check_reply, is_unnumbered};
 
 use crate::json::Json;
@@ -36,7 +25,6 @@ use serde::Serialize;
 use sim_core::measure::{Better, OwnMeasure};
 use sim_core::{Service, SettingWarning, Settings, own_measure};
 
-pub const FINAL_READS: &str = "final-reads";
 const AVAILABLE: &str = "available";
 const COMMITS: &str = "committed-offsets";
 const EACH_KIND: &str = "each-kind-served";

@@ -6,10 +6,12 @@
 //! | `records` | finds the maps of EDN and JSON among other lines |
 //! | `jepsen`, `pairing` | the events of Jepsen, Maelstrom, Elle and Porcupine, and which of them form an operation |
 //! | `own` | the JSON lines of splitbrain |
+//! | `builder` | operations that are in memory already |
 //! | `etcd` | the reports of etcd's robustness tests |
 //! | `test` | the settings and the verdict that a test stored beside its history |
 //! | `times` | the forms of times, and the order that they give |
 
+mod builder;
 mod decode;
 mod etcd;
 mod jepsen;
@@ -19,6 +21,10 @@ mod records;
 mod test;
 mod times;
 
+#[doc(hidden)]
+pub use crate::history::Status;
+#[doc(hidden)]
+pub use builder::{Builder, Call};
 pub use decode::{MOST_BYTES, decode, decode_while};
 pub use own::SCHEMA;
 pub use test::{Test, recorded_verdict};

@@ -1,9 +1,10 @@
 //! The JSON lines of splitbrain: one operation in each line, with its start and its end.
 
 use super::Reader;
+use super::builder::Call;
 use super::records::{self, NO_EVENT};
 use crate::Error;
-use crate::history::{NEVER, Operation, Status, Verb};
+use crate::history::{Status, Verb};
 use crate::value::{Value, is_nil};
 use checkers::foreign::syntax::Node;
 
@@ -95,21 +96,8 @@ fn operation<'t>(fields: &Fields<'_, 't>, line: u32, reader: &mut Reader<'t>) ->
     if needs_value && fields.value.is_none() {
         return Err(missing("value", "what was written or returned, or null for nothing"));
     }
-    let history = &mut reader.history;
-    history.operations.push(Operation {
-        verb: name.verb,
-        status,
-        name: name.number,
-        client: history.clients.number(&Value::of(client)),
-        key: history.keys.number(&fields.key.map(Value::of).unwrap_or_default()),
-        value: fields.value.map(Value::of).unwrap_or_default(),
-        end: if end.is_some() { 0 } else { NEVER },
-        times: [start, end.unwrap_or(start)],
-        line,
-        end_line: line,
-        is_final: fields.is_final,
-        ..Operation::default()
-    });
-    history.pack(history.operations.len() - 1);
+    let [key, value] = [fields.key, fields.value].map(|one| one.map(Value::of).unwrap_or_default());
+    let call = Call { client: Value::of(client), key, value, start, is_final: fields.is_final };
+    reader.push(name, call, (status, end), line);
     Ok(())
 }

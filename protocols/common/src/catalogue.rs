@@ -104,6 +104,14 @@ pub trait Entry: Send + Sync {
     fn unmask(&self, options: &Options, bug: &str) -> Option<Options>;
     /// Whether these options contain a planted bug.
     fn is_mutated(&self, options: &Options) -> bool;
+    /// The bugs that these options plant in the protocol or in its service, by id.
+    fn planted(&self, options: &Options) -> Vec<String> {
+        let section = self.write_options(options);
+        let lists = section.iter().filter(|(key, _)| *key == "bugs" || key.ends_with("-bugs"));
+        let ids = lists.filter_map(|(_, list)| list.as_array()).flatten().filter_map(Value::as_str);
+        let mut seen = std::collections::BTreeSet::new();
+        ids.filter(|id| seen.insert(*id)).map(str::to_owned).collect()
+    }
     /// The properties whose violation also causes a violation of this one.
     fn implied_by(&self, property: &str) -> &'static [&'static str];
     /// The measures that the protocol and its service declare.

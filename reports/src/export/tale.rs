@@ -3,7 +3,7 @@
 use super::Shown;
 use crate::explain::Explainer;
 use crate::lives::Lives;
-use crate::past::{Matters, matters};
+use crate::past::{RelevantSteps, relevant_steps};
 use results::{NodeId, Time};
 
 /// The important steps.
@@ -32,7 +32,7 @@ pub(super) struct Told {
 impl Tale {
     pub fn of(shown: &Shown<'_>) -> Tale {
         let Shown { trace, breach, .. } = shown;
-        let Matters { rows, columns, .. } = matters(trace, breach);
+        let RelevantSteps { rows, columns, .. } = relevant_steps(trace, breach);
         let explainer = Explainer::new(trace, &breach.why);
         let (mut lives, mut next) = (Lives::default(), 0);
         let told = rows.into_iter().map(|row| {

@@ -3,7 +3,7 @@
 use super::columns::Lanes;
 use crate::explain::Explainer;
 use crate::lives::Lives;
-use crate::past::{Row, matters};
+use crate::past::{Row, relevant_steps};
 use crate::typical::{self, Sentence};
 use results::outcome::{Finding, Outcome, Verdict};
 use results::summary::SeedViolation;
@@ -90,5 +90,5 @@ fn causes(
             to: row.arrow.as_ref().map(|(to, _)| lanes.of(*to)),
         }
     };
-    matters(trace, &breach).rows.iter().map(cause).collect()
+    relevant_steps(trace, &breach).rows.iter().map(cause).collect()
 }

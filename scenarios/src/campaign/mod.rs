@@ -158,7 +158,7 @@ pub trait Watch: Sync {
 
 /// The results of a target.
 #[derive(Default)]
-pub struct Harvest {
+pub struct SearchResult {
     /// The results of its runs.
     pub collected: Collector,
     /// The first seed that did not run completely, if the campaign was stopped.
@@ -168,6 +168,9 @@ pub struct Harvest {
     /// Inputs that reached a state first in the campaign, the newest last.
     pub kept: Vec<CorpusEntry>,
 }
+
+#[doc(hidden)]
+pub use SearchResult as Harvest;
 
 /// One protocol in one scenario, with its seeds.
 pub struct Target<'a> {
@@ -185,8 +188,8 @@ pub fn run(
     targets: &[Target<'_>],
     search: Search,
     watch: &dyn Watch,
-    told: &mut dyn FnMut(usize, &Harvest),
-) -> Vec<Harvest> {
+    told: &mut dyn FnMut(usize, &SearchResult),
+) -> Vec<SearchResult> {
     run_divided(targets, search, Division::Ranges, watch, told)
 }
 
@@ -196,17 +199,17 @@ pub fn run_divided(
     search: Search,
     division: Division,
     watch: &dyn Watch,
-    told: &mut dyn FnMut(usize, &Harvest),
-) -> Vec<Harvest> {
-    let mut harvests: Vec<Harvest> = targets.iter().map(|_| Harvest::default()).collect();
+    told: &mut dyn FnMut(usize, &SearchResult),
+) -> Vec<SearchResult> {
+    let mut results: Vec<SearchResult> = targets.iter().map(|_| SearchResult::default()).collect();
     // Short first turns, so that a time limit leaves out no target. A guided search needs whole ranges.
     let first = if division == Division::Seeds && targets.len() > 1 { FIRST_TURN } else { RANGE };
     let mut left: Vec<_> =
         targets.iter().map(|one| turns(one.portion.rounds(division), first)).collect();
     loop {
         let mut goes_on = false;
-        for (place, (target, harvest)) in targets.iter().zip(&mut harvests).enumerate() {
-            if harvest.cut.is_some() {
+        for (place, (target, result)) in targets.iter().zip(&mut results).enumerate() {
+            if result.cut.is_some() {
                 continue;
             }
             let Some(seeds) = left[place].next() else { continue };
@@ -218,11 +221,11 @@ pub fn run_divided(
                 false => Search::Uniform,
             };
             let mut hunt = Hunt { place, runner: &target.course, search, corpus, watch };
-            harvest.cut = hunt.round(&seeds, harvest);
-            told(place, harvest);
+            result.cut = hunt.round(&seeds, result);
+            told(place, result);
         }
         if !goes_on {
-            return harvests;
+            return results;
         }
     }
 }
@@ -242,7 +245,7 @@ fn turns(
     })
 }
 
-/// One target in one range.
+/// The search of one scenario over one range of seeds.
 struct Hunt<'a> {
     place: usize,
     runner: &'a Runner<'a>,
@@ -259,7 +262,7 @@ const KEPT: usize = 1_000;
 
 impl Hunt<'_> {
     /// Runs the seeds. Returns the first that did not run completely, if the campaign was stopped.
-    fn round(&mut self, mut seeds: &[u64], harvest: &mut Harvest) -> Option<u64> {
+    fn round(&mut self, mut seeds: &[u64], result: &mut SearchResult) -> Option<u64> {
         while let Some(&at) = seeds.first() {
             if !self.watch.goes_on() {
                 return Some(at);
@@ -275,14 +278,14 @@ impl Hunt<'_> {
             for (number, (input, outcome, idle_bugs)) in
                 ran.into_iter().filter_map(|(number, ran)| Some((number, ran?)))
             {
-                harvest.after_cut += u64::from(cut.is_some_and(|cut| number > cut));
+                result.after_cut += u64::from(cut.is_some_and(|cut| number > cut));
                 let found = self.corpus.take(input, &outcome);
-                harvest.kept.extend(found.filter(|found| harvest.collected.is_new(&found.states)));
+                result.kept.extend(found.filter(|found| result.collected.is_new(&found.states)));
                 let expect = self.runner.expect(outcome.nodes);
-                harvest.collected.add_run(outcome, idle_bugs, &expect);
+                result.collected.add_run(outcome, idle_bugs, &expect);
             }
-            let kept = harvest.kept.len();
-            harvest.kept.drain(..kept.saturating_sub(KEPT));
+            let kept = result.kept.len();
+            result.kept.drain(..kept.saturating_sub(KEPT));
             if cut.is_some() {
                 return cut;
             }

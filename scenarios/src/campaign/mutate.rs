@@ -160,11 +160,11 @@ fn fitting(mut plan: Plan, case: &Case<'_>, runner: &Runner<'_>) -> Plan {
     if let Some(most) = most_liars(runner.entry(), case) {
         bound_liars(&mut plan.strikes, runner.entry(), most as usize);
     }
-    let field = runner.field(case);
-    bound_spoilers(&mut plan.strikes, field.lying_clients() as usize);
+    let cluster = runner.cluster(case);
+    bound_spoilers(&mut plan.strikes, cluster.lying_clients() as usize);
     let beyond = case.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.beyond);
     if !beyond {
-        field.bound_drift(&mut plan.strikes);
+        cluster.bound_drift(&mut plan.strikes);
     }
     plan
 }

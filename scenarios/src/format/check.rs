@@ -2,7 +2,7 @@
 
 use super::file::Chosen;
 use super::limits::{self, grouped, steps};
-use super::problem::{Draft, Drafts, clip};
+use super::problem::{Diagnostics, Draft, clip};
 use super::scenario::{Clients, Count, FaultKinds, Nemesis};
 use super::value::event_suggestion;
 use common::Entry;
@@ -44,7 +44,7 @@ pub(super) fn nodes(
     count: &Count,
     place: &Range<usize>,
     subjects: &[Chosen],
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) -> Option<(u32, u32)> {
     let most = grouped(u64::from(*limits::NODES.end()));
     let mut wrong = |message: String, help: &str| {
@@ -113,7 +113,7 @@ pub(super) fn nemesis(
     [kinds, except, every, lasts, at_once, moments]: &[Range<usize>; 6],
     subjects: &[Chosen],
     duration: Option<Span>,
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) {
     let these: &[FaultKind] = match &nemesis.kinds {
         FaultKinds::These(these) => these,
@@ -181,7 +181,7 @@ pub(super) fn partitions(
     nemesis: &Nemesis,
     (interval, place): (Span, Range<usize>),
     duration: Option<Span>,
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) {
     let is_left_out =
         matches!(&nemesis.kinds, FaultKinds::These(kinds) if !kinds.contains(&FaultKind::Cut));
@@ -211,7 +211,7 @@ pub(super) fn refusal(protocols: &[&dyn Entry], kind: FaultKind) -> Option<Strin
 }
 
 /// Checks the events that a nemesis waits for.
-fn moments(nemesis: &Nemesis, place: &Range<usize>, subjects: &[Chosen], found: &mut Drafts) {
+fn moments(nemesis: &Nemesis, place: &Range<usize>, subjects: &[Chosen], found: &mut Diagnostics) {
     for (entry, _) in subjects {
         let events = entry.events();
         let strange = nemesis.moments.iter().find(|moment| !has_event(*entry, moment));
@@ -244,7 +244,7 @@ impl Run<'_> {
         network: &NetworkSettings,
         costs: &Costs,
         places: &BTreeMap<String, Range<usize>>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) {
         let Some((duration, at)) = self.duration else { return };
         let settle = self.settle.as_ref().map_or(Span::ZERO, |(settle, _)| *settle);
@@ -283,7 +283,7 @@ impl Run<'_> {
         round: Span,
         at: &Range<usize>,
         places: &BTreeMap<String, Range<usize>>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) {
         let Clients { think, interval, operations, .. } = self.clients;
         let step = interval.unwrap_or(think.from + round);

@@ -1,7 +1,7 @@
 //! `[clients]`: the keys that all loads share, and the options of the load.
 
 use super::limits::{self, grouped};
-use super::problem::{Draft, Drafts, clip};
+use super::problem::{Diagnostics, Draft, clip};
 use super::scenario::Clients;
 use super::value::{TOP, Value, nothing, parse, section, suggestion, unknown};
 use common::{Entry, Options};
@@ -66,7 +66,7 @@ const OWN: [&str; 10] = [
 pub(super) fn read(
     written: Option<Value<'_>>,
     protocols: &[&dyn Entry],
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) -> (Clients, Vec<Option<Options>>) {
     let value = written.unwrap_or_else(nothing);
     let place = value.span();
@@ -110,7 +110,11 @@ pub(super) fn read(
 
 /// The name of the load, if every protocol has it. If the file names no load and the default loads of the protocols
 /// differ, each protocol uses its own, and there is no name.
-fn load(own: &Section, protocols: &[&dyn Entry], found: &mut Drafts) -> Option<Option<String>> {
+fn load(
+    own: &Section,
+    protocols: &[&dyn Entry],
+    found: &mut Diagnostics,
+) -> Option<Option<String>> {
     for entry in protocols {
         let known = entry.loads();
         let (message, at, help) = match (&own.load, &own.count) {
@@ -144,7 +148,7 @@ fn load_options(
     rest: DeTable<'_>,
     place: &Range<usize>,
     protocols: &[&dyn Entry],
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) -> Vec<Option<Options>> {
     let rest = Spanned::new(place.clone(), DeValue::Table(rest));
     let mut loads = Vec::new();
@@ -181,7 +185,7 @@ impl Clients {
 }
 
 impl Section {
-    fn settings(self, count: u32, load: Option<String>, found: &mut Drafts) -> Clients {
+    fn settings(self, count: u32, load: Option<String>, found: &mut Diagnostics) -> Clients {
         if let (Some(rate), Some(interval)) = (&self.rate, &self.interval) {
             let wrong =
                 Draft::at(rate.span(), "`rate` and `interval` both set how often clients ask");
@@ -214,10 +218,10 @@ impl Section {
         Clients {
             count,
             load,
-            think: self.think.unwrap_or(SpanRange::millis(5, 15)),
+            think: self.think.unwrap_or(Clients::NONE.think),
             interval: self.interval.map(Spanned::into_inner).or(rated),
-            timeout: self.timeout.map_or(Span::millis(500), Spanned::into_inner),
-            patience: self.patience.map_or(Span::secs(5), Spanned::into_inner),
+            timeout: self.timeout.map_or(Clients::NONE.timeout, Spanned::into_inner),
+            patience: self.patience.map_or(Clients::NONE.patience, Spanned::into_inner),
             operations: self.operations.unwrap_or(0),
             others_random: self.others_random,
             guests: self.guests.map_or(0, Spanned::into_inner),

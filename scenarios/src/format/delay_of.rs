@@ -1,6 +1,6 @@
 //! The key `delay-of` of `[network]`: kinds of message that have their own delay.
 
-use super::problem::{Draft, Drafts};
+use super::problem::{Diagnostics, Draft};
 use super::target::known;
 use super::value::{Value, read as value};
 use common::Entry;
@@ -19,7 +19,7 @@ pub(super) fn read(
     written: Option<Value<'_>>,
     delay: &mut Delay,
     protocols: &[&dyn Entry],
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) {
     let Some(written) = written else { return };
     let Some(table) = written.get_ref().as_table() else {

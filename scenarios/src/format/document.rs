@@ -4,9 +4,9 @@ use super::check::Run;
 use super::clients;
 use super::encoding;
 use super::expect::{self, Known};
-use super::file::{Chosen, File};
+use super::file::{Chosen, File, options_of};
 use super::keys::Keys;
-use super::problem::{Drafts, Problems};
+use super::problem::{Diagnostics, Problems};
 use super::scenario::{Scenario, Subject};
 use super::slips;
 use super::swarm::{Choices, Laid, Swarm};
@@ -14,7 +14,7 @@ use super::value::read as value;
 use super::variants::Variants;
 use super::written::Around;
 use crate::near::ABBREVIATED;
-use common::{Catalogue, Options};
+use common::{Catalogue, Entry, Options};
 use sim_core::measure::with_own;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -30,7 +30,7 @@ pub fn read(
 ) -> Result<Scenario, Problems> {
     let catalogue = catalogue.as_ref();
     let text = &*encoding::checked(text, path)?;
-    let mut found = Drafts::default();
+    let mut found = Diagnostics::default();
     let scenario = whole(text, catalogue, &mut found);
     if found.is_empty() {
         let each = scenario.iter().flat_map(Scenario::each);
@@ -42,8 +42,25 @@ pub fn read(
     }
 }
 
+/// Reads the keys of a protocol's section, without its heading. Errors call the text `path`.
+///
+/// # Errors
+/// As for [`read`].
+#[doc(hidden)]
+pub fn read_options(text: &str, path: &str, entry: &dyn Entry) -> Result<Options, Problems> {
+    let mut found = Diagnostics::default();
+    let (table, errors) = DeTable::parse_recoverable(text);
+    slips::report(text, &errors, &mut found);
+    let section = Spanned::new(table.span(), DeValue::Table(table.into_inner()));
+    let options = errors.is_empty().then(|| options_of(entry, section, &mut found)).flatten();
+    match found.finish(path, text) {
+        Some(problems) => Err(problems),
+        None => Ok(options.expect("a section without errors has options")),
+    }
+}
+
 /// A scenario with all its variants. An error that several variants share is reported once.
-fn whole(text: &str, catalogue: &Catalogue, found: &mut Drafts) -> Option<Scenario> {
+fn whole(text: &str, catalogue: &Catalogue, found: &mut Diagnostics) -> Option<Scenario> {
     let table = parse(text, catalogue, found)?;
     if !["variants", "sweep"].iter().any(|section| table.contains_key(*section)) {
         return document(text, table, None, &[], catalogue, found);
@@ -71,7 +88,7 @@ fn whole(text: &str, catalogue: &Catalogue, found: &mut Drafts) -> Option<Scenar
 }
 
 /// The table of a file; nothing if the file is not TOML.
-fn parse<'t>(text: &'t str, catalogue: &Catalogue, found: &mut Drafts) -> Option<DeTable<'t>> {
+fn parse<'t>(text: &'t str, catalogue: &Catalogue, found: &mut Diagnostics) -> Option<DeTable<'t>> {
     let (table, errors) = DeTable::parse_recoverable(text);
     slips::report(text, &errors, found);
     let mut table = errors.is_empty().then(|| table.into_inner())?;
@@ -109,19 +126,19 @@ fn chosen(
     swarm: &Swarm,
     choices: &[Option<usize>],
     catalogue: &Catalogue,
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) -> Option<Scenario> {
     let table = parse(&swarm.text, catalogue, found)?;
     document(&swarm.text, table, swarm.variant, choices, catalogue, found)
 }
 
 /// Checks every value that a seed may draw, one at a time, so that errors are reported before the first run.
-fn each_value(swarm: &Swarm, catalogue: &Catalogue, found: &mut Drafts) {
+fn each_value(swarm: &Swarm, catalogue: &Catalogue, found: &mut Diagnostics) {
     for (place, draw) in swarm.draws.iter().enumerate() {
         for value in 0..draw.values.len() {
             let mut choices: Choices = vec![None; swarm.draws.len()];
             choices[place] = Some(value);
-            let mut alone = Drafts::default();
+            let mut alone = Diagnostics::default();
             chosen(swarm, &choices, catalogue, &mut alone);
             if !alone.is_empty() {
                 found.take(alone);
@@ -139,7 +156,7 @@ pub fn drawn(
     catalogue: &Catalogue,
 ) -> Option<(Scenario, Choices)> {
     let try_it = |choices: &Choices| {
-        let mut found = Drafts::default();
+        let mut found = Diagnostics::default();
         let scenario = chosen(swarm, choices, catalogue, &mut found);
         scenario.filter(|_| found.is_empty())
     };
@@ -163,7 +180,7 @@ fn document<'t>(
     which: Option<usize>,
     choices: &[Option<usize>],
     catalogue: &Catalogue,
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) -> Option<Scenario> {
     let names: Vec<&str> = catalogue.iter().map(|entry| entry.name()).collect();
     let variants = Variants::take(&mut table, text, &names, found);

@@ -1,7 +1,7 @@
 //! The bytes of a scenario file as text. Files are UTF-8; UTF-16, which some Windows programs write, is read as well.
 
 use super::limits;
-use super::problem::{Draft, Drafts, Problems};
+use super::problem::{Diagnostics, Draft, Problems};
 use std::borrow::Cow;
 
 /// The text of a scenario file without its byte order mark. This is the text that [`read`](super::read) reads; store
@@ -13,7 +13,7 @@ pub fn text_of(bytes: &[u8]) -> Cow<'_, str> {
 /// The text of a file that is neither too long nor empty.
 pub(super) fn checked<'t>(bytes: &'t [u8], path: &str) -> Result<Cow<'t, str>, Problems> {
     let refuse = |draft: Draft, text: &str| {
-        let mut found = Drafts::default();
+        let mut found = Diagnostics::default();
         found.say(draft);
         Err(found.finish(path, text).expect("there is one error"))
     };

@@ -2,7 +2,7 @@
 
 use super::bound::Bound;
 use super::comparison::{Comparison, Contenders};
-use super::problem::{Draft, Drafts, clip};
+use super::problem::{Diagnostics, Draft, clip};
 use super::value::{Value, read, suggestion, unknown};
 use sim_core::measure::{Measure, Unit};
 use std::borrow::Cow;
@@ -107,7 +107,7 @@ pub(super) struct Known<'a> {
 }
 
 /// Reads the section.
-pub(super) fn section(value: Value<'_>, known: &Known<'_>, found: &mut Drafts) -> Expect {
+pub(super) fn section(value: Value<'_>, known: &Known<'_>, found: &mut Diagnostics) -> Expect {
     let place = value.span();
     let DeValue::Table(table) = value.into_inner() else {
         let wrong = Draft::at(place, "`expect` is a section");
@@ -153,7 +153,7 @@ impl Known<'_> {
             .fix(format!("all.{key}"), "for all runs together")
     }
 
-    fn properties(&self, value: Value<'_>, found: &mut Drafts) -> Vec<Spanned<String>> {
+    fn properties(&self, value: Value<'_>, found: &mut Diagnostics) -> Vec<Spanned<String>> {
         let mut properties: Vec<Spanned<String>> = read(value, found).unwrap_or_default();
         properties.retain(|property| {
             if found.full() {
@@ -170,7 +170,7 @@ impl Known<'_> {
         properties
     }
 
-    fn bounds(&self, of: &str, value: Value<'_>, found: &mut Drafts) -> Vec<Wanted> {
+    fn bounds(&self, of: &str, value: Value<'_>, found: &mut Diagnostics) -> Vec<Wanted> {
         let place = value.span();
         let DeValue::Table(table) = value.into_inner() else {
             let wrong = Draft::at(place, format!("`{of}` is a section with measures"));
@@ -196,7 +196,7 @@ impl Known<'_> {
     }
 
     /// Measures, each with a comparison, or with one for each statistic.
-    fn comparisons(&self, value: Value<'_>, found: &mut Drafts) -> Vec<Comparison> {
+    fn comparisons(&self, value: Value<'_>, found: &mut Diagnostics) -> Vec<Comparison> {
         let place = value.span();
         let DeValue::Table(table) = value.into_inner() else {
             let wrong = Draft::at(place, "`between` is a section with measures");
@@ -215,7 +215,7 @@ impl Known<'_> {
                 found.say(unknown(key.span(), "measure", name, names));
                 continue;
             };
-            let mut one = |statistic, value: Value<'_>, found: &mut Drafts| {
+            let mut one = |statistic, value: Value<'_>, found: &mut Diagnostics| {
                 let place = value.span();
                 let Some(text) = read::<String>(value, found) else { return };
                 match Comparison::read(measure.name, statistic, &text, &contenders) {
@@ -253,7 +253,7 @@ impl Known<'_> {
         measure: Measure,
         value: Value<'_>,
         wanted: &mut Vec<Wanted>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) {
         let name = measure.name;
         let example = match measure.unit {
@@ -289,7 +289,7 @@ impl Known<'_> {
         measure: Measure,
         statistic: Option<Statistic>,
         value: Value<'_>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Option<Wanted> {
         let place = value.span();
         let bound: Bound = read(value, found)?;
@@ -309,7 +309,7 @@ impl Known<'_> {
     }
 
     /// Reports a protocol that has no formula for a measure with the bound `closed-form`.
-    fn closed_form(&self, measure: &str, place: Range<usize>, found: &mut Drafts) {
+    fn closed_form(&self, measure: &str, place: Range<usize>, found: &mut Diagnostics) {
         let lacks = self.closed_forms.iter().find(|(_, known)| !known.contains(&measure));
         let Some((protocol, known)) = lacks else { return };
         let wrong = format!("{protocol} has no formula for `{measure}`");
@@ -325,7 +325,7 @@ impl Known<'_> {
         measure: Measure,
         table: DeTable<'_>,
         wanted: &mut Vec<Wanted>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) {
         for (key, value) in table {
             if found.full() {
@@ -339,7 +339,7 @@ impl Known<'_> {
 }
 
 /// The statistic that a key names.
-fn statistic(key: &Spanned<Cow<'_, str>>, found: &mut Drafts) -> Option<Statistic> {
+fn statistic(key: &Spanned<Cow<'_, str>>, found: &mut Diagnostics) -> Option<Statistic> {
     let name = key.get_ref().as_ref();
     let statistic = Statistic::ALL.into_iter().find(|statistic| statistic.name() == name);
     if statistic.is_none() {

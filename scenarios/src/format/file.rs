@@ -5,9 +5,9 @@ use super::fault::FaultLine;
 use super::like;
 use super::limits;
 use super::line::{self, Bounds, Unresolved};
-use super::problem::{Draft, Drafts, clip};
-use super::scenario::{Clients, Count, Nemesis};
-use super::target::Meaning;
+use super::problem::{Diagnostics, Draft, clip};
+use super::scenario::{Clients, Count, Nemesis, SEEDS};
+use super::target::NameScope;
 use super::value::{
     TOP, Value, nothing, parse, plain, read as value, section, suggestion, unknown,
 };
@@ -23,8 +23,6 @@ use toml::de::{DeTable, DeValue};
 
 /// The newest file format that this version reads.
 const FORMAT: u64 = 1;
-/// The number of seeds if the file does not name one.
-const SEEDS: u64 = 100;
 
 /// A protocol and its options.
 pub(super) type Chosen = (&'static dyn Entry, Options);
@@ -55,7 +53,7 @@ impl<'t> File<'t> {
     pub(super) fn split(
         table: DeTable<'t>,
         catalogue: &Catalogue,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Option<File<'t>> {
         // A newer format may have other keys, so errors about them would mislead.
         if let Some(format) = table.get("format") {
@@ -103,7 +101,7 @@ impl<'t> File<'t> {
     }
 
     /// A section that its type describes completely.
-    pub(super) fn plain<T>(&mut self, name: &str, found: &mut Drafts) -> T
+    pub(super) fn plain<T>(&mut self, name: &str, found: &mut Diagnostics) -> T
     where
         T: Default + for<'a> serde::Deserialize<'a>,
     {
@@ -112,7 +110,11 @@ impl<'t> File<'t> {
         section.unwrap_or_default()
     }
 
-    pub(super) fn span(&mut self, key: &str, found: &mut Drafts) -> Option<(Span, Range<usize>)> {
+    pub(super) fn span(
+        &mut self,
+        key: &str,
+        found: &mut Diagnostics,
+    ) -> Option<(Span, Range<usize>)> {
         let (_, written) = self.take(key)?;
         let place = written.span();
         let span: Span = value(written, found)?;
@@ -123,7 +125,7 @@ impl<'t> File<'t> {
         Some((span, place))
     }
 
-    pub(super) fn duration(&mut self, found: &mut Drafts) -> Option<(Span, Range<usize>)> {
+    pub(super) fn duration(&mut self, found: &mut Diagnostics) -> Option<(Span, Range<usize>)> {
         let duration = self.span("duration", found);
         if duration.is_none() && !self.places.contains_key("duration") {
             let wrong = Draft::whole("`duration` is missing: how long faults may occur");
@@ -133,7 +135,7 @@ impl<'t> File<'t> {
     }
 
     /// The title. Reports start with it, so an empty one gets a text.
-    pub(super) fn title(&mut self, found: &mut Drafts) -> Option<String> {
+    pub(super) fn title(&mut self, found: &mut Diagnostics) -> Option<String> {
         let Some((_, title)) = self.take("title") else {
             let help = "add what the scenario shows: title = \"A cut-off leader commits nothing\"";
             found.say(Draft::whole("`title` is missing").help(help));
@@ -144,7 +146,7 @@ impl<'t> File<'t> {
     }
 
     /// The only seed to run, if the file names one.
-    pub(super) fn seed(&mut self, found: &mut Drafts) -> Option<u64> {
+    pub(super) fn seed(&mut self, found: &mut Diagnostics) -> Option<u64> {
         let (_, written) = self.take("seed")?;
         if let Some(seeds) = self.places.get("seeds") {
             let wrong = Draft::at(written.span(), "a file has either `seed` or `seeds`");
@@ -154,7 +156,7 @@ impl<'t> File<'t> {
         value(written, found)
     }
 
-    pub(super) fn seeds(&mut self, found: &mut Drafts) -> u64 {
+    pub(super) fn seeds(&mut self, found: &mut Diagnostics) -> u64 {
         let default = if self.places.contains_key("seed") { 1 } else { SEEDS };
         let Some((_, written)) = self.take("seeds") else { return default };
         let place = written.span();
@@ -171,7 +173,7 @@ impl<'t> File<'t> {
     pub(super) fn protocols(
         &mut self,
         catalogue: &Catalogue,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> (Vec<&'static dyn Entry>, Vec<Range<usize>>) {
         let names: Vec<Spanned<String>> = match (self.take("protocol"), self.take("protocols")) {
             (Some((one, _)), Some((many, _))) => {
@@ -226,7 +228,7 @@ impl<'t> File<'t> {
         &mut self,
         protocols: &[&'static dyn Entry],
         places: &[Range<usize>],
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Vec<Chosen> {
         let mut written = BTreeMap::new();
         for (name, at, value) in std::mem::take(&mut self.sections) {
@@ -247,17 +249,13 @@ impl<'t> File<'t> {
             if let (DeValue::Table(table), Some(product)) = (value.get_mut(), product) {
                 table.entry(Spanned::new(product.span(), LIKE.into())).or_insert(product);
             }
-            let [added, _] = entry.added_keys();
-            let added: Vec<&str> = added.iter().map(String::as_str).collect();
-            let options =
-                section(entry.name(), value, &added, |value| entry.read_options(value), found);
-            chosen.extend(options.map(|options| (*entry, options)));
+            chosen.extend(options_of(*entry, value, found).map(|options| (*entry, options)));
         }
         chosen
     }
 
     /// The number of nodes.
-    pub(super) fn nodes(&mut self, subjects: &[Chosen], found: &mut Drafts) -> Option<Nodes> {
+    pub(super) fn nodes(&mut self, subjects: &[Chosen], found: &mut Diagnostics) -> Option<Nodes> {
         let Some((_, written)) = self.take("nodes") else {
             let help = "add nodes = 5, or nodes = { tolerate = 1 } to survive one faulty node";
             found.say(Draft::whole("`nodes` is missing").help(help));
@@ -272,7 +270,7 @@ impl<'t> File<'t> {
     pub(super) fn network(
         &mut self,
         protocols: &[&dyn Entry],
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> NetworkSettings {
         let Some((key, mut value)) = self.take("network") else {
             return NetworkSettings::default();
@@ -316,7 +314,7 @@ impl<'t> File<'t> {
         nodes: Option<&Nodes>,
         (clients, network): (&Clients, &NetworkSettings),
         duration: Option<(Span, Range<usize>)>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Vec<FaultLine> {
         let Some((key, written)) = self.take("faults") else { return Vec::new() };
         let place = written.span();
@@ -341,7 +339,7 @@ impl<'t> File<'t> {
         let (roles, foreign) = check::roles(protocols);
         let kinds = protocols.iter().flat_map(|entry| entry.kinds()).map(ToString::to_string);
         let lies = protocols.iter().flat_map(|entry| entry.lies()).map(|(lie, _)| lie.to_string());
-        let mut meaning = Meaning {
+        let mut scope = NameScope {
             kinds: kinds.collect(),
             entries: protocols,
             lies: lies.collect(),
@@ -364,7 +362,7 @@ impl<'t> File<'t> {
             if found.full() {
                 break;
             }
-            faults.extend(line.resolve(&mut meaning, &mut bounds, found));
+            faults.extend(line.resolve(&mut scope, &mut bounds, found));
         }
         faults
     }
@@ -374,7 +372,7 @@ impl<'t> File<'t> {
         &mut self,
         subjects: &[Chosen],
         duration: Option<(Span, Range<usize>)>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Option<(Nemesis, Option<Span>)> {
         let (key, mut value) = self.take("nemesis")?;
         let partitions = match value.get_mut() {
@@ -398,4 +396,15 @@ impl<'t> File<'t> {
         });
         Some((nemesis, partitions))
     }
+}
+
+/// Reads the section of a protocol.
+pub(super) fn options_of(
+    entry: &dyn Entry,
+    value: Value<'_>,
+    found: &mut Diagnostics,
+) -> Option<Options> {
+    let [added, _] = entry.added_keys();
+    let added: Vec<&str> = added.iter().map(String::as_str).collect();
+    section(entry.name(), value, &added, |value| entry.read_options(value), found)
 }

@@ -2,7 +2,7 @@
 //! get the same checks as those of the file. They can change the keys in [`DRAWN`] and the sections of protocols.
 
 use super::limits;
-use super::problem::{Draft, Drafts};
+use super::problem::{Diagnostics, Draft};
 use super::value::unknown;
 use std::borrow::Cow;
 use std::ops::Range;
@@ -46,7 +46,7 @@ pub(super) fn walk<'t>(
     section: DeTable<'t>,
     of: &OfLists<'_>,
     lists: &mut Lists<'t>,
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) {
     for (key, value) in section {
         let first = key.get_ref().as_ref();
@@ -64,7 +64,7 @@ fn descend<'t>(
     value: Spanned<DeValue<'t>>,
     of: &OfLists<'_>,
     lists: &mut Lists<'t>,
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) {
     let place = value.span();
     match value.into_inner() {

@@ -1,6 +1,6 @@
 //! The key `like` at the top of a file. It is short for the same key in the sections of the protocols.
 
-use super::problem::{Draft, Drafts, clip};
+use super::problem::{Diagnostics, Draft, clip};
 use super::value::{Value, read as value, suggestion};
 use common::Entry;
 
@@ -8,7 +8,7 @@ use common::Entry;
 pub(super) fn read<'t>(
     written: Option<&Value<'t>>,
     protocols: &[&dyn Entry],
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) -> Vec<Option<Value<'t>>> {
     let mut chosen: Vec<Option<Value<'t>>> = vec![None; protocols.len()];
     let Some(written) = written.filter(|_| !protocols.is_empty()) else { return chosen };

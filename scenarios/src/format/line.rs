@@ -3,8 +3,8 @@
 use super::check::has_event;
 use super::fault::{FaultLine, LineLasts, Repeat, Wait, What};
 use super::limits;
-use super::problem::{Draft, Drafts, clip};
-use super::target::{Meaning, Nodes};
+use super::problem::{Diagnostics, Draft, clip};
+use super::target::{NameScope, Nodes};
 use super::value::{Value, event_suggestion, parse, section, unknown};
 use super::verb::{Verb, verbs};
 use common::Entry;
@@ -105,7 +105,11 @@ pub(super) struct Bounds<'a> {
 }
 
 /// Reads one table of `[[faults]]`.
-pub(super) fn read<'t>(id: u32, value: Value<'t>, found: &mut Drafts) -> Option<Unresolved<'t>> {
+pub(super) fn read<'t>(
+    id: u32,
+    value: Value<'t>,
+    found: &mut Diagnostics,
+) -> Option<Unresolved<'t>> {
     let place = value.span();
     let DeValue::Table(table) = value.into_inner() else {
         let wrong = Draft::at(place, "a fault is a table");
@@ -175,25 +179,25 @@ impl Unresolved<'_> {
     /// The fault, or nothing if it has an error.
     pub(super) fn resolve(
         self,
-        meaning: &mut Meaning<'_>,
+        scope: &mut NameScope<'_>,
         bounds: &mut Bounds<'_>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Option<FaultLine> {
         let before = found.len();
         let verb = self.verb.as_ref().map(Verb::name);
-        meaning.waits = self.when.as_ref().is_some_and(|when| when.on.is_some());
-        let what = self.verb.and_then(|verb| verb.resolve(meaning, found));
+        scope.waits = self.when.as_ref().is_some_and(|when| when.on.is_some());
+        let what = self.verb.and_then(|verb| verb.resolve(scope, found));
         let given = self.when.as_ref().and_then(|when| when.name.clone());
         let line = self.when.and_then(|when| {
-            when.resolve(self.id, self.place, (verb?, what), meaning, bounds, found)
+            when.resolve(self.id, self.place, (verb?, what), scope, bounds, found)
         });
         match (&given, self.name) {
             (Some(name), _) => {
                 let id = line.as_ref().map_or(self.id, |line| line.id);
-                self::name(name, id, meaning, found);
+                self::name(name, id, scope, found);
             }
             // The fault has errors, but later faults may still use its name.
-            (None, Some(name)) => drop(meaning.named.entry(name).or_insert(0..0)),
+            (None, Some(name)) => drop(scope.named.entry(name).or_insert(0..0)),
             (None, None) => {}
         }
         line.filter(|_| found.len() == before)
@@ -201,18 +205,18 @@ impl Unresolved<'_> {
 }
 
 /// Gives a name to the nodes that a fault affects. Repetitions of one fault may give the same name.
-fn name(name: &Spanned<String>, id: u32, meaning: &mut Meaning<'_>, found: &mut Drafts) {
+fn name(name: &Spanned<String>, id: u32, scope: &mut NameScope<'_>, found: &mut Diagnostics) {
     let (word, place) = (name.get_ref(), name.span());
-    if let Some(why) = meaning.reserved(word) {
+    if let Some(why) = scope.reserved(word) {
         let wrong = Draft::at(place, format!("`{}` cannot be used as a name", clip(word, 60)));
         found.say(wrong.help(why));
-    } else if let Some(other) = meaning.named.insert(word.clone(), place.clone())
-        && meaning.givers.get(word) != Some(&id)
+    } else if let Some(other) = scope.named.insert(word.clone(), place.clone())
+        && scope.givers.get(word) != Some(&id)
     {
         let wrong = Draft::at(place, format!("two faults have the name `{word}`"));
         found.say(wrong.also(Some(other), "the first").help("give one of them another name"));
     }
-    meaning.givers.insert(word.clone(), id);
+    scope.givers.insert(word.clone(), id);
 }
 
 impl When {
@@ -221,9 +225,9 @@ impl When {
         id: u32,
         place: Range<usize>,
         (verb, what): (&str, Option<What>),
-        meaning: &Meaning<'_>,
+        scope: &NameScope<'_>,
         bounds: &mut Bounds<'_>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Option<FaultLine> {
         if self.at.is_none() && self.on.is_none() {
             let wrong =
@@ -241,7 +245,7 @@ impl When {
         let lasts = self.lasts(verb, found);
         let repeat = self.repeat(at, bounds, found);
         let (id, nth) = self.number(id, place, bounds, found);
-        let on = self.on.map(|moment| moment.resolve(meaning, bounds, found));
+        let on = self.on.map(|moment| moment.resolve(scope, bounds, found));
         let on = match on {
             Some(moment) => Some(moment?),
             None => None,
@@ -256,7 +260,7 @@ impl When {
         place_in_file: u32,
         place: Range<usize>,
         bounds: &mut Bounds<'_>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> (u32, u32) {
         for (key, number) in [("id", &self.id), ("nth", &self.nth)] {
             if let Some(number) = number
@@ -289,7 +293,7 @@ impl When {
         (id, nth)
     }
 
-    fn lasts(&self, verb: &str, found: &mut Drafts) -> LineLasts {
+    fn lasts(&self, verb: &str, found: &mut Diagnostics) -> LineLasts {
         let Some(lasts) = &self.lasts else {
             let is_lie = FaultKind::named(verb).is_some_and(FaultKind::is_lie);
             return if is_lie { LineLasts::Forever } else { LineLasts::UntilHealed };
@@ -313,7 +317,12 @@ impl When {
         }
     }
 
-    fn repeat(&self, at: SpanRange, bounds: &mut Bounds<'_>, found: &mut Drafts) -> Option<Repeat> {
+    fn repeat(
+        &self,
+        at: SpanRange,
+        bounds: &mut Bounds<'_>,
+        found: &mut Diagnostics,
+    ) -> Option<Repeat> {
         let Some(every) = &self.every else {
             bounds.strikes += 1;
             if let Some(until) = &self.until {
@@ -363,9 +372,9 @@ impl When {
 impl Moment {
     fn resolve(
         self,
-        meaning: &Meaning<'_>,
+        scope: &NameScope<'_>,
         bounds: &Bounds<'_>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Option<Wait> {
         let (event, place) = (self.event.get_ref(), self.event.span());
         let missing = bounds.protocols.iter().find(|entry| !has_event(**entry, event));
@@ -385,7 +394,7 @@ impl Moment {
             found.say(wrong.help("remove `after` or `before`"));
         }
         let by = match &self.by {
-            Some(by) => meaning.nodes(by, found)?,
+            Some(by) => scope.nodes(by, found)?,
             None => Vec::new(),
         };
         Some(Wait { event: event.clone(), by, nth, after, before: self.before })

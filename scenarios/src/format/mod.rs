@@ -50,7 +50,7 @@ mod written;
 
 pub use bound::{Bound, Op, Quantity};
 pub use comparison::Comparison;
-pub use document::{drawn, read};
+pub use document::{drawn, read, read_options};
 pub use encoding::text_of;
 pub use expect::{Expect, Statistic, Wanted};
 pub use fault::{FaultLine, Leap, LineLasts, Repeat, Wait, What};

@@ -216,12 +216,12 @@ fn corrected(text: &str, at: &Range<usize>, with: &str, longest: usize) -> Strin
 
 /// The errors found so far.
 #[derive(Debug, Default)]
-pub(super) struct Drafts {
+pub(super) struct Diagnostics {
     drafts: Vec<Draft>,
     stopped: bool,
 }
 
-impl Drafts {
+impl Diagnostics {
     /// Adds an error, up to the maximum.
     pub(super) fn say(&mut self, draft: Draft) {
         if self.drafts.len() < limits::PROBLEMS {
@@ -241,7 +241,7 @@ impl Drafts {
         self.drafts.is_empty()
     }
     /// Adds the errors of another reading of the same file, except those that are already here.
-    pub(super) fn take(&mut self, other: Drafts) {
+    pub(super) fn take(&mut self, other: Diagnostics) {
         for draft in other.drafts {
             if self
                 .drafts

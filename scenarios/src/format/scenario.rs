@@ -11,6 +11,9 @@ use std::borrow::Cow;
 use std::fmt;
 use std::ops::Range;
 
+/// The number of seeds if the file does not name one.
+pub(super) const SEEDS: u64 = 100;
+
 /// A scenario: what runs, which faults occur, and which results are required.
 #[derive(Clone, Debug)]
 pub struct Scenario {
@@ -60,6 +63,40 @@ pub struct Scenario {
 }
 
 impl Scenario {
+    /// A scenario without clients and faults. All other settings have the defaults of a file.
+    #[doc(hidden)]
+    pub fn new(title: String, subject: Subject, nodes: u32, duration: Span) -> Scenario {
+        Scenario {
+            title,
+            claim: None,
+            subjects: vec![subject],
+            nodes: Count::N(nodes),
+            duration,
+            settle: None,
+            seeds: SEEDS,
+            seed: None,
+            network: NetworkSettings::default(),
+            costs: Costs::default(),
+            clocks: Clocks::default(),
+            clients: Clients::NONE,
+            faults: Vec::new(),
+            messages: Vec::new(),
+            operations: None,
+            nemesis: None,
+            swarm: Swarm::default(),
+            expect: Expect::default(),
+            variant: None,
+            variants: Vec::new(),
+            keys: super::Keys::default(),
+        }
+    }
+
+    /// Sets the key `partitions` of `[nemesis]`.
+    #[doc(hidden)]
+    pub fn set_partitions(&mut self, interval: Option<Span>) {
+        self.keys.partitions = interval;
+    }
+
     /// Whether a kind of fault has occurred, if the kinds did for which `fired` is true. A partition may consist of
     /// one-way cuts.
     #[doc(hidden)]
@@ -155,6 +192,21 @@ pub struct Clients {
     pub others_random: bool,
     /// How many of the clients, the last ones, are guests: they send only listed operations, and change nothing before.
     pub guests: u32,
+}
+
+impl Clients {
+    /// No clients, and the defaults of a file.
+    pub(super) const NONE: Clients = Clients {
+        count: 0,
+        load: None,
+        think: SpanRange::millis(5, 15),
+        interval: None,
+        timeout: Span::millis(500),
+        patience: Span::secs(5),
+        operations: 0,
+        others_random: false,
+        guests: 0,
+    };
 }
 
 /// Random faults.

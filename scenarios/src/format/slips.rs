@@ -1,7 +1,7 @@
 //! Lines that are almost TOML: text without quotes, curly quotes, `key: value`. The parser's message names what it
 //! expected; these messages show the corrected line.
 
-use super::problem::{Draft, Drafts, clip};
+use super::problem::{Diagnostics, Draft, clip};
 use super::value::explain;
 use std::ops::Range;
 use toml::de::{DeTable, Error};
@@ -10,7 +10,7 @@ use toml::de::{DeTable, Error};
 const LONGEST: usize = 1_000;
 
 /// Reports the errors of the TOML parser, at most one for each line.
-pub(super) fn report(text: &str, errors: &[Error], found: &mut Drafts) {
+pub(super) fn report(text: &str, errors: &[Error], found: &mut Diagnostics) {
     let mut reported = None;
     // The keys below a heading that appears twice are duplicates too.
     let mut heading = false;

@@ -15,7 +15,7 @@
 
 use super::lay::{DRAWN, Key, OfLists, lay, walk};
 use super::limits;
-use super::problem::{Draft, Drafts};
+use super::problem::{Diagnostics, Draft};
 use sim_core::random::{Rng, Stream, key};
 use std::fmt;
 use std::sync::Arc;
@@ -84,7 +84,11 @@ pub(super) struct Laid<'t> {
 
 impl<'t> Laid<'t> {
     /// Takes `[swarm]` out of a file.
-    pub(super) fn take(table: &mut DeTable<'t>, protocols: &[&str], found: &mut Drafts) -> Self {
+    pub(super) fn take(
+        table: &mut DeTable<'t>,
+        protocols: &[&str],
+        found: &mut Diagnostics,
+    ) -> Self {
         let mut laid = Laid::default();
         let Some((key, section)) = table.remove_entry("swarm") else { return laid };
         let DeValue::Table(section) = section.into_inner() else {

@@ -1,6 +1,6 @@
 //! The nodes that a fault affects: `"n1 leader"`, `"leader a-follower | rest"`, `"leader > rest"`.
 
-use super::problem::{Draft, Drafts, clip};
+use super::problem::{Diagnostics, Draft, clip};
 use super::value::{plain, suggestion};
 use common::Entry;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
@@ -38,7 +38,7 @@ pub(super) struct Words {
 }
 
 /// The names that faults of one scenario may use, and the places that help to explain an unknown one.
-pub(super) struct Meaning<'t> {
+pub(super) struct NameScope<'t> {
     /// The text of the file.
     pub(super) text: &'t str,
     /// The smallest number of nodes that a seed may draw, if it is known.
@@ -55,7 +55,7 @@ pub(super) struct Meaning<'t> {
     pub(super) foreign: BTreeMap<String, String>,
     /// The protocols, for messages. Empty if none of them is known: then any word may be a role.
     pub(super) protocols: String,
-    /// The same protocols.
+    /// The entries of the protocols.
     pub(super) entries: &'t [&'t dyn Entry],
     /// The kinds of message that the protocols of the scenario have.
     pub(super) kinds: Vec<String>,
@@ -71,9 +71,9 @@ pub(super) struct Meaning<'t> {
     pub(super) names: BTreeSet<String>,
 }
 
-impl Meaning<'_> {
+impl NameScope<'_> {
     /// A list of nodes.
-    pub(super) fn nodes(&self, nodes: &Nodes, found: &mut Drafts) -> Option<Targets> {
+    pub(super) fn nodes(&self, nodes: &Nodes, found: &mut Diagnostics) -> Option<Targets> {
         let place = Place::of(nodes, self.text);
         let text = nodes.0.get_ref().text.as_str();
         if let Some(sign) = text.find(['|', '>']) {
@@ -88,7 +88,7 @@ impl Meaning<'_> {
     }
 
     /// Two or more sides.
-    pub(super) fn sides(&self, nodes: &Nodes, found: &mut Drafts) -> Option<Sides> {
+    pub(super) fn sides(&self, nodes: &Nodes, found: &mut Diagnostics) -> Option<Sides> {
         let place = Place::of(nodes, self.text);
         let Words { text, items } = nodes.0.get_ref();
         let one_way = text.contains('>');
@@ -137,7 +137,7 @@ impl Meaning<'_> {
     }
 
     /// Links: all, those of some nodes, or those between sides.
-    pub(super) fn links(&self, nodes: &Nodes, found: &mut Drafts) -> Option<Links> {
+    pub(super) fn links(&self, nodes: &Nodes, found: &mut Diagnostics) -> Option<Links> {
         let text = nodes.0.get_ref().text.as_str();
         if plain(text) == "all" {
             return Some(Links::All);
@@ -152,7 +152,7 @@ impl Meaning<'_> {
     pub(super) fn kinds(
         &self,
         kinds: Vec<Spanned<String>>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Option<Vec<String>> {
         let are_declared = !self.entries.iter().any(|entry| entry.is_foreign());
         for kind in kinds.iter().filter(|_| are_declared) {
@@ -168,7 +168,7 @@ impl Meaning<'_> {
         start: usize,
         place: &Place<'_>,
         has_other: bool,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Option<Targets> {
         let mut targets = Some(Vec::new());
         let mut at = start;
@@ -434,7 +434,7 @@ pub(super) fn known(
     what: &str,
     word: &Spanned<String>,
     words: &[String],
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) -> Option<()> {
     if words.contains(word.get_ref()) {
         return Some(());

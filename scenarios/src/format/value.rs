@@ -1,6 +1,6 @@
 //! Reads one value or one section, and turns the parser's errors into messages for people.
 
-use super::problem::{Draft, Drafts, clip};
+use super::problem::{Diagnostics, Draft, clip};
 pub(super) use crate::near::plain;
 use crate::near::{corrections, question};
 use serde::Deserialize;
@@ -45,7 +45,7 @@ pub(super) fn parse<'t, T: Deserialize<'t>>(value: Value<'t>) -> Result<T, Error
 }
 
 /// Reads a value, or reports what is wrong with it.
-pub(super) fn read<'t, T: Deserialize<'t>>(value: Value<'t>, found: &mut Drafts) -> Option<T> {
+pub(super) fn read<'t, T: Deserialize<'t>>(value: Value<'t>, found: &mut Diagnostics) -> Option<T> {
     let place = value.span();
     parse(value).map_err(|error| found.say(explain(&error, place, &[]))).ok()
 }
@@ -58,7 +58,7 @@ pub(super) fn section<'t, T>(
     value: Value<'t>,
     beside: &[&str],
     read: impl Fn(Value<'t>) -> Result<T, Error>,
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) -> Option<T> {
     let place = value.span();
     let Some(table) = value.get_ref().as_table() else {
@@ -191,7 +191,7 @@ pub(super) fn suggestion(bad: &str, known: &[&str]) -> String {
     }
 }
 
-/// The same for an event of a protocol, which may have more than 50.
+/// Suggests an event. A protocol may have more than 50 of them.
 pub(super) fn event_suggestion(bad: &str, known: &[String]) -> String {
     let of = |event: &str| event.split_once(' ').map(|(verb, _)| verb.to_owned());
     let verb = of(bad);

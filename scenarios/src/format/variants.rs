@@ -15,7 +15,7 @@
 
 use super::lay::{DRAWN, Key, OfLists, lay, walk};
 use super::limits;
-use super::problem::{Draft, Drafts, clip};
+use super::problem::{Diagnostics, Draft, clip};
 use super::value::unknown;
 use std::borrow::Cow;
 use std::ops::Range;
@@ -58,7 +58,7 @@ impl<'t> Variants<'t> {
         table: &mut DeTable<'t>,
         text: &'t str,
         protocols: &[&str],
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Self {
         let swept = table.remove_entry("sweep");
         let mut all = match table.remove_entry("variants") {
@@ -126,7 +126,7 @@ fn named<'t>(
     section: Spanned<DeValue<'t>>,
     text: &'t str,
     protocols: &[&str],
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) -> Vec<Over<'t>> {
     let how = "write [variants.lease], and below it what changes: raft.reads = \"lease\"";
     let DeValue::Table(section) = section.into_inner() else {
@@ -194,7 +194,7 @@ fn lists<'t>(
     at: Range<usize>,
     section: Spanned<DeValue<'t>>,
     protocols: &[&str],
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) -> Vec<(Key<'t, ()>, Vec<Spanned<DeValue<'t>>>)> {
     let DeValue::Table(section) = section.into_inner() else {
         let help = "write [sweep], and below it nodes = [3, 5, 7]";

@@ -4,8 +4,8 @@
 use super::check::refusal;
 use super::fault::{Leap, What};
 use super::limits;
-use super::problem::{Draft, Drafts};
-use super::target::{Meaning, Nodes, known};
+use super::problem::{Diagnostics, Draft};
+use super::target::{NameScope, Nodes, known};
 use super::value::{Value, explain, parse, unknown};
 use serde::Deserialize;
 use sim_core::fault::{Argument, ArgumentValue, Disturbs, Fault, FaultKind, Target, Targets};
@@ -45,9 +45,9 @@ impl<'t> Verb<'t> {
     }
 
     /// The fault, with the names of nodes and messages looked up.
-    pub(super) fn resolve(self, meaning: &Meaning<'_>, found: &mut Drafts) -> Option<What> {
+    pub(super) fn resolve(self, scope: &NameScope<'_>, found: &mut Diagnostics) -> Option<What> {
         let kind = self.kind;
-        if let Some(wrong) = refusal(meaning.entries, kind) {
+        if let Some(wrong) = refusal(scope.entries, kind) {
             found.say(Draft::at(self.key, wrong).help("remove this fault"));
             return None;
         }
@@ -65,7 +65,7 @@ impl<'t> Verb<'t> {
             found.say(unknown(key.span(), "key", key.get_ref(), keys));
             return None;
         }
-        let mut reader = Reader { kind, meaning, found, leap: None };
+        let mut reader = Reader { kind, scope, found, leap: None };
         let mut is_complete = true;
         for Argument { key, value, .. } in arguments {
             is_complete &= match table.remove(key) {
@@ -89,7 +89,7 @@ impl<'t> Verb<'t> {
     }
 
     /// The arguments as a table. Text or a list of names stands for the first one.
-    fn table(self, arguments: &[Argument<'_>], found: &mut Drafts) -> Option<DeTable<'t>> {
+    fn table(self, arguments: &[Argument<'_>], found: &mut Diagnostics) -> Option<DeTable<'t>> {
         let Verb { kind, key, value } = self;
         let place = value.span();
         let first = arguments[0].key;
@@ -126,8 +126,8 @@ fn example(kind: FaultKind) -> String {
 /// Reads the arguments of one fault.
 struct Reader<'a, 'f> {
     kind: FaultKind,
-    meaning: &'a Meaning<'a>,
-    found: &'f mut Drafts,
+    scope: &'a NameScope<'a>,
+    found: &'f mut Diagnostics,
     /// How far a clock jumps. Each repetition of the fault draws it from this range.
     leap: Option<Leap>,
 }
@@ -135,24 +135,24 @@ struct Reader<'a, 'f> {
 impl Reader<'_, '_> {
     /// Sets an argument to the value in the file, or reports what is wrong with it.
     fn read(&mut self, key: &str, value: ArgumentValue<'_>, written: Value<'_>) -> Option<()> {
-        let meaning = self.meaning;
+        let scope = self.scope;
         match value {
             ArgumentValue::One(targets) | ArgumentValue::Some(targets) => {
                 let nodes: Nodes = self.parse(written)?;
-                *targets = meaning.nodes(&nodes, self.found)?;
+                *targets = scope.nodes(&nodes, self.found)?;
                 self.fits(targets, nodes.0.span())?;
             }
             ArgumentValue::Others(targets) => {
-                *targets = meaning.nodes(&self.parse(written)?, self.found)?;
+                *targets = scope.nodes(&self.parse(written)?, self.found)?;
             }
             ArgumentValue::Sides(sides) => {
-                *sides = meaning.sides(&self.parse(written)?, self.found)?;
+                *sides = scope.sides(&self.parse(written)?, self.found)?;
             }
             ArgumentValue::Links(links) => {
-                *links = meaning.links(&self.parse(written)?, self.found)?;
+                *links = scope.links(&self.parse(written)?, self.found)?;
             }
             ArgumentValue::Kinds(kinds) => {
-                *kinds = meaning.kinds(self.parse(written)?, self.found)?;
+                *kinds = scope.kinds(self.parse(written)?, self.found)?;
             }
             ArgumentValue::Rate(rate, _) | ArgumentValue::Share(rate, _) => {
                 *rate = self.parse(written)?;
@@ -171,7 +171,7 @@ impl Reader<'_, '_> {
             }
             ArgumentValue::Lie(lie) => {
                 let name: Spanned<String> = self.parse(written)?;
-                known("lie", &name, &meaning.lies, self.found)?;
+                known("lie", &name, &scope.lies, self.found)?;
                 *lie = Some(name.into_inner());
             }
         }

@@ -228,16 +228,16 @@ fn clients(scenario: &Scenario, first: &dyn Entry, protocols: &[&dyn Entry], out
     {
         block.text("load", load);
     }
-    if *think != SpanRange::millis(5, 15) {
+    if *think != Clients::NONE.think {
         block.text("think", &think.to_string());
     }
     if let Some(interval) = interval {
         block.text("interval", &interval.to_string());
     }
-    if *timeout != Span::millis(500) {
+    if *timeout != Clients::NONE.timeout {
         block.text("timeout", &timeout.to_string());
     }
-    if *patience != Span::secs(5) {
+    if *patience != Clients::NONE.patience {
         block.text("patience", &patience.to_string());
     }
     if *operations != 0 {

@@ -7,7 +7,7 @@
 
 use super::file::Nodes;
 use super::limits;
-use super::problem::{Draft, Drafts, clip};
+use super::problem::{Diagnostics, Draft, clip};
 use super::scenario::Clients;
 use super::target::{numbered, range_help};
 use super::value::{Value, parse, section};
@@ -87,7 +87,7 @@ impl Around<'_> {
     pub(super) fn messages(
         &self,
         (key, list): (Range<usize>, Value<'_>),
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Vec<Disturbance> {
         let Some(tables) = tables("messages", key, list, limits::MESSAGES, found) else {
             return Vec::new();
@@ -108,7 +108,7 @@ impl Around<'_> {
         &self,
         line: MessageLine,
         place: Range<usize>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Option<Disturbance> {
         let what = self.trouble(&line, &place, found);
         let (Some(link), Some(at)) = (line.link, line.at) else {
@@ -127,7 +127,7 @@ impl Around<'_> {
         Some(Disturbance { from, to, at: at.into_inner(), nth, what: what? })
     }
 
-    fn link(&self, link: &Spanned<String>, found: &mut Drafts) -> Option<(NodeId, NodeId)> {
+    fn link(&self, link: &Spanned<String>, found: &mut Diagnostics) -> Option<(NodeId, NodeId)> {
         let Some((from, to)) = link.get_ref().split_once('>') else {
             let wrong = Draft::at(link.span(), "this does not say who sends the message to whom");
             found.say(wrong.help("write link = \"n1 > n2\""));
@@ -143,7 +143,12 @@ impl Around<'_> {
         Some((ids.0?, ids.1?))
     }
 
-    fn address(&self, word: &str, link: &Spanned<String>, found: &mut Drafts) -> Option<NodeId> {
+    fn address(
+        &self,
+        word: &str,
+        link: &Spanned<String>,
+        found: &mut Diagnostics,
+    ) -> Option<NodeId> {
         let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
         let clients = self.clients.count;
         let (node, client) = (numbered(word, 'n'), numbered(word, 'c'));
@@ -172,7 +177,7 @@ impl Around<'_> {
         &self,
         line: &MessageLine,
         place: &Range<usize>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Option<Trouble> {
         let flag = |flag: &Option<Spanned<bool>>, trouble| {
             flag.as_ref().map(|flag| (flag.span(), trouble, *flag.get_ref()))
@@ -225,7 +230,7 @@ impl Around<'_> {
     pub(super) fn operations(
         &self,
         (key, list): (Range<usize>, Value<'_>),
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Option<Vec<Written>> {
         let tables = tables("operations", key, list, limits::WRITTEN, found)?;
         let mut operations = Vec::new();
@@ -244,7 +249,7 @@ impl Around<'_> {
         &self,
         line: OperationLine,
         place: Range<usize>,
-        found: &mut Drafts,
+        found: &mut Diagnostics,
     ) -> Option<Written> {
         let draws = match &line.draws {
             Some(draws) => Some(state(draws, found)?),
@@ -288,7 +293,7 @@ fn tables<'t>(
     key: Range<usize>,
     list: Value<'t>,
     most: usize,
-    found: &mut Drafts,
+    found: &mut Diagnostics,
 ) -> Option<Vec<Value<'t>>> {
     let DeValue::Array(tables) = list.into_inner() else {
         let wrong = Draft::at(key, format!("`{name}` is a list of tables"));
@@ -313,7 +318,7 @@ fn tables<'t>(
 }
 
 /// The state of a random generator: 16 hexadecimal digits.
-fn state(draws: &Spanned<String>, found: &mut Drafts) -> Option<u64> {
+fn state(draws: &Spanned<String>, found: &mut Diagnostics) -> Option<u64> {
     let text = draws.get_ref();
     let state = u64::from_str_radix(text, 16).ok().filter(|_| text.len() == 16);
     if state.is_none() {

@@ -1,6 +1,6 @@
 //! Chooses the Byzantine nodes of a run, and what they do.
 
-use super::{Drawn, Field, Hunt, between};
+use super::{ClusterInfo, Drawn, Hunt, between};
 use sim_core::fault::{About, Fault, FaultKind, Lasts, Lie, Target, Targets};
 use sim_core::random::Rng;
 use sim_core::{Chance, NodeId, Time};
@@ -14,12 +14,12 @@ pub(super) struct Liars {
 
 impl Liars {
     /// The number that the protocol tolerates, or one more.
-    pub(super) fn draw(field: &Field<'_>, beyond: bool, rng: &mut Rng) -> Liars {
-        let count = field.words.liars(field.options, field.nodes) + u32::from(beyond);
-        let all: Vec<u32> = (0..field.nodes).collect();
+    pub(super) fn draw(cluster: &ClusterInfo<'_>, beyond: bool, rng: &mut Rng) -> Liars {
+        let count = cluster.words.liars(cluster.options, cluster.nodes) + u32::from(beyond);
+        let all: Vec<u32> = (0..cluster.nodes).collect();
         let nodes = rng.choose(&all, count as usize).into_iter().map(NodeId).collect();
-        let all: Vec<u32> = (0..field.clients.max(1)).collect();
-        let some = between(1, field.lying_clients(), rng) as usize;
+        let all: Vec<u32> = (0..cluster.clients.max(1)).collect();
+        let some = between(1, cluster.lying_clients(), rng) as usize;
         let clients = rng.choose(&all, some).into_iter().map(NodeId::client).collect();
         Liars { nodes, clients }
     }
@@ -39,8 +39,8 @@ impl Liars {
     /// kinds of the protocol's own false messages. One adversary may control all faulty nodes (Castro and Liskov,
     /// "Practical Byzantine Fault Tolerance", OSDI 1999, section 2), and some bugs show only if two of them send
     /// different things.
-    pub(super) fn conspiracy(&self, field: &Field<'_>, rng: &mut Rng) -> Vec<Drawn> {
-        let lies = field.words.lies();
+    pub(super) fn conspiracy(&self, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<Drawn> {
+        let lies = cluster.words.lies();
         if lies.is_empty() || rng.below(2) == 0 {
             return Vec::new();
         }

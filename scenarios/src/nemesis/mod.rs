@@ -35,7 +35,7 @@ const NAMED: u32 = 100;
 
 /// The cluster that a nemesis works on.
 #[derive(Clone, Copy)]
-pub struct Field<'a> {
+pub struct ClusterInfo<'a> {
     /// The protocol.
     pub words: &'a dyn Entry,
     /// Its options.
@@ -50,17 +50,20 @@ pub struct Field<'a> {
     pub drift_ppm: u32,
 }
 
-impl<'a> Field<'a> {
+#[doc(hidden)]
+pub use ClusterInfo as Field;
+
+impl<'a> ClusterInfo<'a> {
     /// A protocol with these options on this number of nodes, in a scenario.
     pub fn of(
         scenario: &Scenario,
-        words: &'a dyn Entry,
+        entry: &'a dyn Entry,
         options: &'a Options,
         nodes: u32,
-    ) -> Field<'a> {
+    ) -> ClusterInfo<'a> {
         let Scenario { duration, clocks, clients, .. } = scenario;
         let (duration, clients, drift_ppm) = (*duration, clients.count, clocks.drift_ppm);
-        Field { words, options, nodes, duration, clients, drift_ppm }
+        ClusterInfo { words: entry, options, nodes, duration, clients, drift_ppm }
     }
 
     /// The kinds of message that nodes send each other, without those of added options.
@@ -120,10 +123,15 @@ const UNBOUNDED: u32 = 1_000_000;
 const SEVERAL: [u32; 4] = [1, 2, 4, 8];
 
 /// The random faults of a seed, numbered from `first`.
-pub fn draw(nemesis: &Nemesis, field: &Field<'_>, seed: u64, first: u32) -> Vec<PlannedFault> {
+pub fn draw(
+    nemesis: &Nemesis,
+    cluster: &ClusterInfo<'_>,
+    seed: u64,
+    first: u32,
+) -> Vec<PlannedFault> {
     let stream = key(seed, Stream::Nemesis);
-    let allowed = allowed(nemesis, field);
-    let liars = Liars::draw(field, nemesis.beyond, &mut Rng::named(stream, u64::MAX));
+    let allowed = allowed(nemesis, cluster);
+    let liars = Liars::draw(cluster, nemesis.beyond, &mut Rng::named(stream, u64::MAX));
     let several = match nemesis.swarm {
         true => SEVERAL[Rng::named(stream, u64::MAX - 5).index(SEVERAL.len())],
         false => 1,
@@ -131,7 +139,7 @@ pub fn draw(nemesis: &Nemesis, field: &Field<'_>, seed: u64, first: u32) -> Vec<
     let mut strikes = Vec::new();
     let mut next = first;
     if nemesis.swarm && allowed.contains(&FaultKind::Forge) {
-        let told = liars.conspiracy(field, &mut Rng::named(stream, u64::MAX - 6));
+        let told = liars.conspiracy(cluster, &mut Rng::named(stream, u64::MAX - 6));
         strikes.extend(told.into_iter().map(|drawn| numbered(drawn, &mut next)));
     }
     for which in 0..several {
@@ -140,41 +148,41 @@ pub fn draw(nemesis: &Nemesis, field: &Field<'_>, seed: u64, first: u32) -> Vec<
             _ => Rng::named(stream, u64::MAX - 8 - u64::from(which)).below(u64::MAX),
         };
         let style = match nemesis.swarm {
-            true => NemesisStyle::draw(nemesis, field, &mut Rng::named(stream, u64::MAX - 1)),
+            true => NemesisStyle::draw(nemesis, cluster, &mut Rng::named(stream, u64::MAX - 1)),
             false => NemesisStyle::steady(nemesis),
         };
         let mut clock = Rng::named(stream, 0);
         let kinds = subset(&allowed, &mut clock);
-        let hunt = Hunt { field, style: &style, nemesis, kinds: &kinds, liars: &liars, stream };
+        let hunt = Hunt { cluster, style: &style, nemesis, kinds: &kinds, liars: &liars, stream };
         let room = MOST.saturating_sub(strikes.len());
         let mut more = hunt.strikes(clock, &mut next, room);
         if nemesis.swarm && which == 0 {
-            style.lose_one_for_good(&mut more, field, &mut Rng::named(stream, u64::MAX - 2));
+            style.lose_one_for_good(&mut more, cluster, &mut Rng::named(stream, u64::MAX - 2));
         }
         strikes.append(&mut more);
     }
     if nemesis.swarm {
         let rng = |number| Rng::named(stream, u64::MAX - number);
         let strikes = &mut strikes;
-        let mut patterns = Patterns { field, allowed: &allowed, next, strikes };
+        let mut patterns = Patterns { cluster, allowed: &allowed, next, strikes };
         patterns.clocks_at_the_bound(&mut rng(7));
         patterns.chains(nemesis, &mut rng(16));
         patterns.outcasts(&mut rng(17));
         patterns.power_failures(nemesis, &mut rng(18));
     }
     // A fault that comes and goes may continue after the end.
-    strikes.retain(|strike| strike.at.0 < field.duration.0);
+    strikes.retain(|strike| strike.at.0 < cluster.duration.0);
     strikes.truncate(MOST);
     if !nemesis.beyond {
-        field.bound_drift(&mut strikes);
+        cluster.bound_drift(&mut strikes);
     }
     strikes
 }
 
 /// The kinds that a nemesis may use, in the order of their numbers. `restart` is not among them: a crashed node
 /// restarts when its crash has lasted as long as was drawn.
-pub fn allowed(nemesis: &Nemesis, field: &Field<'_>) -> Vec<FaultKind> {
-    let survives = field.words.survives(field.options);
+pub fn allowed(nemesis: &Nemesis, cluster: &ClusterInfo<'_>) -> Vec<FaultKind> {
+    let survives = cluster.words.survives(cluster.options);
     let named = |kind: &FaultKind| match &nemesis.kinds {
         FaultKinds::Promised => survives.contains(kind),
         FaultKinds::All => true,
@@ -185,12 +193,12 @@ pub fn allowed(nemesis: &Nemesis, field: &Field<'_>) -> Vec<FaultKind> {
         .into_iter()
         .filter(|kind| kind.random() != Random::Never && named(kind))
         .filter(|kind| nemesis.beyond || survives.contains(kind))
-        .filter(|kind| !nemesis.except.contains(kind) && field.words.refuses(*kind).is_none())
-        .filter(|kind| field.nodes > 1 || !cuts(kind))
+        .filter(|kind| !nemesis.except.contains(kind) && cluster.words.refuses(*kind).is_none())
+        .filter(|kind| cluster.nodes > 1 || !cuts(kind))
         .filter(|kind| {
             nemesis.beyond
-                || !field.words.makes_liars(*kind)
-                || field.words.liars(field.options, field.nodes) > 0
+                || !cluster.words.makes_liars(*kind)
+                || cluster.words.liars(cluster.options, cluster.nodes) > 0
         })
         .collect()
 }
@@ -253,7 +261,7 @@ fn numbered((at, fault, lasts): Drawn, next: &mut u32) -> PlannedFault {
 
 /// One nemesis of a run.
 struct Hunt<'a> {
-    field: &'a Field<'a>,
+    cluster: &'a ClusterInfo<'a>,
     style: &'a NemesisStyle,
     nemesis: &'a Nemesis,
     /// The kinds of fault that it uses.
@@ -264,9 +272,9 @@ struct Hunt<'a> {
 }
 
 impl<'a> std::ops::Deref for Hunt<'a> {
-    type Target = Field<'a>;
-    fn deref(&self) -> &Field<'a> {
-        self.field
+    type Target = ClusterInfo<'a>;
+    fn deref(&self) -> &ClusterInfo<'a> {
+        self.cluster
     }
 }
 
@@ -297,7 +305,7 @@ impl Hunt<'_> {
                 };
                 let one = numbered((at, fault, lasts), next);
                 match nemesis.swarm {
-                    true => strikes.extend(style.strikes(one, self.field, &mut rng)),
+                    true => strikes.extend(style.strikes(one, self.cluster, &mut rng)),
                     false => strikes.push(one),
                 }
             }

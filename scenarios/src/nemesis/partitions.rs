@@ -4,7 +4,7 @@
 //! from zero to twice an interval. Its shapes are one node, less than a third of the nodes, halves, and a ring. Here
 //! the seeds take turns at several rhythms and first shapes, so that a few seeds are sure to have each of them.
 
-use super::{Field, NAMED, numbered};
+use super::{ClusterInfo, NAMED, numbered};
 use sim_core::fault::{Fault, FaultKind, Lasts, PlannedFault, Sides, Target, Targets};
 use sim_core::random::{Rng, Stream, key};
 use sim_core::{NodeId, Span, SpanRange, Time};
@@ -58,19 +58,19 @@ const SHAPES: [Shape; 5] = [Shape::Halves, Shape::One, Shape::Ring, Shape::Third
 /// The partitions of a seed, numbered from `next`. `interval` is their mean length in Jepsen.
 pub(crate) fn draw(
     interval: Span,
-    field: &Field<'_>,
+    cluster: &ClusterInfo<'_>,
     seed: u64,
     mut next: u32,
 ) -> Vec<PlannedFault> {
     let rng = &mut Rng::named(key(seed, Stream::Nemesis), u64::MAX - 19);
-    let rhythm = Rhythm::of(seed, interval, field.duration);
+    let rhythm = Rhythm::of(seed, interval, cluster.duration);
     let (mut at, mut lasts) = (Time::ZERO + rhythm.start.draw(rng), rhythm.first.draw(rng));
     // The last two shapes share a turn.
     let mut shape = SHAPES[seed as usize % 4 + if seed % 4 == 3 { rng.index(2) } else { 0 }];
     let mut faults = Vec::new();
-    while at.0 < field.duration.0 && faults.len() < super::MOST {
+    while at.0 < cluster.duration.0 && faults.len() < super::MOST {
         lasts = lasts.max(Span(1));
-        for sides in cuts(shape, field, rng) {
+        for sides in cuts(shape, cluster, rng) {
             faults.push(numbered((at, Fault::Cut { sides }, Lasts::For(lasts)), &mut next));
         }
         at = at + lasts + rhythm.calm.draw(rng);
@@ -80,21 +80,21 @@ pub(crate) fn draw(
 }
 
 /// The cuts that together have this shape.
-fn cuts(shape: Shape, field: &Field<'_>, rng: &mut Rng) -> Vec<Sides> {
+fn cuts(shape: Shape, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<Sides> {
     let both_ways = |groups| vec![Sides { groups, one_way: false }];
-    if field.nodes > NAMED {
+    if cluster.nodes > NAMED {
         let some = if matches!(shape, Shape::One) { Target::Random } else { Target::Minority };
         return both_ways(vec![vec![some], vec![Target::Rest]]);
     }
-    let count = field.nodes as usize;
-    let order = rng.choose(&Vec::from_iter(0..field.nodes), count);
+    let count = cluster.nodes as usize;
+    let order = rng.choose(&Vec::from_iter(0..cluster.nodes), count);
     // The nodes at the places for which `is_in` is true.
     let group = |is_in: &dyn Fn(usize) -> bool| -> Targets {
         let is_chosen = |node: &u32| order.iter().position(|one| one == node).is_some_and(is_in);
-        (0..field.nodes).filter(is_chosen).map(|node| Target::Node(NodeId(node))).collect()
+        (0..cluster.nodes).filter(is_chosen).map(|node| Target::Node(NodeId(node))).collect()
     };
     let split = |size: usize| both_ways(vec![group(&|at| at < size), group(&|at| at >= size)]);
-    let takes_one_way = field.words.survives(field.options).contains(&FaultKind::OneWayCut);
+    let takes_one_way = cluster.words.survives(cluster.options).contains(&FaultKind::OneWayCut);
     match shape {
         Shape::One => split(1),
         Shape::Third => split(((count - 1) / 3).max(1)),

@@ -9,7 +9,7 @@
 //!   may be unable to receive but still able to send.
 //! - **Power failures**: all nodes crash at once. No other copy can then hide that a write was not synced.
 
-use super::{Field, NAMED, UNBOUNDED, between, moments};
+use super::{ClusterInfo, NAMED, UNBOUNDED, between, moments};
 use crate::format::Nemesis;
 use sim_core::fault::{
     DiskLoss, Fault, FaultId, FaultKind, Lasts, Moment, PlannedFault, Role, Sides, Target,
@@ -19,7 +19,7 @@ use sim_core::{NodeId, Span, Time};
 
 /// Adds faults to a plan, each with the next number.
 pub(super) struct Patterns<'a> {
-    pub(super) field: &'a Field<'a>,
+    pub(super) cluster: &'a ClusterInfo<'a>,
     pub(super) allowed: &'a [FaultKind],
     pub(super) next: u32,
     pub(super) strikes: &'a mut Vec<PlannedFault>,
@@ -33,20 +33,20 @@ impl Patterns<'_> {
     }
 
     fn minority(&self) -> u32 {
-        (self.field.nodes.saturating_sub(1) / 2).max(1)
+        (self.cluster.nodes.saturating_sub(1) / 2).max(1)
     }
 
     /// The leader, or any node if the protocol has none.
     fn leader(&self) -> Target {
         let leader = Target::The(Role::Leader);
-        let roles = self.field.words.roles();
+        let roles = self.cluster.words.roles();
         if roles.iter().any(|(_, target)| *target == leader) { leader } else { Target::Random }
     }
 
     /// In three of four seeds, if the protocol depends on clocks. Replaces all other clock drift, because a clock must
     /// not exceed the bound. Other clocks become slow from time to time: a node with a slow clock is rarely elected.
     pub(super) fn clocks_at_the_bound(&mut self, rng: &mut Rng) {
-        let Field { words, options, nodes, drift_ppm, duration, .. } = *self.field;
+        let ClusterInfo { words, options, nodes, drift_ppm, duration, .. } = *self.cluster;
         let bound = words.drift_bound(options);
         let most = bound.saturating_sub(drift_ppm) as i32;
         let is_possible = self.allowed.contains(&FaultKind::ClockDrift) && nodes <= NAMED;
@@ -74,7 +74,7 @@ impl Patterns<'_> {
 
     /// In one of four seeds, during the whole run.
     pub(super) fn chains(&mut self, nemesis: &Nemesis, rng: &mut Rng) {
-        let Field { words, nodes, duration, .. } = *self.field;
+        let ClusterInfo { words, nodes, duration, .. } = *self.cluster;
         let events = moments(nemesis, words);
         let is_possible = self.allowed.contains(&FaultKind::Crash) && nodes > 2;
         if !is_possible || events.is_empty() || rng.below(4) > 0 {
@@ -109,7 +109,7 @@ impl Patterns<'_> {
 
     /// In one of four seeds, during the whole run.
     pub(super) fn outcasts(&mut self, rng: &mut Rng) {
-        let Field { nodes, duration, .. } = *self.field;
+        let ClusterInfo { nodes, duration, .. } = *self.cluster;
         let has_cuts =
             [FaultKind::Cut, FaultKind::OneWayCut].map(|kind| self.allowed.contains(&kind));
         if has_cuts != [true, true] || nodes < 3 || rng.below(4) > 0 {
@@ -135,7 +135,8 @@ impl Patterns<'_> {
             return;
         }
         for _ in 0..between(1, 3, rng) {
-            let at = Time::ZERO + rng.within(Span(self.field.duration.0 / 10), self.field.duration);
+            let at =
+                Time::ZERO + rng.within(Span(self.cluster.duration.0 / 10), self.cluster.duration);
             let fault = Fault::Crash { nodes: vec![Target::All], disk: DiskLoss::Synced };
             self.add(at, None, fault, Lasts::For(rng.within(Span::millis(5), Span::millis(500))));
         }

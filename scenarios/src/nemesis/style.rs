@@ -15,7 +15,7 @@
 //! - **Stale messages**: a few messages are held back for seconds and arrive when they are out of date.
 //! - **Single kinds of message**: all votes are lost, or every reply arrives again seconds later, without other faults.
 
-use super::Field;
+use super::ClusterInfo;
 use crate::format::Nemesis;
 use common::Entry;
 use sim_core::fault::{
@@ -82,10 +82,14 @@ impl NemesisStyle {
     }
 
     /// A drawn style, based on the settings of the file.
-    pub(super) fn draw(nemesis: &Nemesis, field: &Field<'_>, rng: &mut Rng) -> NemesisStyle {
+    pub(super) fn draw(
+        nemesis: &Nemesis,
+        cluster: &ClusterInfo<'_>,
+        rng: &mut Rng,
+    ) -> NemesisStyle {
         let calm = (rng.below(2) == 0).then(|| {
             let part = |rng: &mut Rng, most: u64| {
-                let length = field.duration.0 / (2 + rng.below(most));
+                let length = cluster.duration.0 / (2 + rng.below(most));
                 Span(length.max(1))
             };
             (part(rng, 7), part(rng, 5))
@@ -93,10 +97,10 @@ impl NemesisStyle {
         let target_choice = match rng.below(3) {
             0 => TargetChoice::Anybody,
             1 => TargetChoice::Leader,
-            _ => TargetChoice::One(NodeId(rng.below(u64::from(field.nodes)) as u32)),
+            _ => TargetChoice::One(NodeId(rng.below(u64::from(cluster.nodes)) as u32)),
         };
         let count = 1 + rng.index(3);
-        let moments = super::moments(nemesis, field.words);
+        let moments = super::moments(nemesis, cluster.words);
         NemesisStyle {
             every: scaled(nemesis.every, [25, 50, 100, 100, 200][rng.index(5)]),
             lasts: scaled(nemesis.lasts, [10, 30, 100, 100, 200][rng.index(5)]),
@@ -117,7 +121,7 @@ impl NemesisStyle {
             particular: Chance::percent([0, 50, 90][rng.index(3)]),
             kinds: {
                 let some = 1 + rng.index(2);
-                let some = rng.choose(field.kinds_of_message(), some);
+                let some = rng.choose(cluster.kinds_of_message(), some);
                 some.into_iter().map(str::to_owned).collect()
             },
         }
@@ -147,24 +151,24 @@ impl NemesisStyle {
     pub(super) fn strikes(
         &self,
         mut one: PlannedFault,
-        field: &Field<'_>,
+        cluster: &ClusterInfo<'_>,
         rng: &mut Rng,
     ) -> Vec<PlannedFault> {
         if self.swizzled != Chance::NEVER
             && one.fault.kind() == FaultKind::Cut
-            && field.nodes > 2
+            && cluster.nodes > 2
             && rng.chance(self.swizzled)
         {
-            return swizzle(&one, field, rng);
+            return swizzle(&one, cluster, rng);
         }
         if rng.chance(self.flapping) && one.fault.kind().random() == Random::Repeated {
             return flap(&one, rng);
         }
         if rng.chance(self.aimed) && !self.moments.is_empty() {
-            self.aim(&mut one, field.words, rng);
+            self.aim(&mut one, cluster.words, rng);
         }
         self.hold_back(&mut one, rng);
-        self.be_particular(&mut one, field, rng);
+        self.be_particular(&mut one, cluster, rng);
         vec![one]
     }
 
@@ -174,10 +178,10 @@ impl NemesisStyle {
     pub(super) fn lose_one_for_good(
         &self,
         strikes: &mut [PlannedFault],
-        field: &Field<'_>,
+        cluster: &ClusterInfo<'_>,
         rng: &mut Rng,
     ) {
-        if rng.below(8) > 0 || field.nodes < 3 {
+        if rng.below(8) > 0 || cluster.nodes < 3 {
             return;
         }
         let single = |strike: &&mut PlannedFault| {
@@ -189,7 +193,7 @@ impl NemesisStyle {
         last.lasts = Lasts::Forever;
         // The repetitions of a fault that comes and goes follow the other faults.
         if last.id.nth == 1 && rng.below(2) == 0 && !self.moments.is_empty() {
-            self.aim(last, field.words, rng);
+            self.aim(last, cluster.words, rng);
         }
     }
 
@@ -206,7 +210,7 @@ impl NemesisStyle {
 
     /// Sometimes restricts a fault to messages of one kind, and affects many of them. They are late only if the
     /// protocol tolerates that.
-    fn be_particular(&self, one: &mut PlannedFault, field: &Field<'_>, rng: &mut Rng) {
+    fn be_particular(&self, one: &mut PlannedFault, cluster: &ClusterInfo<'_>, rng: &mut Rng) {
         let kind = one.fault.kind();
         let Some(messages) = one.fault.messages().filter(|_| !self.kinds.is_empty()) else {
             return;
@@ -217,7 +221,7 @@ impl NemesisStyle {
         messages.kinds = vec![self.kinds[rng.index(self.kinds.len())].clone()];
         let many = Chance::percent([30, 60, 100][rng.index(3)]);
         let late = [SpanRange::millis(20, 200), SpanRange::millis(200, 3_000)][rng.index(2)];
-        let is_patient = field.words.survives(field.options).contains(&FaultKind::Delay);
+        let is_patient = cluster.words.survives(cluster.options).contains(&FaultKind::Delay);
         for argument in one.fault.arguments() {
             match argument.value {
                 ArgumentValue::Rate(rate, _) => *rate = many,
@@ -284,11 +288,11 @@ fn flap(one: &PlannedFault, rng: &mut Rng) -> Vec<PlannedFault> {
 }
 
 /// Nodes that are cut off one by one, and come back in another order.
-fn swizzle(one: &PlannedFault, field: &Field<'_>, rng: &mut Rng) -> Vec<PlannedFault> {
+fn swizzle(one: &PlannedFault, cluster: &ClusterInfo<'_>, rng: &mut Rng) -> Vec<PlannedFault> {
     let Lasts::For(all) = one.lasts else { return vec![one.clone()] };
-    let most = field.nodes.min(16);
+    let most = cluster.nodes.min(16);
     let count = 2 + rng.below(u64::from(most - 1)) as usize;
-    let nodes: Vec<u32> = (0..field.nodes).collect();
+    let nodes: Vec<u32> = (0..cluster.nodes).collect();
     let nodes = rng.choose(&nodes, count);
     let half = Span((all.0 / 2).max(1));
     let strike = |(nth, node): (u32, u32), rng: &mut Rng| {

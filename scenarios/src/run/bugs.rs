@@ -5,7 +5,6 @@
 use super::{Case, Extras, Runner};
 use crate::format::read_section;
 use common::{Entry, Options};
-use serde_json::Value;
 use sim_core::Fact;
 use sim_core::outcome::Outcome;
 use sim_core::trace::{TraceEffect, TraceStep};
@@ -22,25 +21,11 @@ impl Idle {
     }
 }
 
-/// Whether a key lists bugs: those of the protocol, or those of its service.
-fn lists_bugs(key: &str) -> bool {
-    key == "bugs" || key.ends_with("-bugs")
-}
-
-/// The bugs that these options plant, by id.
-pub(super) fn planted_in(entry: &dyn Entry, options: &Options) -> Vec<String> {
-    let section = entry.write_options(options);
-    let lists = section.iter().filter(|(key, _)| lists_bugs(key));
-    let ids = lists.filter_map(|(_, list)| list.as_array()).flatten().filter_map(Value::as_str);
-    let mut seen = BTreeSet::new();
-    ids.filter(|id| seen.insert(*id)).map(str::to_owned).collect()
-}
-
-/// None if the options do not plant this bug.
+/// The options without one of their bugs. None if they do not plant it.
 fn without(entry: &dyn Entry, options: &Options, bug: &str) -> Option<Options> {
-    planted_in(entry, options).iter().find(|id| *id == bug)?;
+    entry.planted(options).iter().find(|id| *id == bug)?;
     let mut section = entry.write_options(options);
-    let lists = section.iter_mut().filter(|(key, _)| lists_bugs(key));
+    let lists = section.iter_mut().filter(|(key, _)| key.ends_with("bugs"));
     lists.filter_map(|(_, list)| list.as_array_mut()).for_each(|list| list.retain(|id| id != bug));
     read_section(&section, |section| entry.read_options(section).ok())
 }

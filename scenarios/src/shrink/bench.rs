@@ -270,7 +270,7 @@ impl<'a> Bench<'a> {
         true
     }
 
-    /// The same for a change of the best scenario so far. Nothing runs if the function changes nothing.
+    /// Tries a change of the best scenario so far. Nothing runs if the function changes nothing.
     pub fn keep_with(&mut self, change: impl FnOnce(&mut Scenario)) -> bool {
         if self.is_spent() {
             return false;

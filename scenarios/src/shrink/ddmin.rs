@@ -7,8 +7,8 @@ pub fn ddmin<T: Clone>(items: Vec<T>, happens: impl FnMut(&[T]) -> bool) -> Vec<
     ddmin_in(usize::MAX, items, happens)
 }
 
-/// The same with a maximum number of parts. The result may still contain items that are not needed, but it is found
-/// quickly.
+/// Like [`ddmin`], with a maximum number of parts. The result may still contain items that are not needed, but it is
+/// found quickly.
 pub fn ddmin_in<T: Clone>(
     most: usize,
     items: Vec<T>,

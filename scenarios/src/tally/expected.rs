@@ -181,7 +181,7 @@ pub(crate) fn show(unit: Unit, statistic: Option<Statistic>, value: u64) -> Stri
     }
 }
 
-/// The same, with all digits if the rounded value would be on the other side of the limit.
+/// A measured value as text, with all digits if the rounded value would be on the other side of the limit.
 fn show_beside_limit(wanted: &Wanted, unit: Unit, value: u64) -> String {
     let short = show(unit, wanted.statistic, value);
     match quantity(unit, wanted.statistic, value) {

@@ -4,7 +4,7 @@ use crate::errors::bad;
 use crate::reads::{SOAK, good};
 use crate::words::CATALOGUE;
 use scenarios::format::{self, Nemesis, Scenario};
-use scenarios::nemesis::{self, Field};
+use scenarios::nemesis::{self, ClusterInfo};
 use sim_core::fault::{About, Fault, FaultKind, Lasts, Lie, PlannedFault, Target, Targets};
 use sim_core::topology::TOPOLOGIES;
 use sim_core::{Chance, Span, Time};
@@ -78,7 +78,7 @@ fn strikes_at(scenario: &Scenario, nodes: u32, nemesis: &Nemesis, seed: u64) -> 
     let subject = &scenario.subjects[0];
     let catalogue = CATALOGUE;
     let words = catalogue.get(&subject.protocol).expect("a protocol");
-    let field = Field {
+    let field = ClusterInfo {
         words,
         options: &subject.options,
         nodes,

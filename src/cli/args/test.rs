@@ -1,8 +1,8 @@
 //! The arguments of `test`. Those without a heading in the help are the ones of `maelstrom test`.
 
 use super::check::one_of;
-use super::{Export, Seeds, values};
-use clap::builder::PossibleValuesParser;
+use super::values::{self, Export};
+use crate::testing::seeds::Seeds;
 use clap::{Args, ValueEnum};
 use programs::{Consistency, Topology, Workload};
 use scenarios::near;
@@ -58,8 +58,8 @@ pub struct Test {
     #[arg(long, value_name = "MODEL", value_delimiter = ',', value_parser = consistency)]
     pub consistency_models: Vec<Consistency>,
     /// The neighbours that `broadcast` suggests to the nodes [default: grid]
-    #[arg(long, value_name = "NAME", value_parser = PossibleValuesParser::new(Topology::NAMES))]
-    pub topology: Option<String>,
+    #[arg(long, value_name = "NAME", value_parser = one_of(&Topology::ALL))]
+    pub topology: Option<Topology>,
     /// Number of keys that are in use at the same time [default: 1 to 10, by seed]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000))]
     pub key_count: Option<u32>,

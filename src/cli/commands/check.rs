@@ -1,9 +1,10 @@
 //! `check`: judges the histories that real systems recorded.
 
+mod file;
 mod input;
 mod store;
 
-use super::{App, Exit};
+use crate::cli::app::{App, Exit};
 use crate::cli::args::Check;
 use crate::cli::progress::Counter;
 use crate::cli::{files, terminal};
@@ -51,7 +52,7 @@ pub fn run(app: &App, args: &Check) -> Exit {
         let (checked, history) = match judged {
             Ok(judged) => judged,
             Err(why) => {
-                exit = exit.and(app.complain(&why));
+                exit = exit.and(app.complain(why.as_str()));
                 results.unread.push((input.name(), why));
                 continue;
             }
@@ -105,7 +106,7 @@ fn judge(
         stop()
     };
     let judged = histories::judge(history, &options, &watch);
-    let checked = judged.map_err(|error| input::located(&name, &error))?;
+    let checked = judged.map_err(|error| file::located(&name, &error))?;
     let recorded_verdict =
         stored.verdict.and_then(|read| read.inspect_err(|why| app.warn(why)).ok());
     Ok(Checked { file: name, recorded_verdict, ..checked })
@@ -126,7 +127,7 @@ fn finish(app: &App, args: &Check, results: Results) -> Exit {
     let mut exit = if app.is_stopped() { Exit::Interrupted } else { Exit::Held };
     for (path, text) in junit.into_iter().chain(page) {
         if let Err(why) = files::write_whole(path, text.as_bytes()) {
-            exit = app.complain(&why);
+            exit = app.complain(why);
         }
     }
     exit

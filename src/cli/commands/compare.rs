@@ -1,8 +1,10 @@
 //! `compare`: runs several protocols, variants or scenarios on the same seeds.
 
+use super::matrix;
 use super::run::{between, judged};
-use super::{App, Exit, matrix, on_cores};
+use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::Compare;
+use crate::cli::error::Error;
 use crate::cli::files::{is_standard, write_whole};
 use crate::cli::names::{self, bugs_of};
 use crate::cli::program;
@@ -25,15 +27,15 @@ pub fn run(app: &App, args: &Compare) -> Exit {
     let done = if args.matrix { matrix::run(app, args) } else { compared(app, args) };
     match done {
         Ok(exit) => exit,
-        Err(why) => app.complain(&why),
+        Err(why) => app.complain(why),
     }
 }
 
-fn compared(app: &App, args: &Compare) -> Result<Exit, String> {
+fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
     let form = args.output.as_deref().map(form).transpose()?;
-    let read = |what: &String| sources::find(app.catalogue, family(what), app.colours_errors());
+    let read = |what: &String| sources::find(app.catalogue, family(what));
     let sources: Vec<Source> =
-        scenarios(app, args)?.iter().map(read).collect::<Result<_, String>>()?;
+        scenarios(app, args)?.iter().map(read).collect::<Result<_, Error>>()?;
     let runners = runners(app, args, &sources)?;
     let seeds = seeds(args, &sources);
     let runs = (seeds.end - seeds.start) * runners.len() as u64;
@@ -41,7 +43,7 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, String> {
     let seen = |outcome: &Outcome| {
         progress.step(outcome.verdict() != Verdict::Holds);
     };
-    let reproduce = reproduce(args, &seeds);
+    let reproduce = report::same_comparison(args, &seeds);
     let mut compared = on_cores(args.jobs, |_| compare(&runners, seeds, &app.stop, &seen))?;
     progress.clear();
     let title = |source: &Source| (source.name.clone(), source.scenario.title.clone());
@@ -72,7 +74,7 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, String> {
 /// The scenarios of the command line. Names of protocols together are one scenario.
 fn scenarios(app: &App, args: &Compare) -> Result<Vec<String>, String> {
     let (all, list) = (&args.scenarios, args.scenarios.join(","));
-    let is_scenario = |what: &String| sources::find(app.catalogue, family(what), false).is_ok();
+    let is_scenario = |what: &String| sources::find(app.catalogue, family(what)).is_ok();
     let is_file = |what: &String| Path::new(what).is_file();
     let is_protocol =
         |what: &String| sources::protocols(app.catalogue, what).is_some() && !is_scenario(what);
@@ -107,21 +109,6 @@ fn family(what: &str) -> &str {
     let compared = LIBRARY.iter().map(|shipped| shipped.name);
     let mut compared = compared.filter(|name| name.strip_suffix("/compared") == Some(what));
     if is_known { what } else { compared.next().unwrap_or(what) }
-}
-
-/// The command that gives the same comparison.
-pub(super) fn reproduce(args: &Compare, seeds: &Range<u64>) -> String {
-    let mut words = vec![format!("{} compare", program::typed())];
-    words.extend(args.matrix.then(|| "--matrix".to_owned()));
-    words.extend(args.scenarios.iter().map(|name| program::quoted(name)));
-    if !args.protocol.is_empty() {
-        words.push(format!("--protocol {}", args.protocol.join(",")));
-    }
-    if !args.bug.is_empty() {
-        words.push(format!("--bug {}", args.bug.join(",")));
-    }
-    words.push(format!("--seeds {}..{}", seeds.start, seeds.end));
-    words.join(" ")
 }
 
 /// The results of what a scenario expects between its protocols or variants.

@@ -1,8 +1,9 @@
 //! `explain`: describes one protocol, scenario, bug, property, fault, measure or other entry of `list`.
 
-use super::{App, Exit};
+use crate::cli::app::{App, Exit};
 use crate::cli::args::{Explain, Kind, List};
 use crate::cli::{program, sites, sources, terminal};
+use crate::failures::story::about_general;
 use protocols::Entry;
 use scenarios::format::{Scenario, read, write};
 use scenarios::library::LIBRARY;
@@ -28,19 +29,19 @@ pub fn run(app: &App, args: &Explain) -> Exit {
         return Exit::Held;
     }
     if std::path::Path::new(what).is_file() {
-        return match sources::find(app.catalogue, what, false) {
+        return match sources::find(app.catalogue, what) {
             Ok(file) => {
                 app.say(&with_sites(app, what, &file.text, &file.scenario));
                 Exit::Held
             }
-            Err(problems) => app.complain(&problems),
+            Err(problems) => app.complain(problems),
         };
     }
     let names = names(app);
     let help = near::did_you_mean(what, names.iter().map(String::as_str));
     let list = || format!("`{} list` shows what exists", program::typed());
     let help = help.unwrap_or_else(list);
-    app.complain(&format!("nothing is called `{what}`; {help}"))
+    app.complain(format!("nothing is called `{what}`; {help}"))
 }
 
 /// Every name that can be explained.
@@ -156,10 +157,10 @@ fn with_sites(app: &App, name: &str, text: &str, scenario: &Scenario) -> String 
 /// One variant of a shipped scenario, such as `raft/reads@lease`, as a complete scenario file.
 fn variant(app: &App, name: &str) -> Option<String> {
     let (file, _) = name.rsplit_once('@')?;
-    let (shipped, words) = (sources::shipped(file)?, app.catalogue);
-    let scenario = read(shipped.text.as_bytes(), file, &words).ok()?;
+    let (shipped, catalogue) = (sources::shipped(file)?, app.catalogue);
+    let scenario = read(shipped.text.as_bytes(), file, &catalogue).ok()?;
     let (left, variant) = scenario.called(name);
-    let text = write(&variant, &words, &[]).ok().filter(|_| left == file)?;
+    let text = write(&variant, &catalogue, &[]).ok().filter(|_| left == file)?;
     Some(with_sites(app, name, &text, &variant))
 }
 
@@ -320,32 +321,6 @@ fn property(entry: &dyn Entry, name: &str) -> Option<String> {
         }
     };
     Some(format!("{}/{known}: {words}\n  {under}", entry.name()))
-}
-
-/// Descriptions of the properties that are checked for every protocol.
-pub fn about_general(property: &str) -> &'static str {
-    match property {
-        "linearizable" => {
-            "every operation takes effect at one instant between its call and its return"
-        }
-        "serializable" => {
-            "transactions are strictly serializable: each takes effect at one instant between its \
-             call and its return"
-        }
-        "all-end" => "after all faults have healed, every open transaction ends",
-        "live-again" => {
-            "after all faults have healed, the cluster completes new requests within the time limit"
-        }
-        "catch-up" => {
-            "after all faults have healed, every live node learns all decisions within the time \
-             limit"
-        }
-        "no-panic" => "the protocol's code does not panic",
-        "deterministic" => "a seed that fails gives the same run again",
-        "monotonic-reads" => "a read reflects everything that its client has read before",
-        "lease-disjointness" => "two nodes never hold a lease at the same time",
-        _ => "",
-    }
 }
 
 /// Options that change what a fault causes.

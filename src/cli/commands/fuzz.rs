@@ -1,16 +1,18 @@
 //! `fuzz`: searches many seeds for failures and stores each failure as soon as it is found.
 
-use super::{App, Exit, on_cores};
+use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::{Fuzz, Searches, Shard};
-use crate::cli::campaign::{self, might};
+use crate::cli::campaign::{self, possible_faults};
 use crate::cli::corpus::Corpus;
-use crate::cli::failure_store::FailureStore;
+use crate::cli::error::Error;
+use crate::cli::program;
 use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
 use crate::cli::sources::Source;
+use crate::failures::FailureStore;
 use reports::known::Known;
 use scenarios::campaign::share::{Hunted, Share};
-use scenarios::campaign::{Harvest, Portion, Run, Search, Target, Watch};
+use scenarios::campaign::{Portion, Run, Search, SearchResult, Target, Watch};
 use scenarios::run::Runner;
 use sim_core::Span;
 use sim_core::outcome::Verdict;
@@ -19,10 +21,10 @@ use std::path::PathBuf;
 
 /// Searches every target. Known failures run first.
 pub fn run(app: &App, args: &Fuzz) -> Exit {
-    hunt(app, args).unwrap_or_else(|why| app.complain(&why))
+    hunt(app, args).unwrap_or_else(|why| app.complain(why))
 }
 
-fn hunt(app: &App, args: &Fuzz) -> Result<Exit, String> {
+fn hunt(app: &App, args: &Fuzz) -> Result<Exit, Error> {
     let sources = campaign::sources(app, &args.scenarios, &args.protocol)?;
     let Stage { targets, texts, corpora } = stage(app, args, &sources)?;
     let known = known(app, args, &targets)?;
@@ -30,7 +32,8 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, String> {
         .iter()
         .zip(&texts)
         .map(|(target, text)| {
-            let mut store = FailureStore::new(&target.course, text, &args.failures);
+            let mut store = FailureStore::new(&target.course, text, &args.failures)
+                .replayed_by(program::stored());
             store.corpus = args.corpus.as_deref();
             store.by_seed = args.search == Searches::Uniform;
             store
@@ -43,23 +46,23 @@ fn hunt(app: &App, args: &Fuzz) -> Result<Exit, String> {
         progress: progress(app, args, &targets),
         most: args.max_time,
     };
-    let mut keep = |place: usize, harvest: &Harvest| {
+    let mut keep = |place: usize, result: &SearchResult| {
         if args.corpus.is_some() {
-            corpora[place].write(&harvest.kept);
+            corpora[place].write(&result.kept);
         }
     };
     let search = Search::from(args.search);
     let division = search.division();
-    let (harvests, jobs) = on_cores(args.jobs, |jobs| {
+    let (results, jobs) = on_cores(args.jobs, |jobs| {
         (scenarios::campaign::run_divided(&targets, search, division, &watching, &mut keep), jobs)
     })?;
     watching.progress.clear();
     let mut told = Vec::new();
     let mut all = Vec::new();
-    for (place, harvest) in harvests.into_iter().enumerate() {
+    for (place, result) in results.into_iter().enumerate() {
         let (target, store) = (&targets[place], &store[place]);
         let hunted =
-            Hunted { corpus: corpora[place].digest(), ..hunted(args, target, store, harvest) };
+            Hunted { corpus: corpora[place].digest(), ..hunted(args, target, store, result) };
         told.push(campaign::tell(app, store, &target.course, &hunted, args.strict));
         all.push(hunted);
     }
@@ -132,7 +135,12 @@ fn stage<'a>(app: &App, args: &Fuzz, sources: &'a [Source]) -> Result<Stage<'a>,
 }
 
 /// The result of one target in the form that `merge` reads.
-fn hunted(args: &Fuzz, target: &Target<'_>, store: &FailureStore<'_>, harvest: Harvest) -> Hunted {
+fn hunted(
+    args: &Fuzz,
+    target: &Target<'_>,
+    store: &FailureStore<'_>,
+    result: SearchResult,
+) -> Hunted {
     let Target { course: runner, portion, .. } = target;
     let failures = store.all().into_values().map(|find| (find.seed, find.failure));
     Hunted {
@@ -145,12 +153,12 @@ fn hunted(args: &Fuzz, target: &Target<'_>, store: &FailureStore<'_>, harvest: H
         shards: vec![portion.shard],
         of: portion.shards,
         division: Search::from(args.search).division(),
-        cut: harvest.cut,
-        after_cut: harvest.after_cut,
+        cut: result.cut,
+        after_cut: result.after_cut,
         corpus: String::new(),
         program: runner.external().and_then(|program| Some(program.versions.first()?.1.clone())),
-        might: might(runner, 0..u64::MAX),
-        collected: harvest.collected,
+        might: possible_faults(runner, 0..u64::MAX),
+        collected: result.collected,
         failures: failures.collect(),
     }
 }

@@ -1,8 +1,9 @@
 //! `list`: prints all protocols, scenarios, bugs, faults and so on.
 
-use super::{App, Exit};
+use crate::cli::app::{App, Exit};
 use crate::cli::args::{Kind, List};
 use crate::cli::{program, sources, terminal};
+use crate::failures::story::about_general;
 use clap::ValueEnum as _;
 use protocols::Entry;
 use reports::export::FORMS;
@@ -126,7 +127,7 @@ fn properties(entry: &dyn Entry) -> Vec<Value> {
     let promises = entry.promises(&entry.default_options());
     let about = |property: &str| {
         let own = promises.iter().find(|promise| promise.property == property);
-        own.map_or_else(|| super::explain::about_general(property), |promise| promise.words)
+        own.map_or_else(|| about_general(property), |promise| promise.words)
     };
     let list = entry.properties().into_iter();
     list.map(|property| {
@@ -195,7 +196,7 @@ fn scenarios(app: &App, args: &List) -> Vec<Value> {
     for shipped in LIBRARY {
         let text = shipped.text.as_bytes();
         // A program with other protocols cannot run every shipped scenario.
-        let Ok(source) = sources::read(app.catalogue, shipped.name, text, false) else { continue };
+        let Ok(source) = sources::read(app.catalogue, shipped.name, text) else { continue };
         let scenario = source.scenario;
         let mut protocols: Vec<&str> = Vec::new();
         for (_, subject) in scenario.members() {

@@ -1,8 +1,8 @@
 //! `compare --matrix`: which kinds of fault each protocol tolerates. Each variant of the scenario is one kind of fault.
 
-use super::compare::reproduce;
-use super::{App, Exit, on_cores};
+use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::Compare;
+use crate::cli::error::Error;
 use crate::cli::files::{is_standard, write_whole};
 use crate::cli::names::bugs_of;
 use crate::cli::progress::Progress;
@@ -23,18 +23,19 @@ const SHIPPED: &str = "survival/matrix";
 
 /// Runs each protocol in each variant on the same seeds, and prints where it stayed safe and available. The command
 /// fails only if a protocol violates its own promises.
-pub fn run(app: &App, args: &Compare) -> Result<Exit, String> {
+pub fn run(app: &App, args: &Compare) -> Result<Exit, Error> {
     let form = args.output.as_deref().map(form).transpose()?;
     let what = match args.scenarios.as_slice() {
         [] => SHIPPED,
         [one] => one,
         _ => return Err("--matrix takes one scenario; its variants are the columns".into()),
     };
-    let source = sources::find(app.catalogue, what, app.colours_errors())?;
+    let source = sources::find(app.catalogue, what)?;
     if source.scenario.variants.is_empty() {
         return Err(format!(
             "{what} has no [variants]; --matrix needs one for each kind of fault, as in {SHIPPED}"
-        ));
+        )
+        .into());
     }
     let mut runners: Vec<Runner<'_>> = Vec::new();
     for (scenario, subject) in source.scenario.members() {
@@ -44,7 +45,7 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, String> {
         }
     }
     if runners.is_empty() {
-        return Err(format!("{what} does not run {}", args.protocol.join(", ")));
+        return Err(format!("{what} does not run {}", args.protocol.join(", ")).into());
     }
     // The shipped scenario has few seeds, because `run` prints a report for each of its many cells.
     let own = if what == SHIPPED { 0..SEEDS } else { source.scenario.own_seeds() };
@@ -57,7 +58,7 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, String> {
     let run = |_| survey(&source.scenario, &runners, seeds.clone(), &app.stop, &seen);
     let mut found = on_cores(args.jobs, run)?;
     progress.clear();
-    found.reproduce = reproduce(args, &seeds);
+    found.reproduce = report::same_comparison(args, &seeds);
     add_replays(&mut found, &runners);
     let broke = found.rows.iter().flat_map(|row| &row.cells);
     let broke = broke.filter(|cell| !cell.kept && cell.state != State::None).count();

@@ -1,10 +1,11 @@
 //! `merge`: combines the parts of a search into the report that one machine would have printed.
 
-use super::{App, Exit};
+use crate::cli::app::{App, Exit};
 use crate::cli::args::Merge;
 use crate::cli::campaign::{self, Told};
-use crate::cli::failure_store::{FailureStore, Find};
-use crate::cli::{files, regress, sources};
+use crate::cli::error::Error;
+use crate::cli::{files, program, regress, sources};
+use crate::failures::{FailureStore, Find};
 use reports::known::Known;
 use scenarios::campaign::Search;
 use scenarios::campaign::share::{LARGEST, Share};
@@ -13,10 +14,10 @@ use std::path::{Path, PathBuf};
 
 /// Combines the parts and prints the result.
 pub fn run(app: &App, args: &Merge) -> Exit {
-    merge(app, args).unwrap_or_else(|why| app.complain(&why))
+    merge(app, args).unwrap_or_else(|why| app.complain(why))
 }
 
-fn merge(app: &App, args: &Merge) -> Result<Exit, String> {
+fn merge(app: &App, args: &Merge) -> Result<Exit, Error> {
     let mut whole = join(app, &args.shards)?;
     let all = &whole.targets;
     let mut sources = Vec::new();
@@ -30,10 +31,11 @@ fn merge(app: &App, args: &Merge) -> Result<Exit, String> {
                 "{}: part {} is missing; name the result files of all parts",
                 one.name,
                 missing.join(", ")
-            ));
+            )
+            .into());
         }
         let text = one.scenario.as_bytes();
-        sources.push(sources::read(app.catalogue, &one.name, text, app.colours_errors())?);
+        sources.push(sources::read(app.catalogue, &one.name, text)?);
     }
     let mut runners = Vec::new();
     for (one, source) in all.iter().zip(&sources) {
@@ -48,7 +50,8 @@ fn merge(app: &App, args: &Merge) -> Result<Exit, String> {
     let mut summaries = Vec::new();
     let mut store = Vec::new();
     for (one, runner) in all.iter().zip(&runners) {
-        let mut found = FailureStore::new(runner, &one.scenario, &args.failures);
+        let mut found =
+            FailureStore::new(runner, &one.scenario, &args.failures).replayed_by(program::stored());
         found.by_seed = one.search == Search::Uniform;
         for (seed, failure) in &one.failures {
             found.keep(Find { seed: *seed, failure: failure.clone() });

@@ -1,4 +1,4 @@
-//! One file for each command, and what all commands share: output, errors, exit codes and threads.
+//! One file for each command. This module starts the one that the user has typed.
 
 mod check;
 mod compare;
@@ -10,7 +10,7 @@ mod merge;
 mod mutants;
 mod new;
 mod play;
-pub(crate) mod replay;
+mod replay;
 mod run;
 mod schema;
 mod shell;
@@ -18,200 +18,33 @@ mod shrink;
 #[cfg(feature = "programs")]
 mod test;
 
-use crate::cli::args::{Cli, Command, Format, Manner};
-use crate::cli::{external, files, names, program, terminal};
-use anstyle::AnsiColor;
+use crate::cli::app::{App, Exit};
+use crate::cli::args::{Cli, Command};
+use crate::cli::{external, files, names};
 use protocols::Catalogue;
-use reports::Colour;
-use scenarios::run::Runner;
-use sim_core::outcome::Verdict;
-use sim_core::summary::Summary;
-use std::any::Any;
-use std::io::Write as _;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::process::ExitCode;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, OnceLock};
-
-/// How a command ended, from the best to the worst. If a command does several things, the worst result counts.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Exit {
-    /// All checks passed.
-    #[default]
-    Held,
-    /// The user interrupted it, and nothing had failed until then.
-    Interrupted,
-    /// A check reached its limit before it had a result.
-    Undecided,
-    /// A promise was violated, or an expectation was not met.
-    Broken,
-    /// The same seed gave two different runs.
-    Unsteady,
-    /// Wrong arguments, or an invalid file.
-    Misused,
-}
-
-impl From<Verdict> for Exit {
-    fn from(verdict: Verdict) -> Exit {
-        match verdict {
-            Verdict::Holds | Verdict::NotJudged => Exit::Held,
-            Verdict::Unknown => Exit::Undecided,
-            Verdict::Broken => Exit::Broken,
-        }
-    }
-}
-
-impl Exit {
-    /// The result of many runs. A failure that did not repeat is worse than one that did.
-    pub fn of(summary: &Summary) -> Exit {
-        let differs =
-            summary.broken.iter().any(|one| one.property == protocols::run::DETERMINISTIC);
-        if differs { Exit::Unsteady } else { summary.verdict().into() }
-    }
-
-    /// The result of two things. An invalid file does not hide a violated promise.
-    pub fn and(self, other: Exit) -> Exit {
-        match (self, other) {
-            (Exit::Misused, worse @ (Exit::Broken | Exit::Unsteady))
-            | (worse @ (Exit::Broken | Exit::Unsteady), Exit::Misused) => worse,
-            _ => self.max(other),
-        }
-    }
-
-    fn code(self) -> u8 {
-        match self {
-            Exit::Held => 0,
-            Exit::Broken => 1,
-            Exit::Misused => 2,
-            Exit::Undecided => 3,
-            Exit::Unsteady => 4,
-            Exit::Interrupted => 130,
-        }
-    }
-}
-
-/// What every command needs.
-pub struct App {
-    /// The protocols.
-    pub catalogue: Catalogue,
-    /// How results are printed.
-    pub manner: Manner,
-    /// Set when the user interrupts the command.
-    pub stop: Arc<AtomicBool>,
-    /// Whether a file is written to standard output. Everything else goes to standard error then.
-    out_is_file: bool,
-    /// Why a result could not be printed.
-    unwritten: OnceLock<String>,
-}
-
-impl App {
-    /// Whether printed results get colours.
-    pub fn colour(&self) -> Colour {
-        let has_colours = match self.out_is_file {
-            true => self.colours_errors(),
-            false => terminal::has_colours(self.manner.color, &std::io::stdout()),
-        };
-        if has_colours { Colour::Always } else { Colour::Never }
-    }
-
-    /// Whether errors get colours.
-    pub fn colours_errors(&self) -> bool {
-        terminal::has_colours(self.manner.color, &std::io::stderr())
-    }
-
-    /// Whether the output is JSON.
-    pub fn is_json(&self) -> bool {
-        self.manner.format == Format::Json
-    }
-
-    /// Whether the user has interrupted the command.
-    pub fn is_stopped(&self) -> bool {
-        self.stop.load(Ordering::Relaxed)
-    }
-
-    /// Prints a result. If the reader has closed the pipe, as `head` does, that is no error.
-    pub fn say(&self, text: &str) {
-        let end = if text.ends_with('\n') { "" } else { "\n" };
-        let text = format!("{text}{end}");
-        if self.out_is_file {
-            let _ = std::io::stderr().lock().write_all(text.as_bytes());
-            return;
-        }
-        let mut out = std::io::stdout().lock();
-        let written = out.write_all(text.as_bytes()).and_then(|()| out.flush());
-        if let Err(why) = written.map_err(|e| (e.kind(), e.to_string()))
-            && why.0 != std::io::ErrorKind::BrokenPipe
-        {
-            let _ = self.unwritten.set(why.1);
-        }
-    }
-
-    /// The exit code after a result could not be printed, for example because the disk is full.
-    fn after_printing(&self, exit: Exit) -> Exit {
-        match self.unwritten.get() {
-            Some(why) => {
-                exit.and(self.complain(&format!("cannot write to standard output: {why}")))
-            }
-            None => exit,
-        }
-    }
-
-    /// Reports a panic of the command itself, with the exit code of a Rust program that panicked.
-    fn report_panic(&self, payload: &(dyn Any + Send)) -> u8 {
-        let words = payload.downcast_ref::<String>().map(String::as_str);
-        let words = words.or_else(|| payload.downcast_ref::<&str>().copied());
-        let words = words.unwrap_or("without a message");
-        let name = program::name();
-        self.complain(&format!("{name} itself panicked; please report this: {words}"));
-        101
-    }
-
-    /// Prints an error.
-    pub fn complain(&self, text: &str) -> Exit {
-        let text = text.trim_end();
-        if text.contains("error") && text.contains("-->") {
-            // Problems of a scenario file are complete already.
-            terminal::note(text);
-        } else {
-            self.note("error", AnsiColor::Red, text);
-        }
-        Exit::Misused
-    }
-
-    /// Prints a warning. It does not change the exit code.
-    pub fn warn(&self, text: &str) {
-        self.note("warning", AnsiColor::Yellow, text);
-    }
-
-    fn note(&self, kind: &str, colour: AnsiColor, text: &str) {
-        let style = match self.colours_errors() {
-            true => colour.on_default().bold(),
-            false => anstyle::Style::new(),
-        };
-        terminal::note(&format!("{style}{kind}:{style:#} {text}"));
-    }
-}
+use std::sync::atomic::Ordering;
 
 /// Runs the command that the user has typed.
 pub fn run(catalogue: Catalogue, cli: Cli) -> ExitCode {
     external::allow(&cli);
     let Cli { mut command, manner, .. } = cli;
     let catalogue = external::catalogue(catalogue, &command);
-    let stop = Arc::new(AtomicBool::new(false));
     let outputs = outputs(&command);
     let to_out = outputs.iter().filter(|path| files::is_standard(path)).count();
-    let (stop_too, unwritten) = (stop.clone(), OnceLock::new());
-    let app = App { catalogue, manner, stop: stop_too, out_is_file: to_out > 0, unwritten };
+    let app = App::new(catalogue, manner, to_out > 0);
     if to_out > 1 {
         return ExitCode::from(app.complain("only one file can be `-`, standard output").code());
     }
     if let Err(why) = names::correct(catalogue, &mut command) {
-        return ExitCode::from(app.complain(&why).code());
+        return ExitCode::from(app.complain(why).code());
     }
     warn_of_report(&app, &command);
     // The second Ctrl-C ends the process, in case the first one takes long. A replay or a build has nothing to keep.
     let is_replay = matches!(command, Command::Replay(_));
+    let stop = app.stop.clone();
     let _ = ctrlc::set_handler(move || {
         if stop.swap(true, Ordering::Relaxed) || is_replay || external::is_building() {
             std::process::exit(130);
@@ -288,24 +121,4 @@ fn warn_of_report(app: &App, command: &Command) {
             page.display()
         ));
     }
-}
-
-/// Calls `work` in a pool with this many threads; without a number, one for each core. `work` gets their number.
-pub fn on_cores<T: Send>(
-    jobs: Option<usize>,
-    work: impl FnOnce(usize) -> T + Send,
-) -> Result<T, String> {
-    let pool = rayon::ThreadPoolBuilder::new()
-        .num_threads(jobs.unwrap_or(0))
-        .stack_size(16 << 20)
-        .build()
-        .map_err(|e| format!("cannot start threads: {e}"))?;
-    Ok(pool.install(|| work(pool.current_num_threads())))
-}
-
-/// One sentence that describes a property.
-pub fn about_property(runner: &Runner<'_>, property: &str) -> &'static str {
-    let promises = runner.entry().promises(runner.options());
-    let own = promises.iter().find(|promise| promise.property == property);
-    own.map_or_else(|| explain::about_general(property), |promise| promise.words)
 }

@@ -1,7 +1,8 @@
 //! `mutants`: plants each known bug and reports which check detects it.
 
-use super::{App, Exit, on_cores};
+use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::Mutants;
+use crate::cli::error::Error;
 use crate::cli::progress::Progress;
 use crate::cli::sources::{self, Source};
 use crate::cli::{campaign, terminal};
@@ -16,8 +17,8 @@ use scenarios::mutants::{Catch, Stage, chase, hunt, serves};
 /// Plants the bugs. The command fails if one of them was not detected.
 pub fn run(app: &App, args: &Mutants) -> Exit {
     let hunt = if args.swarm { race_all } else { hunt_all };
-    match on_cores(args.jobs, |_| hunt(app, args)).and_then(|rows| rows) {
-        Err(why) => app.complain(&why),
+    match on_cores(args.jobs, |_| hunt(app, args)).map_err(Error::from).and_then(|rows| rows) {
+        Err(why) => app.complain(why),
         Ok(rows) => {
             let all_caught = rows.iter().all(|row| row.caught);
             let table = match app.is_json() {
@@ -40,7 +41,7 @@ pub fn run(app: &App, args: &Mutants) -> Exit {
     }
 }
 
-fn hunt_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, String> {
+fn hunt_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, Error> {
     let wanted = wanted(app, args)?;
     let library = stages(app, args)?;
     let progress = Progress::new("mutants", wanted.len() as u64, app.manner.quiet || app.is_json());
@@ -68,14 +69,14 @@ fn hunt_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, String> {
 
 /// Searches for every bug in the swarm test of its protocol, with both kinds of search, and as often as `--repeat`
 /// says.
-fn race_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, String> {
+fn race_all(app: &App, args: &Mutants) -> Result<Vec<MutantRow>, Error> {
     let wanted = wanted(app, args)?;
     let races = wanted.len() as u64 * args.repeat * 2;
     let progress = Progress::new("mutants", races, app.manner.quiet || app.is_json());
     let rows: Vec<Option<MutantRow>> = wanted
         .par_iter()
         .map(|(entry, bug)| race(app, args, *entry, bug, &progress))
-        .collect::<Result<_, String>>()?;
+        .collect::<Result<_, Error>>()?;
     progress.clear();
     Ok(rows.into_iter().flatten().collect())
 }
@@ -87,7 +88,7 @@ fn race(
     entry: &dyn Entry,
     bug: &BugAbout,
     progress: &Progress,
-) -> Result<Option<MutantRow>, String> {
+) -> Result<Option<MutantRow>, Error> {
     let sources = campaign::sources(app, &args.scenarios, &[entry.name().to_owned()])?;
     let Some(source) = sources.iter().find(|source| serves(entry, &source.scenario)) else {
         return Ok(None);
@@ -143,14 +144,14 @@ fn row(entry: &dyn Entry, bug: &BugAbout, caught: Option<Catch>, tried: u64) -> 
 }
 
 /// The scenarios that the command line names, or the shipped ones whose protocols are in this catalogue.
-fn stages(app: &App, args: &Mutants) -> Result<Vec<Source>, String> {
-    let (catalogue, colour) = (app.catalogue, app.colours_errors());
+fn stages(app: &App, args: &Mutants) -> Result<Vec<Source>, Error> {
+    let catalogue = app.catalogue;
     if args.scenarios.is_empty() {
         let shipped = LIBRARY.iter();
-        let read = shipped.map(|s| sources::read(catalogue, s.name, s.text.as_bytes(), colour));
+        let read = shipped.map(|s| sources::read(catalogue, s.name, s.text.as_bytes()));
         return Ok(read.filter_map(Result::ok).collect());
     }
-    args.scenarios.iter().map(|what| sources::find(catalogue, what, colour)).collect()
+    args.scenarios.iter().map(|what| sources::find(catalogue, what)).collect()
 }
 
 /// The bugs that the command line names.

@@ -1,6 +1,6 @@
 //! `new`: writes a commented scenario to start from.
 
-use super::{App, Exit};
+use crate::cli::app::{App, Exit};
 use crate::cli::args::New;
 use crate::cli::files::{is_standard, write_whole};
 use crate::cli::{names, program};
@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 /// Writes a scenario to a new file, or prints it.
 pub fn run(app: &App, args: &New) -> Exit {
-    write(app, args).unwrap_or_else(|why| app.complain(&why))
+    write(app, args).unwrap_or_else(|why| app.complain(why))
 }
 
 fn write(app: &App, args: &New) -> Result<Exit, String> {

@@ -3,9 +3,10 @@
 //! The page asks for the run of a scenario and of what the user did to the cluster. The crate `live` answers; this
 //! module chooses the first scenario and runs the server.
 
-use super::replay::{Kept, failure_file};
-use super::{App, Exit};
+use crate::cli::app::{App, Exit};
 use crate::cli::args::Play;
+use crate::cli::error::Error;
+use crate::cli::failure_file::{Kept, failure_file};
 use crate::cli::serve::{Server, Site};
 use crate::cli::sources::{self, Source};
 use crate::cli::{external, program, terminal};
@@ -18,14 +19,13 @@ use std::sync::atomic::Ordering;
 
 /// Starts the server and opens the page.
 pub fn run(app: &App, args: &Play) -> Exit {
-    play(app, args).unwrap_or_else(|why| app.complain(&why))
+    play(app, args).unwrap_or_else(|why| app.complain(why))
 }
 
-fn play(app: &App, args: &Play) -> Result<Exit, String> {
+fn play(app: &App, args: &Play) -> Result<Exit, Error> {
     // The user's own file with the name of a lesson comes first.
-    let is_lesson = |what: &&str| {
-        lessons::named(what).is_some() && sources::find(app.catalogue, what, false).is_err()
-    };
+    let is_lesson =
+        |what: &&str| lessons::named(what).is_some() && sources::find(app.catalogue, what).is_err();
     let lesson = args.what.as_deref().filter(is_lesson);
     if lesson.is_some() && (args.seed.is_some() || args.protocol.is_some() || !args.bug.is_empty())
     {
@@ -65,7 +65,7 @@ fn play(app: &App, args: &Play) -> Result<Exit, String> {
 }
 
 /// The scenario with which the page starts.
-fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, String> {
+fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, Error> {
     let written = |runner: &Runner<'_>, case: &Case<'_>| match runner.is_real_time() {
         true => Err("this program runs in real time; `play` needs runs that repeat".to_owned()),
         false => live::first_scenario(app.catalogue, runner, case),
@@ -75,16 +75,16 @@ fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, 
             let wanted = args.protocol.as_deref().unwrap_or("raft");
             let entry = app.catalogue.get(wanted).or_else(|| app.catalogue.iter().next());
             let text = live::example(entry.ok_or("this program has no protocols")?);
-            sources::read(app.catalogue, "play", text.as_bytes(), false)?
+            sources::read(app.catalogue, "play", text.as_bytes())?
         }
         Some(what) => match failure_file(what, &args.failures) {
             Ok(Some(path)) => {
                 let kept = Kept::read_for(app, path, args.seed, &args.bug)?;
                 let runner = kept.runner(app)?;
-                return written(&runner, &kept.case(&runner)?);
+                return Ok(written(&runner, &kept.case(&runner)?)?);
             }
-            Err(why) if what.eq_ignore_ascii_case("last") => return Err(why),
-            _ => sources::find(app.catalogue, what, app.colours_errors())?,
+            Err(why) if what.eq_ignore_ascii_case("last") => return Err(why.into()),
+            _ => sources::find(app.catalogue, what)?,
         },
     };
     let is_wanted =
@@ -94,5 +94,5 @@ fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, 
         format!("{name} does not run {}", args.protocol.as_deref().unwrap_or_default())
     })?;
     let runner = Runner::new(app.catalogue, &name, one, subject, &args.bug)?;
-    written(&runner, &runner.case(args.seed.unwrap_or(one.own_seeds().start)))
+    Ok(written(&runner, &runner.case(args.seed.unwrap_or(one.own_seeds().start)))?)
 }

@@ -1,16 +1,17 @@
 //! `replay`: runs one failure or one seed again and shows how it happened.
 
-use super::{App, Exit, about_property};
+use crate::cli::app::{App, Exit};
 use crate::cli::args::Replay;
-use crate::cli::files::{self, write_whole};
+use crate::cli::error::Error;
+use crate::cli::failure_file::{Kept, failure_file, why_it_departs};
+use crate::cli::files::write_whole;
 use crate::cli::program;
 use crate::cli::report::{self, One, Wanted};
-use crate::cli::sources::{self, Source};
+use crate::cli::sources;
+use crate::failures::story::about_property;
 use protocols::RunOutput;
 use reports::{json, steps, story};
-use scenarios::failure::{Failure, LARGEST, Replayed};
-use scenarios::format::Scenario;
-use scenarios::near;
+use scenarios::failure::{Failure, Replayed};
 use scenarios::run::{Case, Runner};
 use scenarios::tally;
 use sim_core::outcome::{Outcome, Verdict};
@@ -27,14 +28,14 @@ pub fn run(app: &App, args: &Replay) -> Exit {
         Ok(None) => replay_seed(app, args),
         // Where a seed is given, a scenario was meant: its error suggests scenarios.
         Err(_) if args.seed.is_some() => replay_seed(app, args),
-        Err(why) => Err(why),
+        Err(why) => Err(why.into()),
     };
-    done.unwrap_or_else(|why| app.complain(&why))
+    done.unwrap_or_else(|why| app.complain(why))
 }
 
 /// Replays a seed of a scenario: that of `--seed`, or the one that the scenario sets.
-fn replay_seed(app: &App, args: &Replay) -> Result<Exit, String> {
-    let source = sources::find(app.catalogue, &args.what, app.colours_errors())?;
+fn replay_seed(app: &App, args: &Replay) -> Result<Exit, Error> {
+    let source = sources::find(app.catalogue, &args.what)?;
     let seed = args.seed.or(source.scenario.seed).ok_or_else(|| {
         let (program, what) = (program::typed(), program::quoted(&args.what));
         format!("the seed is missing; for example: {program} replay {what} --seed 0")
@@ -46,7 +47,9 @@ fn replay_seed(app: &App, args: &Replay) -> Result<Exit, String> {
     if !names.iter().any(|name| is_wanted(name)) {
         let wanted = args.protocol.as_deref().unwrap_or_default();
         names.dedup();
-        return Err(format!("{} does not run {wanted}; it runs {}", args.what, names.join(", ")));
+        return Err(
+            format!("{} does not run {wanted}; it runs {}", args.what, names.join(", ")).into()
+        );
     }
     for (scenario, subject) in source.scenario.members() {
         if !is_wanted(&subject.protocol) {
@@ -58,166 +61,10 @@ fn replay_seed(app: &App, args: &Replay) -> Result<Exit, String> {
     Ok(exit)
 }
 
-fn replay_failure(app: &App, args: &Replay, path: PathBuf) -> Result<Exit, String> {
+fn replay_failure(app: &App, args: &Replay, path: PathBuf) -> Result<Exit, Error> {
     let kept = Kept::read_for(app, path, args.seed, &args.bug)?;
     let runner = kept.runner(app)?;
-    show(app, args, &runner, &kept.case(&runner)?, Some(&kept))
-}
-
-/// What to type instead of a failure file together with another seed.
-fn other_seed(kept: &Kept, seed: u64) -> String {
-    let (failure, program) = (&kept.failure, program::typed());
-    let bugs = match failure.overrides.bugs.as_slice() {
-        [] => String::new(),
-        bugs => format!(" --bug {}", bugs.join(",")),
-    };
-    format!(
-        "{} is a failure of seed {}. To replay it:\n  {}\nTo run seed {seed} of its scenario:\n  \
-         {program} replay {} --seed {seed}{bugs}",
-        kept.path.display(),
-        failure.seed,
-        kept.replay_line(),
-        program::quoted(&failure.name)
-    )
-}
-
-/// The failure file that an argument means; none if it means a scenario.
-pub(super) fn failure_file(what: &str, failures: &Path) -> Result<Option<PathBuf>, String> {
-    let path = Path::new(what);
-    let has_ending = |wanted: &str| path.extension().is_some_and(|ending| ending == wanted);
-    if files::is_standard(path) {
-        return Ok(files::is_json(path).then(|| path.to_path_buf()));
-    }
-    if path.is_dir() && sources::shipped(what).is_none() {
-        return newest(path).map(Some);
-    }
-    if path.exists() {
-        // The story of a failure is a text file beside the failure file.
-        let beside = path.with_extension("json");
-        if has_ending("txt") && beside.is_file() {
-            return Ok(Some(beside));
-        }
-        let is_failure = has_ending("json") || !has_ending("toml") && files::is_json(path);
-        return Ok(is_failure.then(|| path.to_path_buf()));
-    }
-    if what.eq_ignore_ascii_case("last") {
-        return newest(failures).map(Some);
-    }
-    let file = what.rsplit_once('@').map_or(what, |(file, _)| file);
-    if sources::is_known(file) || Path::new(&format!("{what}.toml")).is_file() {
-        return Ok(None);
-    }
-    let names = [failures.join(what), failures.join(format!("{what}.json"))];
-    if let Some(found) = names.into_iter().find(|path| path.is_file()) {
-        return Ok(Some(found));
-    }
-    let known = failure_files(failures);
-    let known = known.iter().filter_map(|path| path.to_str());
-    let help = near::did_you_mean(what, known);
-    let last = || format!("`{} replay last` replays the newest failure", program::typed());
-    Err(format!("there is no failure file `{what}`; {}", help.unwrap_or_else(last)))
-}
-
-/// The failure that an argument of `shrink` means.
-pub(super) fn kept(app: &App, what: &str, failures: &Path) -> Result<Kept, String> {
-    let path = failure_file(what, failures)?.ok_or_else(|| {
-        let (program, what) = (program::typed(), program::quoted(what));
-        format!(
-            "{what} is a scenario, and `shrink` reduces a failure. To find one first:\n  \
-             {program} run {what}\n  {program} shrink last"
-        )
-    })?;
-    Kept::read(app, path)
-}
-
-/// A failure file that was read, with its scenario.
-pub(crate) struct Kept {
-    /// Its path.
-    path: PathBuf,
-    /// Its contents.
-    pub failure: Failure,
-    /// The scenario in it, and the name of that without the variant.
-    name: String,
-    scenario: Scenario,
-}
-
-impl Kept {
-    /// Reads a failure file and the scenario in it.
-    pub fn read(app: &App, path: PathBuf) -> Result<Kept, String> {
-        let bytes = files::read_whole(&path, LARGEST);
-        let failure = bytes.and_then(|bytes| Failure::read(&bytes));
-        let failure =
-            failure.map_err(|why| format!("{} is not a failure file: {why}", path.display()))?;
-        let text = failure.scenario.as_bytes();
-        let Source { name, scenario, .. } =
-            sources::read(app.catalogue, &failure.name, text, app.colours_errors())?;
-        Ok(Kept { path, failure, name, scenario })
-    }
-
-    /// Reads a failure file for a command with these options. It has its own seed and bugs.
-    pub fn read_for(
-        app: &App,
-        path: PathBuf,
-        seed: Option<u64>,
-        bugs: &[String],
-    ) -> Result<Kept, String> {
-        let kept = Kept::read(app, path)?;
-        let failure = &kept.failure;
-        if let Some(seed) = seed.filter(|seed| *seed != failure.seed) {
-            return Err(other_seed(&kept, seed));
-        }
-        if bugs.iter().any(|bug| !failure.overrides.bugs.contains(bug)) {
-            app.warn("--bug has no effect on a failure file, which names its own bugs");
-        }
-        Ok(kept)
-    }
-
-    /// The runner on which it failed.
-    pub fn runner(&self, app: &App) -> Result<Runner<'_>, String> {
-        let Kept { path, failure, name, scenario } = self;
-        let subject = scenario.subjects.iter().find(|s| s.protocol == failure.protocol);
-        let subject = subject.ok_or_else(|| {
-            format!("{}: its scenario does not run `{}`", path.display(), failure.protocol)
-        })?;
-        Runner::new(app.catalogue, name, scenario, subject, &failure.overrides.bugs)
-    }
-
-    /// The run that failed.
-    pub fn case<'a>(&self, runner: &Runner<'a>) -> Result<Case<'a>, String> {
-        let Kept { path, failure, .. } = self;
-        let case = failure.case(runner);
-        let duration = case.scenario.duration;
-        if failure.plan.heal != Time(duration.0) {
-            return Err(format!(
-                "{}: its plan heals after {}, but its scenario after {duration}",
-                path.display(),
-                failure.duration(),
-            ));
-        }
-        Ok(case)
-    }
-
-    /// The command that replays this file from where it is now.
-    pub fn replay_line(&self) -> String {
-        format!("{} replay {}", program::typed(), program::quoted(&self.path.to_string_lossy()))
-    }
-}
-
-/// The failure files of a directory, in no particular order.
-fn failure_files(folder: &Path) -> Vec<PathBuf> {
-    let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
-    let paths = entries.map(|entry| entry.path());
-    paths.filter(|path| path.extension().is_some_and(|ending| ending == "json")).collect()
-}
-
-/// The newest failure file of a directory.
-fn newest(folder: &Path) -> Result<PathBuf, String> {
-    let written = failure_files(folder).into_iter().filter_map(|path| {
-        let time = std::fs::metadata(&path).and_then(|data| data.modified()).ok()?;
-        Some((time, path))
-    });
-    let newest = written.max().map(|(_, path)| path);
-    newest.ok_or_else(|| format!("there are no failure files in {}", folder.display()))
+    Ok(show(app, args, &runner, &kept.case(&runner)?, Some(&kept))?)
 }
 
 /// Runs a case and writes and prints what the arguments ask for.
@@ -300,11 +147,6 @@ pub(super) fn departs(
         why_it_departs(failure, runner),
     ));
     true
-}
-
-/// Why a run differs from the recorded one. The text ends a sentence.
-pub(crate) fn why_it_departs(failure: &Failure, runner: &Runner<'_>) -> String {
-    failure.changed_versions(&runner.versions()).unwrap_or_else(|| failure.why_it_departs())
 }
 
 /// Everything that failed or was not decided. The property of the failure file comes first.

@@ -1,10 +1,9 @@
 //! `run`: runs scenarios with many seeds and checks every run.
 
-use super::{App, Exit, on_cores};
+use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::Run;
 use crate::cli::campaign::{self, Suite};
 use crate::cli::dry_run::dry_run;
-use crate::cli::failure_store::FailureStore;
 use crate::cli::files::write_whole;
 use crate::cli::measures::Measures;
 use crate::cli::names;
@@ -12,7 +11,8 @@ use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
 use crate::cli::report::{self, One, Wanted, layout};
 use crate::cli::sources::{self, Source};
-use crate::cli::{strict, terminal, twice};
+use crate::cli::{program, strict, summary, terminal, twice};
+use crate::failures::FailureStore;
 use reports::known::Known;
 use reports::{json, text};
 use scenarios::between::Side;
@@ -29,29 +29,28 @@ use std::sync::Mutex;
 
 /// Runs all scenarios of the command line. It reads all of them before it runs the first one.
 pub fn run(app: &App, args: &Run) -> Exit {
-    let colour = app.colours_errors();
     let mut sources = Vec::new();
     let mut problems = Vec::new();
     for what in &args.scenarios {
-        match sources::find(app.catalogue, what, colour) {
+        match sources::find(app.catalogue, what) {
             Ok(source) => sources.push(source),
             Err(problem) => problems.push(problem),
         }
     }
     if !problems.is_empty() {
-        for problem in &problems {
+        for problem in problems {
             app.complain(problem);
         }
         return Exit::Misused;
     }
     let mut measures = match args.measures.as_deref().map(Measures::to).transpose() {
         Ok(measures) => measures,
-        Err(why) => return app.complain(&why),
+        Err(why) => return app.complain(why),
     };
     let exit = run_all(app, args, &sources, measures.as_mut(), &|_, _| ());
     // After an interruption, the file contains what was measured until then.
     match measures.map(|measures| measures.write()) {
-        Some(Err(why)) => exit.and(app.complain(&why)),
+        Some(Err(why)) => exit.and(app.complain(why)),
         _ => exit,
     }
 }
@@ -69,7 +68,7 @@ pub(super) fn run_all(
             let exit = regress::tell(app, &known);
             (known, exit)
         }
-        Err(why) => (Vec::new(), app.complain(&why)),
+        Err(why) => (Vec::new(), app.complain(why)),
     };
     let mut suites = Vec::new();
     'all: for source in sources {
@@ -93,7 +92,7 @@ pub(super) fn run_all(
                     exit = exit.max(one);
                     summaries.extend(summary.map(|summary| (scenario.variant.clone(), summary)));
                 }
-                Err(why) => exit = exit.max(app.complain(&why)),
+                Err(why) => exit = exit.max(app.complain(why)),
             }
         }
         if !app.is_stopped() {
@@ -186,7 +185,8 @@ fn run_one(
         report::warn_if_huge(app, &runner.case(seeds.start));
     }
     let count = seeds.end - seeds.start;
-    let store = FailureStore::new(runner, &source.text, &args.failures);
+    let store =
+        FailureStore::new(runner, &source.text, &args.failures).replayed_by(program::stored());
     let progress = Progress::new(&source.name, count, app.manner.quiet || app.is_json());
     let unsteady = Mutex::new(BTreeMap::new());
     let seen = |case: &Case<'_>, outcome: &Outcome| {
@@ -223,7 +223,7 @@ fn run_one(
     if args.strict {
         strict::require(&mut summary);
     }
-    let summary = store.tell(app, summary);
+    let summary = summary::print(app, &store, summary);
     if args.junit.is_some() {
         suites.push(campaign::suite(&summary, &store));
     }
@@ -259,7 +259,7 @@ fn run_one(
         None => {}
     }
     if let Some(problem) = store.problem() {
-        app.complain(&problem);
+        app.complain(problem);
     }
     let exit = if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit };
     Ok((exit, Some(summary)))
@@ -286,7 +286,7 @@ fn never_occurred(runner: &Runner<'_>, seeds: &Range<u64>, summary: &Summary) ->
     }
     let end =
         if scenario.swarm.draws.is_empty() { seeds.start.saturating_add(1) } else { seeds.end };
-    let mut kinds = campaign::might(runner, seeds.start..end);
+    let mut kinds = campaign::possible_faults(runner, seeds.start..end);
     let fired = |kind| summary.fired.iter().any(|fired| fired.kind == kind);
     kinds.retain(|kind| !scenario.has_occurred(*kind, &fired));
     kinds

@@ -1,6 +1,6 @@
 //! `schema`: prints the JSON Schema of a file format or of JSON output.
 
-use super::{App, Exit};
+use crate::cli::app::{App, Exit};
 use crate::cli::args::{Schema, Schemas};
 
 /// Prints a JSON Schema.

@@ -1,6 +1,6 @@
 //! `completions` and `man`: scripts for shells, and the manual page.
 
-use super::{App, Exit};
+use crate::cli::app::{App, Exit};
 use crate::cli::args::Completions;
 use crate::cli::{parse, program};
 
@@ -23,7 +23,7 @@ pub fn man(app: &App, of: Option<&str>) -> Exit {
     let Some(page) = page else {
         let names = Vec::from_iter(whole.get_subcommands().map(clap::Command::get_name)).join(", ");
         return app
-            .complain(&format!("there is no command `{}`; use one of {names}", of.unwrap_or("")));
+            .complain(format!("there is no command `{}`; use one of {names}", of.unwrap_or("")));
     };
     let source = format!("{} {}", program::name(), env!("CARGO_PKG_VERSION"));
     let mut out = Vec::new();
@@ -32,6 +32,6 @@ pub fn man(app: &App, of: Option<&str>) -> Exit {
             app.say(&String::from_utf8_lossy(&out));
             Exit::Held
         }
-        Err(e) => app.complain(&e.to_string()),
+        Err(e) => app.complain(e.to_string()),
     }
 }

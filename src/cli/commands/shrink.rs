@@ -1,11 +1,14 @@
 //! `shrink`: reduces a failure to the smallest scenario that still fails in the same way.
 
-use super::replay::{Kept, departs, kept};
-use super::{App, Exit, about_property};
+use super::replay::departs;
+use crate::cli::app::{App, Exit};
 use crate::cli::args::Shrink;
+use crate::cli::error::Error;
+use crate::cli::failure_file::{Kept, kept};
 use crate::cli::files::write_whole;
 use crate::cli::program;
 use crate::cli::progress::Counter;
+use crate::failures::story::about_property;
 use protocols::RunOutput;
 use reports::story;
 use scenarios::failure::Failure;
@@ -22,14 +25,14 @@ const WIDTH: usize = 100;
 
 /// Shrinks a failure.
 pub fn run(app: &App, args: &Shrink) -> Exit {
-    reduce(app, args).unwrap_or_else(|why| app.complain(&why))
+    reduce(app, args).unwrap_or_else(|why| app.complain(why))
 }
 
-fn reduce(app: &App, args: &Shrink) -> Result<Exit, String> {
+fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
     let kept = kept(app, &args.what, &args.failures)?;
     let (failure, runner) = (&kept.failure, kept.runner(app)?);
     if let Some(bug) = args.bug.iter().find(|bug| !failure.overrides.bugs.contains(bug)) {
-        return Err(other_bug(&kept, bug));
+        return Err(other_bug(&kept, bug).into());
     }
     if runner.is_real_time() {
         return Err("this program runs in real time; `shrink` needs runs that repeat".into());
@@ -70,7 +73,7 @@ fn other_bug(kept: &Kept, bug: &str) -> String {
 }
 
 /// Writes the scenario, and prints what is left and how it fails.
-fn write(app: &App, args: &Shrink, failure: &Failure, shrunk: &Shrunk) -> Result<(), String> {
+fn write(app: &App, args: &Shrink, failure: &Failure, shrunk: &Shrunk) -> Result<(), Error> {
     let mut scenario = shrunk.scenario.clone();
     scenario.title = format!("{} fails: reduced from {}", failure.verdict.property, failure.name);
     // What the whole scenario shows is not what its remains show.
@@ -225,9 +228,8 @@ fn beside(shrunk: &Shrunk) -> String {
 }
 
 /// Reads the scenario that is to be written and runs it, to be sure that it fails for its users, too.
-fn read_and_run(app: &App, text: &str, breaks: &Breaks) -> Result<(Scenario, RunOutput), String> {
-    let read = format::read(text.as_bytes(), "", &app.catalogue);
-    let scenario = read.map_err(|problems| problems.render(false))?;
+fn read_and_run(app: &App, text: &str, breaks: &Breaks) -> Result<(Scenario, RunOutput), Error> {
+    let scenario = format::read(text.as_bytes(), "", &app.catalogue).map_err(Error::Scenario)?;
     let subject = scenario.subjects.first().ok_or("the scenario runs no protocol")?;
     let runner = Runner::new(app.catalogue, "", &scenario, subject, &[])?;
     let ran = runner.run(scenario.own_seeds().start, Extras { trace: true, ..Extras::default() });
@@ -235,7 +237,8 @@ fn read_and_run(app: &App, text: &str, breaks: &Breaks) -> Result<(Scenario, Run
         return Err(format!(
             "the reduced scenario no longer violates {}; please report this",
             breaks.property
-        ));
+        )
+        .into());
     }
     Ok((scenario, ran))
 }

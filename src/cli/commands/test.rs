@@ -1,32 +1,34 @@
 //! `test`: turns the command line of `maelstrom test` into a scenario, and runs it.
 
 use super::run::run_all;
-use super::{App, Exit};
+use crate::cli::app::{App, Exit};
 use crate::cli::args::{Distribution, Nemesis, Run, Test};
+use crate::cli::error::Error;
 use crate::cli::files::{self, write_whole};
 use crate::cli::sources::{self, Source};
 use crate::cli::{program, terminal};
-use programs::Workload;
+use programs::{Load, Workload};
 use reports::steps::{self, Logged};
+use scenarios::format::{self, Clients, FaultKinds, FaultLine, LineLasts, Scenario, Subject, What};
 use scenarios::run::{Extras, Runner};
-use serde_json::json;
-use sim_core::fault::FaultKind;
+use sim_core::fault::{DiskLoss, Fault, FaultKind, Target};
+use sim_core::settings::{Delay, LogNormal, NetworkSettings, Transport};
 use sim_core::summary::Summary;
-use sim_core::{Chance, Span};
-use std::fmt::Write as _;
+use sim_core::{Chance, Span, SpanRange};
+use std::sync::Arc;
 
 /// The default of `--nemesis-interval` in Maelstrom.
 const INTERVAL: Span = Span::secs(10);
 
 /// Runs the test.
 pub fn run(app: &App, args: &Test) -> Exit {
-    test(app, args).unwrap_or_else(|why| app.complain(&why))
+    test(app, args).unwrap_or_else(|why| app.complain(why))
 }
 
-fn test(app: &App, args: &Test) -> Result<Exit, String> {
+fn test(app: &App, args: &Test) -> Result<Exit, Error> {
     if args.jepsen.names_nodes() {
         let why = "the nodes are called n0, n1 and so on; use --node-count";
-        return Err(format!("--node, --nodes and --nodes-file cannot apply: {why}"));
+        return Err(format!("--node, --nodes and --nodes-file cannot apply: {why}").into());
     }
     if let Some(strictest) = args.consistency_models.iter().min()
         && let Some(other) = args.consistency_models.iter().find(|one| !strictest.implies(**one))
@@ -34,7 +36,7 @@ fn test(app: &App, args: &Test) -> Result<Exit, String> {
         let (one, other) = (strictest.name(), other.name());
         return Err(format!(
             "--consistency-models: neither of {one} and {other} implies the other; run one test for each"
-        ));
+        ).into());
     }
     for (option, why) in without_effect(args) {
         app.warn(&format!("{option} has no effect: {why}"));
@@ -50,8 +52,10 @@ fn test(app: &App, args: &Test) -> Result<Exit, String> {
     }
     let saved = args.save.as_ref().filter(|path| !files::is_standard(path));
     let name = saved.map_or(args.bin.clone(), |path| path.display().to_string());
+    // Failure files store the text. Reading it checks the limits, and shows which keys the warnings can name.
     let read = |seeds| {
-        sources::read(app.catalogue, &name, scenario(args, seeds).as_bytes(), app.colours_errors())
+        let text = format::write(&scenario(args, seeds), &app.catalogue, &[])?;
+        sources::read(app.catalogue, &name, text.as_bytes())
     };
     let is_real_time = runner(app, &read(1)?)?.is_real_time();
     let source = read(if is_real_time { 1 } else { 10 })?;
@@ -124,134 +128,103 @@ fn without_effect(args: &Test) -> Vec<(&'static str, String)> {
         .collect()
 }
 
-/// The test as a scenario file.
-fn scenario(args: &Test, seeds: u64) -> String {
-    let Test { bin, node_count, time_limit, .. } = args;
-    let seeds =
-        args.seeds.as_ref().filter(|seeds| seeds.0.start == 0).map_or(seeds, |seeds| seeds.0.end);
-    let title = format!("A program serves the workload {}", args.workload.name());
-    let mut text = format!(
-        "title    = {}\nprotocol = \"program\"\nnodes    = {node_count}\nduration = \"{time_limit}\"\n\
-         seeds    = {seeds}\n",
-        string(&title)
-    );
-    if args.rate == 0.0 {
-        text += "operations = []\n";
-    }
-    let arguments =
-        Vec::from_iter(args.arguments().iter().map(|argument| string(argument))).join(", ");
-    section(
-        &mut text,
-        "[program]",
-        &[
-            ("bin", Some(string(bin))),
-            ("args", (!arguments.is_empty()).then(|| format!("[{arguments}]"))),
-            ("real-time", args.real_time.then(|| "true".into())),
-            ("max-messages", args.max_messages.map(|most| most.to_string())),
-        ],
-    );
-    network(args, &mut text);
-    clients(args, &mut text);
-    faults(args, &mut text);
-    text
-}
-
-fn network(args: &Test, text: &mut String) {
-    let mean = Span::millis(args.latency.into());
-    let delay = match args.latency_dist {
-        // Maelstrom's messages then still pass through pipes and threads, which keep their order.
-        _ if args.latency == 0 => "{ median = \"250us\", p99 = \"2ms\" }".to_owned(),
-        Distribution::Constant => format!("\"{mean}\""),
-        Distribution::Uniform => format!("\"0s..{}\"", mean * 2),
-        Distribution::Exponential => format!("{{ mean = \"{mean}\" }}"),
+/// The test as a scenario. It has this number of seeds, unless `--seeds` names others from 0.
+fn scenario(args: &Test, seeds: u64) -> Scenario {
+    let defaults = programs::Options::default();
+    let options = programs::Options {
+        bin: args.bin.clone(),
+        args: args.arguments(),
+        real_time: args.real_time,
+        max_messages: args.max_messages.unwrap_or(defaults.max_messages),
     };
-    let transport = (args.latency == 0).then(|| string("ordered"));
-    section(text, "[network]", &[("delay", Some(delay)), ("transport", transport)]);
+    let subject = Subject {
+        protocol: programs::NAME.to_owned(),
+        options: Arc::new(options),
+        load: Some(Arc::new(load(args))),
+    };
+    let title = format!("A program serves the workload {}", args.workload.name());
+    let mut scenario = Scenario::new(title, subject, args.node_count, args.time_limit);
+    scenario.seeds =
+        args.seeds.as_ref().filter(|seeds| seeds.0.start == 0).map_or(seeds, |seeds| seeds.0.end);
+    scenario.operations = (args.rate == 0.0).then(Vec::new);
+    set_network(args, &mut scenario.network);
+    set_clients(args, &mut scenario.clients);
+    if !args.nemesis.is_empty() {
+        set_faults(args, &mut scenario);
+    }
+    scenario
 }
 
-fn clients(args: &Test, text: &mut String) {
-    let count = args.clients();
-    let interval =
-        (args.rate > 0.0).then(|| Span::micros((1e6 * f64::from(count) / args.rate) as u64));
-    let timeout = match args.workload {
+fn set_network(args: &Test, network: &mut NetworkSettings) {
+    let mean = Span::millis(args.latency.into());
+    network.delay = match args.latency_dist {
+        // Maelstrom's messages then still pass through pipes and threads, which keep their order.
+        _ if args.latency == 0 => {
+            network.transport = Transport::Ordered;
+            Delay::LogNormal(LogNormal { median: Span::micros(250), p99: Span::millis(2) })
+        }
+        Distribution::Constant => Delay::Uniform(SpanRange::exactly(mean)),
+        Distribution::Uniform => Delay::Uniform(SpanRange { from: Span::ZERO, to: mean * 2 }),
+        Distribution::Exponential => Delay::Exponential(mean),
+    };
+}
+
+fn set_clients(args: &Test, clients: &mut Clients) {
+    clients.count = args.clients();
+    clients.load = Some(args.workload.name().to_owned());
+    clients.interval = (args.rate > 0.0)
+        .then(|| Span::micros((1e6 * f64::from(args.clients()) / args.rate) as u64));
+    clients.timeout = match args.workload {
         Workload::LinKv => Span::secs(1).max(Span::millis(args.latency.into()) * 10),
         _ => Span::secs(5),
     };
-    // Conflicts abort operations, so a required share is meant for an even pace.
-    let is_even = args.availability.is_some_and(|share| share != Chance::ALWAYS);
-    let number = |number: Option<u32>| number.map(|number| number.to_string());
-    section(
-        text,
-        "[clients]",
-        &[
-            ("load", Some(string(args.workload.name()))),
-            ("count", number(Some(count))),
-            ("interval", interval.map(|interval| format!("\"{interval}\""))),
-            ("timeout", Some(format!("\"{timeout}\""))),
-            ("delay", Some(string("0s..400us"))),
-            ("bursts", is_even.then(|| "false".into())),
-            ("availability", args.availability.map(|share| format!("\"{share}\""))),
-            ("consistency", args.consistency_models.iter().min().map(|model| string(model.name()))),
-            ("topology", args.topology.as_deref().map(string)),
-            ("key-count", number(args.key_count)),
-            ("max-txn-length", number(args.max_txn_length)),
-            ("max-writes-per-key", number(args.max_writes_per_key)),
-        ],
-    );
 }
 
-fn faults(args: &Test, text: &mut String) {
-    if args.nemesis.is_empty() {
-        return;
-    }
+fn load(args: &Test) -> Load {
+    let mut load = Load::of(args.workload);
+    load.delay = SpanRange { from: Span::ZERO, to: Span::micros(400) };
+    // Conflicts abort operations, so a required share is meant for an even pace.
+    load.bursts = args.availability.is_none_or(|share| share == Chance::ALWAYS);
+    load.availability = args.availability;
+    load.consistency = args.consistency_models.iter().min().copied().unwrap_or_default();
+    load.topology = args.topology.unwrap_or_default();
+    load.key_count = args.key_count;
+    load.max_txn_length = args.max_txn_length.unwrap_or(load.max_txn_length);
+    load.max_writes_per_key = args.max_writes_per_key;
+    load
+}
+
+fn set_faults(args: &Test, scenario: &mut Scenario) {
     let mut kinds = Vec::from_iter(args.nemesis.iter().map(|one| match one {
-        Nemesis::Kill => string(FaultKind::Crash.name()),
-        Nemesis::Kind(kind) => string(kind.name()),
+        Nemesis::Kill => FaultKind::Crash,
+        Nemesis::Kind(kind) => *kind,
     }));
-    kinds.sort();
+    kinds.sort_by_key(|kind| kind.name());
     kinds.dedup();
+    let has_cuts = kinds.contains(&FaultKind::Cut);
+    scenario.set_partitions(has_cuts.then(|| args.nemesis_interval.unwrap_or(INTERVAL)));
+    let mut nemesis = format::Nemesis::default();
     let quarter = Span(args.time_limit.0 / 4);
-    let range = |from: Span, to: Span| Some(format!("\"{from}..{to}\""));
-    let cut = Nemesis::Kind(FaultKind::Cut);
-    let partitions = args.nemesis_interval.unwrap_or(INTERVAL);
-    let partitions = args.nemesis.contains(&cut).then(|| format!("\"{partitions}\""));
-    // The other kinds must occur also in a short test.
-    let half = Span(args.nemesis_interval.unwrap_or(quarter.min(INTERVAL)).0 / 2);
-    let has_others = args.nemesis.iter().any(|one| *one != cut);
-    section(
-        text,
-        "[nemesis]",
-        &[
-            ("kinds", Some(format!("[{}]", kinds.join(", ")))),
-            ("partitions", partitions),
-            ("every", range(half.min(quarter), (half * 5).min(quarter * 3)).filter(|_| has_others)),
-            ("for", range(half, half * 3).filter(|_| has_others)),
-        ],
-    );
+    if kinds != [FaultKind::Cut] {
+        // The other kinds must occur also in a short test.
+        let half = Span(args.nemesis_interval.unwrap_or(quarter.min(INTERVAL)).0 / 2);
+        nemesis.every = SpanRange { from: half.min(quarter), to: (half * 5).min(quarter * 3) };
+        nemesis.lasts = SpanRange { from: half, to: half * 3 };
+    }
+    scenario.nemesis = Some(format::Nemesis { kinds: FaultKinds::These(kinds), ..nemesis });
     // While one node keeps its data, a missing fsync on the others stays hidden.
     if args.nemesis.contains(&Nemesis::Kill) {
-        section(
-            text,
-            "[[faults]]",
-            &[
-                ("at", range(quarter, quarter * 3)),
-                ("crash", Some(string("all"))),
-                ("for", Some(format!("\"{}\"", quarter.min(Span::millis(500))))),
-            ],
-        );
+        scenario.faults.push(FaultLine {
+            id: 1,
+            nth: 1,
+            at: SpanRange { from: quarter, to: quarter * 3 },
+            on: None,
+            what: What::Fixed(Fault::Crash { nodes: vec![Target::All], disk: DiskLoss::Synced }),
+            lasts: LineLasts::For(SpanRange::exactly(quarter.min(Span::millis(500)))),
+            repeat: None,
+            name: None,
+        });
     }
-}
-
-fn section(text: &mut String, heading: &str, keys: &[(&str, Option<String>)]) {
-    let keys = keys.iter().filter_map(|(key, value)| Some((key, value.as_ref()?)));
-    let width = keys.clone().map(|(key, _)| key.len()).max().unwrap_or(0);
-    let _ = writeln!(text, "\n{heading}");
-    keys.for_each(|(key, value)| _ = writeln!(text, "{key:width$} = {value}"));
-}
-
-/// A string of TOML. It escapes what JSON escapes, and one more character.
-fn string(text: &str) -> String {
-    json!(text).to_string().replace('\u{7f}', "\\u007f")
 }
 
 /// Prints what `--log-stderr`, `--log-net-send` and `--log-net-recv` ask for.

@@ -1,10 +1,9 @@
 //! The way of a value that a final read lacks: where it was last sent, and what dropped it.
 
-use super::{Entry, Journal};
-use crate::message::Address;
-use crate::workload::{Op, Requests};
+use super::{Blamed, Entry, Journal};
+use crate::address::Address;
+use crate::operations::Op;
 use serde_json::Value;
-use sim_core::history::Operation;
 use sim_core::trace::{Highlight, Trace, TraceCause};
 use sim_core::{Ending, NodeId, Time};
 use std::collections::BTreeSet;
@@ -57,9 +56,9 @@ pub fn clues(journal: &Journal, trace: &Trace) -> Option<Vec<Highlight>> {
 }
 
 /// The value, and the read that lacks it. The other operation of the violation has added it, or read it.
-fn lost(journal: &Journal) -> Option<(i64, &Operation<Requests>)> {
+fn lost(journal: &Journal) -> Option<(i64, &Blamed)> {
     let [known, read] = journal.blamed.as_slice() else { return None };
-    let values = |one: &Operation<Requests>| match (&one.op, &one.returned) {
+    let values = |one: &Blamed| match (&one.op, &one.returned) {
         (Op::Broadcast(value) | Op::Add(value), _) => BTreeSet::from([*value]),
         (_, Some((_, Ending::Ok(result)))) => {
             result.value().as_array().into_iter().flatten().filter_map(Value::as_i64).collect()

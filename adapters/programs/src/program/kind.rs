@@ -18,7 +18,7 @@ pub enum Kind {
 
 impl Kind {
     pub fn of(path: &Path) -> Result<Kind, String> {
-        let name = crate::message::shown(&path.to_string_lossy());
+        let name = crate::json::shown(&path.to_string_lossy());
         let unreadable = |why| format!("cannot read the program {name}: {why}");
         let data = path.metadata().map_err(|why| match why.kind() {
             std::io::ErrorKind::NotFound => {

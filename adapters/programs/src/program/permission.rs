@@ -1,7 +1,7 @@
 //! A file cannot start a program by itself. People share scenarios and failures, so only the command line can allow a
 //! native program or a build. A WASI module needs no permission, because it reaches nothing outside the simulation.
 
-use crate::message::shown;
+use crate::json::shown;
 use crate::options::Options;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;

@@ -1,9 +1,9 @@
 //! A client like those of Maelstrom: it keeps to one node, has one open request, and never sends a request again.
 
-use super::clients::Left;
 use super::wire::{self, Offsets};
 use super::{Load, Op, Requests, Workload, pace};
 use crate::json::Json;
+use crate::operations::Left;
 use crate::run;
 use checkers::client::{Agenda, Backoff};
 use serde::Serialize;

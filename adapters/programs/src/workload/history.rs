@@ -1,10 +1,10 @@
-//! Judges the history of a run with the checkers of `splitbrain check`. They read it as a recorded file.
+//! Judges the history of a run with the checkers of `splitbrain check`.
 
 use super::wire::FOUND_OTHER;
 use super::{Load, Op, Requests};
 use checkers::model::HistoryVerdict;
-use histories::{Checked, Figure, Options};
-use serde_json::json;
+use histories::read::{Builder, Call, Status};
+use histories::{Checked, Error, Figure, History, Options, Value};
 use sim_core::history::Operation;
 use sim_core::outcome::Verdict;
 use sim_core::trace::TraceBlame;
@@ -35,8 +35,7 @@ pub fn judge(
     if operations.is_empty() {
         return (verdict, Vec::new());
     }
-    let text: String = operations.iter().map(line).collect();
-    let history = histories::read::history(&text, &Default::default());
+    let history = history(operations);
     let checked = match history.and_then(|history| histories::judge(&history, &options, &watch)) {
         Ok(checked) => checked,
         Err(error) => {
@@ -71,42 +70,59 @@ pub fn judge(
     (verdict, checked.figures)
 }
 
-/// An operation in the format `splitbrain.history/1`.
-fn line(one: &Operation<Requests>) -> String {
-    let (status, end, result) = match &one.returned {
-        Some((at, Ending::Ok(result))) if result.0 == FOUND_OTHER => ("mismatch", Some(at.0), None),
-        Some((at, Ending::Ok(result))) => ("ok", Some(at.0), Some(result.0.as_str())),
-        Some((at, Ending::Fail)) => ("fail", Some(at.0), None),
-        Some((_, Ending::Unknown)) | None => ("unknown", None, None),
-    };
-    let known = result.unwrap_or("null");
-    let (key, value) = match &one.op {
-        Op::Echo(text) => (None, format!("[{},{known}]", json!(text))),
-        Op::Generate | Op::Read | Op::FinalRead | Op::Wire(_) => (None, known.to_owned()),
-        Op::Broadcast(value) | Op::Add(value) => (None, value.to_string()),
-        Op::Get { key } => (Some(key), known.to_owned()),
-        Op::Write { key, value } => (Some(key), value.to_string()),
-        Op::Cas { key, from, to } => (Some(key), format!("[{from},{to}]")),
-        Op::Txn(_) if result.is_some() => (None, known.to_owned()),
+fn history(operations: &[Operation<Requests>]) -> Result<History, Error> {
+    let mut builder = Builder::default();
+    for (line, one) in (1..).zip(operations) {
+        let (status, end, result) = match &one.returned {
+            Some((at, Ending::Ok(result))) if result.0 == FOUND_OTHER => {
+                (Status::Mismatch, Some(at), None)
+            }
+            Some((at, Ending::Ok(result))) => (Status::Ok, Some(at), Some(result.0.as_str())),
+            Some((at, Ending::Fail)) => (Status::Fail, Some(at), None),
+            Some((_, Ending::Unknown)) | None => (Status::Unknown, None, None),
+        };
+        let mut call = Call::default();
+        call.client = Value::Int(one.id.client.index() as i64 + 1);
+        call.value =
+            value(&one.op, result).ok_or_else(|| Error::new(line, "cannot read the result"))?;
+        if let Op::Get { key }
+        | Op::Write { key, .. }
+        | Op::Cas { key, .. }
+        | Op::Send { key, .. } = one.op
+        {
+            call.key = key.into();
+        }
+        (call.start, call.is_final) = (one.invoked.0 as i64, one.op.is_final());
+        builder.push(one.op.name(), call, (status, end.map(|at| at.0 as i64)));
+    }
+    Ok(builder.finish())
+}
+
+/// What an operation wrote or returned. `result` is the JSON with which the program answered.
+fn value(op: &Op, result: Option<&str>) -> Option<Value> {
+    let returned = || result.map_or(Some(Value::Nil), Value::from_json);
+    let list = |items: Vec<Value>| Value::List(items.into());
+    Some(match op {
+        Op::Echo(text) => list(vec![text.as_str().into(), returned()?]),
+        Op::Generate | Op::Read | Op::FinalRead | Op::Get { .. } | Op::Wire(_) => returned()?,
+        Op::Broadcast(value) | Op::Add(value) | Op::Write { value, .. } => Value::Int(*value),
+        Op::Cas { from, to, .. } => list(vec![Value::Int(*from), Value::Int(*to)]),
+        Op::Txn(_) if result.is_some() => returned()?,
         Op::Txn(steps) => {
-            (None, json!(Vec::from_iter(steps.iter().map(|step| step.parts()))).to_string())
+            let steps = steps.iter().map(|step| step.parts()).map(|(name, key, value)| {
+                list(vec![name.into(), key.into(), value.map_or(Value::Nil, Value::Int)])
+            });
+            list(steps.collect())
         }
-        Op::Send { key, message } if result.is_some() => {
-            (Some(key), format!("[{known},{message}]"))
+        Op::Send { message, .. } if result.is_some() => {
+            list(vec![returned()?, Value::Int(*message)])
         }
-        Op::Send { key, message } => (Some(key), message.to_string()),
-        Op::Poll | Op::FinalPoll => (None, format!(r#"[["poll",{known}]]"#)),
+        Op::Send { message, .. } => Value::Int(*message),
+        Op::Poll | Op::FinalPoll => list(vec![list(vec!["poll".into(), returned()?])]),
         Op::Assign(keys) | Op::Resume(keys) | Op::FinalAssign(keys) => {
-            (None, json!(keys).to_string())
+            list(keys.iter().copied().map(Value::Int).collect())
         }
-    };
-    let (client, name, start, is_final) =
-        (one.id.client.index() + 1, one.op.name(), one.invoked.0, one.op.is_final());
-    let (key, end) = (json!(key), json!(end));
-    format!(
-        "{{\"client\":{client},\"op\":\"{name}\",\"key\":{key},\"value\":{value},\"start\":{start},\"end\":{end},\
-         \"status\":\"{status}\",\"final\":{is_final}}}\n"
-    )
+    })
 }
 
 /// The reason with the names of requests in place of the numbers of lines and transactions, and without advice about

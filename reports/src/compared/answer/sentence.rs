@@ -47,7 +47,7 @@ impl<'a> Sentence<'a> {
         }
     }
 
-    /// The same, but `both` or `all 5` for all contenders.
+    /// Names these contenders, or writes `both` or `all 5` if they are all.
     pub fn group(self, places: &[usize]) -> Self {
         let (both, all) = if self.phrases.is_empty() { ("Both", "All") } else { ("both", "all") };
         match places.len() {

@@ -1,9 +1,10 @@
 //! Finds the histories in files and folders, and reads them.
 
+use super::file::{located, text};
 use super::store::{self, LOG, STORED, Store, Stored, stored};
 use crate::cli::files;
-use histories::read::{self, MOST_BYTES, Reading};
-use histories::{Error, History, Watch};
+use histories::read::{self, Reading};
+use histories::{History, Watch};
 use std::cell::Cell;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -132,20 +133,5 @@ impl Input {
     pub fn stored(&self) -> Stored {
         let Input::Store(store) = self else { return Stored::default() };
         store.stored()
-    }
-}
-
-pub fn text(path: &Path, go_on: &dyn Fn() -> bool) -> Result<String, String> {
-    let bytes = files::read_while(path, MOST_BYTES, go_on);
-    let text = bytes.and_then(|bytes| read::decode_while(bytes, go_on));
-    text.map_err(|why| format!("cannot read {}: {why}", path.display()))
-}
-
-/// An error with its file and line.
-pub fn located(file: &str, error: &Error) -> String {
-    let message = reports::words::cut(&error.message, 600);
-    match error.line {
-        0 => format!("{file}: {message}"),
-        line => format!("{file}:{line}: {message}"),
     }
 }

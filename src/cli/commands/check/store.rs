@@ -1,6 +1,6 @@
 //! The folder of one test of Jepsen or Maelstrom: which of its files has the history, and what the others add.
 
-use super::input::{located, text};
+use super::file::{located, text};
 use histories::History;
 use histories::read::{self, Test};
 use sim_core::outcome::Verdict;

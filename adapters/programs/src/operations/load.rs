@@ -1,6 +1,6 @@
 //! The workloads, and their options in `[clients]`.
 
-use super::Topology;
+use super::topology::Topology;
 use histories::{Level, Model};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -144,6 +144,7 @@ impl Consistency {
 /// The options of a workload.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
+#[non_exhaustive]
 pub struct Load {
     /// The workload; `load` sets it.
     pub workload: Workload,
@@ -174,6 +175,7 @@ impl Default for Load {
 }
 
 impl Load {
+    /// The default options of a workload.
     pub fn of(workload: Workload) -> Load {
         Load {
             workload,
@@ -188,7 +190,7 @@ impl Load {
         }
     }
 
-    pub fn complaint(&self) -> Option<String> {
+    pub(crate) fn complaint(&self) -> Option<String> {
         let limits = [
             ("key-count", self.key_count.unwrap_or(1), 10_000),
             ("max-writes-per-key", self.max_writes_per_key.unwrap_or(1), 1_000_000),
@@ -200,7 +202,7 @@ impl Load {
     }
 
     /// The property of the history, and the model and level that judge it.
-    pub fn demand(&self) -> (&'static str, Model, Option<Level>) {
+    pub(crate) fn demand(&self) -> (&'static str, Model, Option<Level>) {
         let eventual = |model| ("eventual", model, Some(Level::Eventual));
         let isolated = |model| (self.consistency.name(), model, Some(self.consistency.level()));
         match self.workload {

@@ -29,6 +29,18 @@ impl Topology {
     /// The names of all topologies.
     pub const NAMES: [&str; 7] = ["grid", "line", "total", "tree", "tree2", "tree3", "tree4"];
 
+    /// All topologies, with their names.
+    #[doc(hidden)]
+    pub const ALL: [(&str, Topology); 7] = [
+        (Self::NAMES[0], Topology::Grid),
+        (Self::NAMES[1], Topology::Line),
+        (Self::NAMES[2], Topology::Total),
+        (Self::NAMES[3], Topology::Tree),
+        (Self::NAMES[4], Topology::Tree2),
+        (Self::NAMES[5], Topology::Tree3),
+        (Self::NAMES[6], Topology::Tree4),
+    ];
+
     /// The neighbours of each node.
     pub(crate) fn of(self, names: &[String]) -> BTreeMap<&str, Vec<&str>> {
         let side = (names.len().max(1) - 1).isqrt() + 1;

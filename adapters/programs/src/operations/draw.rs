@@ -1,7 +1,7 @@
 //! Random operations. They include those of Maelstrom, and the seeds and keys vary what Maelstrom fixes.
 
-use super::op::Step;
-use super::{Load, Op, Workload};
+use super::load::{Load, Workload};
+use super::op::{Op, Step};
 use sim_core::Rng;
 
 /// Each operation with an unknown result can double the search for an order, so a register takes only this many.
@@ -125,7 +125,7 @@ impl Drawn {
     }
 
     fn on_register(&mut self, load: &Load, rng: &mut Rng) -> Op {
-        let key = self.to_write(load, rng);
+        let key = self.writable_key(load, rng);
         let [last, before] = key.last;
         let value = key.values.next(rng);
         key.last = [value, last];
@@ -139,7 +139,7 @@ impl Drawn {
 
     fn on_logs(&mut self, load: &Load, reads: bool, is_assigned: bool, rng: &mut Rng) -> Op {
         if !reads {
-            let key = self.to_write(load, rng);
+            let key = self.writable_key(load, rng);
             return Op::Send { key: key.name, message: key.values.next(rng) };
         }
         if is_assigned && rng.below(8) > 0 {
@@ -155,7 +155,7 @@ impl Drawn {
         if rng.below(2) == 0 {
             return Step::Read(self.key(load, rng));
         }
-        let key = self.to_write(load, rng);
+        let key = self.writable_key(load, rng);
         let (key, value) = (key.name, key.values.next(rng));
         if load.workload == Workload::TxnListAppend {
             Step::Append(key, value)
@@ -178,7 +178,7 @@ impl Drawn {
     }
 
     /// A key that takes another write.
-    fn to_write(&mut self, load: &Load, rng: &mut Rng) -> &mut Key {
+    fn writable_key(&mut self, load: &Load, rng: &mut Rng) -> &mut Key {
         let place = self.place(load, rng);
         if self.keys[place].writes_left == 0 || self.keys[place].unknown >= UNKNOWN {
             self.keys[place] = self.new_key(load);

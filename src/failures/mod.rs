@@ -1,22 +1,19 @@
-//! The failures of runs. Each is written to a file at once, with one file for each kind of failure, and reported at the
-//! end.
+//! Stores the failures of runs, for the command line and for `fuzz` in tests. Each is written to a file at once, with
+//! one file for each kind of failure. This module prints nothing.
 //!
 //! Failures of one kind have the same property and the same fingerprint. Of these, the one with the lowest seed is
 //! kept, whichever is found first. The file of an earlier campaign stays if it still replays and needs no more faults.
 //! No file that existed before is ever deleted without a replacement.
 
-use crate::cli::commands::{App, about_property};
-use crate::cli::files::write_whole;
-use crate::cli::program;
-use crate::cli::report::{self, layout};
-use crate::cli::sites;
+pub mod file;
+pub mod story;
+
+use file::{replay_command, write_whole};
 use reports::typical::{self, Candidate};
-use reports::words::join;
-use reports::{json, story, text};
 use scenarios::failure::{Failure, LARGEST, Replayed, file_stem};
 use scenarios::run::{Case, Extras, Runner};
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::summary::{SeedViolation, Summary};
+use sim_core::summary::SeedViolation;
 use sim_core::trace::Trace;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -27,12 +24,6 @@ const MOST_SHAPES: usize = 50;
 
 /// The typical run is chosen from at most this many runs: those with the lowest seeds.
 const MOST_CANDIDATES: usize = 1_000;
-
-/// After an interruption, only a run with at most this many steps still gets its story.
-const QUICK_STORY: u64 = 50_000;
-
-/// A typical run is simulated again. For a program, that is worth the wait only up to this many operations.
-const QUICK_PROGRAM: u64 = 1_500;
 
 /// A kind of failure: the property, and the fingerprint of the failure.
 pub type Shape = (String, String);
@@ -48,10 +39,13 @@ pub struct Find {
 
 /// The failures of one protocol under one scenario.
 pub struct FailureStore<'a> {
-    runner: &'a Runner<'a>,
+    /// The protocol and the scenario.
+    pub runner: &'a Runner<'a>,
     /// The text of the scenario file.
     pub text: &'a str,
     folder: &'a Path,
+    /// The start of the command that a file names for its replay.
+    program: &'a str,
     /// A second folder for failures. Later campaigns run these first.
     pub corpus: Option<&'a Path>,
     /// Whether the seed alone determines a run.
@@ -102,11 +96,17 @@ impl<'a> FailureStore<'a> {
             runner,
             text,
             folder,
+            program: "splitbrain",
             corpus: None,
             by_seed: true,
             kept: Mutex::default(),
             candidates: Mutex::default(),
         }
+    }
+
+    /// Lets the files name this program in their command for a replay.
+    pub fn replayed_by(self, program: &'a str) -> FailureStore<'a> {
+        FailureStore { program, ..self }
     }
 
     /// Keeps the failures of a run, unless there is one of the same kind with a lower seed.
@@ -121,7 +121,7 @@ impl<'a> FailureStore<'a> {
         self.keep_all(case, outcome, Verdict::Broken);
     }
 
-    /// The same for the checks that reached their limit.
+    /// Keeps the checks of a run that reached their limit, like failures.
     pub fn see_undecided(&self, case: &Case<'_>, outcome: &Outcome) {
         self.keep_all(case, outcome, Verdict::Unknown);
     }
@@ -142,7 +142,7 @@ impl<'a> FailureStore<'a> {
     pub fn keep(&self, mut find: Find) {
         let verdict = &find.failure.verdict;
         let shape = (verdict.property.clone(), verdict.fingerprint.clone());
-        find.failure.replay = replay_file(program::stored(), &self.path(&shape));
+        find.failure.replay = replay_command(self.program, &self.path(&shape));
         let Ok(mut kept) = self.kept.lock() else { return };
         if kept.failures.get(&shape).is_some_and(|known| known.seed <= find.seed) {
             return;
@@ -220,122 +220,30 @@ impl<'a> FailureStore<'a> {
         self.kept.lock().ok().and_then(|kept| kept.problem.clone())
     }
 
-    /// Prints a summary with the story of a failure, or with what happened in a typical run. Writes the stories to
-    /// files.
-    pub fn tell(&self, app: &App, mut summary: Summary) -> Summary {
-        self.runner.name_nodes();
-        let failures = self.all();
-        for breach in summary.broken.iter_mut().chain(&mut summary.undecided) {
-            breach.replay = self.replay_line(breach, &failures);
-        }
-        if app.is_json() {
-            app.say(&json::run(&summary));
-            return summary;
-        }
-        let stories = self.stories(app, &summary, &failures);
-        let name = match self.runner.scenario.subjects.as_slice() {
-            [_] => summary.scenario.clone(),
-            _ => format!("{} in {}", summary.protocol, summary.scenario),
-        };
-        if !app.manner.quiet || summary.verdict() != Verdict::Holds {
-            let typical = match stories.is_empty() && !app.manner.quiet {
-                true => self.typical(app, &summary).unwrap_or_default(),
-                false => String::new(),
-            };
-            let sites = sites::of(self.runner.scenario, &|f| self.runner.entry().tolerating(f));
-            let gap = if sites.is_empty() || typical.is_empty() { "" } else { "\n" };
-            let typical = format!("{sites}{gap}{typical}");
-            let details = text::Details {
-                stories: &stories,
-                typical: &typical,
-                planted: &summary.own_bugs,
-                about: &|property| about_property(self.runner, property),
-                verbose: app.manner.verbose,
-            };
-            let named = Summary { scenario: name, ..summary.clone() };
-            app.say(&text::report(&named, &details, layout(app)));
-        } else {
-            for warning in text::warnings(&summary, false) {
-                app.warn(&format!("{name}: {warning}"));
-            }
-        }
-        summary
-    }
-
-    /// What happened in a typical run. None when the runs are not determined by their seeds, or when there are none.
-    fn typical(&self, app: &App, summary: &Summary) -> Option<String> {
-        let is_slow = self.runner.external().is_some()
-            && summary.operations > QUICK_PROGRAM * summary.seeds.run;
-        if !self.by_seed || summary.hunt.is_some() || app.is_stopped() || is_slow {
-            return None;
-        }
-        let candidates = self.candidates.lock().ok()?;
-        let seed = typical::choose(&candidates.values().copied().collect::<Vec<_>>())?;
-        let case = self.runner.case(seed);
-        if report::is_huge(&case) {
-            return None;
-        }
-        let ran =
-            self.runner.entry().run_outlined(&case.job(Extras::default()), &|_| !app.is_stopped());
-        if app.is_stopped() {
-            return None;
-        }
-        let (trace, replay) = (ran.trace.unwrap_or_default(), report::by_seed(self.runner, seed));
-        Some(typical::text(&ran.outcome, &trace, (summary.seeds.run, &replay), layout(app)))
+    /// The seed of a typical run. None if there were no runs.
+    pub fn typical_seed(&self) -> Option<u64> {
+        typical::choose(&self.candidates.lock().ok()?.values().copied().collect::<Vec<_>>())
     }
 
     /// The story of a failure, for files and for other formats.
     pub fn story_of(&self, breach: &SeedViolation, find: &Find) -> String {
-        self.story(breach, &self.trace(find))
+        story::for_file(self.runner, breach, &story::trace(self.runner, &find.failure))
     }
 
-    /// A story for a file. It names the planted bugs, because nothing else in the file does.
-    fn story(&self, breach: &SeedViolation, trace: &Trace) -> String {
-        let about = about_property(self.runner, &breach.property);
-        let story = story::story(breach, about, trace, reports::Colour::Never);
-        match self.runner.planted.as_slice() {
-            [] => story,
-            [bug] => format!("The bug {bug} was planted in this run.\n\n{story}"),
-            bugs => format!("The bugs {} were planted in this run.\n\n{story}", join(bugs)),
+    /// Writes the story of a failure beside its file. The file of an earlier campaign has a story already.
+    pub fn write_story(&self, breach: &SeedViolation, trace: &Trace) {
+        let shape = shape_of(breach);
+        if !self.kept.lock().is_ok_and(|kept| kept.left.contains(&shape)) {
+            let story = story::for_file(self.runner, breach, trace);
+            let _ = write_whole(&self.path(&shape).with_extension("txt"), story.as_bytes());
         }
     }
 
-    fn trace(&self, find: &Find) -> Trace {
-        let extras = Extras { trace: true, show: true, ..Extras::default() };
-        let case = find.failure.case(self.runner);
-        if report::is_huge(&case) {
-            return Trace::default();
-        }
-        self.runner.run_case(&case, extras).trace.unwrap_or_default()
-    }
-
-    fn stories(
-        &self,
-        app: &App,
-        summary: &Summary,
-        failures: &BTreeMap<Shape, Find>,
-    ) -> Vec<String> {
-        let mut stories = Vec::new();
-        for breach in &summary.broken {
-            let shape = shape_of(breach);
-            let Some(find) = failures.get(&shape).filter(|find| find.seed == breach.seed) else {
-                continue;
-            };
-            // A story needs the whole run again.
-            if app.is_stopped() && (!stories.is_empty() || find.failure.steps > QUICK_STORY) {
-                break;
-            }
-            let trace = self.trace(find);
-            let about = about_property(self.runner, &breach.property);
-            let path = self.path(&shape).with_extension("txt");
-            if !self.is_left(&shape) {
-                let _ = write_whole(&path, self.story(breach, &trace).as_bytes());
-            }
-            if stories.is_empty() || app.manner.verbose {
-                stories.push(story::tale(breach, about, &trace, layout(app)));
-            }
-        }
-        stories
+    /// The file that contains this failure. None if another one of its kind was kept, or the file was not written.
+    pub fn file_of(&self, breach: &SeedViolation) -> Option<PathBuf> {
+        let (shape, kept) = (shape_of(breach), self.kept.lock().ok()?);
+        let is_kept = kept.failures.get(&shape).is_some_and(|find| find.seed == breach.seed);
+        (is_kept && !kept.unwritten.contains(&shape)).then(|| self.path(&shape))
     }
 
     /// The file for a kind of failure.
@@ -352,24 +260,6 @@ impl<'a> FailureStore<'a> {
         let corpus = corpus.filter(|also| *also != path);
         std::iter::once(path).chain(corpus).collect()
     }
-
-    /// Whether the file is from an earlier campaign. It then has a story already.
-    fn is_left(&self, shape: &Shape) -> bool {
-        self.kept.lock().is_ok_and(|kept| kept.left.contains(shape))
-    }
-
-    /// The command that replays a failure: from its file, or else from its seed.
-    fn replay_line(&self, breach: &SeedViolation, failures: &BTreeMap<Shape, Find>) -> String {
-        let shape = shape_of(breach);
-        let is_written = self.kept.lock().is_ok_and(|kept| !kept.unwritten.contains(&shape));
-        if is_written && failures.get(&shape).is_some_and(|find| find.seed == breach.seed) {
-            return replay_file(program::typed(), &self.path(&shape));
-        }
-        if !self.by_seed {
-            return String::new();
-        }
-        report::by_seed(self.runner, breach.seed)
-    }
 }
 
 /// The kind of a failure.
@@ -377,7 +267,8 @@ pub fn shape_of(breach: &SeedViolation) -> Shape {
     (breach.property.clone(), breach.fingerprint.clone())
 }
 
-/// The command that replays a failure file.
-fn replay_file(program: &str, path: &Path) -> String {
-    format!("{program} replay {}", program::quoted(&path.display().to_string()))
+/// Whether the scenario itself plants bugs, and none of these. Such a regression only documents its own bugs.
+pub fn plants_others(runner: &Runner<'_>, bugs: &[String]) -> bool {
+    runner.entry().is_mutated(&runner.subject.options)
+        && !runner.own_bugs().iter().any(|own| bugs.contains(own))
 }

@@ -1,6 +1,5 @@
 //! What the clients of a run share with each other and with the nodes.
 
-use super::FINAL_READS;
 use super::draw::Drawn;
 use crate::json::Json;
 use checkers::model::TimedViolation;
@@ -8,17 +7,20 @@ use serde_json::Value;
 use sim_core::NodeId;
 use std::collections::BTreeMap;
 
+/// The property that the final reads end.
+pub const FINAL_READS: &str = "final-reads";
+
 #[derive(Default)]
 pub struct Clients {
-    pub(super) drawn: Drawn,
+    pub drawn: Drawn,
     /// For each log, the highest offset that a `send` got.
-    pub(super) sent: BTreeMap<i64, i64>,
+    pub sent: BTreeMap<i64, i64>,
     /// The body of the request that each client waits for.
-    pub(super) asked: BTreeMap<NodeId, Value>,
+    pub asked: BTreeMap<NodeId, Value>,
     /// For each client that has not finished, its node and what is left.
-    pub(super) left: BTreeMap<NodeId, (NodeId, Left)>,
+    pub left: BTreeMap<NodeId, (NodeId, Left)>,
     /// For each kind of operation that clients can still draw, whether it has succeeded.
-    pub(super) has_succeeded: BTreeMap<&'static str, bool>,
+    pub has_succeeded: BTreeMap<&'static str, bool>,
     /// For each client, a reply to its request that it ignores, because it has no `in_reply_to`.
     pub unnumbered: BTreeMap<NodeId, Json>,
     /// The first reply that had a wrong form.
@@ -29,7 +31,7 @@ pub struct Clients {
 
 /// What a client must do before the run ends.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Left {
+pub enum Left {
     /// It must start its final reads, or get the result of an operation.
     Work,
     /// It has asked for a final read, and has no result yet.

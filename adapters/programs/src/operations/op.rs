@@ -1,6 +1,6 @@
 //! The operations of all workloads, and their text in scenarios and reports.
 
-use crate::message::shown;
+use crate::json::shown;
 use serde::Serialize;
 use serde_json::Value;
 use std::fmt;
@@ -35,7 +35,7 @@ pub enum Op {
     Poll,
     /// Chooses the logs to poll. The client continues at its own offsets, or else at the committed ones.
     Assign(Vec<i64>),
-    /// The same for a client that has restarted, and so has no offsets of its own.
+    /// Chooses the logs to poll for a client that has restarted, and so has no offsets of its own.
     Resume(Vec<i64>),
     FinalRead,
     /// Chooses these logs from their start.

@@ -1,0 +1,94 @@
+//! Starts the programs of one run, each in its own directory.
+
+use crate::guest::{Child, Guest, LockStep, Pace, RealTime, Watched};
+use crate::options::Options;
+use crate::program::{self, Form, Program};
+use sim_core::NodeId;
+use std::path::PathBuf;
+use std::process::Command;
+use std::rc::Rc;
+use std::sync::Arc;
+use tempfile::TempDir;
+
+/// Where the programs of one run start.
+pub struct Stage {
+    program: Result<Arc<Program>, String>,
+    /// The hash of everything that determines the run.
+    name: u64,
+    /// The real files of the run. Each node has its own directory, which survives its crashes.
+    directory: Option<TempDir>,
+    /// For a run in real time.
+    pace: Option<Rc<Pace>>,
+}
+
+impl Default for Stage {
+    fn default() -> Self {
+        Stage {
+            program: Err("a program runs only in a scenario".into()),
+            name: 0,
+            directory: None,
+            pace: None,
+        }
+    }
+}
+
+impl Stage {
+    pub fn new(options: &Options, name: u64) -> Stage {
+        let program = program::load(options);
+        let pace = match program.as_ref().map(|program| &program.form) {
+            Ok(Form::RealTime { tapes, .. }) => Some(Rc::new(Pace::new(tapes.clone(), name))),
+            _ => None,
+        };
+        Stage { program, name, directory: None, pace }
+    }
+
+    pub fn is_real_time(&self) -> bool {
+        self.pace.is_some()
+    }
+
+    pub fn start(&mut self, node: NodeId, seed: u64) -> Result<Box<dyn Guest>, String> {
+        let program = self.program.clone()?;
+        let args = &program.options.args;
+        Ok(match &program.form {
+            Form::Wasi(module) => {
+                let instance = module.start(&[&["node".into()], &args[..]].concat(), seed);
+                Box::new(Watched::new(instance, (self.name, seed)))
+            }
+            Form::LockStep(interpreter) => {
+                let (directory, home) = self.directories(node)?;
+                let mut command = interpreter.command(&directory, seed)?;
+                command.arg(&program.path).args(args).current_dir(home);
+                let process = LockStep::new(Child::start(command, &directory)?, seed);
+                Box::new(Watched::new(process, (self.name, seed)))
+            }
+            Form::RealTime { interpreter, .. } => {
+                let (directory, home) = self.directories(node)?;
+                let mut command = Command::new(interpreter.as_ref().unwrap_or(&program.path));
+                command
+                    .args(interpreter.as_ref().map(|_| &program.path))
+                    .args(args)
+                    .current_dir(home);
+                let pace = self.pace.clone().expect("set for this form");
+                Box::new(RealTime::start(|| Child::start(command, &directory), pace)?)
+            }
+        })
+    }
+
+    /// The directory of the run, and that of a node inside it.
+    fn directories(&mut self, node: NodeId) -> Result<(PathBuf, PathBuf), String> {
+        let wrong = |why| format!("cannot create a temporary directory: {why}");
+        let directory = match self.directory.take() {
+            Some(directory) => directory,
+            None => TempDir::with_prefix("splitbrain-").map_err(wrong)?,
+        };
+        let directory = self.directory.insert(directory).path();
+        let home = directory.join(node.to_string());
+        std::fs::create_dir_all(&home).map_err(wrong)?;
+        Ok((directory.to_owned(), home))
+    }
+
+    /// Ends the run.
+    pub fn close(self, has_failed: bool) {
+        self.pace.iter().for_each(|pace| pace.keep(has_failed));
+    }
+}

@@ -1,0 +1,191 @@
+//! What all commands share: output, errors, exit codes and threads.
+
+use crate::cli::args::{Format, Manner};
+use crate::cli::error::Error;
+use crate::cli::{program, terminal};
+use anstyle::AnsiColor;
+use protocols::Catalogue;
+use reports::Colour;
+use sim_core::outcome::Verdict;
+use sim_core::summary::Summary;
+use std::any::Any;
+use std::io::Write as _;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, OnceLock};
+
+/// How a command ended, from the best to the worst. If a command does several things, the worst result counts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Exit {
+    /// All checks passed.
+    #[default]
+    Held,
+    /// The user interrupted it, and nothing had failed until then.
+    Interrupted,
+    /// A check reached its limit before it had a result.
+    Undecided,
+    /// A promise was violated, or an expectation was not met.
+    Broken,
+    /// One seed gave two different runs.
+    Unsteady,
+    /// Wrong arguments, or an invalid file.
+    Misused,
+}
+
+impl From<Verdict> for Exit {
+    fn from(verdict: Verdict) -> Exit {
+        match verdict {
+            Verdict::Holds | Verdict::NotJudged => Exit::Held,
+            Verdict::Unknown => Exit::Undecided,
+            Verdict::Broken => Exit::Broken,
+        }
+    }
+}
+
+impl Exit {
+    /// The result of many runs. A failure that did not repeat is worse than one that did.
+    pub fn of(summary: &Summary) -> Exit {
+        let differs =
+            summary.broken.iter().any(|one| one.property == protocols::run::DETERMINISTIC);
+        if differs { Exit::Unsteady } else { summary.verdict().into() }
+    }
+
+    /// The result of two things. An invalid file does not hide a violated promise.
+    pub fn and(self, other: Exit) -> Exit {
+        match (self, other) {
+            (Exit::Misused, worse @ (Exit::Broken | Exit::Unsteady))
+            | (worse @ (Exit::Broken | Exit::Unsteady), Exit::Misused) => worse,
+            _ => self.max(other),
+        }
+    }
+
+    /// The exit code of the process.
+    pub fn code(self) -> u8 {
+        match self {
+            Exit::Held => 0,
+            Exit::Broken => 1,
+            Exit::Misused => 2,
+            Exit::Undecided => 3,
+            Exit::Unsteady => 4,
+            Exit::Interrupted => 130,
+        }
+    }
+}
+
+/// What every command needs.
+pub struct App {
+    /// The protocols.
+    pub catalogue: Catalogue,
+    /// How results are printed.
+    pub manner: Manner,
+    /// Set when the user interrupts the command.
+    pub stop: Arc<AtomicBool>,
+    /// Whether a file is written to standard output. Everything else goes to standard error then.
+    out_is_file: bool,
+    /// Why a result could not be printed.
+    unwritten: OnceLock<String>,
+}
+
+impl App {
+    /// `out_is_file`: whether the command writes a file to standard output.
+    pub fn new(catalogue: Catalogue, manner: Manner, out_is_file: bool) -> App {
+        App { catalogue, manner, stop: Arc::default(), out_is_file, unwritten: OnceLock::new() }
+    }
+
+    /// Whether printed results get colours.
+    pub fn colour(&self) -> Colour {
+        let has_colours = match self.out_is_file {
+            true => self.colours_errors(),
+            false => terminal::has_colours(self.manner.color, &std::io::stdout()),
+        };
+        if has_colours { Colour::Always } else { Colour::Never }
+    }
+
+    /// Whether errors get colours.
+    fn colours_errors(&self) -> bool {
+        terminal::has_colours(self.manner.color, &std::io::stderr())
+    }
+
+    /// Whether the output is JSON.
+    pub fn is_json(&self) -> bool {
+        self.manner.format == Format::Json
+    }
+
+    /// Whether the user has interrupted the command.
+    pub fn is_stopped(&self) -> bool {
+        self.stop.load(Ordering::Relaxed)
+    }
+
+    /// Prints a result. If the reader has closed the pipe, as `head` does, that is no error.
+    pub fn say(&self, text: &str) {
+        let end = if text.ends_with('\n') { "" } else { "\n" };
+        let text = format!("{text}{end}");
+        if self.out_is_file {
+            let _ = std::io::stderr().lock().write_all(text.as_bytes());
+            return;
+        }
+        let mut out = std::io::stdout().lock();
+        let written = out.write_all(text.as_bytes()).and_then(|()| out.flush());
+        if let Err(why) = written.map_err(|e| (e.kind(), e.to_string()))
+            && why.0 != std::io::ErrorKind::BrokenPipe
+        {
+            let _ = self.unwritten.set(why.1);
+        }
+    }
+
+    /// The exit code after a result could not be printed, for example because the disk is full.
+    pub fn after_printing(&self, exit: Exit) -> Exit {
+        match self.unwritten.get() {
+            Some(why) => exit.and(self.complain(format!("cannot write to standard output: {why}"))),
+            None => exit,
+        }
+    }
+
+    /// Reports a panic of the command itself, with the exit code of a Rust program that panicked.
+    pub fn report_panic(&self, payload: &(dyn Any + Send)) -> u8 {
+        let words = payload.downcast_ref::<String>().map(String::as_str);
+        let words = words.or_else(|| payload.downcast_ref::<&str>().copied());
+        let words = words.unwrap_or("without a message");
+        let name = program::name();
+        self.complain(format!("{name} itself panicked; please report this: {words}"));
+        101
+    }
+
+    /// Prints an error.
+    pub fn complain(&self, error: impl Into<Error>) -> Exit {
+        match error.into() {
+            Error::Message(text) => self.note("error", AnsiColor::Red, text.trim_end()),
+            Error::Scenario(problems) => {
+                terminal::note(
+                    program::in_hints(&problems.render(self.colours_errors())).trim_end(),
+                );
+            }
+        }
+        Exit::Misused
+    }
+
+    /// Prints a warning. It does not change the exit code.
+    pub fn warn(&self, text: &str) {
+        self.note("warning", AnsiColor::Yellow, text);
+    }
+
+    fn note(&self, kind: &str, colour: AnsiColor, text: &str) {
+        let style = match self.colours_errors() {
+            true => colour.on_default().bold(),
+            false => anstyle::Style::new(),
+        };
+        terminal::note(&format!("{style}{kind}:{style:#} {text}"));
+    }
+}
+
+/// Calls `work` in a pool with this many threads; without a number, one for each core. `work` gets their number.
+pub fn on_cores<T: Send>(
+    jobs: Option<usize>,
+    work: impl FnOnce(usize) -> T + Send,
+) -> Result<T, String> {
+    let pool = rayon::ThreadPoolBuilder::new()
+        .num_threads(jobs.unwrap_or(0))
+        .stack_size(16 << 20)
+        .build()
+        .map_err(|e| format!("cannot start threads: {e}"))?;
+    Ok(pool.install(|| work(pool.current_num_threads())))
+}

@@ -1,0 +1,110 @@
+//! Prints the summary of many runs, with the story of a failure or with what happened in a typical run.
+
+use crate::cli::app::App;
+use crate::cli::report::{self, layout};
+use crate::cli::{program, sites};
+use crate::failures::file::replay_command;
+use crate::failures::story::{self, about_property, is_huge};
+use crate::failures::{FailureStore, shape_of};
+use reports::{json, text, typical};
+use scenarios::run::Extras;
+use sim_core::outcome::Verdict;
+use sim_core::summary::{SeedViolation, Summary};
+
+/// After an interruption, only a run with at most this many steps still gets its story.
+const QUICK_STORY: u64 = 50_000;
+
+/// A typical run is simulated again. For a program, that is worth the wait only up to this many operations.
+const QUICK_PROGRAM: u64 = 1_500;
+
+/// Prints a summary, and writes the stories of its failures to files. The result has the commands that replay them.
+pub fn print(app: &App, store: &FailureStore<'_>, mut summary: Summary) -> Summary {
+    let runner = store.runner;
+    runner.name_nodes();
+    for breach in summary.broken.iter_mut().chain(&mut summary.undecided) {
+        breach.replay = replay_line(store, breach);
+    }
+    if app.is_json() {
+        app.say(&json::run(&summary));
+        return summary;
+    }
+    let stories = stories(app, store, &summary);
+    let name = match runner.scenario.subjects.as_slice() {
+        [_] => summary.scenario.clone(),
+        _ => format!("{} in {}", summary.protocol, summary.scenario),
+    };
+    if !app.manner.quiet || summary.verdict() != Verdict::Holds {
+        let typical = match stories.is_empty() && !app.manner.quiet {
+            true => typical(app, store, &summary).unwrap_or_default(),
+            false => String::new(),
+        };
+        let sites = sites::of(runner.scenario, &|f| runner.entry().tolerating(f));
+        let gap = if sites.is_empty() || typical.is_empty() { "" } else { "\n" };
+        let typical = format!("{sites}{gap}{typical}");
+        let details = text::Details {
+            stories: &stories,
+            typical: &typical,
+            planted: &summary.own_bugs,
+            about: &|property| about_property(runner, property),
+            verbose: app.manner.verbose,
+        };
+        let named = Summary { scenario: name, ..summary.clone() };
+        app.say(&text::report(&named, &details, layout(app)));
+    } else {
+        for warning in text::warnings(&summary, false) {
+            app.warn(&format!("{name}: {warning}"));
+        }
+    }
+    summary
+}
+
+/// What happened in a typical run. None when the runs are not determined by their seeds, or when there are none.
+fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<String> {
+    let runner = store.runner;
+    let is_slow =
+        runner.external().is_some() && summary.operations > QUICK_PROGRAM * summary.seeds.run;
+    if !store.by_seed || summary.hunt.is_some() || app.is_stopped() || is_slow {
+        return None;
+    }
+    let seed = store.typical_seed()?;
+    let case = runner.case(seed);
+    if is_huge(&case) {
+        return None;
+    }
+    let ran = runner.entry().run_outlined(&case.job(Extras::default()), &|_| !app.is_stopped());
+    if app.is_stopped() {
+        return None;
+    }
+    let (trace, replay) = (ran.trace.unwrap_or_default(), report::by_seed(runner, seed));
+    Some(typical::text(&ran.outcome, &trace, (summary.seeds.run, &replay), layout(app)))
+}
+
+fn stories(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Vec<String> {
+    let (failures, mut stories) = (store.all(), Vec::new());
+    for breach in &summary.broken {
+        let Some(find) = failures.get(&shape_of(breach)).filter(|find| find.seed == breach.seed)
+        else {
+            continue;
+        };
+        // A story needs the whole run again.
+        if app.is_stopped() && (!stories.is_empty() || find.failure.steps > QUICK_STORY) {
+            break;
+        }
+        let trace = story::trace(store.runner, &find.failure);
+        store.write_story(breach, &trace);
+        if stories.is_empty() || app.manner.verbose {
+            let about = about_property(store.runner, &breach.property);
+            stories.push(reports::story::tale(breach, about, &trace, layout(app)));
+        }
+    }
+    stories
+}
+
+/// The command that replays a failure: from its file, or else from its seed.
+fn replay_line(store: &FailureStore<'_>, breach: &SeedViolation) -> String {
+    match store.file_of(breach) {
+        Some(path) => replay_command(program::typed(), &path),
+        None if store.by_seed => report::by_seed(store.runner, breach.seed),
+        None => String::new(),
+    }
+}

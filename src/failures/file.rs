@@ -1,0 +1,78 @@
+//! Writes files safely, and names them in commands.
+
+use std::fs;
+use std::io::{self, Write as _};
+use std::path::Path;
+
+/// Writes a complete file, or none: a reader never sees a part of it.
+///
+/// # Errors
+///
+/// If the directory or the file cannot be written; the message names it.
+pub fn write_whole(path: &Path, text: &[u8]) -> Result<(), String> {
+    let failed = |e: io::Error| format!("cannot write {}: {e}", path.display());
+    match fs::metadata(path) {
+        Ok(known) if known.is_dir() => {
+            return Err(format!("cannot write {}: it is a directory", path.display()));
+        }
+        // A pipe or a device, such as /dev/null, cannot be replaced by a file.
+        Ok(known) if !known.is_file() => {
+            let file = fs::File::options().write(true).open(path);
+            return file.and_then(|mut file| file.write_all(text)).map_err(failed);
+        }
+        _ => {}
+    }
+    // A symbolic link stays, and the file that it points to is replaced.
+    let target = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
+    replace(&target, text).map_err(failed)
+}
+
+/// Writes to a temporary file in the same directory, which then gets the name.
+fn replace(path: &Path, text: &[u8]) -> io::Result<()> {
+    let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
+    if let Some(folder) = folder {
+        fs::create_dir_all(folder)?;
+    }
+    let name = path.file_name().map(|name| name.to_string_lossy().into_owned());
+    // Several processes may write to one directory: each has a temporary file of its own.
+    let (name, id) = (name.unwrap_or_default(), std::process::id());
+    let temporary = path.with_file_name(format!(".{name}.{id}.new"));
+    let written = fs::File::create(&temporary)
+        .and_then(|mut file| file.write_all(text).and_then(|()| file.sync_all()))
+        .and_then(|()| fs::rename(&temporary, path));
+    if written.is_err() {
+        // The first error is the one to report.
+        let _ = fs::remove_file(&temporary);
+        return written;
+    }
+    // The new name must survive a power failure, too. Some systems cannot open a directory; there, this is left out.
+    let folder = folder.unwrap_or(Path::new("."));
+    let _ = fs::File::open(folder).and_then(|folder| folder.sync_all());
+    Ok(())
+}
+
+/// The command that replays a failure file.
+pub fn replay_command(program: &str, path: &Path) -> String {
+    format!("{program} replay {}", quoted(&path.display().to_string()))
+}
+
+/// A path or a name as a shell takes it: in quotes if it needs them.
+pub fn quoted(word: &str) -> String {
+    let is_plain = |c: char| c.is_alphanumeric() || "-_./\\:@=+,%~".contains(c);
+    if !word.is_empty() && word.chars().all(is_plain) {
+        return word.to_owned();
+    }
+    format!("'{}'", word.replace('\'', r"'\''"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn words_are_quoted_where_a_shell_needs_it() {
+        assert_eq!(quoted("raft/reads@lease"), "raft/reads@lease");
+        assert_eq!(quoted("my file"), "'my file'");
+        assert_eq!(quoted("it's"), r"'it'\''s'");
+    }
+}

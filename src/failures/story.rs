@@ -1,0 +1,66 @@
+//! The story of a failure: which property it violates, and how it happened.
+
+use reports::words::join;
+use scenarios::failure::Failure;
+use scenarios::run::{Case, Extras, Runner};
+use sim_core::summary::SeedViolation;
+use sim_core::trace::Trace;
+
+/// Whether the steps of a run may need gigabytes. They are then recorded only if the user asks for them.
+pub fn is_huge(case: &Case<'_>) -> bool {
+    case.nodes > 20_000
+}
+
+/// Runs a failure again and records its steps. A huge run has none.
+pub fn trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
+    let case = failure.case(runner);
+    if is_huge(&case) {
+        return Trace::default();
+    }
+    let extras = Extras { trace: true, show: true, ..Extras::default() };
+    runner.run_case(&case, extras).trace.unwrap_or_default()
+}
+
+/// A story for a file. It names the planted bugs, because nothing else in the file does.
+pub fn for_file(runner: &Runner<'_>, breach: &SeedViolation, trace: &Trace) -> String {
+    let about = about_property(runner, &breach.property);
+    let story = reports::story::story(breach, about, trace, reports::Colour::Never);
+    match runner.planted.as_slice() {
+        [] => story,
+        [bug] => format!("The bug {bug} was planted in this run.\n\n{story}"),
+        bugs => format!("The bugs {} were planted in this run.\n\n{story}", join(bugs)),
+    }
+}
+
+/// One sentence that describes a property.
+pub fn about_property(runner: &Runner<'_>, property: &str) -> &'static str {
+    let promises = runner.entry().promises(runner.options());
+    let own = promises.iter().find(|promise| promise.property == property);
+    own.map_or_else(|| about_general(property), |promise| promise.words)
+}
+
+/// Descriptions of the properties that are checked for every protocol.
+pub fn about_general(property: &str) -> &'static str {
+    match property {
+        "linearizable" => {
+            "every operation takes effect at one instant between its call and its return"
+        }
+        "serializable" => {
+            "transactions are strictly serializable: each takes effect at one instant between its \
+             call and its return"
+        }
+        "all-end" => "after all faults have healed, every open transaction ends",
+        "live-again" => {
+            "after all faults have healed, the cluster completes new requests within the time limit"
+        }
+        "catch-up" => {
+            "after all faults have healed, every live node learns all decisions within the time \
+             limit"
+        }
+        "no-panic" => "the protocol's code does not panic",
+        "deterministic" => "a seed that fails gives the same run again",
+        "monotonic-reads" => "a read reflects everything that its client has read before",
+        "lease-disjointness" => "two nodes never hold a lease at the same time",
+        _ => "",
+    }
+}
