@@ -34,7 +34,8 @@ pub fn find(paths: &[PathBuf]) -> Vec<Input> {
         let folder = path.ancestors().nth(2).filter(|_| is_part).unwrap_or(path);
         let folder = if is_part && folder.as_os_str().is_empty() { Path::new(".") } else { folder };
         if !folder.is_dir() {
-            let is_stored = STORED.iter().chain([&LOG]).any(|name| starts(path, name));
+            let is_stored =
+                STORED.iter().chain([&LOG, &"results.edn"]).any(|name| starts(path, name));
             inputs.push(if is_stored {
                 Input::Store(Store::of_file(path))
             } else {
