@@ -6,7 +6,7 @@
 use scenarios::format::{FaultLine, LineLasts, Scenario, What};
 use serde::Deserialize;
 use sim_core::fault::{DiskLoss, Disturbance, Fault, FaultId, Links, Sides, Target, Trouble};
-use sim_core::{NodeId, Span, SpanRange, Time, Written};
+use sim_core::{NodeId, ScriptedOperation, Span, SpanRange, Time};
 
 /// Something that the user did.
 #[derive(Clone, Debug, Deserialize)]
@@ -109,7 +109,7 @@ pub fn apply(scenario: &mut Scenario, without: &[String], acts: &[Act]) -> u32 {
                 scenario.messages.push(message(one, Trouble::Again(*by)));
             }
             Deed::Ask { request } => {
-                asks.push(Written { at, client: own, op: request.clone(), draws: None });
+                asks.push(ScriptedOperation { at, client: own, op: request.clone(), draws: None });
             }
         }
     }

@@ -16,7 +16,7 @@ use rayon::prelude::*;
 use sim_core::fault::{FaultKind, Plan};
 use sim_core::outcome::Outcome;
 use sim_core::summary::Summary;
-use sim_core::{ClientSettings, Settings, Span, Time, Written};
+use sim_core::{ClientSettings, ScriptedOperation, Settings, Span, Time};
 use std::borrow::Cow;
 use std::cell::Cell;
 use std::ops::Range;
@@ -171,14 +171,17 @@ impl Case<'_> {
 }
 
 /// What each client does, if not all of them draw their operations.
-fn written(clients: &Clients, listed: Option<&[Written]>) -> Option<Vec<Written>> {
+fn written(
+    clients: &Clients,
+    listed: Option<&[ScriptedOperation]>,
+) -> Option<Vec<ScriptedOperation>> {
     let guests = clients.count.saturating_sub(clients.guests)..clients.count;
     if listed.is_none() && guests.is_empty() {
         return None;
     }
-    let random = clients.random(listed).map(Written::random);
+    let random = clients.random(listed).map(ScriptedOperation::random);
     let listed = listed.unwrap_or_default().iter().cloned();
-    Some(listed.chain(random).chain(guests.map(Written::guest)).collect())
+    Some(listed.chain(random).chain(guests.map(ScriptedOperation::guest)).collect())
 }
 
 /// Why a program cannot take the faults of a scenario.

@@ -189,6 +189,9 @@ const USUAL_CAUSES: &str = "The usual causes are a `static` that keeps state bet
 impl<A: App> Protocol for Tokio<A> {
     type Safety = A::Safety;
 
+    // Only for programs that were written for a released version.
+    const ENDINGS: &'static [&'static str] = &[served::SERVED.name];
+
     fn about() -> &'static str {
         A::ABOUT
     }

@@ -108,8 +108,6 @@ pub trait Protocol: Process<Service: Model> {
     const USUAL_CAUSES: &'static str = "";
     #[doc(hidden)]
     const FIRST_NODE: u32 = 1;
-    #[doc(hidden)]
-    const DELAY_OPTION: &'static str = "";
 
     #[doc(hidden)]
     fn promises(config: &Self::Config) -> Vec<Promise> {

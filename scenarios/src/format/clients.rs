@@ -7,7 +7,7 @@ use super::value::{TOP, Value, nothing, parse, section, suggestion, unknown};
 use common::{Entry, Options};
 use schemars::JsonSchema;
 use serde::Deserialize;
-use sim_core::{Span, SpanRange, Written};
+use sim_core::{ScriptedOperation, Span, SpanRange};
 use std::collections::BTreeSet;
 use std::ops::Range;
 use toml::Spanned;
@@ -175,7 +175,7 @@ fn load_options(
 
 impl Clients {
     /// The clients that draw their operations, in a scenario with these written ones.
-    pub(crate) fn random(&self, listed: Option<&[Written]>) -> impl Iterator<Item = u32> {
+    pub(crate) fn random(&self, listed: Option<&[ScriptedOperation]>) -> impl Iterator<Item = u32> {
         let are_random = self.others_random || listed.is_none();
         let with_own: BTreeSet<u32> =
             listed.unwrap_or_default().iter().map(|one| one.client).collect();

@@ -6,7 +6,7 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
 use sim_core::fault::{Disturbance, FaultKind};
 use sim_core::settings::{Clocks, Costs, NetworkSettings};
-use sim_core::{Span, SpanRange, Written};
+use sim_core::{ScriptedOperation, Span, SpanRange};
 use std::borrow::Cow;
 use std::fmt;
 use std::ops::Range;
@@ -46,7 +46,7 @@ pub struct Scenario {
     /// Faults of single messages, in addition to all others.
     pub messages: Vec<Disturbance>,
     /// The exact requests of clients. Without them, clients draw their requests.
-    pub operations: Option<Vec<Written>>,
+    pub operations: Option<Vec<ScriptedOperation>>,
     /// `[nemesis]`: random faults, in addition to `faults`.
     pub nemesis: Option<Nemesis>,
     /// `[swarm]`: the settings that each seed draws. Empty once they are drawn.

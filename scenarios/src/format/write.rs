@@ -14,7 +14,7 @@ use common::{Catalogue, Entry, Options};
 use parts::{Block, quoted, wrapped};
 use sim_core::fault::{Disturbance, Trouble};
 use sim_core::settings::{Clocks, Costs, Delay, NetworkSettings};
-use sim_core::{Span, SpanRange, Time, Written};
+use sim_core::{ScriptedOperation, Span, SpanRange, Time};
 use std::fmt::Write as _;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -117,8 +117,8 @@ fn table_list(key: &str, lines: Vec<String>, out: &mut String) {
     out.push_str("]\n");
 }
 
-fn operation(written: &Written) -> String {
-    let Written { at, client, op, draws } = written;
+fn operation(written: &ScriptedOperation) -> String {
+    let ScriptedOperation { at, client, op, draws } = written;
     let draws = draws.map(|draws| format!(", draws = \"{draws:016x}\"")).unwrap_or_default();
     format!("{{ at = \"{at}\", client = \"c{}\", do = {}{draws} }}", client + 1, quoted(op))
 }

@@ -16,7 +16,7 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 use sim_core::fault::{Disturbance, Trouble};
 use sim_core::settings::Transport;
-use sim_core::{NodeId, Span, Time, Written};
+use sim_core::{NodeId, ScriptedOperation, Span, Time};
 use std::ops::Range;
 use toml::Spanned;
 use toml::de::DeValue;
@@ -231,7 +231,7 @@ impl Around<'_> {
         &self,
         (key, list): (Range<usize>, Value<'_>),
         found: &mut Diagnostics,
-    ) -> Option<Vec<Written>> {
+    ) -> Option<Vec<ScriptedOperation>> {
         let tables = tables("operations", key, list, limits::WRITTEN, found)?;
         let mut operations = Vec::new();
         for table in tables {
@@ -250,7 +250,7 @@ impl Around<'_> {
         line: OperationLine,
         place: Range<usize>,
         found: &mut Diagnostics,
-    ) -> Option<Written> {
+    ) -> Option<ScriptedOperation> {
         let draws = match &line.draws {
             Some(draws) => Some(state(draws, found)?),
             None => None,
@@ -283,7 +283,7 @@ impl Around<'_> {
             return None;
         }
         let (at, op) = (at.into_inner(), what.into_inner());
-        Some(Written { at, client: number? - 1, op, draws })
+        Some(ScriptedOperation { at, client: number? - 1, op, draws })
     }
 }
 

@@ -5,7 +5,7 @@ use super::bench::Bench;
 use super::{HUGE, HUNT, SEEDS, chances};
 use crate::format::{Count, FaultLine, Scenario, What, numbered};
 use sim_core::fault::{Target, Targets};
-use sim_core::{Chance, NodeId, Span, Written};
+use sim_core::{Chance, NodeId, ScriptedOperation, Span};
 use std::collections::BTreeMap;
 use std::ops::Range;
 
@@ -114,7 +114,7 @@ impl Bench<'_> {
             (wild.begun(share), HUNT * share.min(8))
         });
         let sparser = [32, 8, 3].into_iter().map(|share| {
-            let some: Vec<Written> = operations.iter().step_by(share).cloned().collect();
+            let some: Vec<ScriptedOperation> = operations.iter().step_by(share).cloned().collect();
             (Scenario { operations: Some(some), ..wild.clone() }, HUNT)
         });
         for (candidate, seeds) in shorter.chain(sparser) {

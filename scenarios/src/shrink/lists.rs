@@ -6,7 +6,7 @@ use super::bench::Bench;
 use super::ddmin::ddmin_in;
 use crate::format::{FaultLine, Scenario};
 use sim_core::fault::{Disturbance, FaultId};
-use sim_core::{NodeId, Time, Written};
+use sim_core::{NodeId, ScriptedOperation, Time};
 use std::collections::BTreeSet;
 
 /// The maximum number of periods into which a run is divided, to remove everything in one of them.
@@ -19,7 +19,7 @@ const FEW: usize = 12;
 enum Element {
     /// When it happens, and its name.
     Fault(Time, FaultId),
-    Operation(Written),
+    Operation(ScriptedOperation),
     Message(Disturbance),
 }
 
@@ -64,7 +64,8 @@ impl Bench<'_> {
         ddmin_in(most, faults, |some| self.keep_with(|s| s.faults = some.to_vec()));
         let operations = self.best.operations.clone().unwrap_or_default();
         if !operations.is_empty() {
-            let keep = |some: &[Written]| self.keep_with(|s| s.operations = Some(some.to_vec()));
+            let keep =
+                |some: &[ScriptedOperation]| self.keep_with(|s| s.operations = Some(some.to_vec()));
             ddmin_in(most, operations, keep);
         }
     }

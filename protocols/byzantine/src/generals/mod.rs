@@ -33,7 +33,7 @@ pub mod signed;
 pub use bugs::{Bug, Bugs};
 pub use config::{Algorithm, Commander, Config};
 
-use checkers::model::parley::Parley;
+use checkers::model::parley::NoService;
 use oral::{Path, Tree};
 use serde::Serialize;
 use signed::{Orders, Signed};
@@ -120,7 +120,7 @@ impl Process for General {
     type Message = Message;
     type Timer = ();
     type Record = ();
-    type Service = Parley;
+    type Service = NoService;
     type Config = Config;
     const KINDS: &'static [&'static str] = &["oral", "signed"];
     const BYZANTINE: Byzantine<Self> = Byzantine::<Self>::DEFAULT.lies(LIES, lie);

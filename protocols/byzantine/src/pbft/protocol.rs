@@ -22,6 +22,9 @@ const CLOSED_FORMS: &[ClosedForm] = &[ClosedForm {
 impl<S: Model> Protocol for Pbft<S> {
     type Safety = super::invariants::Invariants;
 
+    // Only for programs that were written for a released version.
+    const CLOSED_FORMS: &'static [ClosedForm] = CLOSED_FORMS;
+
     fn about() -> &'static str {
         "replicated service that tolerates f Byzantine replicas of 3f + 1 (Castro and Liskov, 1999 \
          and 2002)"

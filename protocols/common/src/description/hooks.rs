@@ -35,7 +35,7 @@ pub(crate) fn from_hooks<P: Protocol>(options: Configured<'_, P>) -> Description
     for property in crate::run::properties::<P>(P::ENDINGS) {
         it.terms.max_drift.extend(P::drift_bound(config, property).map(|ppm| (property, ppm)));
     }
-    it.terms.max_delay = P::delay_bound(config).map(|bound| (bound, P::DELAY_OPTION));
+    it.terms.max_delay = P::delay_bound(config).map(|bound| (bound, ""));
     it.terms.check_every = P::check_every(config);
     it.terms.program = Box::new(|| P::external(config));
     it.applies = Some(P::applies);

@@ -20,6 +20,9 @@ const CLOSED_FORMS: &[ClosedForm] = &[ClosedForm {
 impl<S: Model> Protocol for MultiPaxos<S> {
     type Safety = super::invariants::Invariants;
 
+    // Only for programs that were written for a released version.
+    const CLOSED_FORMS: &'static [ClosedForm] = CLOSED_FORMS;
+
     fn about() -> &'static str {
         "replicated log: a stable leader gets a majority to choose each slot (Lamport, 1998 and 2001)"
     }

@@ -30,6 +30,9 @@ const CLOSED_FORMS: &[ClosedForm] = &[
 impl<S: Model> Protocol for Raft<S> {
     type Safety = super::invariants::Invariants;
 
+    // Only for programs that were written for a released version.
+    const CLOSED_FORMS: &'static [ClosedForm] = CLOSED_FORMS;
+
     fn about() -> &'static str {
         "replicated log with one elected leader at a time (Ongaro and Ousterhout, 2014)"
     }

@@ -29,6 +29,9 @@ const CLOSED_FORMS: &[ClosedForm] = &[
 impl<S: Model> Protocol for Zab<S> {
     type Safety = super::invariants::Invariants;
 
+    // Only for programs that were written for a released version.
+    const CLOSED_FORMS: &'static [ClosedForm] = CLOSED_FORMS;
+
     fn about() -> &'static str {
         "the atomic broadcast of ZooKeeper (Junqueira, Reed and Serafini, 2011)"
     }

@@ -46,6 +46,9 @@ const CLOSED_FORMS: &[ClosedForm] = &[ClosedForm {
 impl Protocol for Bully {
     type Safety = Invariants;
 
+    // Only for programs that were written for a released version.
+    const CLOSED_FORMS: &'static [ClosedForm] = CLOSED_FORMS;
+
     fn about() -> &'static str {
         "leader election: the highest live node leads (Garcia-Molina, 1982); textbook and original \
          variant"

@@ -41,6 +41,9 @@ const CLOSED_FORMS: &[ClosedForm] = &[ClosedForm {
 impl Protocol for Ring {
     type Safety = Invariants;
 
+    // Only for programs that were written for a released version.
+    const CLOSED_FORMS: &'static [ClosedForm] = CLOSED_FORMS;
+
     fn about() -> &'static str {
         "leader election on a ring, with node lists (Tanenbaum and van Steen) or by Chang and \
          Roberts (1979)"

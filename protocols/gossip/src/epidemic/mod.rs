@@ -9,7 +9,7 @@ use crate::checks::{Calls, Spread};
 use crate::node::{Gossip, Replica, Rules, Site, options};
 use crate::properties::{CALLS_MADE, CONVERGENCE, LIVE_AGAIN, MONOTONICITY, VALIDITY};
 use crate::protocol::gossips;
-use checkers::model::parley::Parley;
+use checkers::model::parley::NoService;
 use common::promise::CRASH_RECOVERY;
 use common::{Configured, Description, Protocol};
 use serde::Serialize;
@@ -33,7 +33,7 @@ impl fmt::Debug for News {
 
 impl Replica for News {
     type Digest = News;
-    type Service = Parley;
+    type Service = NoService;
     type Config = EpidemicOptions;
     type Policy = ();
 
@@ -80,6 +80,9 @@ impl Replica for News {
 
 impl Protocol for Gossip<News> {
     type Safety = (Spread<News>, invariant::Hearsay, Calls);
+
+    // Only for programs that were written for a released version.
+    const ENDINGS: &'static [&'static str] = &[CONVERGENCE.name];
 
     fn about() -> &'static str {
         "one piece of news spreads by gossip, among up to a million nodes (Demers et al., 1987)"

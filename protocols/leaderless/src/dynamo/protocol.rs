@@ -40,6 +40,11 @@ impl Protocol for Dynamo {
         Repairs,
     );
 
+    // Only for programs that were written for a released version.
+    const ENDINGS: &'static [&'static str] =
+        &[REPLICAS_CONVERGE.name, HINTS_DELIVERED.name, RING_CHANGES_END.name];
+    const CLOSED_FORMS: &'static [ClosedForm] = &[MESSAGES];
+
     fn about() -> &'static str {
         "store without a leader: quorums, siblings, hints and anti-entropy (DeCandia et al., 2007)"
     }

@@ -17,7 +17,7 @@ mod protocol;
 use application::{Note, State};
 use bugs::Bugs;
 use channel::Channel;
-use checkers::model::parley::Parley;
+use checkers::model::parley::NoService;
 use config::{Application, Config};
 use global_state::GlobalState;
 use markers::Recording;
@@ -88,7 +88,7 @@ impl Process for ChandyLamport {
     type Message = Packet;
     type Timer = Timer;
     type Record = Snapshot;
-    type Service = Parley;
+    type Service = NoService;
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Packet::KINDS;

@@ -66,6 +66,10 @@ impl Protocol for Agent {
         Queries,
     );
 
+    // Only for programs that were written for a released version.
+    const ENDINGS: &'static [&'static str] =
+        &[CRASHES_DETECTED.name, MEMBERS_REJOIN.name, CATALOG_CONVERGES.name, RULES_REPLICATE.name];
+
     fn about() -> &'static str {
         "SWIM beside a catalog on Raft: health checks, sessions, locks, data centers and access rules"
     }

@@ -31,7 +31,7 @@ mod suspicion;
 mod view;
 
 use bugs::Bug;
-use checkers::model::parley::Parley;
+use checkers::model::parley::NoService;
 pub use churn::Churn;
 pub use config::Config;
 use joining::{Agenda, Phase};
@@ -167,7 +167,7 @@ impl Process for Swim {
     type Message = Message;
     type Timer = Timer;
     type Record = ();
-    type Service = Parley;
+    type Service = NoService;
     type Config = Config;
 
     const KINDS: &'static [&'static str] =

@@ -24,6 +24,11 @@ const CLOSED_FORMS: &[ClosedForm] = &[ClosedForm {
 impl Protocol for Swim {
     type Safety = (Detection, Updates, Probes, Conduct, Roster);
 
+    // Only for programs that were written for a released version.
+    const ENDINGS: &'static [&'static str] =
+        &[CRASHES_DETECTED.name, MEMBERS_REJOIN.name, JOINS_SPREAD.name, LEAVES_SPREAD.name];
+    const CLOSED_FORMS: &'static [ClosedForm] = CLOSED_FORMS;
+
     fn about() -> &'static str {
         "failure detection by random probes and gossip (Das, Gupta and Motivala, 2002), with Lifeguard"
     }

@@ -14,6 +14,10 @@ use sim_core::{Settings, Span};
 impl<S: Sagas> Protocol for Saga<S> {
     type Safety = Invariants<S>;
 
+    // Only for programs that were written for a released version.
+    const ENDINGS: &'static [&'static str] =
+        &[SAGAS_END.name, OUTBOX_DRAINS.name, LOCKS_RELEASED.name];
+
     fn about() -> &'static str {
         "transaction in steps that are undone if a later step fails (Garcia-Molina and Salem, 1987)"
     }

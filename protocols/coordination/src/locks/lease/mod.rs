@@ -94,7 +94,7 @@ impl Process for Node {
     type Message = Message;
     type Timer = Timer;
     type Record = Stored;
-    type Service = checkers::model::parley::Parley;
+    type Service = checkers::model::parley::NoService;
     type Config = Config;
 
     const KINDS: &'static [&'static str] = &["acquire", "granted", "write", "power-off"];

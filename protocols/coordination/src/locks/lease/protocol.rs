@@ -21,6 +21,9 @@ const COVERED: Property = VALID_GRANT.means(
 impl Protocol for Node {
     type Safety = (Leaders, Grants, Terms, Power);
 
+    // Only for programs that were written for a released version.
+    const ENDINGS: &'static [&'static str] = &[WRITES_AGAIN.name];
+
     fn about() -> &'static str {
         "leadership by a lease, with fencing tokens or STONITH (Gray and Cheriton, 1989)"
     }
