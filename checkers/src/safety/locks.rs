@@ -29,7 +29,7 @@ pub const FENCED: Property = Property::safety(
 #[derive(Clone, Debug, Default)]
 pub struct Locks {
     locks: VecMap<u64, Holders>,
-    /// A lock that no claim has named yet. It has seen all faults.
+    /// Each new lock starts as a copy of this one, which has seen all faults.
     unused: Holders,
     /// By lock and token: the client that got it.
     takers: VecMap<(u64, u64), NodeId>,
@@ -75,10 +75,12 @@ impl Locks {
         self.locks.values_mut().chain([&mut self.unused]).for_each(|lock| lock.fault(step));
     }
 
-    /// Whether the earlier holder was paused whenever two clients held a lock.
+    /// Whether pauses lift the promise of `mutual-exclusion`: a holder was paused, and no client took a lock from a
+    /// holder that was running.
     #[doc(hidden)]
-    pub fn pauses_explain_overlaps(&self) -> bool {
-        !self.locks.values().any(Holders::has_unexcused_overlap)
+    pub fn has_excusing_pause(&self) -> bool {
+        self.locks.values().any(|lock| lock.has_holder_paused)
+            && !self.locks.values().any(Holders::has_unexcused_overlap)
     }
 
     fn violations(&self) -> Vec<TimedViolation> {
@@ -168,14 +170,14 @@ mod tests {
         for (kind, hit, overlaps, is_explained) in [
             (FaultKind::Pause, C1, true, true),
             (FaultKind::Pause, DATABASE, true, false),
-            (FaultKind::Crash, C1, false, true),
+            (FaultKind::Crash, C1, false, false),
         ] {
             let mut locks = Locks::default();
             locks.claim(C1, Time(1), 1, &enters(5));
             see(&mut locks, kind, hit);
             locks.claim(C2, Time(3), 3, &enters(7));
             assert_eq!(locks.violations().len(), usize::from(overlaps));
-            assert_eq!(locks.pauses_explain_overlaps(), is_explained);
+            assert_eq!(locks.has_excusing_pause(), is_explained);
         }
     }
 

@@ -31,6 +31,7 @@ pub struct Holders {
     outages: Outages,
     has_server_crashed: bool,
     has_server_paused: bool,
+    pub(super) has_holder_paused: bool,
     /// Those that believe that they hold the lock: with which token, and since when.
     holders: VecMap<NodeId, (u64, Time)>,
     /// By holder and token.
@@ -66,6 +67,7 @@ impl Holders {
                 self.has_server_crashed |= !hit.is_client();
             }
         }
+        self.has_holder_paused |= self.holders.keys().any(|one| self.outages.is_stopped(*one));
     }
 
     /// The processes that are down or paused.
@@ -97,10 +99,8 @@ impl Holders {
             if other == holder {
                 continue;
             }
-            let is_excused = match self.checks_late_grants {
-                true => self.is_stalled(other) && since < now,
-                false => self.is_stalled(other) || self.is_stalled(holder),
-            };
+            let is_excused =
+                self.is_stalled(other) || !self.checks_late_grants && self.is_stalled(holder);
             let (lock, at, since) = (self.lock, now.short(), since.short());
             let why = format!(
                 "{holder} took lock {lock} at {at} with token {token}, but {other} still believed that it held the \
@@ -111,6 +111,7 @@ impl Holders {
         let earliest = asked.unwrap_or(if self.is_stalled(holder) { 0 } else { step });
         self.grants.insert((holder, token), Grant { holder, earliest, latest: step });
         self.holders.insert(holder, (token, now));
+        self.has_holder_paused |= self.outages.is_stopped(holder);
         self.ledger.count(MUTUAL_EXCLUSION);
     }
 

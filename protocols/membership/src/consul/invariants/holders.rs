@@ -46,6 +46,6 @@ impl Invariant<Agent> for Holders {
 
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {
         (property, kind) != (MUTUAL_EXCLUSION.name, FaultKind::Pause)
-            || self.locks.pauses_explain_overlaps()
+            || self.locks.has_excusing_pause()
     }
 }
