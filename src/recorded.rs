@@ -104,10 +104,9 @@ impl Check<'_> {
     pub fn assert_holds(self) {
         match self.run() {
             Ok(checked) if checked.verdict == Verdict::Holds => {}
-            Ok(checked) => panic!(
-                "{}",
-                reports::checked::text(&checked, Colour::Never, crate::cli::terminal::WIDTH)
-            ),
+            Ok(checked) => {
+                panic!("{}", reports::checked::text(&checked, Colour::Never, reports::words::WIDTH))
+            }
             Err(error) => panic!("cannot judge the history: {error}"),
         }
     }

@@ -6,11 +6,8 @@ use crate::workload::{self, FINAL_READS};
 use crate::{program, run};
 use checkers::properties::{CATCH_UP, LIVE_AGAIN};
 use common::{Configured, Description, Job, Promise, Protocol, Setup};
+use sim_core::Property;
 use sim_core::fault::FaultKind;
-use sim_core::{Property, Span};
-
-/// The recovery time, unless the scenario sets another one.
-pub const RECOVERY: Span = Span::secs(30);
 
 const READS_AT_THE_END: Property = Property::liveness(
     FINAL_READS,
@@ -43,7 +40,7 @@ impl Protocol for Node {
             .without(&[CATCH_UP])
             .roles(&[])
             .nodes(1..=100)
-            .recovery_time(|_| RECOVERY)
+            .recovery_time(|_| run::RECOVERY)
             .validate(|options| complaint(&options))
             .program(|| program::load(options.config).map(|program| program.external()))
             .adapter(|adapter| {

@@ -4,7 +4,6 @@ use crate::journal::Journal;
 use crate::local::Local;
 use crate::operations::{Clients, FINAL_READS, Load, Op, Topology, Workload};
 use crate::options::Options;
-use crate::protocol::RECOVERY;
 use crate::services::Services;
 use crate::stage::Stage;
 use checkers::client::Backoff;
@@ -15,6 +14,9 @@ use sim_core::Span;
 use sim_core::drive::replay::text_hash;
 use sim_core::outcome::{Finding, Verdict};
 use std::cell::RefCell;
+
+/// The recovery time, unless the scenario sets another one.
+pub const RECOVERY: Span = Span::secs(30);
 
 thread_local!(static RUN: RefCell<Option<Run>> = const { RefCell::new(None) });
 
