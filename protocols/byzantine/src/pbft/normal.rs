@@ -13,7 +13,7 @@ use std::sync::Arc;
 pub(super) type Votes = VecMap<NodeId, (View, Digest)>;
 
 /// A sequence number above the stable checkpoint.
-#[derive(Clone, PartialEq, Eq, Hash, Serialize, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Serialize, Debug, Default)]
 pub(super) struct Slot<S: Service> {
     /// The batch that was pre-prepared here in the current view.
     pub accepted: Option<Digest>,
@@ -27,20 +27,6 @@ pub(super) struct Slot<S: Service> {
     pub vouched: Votes,
     /// A proposal of the current view with a request that this replica cannot authenticate.
     pub unproven: Option<PrePrepare<S>>,
-}
-
-impl<S: Service> Default for Slot<S> {
-    fn default() -> Self {
-        Slot {
-            accepted: None,
-            prepared: false,
-            committed: None,
-            prepares: Votes::new(),
-            commits: Votes::new(),
-            vouched: Votes::new(),
-            unproven: None,
-        }
-    }
 }
 
 impl<S: Service> Slot<S> {
@@ -59,24 +45,13 @@ pub(super) struct Awaited<S: Service> {
 }
 
 /// The known requests that are not executed yet, in the order of their arrival.
-#[derive(Clone, PartialEq, Eq, Hash, Serialize, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Serialize, Debug, Default)]
 pub(super) struct Waiting<S: Service> {
     pub queue: BTreeMap<u64, Awaited<S>>,
     places: BTreeMap<RequestId, u64>,
     /// Requests to which the primary has assigned a sequence number in this view.
     pub proposed: BTreeSet<RequestId>,
     came: u64,
-}
-
-impl<S: Service> Default for Waiting<S> {
-    fn default() -> Self {
-        Waiting {
-            queue: BTreeMap::new(),
-            places: BTreeMap::new(),
-            proposed: BTreeSet::new(),
-            came: 0,
-        }
-    }
 }
 
 impl<S: Service> Waiting<S> {

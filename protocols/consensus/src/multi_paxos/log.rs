@@ -47,29 +47,17 @@ pub struct Vote<S: Service> {
     pub value: Value<S>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 struct Place<S: Service> {
     vote: Option<Vote<S>>,
     chosen: Option<Value<S>>,
 }
 
-impl<S: Service> Default for Place<S> {
-    fn default() -> Self {
-        Place { vote: None, chosen: None }
-    }
-}
-
 /// The slots after those that were compacted away.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Log<S: Service> {
     base: Slot,
     places: VecDeque<Place<S>>,
-}
-
-impl<S: Service> Default for Log<S> {
-    fn default() -> Self {
-        Log { base: 0, places: VecDeque::new() }
-    }
 }
 
 impl<S: Service> Log<S> {

@@ -13,7 +13,7 @@ use sim_core::{Context, Fact, NodeId, NodeSet, Service, Span, SpanRange, VecMap}
 use std::sync::Arc;
 
 /// The promises for a ballot, and the votes that they report.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Promises<S: Service> {
     /// The acceptors that have promised.
     pub(super) from: NodeSet,
@@ -28,20 +28,6 @@ pub struct Promises<S: Service> {
     pub(super) ahead: Option<(NodeId, Slot)>,
     /// The memory of a planted bug; otherwise empty.
     pub(super) noted: Noted,
-}
-
-impl<S: Service> Default for Promises<S> {
-    fn default() -> Self {
-        Promises {
-            from: NodeSet::default(),
-            reports: VecMap::new(),
-            last: 0,
-            base: 0,
-            bases: VecMap::new(),
-            ahead: None,
-            noted: Noted::default(),
-        }
-    }
 }
 
 impl<S: Service> Promises<S> {

@@ -26,7 +26,7 @@ enum Reader<S: Service> {
 }
 
 /// Reads that wait.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Pending<S: Service> {
     /// At the leader: reads that wait for the next proposal.
     early: Vec<Reader<S>>,
@@ -36,12 +36,6 @@ pub struct Pending<S: Service> {
     ticket: u64,
     /// At a learner: reads for which it has asked the leader.
     asked: Vec<(u64, Request<S>)>,
-}
-
-impl<S: Service> Default for Pending<S> {
-    fn default() -> Self {
-        Pending { early: Vec::new(), waiting: VecDeque::new(), ticket: 0, asked: Vec::new() }
-    }
 }
 
 impl<S: Service> Pending<S> {

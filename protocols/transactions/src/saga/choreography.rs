@@ -33,18 +33,12 @@ pub(super) struct Begun<S: Sagas> {
 }
 
 /// The sagas that started at a node.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Origin<S: Sagas> {
     pub sagas: BTreeMap<SagaId, Begun<S>>,
     /// The sagas that have not ended.
     open: VecSet<SagaId>,
     is_armed: bool,
-}
-
-impl<S: Sagas> Default for Origin<S> {
-    fn default() -> Self {
-        Origin { sagas: BTreeMap::new(), open: VecSet::new(), is_armed: false }
-    }
 }
 
 impl<S: Sagas> Saga<S> {

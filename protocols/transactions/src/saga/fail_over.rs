@@ -19,18 +19,12 @@ use sim_core::{Context, Fact, NodeId};
 use std::collections::BTreeMap;
 
 /// The data of the store.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Store<S: Sagas> {
     /// The newest epoch, and the orchestrator that holds it with the number of its start.
     pub epoch: u64,
     pub holder: Option<(NodeId, u32)>,
     pub log: BTreeMap<SagaId, Vec<Entry<S>>>,
-}
-
-impl<S: Sagas> Default for Store<S> {
-    fn default() -> Self {
-        Store { epoch: 0, holder: None, log: BTreeMap::new() }
-    }
 }
 
 impl<S: Sagas> Store<S> {

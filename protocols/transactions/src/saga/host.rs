@@ -37,7 +37,7 @@ pub enum Row {
 type Place = (u32, u64);
 
 /// The state of a node with services. All of it follows from its transactions.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Host<S: Sagas> {
     pub rows: S,
     /// The fence rows, by saga, step and idempotency key.
@@ -52,20 +52,6 @@ pub(super) struct Host<S: Sagas> {
     pub last: u64,
     /// Copies of the rows before the last transactions, for a planted bug.
     stale: VecDeque<S>,
-}
-
-impl<S: Sagas> Default for Host<S> {
-    fn default() -> Self {
-        Host {
-            rows: S::default(),
-            fence: BTreeMap::new(),
-            locks: VecMap::new(),
-            writers: VecMap::new(),
-            waiting: VecSet::new(),
-            last: 0,
-            stale: VecDeque::new(),
-        }
-    }
 }
 
 impl<S: Sagas> Saga<S> {

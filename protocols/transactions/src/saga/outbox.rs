@@ -31,17 +31,11 @@ pub(super) struct Row<S: Sagas> {
 }
 
 /// The unacknowledged events of a node, by number.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Outbox<S: Sagas> {
     pub rows: VecMap<u64, Row<S>>,
     pub dead: VecMap<u64, Row<S>>,
     is_armed: bool,
-}
-
-impl<S: Sagas> Default for Outbox<S> {
-    fn default() -> Self {
-        Outbox { rows: VecMap::new(), dead: VecMap::new(), is_armed: false }
-    }
 }
 
 impl<S: Sagas> Outbox<S> {

@@ -10,17 +10,11 @@ use sim_core::{Fact, Invariant, Nodes, Step, VecMap, Violation};
 type Place = (u32, u64);
 
 /// Compares each step with earlier changes of the same row.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct MarksExclude<S: Sagas> {
     histories: SagaHistories<S>,
     /// By row: the sagas that changed it and may still be open, each with the step that did so.
     changed: VecMap<Place, Vec<(u64, u32)>>,
-}
-
-impl<S: Sagas> Default for MarksExclude<S> {
-    fn default() -> Self {
-        MarksExclude { histories: SagaHistories::default(), changed: VecMap::new() }
-    }
 }
 
 impl<S: Sagas> MarksExclude<S> {

@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 type Place = (NodeId, u64);
 
 /// Compares messages with the transactions on disk.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct MessageIffState<S: Sagas> {
     histories: SagaHistories<S>,
     /// Received events.
@@ -22,16 +22,6 @@ pub struct MessageIffState<S: Sagas> {
     /// Events of committed transactions that are not acknowledged yet, each with the true time of its
     /// transaction.
     open: VecMap<Place, Time>,
-}
-
-impl<S: Sagas> Default for MessageIffState<S> {
-    fn default() -> Self {
-        MessageIffState {
-            histories: SagaHistories::default(),
-            events: BTreeMap::new(),
-            open: VecMap::new(),
-        }
-    }
 }
 
 impl<S: Sagas> MessageIffState<S> {

@@ -12,24 +12,13 @@ use std::collections::BTreeSet;
 type Place = (NodeId, u64);
 
 /// Checks the order of acknowledgements.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct OrderPerKey<S: Sagas> {
     events: BTreeMap<Place, Event<S>>,
     acknowledged: BTreeSet<Place>,
     dead: BTreeSet<Place>,
     /// By sender, receiver and item: the newest acknowledged event.
     newest: VecMap<(NodeId, NodeId, u64), u64>,
-}
-
-impl<S: Sagas> Default for OrderPerKey<S> {
-    fn default() -> Self {
-        OrderPerKey {
-            events: BTreeMap::new(),
-            acknowledged: BTreeSet::new(),
-            dead: BTreeSet::new(),
-            newest: VecMap::new(),
-        }
-    }
 }
 
 impl<S: Sagas> OrderPerKey<S> {

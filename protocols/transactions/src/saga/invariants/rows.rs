@@ -8,17 +8,11 @@ use sim_core::context::Kinds;
 use sim_core::{Fact, Invariant, NodeId, Nodes, Step, VecMap, Violation};
 
 /// S9: when no saga is open, all amounts add up.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Conservation<S: Sagas> {
     histories: SagaHistories<S>,
     /// The last transaction on the disk of each node. The state in memory may be newer.
     claimed: VecMap<NodeId, u64>,
-}
-
-impl<S: Sagas> Default for Conservation<S> {
-    fn default() -> Self {
-        Conservation { histories: SagaHistories::default(), claimed: VecMap::new() }
-    }
 }
 
 impl<S: Sagas> Conservation<S> {

@@ -7,17 +7,11 @@ use sim_core::{Answer, Claim, Effect, Fact, Invariant, Nodes, Step, Violation};
 use std::collections::BTreeMap;
 
 /// Stores the outcomes that clients received.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct TruthfulOutcomes<S: Sagas> {
     histories: SagaHistories<S>,
     /// By saga: whether the client received the outcome "completed".
     reported: BTreeMap<u64, bool>,
-}
-
-impl<S: Sagas> Default for TruthfulOutcomes<S> {
-    fn default() -> Self {
-        TruthfulOutcomes { histories: SagaHistories::default(), reported: BTreeMap::new() }
-    }
 }
 
 fn words(completed: bool) -> &'static str {

@@ -56,14 +56,8 @@ impl Teller for TwoPhaseCommit {
 const TRANSACTIONS: usize = 1 << 14;
 
 /// Data about each of the last transactions.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 struct Past<T>(BTreeMap<Tx, T>);
-
-impl<T> Default for Past<T> {
-    fn default() -> Self {
-        Past(BTreeMap::new())
-    }
-}
 
 impl<T: Default> Past<T> {
     fn of(&mut self, tx: Tx) -> &mut T {
