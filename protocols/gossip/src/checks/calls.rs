@@ -2,13 +2,11 @@
 //! stopped, because the others spread the same updates.
 
 use super::interest::{Coins, Contacts, Interest};
-use super::{Inspect, Marks, includes, own_update};
+use super::{Inspect, Marks, Nodes, Step, includes, own_update};
 use crate::node::{Exchange, Gossip, Message, Record, Rules};
 use crate::properties::CALLS_MADE;
 use sim_core::context::Target;
-use sim_core::{
-    Cause, Effect, Evidence, Invariant, Machine, Nodes, Span, Step, Time, VecMap, Violation,
-};
+use sim_core::{Cause, Effect, Evidence, Invariant, Machine, Span, Time, VecMap, Violation};
 
 /// All nodes run the same code. Only the first ones are followed, so that large clusters stay fast.
 const FOLLOWED: Machine = 16;
@@ -108,12 +106,7 @@ impl Account {
     }
 
     /// Adds the messages that a step makes due.
-    fn note_cause<R: Inspect>(
-        &mut self,
-        node: &Gossip<R>,
-        step: &Step<'_, Gossip<R>>,
-        coins: &mut Coins,
-    ) {
+    fn note_cause<R: Inspect>(&mut self, node: &Gossip<R>, step: &Step<'_, R>, coins: &mut Coins) {
         let rules = &node.rules;
         let keeps = &|marks: &Marks| node.hot_updates().any(|update| update.marks() == *marks);
         let contacts = &mut Contacts { rules, coins, keeps };
@@ -191,7 +184,7 @@ impl Account {
     }
 }
 
-fn learned<'a, R: Inspect>(step: &Step<'a, Gossip<R>>) -> Option<&'a R> {
+fn learned<'a, R: Inspect>(step: &Step<'a, R>) -> Option<&'a R> {
     step.effects.iter().find_map(|effect| match effect {
         Effect::Append { record: Record::Learned(news), .. } => Some(news),
         _ => None,
@@ -212,11 +205,7 @@ fn is_on_time(rules: &Rules, clock: Time, Span(after): Span, ends_round: bool) -
 impl Calls {
     #[cold]
     #[inline(never)]
-    fn follow<R: Inspect>(
-        &mut self,
-        nodes: &Nodes<Gossip<R>>,
-        step: &Step<'_, Gossip<R>>,
-    ) -> Result<(), String> {
+    fn follow<R: Inspect>(&mut self, nodes: &Nodes<R>, step: &Step<'_, R>) -> Result<(), String> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
         let account = self.accounts.entry(step.machine).or_default();
         if matches!(step.cause, Cause::Boot) {
@@ -257,11 +246,7 @@ impl<R: Inspect> Invariant<Gossip<R>> for Calls {
     const PROPERTIES: &'static [&'static str] = &[CALLS_MADE.name];
 
     #[inline]
-    fn check(
-        &mut self,
-        nodes: &Nodes<Gossip<R>>,
-        step: &Step<'_, Gossip<R>>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes<R>, step: &Step<'_, R>) -> Result<(), Violation> {
         if step.machine >= FOLLOWED {
             return Ok(());
         }

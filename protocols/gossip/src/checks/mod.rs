@@ -13,6 +13,9 @@ pub(crate) use spread::{brought, check_stored, own_update};
 use crate::node::{Gossip, Replica};
 use sim_core::{Op, Reply, VecMap};
 
+pub(crate) type Nodes<R> = sim_core::Nodes<Gossip<R>>;
+pub(crate) type Step<'a, R> = sim_core::Step<'a, Gossip<R>>;
+
 /// A check remembers at most this many events for the story of a run.
 pub(crate) const MOST_HIGHLIGHTS: usize = 2_000;
 

@@ -1,11 +1,10 @@
 //! Each write causes an update, and each reply shows what its node has. Other checks judge what the node has.
 
-use super::{Inspect, own_update};
+use super::{Inspect, Nodes, Step, own_update};
 use crate::node::Gossip;
 use crate::properties::TRUE_REPLIES;
 use sim_core::{
-    Answer, Cause, Effect, Evidence, Invariant, Machine, Nodes, Reply, RequestId, Service, Step,
-    Violation,
+    Answer, Cause, Effect, Evidence, Invariant, Machine, Reply, RequestId, Service, Violation,
 };
 
 #[derive(Default)]
@@ -18,11 +17,7 @@ pub struct Replies<R: Inspect> {
 impl<R: Inspect> Invariant<Gossip<R>> for Replies<R> {
     const PROPERTIES: &'static [&'static str] = &[TRUE_REPLIES.name];
 
-    fn check(
-        &mut self,
-        nodes: &Nodes<Gossip<R>>,
-        step: &Step<'_, Gossip<R>>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes<R>, step: &Step<'_, R>) -> Result<(), Violation> {
         let fail = |what| Err(TRUE_REPLIES.violation(format!("{} {what}", step.node)));
         match (&step.cause, nodes.process(step.machine)) {
             (Cause::Boot, _) => self.due.retain(|one| one.0 != step.machine),

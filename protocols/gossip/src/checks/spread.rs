@@ -1,15 +1,15 @@
 //! Follows each update from its origin to all nodes. Checks `durability` and `convergence`, and measures residue,
 //! traffic and delay.
 
-use super::{Inspect, MOST_HIGHLIGHTS};
+use super::{Inspect, MOST_HIGHLIGHTS, Nodes, Step};
 use crate::bits::Bits;
 use crate::node::{Gossip, Record, Rules};
 use crate::properties::{CONVERGENCE, DURABILITY};
 use sim_core::context::{Kinds, Target};
 use sim_core::outcome::{Outcome, Samples};
 use sim_core::{
-    Cause, Effect, Evidence, Highlight, Invariant, Machine, NodeId, Nodes, RequestId, Span, Step,
-    Time, Violation,
+    Cause, Effect, Evidence, Highlight, Invariant, Machine, NodeId, RequestId, Span, Time,
+    Violation,
 };
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -47,7 +47,7 @@ struct Update<R: Inspect> {
 }
 
 /// The update that a client caused in this step.
-pub(crate) fn own_update<'a, R: Inspect>(step: &Step<'a, Gossip<R>>) -> Option<&'a R> {
+pub(crate) fn own_update<'a, R: Inspect>(step: &Step<'a, R>) -> Option<&'a R> {
     step.effects.iter().find_map(|effect| match effect {
         Effect::Append { record: Record::Own(update), .. } => Some(update),
         _ => None,
@@ -55,7 +55,7 @@ pub(crate) fn own_update<'a, R: Inspect>(step: &Step<'a, Gossip<R>>) -> Option<&
 }
 
 /// A step that has changed a replica must write to the disk.
-pub(crate) fn check_stored<R: Inspect>(step: &Step<'_, Gossip<R>>) -> Result<(), Violation> {
+pub(crate) fn check_stored<R: Inspect>(step: &Step<'_, R>) -> Result<(), Violation> {
     let is_stored = step.kinds.any_of(Kinds::WRITES) || matches!(step.cause, Cause::Boot);
     DURABILITY.require(is_stored, || {
         format!("{} did not store an update that it had received", step.node)
@@ -64,7 +64,7 @@ pub(crate) fn check_stored<R: Inspect>(step: &Step<'_, Gossip<R>>) -> Result<(),
 
 /// The updates that a client or a message brought in this step.
 #[inline]
-pub(crate) fn brought<'a, R: Inspect>(step: &Step<'a, Gossip<R>>) -> Option<&'a R> {
+pub(crate) fn brought<'a, R: Inspect>(step: &Step<'a, R>) -> Option<&'a R> {
     match step.cause {
         Cause::Message { message, .. } => message.updates(),
         Cause::Request(_) => own_update(step),
@@ -76,11 +76,7 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
     const PROPERTIES: &'static [&'static str] = if R::DURABLE { &[DURABILITY.name] } else { &[] };
 
     #[inline]
-    fn check(
-        &mut self,
-        nodes: &Nodes<Gossip<R>>,
-        step: &Step<'_, Gossip<R>>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes<R>, step: &Step<'_, R>) -> Result<(), Violation> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
         if let Some(update) = brought(step) {
             if let Cause::Request(request) = step.cause {
@@ -143,7 +139,7 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
         highlights.collect()
     }
 
-    fn add_measures(&self, all: &Nodes<Gossip<R>>, end: Time, outcome: &mut Outcome) {
+    fn add_measures(&self, all: &Nodes<R>, end: Time, outcome: &mut Outcome) {
         // Later updates may still be on their way when the run ends.
         let due: Vec<_> = self.made_by(outcome.rhythm.heal).collect();
         let Some(rules) = self.rules.filter(|_| !due.is_empty()) else { return };
@@ -183,7 +179,7 @@ fn ratio(part: u64, whole: u64) -> u64 {
 
 impl<R: Inspect> Spread<R> {
     /// Describes an update from before this time that one live node has and another lacks.
-    pub(crate) fn lagging(&self, nodes: &Nodes<Gossip<R>>, before: Time) -> Option<String> {
+    pub(crate) fn lagging(&self, nodes: &Nodes<R>, before: Time) -> Option<String> {
         self.due.set(before);
         self.made_by(before).find_map(|update| {
             let (lacks, _) = nodes.live().find(|(_, node)| !self.is_at(update, node))?;
@@ -206,7 +202,7 @@ impl<R: Inspect> Spread<R> {
             })
     }
 
-    fn add(&mut self, data: R, step: &Step<'_, Gossip<R>>) {
+    fn add(&mut self, data: R, step: &Step<'_, R>) {
         self.updates.push(Update {
             data,
             origin: step.machine,
@@ -220,7 +216,7 @@ impl<R: Inspect> Spread<R> {
         });
     }
 
-    fn note_arrivals(&mut self, replica: &R, step: &Step<'_, Gossip<R>>) {
+    fn note_arrivals(&mut self, replica: &R, step: &Step<'_, R>) {
         // With a single update there is nothing to skip, and a large cluster needs no entry for each node.
         let complete = if self.updates.len() > 1 {
             self.complete.entry(step.machine).or_default()
@@ -248,9 +244,9 @@ impl<R: Inspect> Spread<R> {
     #[inline(never)]
     fn check_start(
         &mut self,
-        nodes: &Nodes<Gossip<R>>,
+        nodes: &Nodes<R>,
         node: &Gossip<R>,
-        step: &Step<'_, Gossip<R>>,
+        step: &Step<'_, R>,
     ) -> Result<(), Violation> {
         (self.rules, self.nodes) = (Some(node.rules), nodes.len() as u64);
         if let Some(update) = R::initial(step.node).filter(|_| self.updates.is_empty()) {

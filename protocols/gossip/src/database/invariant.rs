@@ -2,13 +2,11 @@
 
 use super::entries::{Entries, Entry};
 use super::service::Key;
-use crate::checks::{MOST_HIGHLIGHTS, brought, own_update};
+use crate::checks::{MOST_HIGHLIGHTS, Nodes, Step, brought, own_update};
 use crate::node::Gossip;
 use crate::properties::{MONOTONICITY, NO_RESURRECTION, VALIDITY};
 use sim_core::outcome::Outcome;
-use sim_core::{
-    Cause, Evidence, Highlight, Invariant, Machine, NodeId, Nodes, Step, Time, VecMap, Violation,
-};
+use sim_core::{Cause, Evidence, Highlight, Invariant, Machine, NodeId, Time, VecMap, Violation};
 use std::collections::BTreeSet;
 
 /// A key, a timestamp and a value.
@@ -32,11 +30,7 @@ impl Invariant<Gossip<Entries>> for Versions {
     const PROPERTIES: &'static [&'static str] =
         &[VALIDITY.name, MONOTONICITY.name, NO_RESURRECTION.name];
 
-    fn check(
-        &mut self,
-        nodes: &Nodes<Gossip<Entries>>,
-        step: &Step<'_, Gossip<Entries>>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes<Entries>, step: &Step<'_, Entries>) -> Result<(), Violation> {
         let Some(node) = nodes.process(step.machine) else { return Ok(()) };
         self.written.extend(own_update(step).iter().flat_map(|update| &update.0).map(write));
         let arrived = match step.cause {
@@ -70,7 +64,7 @@ impl Invariant<Gossip<Entries>> for Versions {
         highlights.take(MOST_HIGHLIGHTS).collect()
     }
 
-    fn add_measures(&self, _: &Nodes<Gossip<Entries>>, _: Time, outcome: &mut Outcome) {
+    fn add_measures(&self, _: &Nodes<Entries>, _: Time, outcome: &mut Outcome) {
         outcome.counts.insert("resurrections".to_owned(), self.resurrected.len() as u64);
     }
 }
@@ -79,7 +73,7 @@ impl Versions {
     /// Checks what a node has after an entry has arrived.
     fn check_key(
         &mut self,
-        step: &Step<'_, Gossip<Entries>>,
+        step: &Step<'_, Entries>,
         key: Key,
         arrived: Entry,
         has: Option<&Entry>,

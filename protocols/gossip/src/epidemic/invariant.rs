@@ -2,12 +2,12 @@
 
 use super::{News, theory};
 use crate::bits::Bits;
-use crate::checks::{Inspect, Marks, brought};
+use crate::checks::{Inspect, Marks, Nodes, Step, brought};
 use crate::node::Gossip;
 use crate::properties::{MONOTONICITY, VALIDITY};
 use sim_core::fault::FaultKind;
 use sim_core::outcome::Outcome;
-use sim_core::{Cause, Evidence, Invariant, Nodes, Step, Time, Violation};
+use sim_core::{Cause, Evidence, Invariant, Time, Violation};
 
 /// The nodes that the news has reached through a chain of messages from its origin.
 #[derive(Default)]
@@ -39,11 +39,7 @@ impl Invariant<Gossip<News>> for Hearsay {
     const PROPERTIES: &'static [&'static str] = &[VALIDITY.name, MONOTONICITY.name];
 
     #[inline]
-    fn check(
-        &mut self,
-        nodes: &Nodes<Gossip<News>>,
-        step: &Step<'_, Gossip<News>>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes<News>, step: &Step<'_, News>) -> Result<(), Violation> {
         let receives = match step.cause {
             Cause::Boot => {
                 self.since_start.set(step.machine, false);
@@ -81,7 +77,7 @@ impl Invariant<Gossip<News>> for Hearsay {
         !kind.hurts_disks()
     }
 
-    fn add_measures(&self, nodes: &Nodes<Gossip<News>>, _: Time, outcome: &mut Outcome) {
+    fn add_measures(&self, nodes: &Nodes<News>, _: Time, outcome: &mut Outcome) {
         let is_calm = outcome.fired.by(Time::NEVER).next().is_none();
         if let Some(node) = nodes.process(0).filter(|_| is_calm) {
             outcome.predictions = theory::predictions(&node.rules, outcome.nodes);

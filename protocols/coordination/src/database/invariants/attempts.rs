@@ -2,15 +2,14 @@
 //!
 //! Clients repeat their requests, which would hide a server that drops transactions or answers.
 
+use super::{Nodes, Step};
 use crate::database::config::{Config, Deadlocks};
 use crate::database::rows::Statement;
 use crate::database::transaction::Transaction;
 use crate::database::{Age, Database, Record, Timer};
 use crate::locks::checks::require;
 use crate::properties::{ALL_END, RETRY_RULES};
-use sim_core::{
-    Answer, Cause, Effect, Evidence, Invariant, Nodes, RequestId, Step, Time, VecMap, Violation,
-};
+use sim_core::{Answer, Cause, Effect, Evidence, Invariant, RequestId, Time, VecMap, Violation};
 
 /// An open transaction after the last step.
 #[derive(Clone, Copy)]
@@ -86,7 +85,7 @@ impl Attempts {
     }
 
     /// Returns the transactions that commit in this step.
-    fn effects(&mut self, step: &Step<'_, Database>, now: Time) -> Vec<RequestId> {
+    fn effects(&mut self, step: &Step<'_>, now: Time) -> Vec<RequestId> {
         let mut committed = Vec::new();
         for effect in step.effects {
             match effect {
@@ -114,11 +113,7 @@ impl Attempts {
 impl Invariant<Database> for Attempts {
     const PROPERTIES: &'static [&'static str] = &[RETRY_RULES.name];
 
-    fn check(
-        &mut self,
-        nodes: &Nodes<Database>,
-        step: &Step<'_, Database>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(database) = nodes.process(step.machine) else { return Ok(()) };
         match step.cause {
             Cause::Boot => *self = Attempts { count: self.count, ..Attempts::default() },

@@ -1,10 +1,11 @@
 //! `compatible-locks`, and the number of locks.
 
+use super::{Nodes, Step};
 use crate::database::Database;
 use crate::database::table::Mode;
 use crate::properties::{COMPATIBLE_LOCKS, FAIR_LOCKS};
 use sim_core::outcome::Outcome;
-use sim_core::{Cause, Evidence, Invariant, Nodes, Step, Time, Violation};
+use sim_core::{Cause, Evidence, Invariant, Time, Violation};
 
 /// No transaction may read or write a row that another one may write. The check looks at the rows under each lock, so
 /// it relies neither on intention locks nor on the table of compatible modes.
@@ -18,11 +19,7 @@ pub struct CompatibleLocks {
 impl Invariant<Database> for CompatibleLocks {
     const PROPERTIES: &'static [&'static str] = &[COMPATIBLE_LOCKS.name];
 
-    fn check(
-        &mut self,
-        nodes: &Nodes<Database>,
-        step: &Step<'_, Database>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(database) = nodes.process(step.machine) else { return Ok(()) };
         if let Cause::Boot = step.cause {
             self.earlier += self.granted;
@@ -52,7 +49,7 @@ impl Invariant<Database> for CompatibleLocks {
         is_own.then(|| Evidence::new(self.earlier + self.granted, "granted locks"))
     }
 
-    fn add_measures(&self, _: &Nodes<Database>, _: Time, outcome: &mut Outcome) {
+    fn add_measures(&self, _: &Nodes, _: Time, outcome: &mut Outcome) {
         let commits = outcome.counts.get("committed").copied().unwrap_or(0);
         let ratio = ((self.earlier + self.granted) * 1_000).checked_div(commits);
         outcome.counts.extend(ratio.map(|ratio| ("locks-per-commit".to_owned(), ratio)));

@@ -1,15 +1,13 @@
 //! `no-deadlock` and `needed-victims`: follows the wait-for graph from step to step.
 
-use super::in_the_way;
+use super::{Nodes, Step, in_the_way};
 use crate::database::config::Deadlocks;
 use crate::database::{Age, Database, Timer};
 use crate::locks::checks::Shown;
 use crate::properties::{NEEDED_VICTIMS, NO_DEADLOCK, RETRY_RULES};
 use sim_core::outcome::{Outcome, Samples};
 use sim_core::words::join;
-use sim_core::{
-    Cause, Evidence, Highlight, Invariant, Nodes, RequestId, Step, Time, VecMap, Violation,
-};
+use sim_core::{Cause, Evidence, Highlight, Invariant, RequestId, Time, VecMap, Violation};
 
 /// The waiting transactions, the oldest first.
 #[derive(Default, PartialEq)]
@@ -142,18 +140,14 @@ impl Cycles {
 impl Invariant<Database> for Cycles {
     const PROPERTIES: &'static [&'static str] = &[NO_DEADLOCK.name, NEEDED_VICTIMS.name];
 
-    fn check(
-        &mut self,
-        nodes: &Nodes<Database>,
-        step: &Step<'_, Database>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(database) = nodes.process(step.machine) else { return Ok(()) };
         let has_detected = matches!(step.cause, Cause::Timer(Timer::Detect));
         let wrong = if has_detected { self.after_detector(database, step.at) } else { None };
         wrong.or(self.new_waits(database, step.at)).map_or(Ok(()), Err)
     }
 
-    fn add_measures(&self, _: &Nodes<Database>, end: Time, outcome: &mut Outcome) {
+    fn add_measures(&self, _: &Nodes, end: Time, outcome: &mut Outcome) {
         outcome.samples.insert("deadlock-time".to_owned(), Samples(self.times.clone()));
         if let Some(since) = self.since {
             outcome.add_open_wait("deadlock-time", end - since);

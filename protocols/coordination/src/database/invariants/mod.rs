@@ -5,8 +5,11 @@ pub mod compatible;
 pub mod cycles;
 pub mod queues;
 
-use super::Age;
 use super::table::{Lock, Mode};
+use super::{Age, Database};
+
+type Nodes = sim_core::Nodes<Database>;
+type Step<'a> = sim_core::Step<'a, Database>;
 
 /// The other holders of a lock whose modes exclude this one (Gray and Reuter, chapter 7).
 fn in_the_way(lock: &Lock, age: Age, mode: Mode) -> impl Iterator<Item = Age> {

@@ -1,12 +1,12 @@
 //! `fair-locks`: transactions lock only what they need, and get their locks in the order of the queue.
 
-use super::in_the_way;
+use super::{Nodes, Step, in_the_way};
 use crate::database::config::Granularity;
 use crate::database::rows::Statement;
 use crate::database::table::{Lock, Mode, Resource};
 use crate::database::{Age, Database};
 use crate::properties::FAIR_LOCKS;
-use sim_core::{Cause, Invariant, Nodes, Step, VecMap, Violation};
+use sim_core::{Cause, Invariant, VecMap, Violation};
 
 /// The locks that had a queue after the last step.
 #[derive(Default)]
@@ -79,11 +79,7 @@ impl Queues {
 impl Invariant<Database> for Queues {
     const PROPERTIES: &'static [&'static str] = &[FAIR_LOCKS.name];
 
-    fn check(
-        &mut self,
-        nodes: &Nodes<Database>,
-        step: &Step<'_, Database>,
-    ) -> Result<(), Violation> {
+    fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let changed = nodes.process(step.machine).filter(|_| !matches!(step.cause, Cause::Synced));
         let Some(database) = changed else { return Ok(()) };
         let locks = || database.locks.locks.iter();
