@@ -86,22 +86,11 @@ impl Around<'_> {
     /// `messages = […]`.
     pub(super) fn messages(
         &self,
-        (key, list): (Range<usize>, Value<'_>),
+        list: (Range<usize>, Value<'_>),
         found: &mut Diagnostics,
     ) -> Vec<Disturbance> {
-        let Some(tables) = tables("messages", key, list, limits::MESSAGES, found) else {
-            return Vec::new();
-        };
-        let mut messages = Vec::new();
-        for table in tables {
-            if found.full() {
-                break;
-            }
-            let place = table.span();
-            let line = section("messages", table, &[], parse::<MessageLine>, found);
-            messages.extend(line.and_then(|line| self.message(line, place, found)));
-        }
-        messages
+        let check = |line, place, found: &mut _| self.message(line, place, found);
+        lines("messages", list, limits::MESSAGES, check, found).unwrap_or_default()
     }
 
     fn message(
@@ -229,20 +218,11 @@ impl Around<'_> {
     /// `operations = […]`.
     pub(super) fn operations(
         &self,
-        (key, list): (Range<usize>, Value<'_>),
+        list: (Range<usize>, Value<'_>),
         found: &mut Diagnostics,
     ) -> Option<Vec<ScriptedOperation>> {
-        let tables = tables("operations", key, list, limits::WRITTEN, found)?;
-        let mut operations = Vec::new();
-        for table in tables {
-            if found.full() {
-                break;
-            }
-            let place = table.span();
-            let line = section("operations", table, &[], parse::<OperationLine>, found);
-            operations.extend(line.and_then(|line| self.operation(line, place, found)));
-        }
-        Some(operations)
+        let check = |line, place, found: &mut _| self.operation(line, place, found);
+        lines("operations", list, limits::WRITTEN, check, found)
     }
 
     fn operation(
@@ -287,14 +267,14 @@ impl Around<'_> {
     }
 }
 
-/// The tables of a list, up to the maximum.
-fn tables<'t>(
+/// Reads a list of at most `most` tables. The result has the lines that `check` accepts.
+fn lines<'t, L: Deserialize<'t>, T>(
     name: &str,
-    key: Range<usize>,
-    list: Value<'t>,
+    (key, list): (Range<usize>, Value<'t>),
     most: usize,
+    check: impl Fn(L, Range<usize>, &mut Diagnostics) -> Option<T>,
     found: &mut Diagnostics,
-) -> Option<Vec<Value<'t>>> {
+) -> Option<Vec<T>> {
     let DeValue::Array(tables) = list.into_inner() else {
         let wrong = Draft::at(key, format!("`{name}` is a list of tables"));
         found.say(wrong.help(format!("write {name} = [{{ at = \"1s\", … }}]")));
@@ -314,7 +294,16 @@ fn tables<'t>(
         let wrong = Draft::at(other.span(), format!("each entry of `{name}` is a table"));
         found.say(wrong.help("write { at = \"1s\", … }"));
     }
-    Some(tables)
+    let mut lines = Vec::new();
+    for table in tables {
+        if found.full() {
+            break;
+        }
+        let place = table.span();
+        let line = section(name, table, &[], parse::<L>, found);
+        lines.extend(line.and_then(|line| check(line, place, found)));
+    }
+    Some(lines)
 }
 
 /// The state of a random generator: 16 hexadecimal digits.
