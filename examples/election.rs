@@ -2,7 +2,6 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use splitbrain::checks::Effect;
 use splitbrain::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -24,6 +24,8 @@ pub use sim_core::history::{History, Operation};
 #[doc(inline)]
 pub use sim_core::measure::{Better, Headline, OwnMeasure};
 #[doc(inline)]
+pub use sim_core::observe::{ClientCause, FaultPhase};
+#[doc(inline)]
 pub use sim_core::own_measure;
 #[doc(inline)]
 pub use sim_core::{

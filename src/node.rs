@@ -16,7 +16,7 @@ pub use protocols::{
 #[doc(inline)]
 pub use protocols::{ballot, front, lease, quorum, session};
 #[doc(inline)]
-pub use sim_core::context::Target as Receivers;
+pub use sim_core::context::Target;
 #[doc(inline)]
 pub use sim_core::{
     Abilities, Added, Authentication, Byzantine, Chance, Claim, Config, Context, Data, Fact, Liar,

@@ -28,6 +28,6 @@ pub use protocols::{
 pub use scenarios::format::Nemesis;
 pub use sim_core::fault::FaultKind;
 pub use sim_core::{
-    Answer, Chance, Client, Context, Fact, Invariant, NoOptions, NodeId, Nodes, Process, Property,
-    Request, RequestId, Service, Span, SpanRange, Step, Time, Violation,
+    Answer, Chance, Client, Context, Effect, Fact, Invariant, NoOptions, NodeId, Nodes, Process,
+    Property, Request, RequestId, Service, Span, SpanRange, Step, Time, Violation,
 };

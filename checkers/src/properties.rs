@@ -1,4 +1,4 @@
-//! The properties that splitbrain checks itself, for every protocol or with an invariant of [`safety`](crate::safety).
+//! The properties that splitbrain checks itself, for every protocol or with one of its invariants.
 //! [`Property::means`] gives one of them the words of a protocol.
 
 use sim_core::Property;

@@ -83,7 +83,7 @@ pub enum Effect<P: Process> {
         /// The operation.
         op: Op<P>,
     },
-    /// Something that only [foreign code](crate::foreign) does.
+    /// Something that only foreign code does.
     Foreign(Box<ForeignEffect>),
 }
 
@@ -319,7 +319,7 @@ impl<P: Process> Context<P> {
         Seal::new(self.id, content, Spoiled::default())
     }
     /// The client's signature on the whole request that is being handled. Available only in
-    /// [`Process::on_request`], and only with [`Process::SEALED_REQUESTS`].
+    /// [`Process::on_request`], and only with [`Byzantine::signed_requests`](crate::Byzantine::signed_requests).
     pub fn request_seal(&self) -> Option<Seal> {
         self.request_seal
     }
@@ -422,11 +422,11 @@ impl<P: Foreign> Context<P> {
     pub fn files(&mut self) -> &mut Box<FileSystem> {
         self.files.get_or_insert_default()
     }
-    /// Adds a line of [foreign code](crate::foreign) to the trace. It does not change the digest of the run.
+    /// Adds a line of foreign code to the trace. It does not change the digest of the run.
     pub fn log(&mut self, line: String) {
         self.effects.push(Effect::Foreign(Box::new(ForeignEffect::Log(line))));
     }
-    /// Ends the run after this step, because [foreign code](crate::foreign) cannot continue. `no-panic` then fails
+    /// Ends the run after this step, because foreign code cannot continue. `no-panic` then fails
     /// with this sentence.
     pub fn abort(&mut self, why: String) {
         self.effects.push(Effect::Foreign(Box::new(ForeignEffect::Abort(why))));

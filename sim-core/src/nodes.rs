@@ -193,7 +193,7 @@ impl<P: Process> Nodes<P> {
         let extras = self.list[machine as usize].extras.as_ref();
         extras.into_iter().flat_map(|extras| extras.disk.readable())
     }
-    /// The files of a machine that runs [foreign code](crate::foreign).
+    /// The files of a machine that runs foreign code.
     pub fn files(&self, machine: Machine) -> Option<&FileSystem> {
         self.list[machine as usize].extras.as_ref()?.disk.system.files.as_deref()
     }

@@ -61,7 +61,7 @@ impl Rng {
         Rng(mix(key ^ index.wrapping_mul(GOLDEN)))
     }
 
-    /// The generator that continues from the position that [`stands`](Rng::stands) returned.
+    /// The generator that continues from the position that [`position`](Rng::position) returned.
     pub fn at(place: u64) -> Rng {
         Rng(place)
     }

@@ -232,6 +232,12 @@ where
         // Failure files contain this text, so the search uses the scenario as it is read from it.
         let scenario =
             format::read(text.as_bytes(), &name, &self.catalogue).map_err(|e| e.to_string())?;
+        if let Some(promise) = self.catalogue.0[0].unchecked(&scenario.subjects[0].options).first()
+        {
+            panic!(
+                "nothing checks the promise `{promise}`; give it a deadline, or list it in `PROPERTIES` of an invariant"
+            );
+        }
         let mut places = Places::new();
         if let Some(folder) = &self.regressions {
             (places.regressions, places.keeps) = (folder.clone(), true);

@@ -62,3 +62,99 @@ fn declared_measures_are_expected_and_compared() {
         assert!(reports::compared::json(&compared).contains(first));
     }
 }
+
+const UNLISTED: Property = Property::safety("unlisted", "its invariant does not list it");
+const UNCHECKED: Property = Property::safety("unchecked", "it has no invariant");
+const LATE: Property = Property::liveness("late", "only some options have its deadline");
+
+/// A protocol whose author has made the mistake with this number.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, serde::Serialize)]
+struct Careless(u8);
+
+#[derive(
+    Clone,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    Hash,
+    serde::Serialize,
+    serde::Deserialize,
+    schemars::JsonSchema,
+)]
+struct Mistake {
+    number: u8,
+}
+
+impl Process for Careless {
+    type Message = ();
+    type Timer = ();
+    type Record = ();
+    type Service = NoService;
+    type Config = Mistake;
+    fn boot(mistake: &Mistake, _: &[()], _: &mut Context<Self>) -> Self {
+        Careless(mistake.number)
+    }
+    fn on_message(&mut self, _: NodeId, (): &(), _: &mut Context<Self>) {}
+}
+
+impl Invariant<Careless> for Careless {
+    const PROPERTIES: &[&str] = &[];
+    fn check(&mut self, nodes: &Nodes<Self>, _: &Step<'_, Self>) -> Result<(), Violation> {
+        UNLISTED.require(nodes.live().all(|(_, node)| node.0 != 1), || "it failed".into())
+    }
+}
+
+impl Protocol for Careless {
+    type Safety = (Careless,);
+    fn about() -> &'static str {
+        "makes a mistake in its description"
+    }
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        let description = Description::<Self>::new()
+            .promise_if(options.number == 1, CRASH_RECOVERY, &[UNLISTED])
+            .promise_if(options.number == 2, CRASH_RECOVERY, &[UNCHECKED])
+            .promise_if(options.number == 3, CRASH_RECOVERY, &[LATE]);
+        match options.number {
+            3 => description.deadline(LATE, |_, _, _| Some("it did not happen".into())),
+            _ => description,
+        }
+    }
+}
+
+#[test]
+fn a_mistake_in_a_description_does_not_count_as_a_kept_promise() {
+    let all = splitbrain::catalogue! { "careless" => Careless };
+    for (number, property, verdict) in [
+        (1, UNLISTED, Verdict::Broken),
+        (2, UNCHECKED, Verdict::NotJudged),
+        (3, LATE, Verdict::Broken),
+    ] {
+        let text =
+            "title = 'a'\nprotocol = 'careless'\nnodes = 1\nduration = '1s'\ncareless.number = ";
+        let scenario = read(format!("{text}{number}").as_bytes(), "own", &all)
+            .unwrap_or_else(|why| panic!("{why}"));
+        let runner = Runner::new(all, "own", &scenario, &scenario.subjects[0], &[]).expect("known");
+        let findings = runner.run(0, Default::default()).outcome.findings;
+        let found = findings.iter().find(|one| one.property == property.name).expect("a finding");
+        assert_eq!((found.verdict, found.promised), (verdict, true), "{}", property.name);
+    }
+}
+
+#[test]
+#[should_panic(expected = "nothing checks the promise `unchecked`")]
+fn a_search_refuses_a_promise_that_nothing_checks() {
+    fuzz::<Careless>().options("number = 2").seeds(0..1).check();
+}
+
+#[test]
+fn the_older_hooks_of_a_shipped_protocol_read_its_description() {
+    use splitbrain::protocols::raft::{Config, Raft};
+    let mut config = Config::default();
+    assert!(Raft::<Kv>::promises(&config).iter().any(|one| one.property == "election-safety"));
+    assert_eq!(Raft::<Kv>::sizes(), 1..=101);
+    assert_eq!(Raft::<Kv>::implied_by("log-matching"), ["election-safety"]);
+    assert!(!Raft::<Kv>::is_mutated(&config));
+    assert!(Raft::<Kv>::plant(&mut config, Raft::<Kv>::bugs()[0].id));
+    assert!(Raft::<Kv>::is_mutated(&config));
+}

@@ -37,9 +37,14 @@ pub trait Entry: Send + Sync {
     fn about(&self) -> &'static str;
     /// The kinds of message that its nodes send to each other.
     fn kinds(&self) -> &'static [&'static str];
-    /// Whether it runs [foreign code](sim_core::foreign). Any other name can then be a kind of message, too.
+    /// Whether it runs foreign code. Any other name can then be a kind of message, too.
     fn is_foreign(&self) -> bool {
         false
+    }
+    /// The promises of its description that nothing checks.
+    #[doc(hidden)]
+    fn unchecked(&self, _options: &Options) -> Vec<&'static str> {
+        Vec::new()
     }
     /// Why a kind of fault cannot be injected. None if it can.
     fn refuses(&self, _kind: FaultKind) -> Option<&'static str> {

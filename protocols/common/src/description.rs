@@ -62,17 +62,18 @@ type Prepare<'a> = Box<dyn Fn() -> Option<Result<External, String>> + 'a>;
 ///
 /// Start with [`new`](Description::new), which fits a protocol with equal nodes and majorities, and add what differs:
 ///
-/// | topic | methods |
-/// |---|---|
-/// | what is promised | [`promise`](Self::promise), [`promise_if`](Self::promise_if), [`max_drift`](Self::max_drift), [`max_delay`](Self::max_delay) |
-/// | what is checked | [`deadline`](Self::deadline), [`without`](Self::without), [`only_when`](Self::only_when), [`evidence_from`](Self::evidence_from) |
-/// | the cluster | [`nodes`](Self::nodes), [`roles`](Self::roles), [`can_make_progress`](Self::can_make_progress), [`byzantine_nodes`](Self::byzantine_nodes) |
-/// | times | [`recovery_time`](Self::recovery_time), [`shortest_timer`](Self::shortest_timer) |
-/// | options | [`validate`](Self::validate), [`warnings`](Self::warnings) |
-/// | planted bugs | [`bugs`](Self::bugs), [`unmask`](Self::unmask), [`implied_by`](Self::implied_by) |
+/// - What is promised: [`promise`](Self::promise), [`promise_if`](Self::promise_if), [`max_drift`](Self::max_drift),
+///   [`max_delay`](Self::max_delay).
+/// - What is checked: [`deadline`](Self::deadline), [`without`](Self::without), [`only_when`](Self::only_when),
+///   [`evidence_from`](Self::evidence_from).
+/// - The cluster: [`nodes`](Self::nodes), [`roles`](Self::roles), [`can_make_progress`](Self::can_make_progress),
+///   [`byzantine_nodes`](Self::byzantine_nodes).
+/// - Times: [`recovery_time`](Self::recovery_time), [`shortest_timer`](Self::shortest_timer).
+/// - Options: [`validate`](Self::validate), [`warnings`](Self::warnings).
+/// - Planted bugs: [`bugs`](Self::bugs), [`unmask`](Self::unmask), [`implied_by`](Self::implied_by).
 ///
 /// Lists such as `splitbrain explain` use the description of the default options. So only promises and their bounds,
-/// conditions, times and the number of Byzantine nodes may depend on the options.
+/// deadlines, conditions, times and the number of Byzantine nodes may depend on the options.
 #[must_use]
 pub struct Description<'a, P: Protocol> {
     pub(crate) fixed: Fixed,
@@ -108,7 +109,7 @@ pub(crate) struct Terms<'a> {
     pub matching: Box<dyn Fn(u32) -> Matching + 'a>,
     pub program: Prepare<'a>,
     /// Whether the protocol has no description of its own, but the older hooks.
-    has_hooks: bool,
+    pub has_hooks: bool,
 }
 
 impl Terms<'_> {

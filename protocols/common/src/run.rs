@@ -28,9 +28,10 @@ mod warnings;
 pub use again::Simulate;
 
 use crate::catalogue::additions;
-use crate::description::{Configured, fixed};
+use crate::description::{Configured, Description, fixed};
 use crate::protocol::Protocol;
 use checkers::model::{Judged, Model, ServicePromise};
+use checkers::properties::LINEARIZABLE;
 use ending::{Ended, until_recovered};
 use findings::Findings;
 use liveness::NO_CLIENTS;
@@ -172,6 +173,14 @@ pub(crate) fn properties<P: Protocol>(liveness: &[&'static str]) -> Vec<&'static
     properties.extend(P::CHANGES_MEMBERS.then_some(CHANGE_OVER));
     properties.extend(is_foreign::<P>().then_some(DETERMINISTIC));
     properties
+}
+
+/// The promises that no invariant, deadline or service checks.
+pub(crate) fn unchecked<P: Protocol>(description: &Description<'_, P>) -> Vec<&'static str> {
+    // A log promises this for any service, and the service decides how its history is checked.
+    let checked = [properties::<P>(&description.fixed.liveness), vec![LINEARIZABLE.name]].concat();
+    let promised = description.promised().iter().map(|promise| promise.property);
+    promised.filter(|property| !checked.contains(property)).collect()
 }
 
 /// The measures that a protocol and its service declare.

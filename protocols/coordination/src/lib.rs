@@ -13,6 +13,7 @@
 //! [`WatchesAndTimeouts`](common::front::WatchesAndTimeouts) in four places.
 
 pub mod database;
+mod declared;
 pub mod etcd;
 pub mod locks;
 mod measures;

@@ -8,7 +8,7 @@ use std::path::Path;
 /// The state machines and what they need. These modules may import only each other.
 const STATE_MACHINES: &str = "etcd::store etcd::show etcd::service etcd::bugs zookeeper::tree zookeeper::service \
     zookeeper::bugs recipes::coordinator recipes::service recipes::note locks::key locks::service database::rows \
-    resources";
+    resources declared";
 
 /// The source of each module below this folder.
 fn read(folder: &Path, prefix: &str) -> BTreeMap<String, String> {

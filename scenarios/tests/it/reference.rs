@@ -1,6 +1,6 @@
 //! `docs/reference/scenarios.md` against the schema, the reader and the catalogue: its keys, defaults, values, lists
-//! and examples. `options.rs` writes its tables of options. The parts `## Options` of five pages in `docs/systems` count
-//! as parts of the page, because they have the keys of its protocols.
+//! and examples. `options.rs` writes its tables of options. The parts `## Options` of five pages in `docs/systems`
+//! count as parts of the page, because they have the keys of its protocols.
 //!
 //! A table of the page is known by the head of its first column, and belongs to the section that the heading above it
 //! names: below `` ## `[network]` `` every row of a table with the head `Key` is a key of `[network]`.

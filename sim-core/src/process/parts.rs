@@ -128,7 +128,7 @@ impl<P: Process> Abilities<P> {
         Abilities { hands_over: true, ..self }
     }
 
-    /// Clients reach the process over connections, which can be [reset](crate::service::Connections).
+    /// Clients reach the process over connections, which can be reset.
     pub const fn has_connections(self) -> Self {
         Abilities { has_connections: true, ..self }
     }

@@ -182,6 +182,11 @@ where
     fn refuses(&self, kind: FaultKind) -> Option<&'static str> {
         fixed::<P>().refuses(kind, self.is_foreign())
     }
+    fn unchecked(&self, options: &Options) -> Vec<&'static str> {
+        let added = added(options);
+        let description = P::describe(Configured::new(Self::config(options), &added));
+        if description.terms.has_hooks { Vec::new() } else { run::unchecked(&description) }
+    }
     fn versions(&self) -> Vec<(String, String)> {
         (fixed::<P>().adapter.versions)()
     }

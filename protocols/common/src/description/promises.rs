@@ -109,8 +109,8 @@ impl<P: Protocol> Description<'_, P> {
         self
     }
 
-    /// These properties are judged only in runs in which a node has claimed a fact of this kind, such as `"leads"`. They
-    /// count as rules inside the protocol, which reports sum up in one line. An invariant can also count its own
+    /// These properties are judged only in runs in which a node has claimed a fact of this kind, such as `"leads"`.
+    /// They count as rules inside the protocol, which reports sum up in one line. An invariant can also count its own
     /// [evidence](sim_core::Invariant::evidence).
     ///
     /// # Panics

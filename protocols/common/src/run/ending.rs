@@ -89,7 +89,7 @@ pub(super) fn until_recovered(
         if served && caught_up() && open_change.is_none() && all_ended() && !lingers() {
             // The nodes may not have noticed a permanent fault yet, and would have more to finish then.
             let apart = [FaultKind::Cut, FaultKind::OneWayCut, FaultKind::Pause];
-            let stays = !rules.fixed.liveness.is_empty() && stays_apart(sim, job, &apart);
+            let stays = !rules.liveness.is_empty() && stays_apart(sim, job, &apart);
             at = if stays { end } else { (at + rules.time_after_recovery).min(end) };
             (recovered, goes_on) = (true, advance(sim, at));
             break;

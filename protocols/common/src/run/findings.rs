@@ -112,12 +112,21 @@ impl Findings<'_> {
         }
     }
 
-    /// The promises that no check knows. Without this, a forgotten invariant would go unnoticed.
+    /// Violations of properties that their invariant does not list, and promises that no check knows. Without this, a
+    /// forgotten name or invariant would go unnoticed.
     pub fn unchecked(&mut self) {
-        let Rules { promises, checked, .. } = self.rules;
-        for promise in promises.iter().filter(|promise| !checked.contains(&promise.property)) {
-            let why = "no invariant or deadline checks it".to_owned();
-            self.add(promise.property, Verdict::NotJudged, why, None, None);
+        let is_listed = |list: &[Finding], name: &str| list.iter().any(|one| one.property == name);
+        for TimedViolation { violation, at, step } in &self.sim.observers().violations {
+            if !is_listed(&self.list, violation.property) {
+                let why = violation.why.clone();
+                self.add(violation.property, Verdict::Broken, why, Some(*at), Some(*step));
+            }
+        }
+        for property in &self.rules.unchecked {
+            if !is_listed(&self.list, property) {
+                let why = "no deadline checks it, and no invariant lists it".to_owned();
+                self.add(property, Verdict::NotJudged, why, None, None);
+            }
         }
     }
 

@@ -92,9 +92,9 @@ impl Findings<'_> {
         }
         let unfinished = ended.unfinished.unwrap_or_else(|| sim.unfinished(heal));
         // Nodes can seem to agree across a partition: each side may have overwritten what it lacks.
-        let is_split = !self.rules.fixed.liveness.is_empty()
+        let is_split = !self.rules.liveness.is_empty()
             && stays_apart(sim, self.job, &[FaultKind::Cut, FaultKind::OneWayCut]);
-        for property in &self.rules.fixed.liveness {
+        for property in &self.rules.liveness {
             checks.push((
                 property,
                 match unfinished.iter().find(|(broken, _)| broken == property) {

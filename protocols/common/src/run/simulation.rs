@@ -24,8 +24,9 @@ use sim_core::{
 pub(super) struct Rules {
     pub promises: Vec<Promise>,
     pub safety: Vec<&'static str>,
-    /// All properties that are checked.
-    pub checked: Vec<&'static str>,
+    /// The protocol's own liveness properties, and the promises that nothing checks.
+    pub liveness: Vec<&'static str>,
+    pub unchecked: Vec<&'static str>,
     pub fixed: &'static Fixed,
     /// The liveness properties of the service, and their time in addition to the recovery time.
     pub client_endings: &'static [&'static str],
@@ -160,7 +161,8 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
             time_after_recovery: (terms.time_after_recovery)(settings),
             promises: promise::all::<P::Service>(&terms.promises, self.added()),
             safety: super::safety::<P>(),
-            checked: super::properties::<P>(&fixed::<P>().liveness),
+            liveness: self.description.fixed.liveness.clone(),
+            unchecked: super::unchecked(&self.description),
             measures: super::measures::<P>(),
             fixed: fixed::<P>(),
             can_have_clients: !<P::Service as Service>::Client::loads().is_empty(),

@@ -1,6 +1,6 @@
 //! Planted bugs of the services, the recipes and the protected resources. They test the checkers.
 
-use crate::properties::{FENCED, GAPLESS_WATCHES, LINEARIZABLE, MUTUAL_EXCLUSION};
+use crate::declared::{FENCED, GAPLESS_WATCHES, LINEARIZABLE, MUTUAL_EXCLUSION};
 
 common::planted_bugs! {
     ExpireIgnoresRenewal "expire-ignores-renewal" [LINEARIZABLE MUTUAL_EXCLUSION] []

@@ -1,7 +1,6 @@
 //! The promises and checks that several systems share.
 
 mod combined;
-mod declared;
 mod delivery;
 mod expiry;
 pub mod faults;
@@ -12,8 +11,8 @@ pub mod replay;
 pub mod report;
 pub mod sessions;
 
+pub(crate) use crate::declared::*;
 pub(crate) use combined::Combined;
-pub(crate) use declared::*;
 
 use checkers::model::ServicePromise;
 use sim_core::Property;

@@ -1,6 +1,6 @@
 //! What applications do with a lock: options in `[clients]` that all workers share, and the promises that remain.
 
-use crate::properties::{MUTUAL_EXCLUSION, RENEW_AND_RELEASE, SESSIONS_KEPT, VALID_GRANT};
+use crate::declared::{MUTUAL_EXCLUSION, RENEW_AND_RELEASE, SESSIONS_KEPT, VALID_GRANT};
 use checkers::model::ServicePromise;
 use common::front::{SessionRules, Timely};
 use common::{AddedConfig, AddedOptions, Additions};

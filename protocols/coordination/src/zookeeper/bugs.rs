@@ -1,6 +1,6 @@
 //! Planted bugs of the tree and of the lock on it. They test the checkers.
 
-use crate::properties::*;
+use crate::declared::*;
 
 common::planted_bugs! {
     ExpiresActiveSession "expires-active-session" [LINEARIZABLE] []
