@@ -82,6 +82,7 @@ struct Careless(u8);
     serde::Deserialize,
     schemars::JsonSchema,
 )]
+#[serde(default)]
 struct Mistake {
     number: u8,
 }
