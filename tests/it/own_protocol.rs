@@ -154,6 +154,9 @@ fn the_older_hooks_of_a_shipped_protocol_read_its_description() {
     let mut config = Config::default();
     assert!(Raft::<Kv>::promises(&config).iter().any(|one| one.property == "election-safety"));
     assert_eq!(Raft::<Kv>::sizes(), 1..=101);
+    let raft = splitbrain::all().get("raft").expect("a protocol");
+    let tested = Vec::from_iter(Raft::<Kv>::TESTED_BY.iter().flat_map(|(_, names)| *names));
+    assert!(!tested.is_empty() && tested.iter().all(|name| raft.is_internal(name)));
     assert_eq!(Raft::<Kv>::implied_by("log-matching"), ["election-safety"]);
     assert!(!Raft::<Kv>::is_mutated(&config));
     assert!(Raft::<Kv>::plant(&mut config, Raft::<Kv>::bugs()[0].id));

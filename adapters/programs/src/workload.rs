@@ -130,6 +130,7 @@ impl Model for Requests {
         let (workload, unused) = (clients.load.workload, "this workload does not use it");
         Vec::from_iter(SettingWarning::all_ignored(&[
             (true, "clients.patience", "these clients give up after `timeout`"),
+            (clients.interval.is_none(), "clients.bursts", "it needs `interval`"),
             (workload != Workload::Broadcast, "clients.topology", unused),
             (!workload.has_keys(), "clients.key-count clients.max-writes-per-key", unused),
             (!workload.has_transactions(), "clients.consistency clients.max-txn-length", unused),

@@ -190,6 +190,7 @@ impl<A: App> Protocol for Tokio<A> {
     type Safety = A::Safety;
 
     // Only for programs that were written for a released version.
+    const USUAL_CAUSES: &'static str = USUAL_CAUSES;
     const ENDINGS: &'static [&'static str] = &[served::SERVED.name];
 
     fn about() -> &'static str {

@@ -58,7 +58,7 @@ impl<'a, P: Process, S: Safety<P>> Tampered<'a, P, S> {
 
     /// Like [`assert_finds`](Self::assert_finds), with an edit that hides the messages of one of [`Process::KINDS`].
     #[track_caller]
-    pub fn assert_misses(config: &P::Config, property: Property, kind: &str) {
+    pub fn assert_finds_missing(config: &P::Config, property: Property, kind: &str) {
         Self::assert_finds(config, property, &|effect| match effect {
             Effect::Send { message, .. } => P::KINDS[P::kind(message)] == kind,
             _ => false,

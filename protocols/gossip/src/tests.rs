@@ -18,7 +18,7 @@ fn each_way_to_spread_updates_is_missed() {
     let config =
         GossipOptions { direct_mail: true, rumours: Exchange::PushPull, ..Default::default() };
     for kind in ["mail", "digest", "repair", "any-rumours", "rumour", "known"] {
-        Checks::<Gossip<Entries>>::assert_misses(&config, CALLS_MADE, kind);
+        Checks::<Gossip<Entries>>::assert_finds_missing(&config, CALLS_MADE, kind);
     }
 }
 

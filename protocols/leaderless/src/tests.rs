@@ -19,7 +19,7 @@ fn each_mechanism_of_dynamo_is_missed() {
         (READS_REPAIR, "repair"),
         (BACKGROUND_WORK, "hashes"),
     ] {
-        Checks::<Dynamo>::assert_misses(&Default::default(), property, kind);
+        Checks::<Dynamo>::assert_finds_missing(&Default::default(), property, kind);
     }
 }
 
@@ -102,6 +102,6 @@ fn clocks_must_send_their_messages() {
 #[test]
 fn snapshots_need_their_channels_and_their_application() {
     let config = Default::default();
-    Checks::<ChandyLamport>::assert_misses(&config, RELIABLE_CHANNELS, "ack");
-    Checks::<ChandyLamport>::assert_misses(&config, APPLICATION_RUNS, "transfer");
+    Checks::<ChandyLamport>::assert_finds_missing(&config, RELIABLE_CHANNELS, "ack");
+    Checks::<ChandyLamport>::assert_finds_missing(&config, APPLICATION_RUNS, "transfer");
 }

@@ -189,8 +189,7 @@ pub(super) fn partitions(
         let wrong = Draft::at(place, "`partitions` has no effect without the kind `cut`");
         return found.say(wrong.help("add \"cut\" to `kinds`, or remove `partitions`"));
     }
-    // Some seeds have several times as many partitions as the interval gives, and one partition can be three cuts.
-    let least = Span(duration.unwrap_or_default().0 / (limits::STRIKES / 10)).max(Span::millis(1));
+    let least = Span(duration.unwrap_or_default().0 / limits::STRIKES).max(Span::millis(1));
     if interval < least {
         let wrong = Draft::at(place, "this makes too many partitions");
         found.say(wrong.help(format!("write partitions = \"{least}\" or more")));

@@ -40,6 +40,12 @@ pub(super) const CATCH_UP: Property =
 impl Protocol for General {
     type Safety = Invariants;
 
+    // Only for programs that were written for a released version.
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("commits", &["ic1", "ic2", "prescribed-paths", "prescribed-choice"]),
+    ];
+
     fn about() -> &'static str {
         "the Byzantine generals, with oral or signed messages (Lamport, Shostak and Pease, 1982)"
     }

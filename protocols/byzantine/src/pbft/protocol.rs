@@ -24,6 +24,12 @@ impl<S: Model> Protocol for Pbft<S> {
 
     // Only for programs that were written for a released version.
     const CLOSED_FORMS: &'static [ClosedForm] = CLOSED_FORMS;
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("commits", &["agreement", "validity", "prepared-uniqueness", "view-change-preservation", "execution-order"]),
+        ("commits", &["stable-checkpoints", "water-marks", "one-vote", "certificates"]),
+        ("executes", &["exactly-once"]),
+    ];
 
     fn about() -> &'static str {
         "replicated service that tolerates f Byzantine replicas of 3f + 1 (Castro and Liskov, 1999 \

@@ -48,6 +48,11 @@ impl Protocol for Bully {
 
     // Only for programs that were written for a released version.
     const CLOSED_FORMS: &'static [ClosedForm] = CLOSED_FORMS;
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("campaigns", &["bullies", "one-election-at-a-time", "bounded-wait"]),
+        ("leads", &["no-lower-leader", "truthful-answers", "same-coordinator", "same-task"]),
+    ];
 
     fn about() -> &'static str {
         "leader election: the highest live node leads (Garcia-Molina, 1982); textbook and original \

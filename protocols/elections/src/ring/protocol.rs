@@ -43,6 +43,11 @@ impl Protocol for Ring {
 
     // Only for programs that were written for a released version.
     const CLOSED_FORMS: &'static [ClosedForm] = CLOSED_FORMS;
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("campaigns", &["bounded-hops", "list-once", "smaller-swallowed", "own-name-once", "bounded-wait"]),
+        ("leads", &["no-lower-leader", "later-election-stands"]),
+    ];
 
     fn about() -> &'static str {
         "leader election on a ring, with node lists (Tanenbaum and van Steen) or by Chang and \

@@ -44,6 +44,7 @@ impl Protocol for Dynamo {
     const ENDINGS: &'static [&'static str] =
         &[REPLICAS_CONVERGE.name, HINTS_DELIVERED.name, RING_CHANGES_END.name];
     const CLOSED_FORMS: &'static [ClosedForm] = &[MESSAGES];
+    const ADDED_KINDS: &'static [&'static str] = &["reap", "finished", "stream", "stream-ack"];
 
     fn about() -> &'static str {
         "store without a leader: quorums, siblings, hints and anti-entropy (DeCandia et al., 2007)"
@@ -96,7 +97,7 @@ impl Protocol for Dynamo {
             .only_when(changes_ring, &[RING_CHANGES_END])
             .measures(crate::measures::dynamo())
             .closed_forms(&[MESSAGES])
-            .added_kinds(&["reap", "finished", "stream", "stream-ack"])
+            .added_kinds(Self::ADDED_KINDS)
             .nodes(1..=MOST_NODES)
             .roles(&[])
             .can_make_progress(can_make_progress)

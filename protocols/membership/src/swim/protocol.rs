@@ -28,6 +28,7 @@ impl Protocol for Swim {
     const ENDINGS: &'static [&'static str] =
         &[CRASHES_DETECTED.name, MEMBERS_REJOIN.name, JOINS_SPREAD.name, LEAVES_SPREAD.name];
     const CLOSED_FORMS: &'static [ClosedForm] = CLOSED_FORMS;
+    const ADDED_KINDS: &'static [&'static str] = &["tcp-ping"];
 
     fn about() -> &'static str {
         "failure detection by random probes and gossip (Das, Gupta and Motivala, 2002), with Lifeguard"
@@ -74,7 +75,7 @@ impl Protocol for Swim {
             .nodes(2..=1_000)
             .nodes_to_tolerate(|faults| faults.saturating_add(1).max(2))
             .roles(&[])
-            .added_kinds(&["tcp-ping"])
+            .added_kinds(Self::ADDED_KINDS)
             .can_make_progress(|nodes| nodes.live().next().is_some())
             .recovery_time(|settings| recovery_time(config, added, settings))
             // The run ends when the lists are right. A network that loses messages can disturb them again at any time.

@@ -17,6 +17,13 @@ impl<S: Sagas> Protocol for Saga<S> {
     // Only for programs that were written for a released version.
     const ENDINGS: &'static [&'static str] =
         &[SAGAS_END.name, OUTBOX_DRAINS.name, LOCKS_RELEASED.name];
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("begins", &["saga-atomicity", "truthful-outcomes", "message-iff-state", "conservation"]),
+        ("begins", &["sagas-end", "outbox-drains", "locks-released"]),
+        ("does", &["steps-once", "undo-what-was-done", "reverse-order", "no-return-past-pivot"]),
+        ("does", &["order-per-key", "never-negative", "marks-exclude"]),
+    ];
 
     fn about() -> &'static str {
         "transaction in steps that are undone if a later step fails (Garcia-Molina and Salem, 1987)"

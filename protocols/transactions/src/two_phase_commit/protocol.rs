@@ -15,6 +15,15 @@ use sim_core::{Settings, Span};
 impl Protocol for TwoPhaseCommit {
     type Safety = Invariants;
 
+    // Only for programs that were written for a released version.
+    #[rustfmt::skip]
+    const TESTED_BY: &'static [(&'static str, &'static [&'static str])] = &[
+        ("begins", &["all-end", "write-ahead", "runs-once", "audits-add-up"]),
+        ("votes", &["commit-needs-every-yes", "yes-of-all-commits", "in-doubt-locks", "never-alone"]),
+        ("concludes", &["outcome-stands", "forgotten-when-all-know", "presumption"]),
+        ("concludes", &["told-the-truth", "conserves-money"]),
+    ];
+
     fn about() -> &'static str {
         "atomic commit at all sites or at none; blocks while the coordinator is down (Gray, 1978)"
     }

@@ -3,7 +3,7 @@
 
 options: --time-limit 10 --node-count 2 --rate 100
 fails: strict-serializable
-because: read
+because: G1b
 """
 
 import node

@@ -4,7 +4,7 @@ attempt keeps the reads of the first, which are out of date.
 
 options: --time-limit 10 --node-count 2 --rate 100
 fails: strict-serializable
-because: read
+because: incompatible-order
 """
 
 import node
