@@ -4,7 +4,7 @@ use crate::cli::args::{Format, Manner};
 use crate::cli::error::Error;
 use crate::cli::{program, terminal};
 use anstyle::AnsiColor;
-use protocols::Catalogue;
+use protocols::{Catalogue, Entry};
 use reports::Colour;
 use sim_core::outcome::Verdict;
 use sim_core::summary::Summary;
@@ -146,7 +146,11 @@ impl App {
         let words = words.or_else(|| payload.downcast_ref::<&str>().copied());
         let words = words.unwrap_or("without a message");
         let name = program::name();
-        self.complain(format!("{name} itself panicked; please report this: {words}"));
+        let is_ours = |entry: &dyn Entry| entry.is_shipped() || super::external::needs_path(entry);
+        self.complain(match self.catalogue.iter().all(is_ours) {
+            true => format!("{name} itself panicked; please report this: {words}"),
+            false => format!("{name} panicked outside of a run: {words}"),
+        });
         101
     }
 

@@ -51,7 +51,9 @@ fn value(value: &ArgumentValue<'_>, hit: &[Vec<NodeId>]) -> String {
         ArgumentValue::Links(Links::Between(_)) => {
             format!("from {nodes} to {}", named(&hit[1..].concat()))
         }
-        ArgumentValue::Kinds(kinds) if kinds.is_empty() => "messages".to_owned(),
+        ArgumentValue::Kinds(kinds) if kinds.iter().all(|kind| kind == "message") => {
+            "messages".to_owned()
+        }
         ArgumentValue::Kinds(kinds) => format!("{} messages", kinds.join(" and ")),
         ArgumentValue::Rate(rate, _) | ArgumentValue::Share(rate, _) => match **rate {
             Chance::ALWAYS => "all".to_owned(),

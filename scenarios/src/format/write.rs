@@ -10,14 +10,12 @@ use super::scenario::{Clients, Count, FaultKinds, Nemesis, Scenario};
 use super::swarm::Swarm;
 use super::{Bound, Expect, Op, Quantity};
 use common::catalogue::Section;
-use common::{Catalogue, Entry, Options};
+use common::{Catalogue, Entry};
 use parts::{Block, quoted, wrapped};
 use sim_core::fault::{Disturbance, Trouble};
 use sim_core::settings::{Clocks, Costs, Delay, NetworkSettings};
 use sim_core::{ScriptedOperation, Span, SpanRange, Time};
 use std::fmt::Write as _;
-use toml::Spanned;
-use toml::de::{DeTable, DeValue};
 use verbs::Speaker;
 
 /// The text of a scenario, with these lines as a comment at its top. Reading it gives the same scenario.
@@ -151,18 +149,6 @@ fn count(count: &Count) -> String {
 fn list<'a>(texts: impl Iterator<Item = &'a str>) -> String {
     let texts: Vec<String> = texts.map(quoted).collect();
     format!("[{}]", texts.join(", "))
-}
-
-/// Reads options from keys and values, as if a file had them in a section.
-pub(crate) fn read_section(
-    keys: &Section,
-    read: impl Fn(Spanned<DeValue<'_>>) -> Option<Options>,
-) -> Option<Options> {
-    let (mut block, mut text) = (Block::top(), String::new());
-    block.options(keys);
-    block.end(&mut text);
-    let table = DeTable::parse(&text).ok()?;
-    read(Spanned::new(table.span(), DeValue::Table(table.into_inner())))
 }
 
 /// The keys whose values differ from the defaults.

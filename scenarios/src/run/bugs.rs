@@ -3,7 +3,7 @@
 //! A bug has acted if a run differs from the run of the same case without it. This needs no help from the protocol.
 
 use super::{Case, Extras, Runner};
-use crate::format::read_section;
+use crate::format::with_section;
 use common::{Entry, Options};
 use sim_core::Fact;
 use sim_core::outcome::Outcome;
@@ -27,7 +27,7 @@ fn without(entry: &dyn Entry, options: &Options, bug: &str) -> Option<Options> {
     let mut section = entry.write_options(options);
     let lists = section.iter_mut().filter(|(key, _)| key.ends_with("bugs"));
     lists.filter_map(|(_, list)| list.as_array_mut()).for_each(|list| list.retain(|id| id != bug));
-    read_section(&section, |section| entry.read_options(section).ok())
+    with_section(&section, |section| entry.read_options(section).ok())
 }
 
 impl Runner<'_> {

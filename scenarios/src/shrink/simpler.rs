@@ -3,7 +3,7 @@
 use super::bench::Bench;
 use super::fewer::each_list;
 use super::given;
-use crate::format::{LineLasts, Scenario, What, read_section};
+use crate::format::{LineLasts, Scenario, What, with_section};
 use sim_core::fault::{About, DiskLoss, Disturbance, Fault, Targets};
 use sim_core::settings::NetworkSettings;
 use sim_core::{Span, SpanRange, Time};
@@ -66,7 +66,7 @@ impl Bench<'_> {
         for key in written.keys().filter(|key| *key != "bugs") {
             let mut fewer = entry.write_options(&self.best.subjects[0].options);
             fewer.remove(key);
-            if let Some(options) = read_section(&fewer, |v| entry.read_options(v).ok()) {
+            if let Some(options) = with_section(&fewer, |v| entry.read_options(v).ok()) {
                 self.keep_with(|s| s.subjects[0].options = options);
             }
         }
@@ -78,7 +78,7 @@ impl Bench<'_> {
         for key in own(&self.best).keys() {
             let mut fewer = own(&self.best);
             fewer.remove(key);
-            if let Some(options) = read_section(&fewer, |v| entry.read_load(&load, v).ok()) {
+            if let Some(options) = with_section(&fewer, |v| entry.read_load(&load, v).ok()) {
                 self.keep_with(|s| s.subjects[0].load = Some(options));
             }
         }

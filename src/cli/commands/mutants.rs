@@ -143,13 +143,20 @@ fn row(entry: &dyn Entry, bug: &BugAbout, caught: Option<Catch>, tried: u64) -> 
     }
 }
 
-/// The scenarios that the command line names, or the shipped ones whose protocols are in this catalogue.
+/// The scenarios that the command line names, or else the shipped ones, and the swarm tests of other protocols.
 fn stages(app: &App, args: &Mutants) -> Result<Vec<Source>, Error> {
     let catalogue = app.catalogue;
     if args.scenarios.is_empty() {
         let shipped = LIBRARY.iter();
         let read = shipped.map(|s| sources::read(catalogue, s.name, s.text.as_bytes()));
-        return Ok(read.filter_map(Result::ok).collect());
+        let mut stages = Vec::from_iter(read.filter_map(Result::ok));
+        // No shipped scenario runs a user's protocol.
+        let own = catalogue.iter().filter(|entry| !entry.is_shipped() && !entry.bugs().is_empty());
+        let own = Vec::from_iter(own.map(|entry| entry.name().to_owned()));
+        if !own.is_empty() {
+            stages.extend(campaign::sources(app, &[], &own)?);
+        }
+        return Ok(stages);
     }
     args.scenarios.iter().map(|what| sources::find(catalogue, what)).collect()
 }
