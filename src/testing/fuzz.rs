@@ -22,7 +22,7 @@ use protocols::catalogue::Named;
 use protocols::{Catalogue, Entry, Options, Protocol};
 use scenarios::campaign::{self, Portion, Run, Search, Target, Watch};
 use scenarios::failure::Failure;
-use scenarios::format::{self, Count, Nemesis, Scenario, Subject};
+use scenarios::format::{self, Count, Expect, Nemesis, Scenario, Subject};
 use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{Task, shrink};
 use sim_core::foreign::is_foreign;
@@ -132,11 +132,11 @@ where
     /// method here, such as `[clocks]`, `[[faults]]` and `[swarm]`. Later calls change this scenario.
     ///
     /// Its `protocol` is the name of the type, such as `my-protocol` for `MyProtocol`, or else the name that
-    /// [`listed_in`](Self::listed_in) got. The search checks promises and `holds` in `[expect]`, but no measures.
+    /// [`listed_in`](Self::listed_in) got. The search stops at a violation of a promise, or of `holds` in `[expect]`.
     ///
     /// # Panics
     ///
-    /// If the text has errors or variants. The message shows errors as for a file.
+    /// If the text has errors, variants, or other keys in `[expect]`. The message shows errors as for a file.
     #[track_caller]
     pub fn scenario(mut self, toml: &str) -> Self {
         self.scenario = match format::read(toml.as_bytes(), "scenario", &self.catalogue) {
@@ -144,6 +144,11 @@ where
             Ok(_) => panic!("a search runs one scenario; remove [variants] and [sweep]"),
             Err(problems) => panic!("\n{problems}"),
         };
+        let Expect { breaks, each, all, between, .. } = &self.scenario.expect;
+        assert!(
+            breaks.is_empty() && each.is_empty() && all.is_empty() && between.is_empty(),
+            "a search checks only `holds` in [expect]; remove the other keys, or use the command `run`"
+        );
         self.seeds = self.scenario.own_seeds();
         self
     }

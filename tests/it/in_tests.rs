@@ -125,4 +125,5 @@ fn a_scenario_sets_the_other_sections() {
     assert!(hasty("[[faults]]\nat = '1s'\ncrash = 'n1'\nfor = '100ms'").find().is_some());
     assert!(panic_of(|| hasty("[clocks]\nskwe = '1s'")).contains("--> scenario:7:1"));
     assert!(panic_of(|| hasty("[sweep]\nduration = ['1s', '2s']")).contains("one scenario"));
+    assert!(panic_of(|| hasty("[expect.each]\nmessages = '< 1'")).contains("only `holds`"));
 }
