@@ -32,8 +32,8 @@ use sim_core::summary::SeedViolation;
 use sim_core::{Client, Process, Service, Span, SpanRange};
 use std::ops::{Range, RangeInclusive};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 
 type Load<P> = <<<P as Process>::Service as Service>::Client as Client>::Load;
 
@@ -95,9 +95,8 @@ where
         self.scenario.subjects[0].options = Arc::new(config);
         self
     }
-    /// Sets the options of the protocol as in its section of a scenario file, without the heading. They replace those
-    /// of earlier calls, also of [`config`](Self::config). Added options and `like` need
-    /// [`listed_in`](Self::listed_in) first.
+    /// Sets the options of the protocol as in its section of a scenario file, without the heading. Added options and
+    /// `like` need [`listed_in`](Self::listed_in) first.
     ///
     /// ```no_run
     /// use splitbrain::{prelude::*, protocols::raft::Raft};
@@ -107,11 +106,22 @@ where
     ///
     /// # Panics
     ///
-    /// If the text has errors. The message shows them as for a file.
+    /// If the text has errors, or an earlier call has set options. The message shows errors as for a file.
     #[track_caller]
     pub fn options(mut self, toml: &str) -> Self {
+        self.refuse_earlier_options("options");
         self.scenario.subjects[0].options = read_options(self.catalogue.0[0], toml);
         self
+    }
+    /// A test that has silently lost its options, such as a planted bug, would pass for the wrong reason.
+    #[track_caller]
+    fn refuse_earlier_options(&self, method: &str) {
+        let earlier = self.catalogue.0[0].write_options(&self.scenario.subjects[0].options);
+        if let Some(key) = earlier.keys().next() {
+            panic!(
+                "`{method}` would replace the option `{key}` of an earlier call; set all options in one place"
+            );
+        }
     }
     /// Runs the protocol that a catalogue, such as [`all()`](crate::all), has under this name. It then has the same
     /// defaults, added options and values of `like` as on the command line. This resets the scenario, so call it first.
@@ -136,9 +146,10 @@ where
     ///
     /// # Panics
     ///
-    /// If the text has errors, variants, or other keys in `[expect]`. The message shows errors as for a file.
+    /// If the text has errors, variants, or other keys in `[expect]`, or if an earlier call has set options.
     #[track_caller]
     pub fn scenario(mut self, toml: &str) -> Self {
+        self.refuse_earlier_options("scenario");
         self.scenario = match format::read(toml.as_bytes(), "scenario", &self.catalogue) {
             Ok(scenario) if scenario.variants.is_empty() => scenario,
             Ok(_) => panic!("a search runs one scenario; remove [variants] and [sweep]"),
@@ -263,9 +274,17 @@ where
             [Target { course: runner, portion: Portion::whole(seeds), known: Vec::new() }];
         let runner = &targets[0].course;
         let store = FailureStore::new(runner, &text, &places.failures);
-        let watch = Watching { store: &store, found: AtomicBool::new(false) };
+        let unjudged = Mutex::new(scenario.expect.holds.clone());
+        let watch = Watching { store: &store, found: AtomicBool::new(false), unjudged };
         campaign::run(&targets, self.search, &watch, &mut |_, _| ());
         let first = store.all().into_values().min_by_key(|find| find.seed);
+        if let (None, Some(name)) =
+            (&first, watch.unjudged.into_inner().unwrap_or_default().first())
+        {
+            panic!(
+                "[expect] says that `{name}` holds, but no run could judge it; the command `run` shows why"
+            );
+        }
         first.map_or(Ok(()), |find| Err(self.story(&places, runner, &store, &find)))
     }
 
@@ -416,6 +435,8 @@ const SOON: u64 = 20;
 struct Watching<'a> {
     store: &'a FailureStore<'a>,
     found: AtomicBool,
+    /// The properties of `holds` in `[expect]` that no run has judged yet.
+    unjudged: Mutex<Vec<String>>,
 }
 
 impl Watch for Watching<'_> {
@@ -423,6 +444,11 @@ impl Watch for Watching<'_> {
         if run.outcome.verdict() == Verdict::Broken {
             self.found.store(true, Ordering::Relaxed);
         }
+        let findings = run.outcome.findings.iter();
+        let is_kept = |name: &str| {
+            findings.clone().any(|it| it.property == name && it.verdict == Verdict::Holds)
+        };
+        self.unjudged.lock().iter_mut().for_each(|names| names.retain(|name| !is_kept(name)));
         self.store.see(run.case, run.outcome);
     }
     fn goes_on(&self) -> bool {

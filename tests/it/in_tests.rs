@@ -106,6 +106,9 @@ fn options_reach_the_protocol_and_their_errors_show_the_line() {
     let error = panic_of(|| raft().options("\nheartbaet = '20ms'"));
     assert!(error.contains("--> [raft]:2:1") && error.contains("heartbeat"), "{error}");
     assert!(panic_of(|| raft().options("heartbeat =")).contains("--> [raft]:1"));
+    let slow = || raft().options("heartbeat = '20ms'");
+    assert!(panic_of(|| slow().scenario(crashes)).contains("would replace the option `heartbeat`"));
+    assert!(panic_of(|| slow().options("bugs = []")).contains("would replace"));
 }
 
 #[test]
@@ -126,4 +129,6 @@ fn a_scenario_sets_the_other_sections() {
     assert!(panic_of(|| hasty("[clocks]\nskwe = '1s'")).contains("--> scenario:7:1"));
     assert!(panic_of(|| hasty("[sweep]\nduration = ['1s', '2s']")).contains("one scenario"));
     assert!(panic_of(|| hasty("[expect.each]\nmessages = '< 1'")).contains("only `holds`"));
+    let is_down = "[[faults]]\nat = '0s'\ncrash = 'n1'\n[expect]\nholds = ['live-again']";
+    assert!(panic_of(|| hasty(is_down).find()).contains("no run could judge it"));
 }

@@ -162,3 +162,45 @@ fn the_older_hooks_of_a_shipped_protocol_read_its_description() {
     assert!(Raft::<Kv>::plant(&mut config, Raft::<Kv>::bugs()[0].id));
     assert!(Raft::<Kv>::is_mutated(&config));
 }
+
+/// Its deadline is met at first, then unmet from 1.5 s to 4 s, and then met again.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, serde::Serialize)]
+struct Relapse(u8);
+
+impl Process for Relapse {
+    type Message = ();
+    type Timer = ();
+    type Record = ();
+    type Service = NoService;
+    type Config = NoOptions;
+    fn boot(_: &NoOptions, _: &[()], ctx: &mut Context<Self>) -> Self {
+        ctx.set_timer((), Span::millis(1_500));
+        Relapse(0)
+    }
+    fn on_message(&mut self, _: NodeId, (): &(), _: &mut Context<Self>) {}
+    fn on_timer(&mut self, (): (), ctx: &mut Context<Self>) {
+        self.0 += 1;
+        ctx.set_timer((), Span::millis(2_500));
+    }
+}
+
+impl Protocol for Relapse {
+    type Safety = ();
+    fn about() -> &'static str {
+        "is busy for a while after it has recovered"
+    }
+    fn describe(_: Configured<'_, Self>) -> Description<'_, Self> {
+        Description::<Self>::new().promise(CRASH_RECOVERY, &[LATE]).deadline(LATE, |_, nodes, _| {
+            nodes.live().any(|(_, node)| node.0 == 1).then(|| "it was busy".into())
+        })
+    }
+}
+
+#[test]
+fn a_deadline_that_is_unmet_again_fails_only_when_its_time_is_over() {
+    let fails = |settle: &str| {
+        let head = "title = 'a'\nprotocol = 'relapse'\nnodes = 1\nduration = '1s'\nseeds = 1";
+        fuzz::<Relapse>().scenario(&format!("{head}\nsettle = '{settle}'")).find().is_some()
+    };
+    assert_eq!([fails("10s"), fails("2s")], [false, true]);
+}

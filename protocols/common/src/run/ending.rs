@@ -95,6 +95,11 @@ pub(super) fn until_recovered(
             break;
         }
     }
+    // A deadline can become unmet again after the recovery. It has failed only when its time is over.
+    while goes_on && at < end && !sim.unfinished(job.plan.heal).is_empty() {
+        at = (at + every).min(end);
+        goes_on = advance(sim, at);
+    }
     // The applications get their additional time only if it cannot hide that the cluster was late.
     let General { measures, catch_up, .. } = sim.observers();
     let is_idle = measures.wanting(at) == Span::ZERO
