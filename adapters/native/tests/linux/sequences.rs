@@ -1,0 +1,45 @@
+//! Lists the sequences of system calls that must print the same on Linux and in the simulation.
+//!
+//! Each sequence follows the manual pages of its calls. It starts in an empty directory, in its own
+//! process. It prints nothing that depends on the run, the user, the file system or the load.
+
+mod descriptor;
+mod directory;
+mod epoll;
+mod event;
+mod file;
+mod lock;
+mod mapping;
+mod metadata;
+mod pipe;
+mod poll;
+mod process;
+mod signal;
+mod socket;
+mod thread;
+mod time;
+
+pub use process::as_child;
+
+/// Returns every sequence with its name, such as `pipe::write_without_reader`.
+pub fn all() -> Vec<(&'static str, fn())> {
+    let groups = [
+        descriptor::ALL,
+        directory::ALL,
+        epoll::ALL,
+        event::ALL,
+        file::ALL,
+        lock::ALL,
+        mapping::ALL,
+        metadata::ALL,
+        pipe::ALL,
+        poll::ALL,
+        process::ALL,
+        signal::ALL,
+        socket::ALL,
+        thread::ALL,
+        time::ALL,
+    ];
+    let prefix = concat!(module_path!(), "::");
+    groups.concat().into_iter().map(|(path, run)| (&path[prefix.len()..], run)).collect()
+}
