@@ -102,6 +102,7 @@ fn whole(summary: &Summary) -> Run {
         broken: broken(&summary.broken),
         undecided: broken(&summary.undecided),
         warnings: summary.warnings.clone(),
+        notes: summary.notes.sentences(),
         product: summary.product.clone(),
         never: summary.never.clone(),
         expectations: expected(&summary.expectations),

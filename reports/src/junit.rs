@@ -151,7 +151,8 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
         }
     }
     let warnings = warnings(summary, false).into_iter().map(|text| format!("\nWarning: {text}."));
-    let text = crate::verdict::headline(summary) + &warnings.collect::<String>();
+    let notes = summary.notes.sentences().into_iter().map(|text| format!("\nNote: {text}."));
+    let text = crate::verdict::headline(summary) + &warnings.chain(notes).collect::<String>();
     let _ = writeln!(out, "    <system-out>{}</system-out>", escaped(&text));
     out.push_str("  </testsuite>\n");
 }

@@ -145,11 +145,12 @@ impl Report<'_> {
     /// The settings that the runs did not use as they are written.
     fn warnings(&mut self) {
         let all = warnings(self.summary, self.details.verbose);
-        let note = unlike_product(self.summary);
-        if !all.is_empty() || note.is_some() {
+        let mut notes = self.summary.notes.sentences();
+        notes.extend(unlike_product(self.summary));
+        if !all.is_empty() || !notes.is_empty() {
             self.out.push('\n');
         }
-        if let Some(note) = note {
+        for note in notes {
             self.paragraph(&format!("Note: {note}."), WARN);
         }
         for text in all {

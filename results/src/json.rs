@@ -97,6 +97,9 @@ pub struct Run {
     #[serde(default)]
     #[schemars(!default)]
     pub warnings: Vec<WarningSummary>,
+    /// What a reader should know about a program, as sentences: the calls that were refused, and the rule of its disk.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
     /// For a model of a product: whether the runs had its settings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub product: Option<ProductSummary>,

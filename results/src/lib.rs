@@ -34,6 +34,7 @@ pub mod json;
 pub mod matrix;
 pub mod measure;
 pub mod measured;
+mod notes;
 pub mod outcome;
 pub mod reached;
 mod sort;

@@ -2,6 +2,7 @@
 
 use crate::fault::{FaultId, FaultKind, Fired};
 use crate::measure::OwnMeasure;
+pub use crate::notes::Notes;
 use crate::reached::Reached;
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
@@ -200,6 +201,9 @@ pub struct Outcome {
     /// Whether a program ran in real time. The seed then repeats only the faults.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_real_time: bool,
+    /// What a reader should know about a program, such as the calls that were refused.
+    #[serde(default, skip_serializing_if = "Notes::is_empty")]
+    pub notes: Notes,
     /// What theory predicts for runs with these options. Comparisons show it beside what was measured.
     #[serde(skip)]
     pub predictions: Vec<Prediction>,

@@ -2,7 +2,7 @@
 
 use crate::fault::FaultKind;
 use crate::measure::OwnMeasure;
-use crate::outcome::{Evidence, SettingWarning, Verdict};
+use crate::outcome::{Evidence, Notes, SettingWarning, Verdict};
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -81,6 +81,9 @@ pub struct Summary {
     /// Whether a program ran in real time. A seed then repeats only the faults.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_real_time: bool,
+    /// What a reader should know about a program, such as the calls that were refused.
+    #[serde(default, skip_serializing_if = "Notes::is_empty")]
+    pub notes: Notes,
     /// The products of which the protocol is a model, and the one whose settings the runs had.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub product: Option<ProductSummary>,

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use sim_core::drive::replay::stable_hash;
 use sim_core::fault::FaultKind;
 use sim_core::measure::with_own;
-use sim_core::outcome::{Evidence, Finding, Outcome, Samples, Verdict};
+use sim_core::outcome::{Evidence, Finding, Notes, Outcome, Samples, Verdict};
 use sim_core::reach::event_name;
 use sim_core::summary::{
     FiredSummary, Hunt, OpenWaits, PropertyTally, SeedViolation, Summary, Tally,
@@ -43,6 +43,8 @@ pub struct Collector {
     undecided: Vec<SeedViolation>,
     #[serde(default)]
     warnings: Warnings,
+    #[serde(default, skip_serializing_if = "Notes::is_empty")]
+    notes: Notes,
     /// The planted bugs that have acted in no run.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     idle_bugs: BTreeSet<String>,
@@ -135,6 +137,7 @@ impl Collector {
         self.add_findings(&outcome, expect);
         self.add_expected(&outcome, expect);
         self.warnings.add(&outcome.warnings);
+        self.notes.merge(&outcome.notes);
         for (property, evidence) in &outcome.evidence {
             self.add_evidence(property, evidence);
         }
@@ -276,6 +279,7 @@ impl Collector {
         self.keep_undecided(other.undecided);
         self.beyond.extend(other.beyond);
         self.warnings.merge(&other.warnings);
+        self.notes.merge(&other.notes);
         for (name, theirs) in other.never_ended {
             self.add_open_waits(&name, theirs);
         }
@@ -368,6 +372,7 @@ impl Collector {
             own_bugs: runner.own_bugs(),
             idle_bugs: self.idle_bugs.iter().cloned().collect(),
             is_real_time: runner.is_real_time(),
+            notes: self.notes.clone(),
             product: warnings::product(runner),
             nodes: self.nodes.iter().copied().collect(),
             duration: runner.scenario.duration,

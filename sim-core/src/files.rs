@@ -5,14 +5,15 @@
 //!
 //! - The content of a file is safe when a sync *of this file* has ended that started after the write.
 //! - A name is safe when a sync *of its directory* has ended. This includes new files, new directories, renames and
-//!   removals. A rename is atomic.
+//!   removals. A rename is atomic. With [a journal](FileSystem::use_journal), any sync is enough.
 //! - A power loss undoes everything else. A torn crash keeps a random part of it.
 //! - A killed process loses nothing, but its writes do not become safe either.
 //! - On a full disk, whatever needs new space fails. A lying sync stores nothing. Bit rot flips one stored bit, which
 //!   shows after the next power loss.
 //!
-//! There are no links, owners, permissions or times. Relative paths start at the root.
+//! There are no links or owners, and permissions have no effect. Relative paths start at the root.
 
+mod bytes;
 mod change;
 mod content;
 mod crash;
@@ -26,14 +27,35 @@ use std::hash::Hasher;
 use std::io::ErrorKind;
 use std::sync::Arc;
 
-/// The maximum size of a file in bytes. The simulation keeps each file in memory twice.
+/// The maximum size of a file in bytes. The simulation keeps each file in memory twice, apart from its holes.
 pub const LARGEST_FILE: u64 = 256 << 20;
 
 /// Identifies a file or a directory, whatever its name. It is valid while it has a name or is open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FileId(u64);
 
+impl FileId {
+    /// A number that no other file of the machine has.
+    #[doc(hidden)]
+    pub fn number(self) -> u64 {
+        self.0
+    }
+}
+
 const ROOT: FileId = FileId(0);
+
+/// What an adapter stores about a file or a directory. It needs no sync.
+#[derive(Clone, Copy, Debug, Default)]
+#[doc(hidden)]
+#[non_exhaustive]
+pub struct Attributes {
+    /// Its permissions. None: the usual ones.
+    pub mode: Option<u32>,
+    /// The time of its last change, in nanoseconds since 1970.
+    pub modified: u64,
+    /// The same for its last use. Reading does not change it.
+    pub accessed: u64,
+}
 
 /// The result of an operation, with the error that Linux would give.
 pub type Result<T> = std::result::Result<T, ErrorKind>;
@@ -45,6 +67,9 @@ pub struct FileSystem {
     directories: VecMap<FileId, Directory>,
     /// The latest path of each file and directory, for people.
     paths: VecMap<FileId, Arc<str>>,
+    attributes: VecMap<FileId, Attributes>,
+    /// Whether each sync stores all earlier changes of names.
+    has_journal: bool,
     /// The changes of names that are not safe yet, in order.
     journal: Vec<Relink>,
     /// The syncs that are running, by their numbers.
@@ -86,6 +111,8 @@ impl Default for FileSystem {
             files: VecMap::new(),
             directories: VecMap::from([(ROOT, Directory::default())]),
             paths: VecMap::from([(ROOT, ".".into())]),
+            attributes: VecMap::new(),
+            has_journal: false,
             journal: Vec::new(),
             syncs: VecMap::new(),
             clock: 0,
@@ -231,6 +258,48 @@ impl FileSystem {
         number
     }
 
+    /// From now on, a sync of any file or directory also stores all earlier changes of names, as the journal of ext4
+    /// does.
+    #[doc(hidden)]
+    pub fn use_journal(&mut self) {
+        self.has_journal = true;
+    }
+
+    /// Makes sure that the root has this directory, as if it had been there from the start.
+    #[doc(hidden)]
+    pub fn provide_directory(&mut self, name: &str) {
+        if !self.directories[&ROOT].visible.contains_key(name) {
+            let id = FileId(self.tick());
+            self.directories.insert(id, Directory::default());
+            self.paths.insert(id, name.into());
+            let root = self.directories.entry(ROOT).or_default();
+            root.visible.insert(name.to_owned(), id);
+            root.durable.insert(name.to_owned(), id);
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn attributes(&self, id: FileId) -> Attributes {
+        self.attributes.get(&id).copied().unwrap_or_default()
+    }
+
+    #[doc(hidden)]
+    pub fn attributes_mut(&mut self, id: FileId) -> &mut Attributes {
+        self.attributes.entry(id).or_default()
+    }
+
+    /// The number of files and directories, and their bytes without holes.
+    #[doc(hidden)]
+    pub fn usage(&self) -> (usize, u64) {
+        (self.files.len() + self.directories.len(), self.files.values().map(Content::used).sum())
+    }
+
+    /// Ends all running syncs, and returns their numbers. This is for tests of adapters without a world.
+    #[doc(hidden)]
+    pub fn finish_syncs(&mut self) -> Vec<u64> {
+        self.running().into_iter().filter(|number| self.end_sync(*number, false)).collect()
+    }
+
     /// The numbers of the syncs that are running.
     pub(crate) fn running(&self) -> Vec<u64> {
         self.syncs.keys().copied().collect()
@@ -239,10 +308,11 @@ impl FileSystem {
     /// Ends a sync. Returns false if it was not running.
     pub(crate) fn end_sync(&mut self, number: u64, lies: bool) -> bool {
         let Some(id) = self.syncs.remove(&number) else { return false };
-        match self.files.get_mut(&id) {
-            _ if lies => {}
-            Some(file) => file.store_until(number),
-            None => self.store_names(id, number),
+        if !lies {
+            self.files.get_mut(&id).into_iter().for_each(|file| file.store_until(number));
+            if self.has_journal || self.is_directory(id) {
+                self.store_names(id, number);
+            }
         }
         true
     }
@@ -253,7 +323,8 @@ impl FileSystem {
         needed.insert(directory);
         for place in (0..self.journal.len()).rev() {
             let relink = &self.journal[place];
-            if relink.number < until && relink.directories().any(|id| needed.contains(&id)) {
+            let is_needed = self.has_journal || relink.directories().any(|id| needed.contains(&id));
+            if relink.number < until && is_needed {
                 needed.extend(relink.directories());
                 stored.push(self.journal.remove(place));
             }
@@ -274,7 +345,9 @@ impl FileSystem {
         }
         match self.files.get_mut(&id) {
             Some(file) if file.handles > 0 => file.is_removed = true,
-            _ => drop((self.files.remove(&id), self.paths.remove(&id))),
+            _ => {
+                drop((self.files.remove(&id), self.paths.remove(&id), self.attributes.remove(&id)))
+            }
         }
     }
 

@@ -13,7 +13,7 @@ use scenarios::campaign::Search;
 use sim_core::Span;
 use std::path::PathBuf;
 #[cfg(feature = "programs")]
-pub use test::{Distribution, Nemesis, Test};
+pub use test::{Distribution, Engine, Nemesis, Test};
 pub use values::{Export, Shard};
 
 /// The exit codes, printed below the list of commands.

@@ -3,6 +3,8 @@
 
 use crate::cli::args::{Cli, Command};
 use protocols::Catalogue;
+use scenarios::failure::Failure;
+use scenarios::format::Scenario;
 
 /// The protocols of a command. `program` needs a path, so only the commands that read scenarios get it.
 pub fn catalogue(own: Catalogue, command: &Command) -> Catalogue {
@@ -41,10 +43,21 @@ pub fn needs_path(entry: &dyn protocols::Entry) -> bool {
 /// Whether a scenario runs a program that the command line does not allow.
 #[cfg(feature = "programs")]
 pub fn is_other_program(options: &protocols::Options) -> bool {
-    let options = options.downcast_ref::<programs::Options>();
+    let options = programs::own_options(options);
     options.is_some_and(|options| {
         programs::needs_permission(&options.bin) && !programs::is_allowed(options)
     })
+}
+
+/// Lets the program of a stored failure run in the way in which the failure was recorded.
+#[cfg(feature = "programs")]
+pub fn as_recorded(failure: &Failure, scenario: &mut Scenario) {
+    for subject in &mut scenario.subjects {
+        if programs::own_options(&subject.options).is_some() {
+            subject.options = programs::as_recorded(&subject.options, &failure.depends_on);
+        }
+    }
+    scenario.variants.iter_mut().for_each(|variant| as_recorded(failure, variant));
 }
 
 /// Whether this is the property that the replies of a program have the right form.
@@ -60,6 +73,7 @@ pub use programs::{is_building, is_stuck, seal};
 mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
+    pub fn as_recorded(_: &super::Failure, _: &mut super::Scenario) {}
     pub fn needs_path(_: &dyn protocols::Entry) -> bool {
         false
     }

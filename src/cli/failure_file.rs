@@ -96,7 +96,8 @@ impl Kept {
         let failure =
             failure.map_err(|why| format!("{} is not a failure file: {why}", path.display()))?;
         let text = failure.scenario.as_bytes();
-        let Source { name, scenario, .. } = sources::read(app.catalogue, &failure.name, text)?;
+        let Source { name, mut scenario, .. } = sources::read(app.catalogue, &failure.name, text)?;
+        super::external::as_recorded(&failure, &mut scenario);
         Ok(Kept { path, failure, name, scenario })
     }
 

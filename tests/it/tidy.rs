@@ -11,7 +11,7 @@ const FAMILY: &[&str] = &["sim-core", "checkers", "common"];
 const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "common", "consensus"];
 
 /// The folder of each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 25] = [
+const MAY_USE: [(&str, &[&str]); 26] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
@@ -41,7 +41,8 @@ const MAY_USE: [(&str, &[&str]); 25] = [
             "leaderless",
         ],
     ),
-    ("adapters/programs", &["sim-core", "checkers", "histories", "common", "wasi-host"]),
+    ("adapters/programs", &["sim-core", "checkers", "histories", "common", "native", "wasi-host"]),
+    ("adapters/native", &["sim-core"]),
     ("adapters/shims", &[]),
     ("adapters/wasi", &["sim-core"]),
     ("adapters/tokio", &["sim-core", "checkers", "common", "shims"]),
@@ -399,14 +400,22 @@ fn no_unfinished_work_is_left() {
 }
 
 #[test]
-fn only_the_shims_may_have_unsafe_code() {
+fn only_the_shims_and_the_tracer_may_have_unsafe_code() {
     let forbids = |folder: &&str| {
         let manifest = fs::read_to_string(root().join(folder).join("Cargo.toml"));
         manifest.expect("a manifest").contains("[lints]\nworkspace = true")
     };
     let others = MAY_USE.iter().map(|(folder, _)| *folder).filter(|folder| !forbids(folder));
     // The engine inside a page must name the functions that it exports, which counts as unsafe.
-    assert_eq!(others.collect::<Vec<_>>(), ["adapters/shims", "live/in-page"]);
+    assert_eq!(others.collect::<Vec<_>>(), ["adapters/native", "adapters/shims", "live/in-page"]);
+    let sources =
+        files().into_iter().filter(|path| path.starts_with(root().join("adapters/native/src")));
+    let is_unsafe =
+        |path: &PathBuf| fs::read_to_string(path).is_ok_and(|text| text.contains("unsafe {"));
+    assert_eq!(
+        Vec::from_iter(sources.filter(is_unsafe)),
+        [root().join("adapters/native/src/real/sys.rs")]
+    );
 }
 
 #[test]

@@ -59,7 +59,7 @@ fn a_path_that_is_no_program_is_refused() {
     );
     has(
         &room.run(&format!("{TEST} empty")).refused().err,
-        &["has no __main__.py, package.json or Go file"],
+        &["has no __main__.py, package.json, Cargo.toml or Go file"],
     );
     has(&room.run(&format!("{TEST} text.wasm")).refused().err, &["not a WebAssembly module"]);
 }

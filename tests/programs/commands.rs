@@ -67,8 +67,8 @@ fn options_that_cannot_apply_are_named() {
     );
     has(&test("--nemesis twins").refused().err, &["cannot take this fault", "partition"]);
     has(
-        &test("--nemesis bit-rot").refused().err,
-        &["only Go packages and WASI modules have a simulated disk"],
+        &test("--nemesis bit-rot --engine lock-step").refused().err,
+        &["only the engines `native` and `wasi` have a simulated disk"],
     );
 }
 

@@ -9,6 +9,7 @@
 //! | [`hardness`] | the loads, delays and partitions, and what a run says about them |
 //! | [`reports`] | what a report shows of replies, services and lost values |
 //! | [`commands`] | the options of Maelstrom; `replay`, `shrink`, `fuzz` and `compare` |
+//! | [`native`] | executables in virtual time |
 //! | [`broken`] | programs that do not work |
 //! | [`safety`] | who may start a program, and that none outlives the command |
 
@@ -18,6 +19,7 @@ mod broken;
 mod commands;
 mod hardness;
 mod mistakes;
+mod native;
 mod reports;
 #[path = "../it/room.rs"]
 #[allow(dead_code)]
@@ -39,6 +41,8 @@ enum Needs {
     Node,
     /// Go, and Debian's package of HashiCorp's Raft.
     Go,
+    /// Linux on x86-64, where tracing is allowed.
+    Native,
 }
 
 const GOPATH: &str = "/usr/share/gocode";
@@ -52,6 +56,7 @@ impl Needs {
         match self {
             Needs::Nothing => true,
             Needs::Shell => cfg!(target_os = "linux"),
+            Needs::Native => programs::runs_natively(),
             Needs::Python => {
                 runs(&["python3", "-B", "adapters/programs/launchers/lockstep.py", "--check"])
             }
@@ -99,7 +104,8 @@ fn has(text: &str, parts: &[&str]) {
 fn main() -> ExitCode {
     let are_required = std::env::var_os("SPLITBRAIN_ALL_PROGRAMS").is_some();
     let are_met =
-        [Needs::Nothing, Needs::Shell, Needs::Python, Needs::Node, Needs::Go].map(Needs::is_met);
+        [Needs::Nothing, Needs::Shell, Needs::Python, Needs::Node, Needs::Go, Needs::Native]
+            .map(Needs::is_met);
     let trial = |(name, needs, test): Test| {
         let test = move || {
             test();
@@ -114,6 +120,7 @@ fn main() -> ExitCode {
         hardness::all(),
         reports::all(),
         commands::all(),
+        native::all(),
         broken::all(),
         safety::all(),
     ];

@@ -27,7 +27,7 @@ fn scenario(bin: &str) -> String {
 }
 
 /// Writes a script that runs in the room.
-fn script(room: &Room, name: &str, commands: &str) {
+pub fn script(room: &Room, name: &str, commands: &str) {
     room.write("script", format!("#!/bin/sh\ncd '{}'\n{commands}\n", room.path("").display()));
     // Another thread may fork while the file is open for writing, and it could not be executed then.
     assert!(
@@ -44,12 +44,16 @@ fn no_command_starts_the_program_of_a_file_without_permission() {
     let room = Room::new();
     script(&room, "node.sh", "touch started");
     script(&room, "other.sh", "exit 1");
-    room.run("test -w echo --bin node.sh").ended(1);
+    // Only in real time can the script leave a trace.
+    room.run("test -w echo --bin node.sh --real-time").ended(1);
     std::fs::remove_file(room.path("started")).expect("it has started");
+    let scenario = |bin: &str| scenario(bin) + "real-time = true\n";
     room.write("s.toml", scenario("node.sh"));
     room.write("regressions/r.toml", scenario("node.sh"));
+    room.write("native.toml", scenario("node.sh").replace("real-time", "journal"));
     for command in [
         "run s.toml",
+        "run native.toml",
         "run s.toml --dry-run",
         "run s.toml --allow other.sh",
         "fuzz s.toml",
@@ -82,15 +86,16 @@ fn arguments_do_not_pass_through_a_shell() {
     let room = Room::new();
     script(&room, "node.sh", "printf '%s\\n' \"$@\" > arguments");
     let arguments = ["$(touch made)", "a b; \"c\"\\", "-x", "*"];
-    room.run_words(&[&["test", "--bin", "node.sh", "--"], &arguments[..]].concat()).ended(1);
+    room.run_words(&[&["test", "--bin", "node.sh", "--real-time", "--"], &arguments[..]].concat())
+        .ended(1);
     assert_eq!(Vec::from_iter(room.read("arguments").lines()), arguments);
 }
 
 /// A running command. It ends with the test.
-struct Running(Child);
+pub struct Running(pub Child);
 
 impl Running {
-    fn start(room: &Room, words: &str) -> Running {
+    pub fn start(room: &Room, words: &str) -> Running {
         let mut command = Command::new(SPLITBRAIN);
         command
             .args(words.split(' '))
@@ -108,12 +113,16 @@ impl Drop for Running {
 }
 
 #[track_caller]
-fn wait_until(is_true: impl Fn() -> bool) {
+pub fn wait_until(is_true: impl Fn() -> bool) {
     let begun = Instant::now();
     while !is_true() {
         assert!(begun.elapsed() < ENDLESS);
         std::thread::sleep(Duration::from_millis(20));
     }
+}
+
+pub fn has_ended(id: &str) -> bool {
+    !std::fs::read_to_string(format!("/proc/{id}/stat")).is_ok_and(|state| !state.contains(") Z "))
 }
 
 fn no_process_outlives_the_command() {
@@ -125,17 +134,15 @@ fn no_process_outlives_the_command() {
             "node.sh",
             &format!("trap '' INT TERM HUP\nsleep 300 &\necho $$ $! > ids\n{greets}\nwait"),
         );
-        let mut running = Running::start(&room, "test -w echo --bin node.sh --node-count 1");
+        let mut running =
+            Running::start(&room, "test -w echo --bin node.sh --node-count 1 --real-time");
         wait_until(|| {
             std::fs::read_to_string(room.path("ids")).is_ok_and(|ids| ids.ends_with('\n'))
         });
         let kill = format!("kill -s {signal} {}", running.0.id());
         Command::new("sh").args(["-c", &kill]).status().expect("it runs");
         running.0.wait().expect("it ends");
-        for id in room.read("ids").split_whitespace() {
-            let state = || std::fs::read_to_string(format!("/proc/{id}/stat"));
-            wait_until(|| !state().is_ok_and(|state| !state.contains(") Z ")));
-        }
+        room.read("ids").split_whitespace().for_each(|id| wait_until(|| has_ended(id)));
     }
 }
 

@@ -3,6 +3,7 @@
 //!
 //! | module | how a program takes its turns |
 //! |---|---|
+//! | `native` | as it is; splitbrain answers its system calls |
 //! | `wasi_host` | as WebAssembly, with simulated files |
 //! | `lock_step` | in its own interpreter, with a launcher that replaces clocks, timers and random numbers |
 //! | `real_time` | as it is; the simulation waits for the real clock |
@@ -12,6 +13,8 @@
 #[cfg_attr(not(unix), path = "guest/no_child.rs")]
 mod child;
 mod lock_step;
+#[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "guest/no_native.rs")]
+pub mod native;
 mod real_time;
 mod stuck;
 
@@ -23,6 +26,9 @@ pub use stuck::{Watched, is_stuck};
 use sim_core::files::FileSystem;
 use wasi_host::{Clocks, End, Input, Instance, MOST_MEMORY, MOST_OUTPUT, Turn};
 
+/// Gives the files what a killed program has written to their mappings.
+pub type Remains = Box<dyn FnOnce(&mut FileSystem)>;
+
 pub trait Guest {
     fn turn(&mut self, clocks: Clocks, input: Input<'_>, files: &mut FileSystem) -> Turn;
 
@@ -32,6 +38,15 @@ pub trait Guest {
     /// Whether it asks for turns to look for output, and not for a timer of the program.
     fn is_polled(&self) -> bool {
         false
+    }
+
+    /// What it was refused since the last call. Each continues a sentence about its node.
+    fn take_refusals(&mut self) -> Vec<String> {
+        Vec::new()
+    }
+
+    fn remains(&self) -> Option<Remains> {
+        None
     }
 }
 
@@ -45,8 +60,9 @@ impl Guest for Instance {
 pub fn describe(end: &End, when: &str) -> String {
     match end {
         End::Exited(lock_step::UNSUPPORTED) => {
+            let native = if native::availability().is_ok() { "`--engine native` or " } else { "" };
             format!(
-                "used something that cannot run in virtual time{when}. Test it with `--real-time`"
+                "used something that cannot run in virtual time{when}. Test it with {native}`--real-time`"
             )
         }
         End::Exited(0) => format!("exited{when}. A node must read its input until it is killed"),

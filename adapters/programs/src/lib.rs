@@ -5,7 +5,7 @@
 //! |---|---|
 //! | `options` `protocol` | the protocol `program`: its section in a scenario, and its promises |
 //! | `program` | finds out what a program is, builds it, and decides whether it may start |
-//! | `guest` `stage` | a running program: as WebAssembly, in lock step, or in real time; where it starts |
+//! | `guest` `stage` | a running program: natively, as WebAssembly, in lock step, or in real time; where it starts |
 //! | `node` `message` `address` `json` `output` | a guest as a node: its messages, and what is wrong with its output |
 //! | `services` | `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso` |
 //! | `local` | the delays of messages that bypass the network |
@@ -36,7 +36,11 @@ pub use guest::is_stuck;
 pub use operations::Load;
 pub use operations::{Consistency, Topology, Workload};
 pub use options::Options;
+#[doc(hidden)]
+pub use options::{Engine, Machine, own_options};
 pub use program::permission::{allow, is_allowed, seal};
+#[doc(hidden)]
+pub use program::{as_recorded, engine_for_disk_faults, runs_natively};
 pub use program::{is_building, needs_permission, note};
 pub use workload::WELL_FORMED;
 
@@ -45,5 +49,5 @@ pub const NAME: &str = "program";
 
 /// The protocol that runs a program.
 pub fn catalogue() -> common::Catalogue {
-    common::catalogue! { "program" => node::Node }
+    common::catalogue! { "program" => node::Node; adds options::ADDITIONS }
 }

@@ -4,7 +4,7 @@ use crate::address::{Address, Service};
 use crate::guest::{self, Guest};
 use crate::json::{Json, quoted};
 use crate::message::Message;
-use crate::options::Options;
+use crate::options::{Machine, Options};
 use crate::output::{Allowance, Lines, Log};
 use crate::run;
 use crate::workload::{Op, Requests, Workload, check_reply, is_unnumbered};
@@ -35,11 +35,13 @@ pub enum Timer {
 }
 
 struct Running {
+    id: NodeId,
     /// None after it has failed.
     guest: Option<Box<dyn Guest>>,
     /// What its wall clock adds to that of the world. Programs seed generators with the time, so no two are equal.
     epoch: u64,
     wake: Option<Time>,
+    has_written: bool,
     stdout: Lines,
     log: Log,
     allowance: Allowance,
@@ -86,6 +88,20 @@ impl Running {
         let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
         let turn = guest.turn(clocks, input, ctx.files());
         let soonest = ctx.now() + if guest.is_polled() { Span::ZERO } else { SHORTEST_SLEEP };
+        for refusal in guest.take_refusals() {
+            run::with(|run| run.notes.add(&refusal, [ctx.id().to_string()]));
+            run::with(|run| {
+                run.notes.add(
+                    "with `--real-time`, a program has the real system, and its runs do not repeat",
+                    None,
+                )
+            });
+            ctx.log(format!("({} {refusal})", ctx.id()));
+        }
+        if !self.has_written && ctx.files().usage().1 > 0 {
+            self.has_written = true;
+            run::with(|run| run.notes.add(rule_for_names(ctx.added().get()), None));
+        }
         self.set_alarm(turn.wake.map(Time), soonest, ctx);
         self.log.add(&turn.stderr, turn.end.is_some()).into_iter().for_each(|line| ctx.log(line));
         if let Some(end) = &turn.end {
@@ -224,6 +240,16 @@ fn reply(client: NodeId, message: &Message, ctx: &mut Ctx) {
     }
 }
 
+fn rule_for_names(machine: Machine) -> &'static str {
+    match machine.journal {
+        true => "the simulated disk had a journal: any later sync made a new name safe",
+        false => {
+            "the simulated disk followed POSIX: a new name was safe only after a sync of its directory. With \
+             `journal`, any later sync is enough"
+        }
+    }
+}
+
 fn greetings(ctx: &Ctx) -> VecDeque<Value> {
     let names = Vec::from_iter((0..ctx.nodes()).map(|node| NodeId(node).to_string()));
     let me = ctx.id().to_string();
@@ -247,7 +273,9 @@ impl Process for Node {
 
     fn boot(options: &Options, _: &[()], ctx: &mut Ctx) -> Self {
         let node = Node(Shared::new(Running {
+            id: ctx.id(),
             guest: None,
+            has_written: false,
             epoch: EPOCH + ctx.rng().below(1_000_000),
             wake: None,
             stdout: Lines::default(),
@@ -259,6 +287,12 @@ impl Process for Node {
             inbox: VecDeque::new(),
             held: Vec::new(),
         }));
+        if ctx.added().get::<Machine>().journal {
+            ctx.files().use_journal();
+        }
+        run::with(|run| run.stage.remains.remove(&ctx.id()))
+            .into_iter()
+            .for_each(|write| write(ctx.files()));
         node.step(ctx, |node, ctx| {
             let guest = run::with(|run| run.stage.start(ctx.id(), ctx.rng().bits()));
             node.guest = Some(guest.map_err(|why| format!("did not start: {why}"))?);
@@ -316,6 +350,12 @@ impl Foreign for Node {
     }
     fn on_synced(&mut self, sync: u64, ctx: &mut Ctx) {
         self.step(ctx, |node, ctx| node.turn(Input::Synced(sync), ctx));
+    }
+    fn on_kill(&mut self) -> Vec<(NodeId, Message)> {
+        let node = self.0.get();
+        let remains = node.guest.as_ref().and_then(|guest| guest.remains());
+        run::with(|run| run.stage.remains.extend(remains.map(|remains| (node.id, remains))));
+        Vec::new()
     }
     fn on_pause(&mut self) {
         self.0.get().guest.iter_mut().for_each(|guest| guest.pause());

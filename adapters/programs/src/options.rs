@@ -1,5 +1,6 @@
 //! The section `[program]` of a scenario.
 
+use common::catalogue::{AddedConfig, AddedOptions, Additions};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -9,12 +10,12 @@ use serde::{Deserialize, Serialize};
 )]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Options {
-    /// The path of the program, from the current directory: a script or package in Python or JavaScript, a Go package,
-    /// a WASI module, or any executable. Required.
+    /// The path of the program, from the current directory: a script or package in Python or JavaScript, a package of Go
+    /// or Cargo, a WASI module, or any executable. Required.
     pub bin: String,
     /// The arguments of the program.
     pub args: Vec<String>,
-    /// Whether a program in Python or JavaScript runs in real time, like any other executable.
+    /// Whether the program runs in real time, with real files and sockets. Its runs then do not repeat.
     pub real_time: bool,
     /// The number of messages that a node may send in each second, on average.
     pub max_messages: u32,
@@ -24,4 +25,77 @@ impl Default for Options {
     fn default() -> Self {
         Options { bin: String::new(), args: Vec::new(), real_time: false, max_messages: 10_000 }
     }
+}
+
+/// Further keys of the same section.
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    JsonSchema,
+)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
+#[non_exhaustive]
+pub struct Machine {
+    /// How the program runs in virtual time: `native` (splitbrain answers its system calls), `wasi` (a Go package as
+    /// WebAssembly), or `lock-step` (Python or Node.js, with real files). `auto` is `lock-step` for these two, `wasi`
+    /// for a module, and otherwise `native`.
+    pub engine: Engine,
+    /// Whether any sync stores all earlier changes of names, like the journal of ext4. Otherwise a new name is safe
+    /// only after a sync of its directory, as in POSIX.
+    pub journal: bool,
+}
+
+/// How a program runs in virtual time.
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    Default,
+    PartialEq,
+    Eq,
+    PartialOrd,
+    Ord,
+    Hash,
+    Serialize,
+    Deserialize,
+    JsonSchema,
+)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+#[allow(missing_docs)] // `Machine::engine` describes them
+pub enum Engine {
+    #[default]
+    Auto,
+    Native,
+    Wasi,
+    LockStep,
+}
+
+impl AddedConfig for Machine {}
+
+pub const ADDITIONS: Additions =
+    Additions { section: &[AddedOptions::of::<Machine>()], ..Additions::NONE };
+
+impl Options {
+    /// These options with the further keys, as a scenario has them.
+    #[doc(hidden)]
+    pub fn on(self, machine: Machine) -> common::Options {
+        let added = sim_core::Added::default();
+        let added = if machine == Machine::default() { added } else { added.with(machine) };
+        common::catalogue::joined_options(std::sync::Arc::new(self), added)
+    }
+}
+
+/// The options of a scenario's protocol, if that is `program`.
+pub fn own_options(options: &common::Options) -> Option<&Options> {
+    common::catalogue::options_as(options)
 }

@@ -56,6 +56,8 @@ pub struct Log {
     lines: Lines,
     /// The line that is most likely to say why the program has failed.
     telling: Option<String>,
+    /// The first panic of Rust, and whether it has its message yet.
+    panic: Option<(String, bool)>,
 }
 
 impl Log {
@@ -63,10 +65,22 @@ impl Log {
     pub fn add(&mut self, bytes: &[u8], has_ended: bool) -> Vec<String> {
         let mut lines = self.lines.add(bytes).unwrap_or_default();
         lines.extend(has_ended.then(|| self.lines.take()).flatten());
-        // Python prints the reason of a crash last. Go and Node.js print it first, and then their stacks.
+        // Python prints the reason of a crash last. Go, Java and Node.js print it first, and then their stacks.
         let reason = lines.iter().rposition(|line| has_ended && is_reason(line));
         if let Some(line) = reason.map_or(lines.last(), |place| lines.get(place)) {
             self.telling = Some(quoted(line));
+        }
+        // A panic of Rust has its message in the next line. It may end the program some turns later, through others.
+        for line in &lines {
+            match &mut self.panic {
+                Some((text, has_message @ false)) => {
+                    (*text, *has_message) = (format!("{text} {line}"), true)
+                }
+                None => {
+                    self.panic = line.find("panicked at ").map(|at| (line[at..].to_owned(), false))
+                }
+                Some(_) => {}
+            }
         }
         lines.truncate(reason.map_or(usize::MAX, |place| place + STACK_LINES));
         if lines.len() > LOGGED {
@@ -78,7 +92,7 @@ impl Log {
 
     /// The end of a sentence about a broken program.
     pub fn last_output(&self) -> String {
-        match &self.telling {
+        match self.panic.as_ref().map(|(text, _)| quoted(text)).or(self.telling.clone()) {
             Some(line) => format!(". On standard error, it wrote {line}"),
             None => ". It wrote nothing to standard error".into(),
         }
@@ -87,7 +101,9 @@ impl Log {
 
 fn is_reason(line: &str) -> bool {
     let name = line.split([':', '[']).next().unwrap_or_default().trim_end();
-    ["panic", "fatal error"].contains(&name) || name.ends_with("Error") && !name.contains(' ')
+    ["panic", "fatal error"].contains(&name)
+        || line.starts_with("Exception in thread ")
+        || name.ends_with("Error") && !name.contains(' ')
 }
 
 /// How many messages a node may still send. Only the speed of a real processor limits nodes that answer each answer,

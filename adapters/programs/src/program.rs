@@ -4,19 +4,24 @@
 //! |---|---|
 //! | `kind` | finds out what a path contains |
 //! | `permission` | decides whether it may start |
-//! | `go` | builds a Go package |
-//! | `hash` | identifies a version of the program |
+//! | `compiler` `cargo` `go` | build a package |
+//! | `hash` `surroundings` | identify a version of the program, and of all else on which its runs depend |
 
+mod cargo;
+mod compiler;
 mod go;
 mod hash;
 mod kind;
 pub mod permission;
+mod surroundings;
 
-pub use go::is_building;
+pub use compiler::is_building;
 
+use crate::guest::native::{self, Executable};
 use crate::guest::{Interpreter, Language, Tapes};
-use crate::options::Options;
+use crate::options::{Engine, Machine, Options};
 use common::External;
+use common::catalogue::{added_options, base_options};
 use kind::Kind;
 use sim_core::fault::{Disturbs, FaultKind};
 use std::collections::BTreeMap;
@@ -28,34 +33,39 @@ use wasi_host::Module;
 /// The maximum size of a WASI module, in bytes.
 const LARGEST_MODULE: u64 = 256 << 20;
 
-static LOADED: Mutex<BTreeMap<Options, Arc<Program>>> = Mutex::new(BTreeMap::new());
+static LOADED: Mutex<BTreeMap<(Options, Engine), Arc<Program>>> = Mutex::new(BTreeMap::new());
 
 /// A program that is ready to start.
 pub struct Program {
     pub options: Options,
-    /// Absolute, because each node runs in its own directory.
+    /// Absolute, because each node runs in its own directory. For a package, the result of its build.
     pub path: PathBuf,
     pub form: Form,
-    hash: String,
+    /// Why it does not run natively, as a sentence.
+    pub fallback: Option<String>,
+    /// What a failure records, by name. The first one is the hash of the program.
+    versions: Vec<(String, String)>,
     has_run_twice: AtomicBool,
 }
 
 /// How a program runs.
 pub enum Form {
+    Native(Executable),
     Wasi(Module),
     LockStep(Interpreter),
     RealTime { interpreter: Option<PathBuf>, tapes: Tapes },
 }
 
 /// The program with these options. Nothing else starts a program or a build.
-pub fn load(options: &Options) -> Result<Arc<Program>, String> {
+pub fn load(options: &Options, Machine { engine, .. }: Machine) -> Result<Arc<Program>, String> {
     let mut loaded = LOADED.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some(program) = loaded.get(options) {
+    let key = (options.clone(), engine);
+    if let Some(program) = loaded.get(&key) {
         return Ok(program.clone());
     }
     permission::check_unsealed()?;
-    let program = Arc::new(Program::new(options)?);
-    loaded.insert(options.clone(), program.clone());
+    let program = Arc::new(Program::new(options, engine)?);
+    loaded.insert(key, program.clone());
     Ok(program)
 }
 
@@ -66,88 +76,195 @@ pub fn needs_permission(bin: &str) -> bool {
 
 /// What the user should know before the program at this path is prepared.
 pub fn note(bin: &str) -> Option<&'static str> {
-    match Kind::of(Path::new(bin)).ok()? {
-        Kind::Go => Some("Building the package for WASI. The first build can take a minute."),
-        Kind::Executable if go::is_binary(Path::new(bin)) => Some(
-            "This Go binary runs in real time. For virtual time, replay and a simulated disk, name the directory of \
-             its package in `--bin`.",
-        ),
-        _ => None,
+    let is_package = matches!(Kind::of(Path::new(bin)), Ok(Kind::Go | Kind::Cargo));
+    is_package.then_some("Building the package. The first build can take a minute.")
+}
+
+/// Whether this system can run executables in virtual time.
+pub fn runs_natively() -> bool {
+    native::availability().is_ok()
+}
+
+/// The engine that gives the program at this path a simulated disk, if the usual one does not.
+pub fn engine_for_disk_faults(bin: &str) -> Engine {
+    match Kind::of(Path::new(bin)) {
+        Ok(Kind::Script(..)) if runs_natively() => Engine::Native,
+        _ => Engine::Auto,
     }
 }
 
+/// The options with which a stored failure runs in the way in which it was recorded. `versions` are those in its file.
+pub fn as_recorded(
+    options: &common::Options,
+    versions: &BTreeMap<String, String>,
+) -> common::Options {
+    let (mut base, mut machine) =
+        (base_options::<Options>(options).clone(), added_options(options).get::<Machine>());
+    match Kind::of(Path::new(&base.bin)) {
+        _ if versions.contains_key(surroundings::PROCESSOR) || base.real_time => {}
+        Ok(Kind::Go) => machine.engine = Engine::Wasi,
+        Ok(Kind::Script(..)) => machine.engine = Engine::Auto,
+        Ok(Kind::Executable | Kind::Cargo) => {
+            (base.real_time, machine.engine) = (true, Engine::Auto)
+        }
+        _ => {}
+    }
+    base.on(machine)
+}
+
+/// The engine for a program, or none for real time. The second result says why it is not the native one.
+fn choose(
+    kind: &Kind,
+    options: &Options,
+    wanted: Engine,
+) -> Result<(Option<Engine>, Option<String>), String> {
+    let bin = &options.bin;
+    let (usual, other) = match kind {
+        Kind::Wasi => (Some(Engine::Wasi), Some(Engine::Wasi)),
+        Kind::Go => (Some(Engine::Native), Some(Engine::Wasi)),
+        Kind::Script(..) => (Some(Engine::LockStep), Some(Engine::LockStep)),
+        Kind::Executable | Kind::Cargo => (Some(Engine::Native), None),
+        Kind::Foreign => (None, None),
+    };
+    let can_be_native = !matches!(kind, Kind::Wasi | Kind::Foreign);
+    let engine = match wanted {
+        _ if options.real_time && *kind == Kind::Wasi => {
+            return Err(format!(
+                "{bin} runs only in virtual time; for real time, name an executable"
+            ));
+        }
+        Engine::Auto if options.real_time => None,
+        _ if options.real_time => {
+            return Err("an engine is for virtual time; remove it or `real-time`".into());
+        }
+        Engine::Auto => usual,
+        Engine::Native if can_be_native => Some(wanted),
+        _ if other == Some(wanted) => other,
+        _ => {
+            return Err(format!(
+                "{bin} cannot run with this engine: `wasi` is for Go packages and modules, `lock-step` for Python and \
+                 Node.js, and `native` for all programs for x86-64 except modules"
+            ));
+        }
+    };
+    let Some(Err(why)) = (engine == Some(Engine::Native)).then(native::availability) else {
+        return Ok((engine, None));
+    };
+    let instead = match other {
+        None => "in real time",
+        Some(Engine::Wasi) => "as WebAssembly",
+        Some(_) => "in lock step, with real files",
+    };
+    let why =
+        why.or((wanted == Engine::Native).then_some("the engine `native` needs Linux on x86-64"));
+    Ok((other, why.map(|why| format!("the program ran {instead}, because {why}"))))
+}
+
 impl Program {
-    fn new(options: &Options) -> Result<Program, String> {
+    fn new(options: &Options, wanted: Engine) -> Result<Program, String> {
         let bin = &options.bin;
         let kind = Kind::of(Path::new(bin))?;
         if kind != Kind::Wasi {
             permission::check(options)?;
         }
+        let (engine, fallback) = choose(&kind, options, wanted)?;
         let path = std::path::absolute(bin).map_err(|why| format!("cannot find {bin}: {why}"))?;
-        let wasi = |bytes: Vec<u8>| {
-            let module = Module::load(&bytes).map_err(|why| format!("{bin} {why}"))?;
-            Ok::<_, String>((Form::Wasi(module), hash::of_bytes(&bytes)))
+        let unbuilt = |why| format!("cannot build {bin}: {why}");
+        let path = match kind {
+            Kind::Cargo => cargo::build(&path).map_err(unbuilt)?,
+            Kind::Go if engine != Some(Engine::Wasi) => go::executable(&path).map_err(unbuilt)?,
+            _ => path,
         };
-        let real_time = |interpreter| Form::RealTime { interpreter, tapes: Tapes::default() };
-        let (form, hash) = match kind {
-            Kind::Wasi | Kind::Go if options.real_time => {
-                return Err(format!(
-                    "{bin} runs only in virtual time; for real time, name an executable"
-                ));
+        let (mut hash, script) = match &kind {
+            Kind::Script(language, name) => {
+                (hash::of_sources(&path, *language), Some((*language, name)))
             }
-            Kind::Wasi => {
-                wasi(read_module(&path).map_err(|why| format!("cannot read {bin}: {why}"))?)?
-            }
-            Kind::Go => {
-                wasi(go::build(&path).map_err(|why| format!("cannot build {bin}: {why}"))?)?
-            }
-            Kind::Script(language, interpreter) => {
-                let form = match options.real_time {
-                    true => real_time(Some(interpreter)),
-                    false => Form::LockStep(Interpreter::check(language, &interpreter)?),
+            _ if engine == Some(Engine::Wasi) => (String::new(), None),
+            _ => (hash::of_file(&path), None),
+        };
+        let mut versions = Vec::new();
+        let form = match (engine, script) {
+            (None, _) => Form::RealTime {
+                interpreter: script.map(|(_, name)| name.clone()),
+                tapes: Tapes::default(),
+            },
+            (Some(Engine::Wasi), _) => {
+                let bytes = match kind {
+                    Kind::Go => go::module(&path).map_err(unbuilt)?,
+                    _ => read_module(&path).map_err(|why| format!("cannot read {bin}: {why}"))?,
                 };
-                (form, hash::of_sources(&path, language))
+                hash = hash::of_bytes(&bytes);
+                Form::Wasi(Module::load(&bytes).map_err(|why| format!("{bin} {why}"))?)
             }
-            Kind::Executable => (real_time(None), hash::of_file(&path)),
+            (Some(Engine::LockStep), Some((language, name))) => {
+                let interpreter = Interpreter::check(language, name)?;
+                let name = if language == Language::Python { "Python" } else { "Node.js" };
+                versions.push((name.to_owned(), interpreter.version.clone()));
+                Form::LockStep(interpreter)
+            }
+            _ => Form::Native(executable(&path, script, &options.args, &mut versions)?),
         };
+        versions.insert(0, ("the hash of the program".to_owned(), hash));
         Ok(Program {
             options: options.clone(),
             path,
             form,
-            hash,
+            fallback,
+            versions,
             has_run_twice: AtomicBool::new(false),
         })
     }
 
-    /// True for the first run in lock step. A launcher cannot replace everything, so two runs must show that it works.
+    /// True for the first run, unless it is one of WebAssembly. We cannot replace every source of randomness in a real
+    /// process, so two runs must show that the program has no other one.
     pub fn needs_proof(&self) -> bool {
-        matches!(self.form, Form::LockStep(_)) && !self.has_run_twice.swap(true, Ordering::Relaxed)
+        matches!(self.form, Form::LockStep(_) | Form::Native(_))
+            && !self.has_run_twice.swap(true, Ordering::Relaxed)
     }
 
     pub fn external(&self) -> External {
-        let mut versions = vec![("the hash of the program".to_owned(), self.hash.clone())];
-        if let Form::LockStep(interpreter) = &self.form {
-            let name = if interpreter.language == Language::Python { "Python" } else { "Node.js" };
-            versions.push((name.to_owned(), interpreter.version.clone()));
-        }
         let refused =
             FaultKind::ALL.into_iter().filter_map(|kind| Some((kind, self.refuses(kind)?)));
         let is_real_time = matches!(self.form, Form::RealTime { .. });
-        External { versions, is_real_time, refused: refused.collect() }
+        External { versions: self.versions.clone(), is_real_time, refused: refused.collect() }
     }
 
     fn refuses(&self, kind: FaultKind) -> Option<&'static str> {
         let needs_disk = matches!(kind.disturbs(), Disturbs::Disk | Disturbs::SyncedData)
             || kind.is_crash() && kind != FaultKind::Crash;
         match self.form {
-            Form::Wasi(_) => None,
-            _ if needs_disk => Some("only Go packages and WASI modules have a simulated disk"),
+            Form::Native(_) | Form::Wasi(_) => None,
+            _ if needs_disk => Some("only the engines `native` and `wasi` have a simulated disk"),
             Form::RealTime { .. } if kind.disturbs() == Disturbs::Clock => {
                 Some("it reads the real clock")
             }
             _ => None,
         }
     }
+}
+
+/// Prepares a program for the native engine, and adds what its runs depend on to `versions`.
+fn executable(
+    path: &Path,
+    script: Option<(Language, &PathBuf)>,
+    args: &[String],
+    versions: &mut Vec<(String, String)>,
+) -> Result<Executable, String> {
+    let text = |path: &Path| path.to_string_lossy().into_owned();
+    let (start, first) =
+        match script.map(|(language, name)| (Interpreter::check(language, name), name)) {
+            None => (path.to_owned(), Vec::new()),
+            // The name may be that of a slow script which only finds the interpreter.
+            Some((Ok(interpreter), _)) => (interpreter.path, vec![text(path)]),
+            Some((Err(_), name)) => ("/usr/bin/env".into(), vec![text(name), text(path)]),
+        };
+    let environment = surroundings::environment();
+    let executable = Executable::new(start, [&first, args].concat(), environment.clone());
+    let own = path.canonicalize().ok();
+    let mut libraries = executable.files_at_start()?;
+    libraries.retain(|library| Some(library) != own.as_ref());
+    versions.extend(surroundings::versions(&libraries, &environment));
+    Ok(executable)
 }
 
 fn read_module(path: &Path) -> std::io::Result<Vec<u8>> {

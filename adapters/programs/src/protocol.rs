@@ -14,9 +14,10 @@ const READS_AT_THE_END: Property = Property::liveness(
     "each node answers the final reads, after all faults have healed",
 );
 
-const USUAL_CAUSES: &str = "The usual causes are files outside of the current directory, the name of that \
-    directory, addresses in memory, such as in the order of a set of objects, and native libraries with their own \
-    threads or clocks. `--real-time` tests such a program without repeating its runs";
+const USUAL_CAUSES: &str = "In an executable, the usual causes are the instruction `rdrand`, and files of the host \
+    that change. In Python and Node.js, they are files outside of the current directory, the name of that directory, \
+    addresses in memory, such as in the order of a set of objects, and native libraries with their own threads or \
+    clocks; `--engine native` removes most of them. `--real-time` tests a program without repeating its runs";
 
 impl Protocol for Node {
     type Safety = ();
@@ -42,7 +43,9 @@ impl Protocol for Node {
             .nodes(1..=100)
             .recovery_time(|_| run::RECOVERY)
             .validate(|options| complaint(&options))
-            .program(|| program::load(options.config).map(|program| program.external()))
+            .program(|| {
+                program::load(options.config, options.added.get()).map(|program| program.external())
+            })
             .adapter(|adapter| {
                 (adapter.first_node, adapter.usual_causes) = (0, USUAL_CAUSES);
                 adapter.refuses =
@@ -72,5 +75,6 @@ fn complaint(options: &Options) -> Option<String> {
 }
 
 fn runs_twice(job: &Job<'_>) -> bool {
-    !job.brief && program::load(run::options(job)).is_ok_and(|program| program.needs_proof())
+    let (options, machine) = run::options(job);
+    !job.brief && program::load(options, machine).is_ok_and(|program| program.needs_proof())
 }

@@ -3,7 +3,7 @@
 use crate::journal::Journal;
 use crate::local::Local;
 use crate::operations::{Clients, FINAL_READS, Load, Op, Topology, Workload};
-use crate::options::Options;
+use crate::options::{Machine, Options};
 use crate::services::Services;
 use crate::stage::Stage;
 use checkers::client::Backoff;
@@ -12,7 +12,7 @@ use common::catalogue::{added_options, base_options};
 use common::{Job, RunOutput};
 use sim_core::Span;
 use sim_core::drive::replay::text_hash;
-use sim_core::outcome::{Finding, Verdict};
+use sim_core::outcome::{Finding, Notes, Verdict};
 use std::cell::RefCell;
 
 /// The recovery time, unless the scenario sets another one.
@@ -34,6 +34,7 @@ pub struct Run {
     pub stage: Stage,
     /// The last output of the node that ended the run. It may contain real paths, so it is not part of the digest.
     pub last_output: Option<String>,
+    pub notes: Notes,
 }
 
 /// Gives access to the current run. Outside of runs, clients still draw examples of their operations.
@@ -41,8 +42,8 @@ pub fn with<T>(work: impl FnOnce(&mut Run) -> T) -> T {
     RUN.with_borrow_mut(|run| work(run.get_or_insert_default()))
 }
 
-pub fn options<'a>(job: &Job<'a>) -> &'a Options {
-    job.options.downcast_ref().expect("the protocol's own options")
+pub fn options<'a>(job: &Job<'a>) -> (&'a Options, Machine) {
+    (base_options(job.options), added_options(job.options).get())
 }
 
 /// Calls `simulate` with a new run.
@@ -75,6 +76,8 @@ pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutp
         written.operations.retain(|one| Op::read(&one.op).is_some());
     }
     output.outcome.is_real_time = run.stage.is_real_time();
+    output.outcome.notes = run.notes;
+    run.stage.fallback().into_iter().for_each(|note| output.outcome.notes.add(&note, None));
     run.stage.close(output.outcome.verdict() == Verdict::Broken);
     output
 }

@@ -1,9 +1,10 @@
 //! Starts the programs of one run, each in its own directory.
 
-use crate::guest::{Child, Guest, LockStep, Pace, RealTime, Watched};
-use crate::options::Options;
+use crate::guest::{Child, Guest, LockStep, Pace, RealTime, Remains, Watched};
+use crate::options::{Machine, Options};
 use crate::program::{self, Form, Program};
 use sim_core::NodeId;
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::Command;
 use std::rc::Rc;
@@ -19,6 +20,8 @@ pub struct Stage {
     directory: Option<TempDir>,
     /// For a run in real time.
     pace: Option<Rc<Pace>>,
+    /// What each killed program has left for the next start of its node.
+    pub remains: BTreeMap<NodeId, Remains>,
 }
 
 impl Default for Stage {
@@ -28,28 +31,38 @@ impl Default for Stage {
             name: 0,
             directory: None,
             pace: None,
+            remains: BTreeMap::new(),
         }
     }
 }
 
 impl Stage {
-    pub fn new(options: &Options, name: u64) -> Stage {
-        let program = program::load(options);
+    pub fn new((options, machine): (&Options, Machine), name: u64) -> Stage {
+        let program = program::load(options, machine);
         let pace = match program.as_ref().map(|program| &program.form) {
             Ok(Form::RealTime { tapes, .. }) => Some(Rc::new(Pace::new(tapes.clone(), name))),
             _ => None,
         };
-        Stage { program, name, directory: None, pace }
+        Stage { program, name, pace, ..Stage::default() }
     }
 
     pub fn is_real_time(&self) -> bool {
         self.pace.is_some()
     }
 
+    /// Why the program does not run in the way that was asked for.
+    pub fn fallback(&self) -> Option<String> {
+        self.program.as_ref().ok()?.fallback.clone()
+    }
+
     pub fn start(&mut self, node: NodeId, seed: u64) -> Result<Box<dyn Guest>, String> {
         let program = self.program.clone()?;
         let args = &program.options.args;
         Ok(match &program.form {
+            Form::Native(executable) => Box::new(Watched::new(
+                executable.start(&node.to_string(), seed)?,
+                (self.name, seed),
+            )),
             Form::Wasi(module) => {
                 let instance = module.start(&[&["node".into()], &args[..]].concat(), seed);
                 Box::new(Watched::new(instance, (self.name, seed)))

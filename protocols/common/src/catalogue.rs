@@ -8,7 +8,9 @@ pub use additions::{AddedConfig, AddedOptions, Additions, LIKE, Product};
 pub use named::Named;
 
 #[doc(hidden)]
-pub use additions::{added as added_options, base as base_options};
+pub use additions::{
+    added as added_options, base as base_options, join as joined_options, options_as,
+};
 
 use crate::promise::Promise;
 use crate::protocol::{BugAbout, ClosedForm, External};

@@ -165,6 +165,7 @@ fn notes(Contender { summary, .. }: &Contender) -> Vec<String> {
         format!("the requirement {} {} was not met{colon}{}", one.scope, one.text, one.measured)
     }));
     all.extend(warnings(summary, false).iter().map(|text| format!("warning: {text}")));
-    all.extend(crate::text::unlike_product(summary).map(|text| format!("note: {text}")));
+    let notes = summary.notes.sentences().into_iter().chain(crate::text::unlike_product(summary));
+    all.extend(notes.map(|text| format!("note: {text}")));
     all
 }

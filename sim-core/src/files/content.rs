@@ -1,5 +1,6 @@
 //! The bytes of one file: those that a process reads, and those on the disk.
 
+use super::bytes::{Bytes, PAGE};
 use crate::random::Rng;
 
 /// A disk overwrites this many bytes atomically.
@@ -7,8 +8,8 @@ const SECTOR: usize = 512;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Content {
-    visible: Vec<u8>,
-    durable: Vec<u8>,
+    visible: Bytes,
+    durable: Bytes,
     /// The edits that only `visible` has, with their numbers.
     unsynced: Vec<(u64, Edit)>,
     /// How often the process has it open.
@@ -23,18 +24,11 @@ enum Edit {
     Resize(usize),
 }
 
-fn write(file: &mut Vec<u8>, offset: usize, bytes: &[u8]) {
-    if !bytes.is_empty() {
-        file.resize(file.len().max(offset + bytes.len()), 0);
-        file[offset..][..bytes.len()].copy_from_slice(bytes);
-    }
-}
-
 impl Edit {
-    fn apply(&self, file: &mut Vec<u8>) {
+    fn apply(&self, file: &mut Bytes) {
         match self {
-            Edit::Write(offset, bytes) => write(file, *offset, bytes),
-            Edit::Resize(length) => file.resize(*length, 0),
+            Edit::Write(offset, bytes) => file.write(*offset, bytes),
+            Edit::Resize(length) => file.resize(*length),
         }
     }
 }
@@ -48,13 +42,18 @@ impl Content {
         &self.durable
     }
 
+    /// The bytes of its pages that are no holes.
+    pub fn used(&self) -> u64 {
+        (self.visible.pages().len() * PAGE) as u64
+    }
+
     pub fn write(&mut self, number: u64, offset: usize, bytes: &[u8]) {
-        write(&mut self.visible, offset, bytes);
+        self.visible.write(offset, bytes);
         self.unsynced.push((number, Edit::Write(offset, bytes.to_vec())));
     }
 
     pub fn resize(&mut self, number: u64, length: usize) {
-        self.visible.resize(length, 0);
+        self.visible.resize(length);
         self.unsynced.push((number, Edit::Resize(length)));
     }
 
@@ -76,7 +75,7 @@ impl Content {
         if let Some((_, Edit::Write(offset, bytes))) = rest.first() {
             let end = offset + rng.index(bytes.len());
             let end = if end < self.durable.len() { end / SECTOR * SECTOR } else { end };
-            write(&mut self.durable, *offset, &bytes[..end.saturating_sub(*offset)]);
+            self.durable.write(*offset, &bytes[..end.saturating_sub(*offset)]);
         }
     }
 
@@ -88,14 +87,19 @@ impl Content {
         // What a truncation has removed does not come back.
         for (_, edit) in &self.unsynced {
             if let Edit::Resize(length) = edit {
-                self.durable.truncate(*length);
+                self.durable.resize(self.durable.len().min(*length));
             }
         }
-        self.durable.resize(self.visible.len(), 0);
-        let sectors = self.durable.chunks_mut(SECTOR).zip(self.visible.chunks(SECTOR));
-        for (number, (old, new)) in (0..).zip(sectors) {
-            if Rng::named(key, number).below(2) == 0 {
-                old.copy_from_slice(new);
+        self.durable.resize(self.visible.len());
+        for page in self.durable.pages_with(&self.visible) {
+            for (start, new) in (page * PAGE..)
+                .step_by(SECTOR)
+                .zip(self.visible[page * PAGE..].chunks(SECTOR))
+                .take(PAGE / SECTOR)
+            {
+                if Rng::named(key, (start / SECTOR) as u64).below(2) == 0 {
+                    self.durable.write(start, new);
+                }
             }
         }
     }
@@ -111,6 +115,6 @@ impl Content {
     /// Flips a random bit on the disk.
     pub fn rot(&mut self, rng: &mut Rng) {
         let place = rng.index(self.durable.len());
-        self.durable[place] ^= 1 << rng.below(8);
+        self.durable.write(place, &[self.durable[place] ^ 1 << rng.below(8)]);
     }
 }

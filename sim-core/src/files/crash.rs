@@ -38,6 +38,7 @@ impl FileSystem {
         self.directories.retain(|id, _| named.contains(id));
         self.files.retain(|id, _| named.contains(id));
         self.paths.retain(|id, _| named.contains(id));
+        self.attributes.retain(|id, _| named.contains(id));
         for (id, file) in &mut self.files {
             if file.lose_unsynced() {
                 what.push(format!("unsynced writes to `{}`", self.paths[id]));
@@ -55,6 +56,9 @@ impl FileSystem {
             Change::Remove { path } => format!("the removal of `{path}`"),
             other => other.to_string(),
         };
+        if self.has_journal {
+            return format!("{what} (nothing was synced after it)");
+        }
         let directory = self.path(relink.directories().last().unwrap_or(ROOT));
         format!("{what} (the directory `{directory}` was not synced)")
     }

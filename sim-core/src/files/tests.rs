@@ -188,3 +188,26 @@ fn mistakes_give_the_errors_of_linux() {
     assert_eq!(files.rename("d", "d/e"), Err(ErrorKind::InvalidInput));
     assert_eq!(files.find(""), Err(ErrorKind::NotFound));
 }
+
+#[test]
+fn with_a_journal_any_sync_stores_the_earlier_names_but_no_other_content() {
+    let mut files = FileSystem::default();
+    files.use_journal();
+    files.create_directory("d").unwrap();
+    files.put("d/a", b"1");
+    files.put("b", b"2");
+    let number = files.sync(files.find("d/a").unwrap());
+    files.put("later", b"3");
+    assert_eq!(files.survivor("d/a"), None);
+    files.end_sync(number, false);
+    let left = ["d/a", "b", "later"].map(|path| files.survivor(path));
+    assert_eq!(left, [Some(b"1".to_vec()), Some(Vec::new()), None]);
+}
+
+#[test]
+fn the_holes_of_a_file_take_no_room_also_after_a_torn_crash() {
+    let (mut files, id) = with_safe(b"1");
+    files.write(id, LARGEST_FILE - 1, b"2").unwrap();
+    assert_eq!(files.usage(), (2, 2 * 4_096));
+    assert!((0..20).all(|seed| files.after(DiskLoss::Torn, seed).usage().1 <= 2 * 4_096));
+}

@@ -12,10 +12,21 @@ use std::path::PathBuf;
 
 const OWN: &str = "Options that Maelstrom does not have";
 
+/// The values of `--engine`.
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub enum Engine {
+    /// splitbrain answers the system calls of the program
+    Native,
+    /// a Go package runs as WebAssembly
+    Wasi,
+    /// Python or Node.js gets replaced clocks, and has real files
+    LockStep,
+}
+
 /// Arguments of `test`.
 #[derive(Debug, Args)]
 pub struct Test {
-    /// The program: a script or package in Python or JavaScript, a Go package, a .wasm file, or any executable
+    /// The program: any executable or script, a package of Cargo, Go, Python or JavaScript, or a .wasm file
     #[arg(long, value_name = "PATH")]
     pub bin: String,
     /// Arguments of the program; write `--` before them if one starts with `-`
@@ -94,9 +105,16 @@ pub struct Test {
     /// Also write the test as a scenario, for `run`, `fuzz`, `compare` and `play`
     #[arg(long, value_name = "FILE", help_heading = OWN)]
     pub save: Option<PathBuf>,
-    /// Run a program in Python or JavaScript in real time, like any other executable
+    /// Run the program in real time, with real files and sockets; runs then do not repeat
     #[arg(long, help_heading = OWN)]
     pub real_time: bool,
+    /// How the program runs in virtual time [default: native; for Python and JavaScript, lock-step unless a fault
+    /// affects the disk]
+    #[arg(long, value_name = "NAME", value_enum, ignore_case = true, conflicts_with = "real_time", help_heading = OWN)]
+    pub engine: Option<Engine>,
+    /// Let any sync store all earlier new names, like ext4; by default, only a sync of their directory does
+    #[arg(long, conflicts_with = "real_time", help_heading = OWN)]
+    pub journal: bool,
     /// Number of messages that a node may send in each second, on average [default: 10000]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), help_heading = OWN)]
     pub max_messages: Option<u32>,

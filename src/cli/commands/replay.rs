@@ -178,6 +178,9 @@ fn findings(
     if !caveats.is_empty() {
         let _ = writeln!(text, "{caveats}");
     }
+    for note in outcome.notes.sentences() {
+        let _ = writeln!(text, "Note: {note}.");
+    }
     if broken.is_empty() {
         let (operations, other) =
             (outcome.operations, if caveats.is_empty() { "" } else { " other" });

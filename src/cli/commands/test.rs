@@ -2,7 +2,7 @@
 
 use super::run::run_all;
 use crate::cli::app::{App, Exit};
-use crate::cli::args::{Distribution, Nemesis, Run, Test};
+use crate::cli::args::{Distribution, Engine, Nemesis, Run, Test};
 use crate::cli::error::Error;
 use crate::cli::files::{self, write_whole};
 use crate::cli::sources::{self, Source};
@@ -11,7 +11,7 @@ use programs::{Load, Workload};
 use reports::steps::{self, Logged};
 use scenarios::format::{self, Clients, FaultKinds, FaultLine, LineLasts, Scenario, Subject, What};
 use scenarios::run::{Extras, Runner};
-use sim_core::fault::{DiskLoss, Fault, FaultKind, Target};
+use sim_core::fault::{DiskLoss, Disturbs, Fault, FaultKind, Target};
 use sim_core::settings::{Delay, LogNormal, NetworkSettings, Transport};
 use sim_core::summary::Summary;
 use sim_core::{Chance, Span, SpanRange};
@@ -139,7 +139,7 @@ fn scenario(args: &Test, seeds: u64) -> Scenario {
     };
     let subject = Subject {
         protocol: programs::NAME.to_owned(),
-        options: Arc::new(options),
+        options: options.on(machine(args)),
         load: Some(Arc::new(load(args))),
     };
     let title = format!("A program serves the workload {}", args.workload.name());
@@ -153,6 +153,28 @@ fn scenario(args: &Test, seeds: u64) -> Scenario {
         set_faults(args, &mut scenario);
     }
     scenario
+}
+
+fn machine(args: &Test) -> programs::Machine {
+    let affects_disk = |fault: &Nemesis| match fault {
+        Nemesis::Kill => true,
+        Nemesis::Kind(kind) => {
+            kind.is_crash() || matches!(kind.disturbs(), Disturbs::Disk | Disturbs::SyncedData)
+        }
+    };
+    let mut machine = programs::Machine::default();
+    machine.journal = args.journal;
+    machine.engine = match args.engine {
+        Some(Engine::Native) => programs::Engine::Native,
+        Some(Engine::Wasi) => programs::Engine::Wasi,
+        Some(Engine::LockStep) => programs::Engine::LockStep,
+        // On real files, a missing fsync would pass.
+        None if !args.real_time && args.nemesis.iter().any(affects_disk) => {
+            programs::engine_for_disk_faults(&args.bin)
+        }
+        None => programs::Engine::Auto,
+    };
+    machine
 }
 
 fn set_network(args: &Test, network: &mut NetworkSettings) {

@@ -465,3 +465,23 @@ pub fn interrupted<T>(flags: i32, action: impl FnOnce() -> T) {
     action();
     must!(SYS_setitimer, ITIMER_REAL, &[0i64; 4], NULL);
 }
+
+/// Returns the time stamp counter of the processor.
+pub fn counter() -> u64 {
+    // SAFETY: Each processor for x86-64 has this instruction.
+    unsafe { std::arch::x86_64::_rdtsc() }
+}
+
+/// Returns the random bytes that the kernel gives a program at its start.
+pub fn first_random_bytes() -> [u8; 16] {
+    // SAFETY: This entry of the auxiliary vector is the address of 16 bytes.
+    unsafe { *(getauxval(AT_RANDOM) as *const [u8; 16]) }
+}
+
+/// Counts up to a limit. No register changes, apart from the flags of a comparison.
+pub fn count_in_memory(count: &AtomicI64, limit: i64) {
+    // SAFETY: The loop touches only `count`, which no other thread uses.
+    unsafe {
+        std::arch::asm!("2: inc qword ptr [{0}]", "cmp [{0}], {1}", "jl 2b", in(reg) count.as_ptr(), in(reg) limit);
+    }
+}

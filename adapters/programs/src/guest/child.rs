@@ -182,7 +182,7 @@ fn read(pipe: &mut impl Read, bytes: &mut Vec<u8>) -> bool {
 }
 
 /// Each node of each parallel run needs four pipes, which can be more than the usual limit of 1 024 open files.
-fn allow_many_pipes() {
+pub fn allow_many_pipes() {
     static RAISED: Once = Once::new();
     RAISED.call_once(|| {
         let Rlimit { current, maximum } = process::getrlimit(Resource::Nofile);

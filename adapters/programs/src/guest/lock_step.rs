@@ -54,7 +54,7 @@ impl Language {
 pub struct Interpreter {
     pub language: Language,
     pub version: String,
-    path: PathBuf,
+    pub path: PathBuf,
     /// Whether `setarch` can turn off random addresses, on which the order of some sets depends.
     fixes_addresses: bool,
 }

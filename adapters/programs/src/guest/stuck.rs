@@ -3,7 +3,7 @@
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)] // only real time shows that a turn is long
 
-use super::Guest;
+use super::{Guest, Remains};
 use sim_core::files::FileSystem;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -57,5 +57,13 @@ impl<G: Guest> Guest for Watched<G> {
             lock(&ENDS).insert(self.process, (self.turns, turn.clone()));
         }
         turn
+    }
+
+    fn take_refusals(&mut self) -> Vec<String> {
+        self.guest.take_refusals()
+    }
+
+    fn remains(&self) -> Option<Remains> {
+        self.guest.remains()
     }
 }

@@ -1,42 +1,46 @@
-//! Builds a Go package as a WASI module.
+//! Builds a Go package, as an executable or as a WASI module.
 
-use crate::guest::output_of;
-use std::path::Path;
-use std::process::{Command, Stdio};
-use std::sync::atomic::{AtomicBool, Ordering};
+use super::{compiler, hash};
+use std::path::{Path, PathBuf};
+use std::process::Command;
 
-/// The most lines of the compiler that an error shows.
-const SHOWN_LINES: usize = 20;
+const MISSING: &str = "Install Go 1.21 or later";
+const LIBRARY: &str = "it is a library; name the directory of a package `main`";
+const BUILD: [&str; 4] = ["build", "-trimpath", "-buildvcs=false", "-o"];
 
-static IS_BUILDING: AtomicBool = AtomicBool::new(false);
+/// The directory in which `go` runs, and what it builds there.
+fn package_of(path: &Path) -> (&Path, &Path) {
+    if path.is_dir() { (path, Path::new(".")) } else { (path.parent().unwrap_or(path), path) }
+}
 
-/// Whether the Go compiler runs. It does not get the Ctrl-C of a terminal, and ends with this process.
-pub fn is_building() -> bool {
-    IS_BUILDING.load(Ordering::Relaxed)
+/// The executable of a package, or of a single file. It lies in Go's own cache, because runs depend on its path.
+pub fn executable(path: &Path) -> Result<PathBuf, String> {
+    let (package, target) = package_of(path);
+    let run = |go: &mut Command| {
+        compiler::run(go.current_dir(package).env("PWD", package), MISSING, |errors| {
+            format!("`go build` failed:\n{}", compiler::first_lines(errors))
+        })
+    };
+    let cache = PathBuf::from(run(Command::new("go").args(["env", "GOCACHE"]))?.trim());
+    let executable =
+        cache.join("splitbrain").join(hash::of_bytes(path.as_os_str().as_encoded_bytes()));
+    run(Command::new("go").args(BUILD).arg(&executable).arg(target))?;
+    match std::fs::read(&executable).map_err(|why| why.to_string())?.starts_with(b"!<arch>") {
+        true => Err(LIBRARY.into()),
+        false => Ok(executable),
+    }
 }
 
 /// The module of a package, or of a single file.
-pub fn build(path: &Path) -> Result<Vec<u8>, String> {
-    IS_BUILDING.store(true, Ordering::Relaxed);
-    let built = compile(path);
-    IS_BUILDING.store(false, Ordering::Relaxed);
-    built
-}
-
-fn compile(path: &Path) -> Result<Vec<u8>, String> {
+pub fn module(path: &Path) -> Result<Vec<u8>, String> {
     let directory =
         tempfile::tempdir().map_err(|why| format!("cannot create a temporary directory: {why}"))?;
     let module = directory.path().join("node.wasm");
-    let package = if path.is_dir() { path } else { path.parent().unwrap_or(path) };
+    let (package, target) = package_of(path);
     let overlay = overlay_without_signals(package, directory.path());
     let build = |tags: &[&str]| {
         let mut build = go(package);
-        build
-            .args(["build", "-trimpath", "-buildvcs=false", "-o"])
-            .arg(&module)
-            .args(&overlay)
-            .args(tags);
-        run(build.arg(if path.is_dir() { Path::new(".") } else { path }), directory.path())
+        run(build.args(BUILD).arg(&module).args(&overlay).args(tags).arg(target), directory.path())
     };
     // logrus 1.9.0 and earlier know no terminal on WASI, and leave it out only with this tag.
     build(&[]).or_else(|why| {
@@ -45,42 +49,30 @@ fn compile(path: &Path) -> Result<Vec<u8>, String> {
     let bytes = std::fs::read(&module).map_err(|why| why.to_string())?;
     match bytes.starts_with(b"\0asm") {
         true => Ok(bytes),
-        false => Err("it is a library; name the directory of a package `main`".into()),
+        false => Err(LIBRARY.into()),
     }
-}
-
-/// Whether the Go compiler made this executable.
-pub fn is_binary(path: &Path) -> bool {
-    const MARK: &[u8] = b"\xff Go buildinf:";
-    let is_small = path.metadata().is_ok_and(|data| data.len() < 100 << 20);
-    is_small
-        && std::fs::read(path)
-            .is_ok_and(|bytes| bytes.chunks(16).any(|aligned| aligned.starts_with(MARK)))
 }
 
 fn go(package: &Path) -> Command {
     let mut go = Command::new("go");
-    go.current_dir(package).env("PWD", package).stdin(Stdio::null());
+    go.current_dir(package).env("PWD", package);
     go.env("GOOS", "wasip1").env("GOARCH", "wasm").env("CGO_ENABLED", "0");
     go
 }
 
 fn run(go: &mut Command, directory: &Path) -> Result<String, String> {
-    let output = output_of(go, directory)
-        .map_err(|why| format!("cannot start `go`: {why}. Install Go 1.21 or later"))?;
-    if output.status.success() {
-        return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
-    }
-    let errors = String::from_utf8_lossy(&output.stderr);
-    let lines = Vec::from_iter(errors.lines().take(SHOWN_LINES)).join("\n");
-    let help = match () {
-        () if errors.contains("unsupported GOOS") => "\nInstall Go 1.21 or later",
-        () if errors.contains("build constraints") || errors.contains("undefined: syscall.") => {
-            "\nA package may not support WASI. To test it in real time, run `go build` and name the binary in `--bin`"
-        }
-        () => "",
-    };
-    Err(format!("`go build` with GOOS=wasip1 failed:\n{lines}{help}"))
+    compiler::run_beside(go, directory, MISSING, |errors| {
+        let help = match () {
+            () if errors.contains("unsupported GOOS") => "\nInstall Go 1.21 or later",
+            () if errors.contains("build constraints")
+                || errors.contains("undefined: syscall.") =>
+            {
+                "\nA package may not support WASI. Run `go build`, and name the binary in `--bin`"
+            }
+            () => "",
+        };
+        format!("`go build` with GOOS=wasip1 failed:\n{}{help}", compiler::first_lines(errors))
+    })
 }
 
 /// The option that builds `signal.Notify` without its goroutine. WASI has no signals, and that goroutine never waits.

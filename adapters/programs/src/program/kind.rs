@@ -11,9 +11,13 @@ pub enum Kind {
     Wasi,
     /// A package or a single file of Go.
     Go,
+    /// A package, its manifest, or the main file of one of its programs.
+    Cargo,
     /// A script or a package, with the name or path of its interpreter.
     Script(Language, PathBuf),
     Executable,
+    /// An executable for another processor than x86-64.
+    Foreign,
 }
 
 impl Kind {
@@ -31,7 +35,7 @@ impl Kind {
         })?;
         if data.is_dir() {
             return Kind::of_directory(path).ok_or_else(|| {
-                format!("the directory {name} has no __main__.py, package.json or Go file; name the file to run")
+                format!("the directory {name} has no __main__.py, package.json, Cargo.toml or Go file; name the file to run")
             });
         }
         // Reading a pipe or a device could take forever.
@@ -50,6 +54,12 @@ impl Kind {
             _ if start.starts_with(b"\0asm") => Ok(Kind::Wasi),
             "wasm" => Err(format!("{name} is not a WebAssembly module")),
             "go" => Ok(Kind::Go),
+            "rs" | "toml"
+                if !is_executable(&data)
+                    && (ending(path) == "rs" || path.ends_with("Cargo.toml")) =>
+            {
+                Ok(Kind::Cargo)
+            }
             "py" | "pyz" => script(Language::Python),
             "js" | "mjs" | "cjs" => script(Language::JavaScript),
             _ => match &named {
@@ -57,6 +67,7 @@ impl Kind {
                 None if has_wrong_line_break => Err(format!(
                     "the lines of {name} end with CRLF, so it cannot start; save it with LF"
                 )),
+                None if is_executable(&data) && is_foreign(&start) => Ok(Kind::Foreign),
                 None if is_executable(&data) => Ok(Kind::Executable),
                 None => Err(format!(
                     "{name} is not executable; compile it, or run `chmod +x` if it is a script"
@@ -73,6 +84,7 @@ impl Kind {
             () if path.join("package.json").is_file() => {
                 Some(Kind::script(Language::JavaScript, None))
             }
+            () if path.join("Cargo.toml").is_file() => Some(Kind::Cargo),
             () => None,
         }
     }
@@ -89,6 +101,11 @@ impl Kind {
             std::path::absolute(&path).ok().filter(|_| has_directory).unwrap_or(path),
         )
     }
+}
+
+/// See elf(5): the class of 64 bits, and the machine.
+fn is_foreign(start: &[u8]) -> bool {
+    start.starts_with(b"\x7fELF") && (start.get(4), start.get(18)) != (Some(&2), Some(&62))
 }
 
 /// The ending of a file's name, in small letters.

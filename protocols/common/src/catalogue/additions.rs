@@ -91,7 +91,8 @@ struct Extended {
     added: Added,
 }
 
-pub(super) fn join(base: Options, added: Added) -> Options {
+/// Both as one value.
+pub fn join(base: Options, added: Added) -> Options {
     if added.values().is_empty() { base } else { Arc::new(Extended { base, added }) }
 }
 
@@ -101,8 +102,12 @@ pub(super) fn join(base: Options, added: Added) -> Options {
 ///
 /// If they have another type.
 pub fn base<T: Any>(options: &Options) -> &T {
-    let base = options.downcast_ref::<Extended>().map_or(options, |all| &all.base);
-    base.downcast_ref().expect("the options of this protocol")
+    options_as(options).expect("the options of this protocol")
+}
+
+/// The same, or none if they have another type.
+pub fn options_as<T: Any>(options: &Options) -> Option<&T> {
+    options.downcast_ref::<Extended>().map_or(options, |all| &all.base).downcast_ref()
 }
 
 /// The added options beside them.

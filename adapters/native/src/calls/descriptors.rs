@@ -1,0 +1,138 @@
+//! Closing and duplicating descriptors, their flags, and new pipes.
+
+use super::has;
+use crate::kernel::descriptor::{Description, Object};
+use crate::kernel::pipe::{ATOMIC, PIPE_CAPACITY, Pipe, Stream};
+use crate::kernel::{Kernel, Result, require};
+use crate::real::{pair, words};
+use libc::*;
+
+/// The flags that `F_SETFL` can change.
+const CHANGEABLE: c_int = O_APPEND | O_NONBLOCK | O_NOATIME | O_DIRECT;
+const LARGEST_PIPE: usize = 1 << 20;
+
+fn set_flags(description: &Description, which: c_int, flags: c_int) -> Result {
+    description.flags.set(description.flags.get() & !which | flags & which);
+    Ok(0)
+}
+
+impl Kernel {
+    pub(super) fn close(&mut self, fd: u64) -> Result {
+        let descriptor = self.process().descriptors.remove(&(fd as c_int)).ok_or(EBADF)?;
+        self.release(self.pid(), descriptor);
+        Ok(0)
+    }
+
+    pub(super) fn close_range(&mut self, first: u32, last: u32, flags: u32) -> Result {
+        require(
+            first <= last && flags & !(CLOSE_RANGE_CLOEXEC | CLOSE_RANGE_UNSHARE) == 0,
+            EINVAL,
+        )?;
+        let all = self.process().descriptors.keys().map(|fd| *fd as u32);
+        for fd in Vec::from_iter(all.filter(|fd| (first..=last).contains(fd)).map(u64::from)) {
+            if flags & CLOSE_RANGE_CLOEXEC == 0 {
+                self.close(fd)?
+            } else {
+                self.close_on_exec(fd, true)?
+            };
+        }
+        Ok(0)
+    }
+
+    fn close_on_exec(&mut self, fd: u64, closes: bool) -> Result {
+        self.process().descriptors.get_mut(&(fd as c_int)).ok_or(EBADF)?.closes_on_exec = closes;
+        Ok(0)
+    }
+
+    pub(super) fn dup(&mut self, fd: u64, least: u32, closes_on_exec: bool) -> Result {
+        let description = self.any_description(fd)?;
+        require(least == 0 || u64::from(least) < self.descriptor_limit(), EINVAL)?;
+        let new = self.free_descriptor(least as c_int)?;
+        Ok(self.install(new, description, closes_on_exec))
+    }
+
+    pub(super) fn dup3(&mut self, old: u64, new: u64, flags: u64) -> Result {
+        require(!has(flags, !O_CLOEXEC) && old as c_int != new as c_int, EINVAL)?;
+        require(u64::from(new as u32) < self.descriptor_limit(), EBADF)?;
+        Ok(self.install(new as c_int, self.any_description(old)?, has(flags, O_CLOEXEC)))
+    }
+
+    pub(super) fn fcntl(&mut self, fd: u64, command: c_int, argument: u64) -> Result {
+        let description = self.any_description(fd)?;
+        match command {
+            F_DUPFD | F_DUPFD_CLOEXEC => self.dup(fd, argument as u32, command == F_DUPFD_CLOEXEC),
+            F_GETFD => Ok(self.process().descriptors[&(fd as c_int)].closes_on_exec.into()),
+            F_SETFD => self.close_on_exec(fd, has(argument, FD_CLOEXEC)),
+            F_GETFL => Ok(description.flags.get().into()),
+            _ if description.has(O_PATH) => Err(EBADF),
+            F_SETFL => set_flags(&description, CHANGEABLE, argument as c_int),
+            F_GETLK | F_SETLK | F_SETLKW | F_OFD_GETLK | F_OFD_SETLK | F_OFD_SETLKW => {
+                self.lock_range(&description, command, argument)
+            }
+            F_GETPIPE_SZ | F_SETPIPE_SZ => {
+                let (Object::Stream(Stream { reads: Some(pipe), writes: None })
+                | Object::Stream(Stream { reads: None, writes: Some(pipe) })) = &description.object
+                else {
+                    return Err(EBADF);
+                };
+                let mut pipe = pipe.borrow_mut();
+                if command == F_SETPIPE_SZ {
+                    let capacity = (argument as u32 as usize).max(ATOMIC).next_power_of_two();
+                    require(capacity <= LARGEST_PIPE, EPERM)?;
+                    require(capacity >= pipe.bytes.len(), EBUSY)?;
+                    pipe.capacity = capacity;
+                    pipe.for_writer = self.stir();
+                }
+                Ok(pipe.capacity.min(LARGEST_PIPE) as i64)
+            }
+            _ => {
+                Err(self
+                    .refuse(format!("called `fcntl({command})`, which is not simulated"), EINVAL))
+            }
+        }
+    }
+
+    pub(super) fn ioctl(&mut self, fd: u64, request: u64, argument: u64) -> Result {
+        let description = self.description(fd)?;
+        match request {
+            FIOCLEX | FIONCLEX => self.close_on_exec(fd, request == FIOCLEX),
+            FIONBIO => {
+                let flags = if self.memory().int(argument)? == 0 { 0 } else { O_NONBLOCK };
+                set_flags(&description, O_NONBLOCK, flags)
+            }
+            FIONREAD => {
+                let count = match &description.object {
+                    Object::Stream(Stream { reads, writes }) => reads
+                        .iter()
+                        .chain(writes)
+                        .next()
+                        .map_or(0, |pipe| pipe.borrow().bytes.len() as u64),
+                    Object::File(file) if self.status_of(&description).is(S_IFREG) => {
+                        self.status_of(&description).size.wrapping_sub(file.position.get())
+                    }
+                    _ => return Err(ENOTTY),
+                };
+                self.memory().write(argument, &(count as u32).to_le_bytes()).map(|()| 0)
+            }
+            _ => Err(ENOTTY),
+        }
+    }
+
+    pub(super) fn pipe(&mut self, at: u64, flags: c_int) -> Result {
+        require(flags & !(O_CLOEXEC | O_NONBLOCK) == 0, EINVAL)?;
+        let pipe = Some(Pipe::new(PIPE_CAPACITY, false));
+        let reader = (Stream { reads: pipe.clone(), writes: None }, O_RDONLY | flags);
+        self.open_pair(at, [reader, (Stream { reads: None, writes: pipe }, O_WRONLY | flags)])
+    }
+
+    /// Opens both or none, and writes their descriptors to the guest.
+    pub(super) fn open_pair(&mut self, at: u64, ends: [(Stream, c_int); 2]) -> Result {
+        let first = self.free_descriptor(0)?;
+        let second = self.free_descriptor(first + 1)?;
+        self.memory().write(at, &words(&[pair(first as u32, second as u32)]))?;
+        for (stream, flags) in ends {
+            self.open(Object::Stream(stream), flags)?;
+        }
+        Ok(0)
+    }
+}

@@ -1,0 +1,131 @@
+//! futex(2), without the operations for priority inheritance.
+
+use super::time::{Unit, absolute};
+use crate::kernel::thread::{Futex, State, Wait};
+use crate::kernel::{Id, Kernel, RESTART, Result, require};
+use libc::*;
+
+pub(super) const ALL_BITS: u32 = u32::MAX;
+
+impl Kernel {
+    pub(super) fn futex(
+        &mut self,
+        [address, operation, value, fourth, other, last]: [u64; 6],
+    ) -> Result {
+        let (operation, value, last) = (operation as c_int, value as u32, last as u32);
+        let (is_wall, command) =
+            (operation & FUTEX_CLOCK_REALTIME != 0, operation & FUTEX_CMD_MASK);
+        let is_private = operation & FUTEX_PRIVATE_FLAG != 0;
+        let timeout = match command {
+            FUTEX_WAIT | FUTEX_WAIT_BITSET => self.timeout(fourth, Unit::Nano)?,
+            _ => None,
+        };
+        require(!is_wall || command == FUTEX_WAIT_BITSET, ENOSYS)?;
+        let bits =
+            if [FUTEX_WAIT_BITSET, FUTEX_WAKE_BITSET].contains(&command) { last } else { ALL_BITS };
+        require(bits != 0, EINVAL)?;
+        self.check_futex(address, is_private)?;
+        // Linux wakes at least one.
+        let most = (value as i32).max(1) as usize;
+        match command {
+            FUTEX_WAIT | FUTEX_WAIT_BITSET => {
+                let deadline = match timeout {
+                    Some(time) if command == FUTEX_WAIT_BITSET => absolute(is_wall, time),
+                    span => self.clock.after(span),
+                };
+                let interrupted = if timeout.is_some() { EINTR } else { RESTART };
+                match self.time_left() {
+                    None => require(self.memory().int(address)? == value, EAGAIN)?,
+                    // It was out of the queue, and may have missed its wake-up.
+                    Some(1..) if self.next_signal(self.current).is_none() => return Ok(0),
+                    Some(_) => {}
+                }
+                let futex = Futex { address, bits, stamp: self.stamp() };
+                self.wait(Wait::Futex(futex), deadline, Err(ETIMEDOUT), interrupted)
+            }
+            FUTEX_WAKE | FUTEX_WAKE_BITSET => Ok(self.wake(address, is_private, bits, most)),
+            FUTEX_REQUEUE | FUTEX_CMP_REQUEUE => {
+                require(value as i32 >= 0 && fourth as i32 >= 0, EINVAL)?;
+                self.check_futex(other, is_private)?;
+                require(command == FUTEX_REQUEUE || self.memory().int(address)? == last, EAGAIN)?;
+                let woken = self.wake(address, is_private, ALL_BITS, value as usize);
+                let moved = self.waiters(address, is_private, ALL_BITS, fourth as u32 as usize);
+                for id in &moved {
+                    let stamp = self.stamp();
+                    if let Some(State::Waits(Wait::Futex(futex))) =
+                        self.threads.get_mut(id).map(|it| &mut it.state)
+                    {
+                        (futex.address, futex.stamp) = (other, stamp);
+                    }
+                }
+                Ok(woken + moved.len() as i64)
+            }
+            FUTEX_WAKE_OP => {
+                self.check_futex(other, is_private)?;
+                let (new, holds) = operate(last, self.memory().int(other)? as i32)?;
+                self.memory().write(other, &new.to_le_bytes())?;
+                let others = if holds { (fourth as i32).max(1) as usize } else { 0 };
+                Ok(self.wake(address, is_private, ALL_BITS, most)
+                    + self.wake(other, is_private, ALL_BITS, others))
+            }
+            _ => Err(self.not_simulated(&format!("futex({command})"))),
+        }
+    }
+
+    fn check_futex(&self, address: u64, is_private: bool) -> Result<()> {
+        require(address.is_multiple_of(4), EINVAL)?;
+        if is_private { Ok(()) } else { self.memory().int(address).map(drop) }
+    }
+
+    /// The first threads in the queue of a futex.
+    fn waiters(&self, address: u64, is_private: bool, bits: u32, most: usize) -> Vec<Id> {
+        // Processes that share memory since a fork have it at the same address.
+        let is_shared = || {
+            self.memory()
+                .mappings()
+                .iter()
+                .any(|it| it.is_shared && it.addresses.contains(&address))
+        };
+        let (pid, mut queue) = (self.pid(), Vec::new());
+        for (id, thread) in &self.threads {
+            if let State::Waits(Wait::Futex(futex)) = thread.state
+                && futex.address == address
+                && futex.bits & bits != 0
+                && (thread.pid == pid || !is_private && is_shared())
+            {
+                queue.insert(
+                    queue.partition_point(|(stamp, _)| *stamp < futex.stamp),
+                    (futex.stamp, *id),
+                );
+            }
+        }
+        queue.into_iter().take(most).map(|(_, id)| id).collect()
+    }
+
+    pub(super) fn wake(&mut self, address: u64, is_private: bool, bits: u32, most: usize) -> i64 {
+        let woken = self.waiters(address, is_private, bits, most);
+        for id in &woken {
+            self.threads.entry(*id).and_modify(|thread| thread.state = State::Returns(0));
+        }
+        woken.len() as i64
+    }
+}
+
+/// For `FUTEX_WAKE_OP`: the new value, and whether the old one meets the condition.
+fn operate(code: u32, old: i32) -> Result<(i32, bool)> {
+    let signed = |shift: u32| (code << shift) as i32 >> 20;
+    let (operation, limit) = ((code >> 28) as c_int, signed(20));
+    let operand =
+        if operation & FUTEX_OP_OPARG_SHIFT != 0 { 1 << (signed(8) & 31) } else { signed(8) };
+    let new = match operation & 7 {
+        FUTEX_OP_SET => operand,
+        FUTEX_OP_ADD => old.wrapping_add(operand),
+        FUTEX_OP_OR => old | operand,
+        FUTEX_OP_ANDN => old & !operand,
+        FUTEX_OP_XOR => old ^ operand,
+        _ => return Err(ENOSYS),
+    };
+    let conditions =
+        [old == limit, old != limit, old < limit, old <= limit, old > limit, old >= limit];
+    Ok((new, *conditions.get(code as usize >> 24 & 15).ok_or(ENOSYS)?))
+}

@@ -1,0 +1,100 @@
+//! The calls on memory that the filter does not let pass.
+
+use super::has;
+use crate::kernel::descriptor::Source;
+use crate::kernel::invented::Device;
+use crate::kernel::mapped::SLOT;
+use crate::kernel::{Kernel, Result, require};
+use crate::real::{SCRATCH, SHARED_FD};
+use libc::*;
+
+const PAGE: u64 = 4_096;
+/// With these flags, a mapping takes real memory at once. etcd maps 10 GiB of a small file in this way.
+const EAGER: c_int = MAP_POPULATE | MAP_LOCKED;
+
+impl Kernel {
+    pub(super) fn mmap(
+        &mut self,
+        [address, length, access, flags, fd, offset]: [u64; 6],
+    ) -> Result {
+        require(offset.is_multiple_of(PAGE), EINVAL)?;
+        // The result would depend on the settings of the host.
+        require(!has(flags, MAP_HUGETLB), ENOMEM)?;
+        let flags = flags & !EAGER as u64;
+        let anonymous = [address, length, access, flags | MAP_ANONYMOUS as u64, u64::MAX, 0];
+        if has(flags, MAP_ANONYMOUS) {
+            return self.execute(SYS_mmap, anonymous);
+        }
+        let (description, is_shared) = (self.description(fd)?, has(flags, MAP_SHARED));
+        require(length > 0 && has(flags, MAP_SHARED | MAP_PRIVATE), EINVAL)?;
+        let can_write = description.can_write();
+        require(
+            description.can_read() && (can_write || !is_shared || !has(access, PROT_WRITE)),
+            EACCES,
+        )?;
+        let file = description.file().ok_or(ENODEV)?;
+        match file.source {
+            Source::Disk(id) if !self.files.is_directory(id) => {
+                require(offset.saturating_add(length) <= SLOT, ENOMEM)?;
+                // `mprotect` can make it writable later.
+                let Some(start) = self.map_file(id, is_shared && can_write) else {
+                    return Err(self.refuse("mapped too many files".into(), ENOMEM));
+                };
+                let args = [address, length, access, flags, SHARED_FD, start + offset];
+                match is_shared && !can_write {
+                    true => self.map_read_only(&format!("/proc/self/fd/{SHARED_FD}"), args),
+                    false => self.execute(SYS_mmap, args),
+                }
+            }
+            Source::Host(_) => {
+                let start =
+                    self.map_read_only(&file.path, [address, length, access, flags, 0, offset])?;
+                if has(access, PROT_EXEC) && !is_shared {
+                    self.trap_random_instructions(&file.path, start as u64, length);
+                }
+                Ok(start)
+            }
+            Source::Device(Device::Zero) => self.execute(SYS_mmap, anonymous),
+            _ => Err(ENODEV),
+        }
+    }
+
+    /// The guest has a real descriptor for the file, but runs no instruction of its own meanwhile.
+    fn map_read_only(&mut self, path: &str, mut args: [u64; 6]) -> Result {
+        self.memory().write(SCRATCH, format!("{path}\0").as_bytes())?;
+        args[4] = self.execute(SYS_open, [SCRATCH, O_RDONLY as u64, 0, 0, 0, 0])? as u64;
+        let result = self.execute(SYS_mmap, args);
+        self.execute(SYS_close, [args[4], 0, 0, 0, 0, 0]).and(result)
+    }
+
+    pub(super) fn msync(&mut self, address: u64, length: u64, flags: c_int) -> Result {
+        // The real kernel checks the arguments.
+        self.execute(SYS_msync, [address, length, flags as u64, 0, 0, 0])?;
+        let mut files = Vec::new();
+        for mapping in
+            self.memory().mappings().iter().filter(|it| flags & MS_SYNC != 0 && it.is_shared)
+        {
+            if mapping.addresses.start < address.saturating_add(length)
+                && address < mapping.addresses.end
+            {
+                let file = mapping.offset.and_then(|place| self.mapped_at(place));
+                files.extend(file.filter(|id| !files.contains(id)));
+            }
+        }
+        self.sync_files(&files, 0)
+    }
+
+    pub(super) fn madvise(&mut self, address: u64, length: u64, advice: c_int) -> Result {
+        let advice = match advice {
+            // The real kernel would drop these pages whenever the host is short of memory.
+            MADV_FREE => MADV_DONTNEED,
+            MADV_DONTFORK | MADV_DOFORK | MADV_WIPEONFORK | MADV_KEEPONFORK => advice,
+            // These only advise on speed. The real kernel still checks the range.
+            MADV_NORMAL..=MADV_WILLNEED
+            | MADV_MERGEABLE..=MADV_DODUMP
+            | MADV_COLD..=MADV_POPULATE_WRITE => MADV_NORMAL,
+            _ => return Err(EINVAL),
+        };
+        self.execute(SYS_madvise, [address, length, advice as u64, 0, 0, 0])
+    }
+}

@@ -1,0 +1,153 @@
+//! The calls on directories and on the names in them.
+
+use super::HERE;
+use crate::kernel::descriptor::{OpenFile, Source};
+use crate::kernel::paths::{Entry, Found, host_error};
+use crate::kernel::{Kernel, Result, require};
+use crate::real::{bytes_of, words};
+use libc::*;
+
+/// The size of a `linux_dirent64` without its name.
+const ENTRY: usize = 19;
+
+impl Found {
+    fn is_dots(&self) -> bool {
+        self.name == "." || self.name == ".."
+    }
+}
+
+impl Kernel {
+    /// Fails unless a guest may change this name.
+    fn check_changeable(&mut self, found: &Found) -> Result<()> {
+        match found.entry {
+            None | Some(Entry::Disk(_)) if found.is_on_disk => Ok(()),
+            _ => Err(self.read_only(&found.path)),
+        }
+    }
+
+    pub(super) fn mkdirat(&mut self, base: u64, at: u64, mode: u64) -> Result {
+        let found = self.find(base, at, false)?;
+        require(found.entry.is_none(), EEXIST)?;
+        self.check_changeable(&found)?;
+        self.create(&found.path, true, mode & 0o1777).map(|_| 0)
+    }
+
+    pub(super) fn unlinkat(&mut self, base: u64, at: u64, flags: c_int) -> Result {
+        require(flags & !AT_REMOVEDIR == 0, EINVAL)?;
+        let found = self.find(base, at, false)?;
+        match (flags == AT_REMOVEDIR, self.is_directory(found.entry.as_ref().ok_or(ENOENT)?)) {
+            (false, true) => return Err(EISDIR),
+            (true, false) => return Err(ENOTDIR),
+            _ => require(!found.is_dots(), if found.name == "." { EINVAL } else { ENOTEMPTY })?,
+        }
+        self.check_changeable(&found)?;
+        self.files.remove(&found.path).map(|()| 0).map_err(|error| self.disk_error(error))
+    }
+
+    /// Each name is a descriptor, and the address of a path from there.
+    pub(super) fn renameat(&mut self, from: [u64; 2], to: [u64; 2], flags: u32) -> Result {
+        require(flags & !RENAME_NOREPLACE == 0, EINVAL)?;
+        let (from, to) = (self.find(from[0], from[1], false)?, self.find(to[0], to[1], false)?);
+        require(!from.is_dots() && !to.is_dots(), EBUSY)?;
+        let is_directory = self.is_directory(from.entry.as_ref().ok_or(ENOENT)?);
+        require(flags == 0 || to.entry.is_none(), EEXIST)?;
+        require(is_directory || !to.has_slash, ENOTDIR)?;
+        require(!from.path.starts_with(&format!("{}/", to.path)), ENOTEMPTY)?;
+        self.check_changeable(&from)?;
+        self.check_changeable(&to)?;
+        self.files.rename(&from.path, &to.path).map_err(|error| self.disk_error(error))?;
+        for process in self.processes.values_mut() {
+            if let Some(rest) =
+                format!("{}/", process.directory).strip_prefix(&format!("{}/", from.path))
+            {
+                process.directory = format!("{}/{rest}", to.path).trim_end_matches('/').to_owned();
+            }
+        }
+        Ok(0)
+    }
+
+    pub(super) fn readlinkat(&mut self, base: u64, path_at: u64, at: u64, room: c_int) -> Result {
+        require(room > 0, EINVAL)?;
+        let Entry::Link(target) = self.find(base, path_at, false)?.entry.ok_or(ENOENT)? else {
+            return Err(EINVAL);
+        };
+        let mut bytes = bytes_of(&target);
+        bytes.truncate(room as usize);
+        self.memory().write(at, &bytes).map(|()| bytes.len() as i64)
+    }
+
+    pub(super) fn getcwd(&mut self, at: u64, room: u64) -> Result {
+        let path = bytes_of(&(self.find_text(HERE, ".", true)?.path + "\0"));
+        require(path.len() as u64 <= room, ERANGE)?;
+        self.memory().write(at, &path).map(|()| path.len() as i64)
+    }
+
+    pub(super) fn chdir(&mut self, found: Found) -> Result {
+        require(self.is_directory(&found.entry.ok_or(ENOENT)?), ENOTDIR)?;
+        self.process().directory = found.path;
+        Ok(0)
+    }
+
+    /// The entries of a directory with their types, in the order of their names.
+    fn listing(&self, file: &OpenFile) -> Result<Vec<(String, u8)>> {
+        let kind = |is_directory| if is_directory { DT_DIR } else { DT_REG };
+        let mut entries =
+            std::collections::BTreeMap::from([(".".to_owned(), DT_DIR), ("..".to_owned(), DT_DIR)]);
+        match file.source {
+            Source::Disk(id) => {
+                let list = self.files.list(id).or(Err(ENOTDIR))?;
+                entries.extend(
+                    list.map(|(name, id)| (name.to_owned(), kind(self.files.is_directory(id)))),
+                );
+                self.path_of(file).ok_or(ENOENT)?;
+            }
+            Source::Host(_) => {
+                for entry in std::fs::read_dir(&file.path).map_err(host_error)?.flatten() {
+                    if let (Ok(name), Ok(it)) = (entry.file_name().into_string(), entry.file_type())
+                    {
+                        entries
+                            .insert(name, if it.is_symlink() { DT_LNK } else { kind(it.is_dir()) });
+                    }
+                }
+            }
+            Source::Directory if file.path == "/proc/self/fd" => {
+                entries.extend(
+                    self.processes[&self.pid()]
+                        .descriptors
+                        .keys()
+                        .map(|fd| (fd.to_string(), DT_LNK)),
+                );
+            }
+            Source::Directory => {}
+            Source::Text(_) | Source::Device(_) => return Err(ENOTDIR),
+        }
+        Ok(entries.into_iter().collect())
+    }
+
+    pub(super) fn getdents(&mut self, fd: u64, at: u64, room: u32) -> Result {
+        let description = self.description(fd)?;
+        let file = description.file().ok_or(ENOTDIR)?;
+        let (mut position, mut bytes) = (file.position.get(), Vec::new());
+        if position == 0 || file.listing.borrow().is_empty() {
+            file.listing.replace(self.listing(file)?);
+        }
+        for (name, kind) in file.listing.borrow().iter().skip(position as usize) {
+            let (start, length) =
+                (bytes.len(), (ENTRY + bytes_of(name).len() + 1).next_multiple_of(8));
+            if start + length > room as usize {
+                require(start > 0, EINVAL)?;
+                break;
+            }
+            position += 1;
+            let on_disk = self.files.find(&format!("{}/{name}", file.path)).ok();
+            bytes.extend(words(&[on_disk.map_or(1, super::status::inode_on_disk), position]));
+            bytes.extend(
+                (length as u16).to_le_bytes().into_iter().chain([*kind]).chain(bytes_of(name)),
+            );
+            bytes.resize(start + length, 0);
+        }
+        self.memory().write(at, &bytes)?;
+        file.position.set(position);
+        Ok(bytes.len() as i64)
+    }
+}

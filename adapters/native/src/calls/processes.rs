@@ -1,0 +1,198 @@
+//! The start and the end of threads and processes.
+
+use super::futex::ALL_BITS;
+use super::has;
+use crate::End;
+use crate::kernel::clock::Deadline;
+use crate::kernel::process::Process;
+use crate::kernel::signals::Signal;
+use crate::kernel::thread::{State, Thread, Wait};
+use crate::kernel::{Id, Kernel, LATER, RESTART, Result, require};
+use crate::real::{Memory, Registers, Stop, Tracee, start_ticks};
+use libc::*;
+
+/// The most threads of a machine, including processes that have ended and were not waited for.
+const MOST_THREADS: usize = 1_000;
+
+/// What a thread shares with its process.
+const OF_THREADS: c_int = CLONE_THREAD | CLONE_FILES | CLONE_FS | CLONE_SIGHAND;
+/// We do this ourselves: the real kernel would write real ids, and would hold the parent.
+const SIMULATED: c_int = CLONE_PARENT_SETTID
+    | CLONE_CHILD_SETTID
+    | CLONE_CHILD_CLEARTID
+    | CLONE_VFORK
+    | CLONE_DETACHED
+    | CSIGNAL;
+
+impl Kernel {
+    pub(super) fn clone(
+        &mut self,
+        flags: u64,
+        stack: u64,
+        [in_parent, in_child]: [u64; 2],
+        tls: u64,
+    ) -> Result {
+        let is_thread = has(flags, CLONE_THREAD);
+        let shared = flags as c_int & !(SIMULATED | CLONE_VM | CLONE_SETTLS | CLONE_SYSVSEM);
+        if shared != if is_thread { OF_THREADS } else { 0 } {
+            return Err(self.not_simulated(&format!("clone({flags:#x})")));
+        }
+        let ended = self.processes.values().filter(|process| process.status.is_some());
+        if self.threads.len() + ended.count() >= MOST_THREADS {
+            return Err(self.refuse(format!("needed more than {MOST_THREADS} threads"), EAGAIN));
+        }
+        // No guest is the real parent of another one, or it would get real signals.
+        let real_flags =
+            flags as c_int & !SIMULATED | if is_thread { 0 } else { CLONE_PARENT | SIGCHLD };
+        let real = match self.execute(SYS_clone, [real_flags as u64, stack, 0, 0, tls, 0]) {
+            Err(EAGAIN | ENOMEM) => {
+                let why = "the host allows no further thread; raise `ulimit -u`, or use fewer jobs";
+                return Err(self.end(End::Crashed(why.into())));
+            }
+            result => Tracee(result? as pid_t),
+        };
+        let (id, parent) = (self.new_id(), self.pid());
+        let own = (real.wait() == Stop::Signal(SIGSTOP)).then(|| real.registers()).flatten();
+        let (caller, pid) = (self.thread(), if is_thread { parent } else { id });
+        let Registers { rsp, fs_base, .. } = own.unwrap_or(caller.registers);
+        let registers = Registers { rax: 0, rsp, fs_base, ..caller.registers };
+        let clear_tid = if has(flags, CLONE_CHILD_CLEARTID) { in_child } else { 0 };
+        let thread = Thread {
+            mask: caller.mask,
+            name: caller.name,
+            clear_tid,
+            ..Thread::new(real, pid, registers)
+        };
+        self.threads.insert(id, thread);
+        if !is_thread {
+            let copy = self.process().clone();
+            let process = Process {
+                real,
+                parent: Some(parent),
+                pending: Vec::new(),
+                memory: 0,
+                work: 0,
+                ..copy
+            };
+            self.processes.insert(id, process);
+        }
+        if own.is_none() || !is_thread && start_ticks(real, &registers).is_none() {
+            return Err(self.lose());
+        }
+        for (flag, memory, at) in [
+            (CLONE_PARENT_SETTID, self.memory(), in_parent),
+            (CLONE_CHILD_SETTID, Memory(real), in_child),
+        ] {
+            memory.write_some(if has(flags, flag) { at } else { 0 }, &id.to_le_bytes());
+        }
+        if has(flags, CLONE_VFORK) { self.block(Wait::Vfork(id)) } else { Ok(id.into()) }
+    }
+
+    pub(super) fn set_tid_address(&mut self, at: u64) -> Result {
+        self.thread().clear_tid = at;
+        Ok(self.current.into())
+    }
+
+    pub(super) fn exit(&mut self, code: u8) -> Result {
+        if self.threads_of(self.pid()).count() == 1 {
+            return self.exit_group(code);
+        }
+        let at = self.thread().clear_tid;
+        if self.memory().write(at, &[0; 4]).is_ok() {
+            self.wake(at, true, ALL_BITS, 1);
+        }
+        self.end_thread(self.current);
+        Err(LATER)
+    }
+
+    /// Ends a thread whose process goes on.
+    pub(super) fn end_thread(&mut self, id: Id) {
+        let Some(thread) = self.threads.get_mut(&id) else { return };
+        let pid = thread.pid;
+        if id == pid {
+            thread.state = State::Ended;
+        } else {
+            thread.real.exit(&thread.registers);
+            self.threads.remove(&id);
+        }
+        self.processes
+            .entry(pid)
+            .and_modify(|it| it.pending.retain(|pending| pending.thread != Some(id)));
+    }
+
+    pub(super) fn exit_group(&mut self, code: u8) -> Result {
+        self.end_process(self.pid(), c_int::from(code) << 8);
+        Err(LATER)
+    }
+
+    /// A child that has ended, with its status. `which` is the first argument of `wait4`.
+    fn ended_child(&mut self, which: Id, options: c_int) -> Result<Option<(Id, c_int)>> {
+        let (pid, group) = (self.pid(), self.process().group);
+        let is_meant = |(id, child): &(&Id, &Process)| {
+            let has_group = child.group == if which == 0 { group } else { which.wrapping_neg() };
+            child.parent == Some(pid) && (which == -1 || which == **id || has_group)
+        };
+        let mut children = self.processes.iter().filter(is_meant).peekable();
+        children.peek().ok_or(ECHILD)?;
+        match children.find_map(|(id, child)| Some((*id, child.status?))) {
+            None if options & WNOHANG == 0 => {
+                self.wait(Wait::Change, Deadline::Never, Ok(0), RESTART).map(|_| None)
+            }
+            Some((id, _)) if options & WNOWAIT == 0 => {
+                Ok(self.processes.remove(&id).and_then(|it| Some((id, it.status?))))
+            }
+            found => Ok(found),
+        }
+    }
+
+    pub(super) fn wait4(
+        &mut self,
+        which: Id,
+        status_at: u64,
+        options: c_int,
+        usage: u64,
+    ) -> Result {
+        require(
+            options & !(WNOHANG | WUNTRACED | WCONTINUED | __WALL | __WCLONE | __WNOTHREAD) == 0,
+            EINVAL,
+        )?;
+        let Some((id, status)) = self.ended_child(which, options)? else { return Ok(0) };
+        self.memory().write_if_asked(status_at, &status.to_le_bytes())?;
+        self.memory().write_if_asked(usage, &[0; size_of::<rusage>()]).map(|()| id.into())
+    }
+
+    pub(super) fn waitid(
+        &mut self,
+        (kind, id): (idtype_t, Id),
+        info: u64,
+        options: c_int,
+    ) -> Result {
+        let events = WEXITED | WSTOPPED | WCONTINUED;
+        require(
+            options & events != 0 && options & !(events | WNOHANG | WNOWAIT | __WALL) == 0,
+            EINVAL,
+        )?;
+        let which = match kind {
+            P_ALL => -1,
+            P_PID if id > 0 => id,
+            P_PGID if id >= 0 => -id,
+            _ => return Err(EINVAL),
+        };
+        let child = self.ended_child(which, options)?;
+        let bytes = child.map_or([0; 128], |(id, status)| Signal::of_child(id, status).info());
+        self.memory().write_if_asked(info, &bytes[..28]).map(|()| 0)
+    }
+
+    /// 0 is the current process.
+    pub(super) fn process_named(&mut self, pid: Id) -> Result<&mut Process> {
+        let pid = if pid == 0 { self.pid() } else { pid };
+        self.processes.get_mut(&pid).ok_or(ESRCH)
+    }
+
+    pub(super) fn setpgid(&mut self, pid: Id, group: Id) -> Result {
+        require(group >= 0, EINVAL)?;
+        let group = [group, pid].into_iter().find(|id| *id != 0).unwrap_or(self.pid());
+        self.process_named(pid)?.group = group;
+        Ok(0)
+    }
+}

@@ -1,0 +1,74 @@
+//! The calls that change the length of a file, or store it.
+
+use super::HERE;
+use crate::kernel::descriptor::Source;
+use crate::kernel::{Kernel, Result, require};
+use libc::*;
+
+impl Kernel {
+    pub(super) fn truncate(&mut self, path_at: u64, length: i64) -> Result {
+        require(length >= 0, EINVAL)?;
+        let id = self.changeable(HERE, Some(path_at))?;
+        self.resize_file(id, length as u64)
+    }
+
+    pub(super) fn ftruncate(&mut self, fd: u64, length: i64) -> Result {
+        require(length >= 0, EINVAL)?;
+        let description = self.description(fd)?;
+        self.resize_file(
+            description.on_disk().filter(|_| description.can_write()).ok_or(EINVAL)?,
+            length as u64,
+        )
+    }
+
+    /// The new part is a hole.
+    pub(super) fn fallocate(&mut self, fd: u64, mode: c_int, offset: i64, length: i64) -> Result {
+        let description = self.description(fd)?;
+        require(offset >= 0 && length > 0, EINVAL)?;
+        require(mode & !FALLOC_FL_KEEP_SIZE == 0, EOPNOTSUPP)?;
+        require(description.can_write(), EBADF)?;
+        description.file().ok_or(ESPIPE)?;
+        let (id, end) =
+            (description.on_disk().ok_or(ENODEV)?, offset.checked_add(length).ok_or(EFBIG)?);
+        if mode == 0 && end as u64 > self.length_of(id) {
+            self.resize_file(id, end as u64)
+        } else {
+            Ok(0)
+        }
+    }
+
+    pub(super) fn fsync(&mut self, fd: u64) -> Result {
+        match self.description(fd)?.file().ok_or(EINVAL)?.source {
+            Source::Disk(id) => self.sync_files(&[id], 0),
+            Source::Host(_) => Ok(0),
+            _ => Err(EINVAL),
+        }
+    }
+
+    pub(super) fn sync(&mut self) -> Result {
+        let (mut all, mut next) = (Vec::from_iter(self.files.find("/")), 0);
+        while let Some(id) = all.get(next).copied() {
+            all.extend(self.files.list(id).into_iter().flatten().map(|(_, id)| id));
+            next += 1;
+        }
+        self.sync_files(&all, 0)
+    }
+
+    /// It promises nothing about a power loss, so it stores nothing.
+    pub(super) fn sync_file_range(
+        &mut self,
+        fd: u64,
+        offset: i64,
+        length: i64,
+        flags: u32,
+    ) -> Result {
+        let description = self.description(fd)?;
+        require(offset >= 0 && length >= 0 && flags < 8, EINVAL)?;
+        description.file().map(|_| 0).ok_or(ESPIPE)
+    }
+
+    pub(super) fn fadvise(&mut self, fd: u64, length: i64, advice: u32) -> Result {
+        self.description(fd)?.file().ok_or(ESPIPE)?;
+        require(length >= 0 && advice <= POSIX_FADV_NOREUSE as u32, EINVAL).map(|()| 0)
+    }
+}

@@ -1,0 +1,323 @@
+//! `read`, `write` and their variants.
+
+use crate::kernel::clock::Deadline;
+use crate::kernel::descriptor::{Description, Object, OpenFile, Output, Source};
+use crate::kernel::invented::Device;
+use crate::kernel::paths::host_error;
+use crate::kernel::pipe::{ATOMIC, Stream};
+use crate::kernel::signals::Signal;
+use crate::kernel::thread::Wait;
+use crate::kernel::{Kernel, RESTART, Result, require};
+use crate::real::Memory;
+use crate::{End, MOST_OUTPUT};
+use libc::*;
+use sim_core::files::LARGEST_FILE;
+use std::os::unix::fs::FileExt as _;
+
+/// One call moves at most this many bytes.
+pub const LARGEST_TRANSFER: u64 = LARGEST_FILE;
+/// The first address that no program can have.
+const END_OF_MEMORY: u64 = 1 << 47;
+/// A guest can name more memory than it has, so we read it in steps of this size.
+const STEP: usize = 1 << 20;
+/// A turn keeps about this many bytes of standard error: the last ones.
+const MOST_ERRORS: usize = 1 << 20;
+
+/// The buffers of a call, as its arguments name them.
+#[derive(Clone, Copy)]
+pub enum Buffers {
+    /// An address and a length.
+    One(u64, u64),
+    /// The address and the length of a list of `iovec`.
+    List(u64, u64),
+}
+
+impl Buffers {
+    pub fn parts(self, memory: Memory) -> Result<Parts> {
+        let list = match self {
+            Buffers::One(at, length) => vec![[at, length]],
+            Buffers::List(at, count) => {
+                require(count <= UIO_MAXIOV as u64, EINVAL)?;
+                let list = memory.word_list(at, 2 * count as usize)?.as_chunks().0.to_vec();
+                require(list.iter().all(|[_, length]| *length as i64 >= 0), EINVAL)?;
+                list
+            }
+        };
+        require(
+            list.iter().all(|[at, length]| at.saturating_add(*length) <= END_OF_MEMORY),
+            EFAULT,
+        )?;
+        Ok(Parts { memory, list })
+    }
+}
+
+/// Buffers whose addresses and lengths are known.
+pub struct Parts {
+    memory: Memory,
+    list: Vec<[u64; 2]>,
+}
+
+impl Parts {
+    pub fn length(&self) -> usize {
+        self.list.iter().map(|[_, length]| length).sum::<u64>().min(LARGEST_TRANSFER) as usize
+    }
+
+    /// At most this many bytes behind the skipped ones. They end at the first bad address.
+    pub fn gather(&self, mut skipped: u64, most: usize) -> Result<Vec<u8>> {
+        let mut bytes = Vec::new();
+        for &[start, length] in &self.list {
+            let (mut at, end) = (start + skipped.min(length), start + length);
+            skipped -= skipped.min(length);
+            while let step @ 1.. = ((end - at) as usize).min(most - bytes.len()).min(STEP) {
+                let before = bytes.len();
+                bytes.resize(before + step, 0);
+                let count = self.memory.read_some(at, &mut bytes[before..]);
+                bytes.truncate(before + count);
+                if count < step {
+                    return Some(bytes).filter(|bytes| !bytes.is_empty()).ok_or(EFAULT);
+                }
+                at += step as u64;
+            }
+        }
+        Ok(bytes)
+    }
+
+    /// Writes up to the first bad address, and returns the number of bytes.
+    pub fn scatter(&self, bytes: &[u8]) -> Result<usize> {
+        let mut done = 0;
+        for &[at, length] in &self.list {
+            let part = &bytes[done..][..(length as usize).min(bytes.len() - done)];
+            let count = if part.is_empty() { 0 } else { self.memory.write_some(at, part) };
+            done += count;
+            if count < part.len() {
+                return Some(done).filter(|done| *done > 0).ok_or(EFAULT);
+            }
+        }
+        Ok(done)
+    }
+
+    /// Writes all bytes, and returns their number.
+    pub fn fill(&self, bytes: &[u8]) -> Result {
+        require(self.scatter(bytes)? == bytes.len(), EFAULT).map(|()| bytes.len() as i64)
+    }
+}
+
+impl Kernel {
+    /// The description for a transfer, which may have its own offset.
+    fn transfer_with(&self, fd: u64, offset: Option<u64>) -> Result<std::rc::Rc<Description>> {
+        require(offset.is_none_or(|offset| offset as i64 >= 0), EINVAL)?;
+        let description = self.description(fd)?;
+        require(offset.is_none() || description.file().is_some(), ESPIPE).map(|()| description)
+    }
+
+    /// Waits for a change, unless the description or the flags of the call forbid it.
+    pub(super) fn wait_for(&mut self, description: &Description, flags: c_int) -> Result {
+        require(!description.has(O_NONBLOCK) && flags & MSG_DONTWAIT == 0, EAGAIN)?;
+        self.wait(Wait::Change, Deadline::Never, Ok(0), RESTART)
+    }
+
+    pub(super) fn read(&mut self, fd: u64, buffers: Buffers, offset: Option<u64>) -> Result {
+        let description = self.transfer_with(fd, offset)?;
+        require(description.can_read(), EBADF)?;
+        let parts = buffers.parts(self.memory())?;
+        match &description.object {
+            Object::File(file) => {
+                let start = offset.unwrap_or(file.position.get());
+                let count = self.read_file(file, start, &parts)?;
+                file.position.set(offset.map_or(start + count as u64, |_| file.position.get()));
+                Ok(count as i64)
+            }
+            Object::Stream(_) if parts.length() == 0 => Ok(0),
+            Object::Stream(stream) => {
+                self.read_stream(&description, stream, &parts, 0).map(|(count, _)| count)
+            }
+            Object::Counter(counter) => self.read_eventfd(&description, counter, &parts),
+            Object::Timer => self.read_timer(&description, &parts),
+            Object::Signals(set) => self.read_signals(&description, set.get(), &parts),
+            Object::Output(_) | Object::Epoll(_) | Object::Unconnected => Err(EINVAL),
+        }
+    }
+
+    fn read_file(&mut self, file: &OpenFile, start: u64, parts: &Parts) -> Result<usize> {
+        let most = parts.length();
+        require(start.checked_add(most as u64).is_some_and(|end| end as i64 >= 0), EINVAL)?;
+        let part_of = |all: &[u8]| {
+            parts.scatter(all.get(start as usize..).map_or(&[], |it| &it[..most.min(it.len())]))
+        };
+        match &file.source {
+            Source::Disk(id) => {
+                self.write_back_range(*id, start, most as u64);
+                part_of(self.files.read(*id).or(Err(EISDIR))?)
+            }
+            Source::Host(file) => {
+                let data = file.metadata().map_err(host_error)?;
+                require(!data.is_dir(), EISDIR)?;
+                let mut bytes = vec![0; most.min(data.len().saturating_sub(start) as usize)];
+                file.read_exact_at(&mut bytes, start).map_err(host_error)?;
+                parts.scatter(&bytes)
+            }
+            Source::Text(text) => part_of(text),
+            Source::Device(Device::Null) => Ok(0),
+            Source::Device(Device::Zero | Device::Full) => parts.scatter(&vec![0; most]),
+            Source::Device(Device::Random) => parts.scatter(&self.random_bytes(most)),
+            Source::Directory => Err(EISDIR),
+        }
+    }
+
+    /// Returns the number of bytes, and whether a message had more.
+    pub(super) fn read_stream(
+        &mut self,
+        description: &Description,
+        stream: &Stream,
+        parts: &Parts,
+        flags: c_int,
+    ) -> Result<(i64, bool)> {
+        let mut pipe = stream.reads.as_ref().ok_or(EBADF)?.borrow_mut();
+        let wanted =
+            if flags & MSG_WAITALL != 0 && pipe.lengths.is_none() { parts.length() } else { 0 };
+        let is_enough = |count: &usize| *count >= wanted || pipe.is_closed || pipe.room() == 0;
+        let Some(available) = pipe.available().filter(is_enough) else {
+            let is_reset = stream
+                .writes
+                .as_ref()
+                .is_some_and(|it| std::mem::take(&mut it.borrow_mut().is_reset));
+            require(!is_reset, ECONNRESET)?;
+            return if pipe.is_closed {
+                Ok((0, false))
+            } else {
+                self.wait_for(description, flags).map(|it| (it, false))
+            };
+        };
+        let count = available.min(parts.length());
+        parts.fill(&pipe.bytes.make_contiguous()[..count])?;
+        let is_cut = pipe.lengths.is_some() && count < available;
+        if flags & MSG_PEEK == 0 {
+            pipe.pop(count, self.stir());
+        }
+        Ok((if is_cut && flags & MSG_TRUNC != 0 { available } else { count } as i64, is_cut))
+    }
+
+    pub(super) fn write(&mut self, fd: u64, buffers: Buffers, offset: Option<u64>) -> Result {
+        let description = self.transfer_with(fd, offset)?;
+        require(description.can_write(), EBADF)?;
+        self.thread().naps = 0;
+        let parts = buffers.parts(self.memory())?;
+        match &description.object {
+            Object::File(file) => self.write_to_file(&description, file, offset, &parts),
+            Object::Stream(stream) => self.write_stream(&description, stream, &parts, 0),
+            Object::Output(output) => {
+                self.write_output(*output, &parts.gather(0, MOST_OUTPUT + 1)?)
+            }
+            Object::Counter(counter) => self.write_eventfd(&description, counter, &parts),
+            Object::Unconnected => Err(ENOTCONN),
+            Object::Timer | Object::Signals(_) | Object::Epoll(_) => Err(EINVAL),
+        }
+    }
+
+    fn write_to_file(
+        &mut self,
+        description: &Description,
+        file: &OpenFile,
+        offset: Option<u64>,
+        parts: &Parts,
+    ) -> Result {
+        let id = match file.source {
+            Source::Disk(id) if parts.length() > 0 => id,
+            Source::Device(Device::Full) => return Err(ENOSPC),
+            _ => return Ok(parts.length() as i64),
+        };
+        // Linux appends even if the call has an offset.
+        let start = if description.has(O_APPEND) {
+            self.length_of(id)
+        } else {
+            offset.unwrap_or(file.position.get())
+        };
+        require(
+            start.checked_add(parts.length() as u64).is_some_and(|end| end as i64 >= 0),
+            EINVAL,
+        )?;
+        let bytes = parts.gather(0, parts.length())?;
+        self.write_file(id, start, &bytes)?;
+        file.position.set(offset.map_or(start + bytes.len() as u64, |_| file.position.get()));
+        self.sync_files(description.has(O_DSYNC).then_some(id).as_slice(), bytes.len() as i64)
+    }
+
+    pub(super) fn write_stream(
+        &mut self,
+        description: &Description,
+        stream: &Stream,
+        parts: &Parts,
+        flags: c_int,
+    ) -> Result {
+        let mut pipe = stream.writes.as_ref().ok_or(EBADF)?.borrow_mut();
+        let (length, is_message) = (parts.length(), pipe.lengths.is_some());
+        let mut done = self.thread().progress as usize;
+        require(!is_message || length < pipe.capacity, EMSGSIZE)?;
+        if pipe.is_closed && (length > 0 || stream.is_socket()) {
+            if flags & MSG_NOSIGNAL == 0 && !is_message {
+                let signal =
+                    Signal { number: SIGPIPE, code: SI_USER, source: self.pid(), value: 0 };
+                self.send_signal(self.pid(), Some(self.current), signal);
+            }
+            return Some(done as i64).filter(|done| *done > 0).ok_or(EPIPE);
+        }
+        let least = if is_message {
+            length + 1
+        } else if length <= ATOMIC {
+            length
+        } else {
+            1
+        };
+        if pipe.room() >= least && (length > 0 || is_message) {
+            let count = pipe.room().min(length - done);
+            let bytes = parts.gather(done as u64, count).ok().filter(|bytes| bytes.len() == count);
+            let Some(bytes) = bytes else {
+                return Some(done as i64).filter(|done| *done > 0).ok_or(EFAULT);
+            };
+            pipe.push(&bytes, self.stir());
+            done += count;
+        } else if done == 0 && least > 0 {
+            return self.wait_for(description, flags);
+        }
+        self.thread().progress = done as u64;
+        match (done < length).then(|| self.wait_for(description, flags)) {
+            None | Some(Err(EAGAIN | RESTART)) => Ok(done as i64),
+            Some(waits) => waits,
+        }
+    }
+
+    fn write_output(&mut self, output: Output, bytes: &[u8]) -> Result {
+        let turn = &mut self.turn;
+        if output == Output::Standard { &mut turn.stdout } else { &mut turn.stderr }.extend(bytes);
+        if turn.stderr.len() > 2 * MOST_ERRORS {
+            turn.stderr.drain(..turn.stderr.len() - MOST_ERRORS);
+        }
+        if turn.stdout.len() > MOST_OUTPUT {
+            Err(self.end(End::TooMuchOutput))
+        } else {
+            Ok(bytes.len() as i64)
+        }
+    }
+
+    pub(super) fn lseek(&mut self, fd: u64, offset: i64, whence: c_int) -> Result {
+        let description = self.description(fd)?;
+        require((SEEK_SET..=SEEK_HOLE).contains(&whence), EINVAL)?;
+        let file = match &description.object {
+            Object::File(OpenFile { source: Source::Device(_), .. }) => return Ok(0),
+            Object::File(file) => file,
+            Object::Stream(_) | Object::Output(_) | Object::Unconnected => return Err(ESPIPE),
+            _ => return Ok(0),
+        };
+        let size = if whence < SEEK_END { 0 } else { self.status_of(&description).size as i64 };
+        let position = match whence {
+            SEEK_CUR => offset.checked_add(file.position.get() as i64),
+            SEEK_SET | SEEK_END => offset.checked_add(size),
+            // A file system need not report holes.
+            _ if !(0..size).contains(&offset) => return Err(ENXIO),
+            _ => Some(if whence == SEEK_DATA { offset } else { size }),
+        };
+        let position = position.filter(|position| *position >= 0).ok_or(EINVAL)?;
+        file.position.set(position as u64);
+        Ok(position)
+    }
+}

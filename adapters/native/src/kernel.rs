@@ -1,0 +1,254 @@
+//! The state of the simulated kernel of one machine.
+//!
+//! | module | its job |
+//! |---|---|
+//! | `scheduler` `slice` | which thread runs next; what happens while it runs |
+//! | `instructions` | the instructions that read the real world without a call |
+//! | `thread` `process` `signals` | threads and what they wait for; processes; the way of a signal |
+//! | `clock` `timers` | the clocks; timers that send signals or make a descriptor ready |
+//! | `descriptor` `pipe` | what a descriptor refers to; pipes and pairs of sockets |
+//! | `paths` `invented` | what a path leads to; the files of `/dev`, `/etc`, `/proc` and `/sys` |
+//! | `disk` `mapped` | changes of the simulated disk; files that are mapped into memory |
+
+pub mod clock;
+pub mod descriptor;
+mod disk;
+mod instructions;
+pub mod invented;
+pub mod mapped;
+pub mod paths;
+pub mod pipe;
+pub mod process;
+mod scheduler;
+pub mod signals;
+mod slice;
+pub mod thread;
+pub mod timers;
+
+pub use mapped::Unwritten;
+
+use crate::calls::locks::Lock;
+use crate::real::{self, Core, Memory, Shared};
+use crate::{Clocks, Command, End, Turn};
+use clock::Clock;
+use descriptor::{Object, Output};
+use libc::{O_RDONLY, O_WRONLY, c_int, c_long};
+use mapped::Mapped;
+use pipe::{Pipe, Stream};
+use process::Process;
+use scheduler::Scheduler;
+use sim_core::Rng;
+use sim_core::files::{FileId, FileSystem};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use thread::{State, Thread, Wait};
+use timers::{Timer, TimerKey};
+
+/// The result of a call, or the number of its error.
+pub type Result<T = i64> = std::result::Result<T, c_int>;
+
+/// Errors that a guest never sees, like `ERESTARTSYS` in Linux. The call has set the state of its thread.
+pub const LATER: c_int = 512;
+/// A signal has interrupted the call. It starts again if the handler has `SA_RESTART`.
+pub const RESTART: c_int = 513;
+/// The real kernel makes the call.
+pub const REAL: c_int = 514;
+
+/// The id of a thread. A process has that of its first thread.
+pub type Id = i32;
+
+/// The processors that a guest sees. With one, runtimes would start too few threads to show their races.
+pub const PROCESSORS: u64 = 2;
+
+/// The most refusals that are reported for a machine.
+const MOST_REFUSALS: usize = 20;
+
+pub fn require(condition: bool, error: c_int) -> Result<()> {
+    if condition { Ok(()) } else { Err(error) }
+}
+
+pub struct Kernel {
+    pub name: String,
+    pub clock: Clock,
+    /// The random numbers that guests get.
+    pub entropy: Rng,
+    scheduler: Scheduler,
+    pub threads: BTreeMap<Id, Thread>,
+    pub processes: BTreeMap<Id, Process>,
+    /// The thread that runs, or whose call is being answered.
+    pub current: Id,
+    /// The process with which the machine ends.
+    first: Id,
+    last_id: Id,
+    pub timers: BTreeMap<TimerKey, Timer>,
+    pub locks: Vec<Lock>,
+    /// Numbers events in their order.
+    stamps: u64,
+    /// Whether something has changed for which a thread may wait.
+    is_stirred: bool,
+    stdin: Rc<RefCell<Pipe>>,
+    /// The simulated disk during a turn.
+    pub files: FileSystem,
+    /// The bytes that the disk has taken since its room was counted.
+    uncounted: u64,
+    mapped: BTreeMap<FileId, Mapped>,
+    /// If the program lies below `/data` on the host: the entry of `/data` that contains it.
+    own_folder: Option<String>,
+    /// The invented inode of each file of the host.
+    pub inodes: BTreeMap<(u64, u64), u64>,
+    pub host_files: BTreeSet<String>,
+    refusals: BTreeSet<String>,
+    pub turn: Turn,
+    shared: Shared,
+    _core: Option<Rc<Core>>,
+}
+
+impl Kernel {
+    pub fn start(command: &Command, name: &str, seed: u64) -> std::result::Result<Kernel, String> {
+        let core = Core::take();
+        let shared = Shared::new().map_err(|why| format!("cannot share memory with it: {why}"))?;
+        let mut entropy = Rng::named(seed, 0);
+        let (real, registers) = real::launch(command, &shared, [entropy.bits(), entropy.bits()])?;
+        // Programs put their id into names that must be unique among the nodes.
+        let first = 1_000 + entropy.below(4_000_000) as Id;
+        let mut kernel = Kernel {
+            name: name.to_owned(),
+            clock: Clock::default(),
+            entropy,
+            scheduler: Scheduler::new(Rng::named(seed, 1)),
+            threads: BTreeMap::from([(first, Thread::new(real, first, registers))]),
+            processes: BTreeMap::from([(first, Process::first(real, first))]),
+            current: first,
+            first,
+            last_id: first,
+            timers: BTreeMap::new(),
+            locks: Vec::new(),
+            stamps: 0,
+            is_stirred: false,
+            stdin: Pipe::new(usize::MAX, false),
+            files: FileSystem::default(),
+            uncounted: 0,
+            mapped: BTreeMap::new(),
+            own_folder: paths::own_folder(&command.path),
+            inodes: BTreeMap::new(),
+            host_files: BTreeSet::new(),
+            refusals: BTreeSet::new(),
+            turn: Turn::default(),
+            shared,
+            _core: core,
+        };
+        kernel.note_executable();
+        let stdin = Stream { reads: Some(kernel.stdin.clone()), writes: None };
+        let standard = [
+            (Object::Stream(stdin), O_RDONLY),
+            (Object::Output(Output::Standard), O_WRONLY),
+            (Object::Output(Output::Errors), O_WRONLY),
+        ];
+        for (object, flags) in standard {
+            kernel.open(object, flags).expect("there is room for three descriptors");
+        }
+        Ok(kernel)
+    }
+
+    pub fn feed(&mut self, bytes: &[u8]) {
+        let stamp = self.stir();
+        self.stdin.borrow_mut().push(bytes, stamp);
+    }
+
+    pub fn synced(&mut self, sync: u64) {
+        for thread in self.threads.values_mut() {
+            if let State::Waits(Wait::Syncs(syncs, result)) = &mut thread.state {
+                syncs.retain(|number| *number != sync);
+                if syncs.is_empty() {
+                    thread.state = State::Returns(*result);
+                }
+            }
+        }
+    }
+
+    pub fn turn(&mut self, clocks: Clocks, files: &mut FileSystem) -> Turn {
+        std::mem::swap(&mut self.files, files);
+        paths::WRITABLE.iter().for_each(|path| self.files.provide_directory(&path[1..]));
+        let world = self.clock.follow(clocks);
+        let wake = self.schedule(world);
+        self.write_back_in_time();
+        std::mem::swap(&mut self.files, files);
+        let ended = Turn { end: self.turn.end.clone(), ..Turn::default() };
+        Turn { wake: wake.and_then(Clock::in_world), ..std::mem::replace(&mut self.turn, ended) }
+    }
+
+    pub fn thread(&mut self) -> &mut Thread {
+        self.threads.get_mut(&self.current).expect("the current thread exists")
+    }
+
+    pub fn pid(&self) -> Id {
+        self.threads[&self.current].pid
+    }
+
+    pub fn process(&mut self) -> &mut Process {
+        let pid = self.pid();
+        self.processes.get_mut(&pid).expect("each thread has a process")
+    }
+
+    pub fn memory(&self) -> Memory {
+        Memory(self.threads[&self.current].real)
+    }
+
+    pub fn new_id(&mut self) -> Id {
+        self.last_id += 1;
+        self.last_id
+    }
+
+    pub fn stamp(&mut self) -> u64 {
+        self.stamps += 1;
+        self.stamps
+    }
+
+    /// Lets the calls that wait for a change try again. Returns the stamp of this change.
+    pub fn stir(&mut self) -> u64 {
+        self.is_stirred = true;
+        self.stamp()
+    }
+
+    /// Lets the current thread make a real call.
+    pub fn execute(&mut self, call: c_long, args: [u64; 6]) -> Result {
+        let thread = self.thread();
+        match thread.real.execute(&thread.registers, call, args) {
+            Some(error @ -4095..0) => Err(-error as c_int),
+            Some(value) => Ok(value),
+            None => Err(self.lose()),
+        }
+    }
+
+    /// Ends the machine because a real process has disappeared.
+    pub fn lose(&mut self) -> c_int {
+        self.end(End::Crashed("its process was killed from outside of the simulation".into()))
+    }
+
+    /// Ends the machine, and returns the error for the current call.
+    pub fn end(&mut self, end: End) -> c_int {
+        self.turn.end.get_or_insert(end);
+        LATER
+    }
+
+    /// Reports that we refuse what Linux would allow, and returns the error. `what` continues a sentence.
+    pub fn refuse(&mut self, what: String, error: c_int) -> c_int {
+        let text = format!("{what}, and got {:?}", nix::errno::Errno::from_raw(error));
+        if self.refusals.len() < MOST_REFUSALS && self.refusals.insert(text.clone()) {
+            self.turn.refusals.push(text);
+        }
+        error
+    }
+
+    /// Refuses a call, or one form of it.
+    pub fn not_simulated(&mut self, call: &str) -> c_int {
+        self.refuse(format!("called `{call}`, which is not simulated"), libc::ENOSYS)
+    }
+}
+
+impl Drop for Kernel {
+    fn drop(&mut self) {
+        Vec::from_iter(self.processes.keys().copied()).into_iter().for_each(|pid| self.kill(pid));
+    }
+}

@@ -1,0 +1,191 @@
+//! Descriptors, and what they refer to. A guest has none of them for real.
+
+use super::invented::Device;
+use super::pipe::Stream;
+use super::process::MOST_DESCRIPTORS;
+use super::timers::TimerKey;
+use super::{Id, Kernel, Result};
+use crate::calls::epoll::Epoll;
+use libc::*;
+use sim_core::files::FileId;
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+#[derive(Clone)]
+pub struct Descriptor {
+    pub description: Rc<Description>,
+    pub closes_on_exec: bool,
+}
+
+/// What all duplicates of a descriptor share.
+pub struct Description {
+    pub id: u64,
+    pub object: Object,
+    pub flags: Cell<c_int>,
+}
+
+pub enum Object {
+    File(OpenFile),
+    Stream(Stream),
+    Output(Output),
+    Counter(Counter),
+    /// It has the timer with the id of its description.
+    Timer,
+    /// A `signalfd`, with its set.
+    Signals(Cell<u64>),
+    Epoll(Epoll),
+    /// A Unix socket that is not connected.
+    Unconnected,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Output {
+    Standard,
+    Errors,
+}
+
+/// An `eventfd`.
+#[derive(Default)]
+pub struct Counter {
+    pub value: Cell<u64>,
+    pub is_semaphore: bool,
+    /// The stamps of the last write, and of the last read.
+    pub stamps: Cell<[u64; 2]>,
+}
+
+pub struct OpenFile {
+    pub source: Source,
+    /// The path when it was opened, without links.
+    pub path: String,
+    pub position: Cell<u64>,
+    /// For a directory: the name and the type of each entry, from the first read on.
+    pub listing: RefCell<Vec<(String, u8)>>,
+}
+
+pub enum Source {
+    Disk(FileId),
+    Host(std::fs::File),
+    Text(Vec<u8>),
+    Device(Device),
+    /// An invented directory.
+    Directory,
+}
+
+impl Description {
+    pub fn has(&self, flag: c_int) -> bool {
+        self.flags.get() & flag != 0
+    }
+
+    pub fn can_read(&self) -> bool {
+        [O_RDONLY, O_RDWR].contains(&(self.flags.get() & O_ACCMODE))
+    }
+
+    pub fn can_write(&self) -> bool {
+        [O_WRONLY, O_RDWR].contains(&(self.flags.get() & O_ACCMODE))
+    }
+
+    pub fn file(&self) -> Option<&OpenFile> {
+        if let Object::File(file) = &self.object { Some(file) } else { None }
+    }
+
+    pub fn on_disk(&self) -> Option<FileId> {
+        if let Source::Disk(id) = self.file()?.source { Some(id) } else { None }
+    }
+}
+
+impl Kernel {
+    /// The description of a descriptor, also of one with `O_PATH`.
+    pub fn any_description(&self, fd: u64) -> Result<Rc<Description>> {
+        let found = self.processes[&self.pid()].descriptors.get(&(fd as c_int));
+        found.map(|it| it.description.clone()).ok_or(EBADF)
+    }
+
+    pub fn description(&self, fd: u64) -> Result<Rc<Description>> {
+        Some(self.any_description(fd)?).filter(|it| !it.has(O_PATH)).ok_or(EBADF)
+    }
+
+    pub fn descriptor_limit(&mut self) -> u64 {
+        self.process().limits[RLIMIT_NOFILE as usize][0]
+    }
+
+    /// The lowest free descriptor from `least` on.
+    pub fn free_descriptor(&mut self, least: c_int) -> Result<c_int> {
+        let mut used = self.process().descriptors.range(least..).map(|(fd, _)| *fd);
+        let free = (least..).find(|fd| used.next() != Some(*fd)).unwrap_or(c_int::MAX);
+        match free as u64 {
+            MOST_DESCRIPTORS.. => {
+                Err(self.refuse(format!("needed more than {MOST_DESCRIPTORS} descriptors"), EMFILE))
+            }
+            number if number >= self.descriptor_limit() => Err(EMFILE),
+            _ => Ok(free),
+        }
+    }
+
+    /// Gives the current process a descriptor for a new object.
+    pub fn open(&mut self, object: Object, flags: c_int) -> Result {
+        let fd = self.free_descriptor(0)?;
+        let description =
+            Description { id: self.stamp(), object, flags: Cell::new(flags & !O_CLOEXEC) };
+        description.on_disk().into_iter().for_each(|id| self.files.open(id));
+        Ok(self.install(fd, Rc::new(description), flags & O_CLOEXEC != 0))
+    }
+
+    /// Lets a descriptor refer to a description, and closes what it referred to.
+    pub fn install(
+        &mut self,
+        fd: c_int,
+        description: Rc<Description>,
+        closes_on_exec: bool,
+    ) -> i64 {
+        let old = self.process().descriptors.insert(fd, Descriptor { description, closes_on_exec });
+        old.into_iter().for_each(|old| self.release(self.pid(), old));
+        fd.into()
+    }
+
+    /// Closes a descriptor that was removed from its process.
+    pub fn release(&mut self, pid: Id, Descriptor { description, .. }: Descriptor) {
+        self.release_locks(pid, &description);
+        let Some(description) = Rc::into_inner(description) else { return };
+        description.on_disk().into_iter().for_each(|id| self.files.close(id));
+        match description.object {
+            Object::Stream(stream) => stream.close(self.stir()),
+            Object::Timer => drop(self.timers.remove(&TimerKey::Descriptor(description.id))),
+            _ => {}
+        }
+    }
+
+    /// The events of poll(2) that a description has now.
+    pub fn events(&self, description: &Description) -> c_short {
+        let when = |is: bool, events: c_short| if is { events } else { 0 };
+        let events = match &description.object {
+            Object::File(_) => POLLIN | POLLOUT,
+            Object::Stream(stream) => stream.events(),
+            Object::Output(_) => POLLOUT,
+            Object::Counter(Counter { value, .. }) => {
+                when(value.get() > 0, POLLIN) | when(value.get() < u64::MAX - 1, POLLOUT)
+            }
+            Object::Timer => {
+                when(self.timers[&TimerKey::Descriptor(description.id)].expirations > 0, POLLIN)
+            }
+            Object::Signals(set) => when(self.pending_set() & set.get() != 0, POLLIN),
+            Object::Epoll(epoll) => when(!self.ready_in(epoll).is_empty(), POLLIN),
+            Object::Unconnected => POLLOUT | POLLHUP,
+        };
+        events | when(events & POLLIN != 0, POLLRDNORM) | when(events & POLLOUT != 0, POLLWRNORM)
+    }
+
+    /// The stamps of the last change for a reader, and for a writer. Edge-triggered `epoll` needs them.
+    pub fn changes(&self, description: &Description) -> [u64; 2] {
+        match &description.object {
+            Object::Stream(Stream { reads, writes }) => [
+                reads.as_ref().map_or(0, |pipe| pipe.borrow().for_reader),
+                writes.as_ref().map_or(0, |pipe| pipe.borrow().for_writer),
+            ],
+            Object::Counter(counter) => counter.stamps.get(),
+            Object::Timer => [self.timers[&TimerKey::Descriptor(description.id)].stamp, 0],
+            Object::Signals(_) => [self.processes[&self.pid()].signalled, 0],
+            Object::Epoll(epoll) => [self.ready_in(epoll).last().map_or(0, |it| it.since), 0],
+            Object::File(_) | Object::Output(_) | Object::Unconnected => [0; 2],
+        }
+    }
+}

@@ -1,0 +1,86 @@
+//! Changes of the simulated disk: its room, the times of its files, and their mapped copies.
+
+use super::thread::Wait;
+use super::{Kernel, Result};
+use libc::*;
+use sim_core::files::{FileId, LARGEST_FILE};
+use std::io::ErrorKind;
+
+/// The simulation keeps the disk in memory. The holes of sparse files take no room.
+const CAPACITY: u64 = 512 << 20;
+const MOST_FILES: usize = 10_000;
+/// The room is counted again after this many written bytes.
+const UNCOUNTED: u64 = 1 << 20;
+/// A write can fill this much more than its length, and a new file counts as this much.
+const BLOCK: u64 = 4_096;
+
+impl Kernel {
+    /// The number of an error of the disk.
+    pub fn disk_error(&mut self, error: ErrorKind) -> c_int {
+        match error {
+            ErrorKind::NotFound => ENOENT,
+            ErrorKind::AlreadyExists => EEXIST,
+            ErrorKind::NotADirectory => ENOTDIR,
+            ErrorKind::IsADirectory => EISDIR,
+            ErrorKind::DirectoryNotEmpty => ENOTEMPTY,
+            ErrorKind::StorageFull => ENOSPC,
+            ErrorKind::FileTooLarge => {
+                self.refuse(format!("needed a file of more than {} MiB", LARGEST_FILE >> 20), EFBIG)
+            }
+            _ => EINVAL,
+        }
+    }
+
+    fn take_room(&mut self, bytes: u64) -> Result<()> {
+        self.uncounted += bytes + BLOCK;
+        if self.uncounted > UNCOUNTED {
+            let (files, used) = self.files.usage();
+            if files >= MOST_FILES || used + bytes > CAPACITY {
+                let what = format!("needed more than {MOST_FILES} files or {} MiB", CAPACITY >> 20);
+                return Err(self.refuse(what, ENOSPC));
+            }
+            self.uncounted = 0;
+        }
+        Ok(())
+    }
+
+    /// Creates a file or a directory with these permissions, less those of the umask.
+    pub fn create(&mut self, path: &str, is_directory: bool, mode: u64) -> Result<FileId> {
+        self.take_room(0)?;
+        let made =
+            if is_directory { self.files.create_directory(path) } else { self.files.create(path) };
+        let id = made.map_err(|error| self.disk_error(error))?;
+        let mode = Some(mode as u32 & 0o7777 & !self.process().umask);
+        let attributes = self.files.attributes_mut(id);
+        (attributes.mode, attributes.accessed, attributes.modified) =
+            (mode, self.clock.wall(), self.clock.wall());
+        Ok(id)
+    }
+
+    pub fn write_file(&mut self, id: FileId, offset: u64, bytes: &[u8]) -> Result<()> {
+        self.take_room(bytes.len() as u64)?;
+        self.files.write(id, offset, bytes).map_err(|error| self.disk_error(error))?;
+        self.files.attributes_mut(id).modified = self.clock.wall();
+        self.repeat_write(id, offset, bytes);
+        Ok(())
+    }
+
+    pub fn resize_file(&mut self, id: FileId, length: u64) -> Result {
+        let before = self.length_of(id);
+        self.files.resize(id, length).map_err(|error| self.disk_error(error))?;
+        self.files.attributes_mut(id).modified = self.clock.wall();
+        self.repeat_cut(id, before.min(length));
+        Ok(0)
+    }
+
+    pub fn length_of(&self, id: FileId) -> u64 {
+        self.files.read(id).map_or(0, |bytes| bytes.len() as u64)
+    }
+
+    /// Lets the current call wait until these files are on the disk. It then returns `result`.
+    pub fn sync_files(&mut self, ids: &[FileId], result: i64) -> Result {
+        ids.iter().for_each(|id| self.write_back(*id));
+        let syncs = Vec::from_iter(ids.iter().map(|id| self.files.sync(*id)));
+        if syncs.is_empty() { Ok(result) } else { self.block(Wait::Syncs(syncs, result)) }
+    }
+}

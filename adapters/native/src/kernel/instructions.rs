@@ -1,0 +1,90 @@
+//! The instructions that read the real world without a call: `rdtsc`, `rdrand` and `rdseed`.
+//!
+//! The kernel can trap only the first. The C++ library uses the other two for `std::random_device`, so we replace them
+//! in its code by an invalid instruction. In other code, data that looks the same would be damaged.
+
+use super::Kernel;
+use super::thread::State;
+use crate::real::Registers;
+use libc::{SIGILL, SIGSEGV, c_int};
+
+/// The second byte of `rdrand` and `rdseed`, and that of `ud0`, which takes its place.
+const RANDOM: u8 = 0xc7;
+const INVALID: u8 = 0xff;
+/// The flags of a result, and the one among them that reports success.
+const FLAGS: u64 = 0x8d5;
+const CARRY: u64 = 1;
+
+/// Whether code starts with `rdrand` or `rdseed`, and soon tests its success.
+fn is_random(code: &[u8]) -> bool {
+    let tests_carry =
+        |it: &[u8]| matches!(it, [0x72 | 0x73, _] | [0x0f, 0x42 | 0x43 | 0x82 | 0x83 | 0x92]);
+    // With 0 or 0xff in the fourth byte, these are the bytes of an offset.
+    matches!(code, [0x0f, RANDOM, 0xf0..=0xff, 1..=0xfe, ..])
+        && code[3..].windows(2).take(8).any(tests_carry)
+}
+
+fn register(registers: &mut Registers, number: u8) -> &mut u64 {
+    let Registers {
+        rax,
+        rcx,
+        rdx,
+        rbx,
+        rsp,
+        rbp,
+        rsi,
+        rdi,
+        r8,
+        r9,
+        r10,
+        r11,
+        r12,
+        r13,
+        r14,
+        r15,
+        ..
+    } = registers;
+    let all = [rax, rcx, rdx, rbx, rsp, rbp, rsi, rdi, r8, r9, r10, r11, r12, r13, r14, r15];
+    all.into_iter().nth(usize::from(number % 16)).expect("there are 16")
+}
+
+impl Kernel {
+    /// Called for the code of each library that a guest maps.
+    pub fn trap_random_instructions(&mut self, library: &str, address: u64, length: u64) {
+        if library.contains("/libstdc++.so") {
+            let mut code = vec![0; length.min(16 << 20) as usize];
+            self.memory().read_some(address, &mut code);
+            for place in (0..code.len()).filter(|place| is_random(&code[*place..])) {
+                self.memory().patch(address + place as u64 + 1, INVALID);
+            }
+        }
+    }
+
+    /// Executes the instruction that has caused this signal, if it is one of the three.
+    pub(super) fn emulate(&mut self, signal: c_int) -> bool {
+        let (mut registers, mut code, now) = (self.thread().registers, [0; 4], self.clock.now);
+        self.memory().read_some(registers.rip, &mut code);
+        let prefix = if code[0] >> 4 == 4 { code[0] } else { 0 };
+        match (signal, &code[usize::from(prefix != 0)..][..3]) {
+            // `rdtsc` and `rdtscp`. The counter has one tick in each nanosecond.
+            (SIGSEGV, [0x0f, 0x31, _] | [0x0f, 0x01, 0xf9]) if prefix == 0 => {
+                (registers.rax, registers.rdx) = (now & 0xffff_ffff, now >> 32);
+                (registers.rip, registers.rcx) = match code[1] {
+                    0x31 => (registers.rip + 2, registers.rcx),
+                    _ => (registers.rip + 3, 0),
+                };
+            }
+            (SIGILL, [0x0f, INVALID, operand @ 0xf0..=0xff]) => {
+                let unused_bits = if prefix & 8 != 0 { 0 } else { 32 };
+                *register(&mut registers, operand & 7 | (prefix & 1) << 3) =
+                    self.entropy.bits() >> unused_bits;
+                registers.eflags = registers.eflags & !FLAGS | CARRY;
+                registers.rip += 3 + u64::from(prefix != 0);
+            }
+            _ => return false,
+        }
+        let thread = self.thread();
+        (thread.registers, thread.state) = (registers, State::Ready);
+        true
+    }
+}

@@ -1,0 +1,80 @@
+//! The files that would describe the host. A guest sees invented ones, and nothing else of these directories.
+
+use super::paths::Entry;
+use super::{Kernel, PROCESSORS};
+use crate::real::USER;
+use crate::{HOME, MOST_MEMORY};
+
+/// Below these paths, only invented files exist.
+const HIDDEN: [&str; 7] =
+    ["/dev", "/proc", "/run", "/sys", "/etc/localtime", "/etc/machine-id", "/etc/resolv.conf"];
+
+const DIRECTORIES: [&str; 9] = [
+    "/dev",
+    "/proc",
+    "/proc/self",
+    "/proc/self/fd",
+    "/run",
+    "/sys",
+    "/sys/devices",
+    "/sys/devices/system",
+    "/sys/devices/system/cpu",
+];
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Device {
+    Null,
+    Zero,
+    Full,
+    Random,
+}
+
+pub fn is_hidden(path: &str) -> bool {
+    let is_inside = |rest: &str| rest.is_empty() || rest.starts_with('/');
+    HIDDEN.iter().any(|hidden| path.strip_prefix(hidden).is_some_and(is_inside))
+}
+
+impl Kernel {
+    pub(super) fn invented(&self, path: &str) -> Option<Entry> {
+        let (name, process) = (&self.name, &self.processes[&self.pid()]);
+        let (text, link) = (|it: String| Entry::Text(it.into()), |it: &str| Entry::Link(it.into()));
+        Some(match path {
+            "/dev/null" => Entry::Device(Device::Null),
+            "/dev/zero" => Entry::Device(Device::Zero),
+            "/dev/full" => Entry::Device(Device::Full),
+            "/dev/random" | "/dev/urandom" => Entry::Device(Device::Random),
+            "/dev/fd" => link("/proc/self/fd"),
+            "/dev/stdin" => link("/proc/self/fd/0"),
+            "/dev/stdout" => link("/proc/self/fd/1"),
+            "/dev/stderr" => link("/proc/self/fd/2"),
+            "/etc/group" => text(format!("user:x:{USER}:\n")),
+            "/etc/hostname" => text(format!("{name}\n")),
+            "/etc/hosts" => text(format!("127.0.0.1 localhost {name}\n")),
+            "/etc/nsswitch.conf" => text("passwd: files\ngroup: files\nhosts: files\n".into()),
+            "/etc/passwd" => text(format!("user:x:{USER}:{USER}::{HOME}:/bin/sh\n")),
+            "/proc/meminfo" => {
+                let line = |key| format!("{key}: {} kB\n", MOST_MEMORY >> 10);
+                text(["MemTotal", "MemFree", "MemAvailable"].map(line).concat())
+            }
+            "/proc/self/cwd" => link(&process.directory),
+            "/proc/self/exe" => link(&process.executable),
+            // The C library finds the stack of the first thread here.
+            "/proc/self/maps" => {
+                let stack = self.memory().mappings().into_iter().find(|it| it.is_stack)?.addresses;
+                text(format!("{:x}-{:x} rw-p 00000000 00:00 0 [stack]\n", stack.start, stack.end))
+            }
+            "/sys/devices/system/cpu/online" | "/sys/devices/system/cpu/possible" => {
+                text(format!("0-{}\n", PROCESSORS - 1))
+            }
+            _ if DIRECTORIES.contains(&path) => Entry::Directory,
+            _ if path.strip_prefix("/proc/").is_some_and(|id| id.parse() == Ok(self.pid())) => {
+                link("self")
+            }
+            _ => {
+                let fd = path.strip_prefix("/proc/self/fd/")?.parse().ok()?;
+                let description = self.any_description(fd).ok()?;
+                description.file().map_or(Entry::Descriptor(fd), |file| link(&file.path))
+            }
+        })
+    }
+}

@@ -1,0 +1,116 @@
+//! Files that are mapped into memory. A guest maps a copy in the [shared memory](crate::real::Shared).
+//!
+//! Each write to the file is repeated in the copy. We do not see what a guest writes to the copy, so we compare the two
+//! before the file is read or synced, and from time to time, as Linux writes pages back.
+
+use super::Kernel;
+use sim_core::files::{FileId, FileSystem};
+
+/// The room of one file in the shared memory. Databases map much more than their file has.
+pub const SLOT: u64 = 1 << 40;
+const PAGE: usize = 4_096;
+/// The time between two comparisons for each byte that they compare, in nanoseconds.
+const PAUSE_PER_BYTE: u64 = 100;
+
+pub struct Mapped {
+    /// The place of the copy.
+    start: u64,
+    is_writable: bool,
+    /// When it is compared again.
+    due: u64,
+}
+
+/// The pages of mapped files at the end of a program.
+#[derive(Default)]
+pub struct Unwritten(Vec<(FileId, u64, Vec<u8>)>);
+
+impl Unwritten {
+    /// Writes what differs from the files.
+    pub fn write_to(&self, files: &mut FileSystem) {
+        for (id, start, bytes) in &self.0 {
+            for (offset, page) in (*start..).step_by(PAGE).zip(bytes.chunks(PAGE)) {
+                let old = files
+                    .read(*id)
+                    .ok()
+                    .and_then(|all| all.get(offset as usize..))
+                    .unwrap_or_default();
+                let length = page.len().min(old.len());
+                if page[..length] != old[..length] {
+                    let differs = |at: &usize| page[*at] != old[*at];
+                    let (first, last) = ((0..length).find(differs), (0..length).rfind(differs));
+                    let (first, last) = (first.unwrap_or(0), last.unwrap_or(0));
+                    // A write inside a file cannot fail.
+                    let _ = files.write(*id, offset + first as u64, &page[first..=last]);
+                }
+            }
+        }
+    }
+}
+
+impl Kernel {
+    /// The place of a file's copy in the shared memory. None if too many files are mapped.
+    pub fn map_file(&mut self, id: FileId, is_writable: bool) -> Option<u64> {
+        if !self.mapped.contains_key(&id) {
+            let start =
+                Some(SLOT * (self.mapped.len() as u64 + 1)).filter(|start| *start < 1 << 54)?;
+            let bytes = self.files.read(id).unwrap_or_default();
+            for (offset, page) in (start..).step_by(PAGE).zip(bytes.chunks(PAGE)) {
+                if page != &[0; PAGE][..page.len()] {
+                    self.shared.write(offset, page);
+                }
+            }
+            // We do not see `munmap`, so the file stays open.
+            self.files.open(id);
+            self.mapped.insert(id, Mapped { start, is_writable, due: 0 });
+        }
+        let mapped = self.mapped.get_mut(&id)?;
+        mapped.is_writable |= is_writable;
+        Some(mapped.start)
+    }
+
+    /// The file whose copy contains this place of the shared memory.
+    pub fn mapped_at(&self, place: u64) -> Option<FileId> {
+        self.mapped.iter().find(|(_, it)| it.start == place / SLOT * SLOT).map(|(id, _)| *id)
+    }
+
+    pub(super) fn repeat_write(&self, id: FileId, offset: u64, bytes: &[u8]) {
+        self.mapped.get(&id).into_iter().for_each(|it| self.shared.write(it.start + offset, bytes));
+    }
+
+    pub(super) fn repeat_cut(&self, id: FileId, length: u64) {
+        self.mapped
+            .get(&id)
+            .into_iter()
+            .for_each(|it| self.shared.clear(it.start + length..it.start + SLOT));
+    }
+
+    fn pages_of(&self, id: FileId, range: std::ops::Range<u64>) -> Unwritten {
+        let Some(Mapped { start, is_writable: true, .. }) = self.mapped.get(&id) else {
+            return Unwritten::default();
+        };
+        let used = self.shared.used(start + range.start..start + range.end).into_iter();
+        Unwritten(used.map(|(place, bytes)| (id, place - start, bytes)).collect())
+    }
+
+    pub fn unwritten(&self) -> Unwritten {
+        Unwritten(self.mapped.keys().flat_map(|id| self.pages_of(*id, 0..SLOT).0).collect())
+    }
+
+    /// Gives a part of a file what guests have written to its copy.
+    pub fn write_back_range(&mut self, id: FileId, offset: u64, length: u64) {
+        let end = offset.saturating_add(length).min(self.length_of(id));
+        self.pages_of(id, offset.min(end)..end).write_to(&mut self.files);
+    }
+
+    pub(super) fn write_back(&mut self, id: FileId) {
+        let (length, now) = (self.length_of(id), self.clock.now);
+        self.write_back_range(id, 0, length);
+        self.mapped.entry(id).and_modify(|it| it.due = now + length * PAUSE_PER_BYTE);
+    }
+
+    /// Without this, a torn crash could never keep a part of the unsynced pages.
+    pub(super) fn write_back_in_time(&mut self) {
+        let due = self.mapped.iter().filter(|(_, it)| it.is_writable && it.due <= self.clock.now);
+        Vec::from_iter(due.map(|(id, _)| *id)).into_iter().for_each(|id| self.write_back(id));
+    }
+}

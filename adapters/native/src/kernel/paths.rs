@@ -1,0 +1,178 @@
+//! What a path leads to. `/data` and `/tmp` are on the simulated disk. All else is the host's and read-only, or
+//! [invented](super::invented).
+//!
+//! We follow each link ourselves, so that none leads to a hidden file.
+
+use super::descriptor::{OpenFile, Source};
+use super::invented::{Device, is_hidden};
+use super::{Kernel, Result, require};
+use crate::HOME;
+use crate::real::bytes_of;
+use libc::*;
+use sim_core::files::FileId;
+use std::fs::Metadata;
+use std::path::Path;
+
+/// The directories of the simulated disk.
+pub const WRITABLE: [&str; 2] = [HOME, "/tmp"];
+const MOST_LINKS: usize = 40;
+const LONGEST_NAME: usize = 255;
+
+pub enum Entry {
+    Disk(FileId),
+    /// A regular file or a directory.
+    Host(Metadata),
+    Link(String),
+    Text(Vec<u8>),
+    Device(Device),
+    /// An invented directory.
+    Directory,
+    /// A descriptor of the process that is no file.
+    Descriptor(u64),
+}
+
+pub struct Found {
+    /// Absolute, and without links, `.` or `..`.
+    pub path: String,
+    /// None if only its directory exists.
+    pub entry: Option<Entry>,
+    /// Whether its directory is on the simulated disk.
+    pub is_on_disk: bool,
+    /// The last name as it was written. It can be `.` or `..`.
+    pub name: String,
+    pub has_slash: bool,
+}
+
+/// If a program lies below `/data` on the host: the entry of `/data` that contains it.
+pub(super) fn own_folder(program: &Path) -> Option<String> {
+    Some(format!("{HOME}/{}", program.strip_prefix(HOME).ok()?.iter().next()?.to_str()?))
+}
+
+pub fn host_error(error: std::io::Error) -> c_int {
+    error.raw_os_error().unwrap_or(EIO)
+}
+
+fn on_host(path: &str) -> Result<Option<Entry>> {
+    match std::fs::symlink_metadata(path).map_err(host_error) {
+        Err(ENOENT) => Ok(None),
+        Err(error) => Err(error),
+        Ok(data) if data.is_symlink() => {
+            let target = std::fs::read_link(path).map_err(host_error)?;
+            Ok(target.to_str().map(|target| Entry::Link(target.to_owned())))
+        }
+        // A socket, a pipe or a device would lead out of the simulation.
+        Ok(data) => Ok((data.is_file() || data.is_dir()).then_some(Entry::Host(data))),
+    }
+}
+
+impl Kernel {
+    /// Resolves the path at an address of the guest. A relative one starts at the descriptor `base`.
+    pub fn find(&self, base: u64, at: u64, follows: bool) -> Result<Found> {
+        self.find_text(base, &self.memory().path(at)?, follows)
+    }
+
+    pub fn find_text(&self, base: u64, text: &str, follows: bool) -> Result<Found> {
+        require(!text.is_empty(), ENOENT)?;
+        let start = match base as c_int {
+            _ if text.starts_with('/') => String::new(),
+            AT_FDCWD => self.processes[&self.pid()].directory.clone(),
+            _ => self.path_of(self.any_description(base)?.file().ok_or(ENOTDIR)?).ok_or(ENOENT)?,
+        };
+        let has_slash = text.ends_with('/');
+        let names = |path: &str| {
+            Vec::from_iter(path.rsplit('/').filter(|it| !it.is_empty()).map(String::from))
+        };
+        let mut rest = names(&format!("{start}/{text}"));
+        let name = rest.first().cloned().unwrap_or_default();
+        // Each directory on the way, with the length of its path.
+        let mut walked = vec![(0, on_host("/")?.ok_or(ENOENT)?)];
+        let (mut path, mut links) = (String::new(), 0);
+        while let Some(next) = rest.pop() {
+            let (_, parent) = walked.last().expect("the root stays");
+            require(self.is_directory(parent), ENOTDIR)?;
+            require(
+                next.len() <= LONGEST_NAME || bytes_of(&next).len() <= LONGEST_NAME,
+                ENAMETOOLONG,
+            )?;
+            match next.as_str() {
+                "." => {}
+                ".." => walked.truncate(1.max(walked.len() - 1)),
+                _ => {
+                    let is_on_disk = matches!(parent, Entry::Disk(_));
+                    path = format!("{path}/{next}");
+                    match self.entry(&path, is_on_disk)? {
+                        Some(Entry::Link(target)) if follows || has_slash || !rest.is_empty() => {
+                            links += 1;
+                            require(links <= MOST_LINKS, ELOOP)?;
+                            walked.truncate(if target.starts_with('/') { 1 } else { walked.len() });
+                            rest.extend(names(&target));
+                        }
+                        Some(entry) => walked.push((path.len(), entry)),
+                        None if rest.is_empty() => {
+                            return Ok(Found { path, entry: None, is_on_disk, name, has_slash });
+                        }
+                        None => return Err(ENOENT),
+                    }
+                }
+            }
+            path.truncate(walked.last().map_or(0, |(length, _)| *length));
+        }
+        let (_, entry) = walked.pop().expect("the root stays");
+        require(!has_slash || self.is_directory(&entry), ENOTDIR)?;
+        let is_on_disk = matches!(walked.last(), Some((_, Entry::Disk(_))));
+        let path = if path.is_empty() { "/".to_owned() } else { path };
+        Ok(Found { path, entry: Some(entry), is_on_disk, name, has_slash })
+    }
+
+    fn entry(&self, path: &str, is_on_disk: bool) -> Result<Option<Entry>> {
+        if !is_on_disk && !WRITABLE.contains(&path) {
+            return match self.invented(path) {
+                None if !is_hidden(path) => on_host(path),
+                invented => Ok(invented),
+            };
+        }
+        let in_tmp = path.strip_prefix("/tmp/").filter(|name| !name.contains('/'));
+        match (self.files.find(path), in_tmp) {
+            (Ok(id), _) => Ok(Some(Entry::Disk(id))),
+            // Java would find the counters of real processes here. It runs without this directory.
+            (_, Some(name)) if name.starts_with("hsperfdata_") => Err(EACCES),
+            // The program itself may lie here.
+            (_, Some(_)) => on_host(path),
+            _ if self.own_folder.as_deref() == Some(path) => on_host(path),
+            _ => Ok(None),
+        }
+    }
+
+    pub fn is_directory(&self, entry: &Entry) -> bool {
+        match entry {
+            Entry::Disk(id) => self.files.is_directory(*id),
+            Entry::Host(data) => data.is_dir(),
+            other => matches!(other, Entry::Directory),
+        }
+    }
+
+    /// The path that an open file has now. None if it was removed.
+    pub fn path_of(&self, file: &OpenFile) -> Option<String> {
+        match file.source {
+            Source::Disk(id) if self.files.find(&file.path) != Ok(id) => self.search("", id),
+            _ => Some(file.path.clone()),
+        }
+    }
+
+    fn search(&self, directory: &str, wanted: FileId) -> Option<String> {
+        let id = self.files.find(&format!("{directory}/")).ok()?;
+        self.files.list(id).ok()?.find_map(|(name, id)| match id == wanted {
+            true => Some(format!("{directory}/{name}")),
+            false if self.files.is_directory(id) => {
+                self.search(&format!("{directory}/{name}"), wanted)
+            }
+            false => None,
+        })
+    }
+
+    /// Refuses a change outside of the simulated disk.
+    pub fn read_only(&mut self, path: &str) -> c_int {
+        let what = format!("tried to change {path:?}, but only {HOME} and /tmp are writable");
+        self.refuse(what, EROFS)
+    }
+}

@@ -1,0 +1,111 @@
+//! Pipes, and pairs of sockets, which are two pipes.
+
+use libc::{POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP, c_short};
+use std::cell::RefCell;
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+/// The capacities in Linux.
+pub const PIPE_CAPACITY: usize = 65_536;
+pub const SOCKET_CAPACITY: usize = 212_992;
+/// A write of at most this many bytes is never split.
+pub const ATOMIC: usize = 4_096;
+
+pub struct Pipe {
+    pub bytes: VecDeque<u8>,
+    pub capacity: usize,
+    /// If it keeps the bounds of messages: their lengths.
+    pub lengths: Option<VecDeque<usize>>,
+    /// Whether one of its ends is closed or shut down.
+    pub is_closed: bool,
+    /// Whether its reader was closed with unread bytes. A socket reports that once.
+    pub is_reset: bool,
+    /// The stamps of the last change for its reader, and for its writer.
+    pub for_reader: u64,
+    pub for_writer: u64,
+}
+
+impl Pipe {
+    pub fn new(capacity: usize, has_messages: bool) -> Rc<RefCell<Pipe>> {
+        Rc::new(RefCell::new(Pipe {
+            bytes: VecDeque::new(),
+            capacity,
+            lengths: has_messages.then(VecDeque::new),
+            is_closed: false,
+            is_reset: false,
+            for_reader: 0,
+            for_writer: 0,
+        }))
+    }
+
+    pub fn room(&self) -> usize {
+        let messages = self.lengths.as_ref().map_or(0, VecDeque::len);
+        self.capacity.saturating_sub(self.bytes.len() + messages)
+    }
+
+    /// The bytes that one read can get. None if it is empty.
+    pub fn available(&self) -> Option<usize> {
+        match &self.lengths {
+            Some(lengths) => lengths.front().copied(),
+            None => Some(self.bytes.len()).filter(|count| *count > 0),
+        }
+    }
+
+    pub fn push(&mut self, bytes: &[u8], stamp: u64) {
+        self.bytes.extend(bytes);
+        self.lengths.iter_mut().for_each(|lengths| lengths.push_back(bytes.len()));
+        self.for_reader = stamp;
+    }
+
+    /// Removes bytes that were read, or the whole message.
+    pub fn pop(&mut self, count: usize, stamp: u64) {
+        if self.room() < ATOMIC {
+            self.for_writer = stamp;
+        }
+        let count = self.lengths.as_mut().and_then(VecDeque::pop_front).unwrap_or(count);
+        self.bytes.drain(..count);
+    }
+
+    pub fn close(&mut self, stamp: u64) {
+        (self.is_closed, self.for_reader, self.for_writer) = (true, stamp, stamp);
+    }
+}
+
+/// An end of a pipe, or a socket with both directions.
+pub struct Stream {
+    pub reads: Option<Rc<RefCell<Pipe>>>,
+    pub writes: Option<Rc<RefCell<Pipe>>>,
+}
+
+impl Stream {
+    pub fn is_socket(&self) -> bool {
+        self.reads.is_some() && self.writes.is_some()
+    }
+
+    /// The events of poll(2).
+    pub fn events(&self) -> c_short {
+        let when = |is: bool, events: c_short| if is { events } else { 0 };
+        let [reads, writes] =
+            [&self.reads, &self.writes].map(|it| it.as_ref().map(|it| it.borrow()));
+        let usual = when(reads.as_ref().is_some_and(|it| it.available().is_some()), POLLIN)
+            | when(writes.as_ref().is_some_and(|it| it.room() >= ATOMIC), POLLOUT);
+        usual
+            | match (reads, writes) {
+                (Some(reads), Some(writes)) => {
+                    when(reads.is_closed, POLLIN | POLLRDHUP)
+                        | when(reads.is_closed && writes.is_closed, POLLHUP | POLLOUT)
+                        | when(writes.is_reset, POLLERR)
+                }
+                (Some(reads), None) => when(reads.is_closed, POLLHUP),
+                (None, writes) => when(writes.is_some_and(|it| it.is_closed), POLLERR),
+            }
+    }
+
+    pub fn close(&self, stamp: u64) {
+        self.writes.iter().chain(&self.reads).for_each(|pipe| pipe.borrow_mut().close(stamp));
+        if let Some(mut reads) = self.reads.as_ref().map(|pipe| pipe.borrow_mut()) {
+            reads.is_reset = self.is_socket() && reads.available().is_some();
+            reads.bytes.clear();
+        }
+    }
+}

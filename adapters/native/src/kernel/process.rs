@@ -1,0 +1,127 @@
+//! A process, and its end.
+
+use super::descriptor::Descriptor;
+use super::signals::{Action, Pending, Signal, signal_name};
+use super::thread::{State, Wait};
+use super::{Id, Kernel};
+use crate::real::Tracee;
+use crate::{End, HOME};
+use libc::*;
+use std::collections::BTreeMap;
+
+/// The most descriptors of a process.
+pub const MOST_DESCRIPTORS: u64 = 4_096;
+
+#[derive(Clone)]
+pub struct Process {
+    /// Its first real thread.
+    pub real: Tracee,
+    /// None if nothing in the simulation waits for it.
+    pub parent: Option<Id>,
+    pub group: Id,
+    pub executable: String,
+    pub directory: String,
+    pub umask: u32,
+    pub descriptors: BTreeMap<c_int, Descriptor>,
+    /// By the number of the signal.
+    pub actions: Vec<Action>,
+    pub pending: Vec<Pending>,
+    /// The stamp of its last signal.
+    pub signalled: u64,
+    /// The soft and the hard limit of each resource. Only that of descriptors has an effect.
+    pub limits: [[u64; 2]; 16],
+    /// Its real memory at its last tick, in bytes.
+    pub memory: u64,
+    /// The virtual time in which its threads have run.
+    pub work: u64,
+    /// After its end: the status for `wait4`.
+    pub status: Option<c_int>,
+}
+
+impl Process {
+    pub fn first(real: Tracee, pid: Id) -> Process {
+        let mut limits = [[RLIM_INFINITY; 2]; 16];
+        limits[RLIMIT_STACK as usize] = [8 << 20, RLIM_INFINITY];
+        limits[RLIMIT_CORE as usize] = [0, RLIM_INFINITY];
+        limits[RLIMIT_NOFILE as usize] = [MOST_DESCRIPTORS; 2];
+        Process {
+            real,
+            parent: None,
+            group: pid,
+            executable: String::new(),
+            directory: HOME.to_owned(),
+            umask: 0o022,
+            descriptors: BTreeMap::new(),
+            actions: vec![Action::default(); 65],
+            pending: Vec::new(),
+            signalled: 0,
+            limits,
+            memory: 0,
+            work: 0,
+            status: None,
+        }
+    }
+}
+
+impl Kernel {
+    /// The threads of a process that have not ended.
+    pub fn threads_of(&self, pid: Id) -> impl Iterator<Item = Id> {
+        let own = self.threads.iter().filter(move |(_, it)| it.pid == pid);
+        own.filter(|(_, it)| it.state != State::Ended).map(|(id, _)| *id)
+    }
+
+    /// Takes over the name of the program that the current process has just loaded.
+    pub fn note_executable(&mut self) {
+        let path = self.memory().executable().unwrap_or_default();
+        let name = path.rsplit('/').next().unwrap_or_default().as_bytes();
+        self.thread().name =
+            std::array::from_fn(|at| *name.get(at).filter(|_| at < 15).unwrap_or(&0));
+        self.host_files.insert(path.clone());
+        self.process().executable = path;
+    }
+
+    /// Ends the real process, and removes its threads.
+    pub(super) fn kill(&mut self, pid: Id) {
+        let Some(first) = self.threads.remove(&pid) else { return };
+        let others =
+            Vec::from_iter(self.threads.values().filter(|it| it.pid == pid).map(|it| it.real));
+        first.real.kill(&others);
+        self.threads.retain(|_, thread| thread.pid != pid);
+    }
+
+    /// `status` is that of `wait4`: the exit code in the second byte, or the signal in the first one.
+    pub fn end_process(&mut self, pid: Id, status: c_int) {
+        self.kill(pid);
+        let Some(process) = self.processes.get_mut(&pid) else { return };
+        (process.status, process.memory) = (Some(status), 0);
+        let parent = process.parent;
+        for descriptor in std::mem::take(&mut process.descriptors).into_values() {
+            self.release(pid, descriptor);
+        }
+        self.timers.retain(|key, _| key.process() != Some(pid));
+        self.end_vfork(pid);
+        self.stir();
+        // Its children have no parent now, and nothing will wait for those that have ended.
+        self.processes.retain(|_, it| it.parent != Some(pid) || it.status.is_none());
+        self.processes.values_mut().for_each(|it| _ = it.parent.take_if(|parent| *parent == pid));
+        let action = parent.map(|parent| self.processes[&parent].actions[SIGCHLD as usize]);
+        if action.is_none_or(|it| it.handler == SIG_IGN as u64 || it.has(SA_NOCLDWAIT)) {
+            self.processes.remove(&pid);
+        }
+        if let Some(parent) = parent {
+            self.send_signal(parent, None, Signal::of_child(pid, status));
+        } else if pid == self.first {
+            self.end(match WIFEXITED(status) {
+                true => End::Exited(WEXITSTATUS(status)),
+                false => End::Crashed(format!("it got the signal {}", signal_name(status))),
+            });
+        }
+    }
+
+    /// Lets the parent continue that has lent its memory to this process.
+    pub fn end_vfork(&mut self, child: Id) {
+        let parents =
+            self.threads.values_mut().filter(|it| it.state == State::Waits(Wait::Vfork(child)));
+        parents.for_each(|thread| thread.state = State::Returns(child.into()));
+    }
+}

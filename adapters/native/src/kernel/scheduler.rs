@@ -1,0 +1,181 @@
+//! Chooses the thread that runs next. It can change before and after each call.
+
+use super::clock::Deadline;
+use super::thread::{State, Wait};
+use super::{Id, Kernel, LATER, REAL, RESTART, Result};
+use crate::End;
+use libc::{EAGAIN, EINTR};
+use sim_core::Rng;
+use syscalls::Sysno;
+
+/// How far the clock of a machine may run ahead of the world, in nanoseconds.
+pub(super) const LEAD: u64 = 200_000;
+/// The most slices without a moment in which all threads wait.
+const MOST_WORK: u64 = 500_000;
+/// A thread that has looked for work this often in a row sleeps before each further look, twice as long each time.
+/// Otherwise it would use up each turn.
+const PATIENCE: u32 = 16;
+const LONGEST_REST: u64 = 1_000_000;
+/// A thread that is set aside misses up to this time.
+const LONGEST_STALL: u64 = 2_000_000;
+
+pub struct Scheduler {
+    rng: Rng,
+    /// At each call, the thread is drawn again with a chance of one in this number.
+    switch: u64,
+    /// After each call, a thread is set aside with a chance of one in this number, as on a busy computer. Only then
+    /// can the handler of a later message overtake it. None: never.
+    stall: Option<u64>,
+    /// The slices that may have changed memory, and the work since all threads have waited.
+    pub(super) slices: u64,
+    pub(super) work: u64,
+    runnable: Vec<Id>,
+}
+
+impl Scheduler {
+    pub fn new(mut rng: Rng) -> Scheduler {
+        let switch = [2, 8, 64][rng.index(3)];
+        let stall = [None, Some(200), Some(30)][rng.index(3)];
+        Scheduler { rng, switch, stall, slices: 0, work: 0, runnable: Vec::new() }
+    }
+}
+
+impl Kernel {
+    /// Runs threads until the clock is too far ahead of `world`. Returns when the next one can run.
+    pub(super) fn schedule(&mut self, world: u64) -> Option<u64> {
+        while self.turn.end.is_none() {
+            let next = self.fire_timers().min(self.wake_threads());
+            let Scheduler { rng, runnable, switch, work, .. } = &mut self.scheduler;
+            if runnable.is_empty() {
+                *work = 0;
+                if next > world + LEAD {
+                    return Some(next);
+                }
+                self.clock.now = next.max(self.clock.now + 1_000);
+            } else if self.clock.now >= world + LEAD {
+                return Some(self.clock.now);
+            } else if *work > MOST_WORK {
+                self.end(End::NeverWaits);
+            } else {
+                if !runnable.contains(&self.current)
+                    || runnable.len() > 1 && rng.below(*switch) == 0
+                {
+                    self.current = runnable[rng.index(runnable.len())];
+                }
+                self.step();
+            }
+        }
+        None
+    }
+
+    /// Wakes the threads whose wait is over, and lists those that can run. Returns the next deadline of the others.
+    fn wake_threads(&mut self) -> u64 {
+        let (is_stirred, mut next) = (std::mem::take(&mut self.is_stirred), u64::MAX);
+        let mut signalled = Vec::new();
+        if self.processes.values().any(|process| !process.pending.is_empty()) {
+            signalled.extend(self.threads.keys().filter(|id| self.next_signal(**id).is_some()));
+        }
+        let Scheduler { runnable, slices, .. } = &mut self.scheduler;
+        runnable.clear();
+        let mut spinning = Vec::new();
+        for (id, thread) in &mut self.threads {
+            if let State::Waits(wait) = &thread.state {
+                let due = self.clock.due(thread.deadline.unwrap_or(Deadline::Never));
+                let (is_due, has_signal) = (due <= self.clock.now, signalled.contains(id));
+                match wait {
+                    Wait::Change if is_stirred => thread.state = State::Calls,
+                    Wait::Change | Wait::Time | Wait::Futex(_) if is_due || has_signal => {
+                        thread.state = State::Calls;
+                    }
+                    Wait::Processor if is_due => thread.state = State::Ready,
+                    Wait::Spin(before) if has_signal || before < slices && is_due => {
+                        thread.state = State::Ready;
+                    }
+                    Wait::Spin(before) => spinning.extend((before < slices).then_some(*id)),
+                    _ => next = next.min(due),
+                }
+            }
+            if !matches!(thread.state, State::Waits(_) | State::Ended) {
+                runnable.push(*id);
+            }
+        }
+        // Each look at a spinning thread is costly, so the others go first.
+        if runnable.is_empty() {
+            for id in spinning {
+                self.threads.entry(id).and_modify(|thread| thread.state = State::Ready);
+                runnable.push(id);
+            }
+        }
+        next
+    }
+
+    fn step(&mut self) {
+        match self.thread().state {
+            State::Calls => match self.call() {
+                Err(LATER) => {}
+                Err(REAL) => self.run_slice(),
+                result => self.finish_call(result),
+            },
+            State::Returns(value) => self.finish_call(Ok(value)),
+            _ => {
+                if self.deliver_signals() {
+                    self.resume();
+                }
+            }
+        }
+    }
+
+    fn finish_call(&mut self, result: Result) {
+        let restarts = result == Err(RESTART) && self.restarts();
+        let thread = self.thread();
+        let call = thread.registers.orig_rax;
+        match result {
+            Ok(value) => thread.registers.rax = value as u64,
+            Err(RESTART) if restarts => {
+                (thread.registers.rax, thread.registers.rip) = (call, thread.registers.rip - 2);
+            }
+            Err(RESTART) => thread.registers.rax = -EINTR as u64,
+            Err(error) => thread.registers.rax = -error as u64,
+        }
+        (thread.state, thread.deadline, thread.progress) = (State::Ready, None, 0);
+        // The mask of a call applies to the signal that has interrupted it.
+        if result == Err(EINTR) && !self.deliver_signals() {
+            return;
+        }
+        let thread = self.thread();
+        thread.mask = thread.saved_mask.take().unwrap_or(thread.mask);
+        if self.deliver_signals() {
+            self.consider_rest(has_only_looked(call, result));
+        }
+    }
+
+    /// Decides whether the current thread goes on at once.
+    pub(super) fn consider_rest(&mut self, has_only_looked: bool) {
+        let has_rivals = self.threads.len() > 1;
+        let Scheduler { rng, stall, .. } = &mut self.scheduler;
+        let stalls = stall.is_some_and(|stall| has_rivals && rng.below(stall) == 0);
+        let stall = stalls.then(|| rng.below(LONGEST_STALL));
+        let (clock, thread) = (self.clock, self.thread());
+        thread.polls = if has_only_looked { thread.polls.saturating_add(1) } else { 0 };
+        let rest = thread
+            .polls
+            .checked_sub(PATIENCE)
+            .map(|polls| LONGEST_REST.min(2_000 << polls.min(10)));
+        if let Some(span) = stall.max(rest) {
+            (thread.state, thread.deadline) =
+                (State::Waits(Wait::Processor), Some(clock.after(Some(span))));
+        }
+    }
+}
+
+/// Whether a call has found nothing to do, or has only read the clock.
+fn has_only_looked(call: u64, result: Result) -> bool {
+    use Sysno::*;
+    match Sysno::new(call as usize) {
+        Some(sched_yield | clock_gettime | gettimeofday | time) => true,
+        Some(poll | ppoll | select | pselect6 | epoll_wait | epoll_pwait | wait4) => {
+            result == Ok(0)
+        }
+        _ => result == Err(EAGAIN),
+    }
+}

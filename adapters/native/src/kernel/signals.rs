@@ -1,0 +1,211 @@
+//! The way of a signal. It waits here until its thread is between two calls, and only then becomes a real signal.
+
+use super::thread::State;
+use super::{Id, Kernel};
+use crate::real::{SignalInfo, USER, pair, words};
+use libc::*;
+
+/// The signals that cannot be blocked or handled.
+pub const UNBLOCKABLE: u64 = bit(SIGKILL) | bit(SIGSTOP);
+/// By default, these have no effect. Job control is not simulated.
+const HARMLESS: [c_int; 8] =
+    [SIGCHLD, SIGURG, SIGWINCH, SIGCONT, SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU];
+/// From this number on, equal signals do not merge.
+const FIRST_QUEUED: c_int = 32;
+const MOST_PENDING: usize = 1_024;
+/// The place of the signal mask in a `ucontext_t`.
+pub const MASK_IN_CONTEXT: u64 = 296;
+
+pub const fn bit(signal: c_int) -> u64 {
+    1 << (signal - 1)
+}
+
+pub fn signal_name(signal: c_int) -> String {
+    nix::sys::signal::Signal::try_from(signal).map_or(signal.to_string(), |it| it.as_str().into())
+}
+
+/// The parts of a `struct sigaction` that decide the way of a signal.
+#[derive(Clone, Copy, Default)]
+pub struct Action {
+    pub handler: u64,
+    pub flags: u64,
+    pub mask: u64,
+}
+
+impl Action {
+    pub fn has(&self, flag: c_int) -> bool {
+        self.flags as c_int & flag != 0
+    }
+
+    pub fn has_handler(&self) -> bool {
+        self.handler > SIG_IGN as u64
+    }
+
+    pub fn ignores(&self, signal: c_int) -> bool {
+        self.handler == SIG_IGN as u64 || !self.has_handler() && HARMLESS.contains(&signal)
+    }
+}
+
+#[derive(Clone, Copy)]
+pub struct Signal {
+    pub number: c_int,
+    pub code: c_int,
+    /// The sender, or the timer.
+    pub source: Id,
+    /// The status of a child, or the value that came with the signal.
+    pub value: u64,
+}
+
+impl Signal {
+    pub fn of_child(child: Id, status: c_int) -> Signal {
+        let (code, value) = match WIFEXITED(status) {
+            true => (CLD_EXITED, WEXITSTATUS(status)),
+            false => (CLD_KILLED, status),
+        };
+        Signal { number: SIGCHLD, code, source: child, value: value as u64 }
+    }
+
+    pub fn user(&self) -> u32 {
+        if [SI_KERNEL, SI_TIMER].contains(&self.code) { 0 } else { USER }
+    }
+
+    pub fn info(&self) -> SignalInfo {
+        let source = pair(self.source as u32, self.user());
+        let fields = words(&[self.number as u64, pair(self.code as u32, 0), source, self.value]);
+        std::array::from_fn(|at| fields.get(at).copied().unwrap_or(0))
+    }
+}
+
+#[derive(Clone, Copy)]
+pub struct Pending {
+    pub signal: Signal,
+    /// None: any thread of the process may take it.
+    pub thread: Option<Id>,
+}
+
+impl Kernel {
+    pub fn send_signal(&mut self, pid: Id, thread: Option<Id>, signal: Signal) {
+        let number = signal.number;
+        let Some(process) = self.processes.get(&pid).filter(|it| it.status.is_none()) else {
+            return;
+        };
+        let is_blocked =
+            self.threads.get(&thread.unwrap_or(pid)).is_some_and(|it| it.mask & bit(number) != 0);
+        let merges = |it: &Pending| {
+            it.signal.number == number
+                && it.thread == thread
+                && (number < FIRST_QUEUED
+                    || signal.code == SI_TIMER && it.signal.source == signal.source)
+        };
+        if number == SIGKILL {
+            self.end_process(pid, SIGKILL);
+        } else if (is_blocked || !process.actions[number as usize].ignores(number))
+            && !process.pending.iter().any(merges)
+            && process.pending.len() < MOST_PENDING
+        {
+            let stamp = self.stir();
+            self.processes.entry(pid).and_modify(|process| {
+                process.pending.push(Pending { signal, thread });
+                process.signalled = stamp;
+            });
+        }
+    }
+
+    /// The pending signals that a thread could take, with their places.
+    fn pending_for(&self, id: Id) -> impl Iterator<Item = (usize, &Pending)> {
+        let pending = &self.processes[&self.threads[&id].pid].pending;
+        pending
+            .iter()
+            .enumerate()
+            .filter(move |(_, it)| it.thread.is_none_or(|thread| thread == id))
+    }
+
+    /// The same for the current thread, as a set.
+    pub fn pending_set(&self) -> u64 {
+        self.pending_for(self.current).fold(0, |set, (_, it)| set | bit(it.signal.number))
+    }
+
+    /// Takes a pending signal of this set for the current thread, without its handler.
+    pub fn take_signal(&mut self, set: u64) -> Option<Signal> {
+        let wanted =
+            self.pending_for(self.current).filter(|(_, it)| bit(it.signal.number) & set != 0);
+        let (place, _) = wanted.min_by_key(|(_, it)| (it.thread.is_none(), it.signal.number))?;
+        Some(self.process().pending.remove(place).signal)
+    }
+
+    /// The place of the signal that interrupts this thread next. One for the process goes to the first thread that
+    /// does not block it.
+    pub fn next_signal(&self, id: Id) -> Option<usize> {
+        let pid = self.threads[&id].pid;
+        let actions = &self.processes[&pid].actions;
+        let is_due = |(_, it): &(usize, &Pending)| {
+            let number = it.signal.number;
+            let is_open = |id: &Id| self.threads[id].mask & bit(number) == 0;
+            is_open(&id)
+                && !actions[number as usize].ignores(number)
+                && (it.thread.is_some() || self.threads_of(pid).find(is_open) == Some(id))
+        };
+        let due = self.pending_for(id).filter(is_due);
+        due.min_by_key(|(_, it)| (it.thread.is_none(), it.signal.number)).map(|(place, _)| place)
+    }
+
+    /// Whether the handler of the next signal lets an interrupted call start again.
+    pub(super) fn restarts(&mut self) -> bool {
+        self.next_signal(self.current).is_none_or(|place| {
+            let process = self.process();
+            process.actions[process.pending[place].signal.number as usize].has(SA_RESTART)
+        })
+    }
+
+    /// Lets the current thread enter the handlers of its signals. Returns false if one of them has ended it.
+    pub(super) fn deliver_signals(&mut self) -> bool {
+        if self.process().pending.is_empty() {
+            return true;
+        }
+        while let Some(place) = self.next_signal(self.current) {
+            let (pid, process) = (self.pid(), self.process());
+            let (signal, first) = (process.pending.remove(place).signal, process.real);
+            if !process.actions[signal.number as usize].has_handler() {
+                self.end_process(pid, signal.number);
+                return false;
+            }
+            let thread = self.thread();
+            thread.real.set_registers(&thread.registers);
+            if thread.real.raise(first, signal.number, &signal.info()).is_none() {
+                self.lose();
+                return false;
+            }
+            if !self.enter_handler(signal.number) {
+                return false;
+            }
+        }
+        // An ignored signal stays only while it is blocked.
+        let (id, mask, process) = (self.current, self.thread().mask, self.process());
+        process.pending.retain(|Pending { signal, thread }| {
+            let is_open = mask & bit(signal.number) == 0 && thread.unwrap_or(id) == id;
+            !(is_open && process.actions[signal.number as usize].ignores(signal.number))
+        });
+        true
+    }
+
+    /// Passes on the real signal at which the current thread rests. Returns false if this has ended it.
+    pub(super) fn enter_handler(&mut self, signal: c_int) -> bool {
+        let (pid, memory) = (self.pid(), self.memory());
+        let action = self.process().actions[signal as usize];
+        if action.has(SA_RESETHAND) {
+            self.process().actions[signal as usize].handler = SIG_DFL as u64;
+        }
+        let thread = self.thread();
+        let Some(registers) = thread.real.enter_handler(signal) else {
+            self.end_process(pid, SIGSEGV);
+            return false;
+        };
+        // The real kernel has saved the real mask, which is empty.
+        let saved = thread.saved_mask.take().unwrap_or(thread.mask);
+        let _ = memory.write(registers.rdx + MASK_IN_CONTEXT, &words(&[saved]));
+        let own = if action.has(SA_NODEFER) { 0 } else { bit(signal) };
+        thread.mask |= (action.mask | own) & !UNBLOCKABLE;
+        (thread.registers, thread.state, thread.spin) = (registers, State::Ready, None);
+        true
+    }
+}

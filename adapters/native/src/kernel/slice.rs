@@ -1,0 +1,130 @@
+//! A *slice*: the current thread really runs, up to its next call.
+
+use super::Kernel;
+use super::scheduler::LEAD;
+use super::signals::bit;
+use super::thread::{State, Wait};
+use crate::real::{Spin, Stop, TICK, find_spin};
+use crate::{End, MOST_MEMORY};
+use libc::{SIGSEGV, SIGSTOP, c_int};
+
+/// The virtual time of a slice, apart from its looks at the clock, in nanoseconds.
+const SLICE: u64 = 1_000;
+/// The most real work of one slice: 5 s.
+const MOST_TICKS: u64 = 5_000_000_000 / TICK;
+/// A step takes about 25 µs, so the search for a loop costs a long slice about a tenth of its time.
+const STEPS_PER_TICK: usize = 20;
+/// A loop without calls counts as this many slices, because it takes as long to find.
+const SPIN_WORK: u64 = 1_000;
+/// A spinning thread runs again after this time, even if the others have not come to rest.
+const SPIN_REST: u64 = 1_000_000;
+
+enum SliceEnd {
+    Call,
+    Fault(c_int),
+    Spin(Spin),
+    Machine,
+}
+
+impl Kernel {
+    /// Lets the current thread continue with its registers.
+    pub(super) fn resume(&mut self) {
+        let thread = self.thread();
+        thread.real.set_registers(&thread.registers);
+        self.run_slice();
+    }
+
+    /// Lets the current thread continue as it rests.
+    pub(super) fn run_slice(&mut self) {
+        let (before, start) = (self.clock.now, self.clock.now + SLICE);
+        self.shared.set_clock(start..start + LEAD, self.clock.wall_offset);
+        let known = self.thread().spin.take();
+        let end = self.run_until_stop(known.as_ref());
+        // The guest can write to the page.
+        self.clock.now = self.shared.clock().clamp(start, start + LEAD);
+        let (clock, work) = (self.clock, self.clock.now - before);
+        self.process().work += work;
+        self.scheduler.work += 1;
+        self.scheduler.slices +=
+            u64::from(!matches!(&end, SliceEnd::Spin(it) if Some(it) == known.as_ref()));
+        let (slices, is_alone) =
+            (self.scheduler.slices, self.threads.len() == 1 && self.timers.is_empty());
+        let thread = self.thread();
+        (thread.work, thread.deadline) = (thread.work + work, None);
+        let Some(registers) = thread.real.registers() else {
+            self.lose();
+            return;
+        };
+        thread.registers = registers;
+        match end {
+            SliceEnd::Call => thread.state = State::Calls,
+            SliceEnd::Fault(signal) => self.fault(signal),
+            SliceEnd::Spin(_) if is_alone => _ = self.end(End::NeverWaits),
+            SliceEnd::Spin(spin) => {
+                (thread.state, thread.spin) = (State::Waits(Wait::Spin(slices)), Some(spin));
+                thread.deadline = Some(clock.after(Some(SPIN_REST)));
+                self.scheduler.work += SPIN_WORK;
+            }
+            SliceEnd::Machine => {}
+        }
+    }
+
+    fn run_until_stop(&mut self, known: Option<&Spin>) -> SliceEnd {
+        let (real, is_first) = (self.thread().real, self.current == self.pid());
+        // The kernel would not report the death of a first thread before that of all others.
+        if is_first && self.threads.len() > 1 && real.unexpected_stop().is_some() {
+            self.lose();
+            return SliceEnd::Machine;
+        }
+        // The first tick can come at once, so only the second one shows that the slice is long.
+        let (mut ticks, mut next_look, mut steps) = (0, 2, known.map(Spin::length));
+        loop {
+            let found = steps.take().map_or(Ok(None), |steps| find_spin(real, steps, known));
+            let stop = match found {
+                Ok(Some(spin)) => return SliceEnd::Spin(spin),
+                Ok(None) => real.run(),
+                Err(stop) => stop,
+            };
+            match stop {
+                Stop::Call => return SliceEnd::Call,
+                Stop::Signal(SIGSTOP) => {
+                    ticks += 1;
+                    if ticks >= next_look {
+                        (steps, next_look) = (Some(STEPS_PER_TICK * ticks as usize), 2 * ticks);
+                    }
+                    self.check_limits(ticks);
+                }
+                Stop::Signal(signal) if real.has_faulted(signal) => return SliceEnd::Fault(signal),
+                // It comes from outside of the simulation.
+                Stop::Signal(_) | Stop::Event => {}
+                Stop::Dying | Stop::Gone => _ = self.lose(),
+            }
+            if self.turn.end.is_some() {
+                return SliceEnd::Machine;
+            }
+        }
+    }
+
+    /// Memory grows only with real work, so it is enough to look at it at each tick.
+    fn check_limits(&mut self, ticks: u64) {
+        self.process().memory = self.memory().used();
+        if self.processes.values().map(|process| process.memory).sum::<u64>() > MOST_MEMORY {
+            self.end(End::OutOfMemory);
+        } else if ticks > MOST_TICKS {
+            self.end(End::NeverWaits);
+        }
+    }
+
+    /// An instruction of the current thread has caused a signal.
+    fn fault(&mut self, signal: c_int) {
+        if self.emulate(signal) {
+            return self.consider_rest(signal == SIGSEGV);
+        }
+        let is_open = self.thread().mask & bit(signal) == 0;
+        if is_open && self.process().actions[signal as usize].has_handler() {
+            self.enter_handler(signal);
+        } else {
+            self.end_process(self.pid(), signal);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+//! A thread, and what it waits for.
+//!
+//! A call that must wait is not suspended. It returns, and is tried again from its start when its thread wakes up.
+
+use super::clock::Deadline;
+use super::{Id, Kernel, LATER, Result};
+use crate::real::{Registers, Spin, Tracee};
+use libc::c_int;
+
+pub struct Thread {
+    pub real: Tracee,
+    pub pid: Id,
+    /// The registers with which it continues.
+    pub registers: Registers,
+    pub state: State,
+    /// The end of the current wait. It counts from the first attempt of a call.
+    pub deadline: Option<Deadline>,
+    /// The bytes that earlier attempts of the current call have written.
+    pub progress: u64,
+    /// The blocked signals.
+    pub mask: u64,
+    /// The mask that returns after a call with its own mask, such as `ppoll`.
+    pub saved_mask: Option<u64>,
+    /// The futex that is cleared at its end.
+    pub clear_tid: u64,
+    pub name: [u8; 16],
+    /// The virtual time in which it has run.
+    pub work: u64,
+    /// How often in a row it has only looked for something to do.
+    pub polls: u32,
+    /// Its very short sleeps since it has written something.
+    pub naps: u64,
+    /// The loop without calls in which it was last seen.
+    pub spin: Option<Spin>,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub enum State {
+    /// Its call must be tried, or tried again.
+    Calls,
+    /// Its call has this result.
+    Returns(i64),
+    /// It can run.
+    Ready,
+    Waits(Wait),
+    /// It was the first thread of a process that still has others. Its real thread must stay.
+    Ended,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub enum Wait {
+    /// For a change of a descriptor, a lock or a child, or for a blocked signal.
+    Change,
+    /// Only for its deadline or a signal.
+    Time,
+    Futex(Futex),
+    /// For these syncs. The call then has this result.
+    Syncs(Vec<u64>, i64),
+    /// Until this child executes a program or ends.
+    Vfork(Id),
+    /// Between two calls, until its deadline.
+    Processor,
+    /// In a loop without calls, until another thread has run. It holds the number of slices before it.
+    Spin(u64),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Futex {
+    pub address: u64,
+    pub bits: u32,
+    /// Its place in the queue.
+    pub stamp: u64,
+}
+
+impl Thread {
+    pub fn new(real: Tracee, pid: Id, registers: Registers) -> Thread {
+        Thread {
+            real,
+            pid,
+            registers,
+            state: State::Ready,
+            deadline: None,
+            progress: 0,
+            mask: 0,
+            saved_mask: None,
+            clear_tid: 0,
+            name: [0; 16],
+            work: 0,
+            polls: 0,
+            naps: 0,
+            spin: None,
+        }
+    }
+}
+
+impl Kernel {
+    /// Lets the current call wait. It returns `late` at its deadline, and the error `interrupted` after a signal.
+    pub fn wait(
+        &mut self,
+        wait: Wait,
+        deadline: Deadline,
+        late: Result,
+        interrupted: c_int,
+    ) -> Result {
+        let deadline = *self.thread().deadline.get_or_insert(deadline);
+        if self.clock.until(deadline) == 0 {
+            return late;
+        }
+        if self.next_signal(self.current).is_some() {
+            return Err(interrupted);
+        }
+        self.block(wait)
+    }
+
+    /// Lets the current call wait, whatever signals arrive.
+    pub fn block(&mut self, wait: Wait) -> Result {
+        let thread = self.thread();
+        (thread.state, thread.polls) = (State::Waits(wait), 0);
+        Err(LATER)
+    }
+
+    /// The time that is left of the current call's timeout, if it has waited.
+    pub fn time_left(&mut self) -> Option<u64> {
+        let deadline = self.thread().deadline?;
+        Some(self.clock.until(deadline))
+    }
+}

@@ -1,0 +1,28 @@
+//! The real side: the processes that carry the guests. Nothing here knows what a system call means.
+//!
+//! | module | its job |
+//! |---|---|
+//! | `sys` | all unsafe code |
+//! | `launch` `filter` | starts a program behind the seccomp filter, and replaces what the kernel has told it |
+//! | `tracee` `memory` | a traced thread; the memory of its process |
+//! | `shared` `vdso` | the memory that guests share with us; the code in it, with the clock functions |
+//! | `spin` | proves that a loop without calls only waits |
+//! | `core` | keeps us and our guests on one core |
+
+mod core;
+mod filter;
+mod launch;
+mod memory;
+mod shared;
+mod spin;
+#[allow(unsafe_code)]
+mod sys;
+mod tracee;
+mod vdso;
+
+pub use core::Core;
+pub use launch::{TICK, USER, launch, prepare, start_ticks};
+pub use memory::{Memory, bytes_of, pair, words};
+pub use shared::{SCRATCH, SHARED_FD, Shared};
+pub use spin::{Spin, find_spin};
+pub use tracee::{Registers, SignalInfo, Stop, Tracee};

@@ -1,0 +1,147 @@
+//! Starts a program, and replaces all that the real kernel has told it.
+
+use super::filter;
+use super::memory::{Memory, pair, words};
+use super::shared::{CLOCK, END, SCRATCH, SHARED_FD, Shared, VDSO};
+use super::sys::{self, Step};
+use super::tracee::{Registers, Stop, Tracee, with_call};
+use crate::Command;
+use libc::*;
+use nix::errno::Errno;
+use nix::sys::ptrace::{self, Options};
+use std::ffi::{CString, OsStr};
+use std::os::fd::AsFd as _;
+use std::os::unix::ffi::OsStrExt as _;
+
+/// The id of the user and of the group of each guest.
+pub const USER: u32 = 1000;
+
+/// A guest stops with `SIGSTOP` each time that it has really worked for this many nanoseconds.
+pub const TICK: u64 = 10_000_000;
+
+const IN_DOCKER: &str = "In Docker, add `--security-opt seccomp=unconfined`";
+
+/// Starts a program, and returns it before its first instruction. `random` is for its `AT_RANDOM`.
+pub fn launch(
+    command: &Command,
+    shared: &Shared,
+    random: [u64; 2],
+) -> Result<(Tracee, Registers), String> {
+    let text = |text: &OsStr| {
+        CString::new(text.as_bytes()).map_err(|_| "an argument contains a zero byte".to_owned())
+    };
+    let path = text(command.path.as_os_str())?;
+    let args = command.args.iter().map(|arg| text(arg.as_ref()));
+    let args = Result::<Vec<_>, _>::from_iter([Ok(path.clone())].into_iter().chain(args))?;
+    let env = Result::<Vec<_>, _>::from_iter(command.env.iter().map(|it| text(it)))?;
+    let tracee = sys::spawn((&path, &args, &env), shared.file.as_fd(), &filter::program())
+        .map(Tracee)
+        .map_err(|(step, why)| explain(step, why, command))?;
+    let options = Options::PTRACE_O_EXITKILL
+        | Options::PTRACE_O_TRACESECCOMP
+        | Options::PTRACE_O_TRACESYSGOOD
+        | Options::PTRACE_O_TRACECLONE
+        | Options::PTRACE_O_TRACEFORK
+        | Options::PTRACE_O_TRACEEXIT;
+    let is_traced =
+        tracee.wait() == Stop::Signal(SIGTRAP) && ptrace::setoptions(tracee.pid(), options).is_ok();
+    match is_traced.then(|| prepare(tracee, random)).flatten() {
+        Some(registers) => Ok((tracee, registers)),
+        None => {
+            tracee.kill(&[]);
+            Err(format!(
+                "cannot take control of {}. It must be a program for x86-64, /proc must be mounted, and `ptrace` and \
+                 `process_vm_readv` must be allowed. {IN_DOCKER}",
+                command.path.display()
+            ))
+        }
+    }
+}
+
+fn explain(step: Step, why: Errno, command: &Command) -> String {
+    let (path, cause) = (command.path.display(), why.desc().to_lowercase());
+    match step {
+        Step::Process => format!("cannot start a process: {cause}"),
+        Step::FixAddresses => format!(
+            "this system forbids fixed addresses ({cause}). Allow the call `personality` with ADDR_NO_RANDOMIZE. \
+             {IN_DOCKER}"
+        ),
+        Step::Trace => format!(
+            "this system forbids tracing ({cause}). Allow the call `ptrace`, set kernel.yama.ptrace_scope to 0 or 1, \
+             and use no debugger that follows children. {IN_DOCKER}"
+        ),
+        Step::TrapCounter | Step::Filter => format!(
+            "this system forbids seccomp filters or PR_SET_TSC ({cause}). Allow the calls `seccomp` and `prctl`. \
+             {IN_DOCKER}"
+        ),
+        Step::Execute if why == Errno::ENOENT => {
+            format!("the interpreter in the first line of {path}, or its loader, does not exist")
+        }
+        Step::Execute => format!("cannot execute {path}: {cause}"),
+    }
+}
+
+/// Prepares a program that the kernel has just loaded, and returns its first registers.
+pub fn prepare(tracee: Tracee, random: [u64; 2]) -> Option<Registers> {
+    const CODE_OF_64_BITS: u64 = 0x33;
+    let first = tracee.registers().filter(|it| it.cs == CODE_OF_64_BITS)?;
+    tracee.unblock_signals();
+    Memory(tracee).executable()?;
+    replace_auxiliary_vector(Memory(tracee), first.rsp, random).ok()?;
+    map_vdso(tracee, &first)?;
+    let writable = [CLOCK, END - CLOCK, (PROT_READ | PROT_WRITE) as u64, 0, 0, 0];
+    (tracee.execute(&first, SYS_mprotect, writable)? == 0).then_some(())?;
+    start_ticks(tracee, &first)?;
+    Some(first)
+}
+
+/// See getauxval(3). The vector follows the arguments and the environment on the stack.
+fn replace_auxiliary_vector(memory: Memory, stack: u64, random: [u64; 2]) -> Result<(), c_int> {
+    let [count] = memory.words(stack)?;
+    let mut at = stack + 8 * (count + 2);
+    while memory.words(at)? != [0] {
+        at += 8;
+    }
+    loop {
+        let [key, value] = memory.words(at + 8)?;
+        at += 16;
+        match key {
+            AT_NULL => return Ok(()),
+            AT_SYSINFO_EHDR => memory.write(at, &words(&[VDSO]))?,
+            AT_RANDOM => memory.write(value, &words(&random))?,
+            AT_UID | AT_EUID | AT_GID | AT_EGID => memory.write(at, &words(&[USER.into()]))?,
+            _ => {}
+        }
+    }
+}
+
+/// The gate does not exist yet, so two `syscall` instructions replace the first ones of the program for a moment.
+fn map_vdso(tracee: Tracee, first: &Registers) -> Option<()> {
+    let entry = first.rip as ptrace::AddressType;
+    let code = ptrace::read(tracee.pid(), entry).ok()?;
+    ptrace::write(tracee.pid(), entry, 0x050f_050f).ok()?;
+    let (access, flags) = (PROT_READ | PROT_EXEC, MAP_SHARED | MAP_FIXED);
+    let args = [VDSO, END - VDSO, access as u64, flags as u64, SHARED_FD, 0];
+    tracee.set_registers(&with_call(*first, SYS_mmap, args));
+    let mut calls = 0;
+    while calls < 2 {
+        match tracee.run() {
+            Stop::Call => calls += 1,
+            Stop::Signal(signal) if !tracee.has_faulted(signal) => {}
+            _ => return None,
+        }
+    }
+    ptrace::write(tracee.pid(), entry, code).ok()
+}
+
+/// Gives a process its [`TICK`]. The timer counts processor time, so the load of the host does not matter.
+pub fn start_ticks(tracee: Tracee, base: &Registers) -> Option<()> {
+    let (event, times, id) = (SCRATCH, SCRATCH + 64, SCRATCH + 96);
+    let memory = Memory(tracee);
+    memory.write(event, &words(&[0, pair(SIGSTOP as u32, SIGEV_SIGNAL as u32)])).ok()?;
+    memory.write(times, &words(&[0, TICK, 0, TICK])).ok()?;
+    let clock = CLOCK_PROCESS_CPUTIME_ID as u64;
+    (tracee.execute(base, SYS_timer_create, [clock, event, id, 0, 0, 0])? == 0).then_some(())?;
+    let id = memory.int(id).ok()?.into();
+    (tracee.execute(base, SYS_timer_settime, [id, 0, times, 0, 0, 0])? == 0).then_some(())
+}

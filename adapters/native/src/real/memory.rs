@@ -1,0 +1,147 @@
+//! The memory of a guest. A bad address gives `EFAULT`, as in Linux.
+
+use super::tracee::Tracee;
+use libc::{EFAULT, ENAMETOOLONG, PATH_MAX, c_int};
+use nix::sys::ptrace;
+use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
+use std::io::{IoSlice, IoSliceMut};
+
+type Result<T> = std::result::Result<T, c_int>;
+
+/// The bytes of a struct whose fields have 64 bits.
+pub fn words(values: &[u64]) -> Vec<u8> {
+    values.iter().flat_map(|value| value.to_le_bytes()).collect()
+}
+
+/// Two fields of 32 bits as one word.
+pub fn pair(first: u32, second: u32) -> u64 {
+    u64::from(first) | u64::from(second) << 32
+}
+
+/// In a path, a byte that is not UTF-8 becomes a character of the last plane for private use.
+const ESCAPED: u32 = 0x10_fe00;
+
+fn text_of(bytes: &[u8]) -> String {
+    let escape = |byte: &u8| char::from_u32(ESCAPED + u32::from(*byte));
+    let chunks = bytes.utf8_chunks();
+    chunks.flat_map(|it| it.valid().chars().chain(it.invalid().iter().filter_map(escape))).collect()
+}
+
+/// A path as the guest wrote it.
+pub fn bytes_of(path: &str) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    for character in path.chars() {
+        match u8::try_from(u32::from(character).wrapping_sub(ESCAPED)) {
+            Ok(byte) => bytes.push(byte),
+            Err(_) => bytes.extend(character.encode_utf8(&mut [0; 4]).bytes()),
+        }
+    }
+    bytes
+}
+
+/// A line of `/proc/PID/maps`.
+pub struct Mapping {
+    pub addresses: std::ops::Range<u64>,
+    pub is_writable: bool,
+    pub is_shared: bool,
+    /// Its offset in the [shared file](super::Shared), if it is a part of that.
+    pub offset: Option<u64>,
+    pub is_stack: bool,
+}
+
+#[derive(Clone, Copy)]
+pub struct Memory(pub Tracee);
+
+impl Memory {
+    /// Reads up to the first bad address, and returns the number of bytes.
+    pub fn read_some(self, at: u64, into: &mut [u8]) -> usize {
+        let remote = [RemoteIoVec { base: at as usize, len: into.len() }];
+        process_vm_readv(self.0.pid(), &mut [IoSliceMut::new(into)], &remote).unwrap_or(0)
+    }
+
+    /// Writes up to the first bad address, and returns the number of bytes.
+    pub fn write_some(self, at: u64, bytes: &[u8]) -> usize {
+        let remote = [RemoteIoVec { base: at as usize, len: bytes.len() }];
+        process_vm_writev(self.0.pid(), &[IoSlice::new(bytes)], &remote).unwrap_or(0)
+    }
+
+    /// The caller limits the length.
+    pub fn read(self, at: u64, length: usize) -> Result<Vec<u8>> {
+        let mut bytes = vec![0; length];
+        (length == 0 || self.read_some(at, &mut bytes) == length).then_some(bytes).ok_or(EFAULT)
+    }
+
+    pub fn write(self, at: u64, bytes: &[u8]) -> Result<()> {
+        (bytes.is_empty() || self.write_some(at, bytes) == bytes.len()).then_some(()).ok_or(EFAULT)
+    }
+
+    /// Changes a byte of code, which is read-only.
+    pub fn patch(self, at: u64, byte: u8) {
+        let (pid, at) = (self.0.pid(), at as ptrace::AddressType);
+        let _ = ptrace::read(pid, at)
+            .and_then(|word| ptrace::write(pid, at, word & !0xff | i64::from(byte)));
+    }
+
+    /// Writes, unless the pointer is null.
+    pub fn write_if_asked(self, at: u64, bytes: &[u8]) -> Result<()> {
+        if at == 0 { Ok(()) } else { self.write(at, bytes) }
+    }
+
+    /// The caller limits the count.
+    pub fn word_list(self, at: u64, count: usize) -> Result<Vec<u64>> {
+        let bytes = self.read(at, 8 * count)?;
+        Ok(bytes.as_chunks().0.iter().map(|word| u64::from_le_bytes(*word)).collect())
+    }
+
+    pub fn words<const N: usize>(self, at: u64) -> Result<[u64; N]> {
+        self.word_list(at, N)?.try_into().map_err(|_| EFAULT)
+    }
+
+    pub fn int(self, at: u64) -> Result<u32> {
+        let mut bytes = [0; 4];
+        (self.read_some(at, &mut bytes) == 4).then(|| u32::from_le_bytes(bytes)).ok_or(EFAULT)
+    }
+
+    /// A path, which ends with a zero byte.
+    pub fn path(self, at: u64) -> Result<String> {
+        let mut bytes = [0; PATH_MAX as usize];
+        let count = self.read_some(at, &mut bytes);
+        match bytes[..count].iter().position(|byte| *byte == 0) {
+            Some(length) => Ok(text_of(&bytes[..length])),
+            None => Err(if count == bytes.len() { ENAMETOOLONG } else { EFAULT }),
+        }
+    }
+
+    pub fn mappings(self) -> Vec<Mapping> {
+        let text = std::fs::read(format!("/proc/{}/maps", self.0.0)).unwrap_or_default();
+        let number = |digits: &str| u64::from_str_radix(digits, 16).ok();
+        let mapping = |line: &str| {
+            let mut fields = line.split_whitespace();
+            let ((start, end), access) = (fields.next()?.split_once('-')?, fields.next()?);
+            let (offset, name) = (number(fields.next()?), fields.nth(2));
+            Some(Mapping {
+                addresses: number(start)?..number(end)?,
+                is_writable: access.contains('w'),
+                is_shared: access.contains('s'),
+                offset: offset.filter(|_| name == Some("/memfd:splitbrain")),
+                is_stack: name == Some("[stack]"),
+            })
+        };
+        String::from_utf8_lossy(&text).lines().filter_map(mapping).collect()
+    }
+
+    /// The bytes that it really uses, apart from the files of the host.
+    pub fn used(self) -> u64 {
+        let text = std::fs::read(format!("/proc/{}/status", self.0.0)).unwrap_or_default();
+        let kibibytes = |line: &str| {
+            let value = line.strip_prefix("RssAnon:").or(line.strip_prefix("RssShmem:"))?;
+            value.split_whitespace().next()?.parse::<u64>().ok()
+        };
+        String::from_utf8_lossy(&text).lines().filter_map(kibibytes).sum::<u64>() << 10
+    }
+
+    /// The path of the executable that it runs.
+    pub fn executable(self) -> Option<String> {
+        std::fs::read_link(format!("/proc/{}/exe", self.0.0)).ok()?.to_str().map(str::to_owned)
+    }
+}

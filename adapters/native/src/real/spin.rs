@@ -1,0 +1,126 @@
+//! Proves that a loop without calls only waits for another thread.
+//!
+//! A tick interrupts such a loop at a random point. We then step through it. If its registers and all memory repeat, it
+//! cannot end by itself. We move it to a fixed point of the loop, so that the moment of the tick leaves no trace.
+
+use super::memory::Memory;
+use super::tracee::{Registers, Stop, Tracee};
+use libc::{SIGSTOP, SIGTRAP};
+use nix::sys::ptrace::{self, regset::NT_PRFPREG};
+use sim_core::drive::replay::Fold;
+use std::hash::{Hash as _, Hasher as _};
+use std::os::unix::fs::FileExt as _;
+
+/// The most instructions of a loop.
+const LONGEST: usize = 1_500;
+/// The flags that instructions set, without those of the debugger.
+const RESULT_FLAGS: u64 = 0xcd5;
+const PAGE: u64 = 4096;
+
+/// A loop, as the hashes of the registers at each of its instructions. It starts at the least one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Spin(Vec<u64>);
+
+impl Spin {
+    pub fn length(&self) -> usize {
+        self.0.len()
+    }
+}
+
+/// Takes about this many steps through a thread that rests at a signal. If it spins, it then rests at the start of the loop.
+///
+/// `known` is the loop in which it was before. Other threads have changed the memory since, but if the same registers
+/// follow each other again, the costly comparison of all memory is not repeated.
+///
+/// # Errors
+///
+/// The stop at which it rests instead, if that is not one of a step.
+pub fn find_spin(tracee: Tracee, steps: usize, known: Option<&Spin>) -> Result<Option<Spin>, Stop> {
+    let mut seen = vec![state(tracee).ok_or(Stop::Dying)?];
+    let start = loop {
+        let Some(next) = step(tracee)?.filter(|_| seen.len() <= steps.min(LONGEST)) else {
+            return Ok(None);
+        };
+        match seen.iter().position(|earlier| *earlier == next) {
+            Some(start) => break start,
+            None => seen.push(next),
+        }
+    };
+    let mut states = seen.split_off(start);
+    let least = (0..states.len()).min_by_key(|place| states[*place]).unwrap_or(0);
+    if !follows(tracee, &states[1..=least])? {
+        return Ok(None);
+    }
+    states.rotate_left(least);
+    let spin = Spin(states);
+    if known == Some(&spin) {
+        return Ok(Some(spin));
+    }
+    let before = whole_state(tracee);
+    let repeats = follows(tracee, &spin.0[1..])? && follows(tracee, &spin.0[..1])?;
+    Ok((repeats && before.is_some() && whole_state(tracee) == before).then_some(spin))
+}
+
+/// Whether its next steps lead to these states.
+fn follows(tracee: Tracee, states: &[u64]) -> Result<bool, Stop> {
+    for expected in states {
+        if step(tracee)? != Some(*expected) {
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
+
+/// The state after one more instruction. None if that instruction would notice the step.
+fn step(tracee: Tracee) -> Result<Option<u64>, Stop> {
+    let mut code = [0; 2];
+    Memory(tracee).read_some(tracee.registers().ok_or(Stop::Dying)?.rip, &mut code);
+    // `pushf`, `int3` and `syscall`
+    if matches!(code, [0x9c | 0xcc, _] | [0x0f, 0x05]) {
+        return Ok(None);
+    }
+    loop {
+        match tracee.step() {
+            Stop::Signal(SIGTRAP) => return Ok(state(tracee)),
+            Stop::Signal(SIGSTOP) => {}
+            other => return Err(other),
+        }
+    }
+}
+
+/// A hash of the registers, and of the top of the stack, where code without optimisation keeps its variables.
+fn state(tracee: Tracee) -> Option<u64> {
+    let all = tracee.registers()?;
+    let Registers { rip, rsp, rbp, rax, rbx, rcx, rdx, rsi, rdi, eflags, .. } = all;
+    let Registers { r8, r9, r10, r11, r12, r13, r14, r15, .. } = all;
+    let (mut hash, mut stack) = (Fold::default(), [0; 256]);
+    [rip, rsp, rbp, rax, rbx, rcx, rdx, rsi, rdi, eflags & RESULT_FLAGS].hash(&mut hash);
+    [r8, r9, r10, r11, r12, r13, r14, r15].hash(&mut hash);
+    Memory(tracee).read_some(rsp, &mut stack);
+    hash.write(&stack);
+    Some(hash.finish())
+}
+
+/// A hash of the registers for numbers, and of all writable pages that are in use.
+fn whole_state(tracee: Tracee) -> Option<u64> {
+    /// The pages whose entries in proc_pid_pagemap(5) are read together.
+    const BATCH: u64 = 4096;
+    let (memory, mut hash) = (Memory(tracee), Fold::default());
+    let numbers = ptrace::getregset::<NT_PRFPREG>(tracee.pid()).ok()?;
+    (numbers.st_space, numbers.xmm_space).hash(&mut hash);
+    let entries = std::fs::File::open(format!("/proc/{}/pagemap", tracee.0)).ok()?;
+    let (mut batch, mut page) = (vec![0; 8 * BATCH as usize], vec![0; PAGE as usize]);
+    for mapping in memory.mappings().iter().filter(|it| it.is_writable) {
+        let pages = mapping.addresses.start / PAGE..mapping.addresses.end / PAGE;
+        for first in pages.clone().step_by(BATCH as usize) {
+            let batch = &mut batch[..8 * BATCH.min(pages.end - first) as usize];
+            entries.read_exact_at(batch, 8 * first).ok()?;
+            let is_used = |(_, entry): &(u64, &[u8])| entry[7] & 0xc0 != 0;
+            for (number, _) in (first..).zip(batch.chunks(8)).filter(is_used) {
+                let count = memory.read_some(number * PAGE, &mut page);
+                hash.write(&page[..count]);
+            }
+        }
+    }
+    Some(hash.finish())
+}

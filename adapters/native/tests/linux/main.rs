@@ -1,0 +1,27 @@
+//! The test binary is its own guest.
+//!
+//! | module | tests |
+//! |---|---|
+//! | `sequences` | each prints the same on Linux and in the simulation |
+//! | `guests` | what only the simulation does: it repeats, it has limits, and it keeps guests from the host |
+
+#![allow(clippy::disallowed_methods, clippy::disallowed_types)] // guests use the threads and clocks that are simulated
+
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod guests;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod harness;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[allow(unsafe_code)]
+mod probe;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod sequences;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod world;
+
+fn main() -> std::process::ExitCode {
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    return harness::main();
+    #[allow(unreachable_code)]
+    std::process::ExitCode::SUCCESS
+}

@@ -1,0 +1,94 @@
+//! An executable in virtual time: the crate `native` answers its system calls.
+
+use super::{Guest, Remains};
+use sim_core::files::FileSystem;
+use std::ffi::OsString;
+use std::path::PathBuf;
+use std::sync::OnceLock;
+use wasi_host::{Clocks, End, Input, Turn};
+
+/// A trial start ends after this many turns, even if the program has not waited for input.
+const TRIAL_TURNS: usize = 1_000;
+/// It also ends if the program sleeps for longer than this, in nanoseconds.
+const TRIAL_SLEEP: u64 = 5_000_000;
+
+pub use native::HOME;
+
+/// Whether executables can run in virtual time here. The error is a sentence if the user can change that.
+pub fn availability() -> Result<(), Option<&'static str>> {
+    static CHECKED: OnceLock<Result<(), String>> = OnceLock::new();
+    CHECKED.get_or_init(native::check).as_ref().copied().map_err(|why| Some(why.as_str()))
+}
+
+/// An executable with its arguments and its environment.
+pub struct Executable(native::Command);
+
+impl Executable {
+    pub fn new(path: PathBuf, args: Vec<String>, env: Vec<OsString>) -> Executable {
+        Executable(native::Command { path, args, env })
+    }
+
+    pub fn start(&self, name: &str, seed: u64) -> Result<Native, String> {
+        // We hold the files of the host that the guests have opened.
+        super::child::allow_many_pipes();
+        Ok(Native { machine: native::Machine::start(&self.0, name, seed)?, refusals: Vec::new() })
+    }
+
+    /// Starts it once, and returns the files of the host that it loads before it waits for input.
+    pub fn files_at_start(&self) -> Result<Vec<PathBuf>, String> {
+        let (mut trial, mut files, mut now) = (self.start("n0", 0)?, FileSystem::default(), 0);
+        for _ in 0..TRIAL_TURNS {
+            let turn = trial.turn(Clocks { now, wall: now }, Input::Time, &mut files);
+            let Some(wake) = turn.wake.filter(|wake| *wake < now + TRIAL_SLEEP) else { break };
+            now = wake;
+        }
+        Ok(trial.machine.host_files().iter().map(PathBuf::from).collect())
+    }
+}
+
+pub struct Native {
+    machine: native::Machine,
+    refusals: Vec<String>,
+}
+
+impl Guest for Native {
+    fn turn(
+        &mut self,
+        Clocks { now, wall }: Clocks,
+        input: Input<'_>,
+        files: &mut FileSystem,
+    ) -> Turn {
+        match input {
+            Input::Line(line) => {
+                [line, "\n"].iter().for_each(|text| self.machine.feed(text.as_bytes()))
+            }
+            Input::Synced(sync) => self.machine.synced(sync),
+            Input::Time => {}
+        }
+        let native::Turn { stdout, stderr, refusals, wake, end } =
+            self.machine.turn(native::Clocks { now, wall }, files);
+        self.refusals.extend(refusals);
+        let end = end.map(|end| match end {
+            native::End::Exited(code) => End::Exited(code),
+            native::End::Crashed(why) => End::Crashed(why),
+            native::End::NeverWaits => End::NeverWaits,
+            native::End::OutOfMemory => End::OutOfMemory,
+            native::End::TooMuchOutput => End::TooMuchOutput,
+        });
+        Turn { stdout, stderr, wake, end }
+    }
+
+    fn take_refusals(&mut self) -> Vec<String> {
+        std::mem::take(&mut self.refusals)
+    }
+
+    fn remains(&self) -> Option<Remains> {
+        let unwritten = self.machine.unwritten();
+        Some(Box::new(move |files| unwritten.write_to(files)))
+    }
+}
+
+// Reports state one limit for all programs.
+const _: () = assert!(
+    native::MOST_MEMORY == wasi_host::MOST_MEMORY && native::MOST_OUTPUT == wasi_host::MOST_OUTPUT
+);

@@ -1,0 +1,48 @@
+//! Runs the compiler of a package.
+
+use crate::guest::output_of;
+use std::process::{Command, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// The most lines of a compiler that an error shows.
+const SHOWN_LINES: usize = 20;
+
+static IS_BUILDING: AtomicBool = AtomicBool::new(false);
+
+/// Whether a compiler runs. It does not get the Ctrl-C of a terminal, and ends with this process.
+pub fn is_building() -> bool {
+    IS_BUILDING.load(Ordering::Relaxed)
+}
+
+/// Runs a command, and returns its standard output. `missing` says what to install, and `failed` words its errors.
+pub fn run(
+    command: &mut Command,
+    missing: &str,
+    failed: impl Fn(&str) -> String,
+) -> Result<String, String> {
+    let directory =
+        tempfile::tempdir().map_err(|why| format!("cannot create a temporary directory: {why}"))?;
+    run_beside(command, directory.path(), missing, failed)
+}
+
+/// The same with a directory that is removed if splitbrain is killed meanwhile.
+pub fn run_beside(
+    command: &mut Command,
+    temporary: &std::path::Path,
+    missing: &str,
+    failed: impl Fn(&str) -> String,
+) -> Result<String, String> {
+    IS_BUILDING.store(true, Ordering::Relaxed);
+    let output = output_of(command.stdin(Stdio::null()), temporary);
+    IS_BUILDING.store(false, Ordering::Relaxed);
+    let name = command.get_program().to_string_lossy();
+    let output = output.map_err(|why| format!("cannot start `{name}`: {why}. {missing}"))?;
+    match output.status.success() {
+        true => Ok(String::from_utf8_lossy(&output.stdout).into_owned()),
+        false => Err(failed(&String::from_utf8_lossy(&output.stderr))),
+    }
+}
+
+pub fn first_lines(errors: &str) -> String {
+    Vec::from_iter(errors.lines().take(SHOWN_LINES)).join("\n")
+}

@@ -1,0 +1,49 @@
+//! What a reader should know about the runs of a program, whatever their verdict.
+
+use crate::words::join;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The most notes, and the most nodes that one of them names.
+const MOST_NOTES: usize = 10;
+const MOST_NODES: usize = 3;
+
+/// Each text with the nodes that it is about. The result does not depend on the order in which they are added.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Notes(BTreeMap<String, BTreeSet<String>>);
+
+impl Notes {
+    /// Adds a sentence without its full stop. With nodes, it continues a sentence that starts with their names.
+    pub fn add(&mut self, text: &str, nodes: impl IntoIterator<Item = String>) {
+        self.0.entry(text.to_owned()).or_default().extend(nodes);
+        if self.0.len() > MOST_NOTES {
+            self.0.pop_last();
+        }
+    }
+
+    /// Adds those of other runs.
+    pub fn merge(&mut self, other: &Notes) {
+        other.0.iter().for_each(|(text, nodes)| self.add(text, nodes.iter().cloned()));
+    }
+
+    /// Whether there is none.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// The sentences, without their full stops.
+    pub fn sentences(&self) -> Vec<String> {
+        let sentence = |(text, nodes): (&String, &BTreeSet<String>)| {
+            let mut names = Vec::from_iter(nodes.iter().cloned());
+            if names.len() > MOST_NODES {
+                names.splice(
+                    MOST_NODES - 1..,
+                    [format!("{} more nodes", nodes.len() + 1 - MOST_NODES)],
+                );
+            }
+            format!("{} {text}", join(&names)).trim_start().to_owned()
+        };
+        self.0.iter().map(sentence).collect()
+    }
+}

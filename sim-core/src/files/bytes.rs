@@ -1,0 +1,111 @@
+//! The bytes of a sparse file, as one slice.
+//!
+//! Large zeroed allocations take no memory until they are written to. So nothing here touches a page that was never
+//! written, and a database can preallocate its files.
+
+use std::collections::BTreeSet;
+use std::ops::{Deref, Range};
+
+pub(super) const PAGE: usize = 4_096;
+
+#[derive(Debug, Default)]
+pub(super) struct Bytes {
+    /// Whole pages. They are zero behind `length`, and outside of `written`.
+    buffer: Vec<u8>,
+    length: usize,
+    written: BTreeSet<usize>,
+}
+
+fn bytes_of(page: usize) -> Range<usize> {
+    page * PAGE..(page + 1) * PAGE
+}
+
+impl Bytes {
+    /// The numbers of the pages that are no holes.
+    pub fn pages(&self) -> &BTreeSet<usize> {
+        &self.written
+    }
+
+    /// The numbers of the pages that are no holes here or there.
+    pub fn pages_with(&self, other: &Bytes) -> Vec<usize> {
+        self.written.union(&other.written).copied().collect()
+    }
+
+    fn copy(&self, room: usize) -> Vec<u8> {
+        let mut buffer = vec![0; room.next_multiple_of(PAGE)];
+        for page in &self.written {
+            buffer[bytes_of(*page)].copy_from_slice(&self.buffer[bytes_of(*page)]);
+        }
+        buffer
+    }
+
+    pub fn resize(&mut self, length: usize) {
+        if length > self.buffer.len() {
+            self.buffer = self.copy(length.max(2 * self.buffer.len()));
+        } else if length < self.length {
+            for page in self.written.range(length / PAGE..) {
+                self.buffer[length.max(page * PAGE)..(page + 1) * PAGE].fill(0);
+            }
+            self.written.split_off(&length.div_ceil(PAGE));
+        }
+        self.length = length;
+    }
+
+    pub fn write(&mut self, offset: usize, bytes: &[u8]) {
+        if !bytes.is_empty() {
+            let end = offset + bytes.len();
+            self.resize(self.length.max(end));
+            self.buffer[offset..end].copy_from_slice(bytes);
+            self.written.extend(offset / PAGE..end.div_ceil(PAGE));
+        }
+    }
+}
+
+impl Deref for Bytes {
+    type Target = [u8];
+
+    fn deref(&self) -> &[u8] {
+        &self.buffer[..self.length]
+    }
+}
+
+impl Clone for Bytes {
+    fn clone(&self) -> Bytes {
+        Bytes { buffer: self.copy(self.length), length: self.length, written: self.written.clone() }
+    }
+}
+
+impl PartialEq for Bytes {
+    fn eq(&self, other: &Bytes) -> bool {
+        let is_equal = |page: usize| self.buffer[bytes_of(page)] == other.buffer[bytes_of(page)];
+        self.length == other.length && self.pages_with(other).into_iter().all(is_equal)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::random::Rng;
+
+    #[test]
+    fn they_equal_a_plain_vector_after_random_edits() {
+        for seed in 0..50 {
+            let (mut rng, mut sparse, mut plain) =
+                (Rng::named(seed, 0), Bytes::default(), Vec::new());
+            for round in 1..40 {
+                let (before, old) = (sparse.clone(), plain.clone());
+                let (offset, length) = (rng.index(8 * PAGE), 1 + rng.index(2 * PAGE));
+                if rng.below(3) == 0 {
+                    sparse.resize(offset);
+                    plain.resize(offset, 0);
+                } else {
+                    sparse.write(offset, &vec![round % 3; length]);
+                    plain.resize(plain.len().max(offset + length), 0);
+                    plain[offset..offset + length].fill(round % 3);
+                }
+                assert_eq!((&*sparse, &*before), (&*plain, &*old));
+                assert_eq!(sparse == before, plain == old);
+            }
+        }
+    }
+}
