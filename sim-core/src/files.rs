@@ -25,6 +25,7 @@ use crate::sorted::{VecMap, VecSet};
 use content::Content;
 use std::hash::Hasher;
 use std::io::ErrorKind;
+use std::ops::Range;
 use std::sync::Arc;
 
 /// The maximum size of a file in bytes. The simulation keeps each file in memory twice, apart from its holes.
@@ -72,8 +73,8 @@ pub struct FileSystem {
     has_journal: bool,
     /// The changes of names that are not safe yet, in order.
     journal: Vec<Relink>,
-    /// The syncs that are running, by their numbers.
-    syncs: VecMap<u64, FileId>,
+    /// The syncs that are running, by their numbers. Each has its range, unless it covers the whole file.
+    syncs: VecMap<u64, (FileId, Option<Range<usize>>)>,
     /// Numbers files, writes and syncs. A sync covers the writes with lower numbers.
     clock: u64,
     /// What observers have not seen yet.
@@ -252,8 +253,14 @@ impl FileSystem {
     /// Starts a sync of one file or directory, and returns its number. Nothing waits for it. When it has ended, the
     /// world calls [`on_synced`](crate::foreign::Foreign::on_synced).
     pub fn sync(&mut self, id: FileId) -> u64 {
+        self.sync_part(id, None)
+    }
+
+    /// The same. With a range, it stores only these bytes and the length, as `msync` does.
+    #[doc(hidden)]
+    pub fn sync_part(&mut self, id: FileId, range: Option<Range<usize>>) -> u64 {
         let number = self.tick();
-        self.syncs.insert(number, id);
+        self.syncs.insert(number, (id, range));
         self.changes.push(Change::Sync { path: self.path(id), number });
         number
     }
@@ -307,9 +314,13 @@ impl FileSystem {
 
     /// Ends a sync. Returns false if it was not running.
     pub(crate) fn end_sync(&mut self, number: u64, lies: bool) -> bool {
-        let Some(id) = self.syncs.remove(&number) else { return false };
+        let Some((id, range)) = self.syncs.remove(&number) else { return false };
         if !lies {
-            self.files.get_mut(&id).into_iter().for_each(|file| file.store_until(number));
+            match (self.files.get_mut(&id), range) {
+                (Some(file), Some(range)) => file.store_range(number, range),
+                (Some(file), None) => file.store_until(number),
+                (None, _) => {}
+            }
             if self.has_journal || self.is_directory(id) {
                 self.store_names(id, number);
             }

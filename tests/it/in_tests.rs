@@ -129,6 +129,7 @@ fn a_scenario_sets_the_other_sections() {
     assert!(panic_of(|| hasty("[clocks]\nskwe = '1s'")).contains("--> scenario:7:1"));
     assert!(panic_of(|| hasty("[sweep]\nduration = ['1s', '2s']")).contains("one scenario"));
     assert!(panic_of(|| hasty("[expect.each]\nmessages = '< 1'")).contains("only `holds`"));
-    let is_down = "[[faults]]\nat = '0s'\ncrash = 'n1'\n[expect]\nholds = ['live-again']";
+    let is_down =
+        "[[faults]]\nat = '0s'\ncrash = 'n1'\nfor = 'forever'\n[expect]\nholds = ['live-again']";
     assert!(panic_of(|| hasty(is_down).find()).contains("no run could judge it"));
 }

@@ -231,7 +231,11 @@ fn dependencies_run_one_way() {
                 assert!(!wrong, "{name} must not depend on {dependency}");
             }
         }
-        assert!(manifest.get("target").is_none(), "{name} must be the same on every platform");
+        let is_for_linux = name == "native";
+        assert!(
+            is_for_linux || manifest.get("target").is_none(),
+            "{name} must be the same on every platform"
+        );
         seen.insert(folder);
     }
     let text = fs::read_to_string(root().join("Cargo.toml")).expect("a manifest");
@@ -388,9 +392,13 @@ fn no_unfinished_work_is_left() {
     for path in files() {
         let Ok(text) = fs::read_to_string(&path) else { continue };
         for (at, line) in text.lines().enumerate() {
-            // The simulated machine of a WASI module has a directory with this name.
-            let is_simulated =
-                |word: &str| word.contains("tmp") && path.starts_with(root().join("adapters/wasi"));
+            // The simulated machines of programs have a directory with this name.
+            let is_simulated = |word: &str| {
+                word.contains("tmp")
+                    && ["wasi", "native"]
+                        .iter()
+                        .any(|it| path.starts_with(root().join("adapters").join(it)))
+            };
             let words =
                 words.iter().filter(|word| line.contains(word.as_str()) && !is_simulated(word));
             found.extend(words.map(|word| format!("{}:{}: {word}", path.display(), at + 1)));

@@ -58,9 +58,6 @@ pub const REAL: c_int = 514;
 /// The id of a thread. A process has that of its first thread.
 pub type Id = i32;
 
-/// The processors that a guest sees. With one, runtimes would start too few threads to show their races.
-pub const PROCESSORS: u64 = 2;
-
 /// The most refusals that are reported for a machine.
 const MOST_REFUSALS: usize = 20;
 

@@ -245,7 +245,7 @@ fn rule_for_names(machine: Machine) -> &'static str {
         true => "the simulated disk had a journal: any later sync made a new name safe",
         false => {
             "the simulated disk followed POSIX: a new name was safe only after a sync of its directory. With \
-             `journal`, any later sync is enough"
+             `--journal`, any later sync is enough"
         }
     }
 }

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 )]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Options {
-    /// The path of the program, from the current directory: a script or package in Python or JavaScript, a package of Go
-    /// or Cargo, a WASI module, or any executable. Required.
+    /// The path of the program, from the current directory: a script or package in Python or JavaScript, a package of
+    /// Go or Cargo, a WASI module, or any executable. Required.
     pub bin: String,
     /// The arguments of the program.
     pub args: Vec<String>,

@@ -2,6 +2,7 @@
 
 use super::bytes::{Bytes, PAGE};
 use crate::random::Rng;
+use std::ops::Range;
 
 /// A disk overwrites this many bytes atomically.
 const SECTOR: usize = 512;
@@ -61,6 +62,32 @@ impl Content {
     pub fn store_until(&mut self, until: u64) {
         let count = self.unsynced.partition_point(|(number, _)| *number < until);
         self.unsynced.drain(..count).for_each(|(_, edit)| edit.apply(&mut self.durable));
+    }
+
+    /// Stores the length, and what the edits with lower numbers have written into a range.
+    pub fn store_range(&mut self, until: u64, range: Range<usize>) {
+        let count = self.unsynced.partition_point(|(number, _)| *number < until);
+        let mut rest = Vec::<(u64, usize, Vec<u8>)>::new();
+        for (number, edit) in self.unsynced.drain(..count) {
+            match edit {
+                Edit::Resize(length) => {
+                    self.durable.resize(length);
+                    rest.iter_mut()
+                        .for_each(|(_, at, bytes)| bytes.truncate(length.saturating_sub(*at)));
+                }
+                Edit::Write(at, bytes) => {
+                    let [start, end] =
+                        [range.start, range.end].map(|it| it.saturating_sub(at).min(bytes.len()));
+                    self.durable.write(at + start, &bytes[start..end]);
+                    rest.extend([
+                        (number, at, bytes[..start].to_vec()),
+                        (number, at + end, bytes[end..].to_vec()),
+                    ]);
+                }
+            }
+        }
+        let rest = rest.into_iter().filter(|(_, _, bytes)| !bytes.is_empty());
+        self.unsynced.splice(..0, rest.map(|(number, at, bytes)| (number, Edit::Write(at, bytes))));
     }
 
     /// Stores a random part of the unsynced edits.

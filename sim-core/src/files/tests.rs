@@ -211,3 +211,19 @@ fn the_holes_of_a_file_take_no_room_also_after_a_torn_crash() {
     assert_eq!(files.usage(), (2, 2 * 4_096));
     assert!((0..20).all(|seed| files.after(DiskLoss::Torn, seed).usage().1 <= 2 * 4_096));
 }
+
+#[test]
+fn a_sync_of_a_range_stores_only_that_range_and_a_torn_crash_keeps_it() {
+    let (mut files, id) = with_safe(b"------");
+    files.write(id, 0, b"abcdefgh").unwrap();
+    files.resize(id, 7).unwrap();
+    files.write(id, 3, b"D").unwrap();
+    files.sync_part(id, Some(2..4));
+    files.finish_syncs();
+    assert_eq!(files.survivor("a").unwrap(), b"--cD--\0");
+    assert!(
+        (0..30).all(|seed| files.after(DiskLoss::Torn, seed).get("a").unwrap()[2..4] == *b"cD")
+    );
+    files.sync_now("a");
+    assert_eq!(files.survivor("a").unwrap(), b"abcDefg");
+}

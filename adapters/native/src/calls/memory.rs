@@ -70,18 +70,19 @@ impl Kernel {
     pub(super) fn msync(&mut self, address: u64, length: u64, flags: c_int) -> Result {
         // The real kernel checks the arguments.
         self.execute(SYS_msync, [address, length, flags as u64, 0, 0, 0])?;
-        let mut files = Vec::new();
+        let (end, mut parts) =
+            (address.saturating_add(length.min(SLOT).next_multiple_of(PAGE)), Vec::new());
         for mapping in
             self.memory().mappings().iter().filter(|it| flags & MS_SYNC != 0 && it.is_shared)
         {
-            if mapping.addresses.start < address.saturating_add(length)
-                && address < mapping.addresses.end
-            {
-                let file = mapping.offset.and_then(|place| self.mapped_at(place));
-                files.extend(file.filter(|id| !files.contains(id)));
+            let (from, to) = (address.max(mapping.addresses.start), end.min(mapping.addresses.end));
+            if let Some(place) = mapping.offset.filter(|_| from < to) {
+                let [from, to] =
+                    [from, to].map(|at| (place % SLOT + at - mapping.addresses.start) as usize);
+                parts.extend(self.mapped_at(place).map(|id| (id, Some(from..to))));
             }
         }
-        self.sync_files(&files, 0)
+        self.sync_parts(parts, 0)
     }
 
     pub(super) fn madvise(&mut self, address: u64, length: u64, advice: c_int) -> Result {

@@ -5,7 +5,7 @@ use super::transfer::{Buffers, LARGEST_TRANSFER};
 use crate::MOST_MEMORY;
 use crate::kernel::clock::SECOND;
 use crate::kernel::process::MOST_DESCRIPTORS;
-use crate::kernel::{Id, Kernel, PROCESSORS, Result, require};
+use crate::kernel::{Id, Kernel, Result, require};
 use crate::real::words;
 use libc::*;
 
@@ -96,7 +96,7 @@ impl Kernel {
     pub(super) fn sched_getaffinity(&mut self, id: Id, size: u32, at: u64) -> Result {
         require(size > 0 && size.is_multiple_of(8), EINVAL)?;
         require(id == 0 || self.threads.contains_key(&id), ESRCH)?;
-        self.memory().write(at, &words(&[(1 << PROCESSORS) - 1])).map(|()| 8)
+        self.memory().write(at, &words(&[(1 << self.processors()) - 1])).map(|()| 8)
     }
 
     /// Writes the same number to several places.

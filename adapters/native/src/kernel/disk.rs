@@ -5,6 +5,7 @@ use super::{Kernel, Result};
 use libc::*;
 use sim_core::files::{FileId, LARGEST_FILE};
 use std::io::ErrorKind;
+use std::ops::Range;
 
 /// The simulation keeps the disk in memory. The holes of sparse files take no room.
 const CAPACITY: u64 = 512 << 20;
@@ -79,8 +80,18 @@ impl Kernel {
 
     /// Lets the current call wait until these files are on the disk. It then returns `result`.
     pub fn sync_files(&mut self, ids: &[FileId], result: i64) -> Result {
-        ids.iter().for_each(|id| self.write_back(*id));
-        let syncs = Vec::from_iter(ids.iter().map(|id| self.files.sync(*id)));
+        self.sync_parts(Vec::from_iter(ids.iter().map(|id| (*id, None))), result)
+    }
+
+    /// The same for files of which only a range may be meant.
+    pub fn sync_parts(
+        &mut self,
+        parts: Vec<(FileId, Option<Range<usize>>)>,
+        result: i64,
+    ) -> Result {
+        parts.iter().for_each(|(id, _)| self.write_back(*id));
+        let syncs =
+            Vec::from_iter(parts.into_iter().map(|(id, range)| self.files.sync_part(id, range)));
         if syncs.is_empty() { Ok(result) } else { self.block(Wait::Syncs(syncs, result)) }
     }
 }

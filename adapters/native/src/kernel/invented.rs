@@ -1,7 +1,7 @@
 //! The files that would describe the host. A guest sees invented ones, and nothing else of these directories.
 
+use super::Kernel;
 use super::paths::Entry;
-use super::{Kernel, PROCESSORS};
 use crate::real::USER;
 use crate::{HOME, MOST_MEMORY};
 
@@ -64,7 +64,7 @@ impl Kernel {
                 text(format!("{:x}-{:x} rw-p 00000000 00:00 0 [stack]\n", stack.start, stack.end))
             }
             "/sys/devices/system/cpu/online" | "/sys/devices/system/cpu/possible" => {
-                text(format!("0-{}\n", PROCESSORS - 1))
+                text(format!("0-{}\n", self.processors() - 1))
             }
             _ if DIRECTORIES.contains(&path) => Entry::Directory,
             _ if path.strip_prefix("/proc/").is_some_and(|id| id.parse() == Ok(self.pid())) => {

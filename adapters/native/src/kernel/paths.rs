@@ -172,7 +172,7 @@ impl Kernel {
 
     /// Refuses a change outside of the simulated disk.
     pub fn read_only(&mut self, path: &str) -> c_int {
-        let what = format!("tried to change {path:?}, but only {HOME} and /tmp are writable");
+        let what = format!("tried to change {path:?}, which is not on the simulated disk");
         self.refuse(what, EROFS)
     }
 }

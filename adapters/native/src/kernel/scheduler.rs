@@ -16,16 +16,42 @@ const MOST_WORK: u64 = 500_000;
 /// Otherwise it would use up each turn.
 const PATIENCE: u32 = 16;
 const LONGEST_REST: u64 = 1_000_000;
-/// A thread that is set aside misses up to this time.
-const LONGEST_STALL: u64 = 2_000_000;
+/// After a thread was set aside, no other one is for this many times as long. So the machine keeps its throughput.
+const CALM_AFTER_STALL: u64 = 4;
+
+/// How a machine treats its threads. The seed chooses one of these.
+#[derive(Clone, Copy)]
+struct Temper {
+    /// With only one, runtimes would start too few threads to show their races.
+    processors: u64,
+    /// After a call, a thread is set aside with a chance of one in the first number, for at most the second one in
+    /// nanoseconds, as on a busy computer. Only then can the handler of a later message overtake it.
+    stall: Option<(u64, u64)>,
+}
+
+const TEMPERS: [Temper; 3] = [
+    Temper { processors: 2, stall: None },
+    Temper { processors: 2, stall: Some((10, 2_000_000)) },
+    Temper { processors: 4, stall: Some((5, 10_000_000)) },
+];
+
+/// What a call has done for its thread.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Effect {
+    /// It has found nothing to do, or has only read the clock.
+    Looked,
+    /// It has moved data, or has woken a thread.
+    Worked,
+    Other,
+}
 
 pub struct Scheduler {
     rng: Rng,
     /// At each call, the thread is drawn again with a chance of one in this number.
     switch: u64,
-    /// After each call, a thread is set aside with a chance of one in this number, as on a busy computer. Only then
-    /// can the handler of a later message overtake it. None: never.
-    stall: Option<u64>,
+    temper: Temper,
+    /// No thread is set aside before this time.
+    calm_until: u64,
     /// The slices that may have changed memory, and the work since all threads have waited.
     pub(super) slices: u64,
     pub(super) work: u64,
@@ -35,12 +61,17 @@ pub struct Scheduler {
 impl Scheduler {
     pub fn new(mut rng: Rng) -> Scheduler {
         let switch = [2, 8, 64][rng.index(3)];
-        let stall = [None, Some(200), Some(30)][rng.index(3)];
-        Scheduler { rng, switch, stall, slices: 0, work: 0, runnable: Vec::new() }
+        let temper = TEMPERS[rng.index(TEMPERS.len())];
+        Scheduler { rng, switch, temper, calm_until: 0, slices: 0, work: 0, runnable: Vec::new() }
     }
 }
 
 impl Kernel {
+    /// The processors that a guest sees.
+    pub fn processors(&self) -> u64 {
+        self.scheduler.temper.processors
+    }
+
     /// Runs threads until the clock is too far ahead of `world`. Returns when the next one can run.
     pub(super) fn schedule(&mut self, world: u64) -> Option<u64> {
         while self.turn.end.is_none() {
@@ -145,22 +176,27 @@ impl Kernel {
         let thread = self.thread();
         thread.mask = thread.saved_mask.take().unwrap_or(thread.mask);
         if self.deliver_signals() {
-            self.consider_rest(has_only_looked(call, result));
+            self.consider_rest(effect(call, result));
         }
     }
 
     /// Decides whether the current thread goes on at once.
-    pub(super) fn consider_rest(&mut self, has_only_looked: bool) {
-        let has_rivals = self.threads.len() > 1;
-        let Scheduler { rng, stall, .. } = &mut self.scheduler;
-        let stalls = stall.is_some_and(|stall| has_rivals && rng.below(stall) == 0);
-        let stall = stalls.then(|| rng.below(LONGEST_STALL));
-        let (clock, thread) = (self.clock, self.thread());
-        thread.polls = if has_only_looked { thread.polls.saturating_add(1) } else { 0 };
-        let rest = thread
-            .polls
-            .checked_sub(PATIENCE)
-            .map(|polls| LONGEST_REST.min(2_000 << polls.min(10)));
+    pub(super) fn consider_rest(&mut self, effect: Effect) {
+        let (clock, has_rivals) = (self.clock, self.threads.len() > 1);
+        let Scheduler { rng, temper, calm_until, .. } = &mut self.scheduler;
+        let stall = temper.stall.filter(|(chance, _)| {
+            has_rivals && clock.now >= *calm_until && rng.below(*chance) == 0
+        });
+        let stall = stall.map(|(_, longest)| rng.below(longest));
+        *calm_until = stall.map_or(*calm_until, |span| clock.now + span * (1 + CALM_AFTER_STALL));
+        let thread = self.thread();
+        thread.polls = match effect {
+            Effect::Looked => thread.polls.saturating_add(1),
+            Effect::Worked => 0,
+            Effect::Other => thread.polls,
+        };
+        let polls = thread.polls.checked_sub(PATIENCE).filter(|_| effect == Effect::Looked);
+        let rest = polls.map(|polls| LONGEST_REST.min(2_000 << polls.min(10)));
         if let Some(span) = stall.max(rest) {
             (thread.state, thread.deadline) =
                 (State::Waits(Wait::Processor), Some(clock.after(Some(span))));
@@ -168,14 +204,14 @@ impl Kernel {
     }
 }
 
-/// Whether a call has found nothing to do, or has only read the clock.
-fn has_only_looked(call: u64, result: Result) -> bool {
+fn effect(call: u64, result: Result) -> Effect {
     use Sysno::*;
-    match Sysno::new(call as usize) {
-        Some(sched_yield | clock_gettime | gettimeofday | time) => true,
-        Some(poll | ppoll | select | pselect6 | epoll_wait | epoll_pwait | wait4) => {
-            result == Ok(0)
-        }
-        _ => result == Err(EAGAIN),
+    match (Sysno::new(call as usize), result) {
+        (Some(sched_yield | clock_gettime | gettimeofday | time), _)
+        | (Some(poll | ppoll | select | pselect6 | epoll_wait | epoll_pwait | wait4), Ok(0))
+        | (_, Err(EAGAIN)) => Effect::Looked,
+        (Some(read | readv | pread64 | recvfrom | recvmsg | futex), Ok(1..))
+        | (Some(write | writev | pwrite64 | sendto | sendmsg), Ok(1..)) => Effect::Worked,
+        _ => Effect::Other,
     }
 }

@@ -1,7 +1,7 @@
 //! A *slice*: the current thread really runs, up to its next call.
 
 use super::Kernel;
-use super::scheduler::LEAD;
+use super::scheduler::{Effect, LEAD};
 use super::signals::bit;
 use super::thread::{State, Wait};
 use crate::real::{Spin, Stop, TICK, find_spin};
@@ -118,7 +118,11 @@ impl Kernel {
     /// An instruction of the current thread has caused a signal.
     fn fault(&mut self, signal: c_int) {
         if self.emulate(signal) {
-            return self.consider_rest(signal == SIGSEGV);
+            return self.consider_rest(if signal == SIGSEGV {
+                Effect::Looked
+            } else {
+                Effect::Other
+            });
         }
         let is_open = self.thread().mask & bit(signal) == 0;
         if is_open && self.process().actions[signal as usize].has_handler() {

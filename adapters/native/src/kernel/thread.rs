@@ -26,7 +26,7 @@ pub struct Thread {
     pub name: [u8; 16],
     /// The virtual time in which it has run.
     pub work: u64,
-    /// How often in a row it has only looked for something to do.
+    /// How often it has looked for something to do, since it has waited or worked.
     pub polls: u32,
     /// Its very short sleeps since it has written something.
     pub naps: u64,

@@ -27,7 +27,8 @@ impl Spin {
     }
 }
 
-/// Takes about this many steps through a thread that rests at a signal. If it spins, it then rests at the start of the loop.
+/// Takes about this many steps through a thread that rests at a signal. If it spins, it then rests at the start
+/// of the loop.
 ///
 /// `known` is the loop in which it was before. Other threads have changed the memory since, but if the same registers
 /// follow each other again, the costly comparison of all memory is not repeated.

@@ -63,6 +63,7 @@ listed!(ALL:
         show!(SYS_open, c"/proc/self/status", O_RDONLY);
         show!(SYS_open, c"/proc/self/../cpuinfo", O_RDONLY);
         show!(SYS_kill, 1, 0);
+        show!(SYS_kill, pid(), SIGSTOP);
         let (_pair, _pipe) = (pair(SOCK_STREAM), pipe(0));
         let _file = (file(c"f", "text"), open(&executable(), O_RDONLY));
         await_byte(0);
@@ -92,10 +93,21 @@ listed!(ALL:
         must!(SYS_ftruncate, fd, 1 << 20);
         let pages = map(256, READ_WRITE, MAP_SHARED, fd);
         store(pages, "one");
-        must!(SYS_msync, pages, PAGE, MS_SYNC);
+        store(pages + PAGE, "far");
+        must!(SYS_msync, pages, 1, MS_SYNC);
         must!(SYS_fsync, open(c".", O_RDONLY));
         store(pages, "two");
         await_byte(0);
+    }
+
+    fn mixed_polling() {
+        let (start, (input, _output), mut rounds) = (library_now(CLOCK_MONOTONIC), pipe(O_NONBLOCK), 0);
+        while library_now(CLOCK_MONOTONIC) < start + 1_000 * MS {
+            raw!(SYS_access, c"stop", F_OK);
+            raw!(SYS_read, input, &mut [0_u8], 1);
+            rounds += 1;
+        }
+        see!(rounds < 2_000);
     }
 
     fn two_readers() {
@@ -170,7 +182,9 @@ listed!(TESTS:
         let runs = Vec::from_iter((0..8).map(|seed| run("everything_that_varies", seed)));
         assert_eq!(runs[0].end, Some(End::Exited(0)));
         (0..8).for_each(|seed| assert_eq!(run("everything_that_varies", seed), runs[seed as usize]));
-        let lines = |run: &world::Run, start: &str| String::from_iter(run.stdout.lines().filter(|it| it.starts_with(start)));
+        let lines = |run: &world::Run, start: &str| {
+            String::from_iter(run.stdout.lines().filter(|it| it.starts_with(start)))
+        };
         for start in ["thread", "random", "RandomState", "first_random_bytes", "pid"] {
             assert!(BTreeSet::from_iter(runs.iter().map(|run| lines(run, start))).len() > 3, "{start}");
         }
@@ -187,6 +201,10 @@ listed!(TESTS:
         assert_eq!((run.stdout.contains("100000000"), run.end), (true, Some(End::Exited(0))));
     }
 
+    fn a_thread_that_polls_with_several_calls_is_put_to_sleep() {
+        assert!(run("mixed_polling", 0).stdout.ends_with("= true\n"));
+    }
+
     fn a_sleep_takes_virtual_time() {
         assert!(run("long_sleep", 0).stdout.ends_with("= 50\n"));
     }
@@ -195,9 +213,10 @@ listed!(TESTS:
         let mut machine = world::start("reaching_out", 0);
         let run = world::finish(&mut machine, &mut FileSystem::default());
         let results = Vec::from_iter(run.stdout.lines().filter_map(|line| Some(line.split_once(" -> ")?.1)));
-        assert_eq!(results, [ENOSYS, EROFS, EROFS, ENOENT, ENOENT, ESRCH].map(|error| outcome((-error).into())));
+        let errors = [ENOSYS, EROFS, EROFS, ENOENT, ENOENT, ESRCH, ENOSYS];
+        assert_eq!(results, errors.map(|error| outcome((-error).into())));
         assert_eq!(run.refusals[0], "called `socket`, which is not simulated, and got ENOSYS");
-        assert!(run.refusals[1].ends_with("only /data and /tmp are writable, and got EROFS"));
+        assert!(run.refusals[1].ends_with("which is not on the simulated disk, and got EROFS"));
         let [guest] = &children()[..] else { panic!("not one guest") };
         let real = std::fs::read_dir(format!("{guest}/fd")).unwrap().map(|fd| fd.unwrap().path().read_link().unwrap());
         assert_eq!(Vec::from_iter(real), [std::path::Path::new("/memfd:splitbrain (deleted)")]);
@@ -217,6 +236,7 @@ listed!(TESTS:
         world::finish(&mut machine, &mut files);
         machine.unwritten().write_to(&mut files);
         assert_eq!(&files.durable("data/f").unwrap()[..3], b"one");
+        assert_eq!(files.durable("data/f").unwrap()[PAGE as usize], 0);
         assert_eq!(&files.read(files.find("data/f").unwrap()).unwrap()[..3], b"two");
     }
 

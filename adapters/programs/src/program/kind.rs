@@ -35,7 +35,10 @@ impl Kind {
         })?;
         if data.is_dir() {
             return Kind::of_directory(path).ok_or_else(|| {
-                format!("the directory {name} has no __main__.py, package.json, Cargo.toml or Go file; name the file to run")
+                format!(
+                    "the directory {name} has no __main__.py, package.json, Cargo.toml or Go file; \
+                         name the file to run"
+                )
             });
         }
         // Reading a pipe or a device could take forever.
