@@ -16,8 +16,10 @@ const MOST_WORK: u64 = 500_000;
 /// Otherwise it would use up each turn.
 const PATIENCE: u32 = 16;
 const LONGEST_REST: u64 = 1_000_000;
-/// After a thread was set aside, no other one is for this many times as long. So the machine keeps its throughput.
-const CALM_AFTER_STALL: u64 = 4;
+/// Threads are set aside for at most one part in this many of the time, so that a busy machine keeps its throughput.
+const STALL_SHARE: u64 = 5;
+/// A machine can save up that share for this time.
+const STALL_MEMORY: u64 = 200_000_000;
 
 /// How a machine treats its threads. The seed chooses one of these.
 #[derive(Clone, Copy)]
@@ -188,7 +190,8 @@ impl Kernel {
             has_rivals && clock.now >= *calm_until && rng.below(*chance) == 0
         });
         let stall = stall.map(|(_, longest)| rng.below(longest));
-        *calm_until = stall.map_or(*calm_until, |span| clock.now + span * (1 + CALM_AFTER_STALL));
+        *calm_until =
+            (*calm_until).max(clock.now - STALL_MEMORY) + stall.unwrap_or(0) * STALL_SHARE;
         let thread = self.thread();
         thread.polls = match effect {
             Effect::Looked => thread.polls.saturating_add(1),
