@@ -152,6 +152,7 @@ fn a_program_that_computes_for_ever_is_stopped() {
 }
 
 fn slow_a_program_that_calls_for_ever_is_stopped() {
+    has(&room().run(&format!("{SET} -j 1 computes-and-calls")).ended(1).out, &["n0 never waits"]);
     has(&room().run(&format!("{SET} -j 1 polls")).ended(1).out, &["n0 never waits"]);
 }
 

@@ -53,10 +53,13 @@ impl Kernel {
             Call::readv => self.read(a, list, None),
             Call::pread64 => self.read(a, one, Some(d)),
             Call::preadv => self.read(a, list, Some(d)),
-            Call::write => self.write(a, one, None),
-            Call::writev => self.write(a, list, None),
-            Call::pwrite64 => self.write(a, one, Some(d)),
-            Call::pwritev => self.write(a, list, Some(d)),
+            Call::write => self.write(a, one, None, 0),
+            Call::writev => self.write(a, list, None, 0),
+            Call::pwrite64 => self.write(a, one, Some(d), 0),
+            Call::pwritev => self.write(a, list, Some(d), 0),
+            Call::preadv2 if f as c_int & !RWF_HIPRI != 0 => Err(EOPNOTSUPP),
+            Call::preadv2 => self.read(a, list, (d as i64 != -1).then_some(d)),
+            Call::pwritev2 => self.write(a, list, (d as i64 != -1).then_some(d), f as c_int),
             Call::lseek => self.lseek(a, b as i64, c as c_int),
 
             // Descriptors

@@ -111,6 +111,10 @@ fn main() {
             (_, "listens") => drop(std::net::TcpListener::bind("127.0.0.1:0").expect("a socket")),
             (_, "aborts") => std::process::abort(),
             (_, "counts") => (0..u64::MAX).for_each(|count| _ = std::hint::black_box(count)),
+            (_, "computes-and-calls") => loop {
+                (0..1_000_000).for_each(|count| _ = std::hint::black_box(count));
+                std::hint::black_box(std::process::id());
+            },
             (_, "polls") => loop {
                 std::hint::black_box(std::process::id());
             },

@@ -76,7 +76,9 @@ impl Kernel {
             self.memory().mappings().iter().filter(|it| flags & MS_SYNC != 0 && it.is_shared)
         {
             let (from, to) = (address.max(mapping.addresses.start), end.min(mapping.addresses.end));
-            if let Some(place) = mapping.offset.filter(|_| from < to) {
+            // Linux syncs nothing through a descriptor that is only for reading.
+            let can_write = || mapping.is_writable || self.memory().may_write(mapping);
+            if let Some(place) = mapping.offset.filter(|_| from < to && can_write()) {
                 let [from, to] =
                     [from, to].map(|at| (place % SLOT + at - mapping.addresses.start) as usize);
                 parts.extend(self.mapped_at(place).map(|id| (id, Some(from..to))));

@@ -46,6 +46,9 @@ impl Kernel {
 
     /// Each name is a descriptor, and the address of a path from there.
     pub(super) fn renameat(&mut self, from: [u64; 2], to: [u64; 2], flags: u32) -> Result {
+        if flags == RENAME_EXCHANGE {
+            return Err(self.not_simulated("renameat2(RENAME_EXCHANGE)"));
+        }
         require(flags & !RENAME_NOREPLACE == 0, EINVAL)?;
         let (from, to) = (self.find(from[0], from[1], false)?, self.find(to[0], to[1], false)?);
         require(!from.is_dots() && !to.is_dots(), EBUSY)?;

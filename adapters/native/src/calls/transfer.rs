@@ -20,6 +20,7 @@ pub const LARGEST_TRANSFER: u64 = LARGEST_FILE;
 const END_OF_MEMORY: u64 = 1 << 47;
 /// A guest can name more memory than it has, so we read it in steps of this size.
 const STEP: usize = 1 << 20;
+const PAGE: usize = 4_096;
 /// A turn keeps about this many bytes of standard error: the last ones.
 const MOST_ERRORS: usize = 1 << 20;
 
@@ -197,13 +198,21 @@ impl Kernel {
         Ok((if is_cut && flags & MSG_TRUNC != 0 { available } else { count } as i64, is_cut))
     }
 
-    pub(super) fn write(&mut self, fd: u64, buffers: Buffers, offset: Option<u64>) -> Result {
+    /// `flags` are those of `pwritev2`.
+    pub(super) fn write(
+        &mut self,
+        fd: u64,
+        buffers: Buffers,
+        offset: Option<u64>,
+        flags: c_int,
+    ) -> Result {
+        require(flags & !(RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_APPEND) == 0, EOPNOTSUPP)?;
         let description = self.transfer_with(fd, offset)?;
         require(description.can_write(), EBADF)?;
         self.thread().naps = 0;
         let parts = buffers.parts(self.memory())?;
         match &description.object {
-            Object::File(file) => self.write_to_file(&description, file, offset, &parts),
+            Object::File(file) => self.write_to_file(&description, file, (offset, flags), &parts),
             Object::Stream(stream) => self.write_stream(&description, stream, &parts, 0),
             Object::Output(output) => {
                 self.write_output(*output, &parts.gather(0, MOST_OUTPUT + 1)?)
@@ -218,7 +227,7 @@ impl Kernel {
         &mut self,
         description: &Description,
         file: &OpenFile,
-        offset: Option<u64>,
+        (offset, flags): (Option<u64>, c_int),
         parts: &Parts,
     ) -> Result {
         let id = match file.source {
@@ -227,7 +236,7 @@ impl Kernel {
             _ => return Ok(parts.length() as i64),
         };
         // Linux appends even if the call has an offset.
-        let start = if description.has(O_APPEND) {
+        let start = if description.has(O_APPEND) || flags & RWF_APPEND != 0 {
             self.length_of(id)
         } else {
             offset.unwrap_or(file.position.get())
@@ -239,7 +248,11 @@ impl Kernel {
         let bytes = parts.gather(0, parts.length())?;
         self.write_file(id, start, &bytes)?;
         file.position.set(offset.map_or(start + bytes.len() as u64, |_| file.position.get()));
-        self.sync_files(description.has(O_DSYNC).then_some(id).as_slice(), bytes.len() as i64)
+        // Linux then stores only the pages that the call has written to.
+        let syncs = description.has(O_DSYNC) || flags & (RWF_DSYNC | RWF_SYNC) != 0;
+        let pages =
+            start as usize / PAGE * PAGE..(start as usize + bytes.len()).next_multiple_of(PAGE);
+        self.sync_parts(Vec::from_iter(syncs.then_some((id, Some(pages)))), bytes.len() as i64)
     }
 
     pub(super) fn write_stream(

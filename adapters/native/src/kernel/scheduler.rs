@@ -54,9 +54,11 @@ pub struct Scheduler {
     temper: Temper,
     /// No thread is set aside before this time.
     calm_until: u64,
-    /// The slices that may have changed memory, and the work since all threads have waited.
+    /// The slices that may have changed memory.
     pub(super) slices: u64,
+    /// The slices since all threads have waited, and the ticks.
     pub(super) work: u64,
+    pub(super) ticks: u64,
     runnable: Vec<Id>,
 }
 
@@ -64,7 +66,16 @@ impl Scheduler {
     pub fn new(mut rng: Rng) -> Scheduler {
         let switch = [2, 8, 64][rng.index(3)];
         let temper = TEMPERS[rng.index(TEMPERS.len())];
-        Scheduler { rng, switch, temper, calm_until: 0, slices: 0, work: 0, runnable: Vec::new() }
+        Scheduler {
+            rng,
+            switch,
+            temper,
+            calm_until: 0,
+            slices: 0,
+            work: 0,
+            ticks: 0,
+            runnable: Vec::new(),
+        }
     }
 }
 
@@ -78,9 +89,11 @@ impl Kernel {
     pub(super) fn schedule(&mut self, world: u64) -> Option<u64> {
         while self.turn.end.is_none() {
             let next = self.fire_timers().min(self.wake_threads());
-            let Scheduler { rng, runnable, switch, work, .. } = &mut self.scheduler;
+            let Scheduler { rng, runnable, switch, work, ticks, .. } = &mut self.scheduler;
             if runnable.is_empty() {
-                *work = 0;
+                if self.threads.values().all(|it| it.state != State::Waits(Wait::Processor)) {
+                    (*work, *ticks) = (0, 0);
+                }
                 if next > world + LEAD {
                     return Some(next);
                 }
@@ -120,7 +133,7 @@ impl Kernel {
                     Wait::Change | Wait::Time | Wait::Futex(_) if is_due || has_signal => {
                         thread.state = State::Calls;
                     }
-                    Wait::Processor if is_due => thread.state = State::Ready,
+                    Wait::Rest | Wait::Processor if is_due => thread.state = State::Ready,
                     Wait::Spin(before) if has_signal || before < slices && is_due => {
                         thread.state = State::Ready;
                     }
@@ -201,8 +214,8 @@ impl Kernel {
         let polls = thread.polls.checked_sub(PATIENCE).filter(|_| effect == Effect::Looked);
         let rest = polls.map(|polls| LONGEST_REST.min(2_000 << polls.min(10)));
         if let Some(span) = stall.max(rest) {
-            (thread.state, thread.deadline) =
-                (State::Waits(Wait::Processor), Some(clock.after(Some(span))));
+            let wait = if rest.is_some() { Wait::Rest } else { Wait::Processor };
+            (thread.state, thread.deadline) = (State::Waits(wait), Some(clock.after(Some(span))));
         }
     }
 }

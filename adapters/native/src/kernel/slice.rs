@@ -12,6 +12,8 @@ use libc::{SIGSEGV, SIGSTOP, c_int};
 const SLICE: u64 = 1_000;
 /// The most real work of one slice: 5 s.
 const MOST_TICKS: u64 = 5_000_000_000 / TICK;
+/// The same for all slices until all threads wait. A JVM needs some seconds to start.
+const MOST_BUSY_TICKS: u64 = 4 * MOST_TICKS;
 /// A step takes about 25 µs, so the search for a loop costs a long slice about a tenth of its time.
 const STEPS_PER_TICK: usize = 20;
 /// A loop without calls counts as this many slices, because it takes as long to find.
@@ -107,10 +109,11 @@ impl Kernel {
 
     /// Memory grows only with real work, so it is enough to look at it at each tick.
     fn check_limits(&mut self, ticks: u64) {
+        self.scheduler.ticks += 1;
         self.process().memory = self.memory().used();
         if self.processes.values().map(|process| process.memory).sum::<u64>() > MOST_MEMORY {
             self.end(End::OutOfMemory);
-        } else if ticks > MOST_TICKS {
+        } else if ticks > MOST_TICKS || self.scheduler.ticks > MOST_BUSY_TICKS {
             self.end(End::NeverWaits);
         }
     }

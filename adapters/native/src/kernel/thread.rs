@@ -58,7 +58,8 @@ pub enum Wait {
     Syncs(Vec<u64>, i64),
     /// Until this child executes a program or ends.
     Vfork(Id),
-    /// Between two calls, until its deadline.
+    /// Between two calls, until its deadline: because it polls, or because the seed has set it aside.
+    Rest,
     Processor,
     /// In a loop without calls, until another thread has run. It holds the number of slices before it.
     Spin(u64),

@@ -130,6 +130,15 @@ impl Memory {
         String::from_utf8_lossy(&text).lines().filter_map(mapping).collect()
     }
 
+    /// Whether a shared mapping could be made writable. See `VmFlags` in proc_pid_smaps(5).
+    pub fn may_write(self, mapping: &Mapping) -> bool {
+        let text = std::fs::read(format!("/proc/{}/smaps", self.0.0)).unwrap_or_default();
+        let (text, start) =
+            (String::from_utf8_lossy(&text), format!("{:08x}-", mapping.addresses.start));
+        let mut lines = text.lines().skip_while(|line| !line.starts_with(&start));
+        lines.find(|line| line.starts_with("VmFlags:")).is_some_and(|flags| flags.contains(" mw "))
+    }
+
     /// The bytes that it really uses, apart from the files of the host.
     pub fn used(self) -> u64 {
         let text = std::fs::read(format!("/proc/{}/status", self.0.0)).unwrap_or_default();

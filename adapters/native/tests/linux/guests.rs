@@ -100,6 +100,16 @@ listed!(ALL:
         await_byte(0);
     }
 
+    fn partial_syncs() {
+        let fd = file(c"f", "unsynced");
+        must!(SYS_fsync, open(c".", O_RDONLY));
+        must!(SYS_pwrite64, open(c"f", O_WRONLY | O_DSYNC), c"a", 1, PAGE);
+        must!(SYS_pwritev2, fd, &part(c"b", 1), 1, 2 * PAGE, 0, RWF_DSYNC);
+        must!(SYS_msync, map(1, PROT_READ, MAP_SHARED, open(c"f", O_RDONLY)), PAGE, MS_SYNC);
+        must!(SYS_pwrite64, fd, c"c", 1, 3 * PAGE);
+        must!(SYS_msync, map(4, PROT_READ, MAP_SHARED, fd) + 3 * PAGE, PAGE, MS_SYNC);
+    }
+
     fn mixed_polling() {
         let (start, (input, _output), mut rounds) = (library_now(CLOCK_MONOTONIC), pipe(O_NONBLOCK), 0);
         while library_now(CLOCK_MONOTONIC) < start + 1_000 * MS {
@@ -238,6 +248,13 @@ listed!(TESTS:
         assert_eq!(&files.durable("data/f").unwrap()[..3], b"one");
         assert_eq!(files.durable("data/f").unwrap()[PAGE as usize], 0);
         assert_eq!(&files.read(files.find("data/f").unwrap()).unwrap()[..3], b"two");
+    }
+
+    fn a_write_with_a_sync_stores_only_its_own_pages() {
+        let mut files = FileSystem::default();
+        world::finish(&mut world::start("partial_syncs", 0), &mut files);
+        let pages = files.durable("data/f").unwrap().chunks(PAGE as usize);
+        assert_eq!(Vec::from_iter(pages.map(|page| page[0])), b"\0abc");
     }
 
     fn a_guest_that_is_killed_from_outside_ends_its_machine() {

@@ -111,6 +111,16 @@ sequences!(
         }
     }
 
+    fn transfers_with_flags() {
+        let (fd, mut bytes) = (file(c"f", "abc"), [0_u8; 8]);
+        show!(SYS_pwritev2, fd, &part(c"x", 1), 1, -1, 0, RWF_DSYNC);
+        show!(SYS_pwritev2, fd, &part(c"y", 1), 1, 0, 0, RWF_APPEND);
+        show!(SYS_pwritev2, fd, &part(c"z", 1), 1, 0, 0, BAD_FLAG);
+        show!(SYS_preadv2, fd, &part(&mut bytes, 8), 1, -1, 0, 0);
+        see!(text(&bytes));
+        content(c"f");
+    }
+
     fn unusual_names() {
         for name in [c"\xff\xfe", c"a b\n", c"...", c"A", c"a"] {
             check!(SYS_open, name, O_WRONLY | O_CREAT | O_EXCL, 0o644);
