@@ -12,6 +12,7 @@ pub fn all() -> Vec<Test> {
         Native a_race_between_threads_is_found_replayed_and_shrunk,
         Native runs_are_the_same_with_any_number_of_jobs_and_in_another_terminal,
         Native a_missing_sync_is_found_also_in_a_mapped_file,
+        Native an_answer_before_the_end_of_its_sync_is_found,
         Native a_killed_program_keeps_what_it_wrote_to_a_mapping,
         Native the_journal_saves_a_name_whose_directory_was_not_synced,
         Native a_clock_that_jumps_reaches_the_program,
@@ -88,6 +89,11 @@ fn a_missing_sync_is_found_also_in_a_mapped_file() {
         );
         has(&room.run(&format!("{SET} --nemesis kill {wrong}")).ended(1).out, &["lost-element"]);
     }
+}
+
+fn an_answer_before_the_end_of_its_sync_is_found() {
+    let test = "test -w g-set --bin node --node-count 1 --time-limit 4 --concurrency 4 --rate 100 --nemesis kill";
+    has(&room().run(&format!("{test} late-sync")).ended(1).out, &["lost-element"]);
 }
 
 fn a_killed_program_keeps_what_it_wrote_to_a_mapping() {

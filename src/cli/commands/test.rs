@@ -155,13 +155,14 @@ fn scenario(args: &Test, seeds: u64) -> Scenario {
     scenario
 }
 
+impl Nemesis {
+    fn affects_disk(&self) -> bool {
+        let Nemesis::Kind(kind) = self else { return true };
+        kind.is_crash() || matches!(kind.disturbs(), Disturbs::Disk | Disturbs::SyncedData)
+    }
+}
+
 fn machine(args: &Test) -> programs::Machine {
-    let affects_disk = |fault: &Nemesis| match fault {
-        Nemesis::Kill => true,
-        Nemesis::Kind(kind) => {
-            kind.is_crash() || matches!(kind.disturbs(), Disturbs::Disk | Disturbs::SyncedData)
-        }
-    };
     let mut machine = programs::Machine::default();
     machine.journal = args.journal;
     machine.engine = match args.engine {
@@ -169,7 +170,7 @@ fn machine(args: &Test) -> programs::Machine {
         Some(Engine::Wasi) => programs::Engine::Wasi,
         Some(Engine::LockStep) => programs::Engine::LockStep,
         // On real files, a missing fsync would pass.
-        None if !args.real_time && args.nemesis.iter().any(affects_disk) => {
+        None if !args.real_time && args.nemesis.iter().any(Nemesis::affects_disk) => {
             programs::engine_for_disk_faults(&args.bin)
         }
         None => programs::Engine::Auto,
@@ -234,6 +235,10 @@ fn set_faults(args: &Test, scenario: &mut Scenario) {
         nemesis.lasts = SpanRange { from: half, to: half * 3 };
     }
     scenario.nemesis = Some(format::Nemesis { kinds: FaultKinds::These(kinds), ..nemesis });
+    // As on a hard disk. Otherwise a crash would rarely fall between an early answer and the end of its sync.
+    if args.nemesis.iter().any(Nemesis::affects_disk) {
+        scenario.costs.sync = SpanRange::millis(1, 15);
+    }
     // While one node keeps its data, a missing fsync on the others stays hidden.
     if args.nemesis.contains(&Nemesis::Kill) {
         scenario.faults.push(FaultLine {

@@ -121,10 +121,14 @@ fn main() {
             ("generate", _) => drop(std::thread::spawn(move || generate(&request, mistake))),
             (kind, _) => {
                 let set = set.get_or_insert_with(|| Set::open(mistake));
+                let syncs = !mistake.ends_with("no-sync") && mistake != "late-sync";
                 if kind == "add" {
-                    set.add(field(&request, "element"), !mistake.ends_with("no-sync"));
+                    set.add(field(&request, "element"), syncs);
                 }
                 reply(&request, &format!(r#","value":{}"#, set.elements()));
+                if mistake == "late-sync" {
+                    set.0.sync_data().expect("a sync");
+                }
             }
         }
     }

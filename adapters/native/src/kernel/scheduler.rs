@@ -56,9 +56,10 @@ pub struct Scheduler {
     calm_until: u64,
     /// The slices that may have changed memory.
     pub(super) slices: u64,
-    /// The slices since all threads have waited, and the ticks.
+    /// The slices since all threads have waited.
     pub(super) work: u64,
-    pub(super) ticks: u64,
+    /// A second of virtual time, and the ticks of real work in it.
+    pub(super) ticks: (u64, u64),
     runnable: Vec<Id>,
 }
 
@@ -73,7 +74,7 @@ impl Scheduler {
             calm_until: 0,
             slices: 0,
             work: 0,
-            ticks: 0,
+            ticks: (0, 0),
             runnable: Vec::new(),
         }
     }
@@ -89,11 +90,14 @@ impl Kernel {
     pub(super) fn schedule(&mut self, world: u64) -> Option<u64> {
         while self.turn.end.is_none() {
             let next = self.fire_timers().min(self.wake_threads());
-            let Scheduler { rng, runnable, switch, work, ticks, .. } = &mut self.scheduler;
+            let Scheduler { rng, runnable, switch, work, .. } = &mut self.scheduler;
             if runnable.is_empty() {
-                if self.threads.values().all(|it| it.state != State::Waits(Wait::Processor)) {
-                    (*work, *ticks) = (0, 0);
-                }
+                *work = if self.threads.values().all(|it| it.state != State::Waits(Wait::Processor))
+                {
+                    0
+                } else {
+                    *work
+                };
                 if next > world + LEAD {
                     return Some(next);
                 }

@@ -1,6 +1,7 @@
 //! A *slice*: the current thread really runs, up to its next call.
 
 use super::Kernel;
+use super::clock::SECOND;
 use super::scheduler::{Effect, LEAD};
 use super::signals::bit;
 use super::thread::{State, Wait};
@@ -12,7 +13,7 @@ use libc::{SIGSEGV, SIGSTOP, c_int};
 const SLICE: u64 = 1_000;
 /// The most real work of one slice: 5 s.
 const MOST_TICKS: u64 = 5_000_000_000 / TICK;
-/// The same for all slices until all threads wait. A JVM needs some seconds to start.
+/// The same for a second of virtual time, in which threads may also wait briefly. A JVM needs some seconds to start.
 const MOST_BUSY_TICKS: u64 = 4 * MOST_TICKS;
 /// A step takes about 25 µs, so the search for a loop costs a long slice about a tenth of its time.
 const STEPS_PER_TICK: usize = 20;
@@ -109,11 +110,13 @@ impl Kernel {
 
     /// Memory grows only with real work, so it is enough to look at it at each tick.
     fn check_limits(&mut self, ticks: u64) {
-        self.scheduler.ticks += 1;
+        let (second, (counted, before)) = (self.clock.now / SECOND, self.scheduler.ticks);
+        let in_second = 1 + if counted == second { before } else { 0 };
+        self.scheduler.ticks = (second, in_second);
         self.process().memory = self.memory().used();
         if self.processes.values().map(|process| process.memory).sum::<u64>() > MOST_MEMORY {
             self.end(End::OutOfMemory);
-        } else if ticks > MOST_TICKS || self.scheduler.ticks > MOST_BUSY_TICKS {
+        } else if ticks > MOST_TICKS || in_second > MOST_BUSY_TICKS {
             self.end(End::NeverWaits);
         }
     }
