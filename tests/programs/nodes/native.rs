@@ -64,7 +64,10 @@ impl Set {
     fn add(&mut self, element: &str, syncs: bool) {
         let Some(words) = &mut self.1 else {
             self.0.write_all(format!("{element}\n").as_bytes()).expect("room");
-            return syncs.then(|| self.0.sync_data().expect("a sync")).unwrap_or(());
+            if syncs {
+                self.0.sync_data().expect("a sync");
+            }
+            return;
         };
         words[0] += 1;
         words[words[0] as usize] = element.parse().expect("a number");
