@@ -1,5 +1,7 @@
 //! How a violation happened: the property, the reason, the operations involved, and the steps that led to it.
 
+mod timeline;
+
 use crate::colour::{BAD, DIM, NAME};
 use crate::diagram::draw;
 use crate::explain::Explainer;
@@ -51,6 +53,9 @@ pub fn tale(
         let _ = writeln!(out, "\n{}", layout.colour.paint(NAME, "Operations involved"));
         out.push_str(&operations);
         out.push_str(&order(breach, trace, layout));
+    }
+    if trace.is_of_servers {
+        return out + &timeline::text(breach, trace, layout);
     }
     let (shown, steps) = (relevant.rows.len() as u64, trace.steps[end].number);
     let heading = layout.colour.paint(NAME, "How it happened:");

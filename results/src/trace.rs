@@ -30,6 +30,10 @@ pub struct Trace {
     #[serde(skip)]
     #[doc(hidden)]
     pub clues: Vec<Highlight>,
+    /// Whether the nodes are real servers. Their packets explain little, so a story shows their logs.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub is_of_servers: bool,
     /// The latest state of each machine. None if the trace should not show states.
     #[serde(skip)]
     shown: Option<Shown>,

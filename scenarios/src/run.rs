@@ -494,7 +494,8 @@ impl<'a> Runner<'a> {
             first.add(outcome, &expect);
         }
         let summary = first.sum_up(self, seeds.start);
-        if summary.broken.iter().any(|one| ["no-panic", DETERMINISTIC].contains(&&*one.property)) {
+        let mut failed = summary.broken.iter().chain(&summary.undecided);
+        if failed.any(|one| ["no-panic", "started", DETERMINISTIC].contains(&&*one.property)) {
             return summary;
         }
         first.merge(self.collect(seeds.start + 1..seeds.end, stop, seen)).sum_up(self, seeds.start)

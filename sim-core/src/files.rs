@@ -11,7 +11,7 @@
 //! - On a full disk, whatever needs new space fails. A lying sync stores nothing. Bit rot flips one stored bit, which
 //!   shows after the next power loss.
 //!
-//! There are no links or owners, and permissions have no effect. Relative paths start at the root.
+//! There are no owners, and permissions have no effect. Relative paths start at the root.
 
 mod bytes;
 mod change;
@@ -56,6 +56,8 @@ pub struct Attributes {
     pub modified: u64,
     /// The same for its last use. Reading does not change it.
     pub accessed: u64,
+    /// Whether it has ever had several names.
+    pub was_linked: bool,
 }
 
 /// The result of an operation, with the error that Linux would give.
@@ -217,7 +219,7 @@ impl FileSystem {
     /// Gives a file or a directory another name, and replaces what had this name.
     pub fn rename(&mut self, from: &str, to: &str) -> Result<()> {
         let (id, old, new) = (self.find(from)?, self.name(from)?, self.name(to)?);
-        if old == new {
+        if self.find(to) == Ok(id) {
             return Ok(());
         }
         if parts(to).starts_with(&parts(from)) {
@@ -234,6 +236,24 @@ impl FileSystem {
         let change = Change::Rename { from: normal(from), to: normal(to) };
         self.relink(Some(old), Some((new, id)), change);
         Ok(())
+    }
+
+    /// Gives a file a further name.
+    #[doc(hidden)]
+    pub fn link(&mut self, id: FileId, path: &str) -> Result<()> {
+        if self.find(path).is_ok() {
+            return Err(ErrorKind::AlreadyExists);
+        }
+        self.relink(None, Some((self.name(path)?, id)), Change::Create { path: normal(path) });
+        self.attributes_mut(id).was_linked = true;
+        Ok(())
+    }
+
+    /// The number of names that a file has.
+    #[doc(hidden)]
+    pub fn links(&self, id: FileId) -> usize {
+        let names = self.directories.values().flat_map(|it| it.visible.values());
+        names.filter(|named| **named == id).count()
     }
 
     /// Keeps a file until [`close`](FileSystem::close), even if it loses its name.
@@ -283,6 +303,28 @@ impl FileSystem {
             root.visible.insert(name.to_owned(), id);
             root.durable.insert(name.to_owned(), id);
         }
+    }
+
+    /// Stores the content of a file at once.
+    #[doc(hidden)]
+    pub fn store(&mut self, id: FileId) {
+        self.files.get_mut(&id).into_iter().for_each(|file| file.store_until(u64::MAX));
+    }
+
+    /// Stores all contents and names at once, as if they had been written long ago.
+    #[doc(hidden)]
+    pub fn store_all(&mut self) {
+        self.files.values_mut().for_each(|file| file.store_until(u64::MAX));
+        let had_journal = std::mem::replace(&mut self.has_journal, true);
+        self.store_names(ROOT, u64::MAX);
+        self.has_journal = had_journal;
+    }
+
+    /// Replaces the disk by an empty one.
+    #[doc(hidden)]
+    pub fn wipe(&mut self) {
+        // The numbers of syncs stay unique: the queue may still have the end of an old one.
+        *self = FileSystem { clock: self.clock, ..FileSystem::default() };
     }
 
     #[doc(hidden)]

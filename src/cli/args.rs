@@ -208,6 +208,9 @@ pub struct Replay {
     /// Write the run for another tool, for example `shiviz=run.log`; `splitbrain list exports` shows all
     #[arg(long, value_name = "FORM=FILE")]
     pub export: Vec<Export>,
+    /// Write the log and the files of each server or program, at the failure, into this new directory
+    #[arg(long, value_name = "DIR")]
+    pub dump: Option<PathBuf>,
     /// Directory in which `last` looks for failure files
     #[arg(long, value_name = "DIR", env = "SPLITBRAIN_FAILURES", default_value = "failures")]
     pub failures: PathBuf,

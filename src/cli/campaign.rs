@@ -26,9 +26,12 @@ use std::path::Path;
 pub fn sources(app: &App, named: &[String], protocols: &[String]) -> Result<Vec<Source>, Error> {
     for name in protocols {
         if external::needs_path(names::protocol(app.catalogue, name)?) && named.is_empty() {
-            return Err(
-                format!("`{name}` needs a scenario; write one with `test --save FILE`").into()
-            );
+            let help = if name == "server" {
+                "see docs/guides/servers.md"
+            } else {
+                "write one with `test --save FILE`"
+            };
+            return Err(format!("`{name}` needs a scenario; {help}").into());
         }
     }
     if !named.is_empty() {

@@ -1,23 +1,28 @@
-//! What the commands need for the protocol `program`, which runs a program of the user. Without the feature
-//! `programs`, there is no such protocol.
+//! What the commands need for the protocols `program` and `server`, which run programs of the user. Without the feature
+//! `programs`, there are no such protocols.
 
 use crate::cli::args::{Cli, Command};
 use protocols::Catalogue;
 use scenarios::failure::Failure;
 use scenarios::format::Scenario;
 
-/// The protocols of a command. `program` needs a path, so only the commands that read scenarios get it.
+/// The protocols of a command. These two need a path, so only the commands that read scenarios get them.
 pub fn catalogue(own: Catalogue, command: &Command) -> Catalogue {
     let names_scenarios = match command {
-        Command::Explain(args) => args.what.starts_with("program"),
-        Command::List(args) => args.protocol.as_deref() == Some("program"),
+        Command::Explain(args) => {
+            args.what.starts_with("program") || args.what.starts_with("server")
+        }
+        Command::List(args) => matches!(args.protocol.as_deref(), Some("program" | "server")),
         Command::Mutants(args) => !args.scenarios.is_empty(),
         Command::New(_) => false,
         _ => true,
     };
     match names_scenarios {
         #[cfg(feature = "programs")]
-        true => own.and(programs::catalogue()),
+        // A user's own protocol keeps this name.
+        true if own.get("server").is_some() => own.and(programs::catalogue()),
+        #[cfg(feature = "programs")]
+        true => own.and(programs::catalogue()).and(programs::servers()),
         _ => own,
     }
 }
@@ -34,19 +39,20 @@ pub fn allow(cli: &Cli) {
     crate::cli::program::repeat_allowed(&allowed);
 }
 
-/// Whether this is `program`, which cannot run with its default options.
+/// Whether this is `program` or `server`, which cannot run with their default options.
 #[cfg(feature = "programs")]
 pub fn needs_path(entry: &dyn protocols::Entry) -> bool {
-    entry.default_options().is::<programs::Options>()
+    let options = entry.default_options();
+    options.is::<programs::Options>() || programs::allows_servers(&options).is_some()
 }
 
 /// Whether a scenario runs a program that the command line does not allow.
 #[cfg(feature = "programs")]
 pub fn is_other_program(options: &protocols::Options) -> bool {
-    let options = programs::own_options(options);
-    options.is_some_and(|options| {
-        programs::needs_permission(&options.bin) && !programs::is_allowed(options)
-    })
+    programs::allows_servers(options) == Some(false)
+        || programs::own_options(options).is_some_and(|options| {
+            programs::needs_permission(&options.bin) && !programs::is_allowed(options)
+        })
 }
 
 /// Lets the program of a stored failure run in the way in which the failure was recorded.
@@ -67,12 +73,15 @@ pub fn is_form_of_replies(property: &str) -> bool {
 }
 
 #[cfg(feature = "programs")]
-pub use programs::{is_building, is_stuck, seal};
+pub use programs::{dump_files, is_building, is_stuck, seal};
 
 #[cfg(not(feature = "programs"))]
 mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
+    pub fn dump_files(_: &std::path::Path, _: u64, _: impl FnOnce()) -> std::io::Result<()> {
+        Ok(())
+    }
     pub fn as_recorded(_: &super::Failure, _: &mut super::Scenario) {}
     pub fn needs_path(_: &dyn protocols::Entry) -> bool {
         false

@@ -7,6 +7,7 @@ pub mod campaign;
 pub mod commands;
 pub mod corpus;
 pub mod dry_run;
+mod dump;
 pub mod error;
 pub mod external;
 pub mod failure_file;

@@ -11,7 +11,7 @@ const FAMILY: &[&str] = &["sim-core", "checkers", "common"];
 const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "common", "consensus"];
 
 /// The folder of each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 26] = [
+const MAY_USE: [(&str, &[&str]); 27] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
@@ -41,11 +41,15 @@ const MAY_USE: [(&str, &[&str]); 26] = [
             "leaderless",
         ],
     ),
-    ("adapters/programs", &["sim-core", "checkers", "histories", "common", "native", "wasi-host"]),
-    ("adapters/native", &["sim-core"]),
+    (
+        "adapters/programs",
+        &["sim-core", "checkers", "histories", "common", "native", "sockets", "wasi-host"],
+    ),
+    ("adapters/native", &["sim-core", "sockets"]),
+    ("adapters/sockets", &["sim-core"]),
     ("adapters/shims", &[]),
     ("adapters/wasi", &["sim-core"]),
-    ("adapters/tokio", &["sim-core", "checkers", "common", "shims"]),
+    ("adapters/tokio", &["sim-core", "checkers", "common", "shims", "sockets"]),
     ("scenarios", &["results", "sim-core", "checkers", "common"]),
     ("reports", &["results"]),
     ("live", &["sim-core", "common", "scenarios", "reports"]),

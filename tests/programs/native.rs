@@ -13,6 +13,8 @@ pub fn all() -> Vec<Test> {
         Native runs_are_the_same_with_any_number_of_jobs_and_in_another_terminal,
         Native a_missing_sync_is_found_also_in_a_mapped_file,
         Native an_answer_before_the_end_of_its_sync_is_found,
+        Native a_file_that_is_overwritten_in_place_can_be_lost,
+        Native a_node_that_stops_answering_is_found,
         Native a_killed_program_keeps_what_it_wrote_to_a_mapping,
         Native the_journal_saves_a_name_whose_directory_was_not_synced,
         Native a_clock_that_jumps_reaches_the_program,
@@ -66,10 +68,14 @@ fn with_env(room: &Room, words: &str, env: &[(&str, &str)]) -> crate::room::Said
 fn a_race_between_threads_is_found_replayed_and_shrunk() {
     let room = room();
     has(&room.run(&format!("{IDS} --seeds 3 --twice --strict")).ended(0).out, &["HOLDS"]);
-    has(&room.run(&format!("{IDS} race")).ended(1).out, &["no-duplicates failed"]);
+    has(
+        &room.run(&format!("{IDS} --max-messages 9999 race")).ended(1).out,
+        &["no-duplicates failed"],
+    );
     let replayed = room.run("--allow node replay last").ended(1).out;
     assert!(replayed.contains("no-duplicates") && !replayed.contains("recorded run"), "{replayed}");
     room.run("--allow node shrink last --runs 30 -o small.toml").ended(0);
+    has(&room.read("small.toml"), &["race", "max-messages"]);
     has(&room.run("--allow node run small.toml").ended(1).out, &["no-duplicates"]);
 }
 
@@ -94,6 +100,16 @@ fn a_missing_sync_is_found_also_in_a_mapped_file() {
 fn an_answer_before_the_end_of_its_sync_is_found() {
     let test = "test -w g-set --bin node --node-count 1 --time-limit 4 --concurrency 4 --rate 100 --nemesis kill";
     has(&room().run(&format!("{test} late-sync")).ended(1).out, &["lost-element"]);
+}
+
+fn a_file_that_is_overwritten_in_place_can_be_lost() {
+    let test = "test -w unique-ids --bin node --node-count 1 --time-limit 4 --rate 200 --nemesis kill overwrites";
+    has(&room().run(test).ended(1).out, &["no-duplicates failed"]);
+}
+
+fn a_node_that_stops_answering_is_found() {
+    let test = "test -w unique-ids --bin node --node-count 2 --time-limit 20 --seeds 1 hangs";
+    has(&room().run(test).ended(1).out, &["n1 stopped answering"]);
 }
 
 fn a_killed_program_keeps_what_it_wrote_to_a_mapping() {

@@ -13,6 +13,7 @@ mod names;
 mod open;
 mod poll;
 mod processes;
+pub mod segments;
 mod signals;
 mod sockets;
 mod status;
@@ -60,6 +61,7 @@ impl Kernel {
             Call::preadv2 if f as c_int & !RWF_HIPRI != 0 => Err(EOPNOTSUPP),
             Call::preadv2 => self.read(a, list, (d as i64 != -1).then_some(d)),
             Call::pwritev2 => self.write(a, list, (d as i64 != -1).then_some(d), f as c_int),
+            Call::sendfile => self.sendfile(a, b, c, d),
             Call::lseek => self.lseek(a, b as i64, c as c_int),
 
             // Descriptors
@@ -80,16 +82,24 @@ impl Kernel {
             Call::signalfd4 => self.signalfd(a, b, c, d as c_int),
 
             // Sockets
-            Call::socket => self.socket(a as c_int, b as c_int),
+            Call::socket => self.socket([a, b, c].map(|it| it as c_int)),
             Call::socketpair => self.socketpair([a, b, c].map(|it| it as c_int), d),
-            Call::connect => self.connect(a),
+            Call::bind => self.bind(a, [b, c]),
+            Call::listen => self.listen(a),
+            Call::accept => self.accept(a, [b, c], 0),
+            Call::accept4 => self.accept(a, [b, c], d as c_int),
+            Call::connect => self.connect(a, [b, c]),
             Call::shutdown => self.shutdown(a, b as c_int),
-            Call::getsockname | Call::getpeername => self.socket_name(a, b, c),
+            Call::getsockname => self.getsockname(a, [b, c]),
+            Call::getpeername => self.getpeername(a, [b, c]),
             Call::getsockopt => self.getsockopt(a, (b as c_int, c as c_int), d, e),
-            Call::sendto => self.send(a, one, d as c_int),
+            Call::setsockopt => self.setsockopt(a, (b as c_int, c as c_int), d, e as c_int),
+            Call::sendto => self.sendto(a, one, d as c_int, [e, f]),
             Call::sendmsg => self.sendmsg(a, b, c as c_int),
-            Call::recvfrom => self.recvfrom(a, one, d as c_int, f),
+            Call::sendmmsg => self.each_message([a, b, c, d], Kernel::sendmsg),
+            Call::recvfrom => self.recvfrom(a, one, d as c_int, [e, f]),
             Call::recvmsg => self.recvmsg(a, b, c as c_int),
+            Call::recvmmsg => self.each_message([a, b, c, d], Kernel::recvmsg),
 
             // Waiting for descriptors
             Call::poll => self.poll(a, b as u32, time::milliseconds(c)),
@@ -126,6 +136,21 @@ impl Kernel {
             Call::chmod => self.chmod(HERE, Some(a), b),
             Call::fchmod => self.chmod(a, None, b),
             Call::fchmodat => self.chmod(a, Some(b), c),
+            Call::chown => self.chown([HERE, a, 0], [b, c]),
+            Call::lchown => self.chown([HERE, a, flag(AT_SYMLINK_NOFOLLOW)], [b, c]),
+            Call::fchown => self.chown([a, 0, flag(AT_EMPTY_PATH)], [b, c]),
+            Call::fchownat => self.chown([a, b, e], [c, d]),
+            // As on a file system without extended attributes.
+            Call::getxattr
+            | Call::lgetxattr
+            | Call::fgetxattr
+            | Call::listxattr
+            | Call::llistxattr
+            | Call::flistxattr
+            | Call::setxattr
+            | Call::lsetxattr
+            | Call::fsetxattr => Err(EOPNOTSUPP),
+            Call::readahead => self.description(a).map(|_| 0),
             Call::utimensat => self.utimensat(a, b, c, d),
             Call::umask => {
                 Ok(std::mem::replace(&mut self.process().umask, a as u32 & 0o777).into())
@@ -148,6 +173,10 @@ impl Kernel {
             Call::rename => self.renameat([HERE, a], [HERE, b], 0),
             Call::renameat => self.renameat([a, b], [c, d], 0),
             Call::renameat2 => self.renameat([a, b], [c, d], e as u32),
+            Call::link => self.linkat([HERE, a], [HERE, b], 0),
+            Call::linkat => self.linkat([a, b], [c, d], e as c_int),
+            Call::symlink => self.symlinkat(a, [HERE, b]),
+            Call::symlinkat => self.symlinkat(a, [b, c]),
             Call::readlink => self.readlinkat(HERE, a, b, c as c_int),
             Call::readlinkat => self.readlinkat(a, b, c, d as c_int),
             Call::getdents64 => self.getdents(a, b, c as u32),
@@ -159,6 +188,11 @@ impl Kernel {
             Call::mmap => self.mmap([a, b, c, d, e, f]),
             Call::msync => self.msync(a, b, c as c_int),
             Call::madvise => self.madvise(a, b, c as c_int),
+            Call::memfd_create => self.memfd_create(a, b as u32),
+            Call::shmget => self.shmget(a as key_t, b, c),
+            Call::shmat => self.shmat(a as u32 as usize, b, c),
+            Call::shmdt => self.shmdt(a),
+            Call::shmctl => self.shmctl(a as u32 as usize, b as c_int, c),
             Call::mlock | Call::munlock | Call::mlockall | Call::munlockall => Ok(0),
 
             // Time
@@ -229,6 +263,9 @@ impl Kernel {
             Call::getcpu => self.fill(&[a, b], 0),
             Call::getresuid | Call::getresgid => self.fill(&[a, b, c], USER),
             Call::getuid | Call::geteuid | Call::getgid | Call::getegid => Ok(USER.into()),
+            Call::setuid | Call::setgid => system::keep_user(&[a]),
+            Call::setreuid | Call::setregid => system::keep_user(&[a, b]),
+            Call::setresuid | Call::setresgid => system::keep_user(&[a, b, c]),
             Call::sched_getparam => self.fill(&[b], 0),
             // The call returns 20 less the nice value.
             Call::getpriority => Ok(20),
@@ -240,16 +277,14 @@ impl Kernel {
             | Call::sched_get_priority_min
             | Call::sched_getscheduler
             | Call::sched_setaffinity
+            | Call::sched_setscheduler
             | Call::set_robust_list
             | Call::setpriority => Ok(0),
 
             // Runtimes try these first, and then use another call. A report about them would only distract.
-            Call::clone3
-            | Call::copy_file_range
-            | Call::pidfd_open
-            | Call::rseq
-            | Call::sendfile
-            | Call::splice => Err(ENOSYS),
+            Call::clone3 | Call::copy_file_range | Call::pidfd_open | Call::rseq | Call::splice => {
+                Err(ENOSYS)
+            }
 
             _ => Err(self.not_simulated(call.name())),
         }

@@ -5,8 +5,10 @@
 //! | `scheduler` `slice` | which thread runs next; what happens while it runs |
 //! | `instructions` | the instructions that read the real world without a call |
 //! | `thread` `process` `signals` | threads and what they wait for; processes; the way of a signal |
+//! | `jobs` | the start and the end of the programs of the machine |
 //! | `clock` `timers` | the clocks; timers that send signals or make a descriptor ready |
-//! | `descriptor` `pipe` | what a descriptor refers to; pipes and pairs of sockets |
+//! | `descriptor` `pipe` | what a descriptor refers to; pipes |
+//! | `socket` `network` | a socket; the way of its packets |
 //! | `paths` `invented` | what a path leads to; the files of `/dev`, `/etc`, `/proc` and `/sys` |
 //! | `disk` `mapped` | changes of the simulated disk; files that are mapped into memory |
 
@@ -15,26 +17,30 @@ pub mod descriptor;
 mod disk;
 mod instructions;
 pub mod invented;
+mod jobs;
 pub mod mapped;
+pub mod network;
 pub mod paths;
 pub mod pipe;
 pub mod process;
 mod scheduler;
 pub mod signals;
 mod slice;
+pub mod socket;
 pub mod thread;
 pub mod timers;
 
 pub use mapped::Unwritten;
 
 use crate::calls::locks::Lock;
-use crate::real::{self, Core, Memory, Shared};
-use crate::{Clocks, Command, End, Turn};
+use crate::calls::segments::Segment;
+use crate::real::{Core, Memory, Shared};
+use crate::{Clocks, End, Host, Turn};
 use clock::Clock;
-use descriptor::{Object, Output};
-use libc::{O_RDONLY, O_WRONLY, c_int, c_long};
+use libc::{c_int, c_long};
 use mapped::Mapped;
-use pipe::{Pipe, Stream};
+use network::Network;
+use pipe::Pipe;
 use process::Process;
 use scheduler::Scheduler;
 use sim_core::Rng;
@@ -76,10 +82,14 @@ pub struct Kernel {
     /// The thread that runs, or whose call is being answered.
     pub current: Id,
     /// The process with which the machine ends.
-    first: Id,
+    main: Option<Id>,
+    /// The other running jobs, each with the first failure of a process that nothing waited for.
+    jobs: BTreeMap<Id, Option<End>>,
     last_id: Id,
     pub timers: BTreeMap<TimerKey, Timer>,
     pub locks: Vec<Lock>,
+    pub segments: Vec<Segment>,
+    pub network: Network,
     /// Numbers events in their order.
     stamps: u64,
     /// Whether something has changed for which a thread may wait.
@@ -102,50 +112,38 @@ pub struct Kernel {
 }
 
 impl Kernel {
-    pub fn start(command: &Command, name: &str, seed: u64) -> std::result::Result<Kernel, String> {
+    pub fn new(name: &str, host: Option<Host>, seed: u64) -> std::result::Result<Kernel, String> {
         let core = Core::take();
         let shared = Shared::new().map_err(|why| format!("cannot share memory with it: {why}"))?;
-        let mut entropy = Rng::named(seed, 0);
-        let (real, registers) = real::launch(command, &shared, [entropy.bits(), entropy.bits()])?;
-        // Programs put their id into names that must be unique among the nodes.
-        let first = 1_000 + entropy.below(4_000_000) as Id;
-        let mut kernel = Kernel {
+        Ok(Kernel {
             name: name.to_owned(),
             clock: Clock::default(),
-            entropy,
+            entropy: Rng::named(seed, 0),
             scheduler: Scheduler::new(Rng::named(seed, 1)),
-            threads: BTreeMap::from([(first, Thread::new(real, first, registers))]),
-            processes: BTreeMap::from([(first, Process::first(real, first))]),
-            current: first,
-            first,
-            last_id: first,
+            threads: BTreeMap::new(),
+            processes: BTreeMap::new(),
+            current: 0,
+            main: None,
+            jobs: BTreeMap::new(),
+            last_id: 0,
             timers: BTreeMap::new(),
             locks: Vec::new(),
+            segments: Vec::new(),
+            network: Network::new(host, Rng::named(seed, 2)),
             stamps: 0,
             is_stirred: false,
             stdin: Pipe::new(usize::MAX, false),
             files: FileSystem::default(),
             uncounted: 0,
             mapped: BTreeMap::new(),
-            own_folder: paths::own_folder(&command.path),
+            own_folder: None,
             inodes: BTreeMap::new(),
             host_files: BTreeSet::new(),
             refusals: BTreeSet::new(),
             turn: Turn::default(),
             shared,
             _core: core,
-        };
-        kernel.note_executable();
-        let stdin = Stream { reads: Some(kernel.stdin.clone()), writes: None };
-        let standard = [
-            (Object::Stream(stdin), O_RDONLY),
-            (Object::Output(Output::Standard), O_WRONLY),
-            (Object::Output(Output::Errors), O_WRONLY),
-        ];
-        for (object, flags) in standard {
-            kernel.open(object, flags).expect("there is room for three descriptors");
-        }
-        Ok(kernel)
+        })
     }
 
     pub fn feed(&mut self, bytes: &[u8]) {

@@ -1,4 +1,5 @@
-//! Runs unchanged Linux executables in virtual time. Their threads, clocks, random numbers and files are simulated.
+//! Runs unchanged Linux executables in virtual time. Their threads, clocks, random numbers, files and sockets
+//! are simulated.
 //!
 //! A *guest* is a real process under `ptrace`. A seccomp filter stops it at each system call, and this crate answers
 //! the call in the place of the kernel. Only one thread runs at a time, from one call to the next, and the seed chooses
@@ -10,19 +11,25 @@
 //! | `kernel` | the state of the simulated kernel, and its scheduler |
 //! | `calls` | the system calls, with one file for each group |
 
-#![cfg(all(target_os = "linux", target_arch = "x86_64"))]
-
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod calls;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod kernel;
+#[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "no_machine.rs")]
+mod machine;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod real;
 
-use kernel::Kernel;
-use sim_core::files::FileSystem;
-use std::collections::BTreeSet;
+use sim_core::NodeId;
+use sockets::Packet;
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::PathBuf;
 
-pub use kernel::Unwritten;
+pub use machine::{Machine, Unwritten, check};
+
+/// Whether machines can start on this platform.
+pub const IS_SUPPORTED: bool = cfg!(all(target_os = "linux", target_arch = "x86_64"));
 
 /// The directory in which a program starts. It is on the simulated disk.
 pub const HOME: &str = "/data";
@@ -43,54 +50,18 @@ pub struct Command {
     pub env: Vec<OsString>,
 }
 
-/// A simulated computer with one program, and the processes that this program starts. They end when it is dropped.
-pub struct Machine(Kernel);
+/// A program of a machine, with the processes that it starts.
+pub type Job = i32;
 
-impl Machine {
-    /// Loads the program on a machine with this host name. Its first instruction runs in the first turn.
-    ///
-    /// # Errors
-    ///
-    /// Why it cannot start, as a sentence.
-    pub fn start(command: &Command, name: &str, seed: u64) -> Result<Machine, String> {
-        Kernel::start(command, name, seed).map(Machine)
-    }
-
-    /// Adds bytes to its standard input.
-    pub fn feed(&mut self, bytes: &[u8]) {
-        self.0.feed(bytes);
-    }
-
-    /// Reports the end of a [sync](FileSystem::sync).
-    pub fn synced(&mut self, sync: u64) {
-        self.0.synced(sync);
-    }
-
-    /// Runs the machine until all threads wait, or until its own clock is a little ahead of `clocks`.
-    pub fn turn(&mut self, clocks: Clocks, files: &mut FileSystem) -> Turn {
-        self.0.turn(clocks, files)
-    }
-
-    /// What the program has written to mapped files, and the file system may not have yet. It survives if only the
-    /// program is killed.
-    pub fn unwritten(&self) -> Unwritten {
-        self.0.unwritten()
-    }
-
-    /// The files of the host that the program has executed or opened so far.
-    pub fn host_files(&self) -> &BTreeSet<String> {
-        &self.0.host_files
-    }
-}
-
-/// Checks that this process may run guests.
-///
-/// # Errors
-///
-/// What is forbidden and how to allow it, as a sentence.
-pub fn check() -> Result<(), String> {
-    let itself = Command { path: "/proc/self/exe".into(), args: Vec::new(), env: Vec::new() };
-    Machine::start(&itself, "", 0).map(drop)
+/// The place of a machine in the simulated network.
+#[derive(Clone, Copy, Debug)]
+pub struct Host {
+    /// Its node or client.
+    pub id: NodeId,
+    /// The number of nodes.
+    pub nodes: u32,
+    /// The number of clients.
+    pub clients: u32,
 }
 
 /// The clocks of a machine, in nanoseconds.
@@ -112,6 +83,16 @@ pub struct Turn {
     /// What it was refused for the first time, although Linux would allow it. Each continues a sentence about the
     /// machine, such as "called `bpf`, which is not simulated, and got ENOSYS".
     pub refusals: Vec<String>,
+    /// What each job besides the main one wrote to its two streams.
+    pub logs: BTreeMap<Job, Vec<u8>>,
+    /// Those of these jobs that have ended.
+    pub exits: Vec<(Job, End)>,
+    /// The packets for other machines.
+    pub packets: Vec<(NodeId, Packet)>,
+    /// Whether it has opened a port for other machines.
+    pub has_listened: bool,
+    /// Whether a call has failed because a fault has filled the disk.
+    pub found_disk_full: bool,
     /// When it needs the next turn even without input, on its monotonic clock.
     pub wake: Option<u64>,
     /// Why it gets no further turn.

@@ -22,7 +22,7 @@ mod vdso;
 
 pub use core::Core;
 pub use launch::{TICK, USER, launch, prepare, start_ticks};
-pub use memory::{Memory, bytes_of, pair, words};
+pub use memory::{Memory, bytes_of, pair, text_of, words};
 pub use shared::{SCRATCH, SHARED_FD, Shared};
 pub use spin::{Spin, find_spin};
 pub use tracee::{Registers, SignalInfo, Stop, Tracee};

@@ -13,12 +13,11 @@
 #[cfg_attr(not(unix), path = "guest/no_child.rs")]
 mod child;
 mod lock_step;
-#[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "guest/no_native.rs")]
 pub mod native;
 mod real_time;
 mod stuck;
 
-pub use child::{Child, output_of};
+pub use child::{Child, allow_many_pipes, output_of};
 pub use lock_step::{Interpreter, Language, LockStep};
 pub use real_time::{Pace, RealTime, Tapes};
 pub use stuck::{Watched, is_stuck};

@@ -12,9 +12,12 @@
 //! | `journal` | what a trace cannot show by itself: services, old answers, and where a value was lost |
 //! | `operations` | the workloads, their options and their operations |
 //! | `workload` | the clients, and the check of their history |
+//! | `server` | the protocol `server`, whose nodes have sockets, and whose clients are programs too |
+//! | `dump` | copies the simulated disks into a folder |
 //! | `run` | what the nodes and clients of one run share |
 
 mod address;
+mod dump;
 mod guest;
 mod journal;
 mod json;
@@ -27,10 +30,13 @@ mod output;
 mod program;
 mod protocol;
 mod run;
+mod server;
 mod services;
 mod stage;
 mod workload;
 
+#[doc(hidden)]
+pub use dump::dump_files;
 pub use guest::is_stuck;
 #[doc(hidden)]
 pub use operations::Load;
@@ -50,4 +56,16 @@ pub const NAME: &str = "program";
 /// The protocol that runs a program.
 pub fn catalogue() -> common::Catalogue {
     common::catalogue! { "program" => node::Node; adds options::ADDITIONS }
+}
+
+/// The protocol that runs real servers.
+#[doc(hidden)]
+pub fn servers() -> common::Catalogue {
+    common::catalogue! { "server" => server::Server }
+}
+
+/// If these are options of `server`: whether the command line allows their programs.
+#[doc(hidden)]
+pub fn allows_servers(options: &common::Options) -> Option<bool> {
+    common::catalogue::options_as(options).map(server::is_allowed)
 }

@@ -15,5 +15,5 @@ mod topology;
 
 pub use clients::{Clients, FINAL_READS, Left};
 pub use load::{Consistency, Load, Workload};
-pub use op::Op;
+pub use op::{Op, Step};
 pub use topology::Topology;

@@ -99,7 +99,7 @@ impl Log {
     }
 }
 
-fn is_reason(line: &str) -> bool {
+pub fn is_reason(line: &str) -> bool {
     let name = line.split([':', '[']).next().unwrap_or_default().trim_end();
     ["panic", "fatal error"].contains(&name)
         || line.starts_with("Exception in thread ")

@@ -13,7 +13,7 @@ mod go;
 mod hash;
 mod kind;
 pub mod permission;
-mod surroundings;
+pub mod surroundings;
 
 pub use compiler::is_building;
 
@@ -250,14 +250,7 @@ fn executable(
     args: &[String],
     versions: &mut Vec<(String, String)>,
 ) -> Result<Executable, String> {
-    let text = |path: &Path| path.to_string_lossy().into_owned();
-    let (start, first) =
-        match script.map(|(language, name)| (Interpreter::check(language, name), name)) {
-            None => (path.to_owned(), Vec::new()),
-            // The name may be that of a slow script which only finds the interpreter.
-            Some((Ok(interpreter), _)) => (interpreter.path, vec![text(path)]),
-            Some((Err(_), name)) => ("/usr/bin/env".into(), vec![text(name), text(path)]),
-        };
+    let (start, first) = with_interpreter(path, script);
     let environment = surroundings::environment();
     let executable = Executable::new(start, [&first, args].concat(), environment.clone());
     let own = path.canonicalize().ok();
@@ -265,6 +258,44 @@ fn executable(
     libraries.retain(|library| Some(library) != own.as_ref());
     versions.extend(surroundings::versions(&libraries, &environment));
     Ok(executable)
+}
+
+/// The executable that runs a program, and its first arguments.
+fn with_interpreter(path: &Path, script: Option<(Language, &PathBuf)>) -> (PathBuf, Vec<String>) {
+    let text = |path: &Path| path.to_string_lossy().into_owned();
+    match script.map(|(language, name)| (Interpreter::check(language, name), name)) {
+        None => (path.to_owned(), Vec::new()),
+        // The name may be that of a slow script which only finds the interpreter.
+        Some((Ok(interpreter), _)) => (interpreter.path, vec![text(path)]),
+        Some((Err(_), name)) => (permission::locate(name), vec![text(path)]),
+    }
+}
+
+/// How a server or its client starts.
+pub struct Launch {
+    pub path: PathBuf,
+    /// The arguments before those of the scenario.
+    pub args: Vec<String>,
+    pub hash: String,
+}
+
+/// Prepares a server or a client that the command line allows.
+pub fn launch(path: &Path) -> Result<Launch, String> {
+    let unbuilt = |why| format!("cannot build {}: {why}", path.display());
+    let path = match Kind::of(path)? {
+        Kind::Script(language, name) => {
+            let (hash, (path, args)) =
+                (hash::of_file(path), with_interpreter(path, Some((language, &name))));
+            return Ok(Launch { path, args, hash });
+        }
+        Kind::Wasi | Kind::Foreign => {
+            return Err(format!("{} is no program for x86-64", path.display()));
+        }
+        Kind::Cargo => cargo::build(path).map_err(unbuilt)?,
+        Kind::Go => go::executable(path).map_err(unbuilt)?,
+        Kind::Executable => path.to_owned(),
+    };
+    Ok(Launch { hash: hash::of_file(&path), path, args: Vec::new() })
 }
 
 fn read_module(path: &Path) -> std::io::Result<Vec<u8>> {

@@ -4,6 +4,7 @@ use crate::journal::Journal;
 use crate::local::Local;
 use crate::operations::{Clients, FINAL_READS, Load, Op, Topology, Workload};
 use crate::options::{Machine, Options};
+use crate::server::Progress;
 use crate::services::Services;
 use crate::stage::Stage;
 use checkers::client::Backoff;
@@ -32,6 +33,8 @@ pub struct Run {
     pub local: Local,
     pub journal: Journal,
     pub stage: Stage,
+    /// Only in the protocol `server`.
+    pub servers: Option<Progress>,
     /// The last output of the node that ended the run. It may contain real paths, so it is not part of the digest.
     pub last_output: Option<String>,
     pub notes: Notes,
@@ -46,31 +49,55 @@ pub fn options<'a>(job: &Job<'a>) -> (&'a Options, Machine) {
     (base_options(job.options), added_options(job.options).get())
 }
 
-/// Calls `simulate` with a new run.
-pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutput) -> RunOutput {
-    sim_core::id::name_nodes_from(0);
-    let of_clients = job.clients.as_ref().map(|clients| &clients.load);
-    let load = of_clients.map(base_options::<Load>).cloned().unwrap_or_default();
-    let backoff = of_clients.and_then(|load| added_options(load).find::<Backoff>().copied());
-    // In the job, the options and the load print only as "Any".
-    let inputs =
-        (job.seed, &job.settings, &job.plan, &job.clients, job.settle, options(job), &load);
-    let inputs = format!("{inputs:?}{backoff:?}");
-    RUN.set(Some(Run {
-        seed: job.seed,
-        workload: load.workload,
-        topology: load.topology,
-        quiet: Span(job.settle.unwrap_or(RECOVERY).0 / 3),
-        clients: Clients::new(job.seed),
-        local: Local::new(job.seed, &job.settings.network, load.delay),
-        journal: Journal::new(is_traced),
-        stage: Stage::new(options(job), text_hash(&inputs)),
-        ..Run::default()
-    }));
+fn load(job: &Job<'_>) -> Load {
+    job.clients
+        .as_ref()
+        .map(|clients| base_options::<Load>(&clients.load))
+        .cloned()
+        .unwrap_or_default()
+}
+
+impl Run {
+    pub fn new(job: &Job<'_>) -> Run {
+        let Load { workload, topology, .. } = load(job);
+        let quiet = Span(job.settle.unwrap_or(RECOVERY).0 / 3);
+        Run {
+            seed: job.seed,
+            workload,
+            topology,
+            quiet,
+            clients: Clients::new(job.seed),
+            ..Run::default()
+        }
+    }
+
+    pub fn of_program(job: &Job<'_>, is_traced: bool) -> Run {
+        sim_core::id::name_nodes_from(0);
+        let backoff =
+            job.clients.as_ref().and_then(|it| added_options(&it.load).find::<Backoff>().copied());
+        // In the job, the options and the load print only as "Any".
+        let inputs =
+            (job.seed, &job.settings, &job.plan, &job.clients, job.settle, options(job), load(job));
+        Run {
+            local: Local::new(job.seed, &job.settings.network, load(job).delay),
+            journal: Journal::new(is_traced),
+            stage: Stage::new(options(job), text_hash(&format!("{inputs:?}{backoff:?}"))),
+            ..Run::new(job)
+        }
+    }
+}
+
+/// Calls `simulate` with this run.
+pub fn around(run: Run, simulate: impl FnOnce() -> RunOutput) -> RunOutput {
+    RUN.set(Some(run));
     let mut output = simulate();
     let run = RUN.take().unwrap_or_default();
     explain(&mut output.outcome.findings, &run);
-    output.trace.iter_mut().for_each(|trace| run.journal.complete(trace));
+    output
+        .trace
+        .iter_mut()
+        .filter(|_| run.servers.is_none())
+        .for_each(|trace| run.journal.complete(trace));
     if let Some(written) = &mut output.written {
         // Clients add the final reads by themselves, wherever a shorter run ends.
         written.operations.retain(|one| Op::read(&one.op).is_some());
@@ -78,6 +105,7 @@ pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutp
     output.outcome.is_real_time = run.stage.is_real_time();
     output.outcome.notes = run.notes;
     run.stage.fallback().into_iter().for_each(|note| output.outcome.notes.add(&note, None));
+    run.servers.into_iter().for_each(|servers| servers.conclude(&mut output));
     run.stage.close(output.outcome.verdict() == Verdict::Broken);
     output
 }

@@ -3,6 +3,7 @@
 //! | module | its job |
 //! |---|---|
 //! | `caller` `pace` | one client; when its operations start |
+//! | `lock` `reread` | what the holder of a lock does; the last reads of registers and lists |
 //! | `wire` | operations as requests and replies |
 //! | `check` `history` | what clients see; the verdict of the checkers of `splitbrain check` on it |
 //! | `served` `commits` `hardness` | availability; committed offsets; how hard the run was |
@@ -12,7 +13,9 @@ mod check;
 mod commits;
 mod hardness;
 mod history;
+mod lock;
 mod pace;
+mod reread;
 mod served;
 mod wire;
 
@@ -21,7 +24,9 @@ pub use wire::{check_reply, is_unnumbered};
 
 use crate::json::Json;
 use checkers::model::{ClientCheck, ClientsOf, Judged, Model, ServicePromise};
+use checkers::safety::locks::{FENCED, MUTUAL_EXCLUSION};
 use serde::Serialize;
+use sim_core::fault::FaultKind;
 use sim_core::measure::{Better, OwnMeasure};
 use sim_core::{Service, SettingWarning, Settings, own_measure};
 
@@ -120,6 +125,11 @@ impl Model for Requests {
                 always(SAME_STEPS, "the reply to a transaction has the steps of its request"),
                 always(COMMITS, "a consumer that resumes skips no message that was not committed"),
                 always(AVAILABLE, "the required share of the operations succeeds"),
+                ServicePromise {
+                    except: &[FaultKind::Pause],
+                    ..always(MUTUAL_EXCLUSION.name, MUTUAL_EXCLUSION.sentence)
+                },
+                always(FENCED.name, "no write of a holder is accepted after one of a later holder"),
             ]
         }
     }
@@ -132,6 +142,12 @@ impl Model for Requests {
             (true, "clients.patience", "these clients give up after `timeout`"),
             (clients.interval.is_none(), "clients.bursts", "it needs `interval`"),
             (workload != Workload::Broadcast, "clients.topology", unused),
+            (workload != Workload::Lock, "clients.hold", unused),
+            (
+                crate::run::with(|run| run.servers.is_some()),
+                "clients.delay",
+                "these clients use the network",
+            ),
             (!workload.has_keys(), "clients.key-count clients.max-writes-per-key", unused),
             (!workload.has_transactions(), "clients.consistency clients.max-txn-length", unused),
         ]))
@@ -157,6 +173,12 @@ impl Model for Requests {
             )
             .labelled("share of the operations that succeeded")
             .asks("Which share of the operations succeeds?", Better::More),
+            own_measure!(
+                "lost-writes",
+                Count,
+                "acknowledged values that the final reads of a set or log lack"
+            )
+            .asks("How many acknowledged writes are lost?", Better::Less),
             own_measure!("unanswered", Count, "operations that got no answer before their timeout"),
             own_measure!(
                 "service-calls",

@@ -1,11 +1,7 @@
 //! The simulated kernel of a machine. Sockets and files are only numbers in its tables, so they are `Send`.
 
-mod connection;
-mod packet;
-pub(crate) mod tcp;
-pub(crate) mod udp;
-
-pub use packet::Packet;
+pub use sockets::Packet;
+pub(crate) use sockets::{Waiters, Wire, tcp, udp};
 
 use sim_core::files::FileSystem;
 use sim_core::{Fact, NodeId, NodeSet, RequestId, Rng, Time};
@@ -46,30 +42,10 @@ pub(crate) enum Output {
     Log(String),
 }
 
-/// What sockets need from the kernel.
-pub(crate) struct Wire<'a> {
-    pub now: Time,
-    pub output: &'a mut Vec<Output>,
-    pub woken: &'a mut Vec<Waker>,
-}
-
-/// The tasks that wait for one thing.
-#[derive(Default)]
-pub(crate) struct Waiters(Vec<Waker>);
-
-impl Waiters {
-    pub fn wait<T>(&mut self, waker: &Waker) -> Poll<T> {
-        if !self.0.iter().any(|known| known.will_wake(waker)) {
-            self.0.push(waker.clone());
-        }
-        Poll::Pending
-    }
-
+impl From<(NodeId, Packet)> for Output {
     #[inline]
-    pub fn wake(&mut self, woken: &mut Vec<Waker>) {
-        if !self.0.is_empty() {
-            woken.append(&mut self.0);
-        }
+    fn from((to, packet): (NodeId, Packet)) -> Output {
+        Output::Send(to, packet)
     }
 }
 
@@ -93,19 +69,27 @@ impl Kernel {
 
     #[inline]
     pub fn tcp(&mut self) -> (&mut tcp::Tcp, Wire<'_>) {
-        (&mut self.tcp, Wire { now: self.now, output: &mut self.output, woken: &mut self.woken })
+        (&mut self.tcp, Wire::new(self.now, &mut self.output, &mut self.woken))
     }
 
     #[inline]
     pub fn receive(&mut self, from: NodeId, packet: &Packet) {
         let is_local = from == self.id;
+        let wire = &mut Wire::new(self.now, &mut self.output, &mut self.woken);
         match packet {
-            Packet::Tcp(segment) => {
-                let (tcp, mut wire) = self.tcp();
-                tcp.receive(from, is_local, segment, &mut wire);
-            }
-            Packet::Udp(datagram) => self.udp.receive(from, is_local, datagram, &mut self.woken),
+            Packet::Tcp(segment) => self.tcp.receive(from, is_local, segment, wire),
+            Packet::Udp(datagram) => self.udp.receive(from, is_local, datagram, wire),
         }
+    }
+
+    pub fn send_udp(
+        &mut self,
+        from_port: u16,
+        (to, to_port): sockets::Endpoint,
+        bytes: &[u8],
+    ) -> io::Result<usize> {
+        self.output.push(Output::Send(to, udp::packet(from_port, to_port, bytes)?));
+        Ok(bytes.len())
     }
 
     /// Sends the acknowledgements and repetitions whose time has come.
@@ -116,16 +100,8 @@ impl Kernel {
     }
 
     pub fn end_sync(&mut self, sync: u64) {
-        self.syncs.remove(&sync).unwrap_or_default().wake(&mut self.woken);
+        self.syncs.remove(&sync).unwrap_or_default().wake(&mut self.tcp().1);
     }
-}
-
-/// A port that is not in use, from the range that systems keep for this.
-fn free_port(rng: &mut Rng, is_used: impl Fn(u16) -> bool) -> io::Result<u16> {
-    const FIRST: u16 = 49_152;
-    let start = FIRST + rng.below(u64::from(u16::MAX - FIRST)) as u16;
-    let mut ports = (start..=u16::MAX).chain(FIRST..start);
-    ports.find(|port| !is_used(*port)).ok_or(io::ErrorKind::AddrInUse.into())
 }
 
 thread_local! {

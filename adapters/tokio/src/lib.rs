@@ -18,7 +18,6 @@ mod client;
 mod kernel;
 mod log;
 mod machine;
-mod message;
 mod node;
 mod process;
 mod run;
@@ -29,6 +28,7 @@ mod versions;
 
 pub use app::{App, DEFAULT_FAULTS, Result};
 pub use client::{Call, Client, Refused};
-pub use message::Message;
 pub use node::{Node, Request, claim, claim_members, claim_quorums};
 pub use process::Tokio;
+#[doc(inline)]
+pub use sockets::Message;

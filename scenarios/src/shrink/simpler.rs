@@ -63,7 +63,9 @@ impl Bench<'_> {
     fn default_options(&mut self) {
         let Some(entry) = self.rig.catalogue.get(&self.best.subjects[0].protocol) else { return };
         let written = entry.write_options(&self.best.subjects[0].options);
-        for key in written.keys().filter(|key| *key != "bugs") {
+        // With other arguments, a program or a server would be another system.
+        let is_external = entry.external(&self.best.subjects[0].options).is_some();
+        for key in written.keys().filter(|key| *key != "bugs" && !is_external) {
             let mut fewer = entry.write_options(&self.best.subjects[0].options);
             fewer.remove(key);
             if let Some(options) = with_section(&fewer, |v| entry.read_options(v).ok()) {

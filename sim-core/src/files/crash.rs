@@ -23,8 +23,7 @@ impl FileSystem {
                 self.files.values_mut().for_each(|file| file.tear(rng));
                 self.lose_power();
             }
-            // The numbers of syncs stay unique: the queue may still have the end of an old one.
-            DiskLoss::Wiped => *self = FileSystem { clock: self.clock, ..FileSystem::default() },
+            DiskLoss::Wiped => self.wipe(),
         }
     }
 

@@ -2,6 +2,7 @@
 
 use crate::cli::app::{App, Exit};
 use crate::cli::args::Replay;
+use crate::cli::dump;
 use crate::cli::error::Error;
 use crate::cli::failure_file::{Kept, failure_file, why_it_departs};
 use crate::cli::files::write_whole;
@@ -75,6 +76,7 @@ fn show(
     case: &Case<'_>,
     kept: Option<&Kept>,
 ) -> Result<Exit, String> {
+    args.dump.iter().try_for_each(|folder| dump::check(folder, runner))?;
     report::warn_if_huge(app, case);
     let wanted = Wanted { page: args.report.as_deref(), exports: &args.export };
     let RunOutput { outcome, trace, .. } = runner.run_case(case, wanted.extras());
@@ -88,6 +90,12 @@ fn show(
     let reproduce = &kept.map_or_else(|| report::by_seed(runner, case.seed), Kept::replay_line);
     let one = One { runner, case, outcome: &outcome, trace: &trace, reproduce };
     wanted.write(app, &one, &Path::to_path_buf)?;
+    if let Some(folder) = &args.dump {
+        let done = dump::write(folder, &one)?;
+        if !app.is_json() {
+            app.say(&done);
+        }
+    }
     if let Some((from, until)) = window(args, &trace)? {
         app.say(&steps::steps(&trace, from, until, crate::cli::report::layout(app)));
     }

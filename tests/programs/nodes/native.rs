@@ -42,6 +42,14 @@ fn generate(request: &str, mistake: &str) {
     reply(request, &format!(r#","id":"{}-{id}""#, std::process::id()));
 }
 
+/// It syncs everything, but the file is empty for a moment.
+fn count_in_place() -> u64 {
+    let count = fs::read_to_string("count").unwrap_or_default().parse().unwrap_or(0) + 1;
+    fs::write("count", count.to_string()).expect("room");
+    ["count", "."].iter().try_for_each(|path| File::open(path)?.sync_all()).expect("a sync");
+    count
+}
+
 /// A set on the disk: as lines, or in a mapped file that starts with their number.
 struct Set(File, Option<&'static mut [i64; 4_096]>);
 
@@ -112,6 +120,12 @@ fn main() {
             ("init", _) => reply(&request, ""),
             (_, "trusts-clock") if last_time < before => panic!("time ran backwards"),
             (_, "listens") => drop(std::net::TcpListener::bind("127.0.0.1:0").expect("a socket")),
+            (_, "hangs") if field(&request, "dest") == "n1" && field(&request, "msg_id") == "5" => {
+                loop {
+                    std::thread::park();
+                }
+            }
+            (_, "overwrites") => reply(&request, &format!(r#","id":{}"#, count_in_place())),
             (_, "aborts") => std::process::abort(),
             (_, "counts") => (0..u64::MAX).for_each(|count| _ = std::hint::black_box(count)),
             (_, "computes-and-calls") => loop {

@@ -100,6 +100,9 @@ impl Kernel {
                 let flags = if self.memory().int(argument)? == 0 { 0 } else { O_NONBLOCK };
                 set_flags(&description, O_NONBLOCK, flags)
             }
+            _ if description.socket().is_ok() => {
+                self.socket_ioctl(description.socket()?, request, argument)
+            }
             FIONREAD => {
                 let count = match &description.object {
                     Object::Stream(Stream { reads, writes }) => reads
@@ -121,17 +124,21 @@ impl Kernel {
     pub(super) fn pipe(&mut self, at: u64, flags: c_int) -> Result {
         require(flags & !(O_CLOEXEC | O_NONBLOCK) == 0, EINVAL)?;
         let pipe = Some(Pipe::new(PIPE_CAPACITY, false));
-        let reader = (Stream { reads: pipe.clone(), writes: None }, O_RDONLY | flags);
-        self.open_pair(at, [reader, (Stream { reads: None, writes: pipe }, O_WRONLY | flags)])
+        let reader =
+            (Object::Stream(Stream { reads: pipe.clone(), writes: None }), O_RDONLY | flags);
+        self.open_pair(
+            at,
+            [reader, (Object::Stream(Stream { reads: None, writes: pipe }), O_WRONLY | flags)],
+        )
     }
 
     /// Opens both or none, and writes their descriptors to the guest.
-    pub(super) fn open_pair(&mut self, at: u64, ends: [(Stream, c_int); 2]) -> Result {
+    pub(super) fn open_pair(&mut self, at: u64, ends: [(Object, c_int); 2]) -> Result {
         let first = self.free_descriptor(0)?;
         let second = self.free_descriptor(first + 1)?;
         self.memory().write(at, &words(&[pair(first as u32, second as u32)]))?;
-        for (stream, flags) in ends {
-            self.open(Object::Stream(stream), flags)?;
+        for (object, flags) in ends {
+            self.open(object, flags)?;
         }
         Ok(0)
     }

@@ -18,7 +18,7 @@ impl Found {
 
 impl Kernel {
     /// Fails unless a guest may change this name.
-    fn check_changeable(&mut self, found: &Found) -> Result<()> {
+    pub fn check_changeable(&mut self, found: &Found) -> Result<()> {
         match found.entry {
             None | Some(Entry::Disk(_)) if found.is_on_disk => Ok(()),
             _ => Err(self.read_only(&found.path)),
@@ -69,11 +69,32 @@ impl Kernel {
         Ok(0)
     }
 
+    pub(super) fn linkat(&mut self, from: [u64; 2], to: [u64; 2], flags: c_int) -> Result {
+        require(flags & !AT_SYMLINK_FOLLOW == 0, EINVAL)?;
+        let (from, to) =
+            (self.find(from[0], from[1], flags != 0)?.entry.ok_or(ENOENT)?, self.new_name(to)?);
+        self.check_changeable(&to)?;
+        let Entry::Disk(id) = from else { return Err(EXDEV) };
+        require(!self.files.is_directory(id), EPERM)?;
+        self.files.link(id, &to.path).map(|()| 0).map_err(|error| self.disk_error(error))
+    }
+
+    pub(super) fn symlinkat(&mut self, target_at: u64, name: [u64; 2]) -> Result {
+        let target = self.memory().path(target_at)?;
+        require(!target.is_empty(), ENOENT)?;
+        self.create_special(&self.new_name(name)?, S_IFLNK, &target).map(|_| 0)
+    }
+
+    fn new_name(&self, [base, at]: [u64; 2]) -> Result<Found> {
+        let found = self.find(base, at, false)?;
+        require(found.entry.is_none(), EEXIST)?;
+        require(!found.has_slash, ENOENT).map(|()| found)
+    }
+
     pub(super) fn readlinkat(&mut self, base: u64, path_at: u64, at: u64, room: c_int) -> Result {
         require(room > 0, EINVAL)?;
-        let Entry::Link(target) = self.find(base, path_at, false)?.entry.ok_or(ENOENT)? else {
-            return Err(EINVAL);
-        };
+        let target =
+            self.target_of(&self.find(base, path_at, false)?.entry.ok_or(ENOENT)?).ok_or(EINVAL)?;
         let mut bytes = bytes_of(&target);
         bytes.truncate(room as usize);
         self.memory().write(at, &bytes).map(|()| bytes.len() as i64)
@@ -100,7 +121,7 @@ impl Kernel {
             Source::Disk(id) => {
                 let list = self.files.list(id).or(Err(ENOTDIR))?;
                 entries.extend(
-                    list.map(|(name, id)| (name.to_owned(), kind(self.files.is_directory(id)))),
+                    list.map(|(name, id)| (name.to_owned(), (self.kind_of(id) >> 12) as u8)),
                 );
                 self.path_of(file).ok_or(ENOENT)?;
             }

@@ -11,6 +11,19 @@ const LARGE_FILE: c_int = 0o100_000;
 const ONLY_AT_OPEN: c_int = O_CREAT | O_EXCL | O_NOCTTY | O_TRUNC;
 
 impl Kernel {
+    /// It is a file of the disk without a name.
+    pub(super) fn memfd_create(&mut self, name_at: u64, flags: u32) -> Result {
+        require(flags & !(MFD_CLOEXEC | MFD_ALLOW_SEALING) == 0, EINVAL)?;
+        self.memory().path(name_at)?;
+        let path = format!("/tmp/memfd:{}", self.stamp());
+        let file = OpenFile::new(Source::Disk(self.create(&path, false, 0o777)?), path.clone());
+        let fd = self.open(
+            Object::File(file),
+            O_RDWR | if flags & MFD_CLOEXEC != 0 { O_CLOEXEC } else { 0 },
+        );
+        self.files.remove(&path).map_err(|error| self.disk_error(error)).and(fd)
+    }
+
     pub(super) fn openat(&mut self, base: u64, path_at: u64, flags: c_int, mode: u64) -> Result {
         let flags = match flags & O_PATH {
             0 => flags | LARGE_FILE,
@@ -44,8 +57,18 @@ impl Kernel {
             None if has_slash => return Err(EISDIR),
             None if is_on_disk => Source::Disk(self.create(&path, false, mode)?),
             None => return Err(self.read_only(&path)),
+            Some(Entry::Disk(id)) if self.link_target(id).is_some() => return Err(ELOOP),
+            Some(Entry::Disk(id)) if self.kind_of(id) == S_IFSOCK && !has(O_PATH) => {
+                return Err(ENXIO);
+            }
             Some(Entry::Disk(id)) if has(O_TRUNC) => {
-                self.resize_file(id, 0).map(|_| Source::Disk(id))?
+                let had_bytes = self.length_of(id) > 0;
+                self.resize_file(id, 0)?;
+                // File systems can store the new length long before the new content. A power loss then leaves an empty file.
+                if had_bytes && self.entropy.below(2) == 0 {
+                    self.files.store(id);
+                }
+                Source::Disk(id)
             }
             Some(Entry::Disk(id)) => Source::Disk(id),
             Some(Entry::Device(device)) => Source::Device(device),
@@ -62,7 +85,7 @@ impl Kernel {
                 Source::Host(file)
             }
         };
-        let file = OpenFile { source, path, position: 0.into(), listing: Vec::new().into() };
+        let file = OpenFile::new(source, path);
         self.open(Object::File(file), flags & !ONLY_AT_OPEN)
     }
 }

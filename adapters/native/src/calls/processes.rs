@@ -70,6 +70,7 @@ impl Kernel {
                 real,
                 parent: Some(parent),
                 pending: Vec::new(),
+                orphan_signal: 0,
                 memory: 0,
                 work: 0,
                 ..copy

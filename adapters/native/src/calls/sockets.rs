@@ -1,149 +1,228 @@
-//! Pairs of Unix sockets, with which runtimes wake their own threads. A guest never gets a real socket.
+//! The calls on sockets. A guest never gets a real one.
+//!
+//! | module | its job |
+//! |---|---|
+//! | this file | creates, binds and connects sockets of all kinds |
+//! | `address` `options` `messages` | `sockaddr`; `setsockopt`; sending and receiving |
+//! | `tcp` `udp` `unix` | what differs between the kinds |
+//! | `interfaces` | the list of network interfaces |
 
-use super::transfer::Buffers;
+mod address;
+mod interfaces;
+mod messages;
+mod options;
+mod tcp;
+mod udp;
+mod unix;
+
 use crate::kernel::descriptor::{Description, Object};
-use crate::kernel::pipe::{Pipe, SOCKET_CAPACITY, Stream};
+use crate::kernel::socket::{Address, Role, Socket, binding_of};
 use crate::kernel::{Kernel, Result, require};
 use libc::*;
+use sim_core::Rng;
+use sockets::Binding;
+use std::net::SocketAddrV4;
+use std::rc::Rc;
 
 const FLAGS: c_int = SOCK_CLOEXEC | SOCK_NONBLOCK;
 
-/// The places of fields in a `msghdr`.
-const NAME_LENGTH: u64 = 8;
-const CONTROL_LENGTH: u64 = 40;
-
-fn connected(description: &Description) -> Result<&Stream> {
-    match &description.object {
-        Object::Stream(stream) if stream.is_socket() => Ok(stream),
-        Object::Unconnected => Err(ENOTCONN),
-        _ => Err(ENOTSOCK),
-    }
-}
-
 impl Kernel {
-    pub(super) fn socket(&mut self, family: c_int, kind: c_int) -> Result {
-        match family {
-            // The C library first asks a daemon for users and hosts.
-            AF_UNIX => self.open(Object::Unconnected, O_RDWR | kind & FLAGS),
-            _ => Err(self.not_simulated("socket")),
+    pub(super) fn socket(&mut self, [family, kind, protocol]: [c_int; 3]) -> Result {
+        let (flags, kind) = (kind & FLAGS, kind & !FLAGS);
+        require((0..=10).contains(&kind), EINVAL)?;
+        let role = match (family, kind, protocol) {
+            (AF_UNIX, SOCK_STREAM | SOCK_SEQPACKET, 0 | PF_UNIX) => Role::Fresh,
+            (AF_UNIX, SOCK_DGRAM, 0 | PF_UNIX) => Role::Mailbox(Rc::default()),
+            _ if self.network.host.is_none() => return Err(self.not_simulated("socket")),
+            (AF_INET, SOCK_STREAM, 0 | IPPROTO_TCP) | (AF_INET, SOCK_DGRAM, 0 | IPPROTO_UDP) => {
+                Role::Fresh
+            }
+            (AF_NETLINK, SOCK_RAW | SOCK_DGRAM, NETLINK_ROUTE) => Role::Mailbox(Rc::default()),
+            (AF_INET, SOCK_RAW, _) | (AF_PACKET, ..) => return Err(EPERM),
+            (AF_INET | AF_UNIX | AF_NETLINK, ..) => return Err(EPROTONOSUPPORT),
+            // As on a machine on which IPv6 is switched off.
+            _ => return Err(EAFNOSUPPORT),
+        };
+        self.open(Object::Socket(Socket::new(family, kind, role)), O_RDWR | flags)
+    }
+
+    pub(super) fn bind(&mut self, fd: u64, address: [u64; 2]) -> Result {
+        let description = self.description(fd)?;
+        let socket = description.socket()?;
+        match self.read_address(socket, address)? {
+            Address::Inet(address) => {
+                let is_own =
+                    self.network.route(address).is_some_and(|(to, _)| self.network.is_own(to));
+                require(is_own, EADDRNOTAVAIL)?;
+                require(socket.inet().port() == 0, EINVAL)?;
+                self.take_port(&description, address)?;
+                self.turn.has_listened |=
+                    socket.kind == SOCK_DGRAM && address.port() != 0 && !address.ip().is_loopback();
+            }
+            Address::Unix(name) => self.bind_unix(&description, name)?,
+            Address::Netlink(_) => _ = socket.local.replace(Address::Netlink(self.pid() as u32)),
+        }
+        Ok(0)
+    }
+
+    /// Binds a socket unless it has a port. The port 0 stands for a free one.
+    fn take_port(&mut self, description: &Rc<Description>, address: SocketAddrV4) -> Result<()> {
+        let socket = description.socket()?;
+        if socket.inet().port() != 0 {
+            return Ok(());
+        }
+        self.network.bound.retain(|it| it.strong_count() > 0);
+        let rng = &mut Rng::at(self.network.rng.bits());
+        let is_used = |binding| self.has_rival(socket, binding, address.port() != 0);
+        let binding = binding_of(address).or_free(rng, &is_used).or(Err(EADDRINUSE))?;
+        if socket.kind == SOCK_DGRAM {
+            if self.network.udp.get(binding).is_none() {
+                self.network.udp.bind(binding, rng).or(Err(EADDRINUSE))?;
+            }
+            socket.role.replace(Role::Udp(binding));
+        }
+        socket.local.replace(Address::Inet(SocketAddrV4::new(*address.ip(), binding.port)));
+        self.network.bound.push(Rc::downgrade(description));
+        Ok(())
+    }
+
+    /// Whether another socket keeps this one from a port; see `SO_REUSEADDR` and `SO_REUSEPORT` in socket(7).
+    fn has_rival(&self, socket: &Socket, binding: Binding, may_share: bool) -> bool {
+        self.has_bound(&|other| {
+            let both = |option| may_share && socket.has(option) && other.has(option);
+            other.kind == socket.kind
+                && binding_of(other.inet()).overlaps(binding)
+                && !(std::ptr::eq(other, socket)
+                    || both(SO_REUSEPORT)
+                    || both(SO_REUSEADDR) && !other.listens())
+        })
+    }
+
+    /// The queue has no limit.
+    pub(super) fn listen(&mut self, fd: u64) -> Result {
+        let description = self.description(fd)?;
+        let socket = description.socket()?;
+        require([SOCK_STREAM, SOCK_SEQPACKET].contains(&socket.kind), EOPNOTSUPP)?;
+        let role = match socket.role() {
+            _ if socket.listens() => return Ok(0),
+            Role::Fresh if socket.family == AF_INET => self.listen_tcp(&description)?,
+            Role::Fresh if *socket.local.borrow() != Address::Unix(Vec::new()) => {
+                Role::UnixListener(Rc::default())
+            }
+            _ => return Err(EINVAL),
+        };
+        socket.role.replace(role);
+        Ok(0)
+    }
+
+    pub(super) fn accept(&mut self, fd: u64, address: [u64; 2], flags: c_int) -> Result {
+        let description = self.description(fd)?;
+        require(flags & !FLAGS == 0, EINVAL)?;
+        let listener = description.socket()?;
+        self.free_descriptor(0)?;
+        let next = match listener.role() {
+            Role::TcpListener(binding) => self.accept_tcp(binding),
+            Role::UnixListener(queue) => {
+                let next = queue.borrow_mut().0.pop_front();
+                next.map(|(peer, stream)| {
+                    (Role::Pair(stream), listener.local.borrow().clone(), peer)
+                })
+            }
+            _ => return Err(if listener.kind == SOCK_DGRAM { EOPNOTSUPP } else { EINVAL }),
+        };
+        let Some((role, local, peer)) = next else { return self.wait_for(&description, 0) };
+        let written =
+            if address[0] == 0 { Ok(0) } else { self.write_address(address, Some(&peer)) };
+        let (local, peer, options) = (local.into(), Some(peer).into(), listener.options.clone());
+        let socket =
+            Socket { local, peer, options, ..Socket::new(listener.family, listener.kind, role) };
+        written.inspect_err(|_| self.close_socket(&socket))?;
+        self.set_timeouts(&socket);
+        self.open(Object::Socket(socket), O_RDWR | flags)
+    }
+
+    pub(super) fn connect(&mut self, fd: u64, address: [u64; 2]) -> Result {
+        let description = self.description(fd)?;
+        let socket = description.socket()?;
+        if socket.kind == SOCK_DGRAM && self.memory().read(address[0], 2)? == [AF_UNSPEC as u8, 0] {
+            return self.set_peer(socket, None);
+        }
+        match self.read_address(socket, address)? {
+            Address::Inet(to) if socket.kind == SOCK_DGRAM => self.connect_udp(&description, to),
+            Address::Inet(to) => self.connect_tcp(&description, to),
+            Address::Unix(name) => self.connect_unix(socket, name),
+            Address::Netlink(_) => Ok(0),
         }
     }
 
-    pub(super) fn connect(&mut self, fd: u64) -> Result {
-        let description = self.description(fd)?;
-        Err(connected(&description)
-            .map_or_else(|error| if error == ENOTCONN { ENOENT } else { error }, |_| EISCONN))
-    }
-
-    pub(super) fn socketpair(&mut self, [family, kind, protocol]: [c_int; 3], at: u64) -> Result {
-        require([SOCK_STREAM, SOCK_DGRAM, SOCK_SEQPACKET].contains(&(kind & !FLAGS)), EINVAL)?;
-        require(family == AF_UNIX, EOPNOTSUPP)?;
-        require([0, PF_UNIX].contains(&protocol), EPROTONOSUPPORT)?;
-        let [there, back] =
-            [(); 2].map(|()| Some(Pipe::new(SOCKET_CAPACITY, kind & !FLAGS != SOCK_STREAM)));
-        let ends = [
-            Stream { reads: back.clone(), writes: there.clone() },
-            Stream { reads: there, writes: back },
-        ];
-        self.open_pair(at, ends.map(|end| (end, O_RDWR | kind & FLAGS)))
+    fn unreachable(&mut self, to: SocketAddrV4) -> c_int {
+        self.refuse(
+            format!("tried to reach {}, which is outside of the simulation", to.ip()),
+            ENETUNREACH,
+        )
     }
 
     pub(super) fn shutdown(&mut self, fd: u64, how: c_int) -> Result {
         let description = self.description(fd)?;
-        let Stream { reads, writes } = connected(&description)?;
+        let socket = description.socket()?;
         require((SHUT_RD..=SHUT_RDWR).contains(&how), EINVAL)?;
-        let stamp = self.stir();
-        let pipes =
-            reads.iter().filter(|_| how != SHUT_WR).chain(writes.iter().filter(|_| how != SHUT_RD));
-        pipes.for_each(|pipe| pipe.borrow_mut().close(stamp));
+        let (reads, writes, stamp) = (how != SHUT_WR, how != SHUT_RD, self.stir());
+        match socket.role() {
+            Role::Pair(stream) => {
+                let pipes = stream
+                    .reads
+                    .iter()
+                    .filter(|_| reads)
+                    .chain(stream.writes.iter().filter(|_| writes));
+                pipes.for_each(|pipe| pipe.borrow_mut().close(stamp));
+            }
+            Role::Tcp(id) if self.is_connected(socket) => {
+                self.with_connection(id, |connection, wire| {
+                    if reads {
+                        connection.stop_reading(wire);
+                    }
+                    if writes {
+                        connection.shut_down(wire);
+                    }
+                })?
+            }
+            // Programs wake a thread in `accept` in this way.
+            _ if socket.listens() && reads => self.close_socket(socket),
+            _ => require(
+                socket.family == AF_UNIX || socket.listens() || self.is_connected(socket),
+                ENOTCONN,
+            )?,
+        }
         Ok(0)
     }
 
-    /// The ends of a pair have no name.
-    pub(super) fn socket_name(&mut self, fd: u64, at: u64, length_at: u64) -> Result {
-        connected(&*self.description(fd)?)?;
-        self.write_with_length(at, length_at, &(AF_UNIX as u16).to_le_bytes())
+    fn is_connected(&self, socket: &Socket) -> bool {
+        let Role::Tcp(id) = socket.role() else { return socket.peer.borrow().is_some() };
+        self.network
+            .tcp
+            .connection(id)
+            .is_some_and(|it| it.ends.peer_id != 0 && it.error().is_none())
     }
 
-    pub(super) fn getsockopt(
-        &mut self,
-        fd: u64,
-        option: (c_int, c_int),
-        at: u64,
-        length_at: u64,
-    ) -> Result {
+    pub(super) fn getsockname(&mut self, fd: u64, address: [u64; 2]) -> Result {
+        self.write_address(address, Some(&self.description(fd)?.socket()?.local.borrow()))
+    }
+
+    pub(super) fn getpeername(&mut self, fd: u64, address: [u64; 2]) -> Result {
         let description = self.description(fd)?;
-        let has_messages =
-            connected(&description)?.reads.as_ref().is_some_and(|it| it.borrow().lengths.is_some());
-        let value = match option {
-            (SOL_SOCKET, SO_TYPE) if has_messages => SOCK_SEQPACKET,
-            (SOL_SOCKET, SO_TYPE) => SOCK_STREAM,
-            (SOL_SOCKET, SO_DOMAIN) => AF_UNIX,
-            (SOL_SOCKET, SO_ERROR) => 0,
-            (SOL_SOCKET, SO_SNDBUF | SO_RCVBUF) => SOCKET_CAPACITY as c_int,
-            _ => return Err(self.not_simulated("getsockopt")),
+        require(self.is_connected(description.socket()?), ENOTCONN)?;
+        self.write_address(address, description.socket()?.peer.borrow().as_ref())
+    }
+
+    pub(super) fn socket_ioctl(&mut self, socket: &Socket, request: u64, at: u64) -> Result {
+        let count = match (request, socket.role()) {
+            (FIONREAD, Role::Tcp(id)) => self.network.tcp.connection(id).map(|it| it.available()),
+            (FIONREAD, Role::Pair(stream)) => stream.reads.map(|pipe| pipe.borrow().bytes.len()),
+            (FIONREAD, _) if socket.listens() => return Err(EINVAL),
+            (FIONREAD, _) => self.next_datagram(socket, true).map(|(_, bytes)| bytes.len()),
+            (TIOCOUTQ, _) => None,
+            _ => return self.interface_ioctl(request, at),
         };
-        self.write_with_length(at, length_at, &value.to_le_bytes())
-    }
-
-    fn write_with_length(&self, at: u64, length_at: u64, bytes: &[u8]) -> Result {
-        let room = usize::try_from(self.memory().int(length_at)? as i32).or(Err(EINVAL))?;
-        self.memory().write(at, &bytes[..room.min(bytes.len())])?;
-        self.memory().write(length_at, &(bytes.len() as u32).to_le_bytes()).map(|()| 0)
-    }
-
-    pub(super) fn send(&mut self, fd: u64, buffers: Buffers, flags: c_int) -> Result {
-        let description = self.description(fd)?;
-        self.write_stream(
-            &description,
-            connected(&description)?,
-            &buffers.parts(self.memory())?,
-            flags,
-        )
-    }
-
-    fn receive(&mut self, fd: u64, buffers: Buffers, flags: c_int) -> Result<(i64, bool)> {
-        let description = self.description(fd)?;
-        self.read_stream(
-            &description,
-            connected(&description)?,
-            &buffers.parts(self.memory())?,
-            flags,
-        )
-    }
-
-    pub(super) fn recvfrom(
-        &mut self,
-        fd: u64,
-        buffers: Buffers,
-        flags: c_int,
-        length_at: u64,
-    ) -> Result {
-        let (count, _) = self.receive(fd, buffers, flags)?;
-        self.memory().write_if_asked(length_at, &[0; 4]).map(|()| count)
-    }
-
-    /// The buffers of a `msghdr`, and the length of its control data.
-    fn header(&self, fd: u64, at: u64) -> Result<(Buffers, u64)> {
-        connected(&*self.description(fd)?)?;
-        let [_, _, list, count, _, control, _] = self.memory().words(at)?;
-        require(count <= UIO_MAXIOV as u64, EMSGSIZE)
-            .map(|()| (Buffers::List(list, count), control))
-    }
-
-    pub(super) fn sendmsg(&mut self, fd: u64, at: u64, flags: c_int) -> Result {
-        match self.header(fd, at)? {
-            (buffers, 0) => self.send(fd, buffers, flags),
-            _ => Err(self.not_simulated("sendmsg(SCM_RIGHTS)")),
-        }
-    }
-
-    pub(super) fn recvmsg(&mut self, fd: u64, at: u64, flags: c_int) -> Result {
-        let (count, is_cut) = self.receive(fd, self.header(fd, at)?.0, flags)?;
-        let flags = if is_cut { MSG_TRUNC } else { 0 };
-        self.memory().write(at + NAME_LENGTH, &[0; 4])?;
-        self.memory()
-            .write(at + CONTROL_LENGTH, &[&[0; 8][..], &flags.to_le_bytes()].concat())
-            .map(|()| count)
+        self.memory().write(at, &(count.unwrap_or(0) as u32).to_le_bytes()).map(|()| 0)
     }
 }

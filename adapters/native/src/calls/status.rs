@@ -24,7 +24,7 @@ pub struct Status {
     pub device: u64,
     pub inode: u64,
     mode: u32,
-    is_removed: bool,
+    links: u64,
     pub size: u64,
     /// The time of the last access, and of the last change.
     times: [u64; 2],
@@ -32,7 +32,7 @@ pub struct Status {
 
 impl Status {
     fn invented(mode: u32, inode: u64, size: usize) -> Status {
-        Status { mode, inode, size: size as u64, ..Status::default() }
+        Status { mode, inode, size: size as u64, links: 1, ..Status::default() }
     }
 
     fn of_device(device: Device) -> Status {
@@ -41,10 +41,6 @@ impl Status {
 
     pub fn is(&self, kind: mode_t) -> bool {
         self.mode & S_IFMT == kind
-    }
-
-    fn links(&self) -> u64 {
-        (!self.is_removed).into()
     }
 
     fn blocks(&self) -> u64 {
@@ -61,11 +57,12 @@ impl Kernel {
         let attributes = self.files.attributes(id);
         let (kind, usual, size) = match self.files.is_directory(id) {
             true => (S_IFDIR, 0o755, BLOCK),
-            false => (S_IFREG, 0o644, self.length_of(id)),
+            false => (self.kind_of(id), 0o644, self.length_of(id)),
         };
         let (mode, times) =
             (kind | attributes.mode.unwrap_or(usual), [attributes.accessed, attributes.modified]);
-        Status { device: DISK, inode: inode_on_disk(id), mode, is_removed: false, size, times }
+        let links = if attributes.was_linked { self.files.links(id) as u64 } else { 1 };
+        Status { device: DISK, inode: inode_on_disk(id), mode, links, size, times }
     }
 
     /// The loader tells libraries apart by their inodes. Python and Java compare the time with that of their caches.
@@ -74,23 +71,17 @@ impl Kernel {
         let inode = *self.inodes.entry((data.dev(), data.ino())).or_insert(next);
         let modified = Unit::Nano.read([data.mtime() as u64, 0]).unwrap_or(0);
         let (size, modified) = if data.is_dir() { (BLOCK, 0) } else { (data.len(), modified) };
-        Status {
-            device: HOST,
-            inode,
-            mode: data.mode(),
-            is_removed: false,
-            size,
-            times: [modified; 2],
-        }
+        Status { device: HOST, inode, mode: data.mode(), links: 1, size, times: [modified; 2] }
     }
 
     pub(super) fn status_of(&mut self, description: &Description) -> Status {
         let own = |kind: mode_t| Status::invented(kind | 0o600, 16 + description.id, 0);
         match &description.object {
             Object::File(file) => match &file.source {
-                Source::Disk(id) => {
-                    Status { is_removed: self.path_of(file).is_none(), ..self.status_on_disk(*id) }
+                Source::Disk(id) if self.path_of(file).is_none() => {
+                    Status { links: 0, ..self.status_on_disk(*id) }
                 }
+                Source::Disk(id) => self.status_on_disk(*id),
                 Source::Host(file) => {
                     file.metadata().map(|data| self.status_on_host(&data)).unwrap_or_default()
                 }
@@ -98,8 +89,7 @@ impl Kernel {
                 Source::Device(device) => Status::of_device(*device),
                 Source::Directory => Status::invented(S_IFDIR | 0o555, 1, 0),
             },
-            Object::Stream(stream) if stream.is_socket() => own(S_IFSOCK),
-            Object::Unconnected => own(S_IFSOCK),
+            Object::Socket(_) => own(S_IFSOCK),
             Object::Stream(_) | Object::Output(_) => own(S_IFIFO),
             _ => own(0),
         }
@@ -132,7 +122,7 @@ impl Kernel {
     fn write_stat(&self, at: u64, it: &Status) -> Result {
         let (owner, [used, time]) =
             ([pair(it.mode, USER), USER.into()], it.times.map(|it| Unit::Nano.fields(it)));
-        let (head, size) = ([it.device, it.inode, it.links()], [0, it.size, BLOCK, it.blocks()]);
+        let (head, size) = ([it.device, it.inode, it.links], [0, it.size, BLOCK, it.blocks()]);
         let fields = [&head[..], &owner, &size, &used, &time, &time, &[0; 3]].concat();
         self.memory().write(at, &words(&fields)).map(|()| 0)
     }
@@ -156,12 +146,8 @@ impl Kernel {
             EINVAL,
         )?;
         let it = self.status_at(base, path_at, flags)?;
-        let head = [
-            pair(BASIC_FIELDS, BLOCK as u32),
-            0,
-            pair(it.links() as u32, USER),
-            pair(USER, it.mode),
-        ];
+        let head =
+            [pair(BASIC_FIELDS, BLOCK as u32), 0, pair(it.links as u32, USER), pair(USER, it.mode)];
         let (size, [used, time]) =
             ([it.inode, it.size, it.blocks(), 0], it.times.map(|it| Unit::Nano.fields(it)));
         let fields =
@@ -215,8 +201,14 @@ impl Kernel {
 
     pub(super) fn chmod(&mut self, base: u64, path_at: Option<u64>, mode: u64) -> Result {
         let id = self.changeable(base, path_at)?;
-        self.files.attributes_mut(id).mode = Some(mode as u32 & 0o7777);
+        self.files.attributes_mut(id).mode = Some(self.kind_of(id) | mode as u32 & 0o7777);
         Ok(0)
+    }
+
+    /// There is only one user, so this can change nothing.
+    pub(super) fn chown(&mut self, [base, path_at, flags]: [u64; 3], owner: [u64; 2]) -> Result {
+        self.status_at(base, path_at, flags)?;
+        super::system::keep_user(&owner)
     }
 
     pub(super) fn utimensat(

@@ -6,11 +6,16 @@ use crate::MOST_MEMORY;
 use crate::kernel::clock::SECOND;
 use crate::kernel::process::MOST_DESCRIPTORS;
 use crate::kernel::{Id, Kernel, Result, require};
-use crate::real::words;
+use crate::real::{USER, words};
 use libc::*;
 
 /// The unit of `times`, in nanoseconds.
 const CLOCK_TICK: u64 = 10_000_000;
+
+/// The result of a call that sets these ids of users or groups.
+pub fn keep_user(ids: &[u64]) -> Result {
+    require(ids.iter().all(|id| [USER, u32::MAX].contains(&(*id as u32))), EPERM).map(|()| 0)
+}
 
 impl Kernel {
     pub(super) fn random_bytes(&mut self, count: usize) -> Vec<u8> {
@@ -86,6 +91,11 @@ impl Kernel {
                 Ok(0)
             }
             PR_GET_NAME => memory.write(argument, &self.thread().name).map(|()| 0),
+            PR_SET_PDEATHSIG => {
+                require(argument <= 64, EINVAL)?;
+                self.process().orphan_signal = argument as c_int;
+                Ok(0)
+            }
             PR_GET_DUMPABLE => Ok(1),
             PR_SET_DUMPABLE | PR_SET_THP_DISABLE | PR_SET_TIMERSLACK | PR_SET_VMA => Ok(0),
             // Programs take this for a kernel that lacks the option.

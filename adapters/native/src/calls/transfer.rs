@@ -1,6 +1,5 @@
 //! `read`, `write` and their variants.
 
-use crate::kernel::clock::Deadline;
 use crate::kernel::descriptor::{Description, Object, OpenFile, Output, Source};
 use crate::kernel::invented::Device;
 use crate::kernel::paths::host_error;
@@ -8,7 +7,7 @@ use crate::kernel::pipe::{ATOMIC, Stream};
 use crate::kernel::signals::Signal;
 use crate::kernel::thread::Wait;
 use crate::kernel::{Kernel, RESTART, Result, require};
-use crate::real::Memory;
+use crate::real::{Memory, SCRATCH};
 use crate::{End, MOST_OUTPUT};
 use libc::*;
 use sim_core::files::LARGEST_FILE;
@@ -63,6 +62,17 @@ impl Parts {
         self.list.iter().map(|[_, length]| length).sum::<u64>().min(LARGEST_TRANSFER) as usize
     }
 
+    /// The same without the first bytes.
+    pub fn behind(&self, skipped: usize) -> Parts {
+        let mut left = skipped as u64;
+        let rest = self.list.iter().map(|&[at, length]| {
+            let skipped = left.min(length);
+            left -= skipped;
+            [at + skipped, length - skipped]
+        });
+        Parts { memory: self.memory, list: rest.collect() }
+    }
+
     /// At most this many bytes behind the skipped ones. They end at the first bad address.
     pub fn gather(&self, mut skipped: u64, most: usize) -> Result<Vec<u8>> {
         let mut bytes = Vec::new();
@@ -113,8 +123,49 @@ impl Kernel {
 
     /// Waits for a change, unless the description or the flags of the call forbid it.
     pub(super) fn wait_for(&mut self, description: &Description, flags: c_int) -> Result {
+        self.wait_until(description, flags, SO_RCVTIMEO)
+    }
+
+    pub(super) fn wait_to_write(&mut self, description: &Description, flags: c_int) -> Result {
+        self.wait_until(description, flags, SO_SNDTIMEO)
+    }
+
+    /// A socket waits at most for the time of this option.
+    fn wait_until(&mut self, description: &Description, flags: c_int, option: c_int) -> Result {
         require(!description.has(O_NONBLOCK) && flags & MSG_DONTWAIT == 0, EAGAIN)?;
-        self.wait(Wait::Change, Deadline::Never, Ok(0), RESTART)
+        let timeout = description.socket().ok().and_then(|socket| socket.timeout(option));
+        self.wait(
+            Wait::Change,
+            self.clock.after(timeout),
+            Err(EAGAIN),
+            timeout.map_or(RESTART, |_| EINTR),
+        )
+    }
+
+    /// Sends `SIGPIPE` unless the flags forbid it, and returns the error.
+    pub(super) fn broken_pipe(&mut self, flags: c_int) -> c_int {
+        if flags & MSG_NOSIGNAL == 0 {
+            let signal = Signal { number: SIGPIPE, code: SI_USER, source: self.pid(), value: 0 };
+            self.send_signal(self.pid(), Some(self.current), signal);
+        }
+        EPIPE
+    }
+
+    /// It moves at most one page, through the scratch page of the guest.
+    pub(super) fn sendfile(&mut self, to: u64, from: u64, offset_at: u64, count: u64) -> Result {
+        let source = self.description(from)?;
+        let file = source.file().ok_or(EINVAL)?;
+        let [start] =
+            if offset_at == 0 { [file.position.get()] } else { self.memory().words(offset_at)? };
+        // The call could not update the offset after a sync. Programs then copy by themselves.
+        require(!self.description(to)?.has(O_APPEND | O_DSYNC), EINVAL)?;
+        let count = self.read(from, Buffers::One(SCRATCH, count.min(PAGE as u64)), Some(start))?;
+        let count = self.write(to, Buffers::One(SCRATCH, count as u64), None, 0)?;
+        match offset_at {
+            0 => file.position.set(start + count as u64),
+            _ => self.memory().write(offset_at, &(start + count as u64).to_le_bytes())?,
+        }
+        Ok(count)
     }
 
     pub(super) fn read(&mut self, fd: u64, buffers: Buffers, offset: Option<u64>) -> Result {
@@ -128,14 +179,15 @@ impl Kernel {
                 file.position.set(offset.map_or(start + count as u64, |_| file.position.get()));
                 Ok(count as i64)
             }
-            Object::Stream(_) if parts.length() == 0 => Ok(0),
+            Object::Stream(_) | Object::Socket(_) if parts.length() == 0 => Ok(0),
+            Object::Socket(_) => self.recvfrom(fd, buffers, 0, [0; 2]),
             Object::Stream(stream) => {
                 self.read_stream(&description, stream, &parts, 0).map(|(count, _)| count)
             }
             Object::Counter(counter) => self.read_eventfd(&description, counter, &parts),
             Object::Timer => self.read_timer(&description, &parts),
             Object::Signals(set) => self.read_signals(&description, set.get(), &parts),
-            Object::Output(_) | Object::Epoll(_) | Object::Unconnected => Err(EINVAL),
+            Object::Output(_) | Object::Epoll(_) => Err(EINVAL),
         }
     }
 
@@ -218,7 +270,7 @@ impl Kernel {
                 self.write_output(*output, &parts.gather(0, MOST_OUTPUT + 1)?)
             }
             Object::Counter(counter) => self.write_eventfd(&description, counter, &parts),
-            Object::Unconnected => Err(ENOTCONN),
+            Object::Socket(_) => self.send(&description, &parts, 0, [0; 2]),
             Object::Timer | Object::Signals(_) | Object::Epoll(_) => Err(EINVAL),
         }
     }
@@ -267,11 +319,7 @@ impl Kernel {
         let mut done = self.thread().progress as usize;
         require(!is_message || length < pipe.capacity, EMSGSIZE)?;
         if pipe.is_closed && (length > 0 || stream.is_socket()) {
-            if flags & MSG_NOSIGNAL == 0 && !is_message {
-                let signal =
-                    Signal { number: SIGPIPE, code: SI_USER, source: self.pid(), value: 0 };
-                self.send_signal(self.pid(), Some(self.current), signal);
-            }
+            self.broken_pipe(if is_message { MSG_NOSIGNAL } else { flags });
             return Some(done as i64).filter(|done| *done > 0).ok_or(EPIPE);
         }
         let least = if is_message {
@@ -290,20 +338,25 @@ impl Kernel {
             pipe.push(&bytes, self.stir());
             done += count;
         } else if done == 0 && least > 0 {
-            return self.wait_for(description, flags);
+            return self.wait_to_write(description, flags);
         }
         self.thread().progress = done as u64;
-        match (done < length).then(|| self.wait_for(description, flags)) {
-            None | Some(Err(EAGAIN | RESTART)) => Ok(done as i64),
+        match (done < length).then(|| self.wait_to_write(description, flags)) {
+            None | Some(Err(EAGAIN | EINTR | RESTART)) => Ok(done as i64),
             Some(waits) => waits,
         }
     }
 
     fn write_output(&mut self, output: Output, bytes: &[u8]) -> Result {
         let turn = &mut self.turn;
-        if output == Output::Standard { &mut turn.stdout } else { &mut turn.stderr }.extend(bytes);
-        if turn.stderr.len() > 2 * MOST_ERRORS {
-            turn.stderr.drain(..turn.stderr.len() - MOST_ERRORS);
+        let written = match output {
+            Output::Standard => &mut turn.stdout,
+            Output::Errors => &mut turn.stderr,
+            Output::Log(job) => turn.logs.entry(job).or_default(),
+        };
+        written.extend(bytes);
+        if output != Output::Standard && written.len() > 2 * MOST_ERRORS {
+            written.drain(..written.len() - MOST_ERRORS);
         }
         if turn.stdout.len() > MOST_OUTPUT {
             Err(self.end(End::TooMuchOutput))
@@ -318,7 +371,7 @@ impl Kernel {
         let file = match &description.object {
             Object::File(OpenFile { source: Source::Device(_), .. }) => return Ok(0),
             Object::File(file) => file,
-            Object::Stream(_) | Object::Output(_) | Object::Unconnected => return Err(ESPIPE),
+            Object::Stream(_) | Object::Output(_) | Object::Socket(_) => return Err(ESPIPE),
             _ => return Ok(0),
         };
         let size = if whence < SEEK_END { 0 } else { self.status_of(&description).size as i64 };

@@ -3,6 +3,7 @@
 use super::invented::Device;
 use super::pipe::Stream;
 use super::process::MOST_DESCRIPTORS;
+use super::socket::Socket;
 use super::timers::TimerKey;
 use super::{Id, Kernel, Result};
 use crate::calls::epoll::Epoll;
@@ -34,14 +35,15 @@ pub enum Object {
     /// A `signalfd`, with its set.
     Signals(Cell<u64>),
     Epoll(Epoll),
-    /// A Unix socket that is not connected.
-    Unconnected,
+    Socket(Socket),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Output {
     Standard,
     Errors,
+    /// Both streams of a job.
+    Log(Id),
 }
 
 /// An `eventfd`.
@@ -60,6 +62,12 @@ pub struct OpenFile {
     pub position: Cell<u64>,
     /// For a directory: the name and the type of each entry, from the first read on.
     pub listing: RefCell<Vec<(String, u8)>>,
+}
+
+impl OpenFile {
+    pub fn new(source: Source, path: String) -> OpenFile {
+        OpenFile { source, path, position: 0.into(), listing: Vec::new().into() }
+    }
 }
 
 pub enum Source {
@@ -86,6 +94,10 @@ impl Description {
 
     pub fn file(&self) -> Option<&OpenFile> {
         if let Object::File(file) = &self.object { Some(file) } else { None }
+    }
+
+    pub fn socket(&self) -> Result<&Socket> {
+        if let Object::Socket(socket) = &self.object { Ok(socket) } else { Err(ENOTSOCK) }
     }
 
     pub fn on_disk(&self) -> Option<FileId> {
@@ -143,12 +155,17 @@ impl Kernel {
     }
 
     /// Closes a descriptor that was removed from its process.
-    pub fn release(&mut self, pid: Id, Descriptor { description, .. }: Descriptor) {
+    pub fn release(&mut self, pid: Id, descriptor: Descriptor) {
+        self.release_description(pid, descriptor.description);
+    }
+
+    pub fn release_description(&mut self, pid: Id, description: Rc<Description>) {
         self.release_locks(pid, &description);
         let Some(description) = Rc::into_inner(description) else { return };
         description.on_disk().into_iter().for_each(|id| self.files.close(id));
         match description.object {
             Object::Stream(stream) => stream.close(self.stir()),
+            Object::Socket(socket) => self.close_socket(&socket),
             Object::Timer => drop(self.timers.remove(&TimerKey::Descriptor(description.id))),
             _ => {}
         }
@@ -169,7 +186,7 @@ impl Kernel {
             }
             Object::Signals(set) => when(self.pending_set() & set.get() != 0, POLLIN),
             Object::Epoll(epoll) => when(!self.ready_in(epoll).is_empty(), POLLIN),
-            Object::Unconnected => POLLOUT | POLLHUP,
+            Object::Socket(socket) => self.readiness(socket).0,
         };
         events | when(events & POLLIN != 0, POLLRDNORM) | when(events & POLLOUT != 0, POLLWRNORM)
     }
@@ -177,15 +194,13 @@ impl Kernel {
     /// The stamps of the last change for a reader, and for a writer. Edge-triggered `epoll` needs them.
     pub fn changes(&self, description: &Description) -> [u64; 2] {
         match &description.object {
-            Object::Stream(Stream { reads, writes }) => [
-                reads.as_ref().map_or(0, |pipe| pipe.borrow().for_reader),
-                writes.as_ref().map_or(0, |pipe| pipe.borrow().for_writer),
-            ],
+            Object::Stream(stream) => stream.stamps(),
+            Object::Socket(socket) => self.readiness(socket).1,
             Object::Counter(counter) => counter.stamps.get(),
             Object::Timer => [self.timers[&TimerKey::Descriptor(description.id)].stamp, 0],
             Object::Signals(_) => [self.processes[&self.pid()].signalled, 0],
             Object::Epoll(epoll) => [self.ready_in(epoll).last().map_or(0, |it| it.since), 0],
-            Object::File(_) | Object::Output(_) | Object::Unconnected => [0; 2],
+            Object::File(_) | Object::Output(_) => [0; 2],
         }
     }
 }

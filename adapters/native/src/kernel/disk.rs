@@ -1,7 +1,9 @@
 //! Changes of the simulated disk: its room, the times of its files, and their mapped copies.
 
+use super::paths::Found;
 use super::thread::Wait;
 use super::{Kernel, Result};
+use crate::real::{bytes_of, text_of};
 use libc::*;
 use sim_core::files::{FileId, LARGEST_FILE};
 use std::io::ErrorKind;
@@ -24,7 +26,10 @@ impl Kernel {
             ErrorKind::NotADirectory => ENOTDIR,
             ErrorKind::IsADirectory => EISDIR,
             ErrorKind::DirectoryNotEmpty => ENOTEMPTY,
-            ErrorKind::StorageFull => ENOSPC,
+            ErrorKind::StorageFull => {
+                self.turn.found_disk_full = true;
+                ENOSPC
+            }
             ErrorKind::FileTooLarge => {
                 self.refuse(format!("needed a file of more than {} MiB", LARGEST_FILE >> 20), EFBIG)
             }
@@ -56,6 +61,29 @@ impl Kernel {
         (attributes.mode, attributes.accessed, attributes.modified) =
             (mode, self.clock.wall(), self.clock.wall());
         Ok(id)
+    }
+
+    /// Creates a symbolic link, or the name of a socket. Its content is as safe as its name.
+    pub fn create_special(&mut self, found: &Found, kind: mode_t, content: &str) -> Result<FileId> {
+        self.check_changeable(found)?;
+        let id = self.create(&found.path, false, 0)?;
+        self.files.attributes_mut(id).mode = Some(kind | 0o777);
+        self.write_file(id, 0, &bytes_of(content))?;
+        self.files.store(id);
+        Ok(id)
+    }
+
+    /// Its type, such as `S_IFREG`.
+    pub fn kind_of(&self, id: FileId) -> mode_t {
+        match self.files.attributes(id).mode.unwrap_or(0) & S_IFMT {
+            0 if self.files.is_directory(id) => S_IFDIR,
+            0 => S_IFREG,
+            special => special,
+        }
+    }
+
+    pub fn link_target(&self, id: FileId) -> Option<String> {
+        (self.kind_of(id) == S_IFLNK).then(|| text_of(self.files.read(id).unwrap_or_default()))
     }
 
     pub fn write_file(&mut self, id: FileId, offset: u64, bytes: &[u8]) -> Result<()> {

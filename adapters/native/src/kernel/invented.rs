@@ -3,7 +3,9 @@
 use super::Kernel;
 use super::paths::Entry;
 use crate::real::USER;
-use crate::{HOME, MOST_MEMORY};
+use crate::{HOME, Host, MOST_MEMORY};
+use sim_core::NodeId;
+use sockets::address::ip_of;
 
 /// Below these paths, only invented files exist.
 const HIDDEN: [&str; 7] =
@@ -35,6 +37,14 @@ pub fn is_hidden(path: &str) -> bool {
 }
 
 impl Kernel {
+    fn hosts(&self) -> String {
+        let Some(Host { nodes, clients, .. }) = self.network.host else {
+            return format!("127.0.0.1 localhost {}\n", self.name);
+        };
+        let all = (0..nodes).map(NodeId).chain((0..clients).map(NodeId::client));
+        all.fold("127.0.0.1 localhost\n".into(), |text, id| text + &format!("{} {id}\n", ip_of(id)))
+    }
+
     pub(super) fn invented(&self, path: &str) -> Option<Entry> {
         let (name, process) = (&self.name, &self.processes[&self.pid()]);
         let (text, link) = (|it: String| Entry::Text(it.into()), |it: &str| Entry::Link(it.into()));
@@ -44,12 +54,13 @@ impl Kernel {
             "/dev/full" => Entry::Device(Device::Full),
             "/dev/random" | "/dev/urandom" => Entry::Device(Device::Random),
             "/dev/fd" => link("/proc/self/fd"),
+            "/dev/shm" => link("/tmp"),
             "/dev/stdin" => link("/proc/self/fd/0"),
             "/dev/stdout" => link("/proc/self/fd/1"),
             "/dev/stderr" => link("/proc/self/fd/2"),
             "/etc/group" => text(format!("user:x:{USER}:\n")),
             "/etc/hostname" => text(format!("{name}\n")),
-            "/etc/hosts" => text(format!("127.0.0.1 localhost {name}\n")),
+            "/etc/hosts" => text(self.hosts()),
             "/etc/nsswitch.conf" => text("passwd: files\ngroup: files\nhosts: files\n".into()),
             "/etc/passwd" => text(format!("user:x:{USER}:{USER}::{HOME}:/bin/sh\n")),
             "/proc/meminfo" => {

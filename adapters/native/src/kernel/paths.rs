@@ -100,18 +100,19 @@ impl Kernel {
                 _ => {
                     let is_on_disk = matches!(parent, Entry::Disk(_));
                     path = format!("{path}/{next}");
-                    match self.entry(&path, is_on_disk)? {
-                        Some(Entry::Link(target)) if follows || has_slash || !rest.is_empty() => {
+                    let entry = self.entry(&path, is_on_disk)?;
+                    match (entry.as_ref().and_then(|entry| self.target_of(entry)), entry) {
+                        (Some(target), _) if follows || has_slash || !rest.is_empty() => {
                             links += 1;
                             require(links <= MOST_LINKS, ELOOP)?;
                             walked.truncate(if target.starts_with('/') { 1 } else { walked.len() });
                             rest.extend(names(&target));
                         }
-                        Some(entry) => walked.push((path.len(), entry)),
-                        None if rest.is_empty() => {
+                        (_, Some(entry)) => walked.push((path.len(), entry)),
+                        _ if rest.is_empty() => {
                             return Ok(Found { path, entry: None, is_on_disk, name, has_slash });
                         }
-                        None => return Err(ENOENT),
+                        _ => return Err(ENOENT),
                     }
                 }
             }
@@ -140,6 +141,15 @@ impl Kernel {
             (_, Some(_)) => on_host(path),
             _ if self.own_folder.as_deref() == Some(path) => on_host(path),
             _ => Ok(None),
+        }
+    }
+
+    /// Where it leads, if it is a symbolic link.
+    pub fn target_of(&self, entry: &Entry) -> Option<String> {
+        match entry {
+            Entry::Link(target) => Some(target.clone()),
+            Entry::Disk(id) => self.link_target(*id),
+            _ => None,
         }
     }
 

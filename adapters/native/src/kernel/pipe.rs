@@ -1,8 +1,10 @@
-//! Pipes, and pairs of sockets, which are two pipes.
+//! Pipes. A connection of Unix sockets has two.
 
+use super::descriptor::Description;
 use libc::{POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP, c_short};
 use std::cell::RefCell;
 use std::collections::VecDeque;
+use std::ops::Range;
 use std::rc::Rc;
 
 /// The capacities in Linux.
@@ -23,6 +25,9 @@ pub struct Pipe {
     /// The stamps of the last change for its reader, and for its writer.
     pub for_reader: u64,
     pub for_writer: u64,
+    /// The number of bytes that it ever got, and the descriptors that travel with some of them.
+    pub written: u64,
+    pub passed: VecDeque<(Range<u64>, Rc<Description>)>,
 }
 
 impl Pipe {
@@ -35,6 +40,8 @@ impl Pipe {
             is_reset: false,
             for_reader: 0,
             for_writer: 0,
+            written: 0,
+            passed: VecDeque::new(),
         }))
     }
 
@@ -47,12 +54,17 @@ impl Pipe {
     pub fn available(&self) -> Option<usize> {
         match &self.lengths {
             Some(lengths) => lengths.front().copied(),
-            None => Some(self.bytes.len()).filter(|count| *count > 0),
+            None => {
+                // A read ends with the bytes that bring descriptors.
+                let later = self.passed.front().map_or(0, |(bytes, _)| self.written - bytes.end);
+                Some(self.bytes.len().saturating_sub(later as usize)).filter(|count| *count > 0)
+            }
         }
     }
 
     pub fn push(&mut self, bytes: &[u8], stamp: u64) {
         self.bytes.extend(bytes);
+        self.written += bytes.len() as u64;
         self.lengths.iter_mut().for_each(|lengths| lengths.push_back(bytes.len()));
         self.for_reader = stamp;
     }
@@ -66,12 +78,21 @@ impl Pipe {
         self.bytes.drain(..count);
     }
 
+    /// The descriptors that came with the bytes that were read.
+    pub fn take_passed(&mut self) -> Vec<Rc<Description>> {
+        let count = self
+            .passed
+            .partition_point(|(bytes, _)| bytes.start < self.written - self.bytes.len() as u64);
+        self.passed.drain(..count).map(|(_, description)| description).collect()
+    }
+
     pub fn close(&mut self, stamp: u64) {
         (self.is_closed, self.for_reader, self.for_writer) = (true, stamp, stamp);
     }
 }
 
 /// An end of a pipe, or a socket with both directions.
+#[derive(Clone)]
 pub struct Stream {
     pub reads: Option<Rc<RefCell<Pipe>>>,
     pub writes: Option<Rc<RefCell<Pipe>>>,
@@ -80,6 +101,13 @@ pub struct Stream {
 impl Stream {
     pub fn is_socket(&self) -> bool {
         self.reads.is_some() && self.writes.is_some()
+    }
+
+    pub fn stamps(&self) -> [u64; 2] {
+        [
+            self.reads.as_ref().map_or(0, |pipe| pipe.borrow().for_reader),
+            self.writes.as_ref().map_or(0, |pipe| pipe.borrow().for_writer),
+        ]
     }
 
     /// The events of poll(2).

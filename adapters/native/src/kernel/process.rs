@@ -1,11 +1,11 @@
 //! A process, and its end.
 
 use super::descriptor::Descriptor;
-use super::signals::{Action, Pending, Signal, signal_name};
+use super::signals::{Action, Pending, Signal};
 use super::thread::{State, Wait};
 use super::{Id, Kernel};
+use crate::HOME;
 use crate::real::Tracee;
-use crate::{End, HOME};
 use libc::*;
 use std::collections::BTreeMap;
 
@@ -19,6 +19,9 @@ pub struct Process {
     /// None if nothing in the simulation waits for it.
     pub parent: Option<Id>,
     pub group: Id,
+    pub job: Id,
+    /// The signal that it gets at the end of its parent, or 0.
+    pub orphan_signal: c_int,
     pub executable: String,
     pub directory: String,
     pub umask: u32,
@@ -48,6 +51,8 @@ impl Process {
             real,
             parent: None,
             group: pid,
+            job: pid,
+            orphan_signal: 0,
             executable: String::new(),
             directory: HOME.to_owned(),
             umask: 0o022,
@@ -94,7 +99,7 @@ impl Kernel {
         self.kill(pid);
         let Some(process) = self.processes.get_mut(&pid) else { return };
         (process.status, process.memory) = (Some(status), 0);
-        let parent = process.parent;
+        let (parent, job) = (process.parent, process.job);
         for descriptor in std::mem::take(&mut process.descriptors).into_values() {
             self.release(pid, descriptor);
         }
@@ -103,18 +108,20 @@ impl Kernel {
         self.stir();
         // Its children have no parent now, and nothing will wait for those that have ended.
         self.processes.retain(|_, it| it.parent != Some(pid) || it.status.is_none());
-        self.processes.values_mut().for_each(|it| _ = it.parent.take_if(|parent| *parent == pid));
+        let orphans = Vec::from_iter(self.processes.iter_mut().filter_map(|(id, it)| {
+            it.parent.take_if(|parent| *parent == pid).map(|_| (*id, it.orphan_signal))
+        }));
         let action = parent.map(|parent| self.processes[&parent].actions[SIGCHLD as usize]);
         if action.is_none_or(|it| it.handler == SIG_IGN as u64 || it.has(SA_NOCLDWAIT)) {
             self.processes.remove(&pid);
         }
         if let Some(parent) = parent {
             self.send_signal(parent, None, Signal::of_child(pid, status));
-        } else if pid == self.first {
-            self.end(match WIFEXITED(status) {
-                true => End::Exited(WEXITSTATUS(status)),
-                false => End::Crashed(format!("it got the signal {}", signal_name(status))),
-            });
+        } else {
+            self.consider_end(job, pid, status);
+        }
+        for (orphan, number) in orphans.into_iter().filter(|(_, number)| *number != 0) {
+            self.send_signal(orphan, None, Signal { number, code: SI_USER, source: pid, value: 0 });
         }
     }
 

@@ -89,7 +89,7 @@ impl Kernel {
     /// Runs threads until the clock is too far ahead of `world`. Returns when the next one can run.
     pub(super) fn schedule(&mut self, world: u64) -> Option<u64> {
         while self.turn.end.is_none() {
-            let next = self.fire_timers().min(self.wake_threads());
+            let next = self.fire_timers().min(self.serve_network()).min(self.wake_threads());
             let Scheduler { rng, runnable, switch, work, .. } = &mut self.scheduler;
             if runnable.is_empty() {
                 *work = if self.threads.values().all(|it| it.state != State::Waits(Wait::Processor))

@@ -21,7 +21,7 @@ pub fn pair(first: u32, second: u32) -> u64 {
 /// In a path, a byte that is not UTF-8 becomes a character of the last plane for private use.
 const ESCAPED: u32 = 0x10_fe00;
 
-fn text_of(bytes: &[u8]) -> String {
+pub fn text_of(bytes: &[u8]) -> String {
     let escape = |byte: &u8| char::from_u32(ESCAPED + u32::from(*byte));
     let chunks = bytes.utf8_chunks();
     chunks.flat_map(|it| it.valid().chars().chain(it.invalid().iter().filter_map(escape))).collect()

@@ -17,7 +17,11 @@ pub use native::HOME;
 /// Whether executables can run in virtual time here. The error is a sentence if the user can change that.
 pub fn availability() -> Result<(), Option<&'static str>> {
     static CHECKED: OnceLock<Result<(), String>> = OnceLock::new();
-    CHECKED.get_or_init(native::check).as_ref().copied().map_err(|why| Some(why.as_str()))
+    CHECKED
+        .get_or_init(native::check)
+        .as_ref()
+        .copied()
+        .map_err(|why| native::IS_SUPPORTED.then_some(why.as_str()))
 }
 
 /// An executable with its arguments and its environment.
@@ -36,14 +40,19 @@ impl Executable {
 
     /// Starts it once, and returns the files of the host that it loads before it waits for input.
     pub fn files_at_start(&self) -> Result<Vec<PathBuf>, String> {
-        let (mut trial, mut files, mut now) = (self.start("n0", 0)?, FileSystem::default(), 0);
-        for _ in 0..TRIAL_TURNS {
-            let turn = trial.turn(Clocks { now, wall: now }, Input::Time, &mut files);
-            let Some(wake) = turn.wake.filter(|wake| *wake < now + TRIAL_SLEEP) else { break };
-            now = wake;
-        }
-        Ok(trial.machine.host_files().iter().map(PathBuf::from).collect())
+        Ok(files_at_start(self.start("n0", 0)?.machine, FileSystem::default()))
     }
+}
+
+/// The files of the host that a machine loads before it waits.
+pub fn files_at_start(mut machine: native::Machine, mut files: FileSystem) -> Vec<PathBuf> {
+    let mut now = 0;
+    for _ in 0..TRIAL_TURNS {
+        let turn = machine.turn(native::Clocks { now, wall: now }, &mut files);
+        let Some(wake) = turn.wake.filter(|wake| *wake < now + TRIAL_SLEEP) else { break };
+        now = wake;
+    }
+    machine.host_files().iter().map(PathBuf::from).collect()
 }
 
 pub struct Native {
@@ -65,7 +74,7 @@ impl Guest for Native {
             Input::Synced(sync) => self.machine.synced(sync),
             Input::Time => {}
         }
-        let native::Turn { stdout, stderr, refusals, wake, end } =
+        let native::Turn { stdout, stderr, refusals, wake, end, .. } =
             self.machine.turn(native::Clocks { now, wall }, files);
         self.refusals.extend(refusals);
         let end = end.map(|end| match end {

@@ -24,3 +24,5 @@ impl Child {
     }
     pub fn set_paused(&mut self, _: bool) {}
 }
+
+pub fn allow_many_pipes() {}

@@ -76,6 +76,7 @@ impl Drawn {
         match load.workload {
             Workload::Echo => Op::Echo(format!("Please echo {}", rng.below(128))),
             Workload::UniqueIds => Op::Generate,
+            Workload::Lock => Op::Acquire,
             Workload::LinKv if reads => Op::Get { key: self.key(load, rng) },
             Workload::LinKv => self.on_register(load, rng),
             Workload::Kafka => self.on_logs(load, reads, is_assigned, rng),

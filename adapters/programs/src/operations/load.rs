@@ -22,10 +22,11 @@ pub enum Workload {
     Kafka,
     TxnListAppend,
     TxnRwRegister,
+    Lock,
 }
 
 impl Workload {
-    /// All workloads, with their names.
+    /// The workloads of Maelstrom, with their names.
     pub const ALL: [(&str, Workload); 10] = [
         ("lin-kv", Workload::LinKv),
         ("echo", Workload::Echo),
@@ -41,7 +42,7 @@ impl Workload {
 
     /// Its name.
     pub fn name(self) -> &'static str {
-        Self::ALL[self as usize].0
+        if self == Workload::Lock { "lock" } else { Self::ALL[self as usize].0 }
     }
 
     /// Whether its operations are transactions.
@@ -166,6 +167,8 @@ pub struct Load {
     pub bursts: bool,
     /// The time that a request or a reply takes between a client and its node.
     pub delay: SpanRange,
+    /// How long a client holds the lock.
+    pub hold: SpanRange,
 }
 
 impl Default for Load {
@@ -187,6 +190,7 @@ impl Load {
             max_txn_length: 4,
             bursts: true,
             delay: SpanRange::exactly(Span::ZERO),
+            hold: SpanRange::millis(10, 200),
         }
     }
 
@@ -201,11 +205,12 @@ impl Load {
         Some(format!("`{key}` must be from 1 to {most}"))
     }
 
-    /// The property of the history, and the model and level that judge it.
-    pub(crate) fn demand(&self) -> (&'static str, Model, Option<Level>) {
+    /// The property of the history, and the model and level that judge it. Locks have their own checker.
+    pub(crate) fn demand(&self) -> Option<(&'static str, Model, Option<Level>)> {
         let eventual = |model| ("eventual", model, Some(Level::Eventual));
         let isolated = |model| (self.consistency.name(), model, Some(self.consistency.level()));
-        match self.workload {
+        Some(match self.workload {
+            Workload::Lock => return None,
             Workload::LinKv => ("linearizable", Model::CasRegister, Some(Level::Linearizable)),
             Workload::Echo => ("same-value", Model::Echo, None),
             Workload::UniqueIds => ("no-duplicates", Model::UniqueIds, None),
@@ -216,6 +221,6 @@ impl Load {
             Workload::Kafka => ("ordered-logs", Model::Kafka, None),
             Workload::TxnListAppend => isolated(Model::ListAppend),
             Workload::TxnRwRegister => isolated(Model::RwRegister),
-        }
+        })
     }
 }

@@ -43,6 +43,9 @@ pub enum Op {
     FinalPoll,
     /// The body of one request. An operation needs none, one or two of them.
     Wire(Value),
+    Acquire,
+    /// It follows each `Acquire` that succeeds, so a scenario cannot name it.
+    Release,
 }
 
 /// A part of a transaction.
@@ -63,6 +66,17 @@ impl Op {
         self.is_final() || matches!(self, Read | Get { .. } | Poll | Assign(_) | Resume(_))
     }
 
+    /// The registers or lists that it changes.
+    pub fn written_keys(&self) -> Vec<i64> {
+        match self {
+            Op::Write { key, .. } | Op::Cas { key, .. } => vec![*key],
+            Op::Txn(steps) => {
+                steps.iter().filter_map(|step| step.parts().2.map(|_| step.parts().1)).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
     /// Its name in a history.
     pub fn name(&self) -> &'static str {
         match self {
@@ -78,6 +92,8 @@ impl Op {
             Op::Poll | Op::FinalPoll => "poll",
             Op::Assign(_) | Op::Resume(_) | Op::FinalAssign(_) => "assign",
             Op::Wire(_) => "request",
+            Op::Acquire => "acquire",
+            Op::Release => "release",
         }
     }
 
@@ -95,6 +111,7 @@ impl Op {
             ("write", Some(&[key, value])) => Op::Write { key, value },
             ("cas", Some(&[key, from, to])) => Op::Cas { key, from, to },
             ("send", Some(&[key, message])) => Op::Send { key, message },
+            ("acquire", Some([])) => Op::Acquire,
             ("poll", Some([])) => Op::Poll,
             ("assign", Some(keys)) => Op::Assign(keys.to_vec()),
             ("resume", Some(keys)) => Op::Resume(keys.to_vec()),
@@ -136,7 +153,9 @@ impl fmt::Display for Op {
         };
         let text = match self {
             Op::Echo(text) => format!("echo {text}"),
-            Op::Generate | Op::Read | Op::Poll => self.name().to_owned(),
+            Op::Generate | Op::Read | Op::Poll | Op::Acquire | Op::Release => {
+                self.name().to_owned()
+            }
             Op::Broadcast(one) | Op::Add(one) | Op::Get { key: one } => with(self.name(), &[*one]),
             Op::Write { key, value } | Op::Send { key, message: value } => {
                 with(self.name(), &[*key, *value])

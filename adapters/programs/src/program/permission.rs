@@ -13,7 +13,7 @@ static IS_SEALED: AtomicBool = AtomicBool::new(false);
 
 /// Lets scenarios start or build the program at this path: with these arguments, or else with any.
 pub fn allow(path: &Path, args: Option<&[String]>) {
-    if let (Ok(mut allowed), Ok(path)) = (ALLOWED.lock(), path.canonicalize()) {
+    if let (Ok(mut allowed), Ok(path)) = (ALLOWED.lock(), locate(path).canonicalize()) {
         allowed.push((path, args.map(Vec::from)));
     }
 }
@@ -28,15 +28,36 @@ pub fn is_allowed(Options { bin, args, .. }: &Options) -> bool {
         .any(|(known, only)| *known == path && only.as_ref().is_none_or(|only| only == args))
 }
 
+pub(crate) fn allows_any_arguments(name: &str) -> bool {
+    let path = locate(name.as_ref()).canonicalize();
+    path.is_ok_and(|path| ALLOWED.lock().is_ok_and(|allowed| allowed.contains(&(path, None))))
+}
+
+/// The absolute path of a program. A name without a directory is on the `PATH`, unless it is a program here.
+pub(crate) fn locate(name: &Path) -> PathBuf {
+    let is_here = name.components().count() != 1 || super::kind::Kind::of(name).is_ok();
+    let directories = std::env::var_os("PATH").unwrap_or_default();
+    let found = std::env::split_paths(&directories)
+        .map(|it| it.join(name))
+        .find(|path| !is_here && path.is_file());
+    std::path::absolute(found.as_deref().unwrap_or(name)).unwrap_or_default()
+}
+
+/// A path as one word of a shell.
+pub(crate) fn as_word(path: &str) -> String {
+    let is_plain = path.chars().all(|c| c.is_alphanumeric() || "-_./".contains(c));
+    if is_plain { path.to_owned() } else { format!("'{}'", shown(path).replace('\'', r"'\''")) }
+}
+
 /// From now on, only the programs that are already prepared can start, and only with the same arguments.
 pub fn seal() {
     IS_SEALED.store(true, Ordering::Relaxed);
 }
 
-pub(super) fn check_unsealed() -> Result<(), String> {
+pub(crate) fn check_unsealed() -> Result<(), String> {
     match IS_SEALED.load(Ordering::Relaxed) {
         true => {
-            Err("the page cannot choose a program or change [program]; only the command line can"
+            Err("the page cannot choose a program or change [program] or [server]; only the command line can"
                 .into())
         }
         false => Ok(()),
@@ -47,9 +68,7 @@ pub(super) fn check(options @ Options { bin, args, .. }: &Options) -> Result<(),
     if is_allowed(options) {
         return Ok(());
     }
-    let is_plain = bin.chars().all(|c| c.is_alphanumeric() || "-_./".contains(c));
-    let word =
-        if is_plain { bin.clone() } else { format!("'{}'", shown(bin).replace('\'', r"'\''")) };
+    let word = as_word(bin);
     // The user decides with this text, so nothing of it is left out.
     let with =
         if args.is_empty() { String::new() } else { format!(" with the arguments {args:?}") };

@@ -55,7 +55,8 @@ const PASSING: &[&str] = &[
 ];
 
 /// Python could not store its caches.
-const FIXED: [(&str, &str); 3] = [("PWD", HOME), ("PYTHONDONTWRITEBYTECODE", "1"), ("TZ", "UTC")];
+pub const FIXED: [(&str, &str); 3] =
+    [("PWD", HOME), ("PYTHONDONTWRITEBYTECODE", "1"), ("TZ", "UTC")];
 
 fn is_passed_on(name: &str) -> bool {
     let is_prefix = |it: &str| it.len() > 1 && it.ends_with('_') && name.starts_with(it);

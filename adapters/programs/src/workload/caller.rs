@@ -1,7 +1,7 @@
 //! A client like those of Maelstrom: it keeps to one node, has one open request, and never sends a request again.
 
 use super::wire::{self, Offsets};
-use super::{Load, Op, Requests, Workload, pace};
+use super::{Load, Op, Requests, Workload, lock, pace, reread};
 use crate::json::Json;
 use crate::operations::Left;
 use crate::run;
@@ -17,6 +17,9 @@ use sim_core::{
 const TIMER: u32 = 0;
 /// The pause before a final read is tried again.
 const RETRY: Span = Span::millis(200);
+
+/// How often a client looks whether the servers are ready.
+const POLL: Span = Span::millis(10);
 
 type Ctx = ClientContext<Requests>;
 
@@ -56,15 +59,27 @@ struct Open {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 enum Phase {
     Main,
+    /// It holds the lock with this token, and releases it.
+    Holding(u64),
     FinalRead,
     /// It polls all logs from their start, at most until this time if messages are missing.
     FinalPolls(Time),
     Done,
 }
 
+/// The number of nodes that clients ask.
+fn choices(ctx: &Ctx) -> u32 {
+    run::with(|run| {
+        run.servers.as_ref().map_or(ctx.nodes(), |servers| servers.asked().len() as u32)
+    })
+}
+
 impl Caller {
     fn node(&self, ctx: &Ctx) -> NodeId {
-        NodeId(self.node % ctx.nodes())
+        let place = self.node % choices(ctx);
+        run::with(|run| {
+            run.servers.as_ref().map_or(NodeId(place), |servers| servers.asked()[place as usize])
+        })
     }
 
     fn healed(&self) -> Time {
@@ -72,8 +87,9 @@ impl Caller {
     }
 
     fn set_left(&self, left: Option<Left>, ctx: &Ctx) {
+        let node = self.node(ctx);
         run::with(|run| match left {
-            Some(left) => run.clients.left.insert(ctx.id(), (self.node(ctx), left)),
+            Some(left) => run.clients.left.insert(ctx.id(), (node, left)),
             None => run.clients.left.remove(&ctx.id()),
         });
     }
@@ -99,6 +115,7 @@ impl Caller {
         let pause = match (&self.agenda, interval) {
             (Some(agenda), _) => agenda.wait(ctx.now()),
             _ if operations > 0 && self.called >= operations => None,
+            _ if self.failures == 0 && self.next_reread(ctx).is_some() => Some(Span::millis(1)),
             (None, Some(interval)) => Some(self.next_start(interval, ctx).since(ctx.now())),
             (None, None) => Some(think.draw(ctx.rng())),
         };
@@ -136,12 +153,23 @@ impl Caller {
         }
     }
 
+    fn next_reread(&self, ctx: &Ctx) -> Option<Op> {
+        (ctx.now() > self.healed()).then(|| reread::next(self.index)).flatten()
+    }
+
     fn next_op(&mut self, ctx: &mut Ctx) -> Option<Op> {
         let load = &self.settings.load;
         let is_kafka = load.workload == Workload::Kafka;
         let is_late = load.workload.has_final_reads() && ctx.now() > self.healed();
+        let again = self.next_reread(ctx);
         Some(match (self.phase, &mut self.agenda) {
             (Phase::Main, Some(agenda)) => agenda.take(ctx)?,
+            (Phase::Holding(token), _) => {
+                lock::leave(token, ctx);
+                self.phase = Phase::Main;
+                Op::Release
+            }
+            (Phase::Main, None) if again.is_some() => again?,
             (Phase::Main, None) if is_late && is_kafka => Op::Poll,
             (Phase::Main, None) if is_late => Op::Read,
             (Phase::Main, None) => run::with(|run| {
@@ -165,7 +193,8 @@ impl Caller {
             self.set_left(Some(Left::Work), ctx);
         }
         ctx.invoke(id, op.clone());
-        run::with(|run| run.journal.asks(id, self.node(ctx)));
+        let node = self.node(ctx);
+        run::with(|run| run.journal.asks(id, node));
         let request = wire::request(&op, self.settings.load.workload, &self.offsets);
         self.open = Some(Open { id, op, polled: None });
         match request {
@@ -182,7 +211,9 @@ impl Caller {
         body["msg_id"] = self.number.into();
         run::with(|run| run.clients.asked.insert(ctx.id(), body.clone()));
         let id = RequestId { client: ctx.id(), number: self.number };
-        ctx.ask(self.node(ctx), Request { id, oldest: self.number, op: Op::Wire(body) });
+        let node = self.node(ctx);
+        run::with(|run| run.clients.handed_over = run.servers.as_ref().map(|_| node));
+        ctx.ask(node, Request { id, oldest: self.number, op: Op::Wire(body) });
         ctx.set_timer(TIMER, self.settings.timeout);
     }
 
@@ -208,6 +239,11 @@ impl Caller {
         self.learn(&op, &ending);
         self.failures = if matches!(ending, Ending::Ok(_)) { 0 } else { self.failures + 1 };
         match (&op, &ending) {
+            (Op::Acquire, Ending::Ok(token)) => {
+                self.phase = Phase::Holding(lock::enter(token, ctx));
+                let hold = self.settings.load.hold.draw(ctx.rng());
+                ctx.set_timer(TIMER, hold);
+            }
             (op, _) if !op.is_final() => self.plan(ctx),
             (Op::FinalRead, Ending::Ok(_)) => self.finish(ctx),
             (Op::FinalAssign(_), Ending::Ok(_)) => {
@@ -234,6 +270,14 @@ impl Caller {
                 *run.clients.has_succeeded.entry(op.name()).or_default() |= is_ok;
             }
         });
+        if draws_on && run::with(|run| run.servers.is_some()) {
+            let is_late = self.last_call > self.healed();
+            match ending {
+                Ending::Ok(_) => reread::see_success(op, is_late),
+                // Its node may stay down, or may serve only as the leader.
+                _ => self.node += u32::from(is_late),
+            }
+        }
         // Without the committed offsets, a client that has no logs yet reads them from their start.
         if !is_ok && matches!(op, Op::Assign(_)) && self.offsets.is_empty() {
             self.follow_logs(op, &Json::default());
@@ -287,7 +331,7 @@ impl Caller {
     }
 
     fn finish(&mut self, ctx: &mut Ctx) {
-        if self.node + self.count < ctx.nodes() {
+        if self.node + self.count < choices(ctx) {
             (self.node, self.phase) = (self.node + self.count, Phase::FinalRead);
             self.set_left(Some(Left::Work), ctx);
             return ctx.set_timer(TIMER, Span::micros(1));
@@ -305,7 +349,8 @@ impl Client for Caller {
     const BACKS_OFF: bool = true;
 
     fn loads() -> Vec<(&'static str, Load)> {
-        Workload::ALL.map(|(name, workload)| (name, Load::of(workload))).into()
+        let all = Workload::ALL.iter().map(|(_, workload)| *workload).chain([Workload::Lock]);
+        all.map(|workload| (workload.name(), Load::of(workload))).collect()
     }
     fn load_complaint(load: &Load) -> Option<String> {
         load.complaint()
@@ -347,6 +392,9 @@ impl Client for Caller {
     fn on_timer(&mut self, _: u32, ctx: &mut Ctx) {
         if self.open.is_some() {
             return self.on_ending(Ending::Unknown, ctx);
+        }
+        if run::with(|run| run.servers.as_ref().is_some_and(|servers| !servers.is_open())) {
+            return ctx.set_timer(TIMER, POLL);
         }
         if let Some(op) = self.next_op(ctx) {
             self.call(op, ctx);

@@ -9,13 +9,15 @@ use super::{Load, Op, Requests, Workload, history};
 use crate::json::{Json, quoted};
 use crate::run;
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, HistoryVerdict, TimedViolation};
+use checkers::safety::locks::{FENCED, Holders, MUTUAL_EXCLUSION};
 use histories::Figure;
 use serde_json::Value;
+use sim_core::fault::FaultKind;
 use sim_core::history::History;
 use sim_core::observe::FaultPhase;
 use sim_core::{
-    Answer, Chance, ClientCause, ClientEffect, Ending, Evidence, FaultStep, NodeId, Request,
-    RequestId, Settings, Time, Violation,
+    Answer, Chance, ClientCause, ClientEffect, Ending, Evidence, Fact, FaultStep, Highlight,
+    NodeId, Request, RequestId, Settings, Time, Violation,
 };
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -34,6 +36,7 @@ pub struct Check {
     has_faults: bool,
     final_reads: u64,
     commits: Commits,
+    holders: Holders,
     /// The first violations of `committed-offsets` and `same-steps`.
     found: Vec<TimedViolation>,
     figures: RefCell<Vec<Figure>>,
@@ -43,6 +46,7 @@ struct Open {
     id: RequestId,
     op: Op,
     called: Time,
+    step: u64,
     /// The request that it waits for: its node, its body, and when it was sent.
     request: Option<(NodeId, Value, Time)>,
 }
@@ -60,6 +64,27 @@ impl Check {
     fn report(&mut self, found: TimedViolation) {
         if self.found.iter().all(|one| one.violation.property != found.violation.property) {
             self.found.push(found);
+        }
+    }
+
+    fn see_request(&mut self, node: NodeId, body: &Value, act: &ClientAct<'_, Requests>) {
+        // An operation sends its second request only if the first one has succeeded.
+        self.see_request_end(true, act);
+        if let Some(open) = self.open.get_mut(&act.client) {
+            open.request = Some((node, body.clone(), act.at));
+        }
+        self.commits.see_request(body);
+    }
+
+    fn see_claim(&mut self, fact: &Fact, act: &ClientAct<'_, Requests>) {
+        self.holders.advance(act.at, act.number);
+        match *fact {
+            Fact::Enters { token, .. } => {
+                self.holders.enter(act.client, token, self.open.get(&act.client).map(|it| it.step))
+            }
+            Fact::Writes { token, .. } => self.holders.write(act.client, token, true),
+            Fact::Rejects { token, .. } => self.holders.write(act.client, token, false),
+            _ => self.holders.leave(act.client),
         }
     }
 
@@ -148,35 +173,44 @@ impl ClientCheck<Requests> for Check {
     fn start(&mut self, clients: &ClientsOf<Requests>, settings: &Settings) {
         (self.load, self.healed) = (clients.load.clone(), clients.persists_from);
         self.hardness = Hardness::new(self.healed);
+        self.holders.lock = super::lock::LOCK;
         self.has_faults = settings.network.loss.0 > 0 || settings.network.corrupt.0 > 0;
     }
 
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.has_faults |= step.phase == FaultPhase::Strikes;
         self.hardness.fault(step);
+        self.holders.fault(step);
+        run::with(|run| run.servers.iter_mut().for_each(|servers| servers.see_fault(step)));
     }
 
     fn see(&mut self, act: &ClientAct<'_, Requests>) {
         for effect in act.effects {
             match effect {
                 ClientEffect::Invoke { id, op } => {
-                    let open = Open { id: *id, op: op.clone(), called: act.at, request: None };
+                    let open = Open {
+                        id: *id,
+                        op: op.clone(),
+                        called: act.at,
+                        step: act.number,
+                        request: None,
+                    };
                     self.open.insert(act.client, open);
                     self.hardness.invoke(*id, act.at);
                     self.final_reads += u64::from(op.is_final());
                 }
                 ClientEffect::Ask { to, request: Request { op: Op::Wire(body), .. } } => {
-                    // An operation sends its second request only if the first one has succeeded.
-                    self.see_request_end(true, act);
-                    if let Some(open) = self.open.get_mut(&act.client) {
-                        open.request = Some((*to, body.clone(), act.at));
-                    }
-                    self.commits.see_request(body);
+                    self.see_request(*to, body, act);
                 }
+                ClientEffect::Claim(fact) => self.see_claim(fact, act),
                 ClientEffect::Return { ending, .. } => self.see_end(ending, act),
                 _ => {}
             }
         }
+        let handed_over = run::with(|run| {
+            Some((run.clients.handed_over.take()?, run.clients.asked(act.client)?.clone()))
+        });
+        handed_over.iter().for_each(|(node, body)| self.see_request(*node, body, act));
     }
 
     fn judge(
@@ -192,18 +226,26 @@ impl ClientCheck<Requests> for Check {
 
     fn found(&self) -> Vec<TimedViolation> {
         if has_broken_node() {
-            return Vec::new();
+            return self.holders.found();
         }
         // The followers of a replicated register may ignore clients.
         let unserved =
             self.served.violation(!self.has_faults && self.load.workload != Workload::LinKv);
         let unavailable = self.required().and_then(|share| self.in_time.below(share));
-        unserved.into_iter().chain(unavailable).chain(self.found.iter().cloned()).collect()
+        unserved
+            .into_iter()
+            .chain(unavailable)
+            .chain(self.found.iter().cloned())
+            .chain(self.holders.found())
+            .collect()
     }
 
     fn concerns(&self, property: &str) -> bool {
         match property {
             _ if has_broken_node() => false,
+            _ if [MUTUAL_EXCLUSION.name, FENCED.name].contains(&property) => {
+                self.load.workload == Workload::Lock
+            }
             AVAILABLE => self.required().is_some(),
             COMMITS => self.load.workload == Workload::Kafka,
             SAME_STEPS => self.load.workload.has_transactions(),
@@ -219,11 +261,21 @@ impl ClientCheck<Requests> for Check {
             COMMITS => Some(Evidence::new(self.commits.listed, "listed offsets")),
             EACH_KIND => Some(Evidence::new(self.served.fewest(), "successes of the rarest kind")),
             FINAL_READS => Some(Evidence::new(self.final_reads, "final reads")),
-            _ if property == self.load.demand().0 || property == SAME_STEPS => {
+            _ if self.load.demand().is_some_and(|(own, ..)| own == property)
+                || property == SAME_STEPS =>
+            {
                 Some(Evidence::new(self.all.succeeded, "successful operations"))
             }
-            _ => None,
+            _ => self.holders.evidence(property),
         }
+    }
+
+    fn excuses(&self, property: &str, kind: FaultKind) -> bool {
+        self.holders.excuses(property, kind)
+    }
+
+    fn highlights(&self) -> Vec<Highlight> {
+        self.holders.highlights()
     }
 
     fn counts(&self) -> Vec<(&'static str, u64)> {
@@ -236,6 +288,7 @@ impl ClientCheck<Requests> for Check {
             ("unanswered", Some(self.served.unanswered())),
             ("service-calls", (1_000 * calls).checked_div(succeeded).filter(|_| calls > 0)),
             ("availability", (1_000 * self.in_time.succeeded).checked_div(self.in_time.ended)),
+            ("lost-writes", figure("lost")),
             ("stable-median", figure("stable-latency.p50")),
             ("stable-max", figure("stable-latency.max").or(figure("stable-latency"))),
         ];

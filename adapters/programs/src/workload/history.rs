@@ -18,7 +18,12 @@ pub fn judge(
     budget: u64,
     go_on: &dyn Fn() -> bool,
 ) -> (HistoryVerdict, Vec<Figure>) {
-    let (property, model, level) = load.demand();
+    let Some((property, model, level)) = load.demand() else {
+        return (
+            HistoryVerdict { operations: operations.len() as u64, ..Default::default() },
+            Vec::new(),
+        );
+    };
     let mut verdict = HistoryVerdict {
         property: Some(property),
         operations: operations.len() as u64,
@@ -107,6 +112,7 @@ fn value(op: &Op, result: Option<&str>) -> Option<Value> {
         Op::Generate | Op::Read | Op::FinalRead | Op::Get { .. } | Op::Wire(_) => returned()?,
         Op::Broadcast(value) | Op::Add(value) | Op::Write { value, .. } => Value::Int(*value),
         Op::Cas { from, to, .. } => list(vec![Value::Int(*from), Value::Int(*to)]),
+        Op::Acquire | Op::Release => return None,
         Op::Txn(_) if result.is_some() => returned()?,
         Op::Txn(steps) => {
             let steps = steps.iter().map(|step| step.parts()).map(|(name, key, value)| {

@@ -9,6 +9,9 @@ use std::collections::BTreeMap;
 const CALLS: u64 = 10;
 const WAITED: Span = Span::secs(5);
 
+/// A node has stopped if its last requests have all timed out, for this long.
+const SILENT: Span = Span::secs(10);
+
 /// The end of a request or of an operation.
 pub struct End {
     /// What happened, if it did not succeed.
@@ -83,12 +86,22 @@ pub struct Served {
     kinds: BTreeMap<String, Tally>,
     /// Each answer counts as a success here, also an error.
     nodes: BTreeMap<NodeId, Tally>,
+    /// For each node, the timeouts since its last answer, and the ends of the first and the last one.
+    silences: BTreeMap<NodeId, (Tally, Time, Time)>,
 }
 
 impl Served {
     pub fn add(&mut self, kind: &str, node: NodeId, end: &End) {
         self.kinds.entry(kind.to_owned()).or_default().add(end, end.failure.is_none());
         self.nodes.entry(node).or_default().add(end, end.is_answered);
+        if end.is_answered {
+            self.silences.remove(&node);
+        } else {
+            let (tally, _, last) =
+                self.silences.entry(node).or_insert((Tally::default(), end.at, end.at));
+            tally.add(end, false);
+            *last = end.at;
+        }
     }
 
     /// `each_node`: whether each node must answer.
@@ -97,9 +110,19 @@ impl Served {
             let what = format!("no {name} succeeded in {} calls", tally.ended);
             return tally.violation(EACH_KIND, &what);
         }
-        let (node, tally) =
-            self.nodes.iter().find(|(_, tally)| each_node && tally.never_succeeds())?;
-        let what = format!("{node} answered no operation, although no fault occurred");
+        if let Some((node, tally)) =
+            self.nodes.iter().find(|(_, tally)| each_node && tally.never_succeeds())
+        {
+            return tally.violation(
+                EACH_KIND,
+                &format!("{node} answered no operation, although no fault occurred"),
+            );
+        }
+        let (node, (tally, ..)) = self
+            .silences
+            .iter()
+            .find(|(_, (_, first, last))| each_node && last.since(*first) >= SILENT)?;
+        let what = format!("{node} stopped answering, although no fault occurred");
         tally.violation(EACH_KIND, &what)
     }
 

@@ -24,7 +24,7 @@ pub const FOUND_OTHER: &str = "mismatch";
 pub fn request(op: &Op, workload: Workload, offsets: &Offsets) -> Option<Value> {
     Some(match op {
         Op::Echo(text) => json!({ "type": "echo", "echo": text }),
-        Op::Generate => json!({ "type": "generate" }),
+        Op::Generate | Op::Acquire | Op::Release => json!({ "type": op.name() }),
         Op::Broadcast(message) => json!({ "type": "broadcast", "message": message }),
         Op::Add(element) if workload == Workload::GSet => {
             json!({ "type": "add", "element": element })
@@ -56,6 +56,7 @@ fn result_field(request: &Value) -> Option<&'static str> {
         "read" if crate::run::with(|run| run.workload) == Workload::Broadcast => Some("messages"),
         "read" => Some("value"),
         "txn" => Some("txn"),
+        "acquire" => Some("token"),
         "send" => Some("offset"),
         "poll" => Some("msgs"),
         "list_committed_offsets" => Some("offsets"),
@@ -126,6 +127,7 @@ fn check_form(request: &Value, reply: &Value) -> Result<(), String> {
         ("read", Workload::GCounter | Workload::PnCounter) | ("send", _) => {
             (value.is_i64(), "a whole number")
         }
+        ("acquire", _) => (value.is_u64(), "a whole number from 0 on"),
         ("poll", _) => (
             is_map(value, &|log| is_list(log, &is_pair)),
             "a map from keys to lists of [offset, message]",

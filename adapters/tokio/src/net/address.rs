@@ -1,14 +1,12 @@
 //! Host names and IP addresses.
 
-use crate::kernel::{self, udp::Endpoint};
+use crate::kernel;
 use crate::log;
 use sim_core::NodeId;
+use sockets::address::{MOST_CLIENTS, ip_of, machine_at};
+use sockets::{Binding, Endpoint, Scope};
 use std::io::{self, ErrorKind};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, SocketAddrV4, SocketAddrV6};
-
-const FIRST_NODE: u32 = Ipv4Addr::new(10, 0, 0, 1).to_bits();
-const FIRST_CLIENT: u32 = Ipv4Addr::new(10, 128, 0, 1).to_bits();
-const MOST_CLIENTS: u32 = 1 << 22;
 
 /// An address with a port, such as `"n2:7000"` or `("n2", 7000)`.
 pub trait ToSocketAddrs {
@@ -95,8 +93,15 @@ impl ToSocketAddrs for (&str, u16) {
 }
 
 pub(super) fn address((machine, port): Endpoint) -> SocketAddr {
-    let first = if machine.is_client() { FIRST_CLIENT } else { FIRST_NODE };
-    (Ipv4Addr::from_bits(first + machine.index() as u32), port).into()
+    (ip_of(machine), port).into()
+}
+
+/// What a socket with this address of its own is bound to.
+pub(super) fn binding(own: SocketAddr) -> Binding {
+    Binding {
+        port: own.port(),
+        scope: if own.ip().is_loopback() { Scope::Loopback } else { Scope::Any },
+    }
 }
 
 /// The machine and the port that an address leads to from here.
@@ -104,13 +109,7 @@ pub(super) fn route(to: SocketAddr) -> io::Result<Endpoint> {
     let (own, nodes) = kernel::with(|kernel| (kernel.id, kernel.nodes))?;
     let machine = match to.ip().to_canonical() {
         ip if ip.is_loopback() || ip.is_unspecified() => Some(own),
-        IpAddr::V4(ip) => {
-            match [FIRST_NODE, FIRST_CLIENT].map(|first| ip.to_bits().wrapping_sub(first)) {
-                [node, _] if node < nodes => Some(NodeId(node)),
-                [_, client @ ..MOST_CLIENTS] => Some(NodeId::client(client)),
-                _ => None,
-            }
-        }
+        IpAddr::V4(ip) => machine_at(ip, nodes),
         IpAddr::V6(_) => None,
     };
     let unreachable = || format!("no simulated machine has the address {}", to.ip());

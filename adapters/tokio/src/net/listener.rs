@@ -15,7 +15,7 @@ impl TcpListener {
     /// Listens on an address. With a loopback address, other machines cannot connect.
     pub async fn bind<A: ToSocketAddrs>(addr: A) -> io::Result<TcpListener> {
         let own = address::own(addr)?;
-        let port = kernel::with(|kernel| kernel.tcp.listen(own.port(), own.ip().is_loopback()))??;
+        let port = kernel::with(|kernel| kernel.tcp.listen(address::binding(own)))??;
         Ok(TcpListener((own.ip(), port).into()))
     }
 
@@ -26,8 +26,9 @@ impl TcpListener {
 
     /// Polls for the next connection.
     pub fn poll_accept(&self, cx: &mut Context<'_>) -> Poll<io::Result<(TcpStream, SocketAddr)>> {
-        let ends =
-            ready!(kernel::poll(cx, |kernel, waker| kernel.tcp.poll_accept(self.0.port(), waker)))?;
+        let ends = ready!(kernel::poll(cx, |kernel, waker| kernel
+            .tcp
+            .poll_accept(address::binding(self.0), waker)))?;
         let stream = TcpStream::new(ends)?;
         let peer = stream.peer_addr()?;
         Poll::Ready(Ok((stream, peer)))
@@ -43,7 +44,7 @@ impl Drop for TcpListener {
     fn drop(&mut self) {
         let _ = kernel::with(|kernel| {
             let (tcp, mut wire) = kernel.tcp();
-            tcp.stop_listening(self.0.port(), &mut wire);
+            tcp.stop_listening(address::binding(self.0), &mut wire);
         });
     }
 }

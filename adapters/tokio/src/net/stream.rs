@@ -38,7 +38,7 @@ impl TcpStream {
         let (peer, port) = address::route(addr.resolve()?)?;
         let stream = TcpStream::new(kernel::with(|kernel| {
             let (tcp, mut wire) = kernel.tcp();
-            tcp.connect(peer, port, &mut wire)
+            tcp.connect(None, (peer, port), &mut wire)
         })??)?;
         stream.wait(|connection, waker| connection.poll_connected(waker)).await?;
         Ok(stream)

@@ -16,7 +16,7 @@ impl UdpSocket {
     /// Binds to an address. With a loopback address, other machines cannot reach it.
     pub async fn bind<A: ToSocketAddrs>(addr: A) -> io::Result<UdpSocket> {
         let own = address::own(addr)?;
-        let port = kernel::with(|kernel| kernel.bind_udp(own.port(), own.ip().is_loopback()))??;
+        let port = kernel::with(|kernel| kernel.udp.bind(address::binding(own), &mut kernel.rng))??;
         Ok(UdpSocket((own.ip(), port).into()))
     }
 
@@ -28,13 +28,16 @@ impl UdpSocket {
     /// Sets the receiver for [`send`](UdpSocket::send), and accepts only its datagrams.
     pub async fn connect<A: ToSocketAddrs>(&self, addr: A) -> io::Result<()> {
         let peer = Some(address::route(addr.resolve()?)?);
-        kernel::with(|kernel| kernel.udp.socket(self.0.port()).map(|socket| socket.peer = peer))?
+        kernel::with(|kernel| {
+            kernel.udp.socket(address::binding(self.0)).map(|socket| socket.peer = peer)
+        })?
     }
 
     /// The address that it is connected to.
     pub fn peer_addr(&self) -> io::Result<SocketAddr> {
-        let peer =
-            kernel::with(|kernel| kernel.udp.socket(self.0.port()).map(|socket| socket.peer))??;
+        let peer = kernel::with(|kernel| {
+            kernel.udp.socket(address::binding(self.0)).map(|socket| socket.peer)
+        })??;
         peer.map(address::address).ok_or(ErrorKind::NotConnected.into())
     }
 
@@ -97,7 +100,7 @@ impl UdpSocket {
     /// Waits until a datagram has arrived.
     pub async fn readable(&self) -> io::Result<()> {
         let has_datagram = |kernel: &mut Kernel, waker: &Waker| {
-            let socket = kernel.udp.socket(self.0.port())?;
+            let socket = kernel.udp.socket(address::binding(self.0))?;
             if socket.waiting.is_empty() { socket.readers.wait(waker) } else { Poll::Ready(Ok(())) }
         };
         poll_fn(|cx| kernel::poll(cx, has_datagram)).await
@@ -114,7 +117,7 @@ impl UdpSocket {
         waker: &Waker,
         buf: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<SocketAddr>> {
-        let socket = kernel.udp.socket(self.0.port())?;
+        let socket = kernel.udp.socket(address::binding(self.0))?;
         let Some((from, bytes)) = socket.waiting.pop_front() else {
             return socket.readers.wait(waker);
         };
@@ -125,6 +128,6 @@ impl UdpSocket {
 
 impl Drop for UdpSocket {
     fn drop(&mut self) {
-        let _ = kernel::with(|kernel| kernel.udp.close(self.0.port()));
+        let _ = kernel::with(|kernel| kernel.udp.close(address::binding(self.0)));
     }
 }

@@ -63,7 +63,7 @@ pub enum Body {
 
 impl Segment {
     /// The answer of a machine that does not know this connection.
-    pub(super) fn reset(&self) -> Option<Packet> {
+    pub(crate) fn reset(&self) -> Option<Packet> {
         let (from, to, is_reply) = (self.to, self.from, !self.is_reply);
         let reset = Segment { from, to, is_reply, number: 0, ack: 0, body: Body::Reset, ..*self };
         (self.body != Body::Reset).then_some(Packet::Tcp(reset))
@@ -74,9 +74,9 @@ impl Segment {
 const HEADERS: u32 = 40;
 
 impl Packet {
-    pub(crate) const KINDS: &[&str] = &["data", "connect", "accept", "ack", "close", "reset"];
+    pub const KINDS: &[&str] = &["data", "connect", "accept", "ack", "close", "reset"];
 
-    pub(crate) fn kind(&self) -> usize {
+    pub fn kind(&self) -> usize {
         let Packet::Tcp(segment) = self else { return 0 };
         match segment.body {
             Body::Data(_) => 0,
@@ -89,7 +89,7 @@ impl Packet {
     }
 
     /// The bytes of the application.
-    pub(crate) fn message(&self) -> Option<Message<'_>> {
+    pub fn message(&self) -> Option<Message<'_>> {
         match self {
             Packet::Tcp(Segment { port, is_reply, body: Body::Data(bytes), .. }) => {
                 Some(Message { bytes: &bytes.0, port: *port, is_reply: *is_reply })
@@ -101,11 +101,11 @@ impl Packet {
         }
     }
 
-    pub(crate) fn size(&self) -> u32 {
+    pub fn size(&self) -> u32 {
         HEADERS + self.message().map_or(0, |message| message.bytes.len() as u32)
     }
 
-    pub(crate) fn reset(&self) -> Option<Packet> {
+    pub fn reset(&self) -> Option<Packet> {
         if let Packet::Tcp(segment) = self { segment.reset() } else { None }
     }
 }

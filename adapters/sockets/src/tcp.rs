@@ -1,33 +1,32 @@
 //! The listeners and connections of a machine, and their timers.
 
-pub(crate) use super::connection::{Connection, Ends};
-pub(crate) use super::packet::SocketId;
+pub use crate::connection::{Connection, Ends, Keepalive, Timeouts};
+pub use crate::packet::SocketId;
 
-use super::packet::{Body, Packet, Segment};
-use super::{Output, Waiters, Wire, free_port};
+use crate::address::receiver;
+use crate::packet::{Body, Packet, Segment};
+use crate::{Binding, Endpoint, Scope, Waiters, Wire};
 use sim_core::{NodeId, Rng, Time};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 use std::io::{self, ErrorKind};
 use std::task::{Poll, Waker};
 
-pub(crate) struct Tcp {
+pub struct Tcp {
     last_id: SocketId,
     rng: Rng,
     connections: BTreeMap<SocketId, Connection>,
     /// The accepted connections by their other end, to recognise a repeated `Connect`.
     accepted: BTreeMap<(NodeId, SocketId), SocketId>,
-    listeners: BTreeMap<u16, Listener>,
+    listeners: BTreeMap<Binding, Listener>,
     /// When connections may have to send something. An entry can be too early, or outdated.
     timers: BinaryHeap<Reverse<(Time, SocketId)>>,
 }
 
 #[derive(Default)]
-struct Listener {
-    /// Whether it is bound to the loopback address.
-    is_local: bool,
-    backlog: VecDeque<Ends>,
-    waiters: Waiters,
+pub struct Listener {
+    pub backlog: VecDeque<Ends>,
+    pub waiters: Waiters,
 }
 
 impl Tcp {
@@ -38,18 +37,22 @@ impl Tcp {
     }
 
     /// Listens on a port, or on a free one for 0. Returns the port.
-    pub fn listen(&mut self, port: u16, is_local: bool) -> io::Result<u16> {
-        let is_used = |port| self.listeners.contains_key(&port);
-        let port = if port == 0 { free_port(&mut self.rng, is_used)? } else { port };
-        if is_used(port) {
-            return Err(ErrorKind::AddrInUse.into());
-        }
-        self.listeners.insert(port, Listener { is_local, ..Listener::default() });
-        Ok(port)
+    pub fn listen(&mut self, wanted: Binding) -> io::Result<u16> {
+        let binding = wanted.among(&self.listeners, &mut self.rng)?;
+        self.listeners.insert(binding, Listener::default());
+        Ok(binding.port)
     }
 
-    pub fn stop_listening(&mut self, port: u16, wire: &mut Wire<'_>) {
-        for ends in self.listeners.remove(&port).unwrap_or_default().backlog {
+    pub fn listener(&self, binding: Binding) -> Option<&Listener> {
+        self.listeners.get(&binding)
+    }
+
+    pub fn connection(&self, id: SocketId) -> Option<&Connection> {
+        self.connections.get(&id)
+    }
+
+    pub fn stop_listening(&mut self, binding: Binding, wire: &mut Wire<'_>) {
+        for ends in self.listeners.remove(&binding).unwrap_or_default().backlog {
             let _ = self.with(ends.id, wire, |connection, wire| {
                 connection.is_open = false;
                 connection.reset(wire);
@@ -57,21 +60,27 @@ impl Tcp {
         }
     }
 
-    pub fn poll_accept(&mut self, port: u16, waker: &Waker) -> Poll<io::Result<Ends>> {
-        let listener = self.listeners.get_mut(&port).ok_or(ErrorKind::NotConnected)?;
+    pub fn poll_accept(&mut self, binding: Binding, waker: &Waker) -> Poll<io::Result<Ends>> {
+        let listener = self.listeners.get_mut(&binding).ok_or(ErrorKind::NotConnected)?;
         match listener.backlog.pop_front() {
             Some(ends) => Poll::Ready(Ok(ends)),
             None => listener.waiters.wait(waker),
         }
     }
 
+    /// Connects from this port, or else from a free one.
     pub fn connect(
         &mut self,
-        peer: NodeId,
-        peer_port: u16,
+        port: Option<u16>,
+        (peer, peer_port): Endpoint,
         wire: &mut Wire<'_>,
     ) -> io::Result<Ends> {
-        let port = free_port(&mut self.rng, |port| self.listeners.contains_key(&port))?;
+        let port = match port {
+            Some(port) => port,
+            None => {
+                Binding { port: 0, scope: Scope::Any }.among(&self.listeners, &mut self.rng)?.port
+            }
+        };
         Ok(self.add(Ends { id: 0, port, peer, peer_id: 0, peer_port, is_server: false }, wire))
     }
 
@@ -111,10 +120,10 @@ impl Tcp {
     ) {
         let is_known = match segment.body {
             Body::Connect { from_port } => self.answer((from, from_port), is_local, segment, wire),
-            _ => self.pass_on(segment, wire),
+            _ => self.pass_on(is_local, segment, wire),
         };
-        if !is_known {
-            wire.output.extend(segment.reset().map(|reset| Output::Send(from, reset)));
+        if !is_known && let Some(reset) = segment.reset() {
+            wire.output.send(from, reset);
         }
     }
 
@@ -128,7 +137,7 @@ impl Tcp {
         if self.accepted.contains_key(&(peer, peer_id)) {
             return true;
         }
-        let listens = self.listeners.get(&port).is_some_and(|one| is_local || !one.is_local);
+        let listens = receiver(&mut self.listeners, port, is_local).is_some();
         if listens {
             let ends =
                 self.add(Ends { id: 0, port, peer, peer_id, peer_port, is_server: true }, wire);
@@ -138,7 +147,7 @@ impl Tcp {
     }
 
     /// A listener gets a connection only after the third segment: the first may have been an old copy.
-    fn pass_on(&mut self, segment: &Segment, wire: &mut Wire<'_>) -> bool {
+    fn pass_on(&mut self, is_local: bool, segment: &Segment, wire: &mut Wire<'_>) -> bool {
         let Some(connection) = self.connections.get_mut(&segment.to) else { return false };
         if !connection.expects(segment) {
             return false;
@@ -146,12 +155,12 @@ impl Tcp {
         let was_established = connection.is_established();
         connection.receive(segment, wire);
         if connection.ends.is_server && !was_established && connection.is_established() {
-            match self.listeners.get_mut(&connection.ends.port) {
+            match receiver(&mut self.listeners, connection.ends.port, is_local) {
                 None => connection.reset(wire),
                 Some(listener) => {
                     connection.is_open = true;
                     listener.backlog.push_back(connection.ends);
-                    listener.waiters.wake(wire.woken);
+                    listener.waiters.wake(wire);
                 }
             }
         }

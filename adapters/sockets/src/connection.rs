@@ -1,7 +1,7 @@
 //! One end of a TCP connection: numbered segments, acknowledgements, repetitions and a window (after RFC 9293).
 
-use super::packet::{Body, Bytes, Packet, Segment, SocketId};
-use super::{Output, Waiters, Wire};
+use crate::packet::{Body, Bytes, Packet, Segment, SocketId};
+use crate::{Waiters, Wire};
 use sim_core::{NodeId, Span, Time};
 use std::collections::{BTreeMap, VecDeque};
 use std::io::{self, ErrorKind, IoSlice};
@@ -18,12 +18,30 @@ const ACK_DELAY: Span = Span::millis(40);
 const ACK_EVERY: u32 = 32;
 /// The time until the first repetition, as on Linux. It doubles three times, so that a healed link works soon.
 const RESEND: Span = Span::millis(200);
-/// The number of repetitions after which the connection fails, as on Linux.
-const TRIES: u32 = 15;
+/// The time of the 15 repetitions after which Linux gives up, with these short pauses.
+const PATIENCE: Span = Span::secs(22);
+
+/// When a connection gives up a peer that is silent.
+#[derive(Clone, Copy)]
+pub struct Timeouts {
+    /// How long it waits for an acknowledgement.
+    pub patience: Span,
+    pub keepalive: Option<Keepalive>,
+}
+
+#[derive(Clone, Copy)]
+pub struct Keepalive {
+    /// The silence before a probe, and how long the probe is repeated.
+    pub idle: Span,
+    pub patience: Span,
+}
+
+/// A segment without an effect, which the peer must acknowledge.
+const PROBE: Body = Body::Window(0);
 
 /// The two ends of a connection.
 #[derive(Clone, Copy)]
-pub(crate) struct Ends {
+pub struct Ends {
     pub id: SocketId,
     pub port: u16,
     pub peer: NodeId,
@@ -33,15 +51,16 @@ pub(crate) struct Ends {
     pub is_server: bool,
 }
 
-pub(crate) struct Connection {
+pub struct Connection {
     pub ends: Ends,
     outgoing: Outgoing,
     incoming: Incoming,
     error: Option<ErrorKind>,
+    pub timeouts: Timeouts,
     /// Whether an application has it, or will get it from a listener.
-    pub(super) is_open: bool,
+    pub(crate) is_open: bool,
     /// The time of its entry in the queue of timers.
-    pub(super) queued: Time,
+    pub(crate) queued: Time,
 }
 
 #[derive(Default)]
@@ -52,6 +71,8 @@ struct Outgoing {
     unread: usize,
     resend_at: Option<Time>,
     tries: u32,
+    /// The sum of the waits between these tries. A pause of the machine does not count.
+    waited: Span,
     is_closed: bool,
     writers: Waiters,
 }
@@ -61,6 +82,8 @@ struct Incoming {
     received: u32,
     acknowledged: u32,
     ack_at: Option<Time>,
+    /// When the last segment arrived.
+    heard: Time,
     /// The segments after a gap.
     early: BTreeMap<u32, Body>,
     bytes: VecDeque<u8>,
@@ -72,10 +95,16 @@ struct Incoming {
 
 impl Connection {
     /// Sends the first segment of this end.
-    pub(super) fn new(ends: Ends, wire: &mut Wire<'_>) -> Connection {
-        let incoming = Incoming { received: u32::from(ends.is_server), ..Incoming::default() };
+    pub(crate) fn new(ends: Ends, wire: &mut Wire<'_>) -> Connection {
+        let incoming = Incoming {
+            received: u32::from(ends.is_server),
+            heard: wire.now,
+            ..Incoming::default()
+        };
         let (outgoing, is_open, queued) = (Outgoing::default(), !ends.is_server, Time::NEVER);
-        let mut connection = Connection { ends, outgoing, incoming, error: None, is_open, queued };
+        let timeouts = Timeouts { patience: PATIENCE, keepalive: None };
+        let mut connection =
+            Connection { ends, outgoing, incoming, error: None, timeouts, is_open, queued };
         let first =
             if ends.is_server { Body::Accept } else { Body::Connect { from_port: ends.port } };
         connection.send(first, wire);
@@ -84,36 +113,79 @@ impl Connection {
 
     /// Whether the peer has acknowledged the first segment.
     #[inline]
-    pub(super) fn is_established(&self) -> bool {
+    pub(crate) fn is_established(&self) -> bool {
         self.error.is_none() && self.outgoing.sent as usize > self.outgoing.unacknowledged.len()
     }
 
     /// Whether the kernel can forget it.
     #[inline]
-    pub(super) fn is_over(&self) -> bool {
+    pub(crate) fn is_over(&self) -> bool {
         !self.is_open && self.outgoing.unacknowledged.is_empty()
     }
 
     #[inline]
-    pub(super) fn next_due(&self) -> Time {
+    pub(crate) fn next_due(&self) -> Time {
         let never = |time: Option<Time>| time.unwrap_or(Time::NEVER);
-        never(self.outgoing.resend_at).min(never(self.incoming.ack_at))
+        never(self.outgoing.resend_at.or(self.probe_at())).min(never(self.incoming.ack_at))
+    }
+
+    #[inline]
+    fn probe_at(&self) -> Option<Time> {
+        let is_idle = self.error.is_none() && self.outgoing.unacknowledged.is_empty();
+        Some(self.incoming.heard + self.timeouts.keepalive.filter(|_| is_idle)?.idle)
+    }
+
+    fn patience(&self) -> Span {
+        let is_probing = self.outgoing.unacknowledged.iter().all(|body| *body == PROBE);
+        self.timeouts
+            .keepalive
+            .filter(|_| is_probing)
+            .map_or(self.timeouts.patience, |it| it.patience)
+    }
+
+    pub fn error(&self) -> Option<ErrorKind> {
+        self.error
+    }
+
+    /// The number of bytes that can be read.
+    pub fn available(&self) -> usize {
+        self.incoming.bytes.len()
+    }
+
+    /// The number of bytes that the next segment can have.
+    #[inline]
+    pub fn room(&self) -> usize {
+        let is_open = self.outgoing.unacknowledged.len() < UNACKNOWLEDGED;
+        if is_open { LARGEST.min(WINDOW - self.outgoing.unread) } else { 0 }
+    }
+
+    /// Whether the stream from the peer has ended, and that to it.
+    pub fn closed(&self) -> [bool; 2] {
+        [self.incoming.is_closed, self.outgoing.is_closed]
+    }
+
+    /// The stamps of the last change for a reader, and for a writer.
+    pub fn stamps(&self) -> [u64; 2] {
+        [self.incoming.readers.stamp, self.outgoing.writers.stamp]
     }
 
     /// Whether a segment from this socket belongs to the connection.
     #[inline]
-    pub(super) fn expects(&self, segment: &Segment) -> bool {
+    pub(crate) fn expects(&self, segment: &Segment) -> bool {
         self.error.is_none() && [0, segment.from].contains(&self.ends.peer_id)
     }
 
-    pub(super) fn receive(&mut self, segment: &Segment, wire: &mut Wire<'_>) {
+    pub(crate) fn receive(&mut self, segment: &Segment, wire: &mut Wire<'_>) {
         if segment.body == Body::Reset {
             let is_refused = self.ends.peer_id == 0;
             let why =
                 if is_refused { ErrorKind::ConnectionRefused } else { ErrorKind::ConnectionReset };
             return self.fail(why, wire);
         }
-        self.ends.peer_id = segment.from;
+        if self.ends.peer_id == 0 || self.room() == 0 {
+            self.outgoing.writers.wake(wire);
+        }
+        (self.ends.peer_id, self.incoming.heard) = (segment.from, wire.now);
         self.acknowledge(segment.ack, wire);
         if segment.body == Body::Ack {
             return;
@@ -144,7 +216,7 @@ impl Connection {
                 outgoing.unacknowledged.pop_front();
             }
             (outgoing.tries, outgoing.resend_at) = (0, (left > 0).then_some(wire.now + RESEND));
-            outgoing.writers.wake(wire.woken);
+            outgoing.waited = Span::ZERO;
         }
     }
 
@@ -153,19 +225,17 @@ impl Connection {
         match body {
             Body::Data(bytes) => self.incoming.bytes.extend(&*bytes.0),
             Body::Close => self.incoming.is_closed = true,
-            Body::Window(read) => {
-                self.outgoing.unread -= *read as usize;
-                return self.outgoing.writers.wake(wire.woken);
-            }
+            Body::Window(read) => return self.outgoing.unread -= *read as usize,
             _ => return,
         }
-        self.incoming.readers.wake(wire.woken);
+        self.incoming.readers.wake(wire);
     }
 
-    pub(super) fn send_due(&mut self, wire: &mut Wire<'_>) {
+    pub(crate) fn send_due(&mut self, wire: &mut Wire<'_>) {
         if self.outgoing.resend_at.is_some_and(|due| due <= wire.now) {
+            self.outgoing.waited += RESEND * (1 << self.outgoing.tries.min(3));
             self.outgoing.tries += 1;
-            if self.outgoing.tries > TRIES {
+            if self.outgoing.waited >= self.patience() {
                 return self.fail(ErrorKind::TimedOut, wire);
             }
             self.outgoing.resend_at = Some(wire.now + RESEND * (1 << self.outgoing.tries.min(3)));
@@ -173,6 +243,9 @@ impl Connection {
             for (number, body) in (first..).zip(self.outgoing.unacknowledged.clone()) {
                 self.transmit(number, body, wire);
             }
+        }
+        if self.probe_at().is_some_and(|due| due <= wire.now) {
+            self.send(PROBE, wire);
         }
         if self.incoming.ack_at.is_some_and(|due| due <= wire.now) {
             self.transmit(0, Body::Ack, wire);
@@ -192,7 +265,7 @@ impl Connection {
     #[inline]
     fn transmit(&mut self, number: u32, body: Body, wire: &mut Wire<'_>) {
         (self.incoming.ack_at, self.incoming.acknowledged) = (None, self.incoming.received);
-        wire.output.push(Output::Send(self.ends.peer, self.packet(number, body)));
+        wire.output.send(self.ends.peer, self.packet(number, body));
     }
 
     #[inline]
@@ -203,20 +276,20 @@ impl Connection {
     }
 
     /// The packet that resets the connection. None if the peer cannot know the connection any more, or not yet.
-    pub(super) fn reset_packet(&self) -> Option<Packet> {
+    pub(crate) fn reset_packet(&self) -> Option<Packet> {
         (self.error.is_none() && self.ends.peer_id != 0).then(|| self.packet(0, Body::Reset))
     }
 
-    pub(super) fn reset(&mut self, wire: &mut Wire<'_>) {
-        wire.output.extend(self.reset_packet().map(|reset| Output::Send(self.ends.peer, reset)));
+    pub fn reset(&mut self, wire: &mut Wire<'_>) {
+        self.reset_packet().into_iter().for_each(|reset| wire.output.send(self.ends.peer, reset));
         self.fail(ErrorKind::ConnectionReset, wire);
     }
 
     fn fail(&mut self, why: ErrorKind, wire: &mut Wire<'_>) {
         (self.error, self.outgoing.resend_at, self.incoming.ack_at) = (Some(why), None, None);
         self.outgoing.unacknowledged.clear();
-        self.outgoing.writers.wake(wire.woken);
-        self.incoming.readers.wake(wire.woken);
+        self.outgoing.writers.wake(wire);
+        self.incoming.readers.wake(wire);
     }
 
     pub fn poll_connected(&mut self, waker: &Waker) -> Poll<io::Result<()>> {
@@ -255,14 +328,14 @@ impl Connection {
     /// The number of bytes that can be written.
     #[inline]
     pub fn poll_room(&mut self, waker: &Waker) -> Poll<io::Result<usize>> {
-        let outgoing = &mut self.outgoing;
-        if let Some(error) = self.error.or(outgoing.is_closed.then_some(ErrorKind::BrokenPipe)) {
+        if let Some(error) = self.error.or(self.outgoing.is_closed.then_some(ErrorKind::BrokenPipe))
+        {
             return Poll::Ready(Err(error.into()));
         }
-        if outgoing.unread == WINDOW || outgoing.unacknowledged.len() >= UNACKNOWLEDGED {
-            return outgoing.writers.wait(waker);
+        match self.room() {
+            0 => self.outgoing.writers.wait(waker),
+            room => Poll::Ready(Ok(room)),
         }
-        Poll::Ready(Ok(LARGEST.min(WINDOW - outgoing.unread)))
     }
 
     /// Sends the first bytes of these parts in one segment, and returns their number.
@@ -277,6 +350,12 @@ impl Connection {
             self.send(Body::Data(bytes), wire);
         }
         count
+    }
+
+    /// Lets reads stop waiting for the peer.
+    pub fn stop_reading(&mut self, wire: &mut Wire<'_>) {
+        self.incoming.is_closed = true;
+        self.incoming.readers.wake(wire);
     }
 
     /// Ends the stream to the peer.

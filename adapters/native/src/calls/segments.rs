@@ -1,0 +1,91 @@
+//! The shared memory of System V; see sysvipc(7). A segment is a part of the [shared memory](crate::real::Shared).
+
+use super::has;
+use crate::MOST_MEMORY;
+use crate::kernel::mapped::SLOT;
+use crate::kernel::{Kernel, Result, require};
+use crate::real::{Memory, SHARED_FD, USER, pair, words};
+use libc::*;
+
+pub struct Segment {
+    /// None after its removal.
+    key: Option<key_t>,
+    size: u64,
+}
+
+/// The segments lie before the first mapped file.
+fn place(id: usize) -> u64 {
+    (id as u64 + 1) * MOST_MEMORY
+}
+
+impl Kernel {
+    pub(super) fn shmget(&mut self, key: key_t, size: u64, flags: u64) -> Result {
+        if let Some(id) =
+            self.segments.iter().position(|it| it.key == Some(key) && key != IPC_PRIVATE)
+        {
+            require(!(has(flags, IPC_CREAT) && has(flags, IPC_EXCL)), EEXIST)?;
+            return require(size <= self.segments[id].size, EINVAL).map(|()| id as i64);
+        }
+        require(has(flags, IPC_CREAT) || key == IPC_PRIVATE, ENOENT)?;
+        require((1..=MOST_MEMORY).contains(&size), EINVAL)?;
+        require(!has(flags, SHM_HUGETLB), ENOMEM)?;
+        require(place(self.segments.len()) < SLOT, ENOSPC)?;
+        self.segments.push(Segment { key: Some(key), size });
+        Ok(self.segments.len() as i64 - 1)
+    }
+
+    fn attachments(&self, id: usize) -> u64 {
+        let running = self.processes.values().filter(|it| it.status.is_none());
+        running
+            .flat_map(|it| Memory(it.real).mappings())
+            .filter(|it| it.offset == Some(place(id)))
+            .count() as u64
+    }
+
+    fn segment(&self, id: usize) -> Result<&Segment> {
+        self.segments
+            .get(id)
+            .filter(|it| it.key.is_some() || self.attachments(id) > 0)
+            .ok_or(EINVAL)
+    }
+
+    pub(super) fn shmat(&mut self, id: usize, address: u64, flags: u64) -> Result {
+        let access = PROT_READ | if has(flags, SHM_RDONLY) { 0 } else { PROT_WRITE };
+        let how = MAP_SHARED | if address == 0 { 0 } else { MAP_FIXED_NOREPLACE };
+        self.execute(
+            SYS_mmap,
+            [address, self.segment(id)?.size, access as u64, how as u64, SHARED_FD, place(id)],
+        )
+    }
+
+    pub(super) fn shmdt(&mut self, address: u64) -> Result {
+        let mapping = self.memory().mappings().into_iter().find(|it| it.addresses.start == address);
+        let mapping =
+            mapping.filter(|it| it.offset.is_some_and(|offset| (place(0)..SLOT).contains(&offset)));
+        self.execute(
+            SYS_munmap,
+            [address, mapping.ok_or(EINVAL)?.addresses.end - address, 0, 0, 0, 0],
+        )
+    }
+
+    pub(super) fn shmctl(&mut self, id: usize, command: c_int, at: u64) -> Result {
+        let Segment { key, size } = *self.segment(id)?;
+        match command {
+            IPC_RMID => self.segments[id].key = None,
+            IPC_STAT => {
+                let owner = [
+                    pair(key.unwrap_or(0) as u32, USER),
+                    pair(USER, USER),
+                    pair(USER, 0o600),
+                    0,
+                    0,
+                    0,
+                ];
+                let rest = [size, 0, 0, 0, 0, self.attachments(id), 0, 0];
+                self.memory().write(at, &words(&[&owner[..], &rest].concat()))?;
+            }
+            _ => return Err(self.not_simulated(&format!("shmctl({command})"))),
+        }
+        Ok(0)
+    }
+}

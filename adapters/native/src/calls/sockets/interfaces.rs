@@ -1,0 +1,135 @@
+//! The interfaces `lo` and `eth0`. Servers list them to find their own address: see rtnetlink(7) and netdevice(7).
+
+use crate::kernel::socket::{Address, Role, Socket};
+use crate::kernel::{Kernel, Result};
+use libc::*;
+use std::net::{Ipv4Addr, SocketAddrV4};
+
+/// Both networks have 8 fixed bits.
+const PREFIX: u8 = 8;
+const MASK: Ipv4Addr = Ipv4Addr::new(255, 0, 0, 0);
+const MTU: u32 = 1_500;
+
+struct Interface {
+    index: u32,
+    /// With its zero byte.
+    name: &'static [u8],
+    ip: Ipv4Addr,
+    flags: c_int,
+    hardware: u16,
+}
+
+fn attribute(kind: u16, value: &[u8]) -> Vec<u8> {
+    let mut bytes =
+        [&(4 + value.len() as u16).to_le_bytes()[..], &kind.to_le_bytes(), value].concat();
+    bytes.resize(bytes.len().next_multiple_of(4), 0);
+    bytes
+}
+
+fn address(ip: Ipv4Addr) -> Vec<u8> {
+    Address::Inet(SocketAddrV4::new(ip, 0)).bytes()
+}
+
+impl Interface {
+    fn mac(&self) -> [u8; 6] {
+        let [a, b, c, d] = self.ip.octets();
+        if self.ip.is_loopback() { [0; 6] } else { [2, 0, a, b, c, d] }
+    }
+
+    /// An `ifinfomsg` with its attributes.
+    fn link(&self) -> Vec<u8> {
+        let head = [u32::from(self.hardware) << 16, self.index, self.flags as u32, 0]
+            .map(u32::to_le_bytes)
+            .concat();
+        let (name, mac) = (attribute(IFLA_IFNAME, self.name), attribute(IFLA_ADDRESS, &self.mac()));
+        [head, name, mac, attribute(IFLA_MTU, &MTU.to_le_bytes())].concat()
+    }
+
+    /// An `ifaddrmsg` with its attributes.
+    fn address(&self) -> Vec<u8> {
+        let head = [[AF_INET as u8, PREFIX, 0, 0], self.index.to_le_bytes()].concat();
+        let ips = [IFA_ADDRESS, IFA_LOCAL].map(|kind| attribute(kind, &self.ip.octets())).concat();
+        [head, ips, attribute(IFA_LABEL, self.name)].concat()
+    }
+
+    /// An `ifreq` with its address.
+    fn entry(&self) -> Vec<u8> {
+        [self.name, &[0; IFNAMSIZ][self.name.len()..], &address(self.ip), &[0; 8]].concat()
+    }
+}
+
+impl Kernel {
+    fn interfaces(&self) -> [Interface; 2] {
+        let (flags, ip) = (IFF_UP | IFF_RUNNING, Ipv4Addr::LOCALHOST);
+        [
+            Interface {
+                index: 1,
+                name: b"lo\0",
+                ip,
+                flags: flags | IFF_LOOPBACK,
+                hardware: ARPHRD_LOOPBACK,
+            },
+            Interface {
+                index: 2,
+                name: b"eth0\0",
+                ip: self.network.ip(),
+                flags,
+                hardware: ARPHRD_ETHER,
+            },
+        ]
+    }
+
+    /// Lists the interfaces or their addresses. Any other list is empty.
+    pub(super) fn answer_netlink(&mut self, socket: &Socket, request: &[u8]) {
+        let (Role::Mailbox(queue), Some(request)) = (socket.role(), request.first_chunk::<17>())
+        else {
+            return;
+        };
+        let port = self.pid() as u32;
+        let message = |kind: u16, body: &[u8]| {
+            let head = [16 + body.len() as u32, u32::from(kind) | (NLM_F_MULTI as u32) << 16]
+                .map(u32::to_le_bytes);
+            [head.as_flattened(), &request[8..12], &port.to_le_bytes(), body].concat()
+        };
+        let list = self.interfaces().map(|it| match (request[4].into(), request[16].into()) {
+            (RTM_GETLINK, _) => message(RTM_NEWLINK, &it.link()),
+            (RTM_GETADDR, AF_UNSPEC | AF_INET) => message(RTM_NEWADDR, &it.address()),
+            _ => Vec::new(),
+        });
+        let answer = [list.concat(), message(NLMSG_DONE as u16, &[0; 4])].concat();
+        queue.borrow_mut().0.push_back((Address::Netlink(0), answer));
+        queue.borrow_mut().1 = self.stir();
+    }
+
+    pub(super) fn interface_ioctl(&mut self, request: u64, at: u64) -> Result {
+        let (memory, all) = (self.memory(), self.interfaces());
+        let named = || {
+            let name = memory.read(at, IFNAMSIZ)?;
+            all.iter().find(|it| name.starts_with(it.name)).ok_or(ENODEV)
+        };
+        let value = match request {
+            SIOCGIFCONF => {
+                let [room, list] = memory.words(at)?;
+                let count =
+                    if list == 0 { all.len() } else { room as u32 as usize / size_of::<ifreq>() };
+                let bytes = Vec::from_iter(all.iter().take(count).flat_map(Interface::entry));
+                memory.write_if_asked(list, &bytes)?;
+                return memory.write(at, &(bytes.len() as u32).to_le_bytes()).map(|()| 0);
+            }
+            SIOCGIFNAME => {
+                let index = memory.int(at.wrapping_add(IFNAMSIZ as u64))?;
+                return memory
+                    .write(at, all.iter().find(|it| it.index == index).ok_or(ENODEV)?.name)
+                    .map(|()| 0);
+            }
+            SIOCGIFINDEX => named()?.index.to_le_bytes().to_vec(),
+            SIOCGIFFLAGS => (named()?.flags as u16).to_le_bytes().to_vec(),
+            SIOCGIFMTU => named().map(|_| MTU.to_le_bytes().to_vec())?,
+            SIOCGIFADDR => address(named()?.ip),
+            SIOCGIFNETMASK => named().map(|_| address(MASK))?,
+            SIOCGIFHWADDR => [&named()?.hardware.to_le_bytes()[..], &named()?.mac()].concat(),
+            _ => return Err(ENOTTY),
+        };
+        memory.write(at + IFNAMSIZ as u64, &value).map(|()| 0)
+    }
+}

@@ -1,0 +1,196 @@
+//! `send`, `recv` and their variants.
+
+use crate::calls::transfer::{Buffers, Parts};
+use crate::kernel::descriptor::Description;
+use crate::kernel::network::address_of;
+use crate::kernel::pipe::{SOCKET_CAPACITY, Stream};
+use crate::kernel::socket::{Address, Role, Socket};
+use crate::kernel::{Kernel, Result, require};
+use libc::*;
+use std::rc::Rc;
+
+/// The places of fields in a `msghdr`.
+const NAME_LENGTH: u64 = 8;
+const CONTROL_LENGTH: u64 = 40;
+
+/// The number of bytes, whether the message had more, and its sender if it has a name.
+type Received = (i64, bool, Option<Address>);
+
+impl Kernel {
+    /// `to` is the place and the length of an address.
+    pub fn sendto(&mut self, fd: u64, buffers: Buffers, flags: c_int, to: [u64; 2]) -> Result {
+        let description = self.description(fd)?;
+        description.socket()?;
+        self.send(&description, &buffers.parts(self.memory())?, flags, to)
+    }
+
+    pub fn send(
+        &mut self,
+        description: &Rc<Description>,
+        parts: &Parts,
+        flags: c_int,
+        to: [u64; 2],
+    ) -> Result {
+        let socket = description.socket()?;
+        if flags & MSG_OOB != 0 {
+            return Err(self.not_simulated("send(MSG_OOB)"));
+        }
+        require(flags & MSG_FASTOPEN == 0, EOPNOTSUPP)?;
+        let to = match (socket.role(), socket.family, socket.kind) {
+            (Role::Tcp(id), ..) => return self.write_tcp(description, id, parts, flags),
+            (Role::Pair(stream), ..) => {
+                return self.write_stream(description, &stream, parts, flags);
+            }
+            (_, AF_NETLINK, _) => Address::Netlink(0),
+            (_, AF_INET, SOCK_STREAM) => return Err(self.broken_pipe(flags)),
+            (_, _, SOCK_DGRAM) if to[0] != 0 && to[1] as u32 != 0 => {
+                self.read_address(socket, to)?
+            }
+            (_, family, _) => socket.peer.borrow().clone().ok_or(if family == AF_INET {
+                EDESTADDRREQ
+            } else {
+                ENOTCONN
+            })?,
+        };
+        require(parts.length() < SOCKET_CAPACITY, EMSGSIZE)?;
+        let bytes = parts.gather(0, parts.length())?;
+        require(bytes.len() == parts.length(), EFAULT)?;
+        match to {
+            Address::Inet(to) => self.send_udp(description, to, &bytes)?,
+            Address::Unix(to) => self.send_unix(description, &to, &bytes, flags)?,
+            Address::Netlink(_) => self.answer_netlink(socket, &bytes),
+        }
+        Ok(bytes.len() as i64)
+    }
+
+    pub(super) fn next_datagram(
+        &mut self,
+        socket: &Socket,
+        peeks: bool,
+    ) -> Option<(Address, Vec<u8>)> {
+        match socket.role() {
+            Role::Udp(binding) => {
+                let waiting = &mut self.network.udp.socket(binding).ok()?.waiting;
+                let (from, bytes) =
+                    if peeks { waiting.front().cloned() } else { waiting.pop_front() }?;
+                Some((Address::Inet(address_of(from)), bytes.0.to_vec()))
+            }
+            Role::Mailbox(queue) if peeks => queue.borrow().0.front().cloned(),
+            Role::Mailbox(queue) => queue.borrow_mut().0.pop_front().inspect(|_| _ = self.stir()),
+            _ => None,
+        }
+    }
+
+    fn receive(
+        &mut self,
+        description: &Description,
+        buffers: Buffers,
+        flags: c_int,
+    ) -> Result<Received> {
+        let (socket, parts) = (description.socket()?, &buffers.parts(self.memory())?);
+        require(flags & MSG_ERRQUEUE == 0, EAGAIN)?;
+        require(flags & MSG_OOB == 0, EINVAL)?;
+        match (socket.role(), socket.family, socket.kind) {
+            (Role::Tcp(id), ..) => {
+                return Ok((self.read_tcp(description, id, parts, flags)?, false, None));
+            }
+            (Role::Pair(stream), ..) => {
+                return self
+                    .read_stream(description, &stream, parts, flags)
+                    .map(|(count, is_cut)| (count, is_cut, None));
+            }
+            (_, AF_UNIX, SOCK_STREAM) => return Err(EINVAL),
+            (.., SOCK_STREAM | SOCK_SEQPACKET) => return Err(ENOTCONN),
+            _ => self.take_error(socket).map_or(Ok(()), Err)?,
+        }
+        let Some((from, bytes)) = self.next_datagram(socket, flags & MSG_PEEK != 0) else {
+            return self.wait_for(description, flags).map(|count| (count, false, None));
+        };
+        let count = parts.fill(&bytes[..bytes.len().min(parts.length())])?;
+        let from = Some(from).filter(|from| *from != Address::Unix(Vec::new()));
+        Ok((
+            if flags & MSG_TRUNC != 0 { bytes.len() as i64 } else { count },
+            bytes.len() > parts.length(),
+            from,
+        ))
+    }
+
+    pub fn recvfrom(
+        &mut self,
+        fd: u64,
+        buffers: Buffers,
+        flags: c_int,
+        address: [u64; 2],
+    ) -> Result {
+        let description = self.description(fd)?;
+        let (count, _, from) = self.receive(&description, buffers, flags)?;
+        self.take_rights(description.socket()?, 0, flags);
+        if address[0] == 0 {
+            Ok(count)
+        } else {
+            self.write_address(address, from.as_ref()).map(|_| count)
+        }
+    }
+
+    /// The address, the buffers and the control data of a `msghdr`.
+    fn header(&self, description: &Description, at: u64) -> Result<([u64; 2], Buffers, [u64; 2])> {
+        description.socket()?;
+        let [name, name_length, list, count, control, control_length, _] =
+            self.memory().words(at)?;
+        require(count <= UIO_MAXIOV as u64, EMSGSIZE)?;
+        Ok(([name, name_length], Buffers::List(list, count), [control, control_length]))
+    }
+
+    pub fn sendmsg(&mut self, fd: u64, at: u64, flags: c_int) -> Result {
+        let description = self.description(fd)?;
+        let (to, buffers, [control, length]) = self.header(&description, at)?;
+        let passed = self.read_rights(control, length)?;
+        if passed.is_empty() || self.thread().progress > 0 {
+            return self.sendto(fd, buffers, flags, to);
+        }
+        let Role::Pair(Stream { writes: Some(pipe), .. }) = description.socket()?.role() else {
+            return Err(self.not_simulated("sendmsg(SCM_RIGHTS) without a connection"));
+        };
+        let start = pipe.borrow().written;
+        let result = self.sendto(fd, buffers, flags, to);
+        let bytes = start..pipe.borrow().written;
+        if !bytes.is_empty() {
+            pipe.borrow_mut().passed.extend(passed.into_iter().map(|it| (bytes.clone(), it)));
+        }
+        result
+    }
+
+    pub fn recvmsg(&mut self, fd: u64, at: u64, flags: c_int) -> Result {
+        let description = self.description(fd)?;
+        let ([name, _], buffers, [control_at, room]) = self.header(&description, at)?;
+        let (count, is_cut, from) = self.receive(&description, buffers, flags)?;
+        let (control, lacks) = self.take_rights(description.socket()?, room, flags);
+        if name != 0 {
+            self.write_address([name, at + NAME_LENGTH], from.as_ref())?;
+        }
+        self.memory().write(control_at, &control)?;
+        let flags = if is_cut { MSG_TRUNC } else { 0 } | if lacks { MSG_CTRUNC } else { 0 };
+        let rest = [&control.len().to_le_bytes()[..], &flags.to_le_bytes()].concat();
+        self.memory().write(at + CONTROL_LENGTH, &rest).map(|()| count)
+    }
+
+    /// `sendmmsg` and `recvmmsg`. They wait only for the first message.
+    pub fn each_message(
+        &mut self,
+        [fd, at, count, flags]: [u64; 4],
+        call: fn(&mut Kernel, u64, u64, c_int) -> Result,
+    ) -> Result {
+        let count = u64::from((count as u32).min(UIO_MAXIOV as u32));
+        for done in 0..count {
+            let at = at + done * size_of::<mmsghdr>() as u64;
+            match call(self, fd, at, flags as c_int | if done > 0 { MSG_DONTWAIT } else { 0 }) {
+                Ok(length) => self
+                    .memory()
+                    .write(at + size_of::<msghdr>() as u64, &(length as u32).to_le_bytes())?,
+                Err(error) => return if done == 0 { Err(error) } else { Ok(done as i64) },
+            }
+            self.thread().progress = 0;
+        }
+        Ok(count as i64)
+    }
+}

@@ -1,0 +1,134 @@
+//! The options of socket(7), ip(7) and tcp(7). All are stored. Those for timeouts, for lingering and for the reuse of
+//! ports have an effect; the others tune what the simulation does not have.
+
+use crate::calls::time::Unit;
+use crate::kernel::pipe::SOCKET_CAPACITY;
+use crate::kernel::socket::{Role, Socket};
+use crate::kernel::{Kernel, Result, require};
+use crate::real::{USER, pair, words};
+use libc::*;
+use sim_core::Span;
+use sockets::tcp::{Keepalive, Timeouts};
+
+type Name = (c_int, c_int);
+
+/// How long Linux repeats a segment, with the default of `tcp_retries2`.
+const PATIENCE: Span = Span::secs(924);
+/// No level has an option with a higher number.
+const LAST_NAME: c_int = 127;
+
+/// The size of an option, if the socket has it.
+fn size(socket: &Socket, name: Name) -> Result<usize> {
+    match name {
+        (SOL_SOCKET, SO_RCVTIMEO | SO_SNDTIMEO) => Ok(size_of::<timeval>()),
+        (SOL_SOCKET, SO_LINGER) => Ok(size_of::<linger>()),
+        (SOL_SOCKET, SO_PEERCRED) => Ok(size_of::<ucred>()),
+        // Programs would wait for the effects of these.
+        (SOL_SOCKET, SO_ZEROCOPY) | (SOL_UDP, _) | (SOL_TCP, TCP_INQ | TCP_ULP) => Err(ENOPROTOOPT),
+        (SOL_SOCKET, 1..=LAST_NAME) => Ok(4),
+        (level, _) if level != SOL_SOCKET && socket.family == AF_UNIX => Err(EOPNOTSUPP),
+        (SOL_IP, IP_OPTIONS) => Ok(0),
+        (SOL_TCP, _) if socket.kind != SOCK_STREAM => Err(ENOPROTOOPT),
+        (SOL_TCP, TCP_INFO) => Ok(104),
+        (SOL_IP | SOL_TCP | SOL_NETLINK, 1..=LAST_NAME) => Ok(4),
+        _ => Err(ENOPROTOOPT),
+    }
+}
+
+fn value(socket: &Socket, name: Name) -> [u64; 2] {
+    let usual = match name {
+        (SOL_SOCKET, SO_SNDBUF | SO_RCVBUF) => SOCKET_CAPACITY as u64,
+        (SOL_SOCKET, SO_RCVLOWAT | SO_SNDLOWAT) => 1,
+        (SOL_IP, IP_TTL) => 64,
+        (SOL_TCP, TCP_KEEPIDLE) => 7_200,
+        (SOL_TCP, TCP_KEEPINTVL) => 75,
+        (SOL_TCP, TCP_KEEPCNT) => 9,
+        (SOL_TCP, TCP_MAXSEG) => 1_448,
+        _ => 0,
+    };
+    socket.options.borrow().get(&name).copied().unwrap_or([usual, 0])
+}
+
+impl Socket {
+    /// The time of `SO_RCVTIMEO` or `SO_SNDTIMEO`.
+    pub fn timeout(&self, name: c_int) -> Option<u64> {
+        Unit::Micro.read(self.option(SOL_SOCKET, name)).ok().filter(|time| *time > 0)
+    }
+}
+
+impl Kernel {
+    pub fn setsockopt(&mut self, fd: u64, name: Name, at: u64, length: c_int) -> Result {
+        let description = self.description(fd)?;
+        let socket = description.socket()?;
+        let size = size(socket, name)?;
+        require(length >= if name.0 == SOL_IP { 0 } else { size as c_int }, EINVAL)?;
+        let mut bytes = self.memory().read(at, size.min(length as usize))?;
+        bytes.resize(16, 0);
+        let [first, second] = [0, 1].map(|place| u64::from_le_bytes(bytes.as_chunks().0[place]));
+        let first = match name {
+            (SOL_SOCKET, SO_TYPE | SO_DOMAIN | SO_PROTOCOL | SO_ERROR | SO_ACCEPTCONN) => {
+                return Err(ENOPROTOOPT);
+            }
+            (SOL_SOCKET, SO_RCVTIMEO | SO_SNDTIMEO) if second >= 1_000_000 => return Err(EDOM),
+            (SOL_SOCKET, SO_SNDBUF | SO_RCVBUF) => 2 * first.clamp(2_304, SOCKET_CAPACITY as u64),
+            (SOL_SOCKET, SO_KEEPALIVE | SO_REUSEADDR | SO_REUSEPORT) | (SOL_TCP, TCP_NODELAY) => {
+                first.min(1)
+            }
+            (SOL_TCP, TCP_KEEPIDLE | TCP_KEEPINTVL | TCP_KEEPCNT)
+                if !(1..32_768).contains(&first) =>
+            {
+                return Err(EINVAL);
+            }
+            (SOL_IP, IP_ADD_MEMBERSHIP) => {
+                return Err(self.not_simulated("setsockopt(IP_ADD_MEMBERSHIP)"));
+            }
+            _ => first,
+        };
+        socket.options.borrow_mut().insert(name, [first, second]);
+        self.set_timeouts(socket);
+        Ok(0)
+    }
+
+    pub fn getsockopt(&mut self, fd: u64, name: Name, at: u64, length_at: u64) -> Result {
+        /// The states of TCP.
+        const ESTABLISHED: c_int = 1;
+        const CLOSED: c_int = 7;
+        let description = self.description(fd)?;
+        let (socket, number) = (description.socket()?, |number: c_int| [number as u64, 0]);
+        let length = self.room_at(length_at)?.min(size(socket, name)?);
+        let mut bytes = words(&match name {
+            (SOL_SOCKET, SO_TYPE) => number(socket.kind),
+            (SOL_SOCKET, SO_DOMAIN) => number(socket.family),
+            (SOL_SOCKET, SO_PROTOCOL) if socket.family == AF_INET => {
+                number(if socket.kind == SOCK_STREAM { IPPROTO_TCP } else { IPPROTO_UDP })
+            }
+            (SOL_SOCKET, SO_ACCEPTCONN) => number(socket.listens().into()),
+            (SOL_SOCKET, SO_ERROR) => number(self.take_error(socket).unwrap_or(0)),
+            (SOL_SOCKET, SO_PEERCRED) => [pair(self.pid() as u32, USER), USER.into()],
+            (SOL_TCP, TCP_INFO) => {
+                number(if self.is_connected(socket) { ESTABLISHED } else { CLOSED })
+            }
+            _ => value(socket, name),
+        });
+        bytes.resize(length, 0);
+        self.memory().write(at, &bytes)?;
+        self.memory().write(length_at, &(length as u32).to_le_bytes()).map(|()| 0)
+    }
+
+    /// Gives a connection the timeouts of its socket.
+    pub(super) fn set_timeouts(&mut self, socket: &Socket) {
+        let Role::Tcp(id) = socket.role() else { return };
+        let [own, idle, interval, count] =
+            [TCP_USER_TIMEOUT, TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT]
+                .map(|name| value(socket, (SOL_TCP, name))[0]);
+        let (own, idle) = ((own > 0).then(|| Span::millis(own)), Span::secs(idle));
+        // `TCP_USER_TIMEOUT` replaces the number of probes.
+        let patience = own.map_or(Span::secs(interval * count), |own| {
+            Span(own.0.saturating_sub(idle.0)).max(Span::secs(interval))
+        });
+        let keepalive = socket.has(SO_KEEPALIVE).then_some(Keepalive { idle, patience });
+        let _ = self.with_connection(id, |it, _| {
+            it.timeouts = Timeouts { patience: own.unwrap_or(PATIENCE), keepalive }
+        });
+    }
+}

@@ -1,0 +1,145 @@
+//! tcp(7), on the connections of the crate `sockets`.
+
+use crate::calls::transfer::Parts;
+use crate::kernel::descriptor::Description;
+use crate::kernel::network::address_of;
+use crate::kernel::socket::{ANYWHERE, Address, Role, binding_of};
+use crate::kernel::{Kernel, LATER, Result, require};
+use libc::*;
+use sockets::tcp::SocketId;
+use sockets::{Binding, Scope};
+use std::io::IoSlice;
+use std::net::SocketAddrV4;
+use std::rc::Rc;
+use std::task::{Poll, Waker};
+
+impl Kernel {
+    pub(super) fn listen_tcp(&mut self, description: &Rc<Description>) -> Result<Role> {
+        self.take_port(description, ANYWHERE)?;
+        let socket = description.socket()?;
+        let binding = binding_of(socket.inet());
+        require(!self.has_rival(socket, binding, true), EADDRINUSE)?;
+        if self.network.tcp.listener(binding).is_none() {
+            self.network.tcp.listen(binding).or(Err(EADDRINUSE))?;
+        }
+        self.turn.has_listened |= binding.scope != Scope::Loopback;
+        Ok(Role::TcpListener(binding))
+    }
+
+    /// The next connection, with its own address and that of its peer.
+    pub(super) fn accept_tcp(&mut self, binding: Binding) -> Option<(Role, Address, Address)> {
+        let Poll::Ready(Ok(ends)) = self.network.tcp.poll_accept(binding, Waker::noop()) else {
+            return None;
+        };
+        let local = SocketAddrV4::new(self.network.source(ends.peer), ends.port);
+        Some((
+            Role::Tcp(ends.id),
+            Address::Inet(local),
+            Address::Inet(address_of((ends.peer, ends.peer_port))),
+        ))
+    }
+
+    pub(super) fn connect_tcp(
+        &mut self,
+        description: &Rc<Description>,
+        to: SocketAddrV4,
+    ) -> Result {
+        let socket = description.socket()?;
+        if let Role::Fresh = socket.role() {
+            let peer = self.network.route(to).ok_or_else(|| self.unreachable(to))?;
+            self.take_port(description, ANYWHERE)?;
+            let local = SocketAddrV4::new(self.network.source(peer.0), socket.inet().port());
+            let ends =
+                self.on_wire(|network, wire| network.tcp.connect(Some(local.port()), peer, wire));
+            socket.role.replace(Role::Tcp(ends.or(Err(EADDRNOTAVAIL))?.id));
+            socket.local.replace(Address::Inet(local));
+            socket.peer.replace(Some(Address::Inet(address_of(peer))));
+            socket.is_connecting.set(true);
+            socket.has_reported.set(false);
+            self.set_timeouts(socket);
+            require(!description.has(O_NONBLOCK), EINPROGRESS)?;
+        }
+        require(socket.is_connecting.get(), EISCONN)?;
+        if self.events(description) == 0 {
+            require(!description.has(O_NONBLOCK), EALREADY)?;
+            return self
+                .wait_to_write(description, 0)
+                .map_err(|it| if it == EAGAIN { EINPROGRESS } else { it });
+        }
+        socket.is_connecting.set(false);
+        if self.is_connected(socket) {
+            return Ok(0);
+        }
+        let error = self.take_error(socket).unwrap_or(ECONNABORTED);
+        self.close_socket(socket);
+        socket.peer.take();
+        Err(error)
+    }
+
+    pub(super) fn read_tcp(
+        &mut self,
+        description: &Description,
+        id: SocketId,
+        parts: &Parts,
+        flags: c_int,
+    ) -> Result {
+        let (before, peeks) = (self.thread().progress as usize, flags & MSG_PEEK != 0);
+        let (count, has_ended, has_failed) = self.with_connection(id, |connection, wire| {
+            let mut count = 0;
+            if let Poll::Ready(Ok(bytes)) = connection.poll_peek(Waker::noop()) {
+                count = parts.behind(before).scatter(bytes)?;
+                connection.consume(if peeks { 0 } else { count }, wire);
+            }
+            Result::Ok((count, connection.closed()[0], connection.error().is_some()))
+        })??;
+        let done = before + count;
+        let wanted =
+            if flags & MSG_WAITALL != 0 && !peeks { parts.length() } else { parts.length().min(1) };
+        match () {
+            () if done >= wanted || has_ended || has_failed && done > 0 => Ok(done as i64),
+            () if has_failed => self.take_error(description.socket()?).map_or(Ok(0), Err),
+            () => self.wait_for(description, flags).or_else(|error| self.stop_at(done, error)),
+        }
+    }
+
+    pub(super) fn write_tcp(
+        &mut self,
+        description: &Description,
+        id: SocketId,
+        parts: &Parts,
+        flags: c_int,
+    ) -> Result {
+        let mut done = self.thread().progress as usize;
+        loop {
+            let connection = self.network.tcp.connection(id).ok_or(ENOTCONN)?;
+            let (is_over, room) =
+                (connection.error().is_some() || connection.closed()[1], connection.room());
+            if is_over && done == 0 {
+                let error = self.take_error(description.socket()?).filter(|error| *error != EPIPE);
+                return Err(error.unwrap_or_else(|| self.broken_pipe(flags)));
+            }
+            if is_over || done >= parts.length() {
+                return Ok(done as i64);
+            }
+            if room == 0 || connection.ends.peer_id == 0 {
+                return self
+                    .wait_to_write(description, flags)
+                    .or_else(|error| self.stop_at(done, error));
+            }
+            match parts.gather(done as u64, room) {
+                Ok(bytes) => {
+                    done += self.with_connection(id, |it, wire| {
+                        it.write(&[IoSlice::new(&bytes)], room, wire)
+                    })?
+                }
+                Err(error) => return self.stop_at(done, error),
+            }
+        }
+    }
+
+    /// The result of a transfer that must wait or fails after this many bytes.
+    fn stop_at(&mut self, done: usize, error: c_int) -> Result {
+        self.thread().progress = done as u64;
+        if done == 0 || error == LATER { Err(error) } else { Ok(done as i64) }
+    }
+}

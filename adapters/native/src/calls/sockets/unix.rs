@@ -1,0 +1,157 @@
+//! unix(7). A connection is two pipes.
+
+use super::FLAGS;
+use crate::calls::HERE;
+use crate::kernel::descriptor::{Description, Object};
+use crate::kernel::network::UnixName;
+use crate::kernel::paths::Entry;
+use crate::kernel::pipe::{Pipe, SOCKET_CAPACITY, Stream};
+use crate::kernel::socket::{Address, Role, Socket};
+use crate::kernel::{Kernel, Result, require};
+use crate::real::{pair, text_of, words};
+use libc::*;
+use std::rc::Rc;
+
+/// The default of `max_dgram_qlen`.
+const MOST_DATAGRAMS: usize = 512;
+/// The size of a `cmsghdr`, and the most bytes of control data.
+const HEADER: u64 = 16;
+const MOST_CONTROL: u64 = 1_024;
+
+fn ends(kind: c_int) -> [Stream; 2] {
+    let [there, back] = [(); 2].map(|()| Some(Pipe::new(SOCKET_CAPACITY, kind != SOCK_STREAM)));
+    [Stream { reads: back.clone(), writes: there.clone() }, Stream { reads: there, writes: back }]
+}
+
+impl Kernel {
+    pub fn socketpair(&mut self, [family, kind, protocol]: [c_int; 3], at: u64) -> Result {
+        let (flags, kind) = (kind & FLAGS, kind & !FLAGS);
+        require([SOCK_STREAM, SOCK_DGRAM, SOCK_SEQPACKET].contains(&kind), EINVAL)?;
+        require(family == AF_UNIX, EOPNOTSUPP)?;
+        require([0, PF_UNIX].contains(&protocol), EPROTONOSUPPORT)?;
+        let socket = |end| Socket {
+            peer: Some(Address::Unix(Vec::new())).into(),
+            ..Socket::new(family, kind, Role::Pair(end))
+        };
+        self.open_pair(at, ends(kind).map(|end| (Object::Socket(socket(end)), O_RDWR | flags)))
+    }
+
+    pub(super) fn bind_unix(&mut self, description: &Rc<Description>, name: Vec<u8>) -> Result<()> {
+        let socket = description.socket()?;
+        require(*socket.local.borrow() == Address::Unix(Vec::new()), EINVAL)?;
+        let name = if name.is_empty() { format!("\0{:05x}", description.id).into() } else { name };
+        let key = if name[0] == 0 {
+            UnixName::Abstract(name.clone())
+        } else {
+            let found = self.find_text(HERE, &text_of(&name), false)?;
+            require(found.entry.is_none(), EADDRINUSE)?;
+            UnixName::File(self.create_special(&found, S_IFSOCK, "")?)
+        };
+        self.network.names.retain(|_, it| it.strong_count() > 0);
+        require(!self.network.names.contains_key(&key), EADDRINUSE)?;
+        self.network.names.insert(key, Rc::downgrade(description));
+        socket.local.replace(Address::Unix(name));
+        Ok(())
+    }
+
+    /// The role of the socket that has this name.
+    fn role_at(&self, name: &[u8], kind: c_int) -> Result<Role> {
+        let key = match name {
+            [] => return Err(EINVAL),
+            [0, ..] => UnixName::Abstract(name.to_vec()),
+            path => match self.find_text(HERE, &text_of(path), true)?.entry.ok_or(ENOENT)? {
+                Entry::Disk(id) => UnixName::File(id),
+                _ => return Err(ECONNREFUSED),
+            },
+        };
+        let description =
+            self.network.names.get(&key).and_then(|it| it.upgrade()).ok_or(ECONNREFUSED)?;
+        let other = description.socket()?;
+        require(other.kind == kind, EPROTOTYPE).map(|()| other.role())
+    }
+
+    pub(super) fn connect_unix(&mut self, socket: &Socket, name: Vec<u8>) -> Result {
+        match (socket.role(), self.role_at(&name, socket.kind)?) {
+            (Role::Mailbox(_), _) => {}
+            (Role::Fresh, Role::UnixListener(queue)) => {
+                let ([own, other], mut queue) = (ends(socket.kind), queue.borrow_mut());
+                queue.0.push_back((socket.local.borrow().clone(), other));
+                queue.1 = self.stir();
+                own.writes.iter().for_each(|pipe| pipe.borrow_mut().for_writer = queue.1);
+                socket.role.replace(Role::Pair(own));
+            }
+            (Role::Fresh, _) => return Err(ECONNREFUSED),
+            _ => return Err(if socket.listens() { EINVAL } else { EISCONN }),
+        }
+        socket.peer.replace(Some(Address::Unix(name)));
+        Ok(0)
+    }
+
+    pub(super) fn send_unix(
+        &mut self,
+        description: &Description,
+        to: &[u8],
+        bytes: &[u8],
+        flags: c_int,
+    ) -> Result<()> {
+        let Role::Mailbox(queue) = self.role_at(to, SOCK_DGRAM)? else { return Err(EPERM) };
+        let mut queue = queue.borrow_mut();
+        if queue.0.len() >= MOST_DATAGRAMS {
+            return self.wait_to_write(description, flags).map(drop);
+        }
+        queue.0.push_back((description.socket()?.local.borrow().clone(), bytes.to_vec()));
+        queue.1 = self.stir();
+        Ok(())
+    }
+
+    /// The descriptors in the control data of `sendmsg`. Other control data only tunes a packet.
+    pub(super) fn read_rights(&self, at: u64, length: u64) -> Result<Vec<Rc<Description>>> {
+        require(length <= MOST_CONTROL, ENOBUFS)?;
+        let (mut passed, mut offset) = (Vec::new(), 0);
+        while offset + HEADER <= length {
+            let [size, kind] = self.memory().words(at + offset)?;
+            require((HEADER..=length - offset).contains(&size), EINVAL)?;
+            for place in (HEADER..size - 3)
+                .step_by(4)
+                .filter(|_| kind == pair(SOL_SOCKET as u32, SCM_RIGHTS as u32))
+            {
+                passed.push(self.any_description(self.memory().int(at + offset + place)?.into())?);
+            }
+            offset += size.next_multiple_of(8);
+        }
+        Ok(passed)
+    }
+
+    /// Opens the descriptors that came with the bytes that were read, as far as control data of this length can name
+    /// them. Returns this data, and whether it lacks some.
+    pub(super) fn take_rights(
+        &mut self,
+        socket: &Socket,
+        room: u64,
+        flags: c_int,
+    ) -> (Vec<u8>, bool) {
+        let Role::Pair(Stream { reads: Some(pipe), .. }) = socket.role() else {
+            return (Vec::new(), false);
+        };
+        let (passed, mut fds, mut is_cut) = (pipe.borrow_mut().take_passed(), Vec::new(), false);
+        for description in passed {
+            if HEADER + fds.len() as u64 + 4 <= room
+                && let Ok(fd) = self.free_descriptor(0)
+            {
+                self.install(fd, description, flags & MSG_CMSG_CLOEXEC != 0);
+                fds.extend(fd.to_le_bytes());
+            } else {
+                self.release_description(0, description);
+                is_cut = true;
+            }
+        }
+        if !fds.is_empty() {
+            fds.splice(
+                ..0,
+                words(&[HEADER + fds.len() as u64, pair(SOL_SOCKET as u32, SCM_RIGHTS as u32)]),
+            );
+            fds.resize(fds.len().next_multiple_of(8).min(room as usize), 0);
+        }
+        (fds, is_cut)
+    }
+}

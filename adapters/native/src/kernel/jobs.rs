@@ -1,0 +1,71 @@
+//! A *job* is a program that was started from outside, with all processes that descend from it.
+
+use super::descriptor::{Object, OpenFile, Output, Source};
+use super::invented::Device;
+use super::pipe::Stream;
+use super::process::Process;
+use super::signals::signal_name;
+use super::thread::Thread;
+use super::{Id, Kernel, paths};
+use crate::{Command, End, real};
+use libc::*;
+
+impl Kernel {
+    /// Loads a program. The main one has the standard streams of the machine, which ends with it.
+    pub fn spawn(&mut self, command: &Command, is_main: bool) -> Result<Id, String> {
+        let (real, registers) =
+            real::launch(command, &self.shared, [self.entropy.bits(), self.entropy.bits()])?;
+        if self.last_id == 0 {
+            // Programs put their id into names that must be unique among the nodes.
+            self.last_id = 999 + self.entropy.below(4_000_000) as Id;
+        }
+        let id = self.new_id();
+        self.threads.insert(id, Thread::new(real, id, registers));
+        self.processes.insert(id, Process::first(real, id));
+        self.current = id;
+        self.own_folder = self.own_folder.take().or_else(|| paths::own_folder(&command.path));
+        self.note_executable();
+        let (input, outputs) = if is_main {
+            self.main = Some(id);
+            (
+                Object::Stream(Stream { reads: Some(self.stdin.clone()), writes: None }),
+                [Output::Standard, Output::Errors],
+            )
+        } else {
+            self.jobs.insert(id, None);
+            (
+                Object::File(OpenFile::new(Source::Device(Device::Null), "/dev/null".into())),
+                [Output::Log(id); 2],
+            )
+        };
+        for (object, flags) in
+            [(input, O_RDONLY)].into_iter().chain(outputs.map(|it| (Object::Output(it), O_WRONLY)))
+        {
+            self.open(object, flags).expect("there is room for three descriptors");
+        }
+        Ok(id)
+    }
+
+    /// Called at the end of a process without a parent. If the first process of a job succeeds, it may have left a
+    /// daemon, so the job goes on until its last process has ended.
+    pub(super) fn consider_end(&mut self, job: Id, pid: Id, status: c_int) {
+        let end = match WIFEXITED(status) {
+            true => End::Exited(WEXITSTATUS(status)),
+            false => End::Crashed(format!("it got the signal {}", signal_name(status))),
+        };
+        if self.main == Some(pid) {
+            self.end(end);
+            return;
+        }
+        let Some(failure) = self.jobs.get_mut(&job) else { return };
+        if status != 0 {
+            failure.get_or_insert(end);
+        }
+        let rest = self.processes.iter().filter(|(_, it)| it.job == job && it.status.is_none());
+        let rest = Vec::from_iter(rest.map(|(pid, _)| *pid));
+        if rest.is_empty() || pid == job && status != 0 {
+            self.turn.exits.push((job, self.jobs.remove(&job).flatten().unwrap_or(End::Exited(0))));
+            rest.into_iter().for_each(|pid| self.end_process(pid, SIGKILL));
+        }
+    }
+}

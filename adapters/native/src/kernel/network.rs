@@ -1,0 +1,115 @@
+//! The network of a machine. Packets for other machines leave with the turn; its own ones arrive at once.
+
+use super::descriptor::Description;
+use super::{Kernel, Result};
+use crate::Host;
+use libc::ENOTCONN;
+use sim_core::files::FileId;
+use sim_core::{NodeId, Rng, Time};
+use sockets::address::{ip_of, machine_at};
+use sockets::tcp::{Connection, SocketId, Tcp};
+use sockets::udp::Udp;
+use sockets::{Endpoint, Packet, Wire};
+use std::collections::BTreeMap;
+use std::net::{Ipv4Addr, SocketAddrV4};
+use std::rc::Weak;
+
+/// Stands for 127.0.0.1 where a machine is expected.
+pub const LOOPBACK: NodeId = NodeId(u32::MAX);
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub enum UnixName {
+    File(FileId),
+    Abstract(Vec<u8>),
+}
+
+pub struct Network {
+    /// None if the machine has only Unix sockets.
+    pub host: Option<Host>,
+    pub tcp: Tcp,
+    pub udp: Udp,
+    pub rng: Rng,
+    /// The sockets that have taken a port, and those that have taken a name.
+    pub bound: Vec<Weak<Description>>,
+    pub names: BTreeMap<UnixName, Weak<Description>>,
+    /// The packets for the next turn, with their senders.
+    pub arrived: Vec<(NodeId, Packet)>,
+}
+
+pub fn address_of((machine, port): Endpoint) -> SocketAddrV4 {
+    SocketAddrV4::new(if machine == LOOPBACK { Ipv4Addr::LOCALHOST } else { ip_of(machine) }, port)
+}
+
+impl Network {
+    pub fn new(host: Option<Host>, mut rng: Rng) -> Network {
+        let (udp, bound, names, arrived) = Default::default();
+        Network { host, tcp: Tcp::new(&mut rng), udp, rng, bound, names, arrived }
+    }
+
+    pub fn ip(&self) -> Ipv4Addr {
+        self.host.map_or(Ipv4Addr::LOCALHOST, |host| ip_of(host.id))
+    }
+
+    pub fn is_own(&self, machine: NodeId) -> bool {
+        machine == LOOPBACK || self.host.is_some_and(|host| host.id == machine)
+    }
+
+    pub fn route(&self, to: SocketAddrV4) -> Option<Endpoint> {
+        let is_local = to.ip().is_loopback() || to.ip().is_unspecified();
+        Some((if is_local { LOOPBACK } else { machine_at(*to.ip(), self.host?.nodes)? }, to.port()))
+    }
+
+    /// Its own address in the packets for this machine.
+    pub fn source(&self, to: NodeId) -> Ipv4Addr {
+        if to == LOOPBACK { Ipv4Addr::LOCALHOST } else { self.ip() }
+    }
+
+    fn receive(&mut self, from: NodeId, packet: &Packet, wire: &mut Wire<'_>) {
+        match packet {
+            Packet::Tcp(segment) => self.tcp.receive(from, from == LOOPBACK, segment, wire),
+            Packet::Udp(datagram) => self.udp.receive(from, from == LOOPBACK, datagram, wire),
+        }
+        self.tcp.send_due(wire);
+    }
+}
+
+impl Kernel {
+    /// Lets sockets work, and passes on what they send.
+    pub fn on_wire<R>(&mut self, work: impl FnOnce(&mut Network, &mut Wire<'_>) -> R) -> R {
+        let (mut sent, mut tasks) = (Vec::new(), Vec::new());
+        let mut wire =
+            Wire { stamp: self.stamp(), ..Wire::new(Time(self.clock.now), &mut sent, &mut tasks) };
+        let result = work(&mut self.network, &mut wire);
+        self.is_stirred |= wire.has_woken;
+        sent.into_iter().for_each(|(to, packet)| self.send_packet(to, packet));
+        result
+    }
+
+    pub fn send_packet(&mut self, to: NodeId, packet: Packet) {
+        match self.network.is_own(to) {
+            true => self.on_wire(|network, wire| network.receive(to, &packet, wire)),
+            false => self.turn.packets.push((to, packet)),
+        }
+    }
+
+    pub fn with_connection<R>(
+        &mut self,
+        id: SocketId,
+        work: impl FnOnce(&mut Connection, &mut Wire<'_>) -> R,
+    ) -> Result<R> {
+        self.on_wire(|network, wire| network.tcp.with(id, wire, work)).or(Err(ENOTCONN))
+    }
+
+    /// Takes the packets that have arrived, and sends those that are due. Returns when the next one is due.
+    pub(super) fn serve_network(&mut self) -> u64 {
+        if !self.network.arrived.is_empty() || self.network.tcp.next_due().0 <= self.clock.now {
+            self.on_wire(|network, wire| {
+                for (from, packet) in std::mem::take(&mut network.arrived) {
+                    network.receive(from, &packet, wire);
+                }
+                network.tcp.send_due(wire);
+            });
+        }
+        self.network.tcp.next_due().0
+    }
+}

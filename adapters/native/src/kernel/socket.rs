@@ -1,0 +1,207 @@
+//! A socket of a guest: its state, its events and its end.
+
+use super::Kernel;
+use super::descriptor::Description;
+use super::pipe::Stream;
+use libc::*;
+use sockets::tcp::{Connection, SocketId};
+use sockets::{Binding, Scope};
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, VecDeque};
+use std::io::ErrorKind;
+use std::net::{Ipv4Addr, SocketAddrV4};
+use std::rc::Rc;
+
+#[derive(Clone, PartialEq, Eq)]
+pub enum Address {
+    Inet(SocketAddrV4),
+    /// A path, or a zero byte and an abstract name. It is empty for a socket without a name.
+    Unix(Vec<u8>),
+    Netlink(u32),
+}
+
+/// What waits for a socket, with its sender, and the stamp of the last arrival.
+pub type Queue<T> = Rc<RefCell<(VecDeque<(Address, T)>, u64)>>;
+
+#[derive(Clone)]
+pub enum Role {
+    /// It neither listens nor has a peer.
+    Fresh,
+    TcpListener(Binding),
+    Tcp(SocketId),
+    Udp(Binding),
+    UnixListener(Queue<Stream>),
+    /// A Unix socket with a connection.
+    Pair(Stream),
+    /// A Unix socket for datagrams, or one of netlink(7).
+    Mailbox(Queue<Vec<u8>>),
+}
+
+pub struct Socket {
+    pub family: c_int,
+    pub kind: c_int,
+    pub role: RefCell<Role>,
+    pub local: RefCell<Address>,
+    pub peer: RefCell<Option<Address>>,
+    /// The values of `setsockopt`, by level and name.
+    pub options: RefCell<BTreeMap<(c_int, c_int), [u64; 2]>>,
+    /// Whether no `connect` has reported the result of its attempt yet.
+    pub is_connecting: Cell<bool>,
+    /// Whether a call has reported the error of its connection. Linux does so once.
+    pub has_reported: Cell<bool>,
+    /// Whether its last datagram went to a closed port of this machine.
+    pub is_refused: Cell<bool>,
+}
+
+pub fn binding_of(address: SocketAddrV4) -> Binding {
+    let scope = match address.ip() {
+        ip if ip.is_unspecified() => Scope::Any,
+        ip if ip.is_loopback() => Scope::Loopback,
+        _ => Scope::External,
+    };
+    Binding { port: address.port(), scope }
+}
+
+pub const ANYWHERE: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
+
+impl Socket {
+    pub fn new(family: c_int, kind: c_int, role: Role) -> Socket {
+        let local = RefCell::new(match family {
+            AF_INET => Address::Inet(ANYWHERE),
+            AF_UNIX => Address::Unix(Vec::new()),
+            _ => Address::Netlink(0),
+        });
+        let (peer, options, is_connecting, has_reported, is_refused) = Default::default();
+        Socket {
+            family,
+            kind,
+            role: role.into(),
+            local,
+            peer,
+            options,
+            is_connecting,
+            has_reported,
+            is_refused,
+        }
+    }
+
+    pub fn role(&self) -> Role {
+        self.role.borrow().clone()
+    }
+
+    pub fn listens(&self) -> bool {
+        matches!(*self.role.borrow(), Role::TcpListener(_) | Role::UnixListener(_))
+    }
+
+    /// Its own IP address and port.
+    pub fn inet(&self) -> SocketAddrV4 {
+        if let Address::Inet(address) = *self.local.borrow() { address } else { ANYWHERE }
+    }
+
+    /// The value that an option was set to, or else zeros.
+    pub fn option(&self, level: c_int, name: c_int) -> [u64; 2] {
+        self.options.borrow().get(&(level, name)).copied().unwrap_or_default()
+    }
+
+    pub fn has(&self, name: c_int) -> bool {
+        self.option(SOL_SOCKET, name)[0] != 0
+    }
+}
+
+fn when(is: bool, events: c_short) -> c_short {
+    if is { events } else { 0 }
+}
+
+fn events_of(connection: &Connection, has_reported: bool) -> c_short {
+    let (has_failed, [has_ended, is_shut]) = (connection.error().is_some(), connection.closed());
+    when(connection.available() > 0, POLLIN)
+        | when(has_ended || has_failed, POLLIN | POLLRDHUP)
+        | when(
+            connection.ends.peer_id != 0 && connection.room() > 0 || is_shut || has_failed,
+            POLLOUT,
+        )
+        | when(has_ended && is_shut || has_failed, POLLHUP)
+        | when(has_failed && !has_reported, POLLERR)
+}
+
+impl Kernel {
+    /// The events of poll(2), and the stamps of the last change for a reader and for a writer.
+    pub(super) fn readiness(&self, socket: &Socket) -> (c_short, [u64; 2]) {
+        let (tcp, udp) = (&self.network.tcp, &self.network.udp);
+        let always = when(!socket.listens(), POLLOUT) | when(socket.is_refused.get(), POLLERR);
+        let queue = |length: usize, stamp| (always | when(length > 0, POLLIN), [stamp, 0]);
+        let found = match &*socket.role.borrow() {
+            Role::Fresh => None,
+            Role::TcpListener(at) => {
+                tcp.listener(*at).map(|it| queue(it.backlog.len(), it.waiters.stamp))
+            }
+            Role::Tcp(id) => tcp
+                .connection(*id)
+                .map(|it| (events_of(it, socket.has_reported.get()), it.stamps())),
+            Role::Udp(at) => udp.get(*at).map(|it| queue(it.waiting.len(), it.readers.stamp)),
+            Role::UnixListener(it) => Some(queue(it.borrow().0.len(), it.borrow().1)),
+            Role::Mailbox(it) => Some(queue(it.borrow().0.len(), it.borrow().1)),
+            Role::Pair(stream) => Some((stream.events(), stream.stamps())),
+        };
+        found.unwrap_or((POLLOUT | when(socket.kind != SOCK_DGRAM, POLLHUP), [0; 2]))
+    }
+
+    /// The error that no call has reported yet.
+    pub fn take_error(&self, socket: &Socket) -> Option<c_int> {
+        let Role::Tcp(id) = socket.role() else {
+            return socket.is_refused.take().then_some(ECONNREFUSED);
+        };
+        let connection = self.network.tcp.connection(id)?;
+        Some(match connection.error().filter(|_| !socket.has_reported.replace(true))? {
+            ErrorKind::ConnectionRefused => ECONNREFUSED,
+            ErrorKind::TimedOut => ETIMEDOUT,
+            _ if connection.closed()[0] => EPIPE,
+            _ => ECONNRESET,
+        })
+    }
+
+    /// Whether one of the sockets that have taken a port fits.
+    pub fn has_bound(&self, fits: &dyn Fn(&Socket) -> bool) -> bool {
+        let fits = |it: Rc<Description>| it.socket().is_ok_and(fits);
+        self.network.bound.iter().filter_map(|it| it.upgrade()).any(fits)
+    }
+
+    /// Ends its connection, or its listening.
+    pub fn close_socket(&mut self, socket: &Socket) {
+        // With `SO_REUSEPORT`, several sockets share one queue.
+        let shares = |other: &Socket| {
+            (other.kind, other.inet()) == (socket.kind, socket.inet())
+                && matches!(other.role(), Role::TcpListener(_) | Role::Udp(_))
+        };
+        let stamp = self.stir();
+        match socket.role.replace(Role::Fresh) {
+            Role::TcpListener(_) | Role::Udp(_) if self.has_bound(&shares) => {}
+            Role::TcpListener(at) => {
+                self.on_wire(|network, wire| network.tcp.stop_listening(at, wire))
+            }
+            Role::Udp(at) => self.network.udp.close(at),
+            Role::Tcp(id) => {
+                // It lingers, but for no time.
+                let resets = matches!(socket.option(SOL_SOCKET, SO_LINGER)[0], 1..=0xffff_ffff);
+                let _ = self.with_connection(id, |connection, wire| {
+                    if resets {
+                        connection.reset(wire);
+                    }
+                    connection.close(wire);
+                });
+            }
+            Role::UnixListener(queue) => {
+                queue.borrow().0.iter().for_each(|(_, stream)| stream.close(stamp))
+            }
+            Role::Pair(stream) => {
+                stream.close(stamp);
+                let unread = stream
+                    .reads
+                    .iter()
+                    .flat_map(|pipe| std::mem::take(&mut pipe.borrow_mut().passed));
+                unread.for_each(|(_, description)| self.release_description(0, description));
+            }
+            Role::Fresh | Role::Mailbox(_) => {}
+        }
+    }
+}

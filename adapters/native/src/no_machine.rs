@@ -1,0 +1,49 @@
+//! In place of `machine.rs` on other platforms than Linux on x86-64. No machine starts there.
+
+#![allow(missing_docs)] // see `machine.rs`
+
+use crate::{Clocks, Command, Host, Job, Turn};
+use sim_core::NodeId;
+use sim_core::files::FileSystem;
+use sockets::Packet;
+use std::collections::BTreeSet;
+
+const UNSUPPORTED: &str = "executables run in virtual time only on Linux with x86-64";
+
+pub struct Machine(BTreeSet<String>);
+pub struct Unwritten(());
+
+impl Unwritten {
+    pub fn write_to(&self, _: &mut FileSystem) {}
+}
+
+impl Machine {
+    pub fn start(_: &Command, _: &str, _: u64) -> Result<Machine, String> {
+        Err(UNSUPPORTED.into())
+    }
+    pub fn on_network(_: Host, _: u64) -> Result<Machine, String> {
+        Err(UNSUPPORTED.into())
+    }
+    pub fn spawn(&mut self, _: &Command, _: bool) -> Result<Job, String> {
+        Err(UNSUPPORTED.into())
+    }
+    pub fn receive(&mut self, _: NodeId, _: Packet) {}
+    pub fn resets(&self) -> Vec<(NodeId, Packet)> {
+        Vec::new()
+    }
+    pub fn feed(&mut self, _: &[u8]) {}
+    pub fn synced(&mut self, _: u64) {}
+    pub fn turn(&mut self, _: Clocks, _: &mut FileSystem) -> Turn {
+        Turn::default()
+    }
+    pub fn unwritten(&self) -> Unwritten {
+        Unwritten(())
+    }
+    pub fn host_files(&self) -> &BTreeSet<String> {
+        &self.0
+    }
+}
+
+pub fn check() -> Result<(), String> {
+    Err(UNSUPPORTED.into())
+}

@@ -1,0 +1,67 @@
+//! Copies the simulated disks of all nodes at one step of a run into a real folder.
+
+use sim_core::files::{FileId, FileSystem};
+use sim_core::{Invariant, NodeId, Nodes, Process, Step, Violation};
+use std::cell::RefCell;
+use std::fs::{self, File};
+use std::io::{self, Seek as _, SeekFrom, Write as _};
+use std::path::{Path, PathBuf};
+
+const PAGE: usize = 4_096;
+
+thread_local! {
+    static WANTED: RefCell<Option<(u64, PathBuf)>> = const { RefCell::new(None) };
+    static RESULT: RefCell<io::Result<()>> = const { RefCell::new(Ok(())) };
+}
+
+/// Calls `run`, and writes the files that each node has after this step of a node into `folder/NODE`.
+///
+/// # Errors
+///
+/// If a file exists already, or cannot be written.
+pub fn dump_files(folder: &Path, step: u64, run: impl FnOnce()) -> io::Result<()> {
+    WANTED.set(Some((step, folder.to_owned())));
+    run();
+    WANTED.set(None);
+    RESULT.replace(Ok(()))
+}
+
+/// It checks nothing, but only an observer sees the disks of nodes that are down.
+#[derive(Default)]
+pub struct Dump;
+
+impl<P: Process> Invariant<P> for Dump {
+    const PROPERTIES: &'static [&'static str] = &[];
+
+    fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
+        if let Some((_, folder)) =
+            WANTED.with_borrow_mut(|it| it.take_if(|(number, _)| *number <= step.number))
+        {
+            let mut disks =
+                (0..nodes.len() as u32).filter_map(|node| Some((NodeId(node), nodes.files(node)?)));
+            RESULT.set(disks.try_for_each(|(node, disk)| {
+                copy(disk, disk.find("/")?, &folder.join(node.to_string()))
+            }));
+        }
+        Ok(())
+    }
+}
+
+/// A symbolic link becomes a file with its target, so that nothing leads out of the folder.
+fn copy(disk: &FileSystem, id: FileId, to: &Path) -> io::Result<()> {
+    let Ok(bytes) = disk.read(id) else {
+        fs::create_dir_all(to)?;
+        let mut entries = disk
+            .list(id)?
+            .filter(|(name, _)| Path::new(name).file_name().is_some_and(|it| it == *name));
+        return entries.try_for_each(|(name, id)| copy(disk, id, &to.join(name)));
+    };
+    let mut file = File::create_new(to)?;
+    for (offset, page) in
+        (0..).step_by(PAGE).zip(bytes.chunks(PAGE)).filter(|(_, page)| *page != [0; PAGE])
+    {
+        file.seek(SeekFrom::Start(offset))?;
+        file.write_all(page)?;
+    }
+    file.set_len(bytes.len() as u64)
+}

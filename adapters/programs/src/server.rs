@@ -1,0 +1,79 @@
+//! The protocol `server`: real servers as nodes, and programs with their client library as clients.
+//! `docs/guides/servers.md` is the guide.
+//!
+//! | module | its job |
+//! |---|---|
+//! | this file | what splitbrain demands of a server |
+//! | `options` `placeholders` | the section `[server]`; the names and addresses in its texts |
+//! | `installed` `roles` | its programs on the host; what each machine runs |
+//! | `process` `computer` | the events of the world; the machine that gets them |
+//! | `supervisor` `client` | what runs on the machine of a node; on that of a client |
+//! | `progress` | how far the cluster has started, and what a run reports if it cannot |
+
+mod client;
+mod computer;
+mod installed;
+mod options;
+mod placeholders;
+mod process;
+mod progress;
+mod roles;
+mod supervisor;
+
+pub use installed::is_allowed;
+pub use process::Server;
+pub use progress::Progress;
+
+use crate::dump::Dump;
+use crate::{protocol, run};
+use common::catalogue::base_options;
+use common::{Configured, Description, Protocol};
+use sim_core::NodeId;
+use sim_core::fault::{Disturbs, FaultKind};
+
+const USUAL_CAUSES: &str =
+    "The usual causes are the instruction `rdrand`, and files of the host that change";
+
+impl Protocol for Server {
+    type Safety = (Dump,);
+
+    fn about() -> &'static str {
+        "a real server, unchanged, with a client that uses its library; see docs/guides/servers.md"
+    }
+
+    fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
+        // No server can keep what its disk has lost after a sync.
+        let counts = |kind: &FaultKind| !kind.is_lie() && kind.disturbs() != Disturbs::SyncedData;
+        let kinds = Vec::from_iter(FaultKind::ALL.into_iter().filter(counts));
+        protocol::with_workloads::<Self>(&kinds)
+            .deadlines(&[protocol::READS_AT_THE_END], |_, nodes, _| {
+                let owed = nodes.live().find_map(|(_, node)| node.owed());
+                let mut unfinished = run::with(|run| {
+                    run.clients.unfinished(&|node| nodes.process(node.0).is_some_and(Server::is_up))
+                });
+                unfinished.extend(owed.iter().map(|_| ("", String::new())));
+                progress::with(|progress| progress.owed = owed);
+                unfinished
+            })
+            // splitbrain cannot know which nodes a server needs. What stays down must be a minority of those that clients ask.
+            .can_make_progress(|nodes| {
+                let up = |node: &&NodeId| nodes.process(node.0).is_some();
+                progress::with(|it| 2 * it.asked().iter().filter(up).count() > it.asked().len())
+            })
+            .validate(|options| options.check().err())
+            .program(|| installed::load(options.config).map(|installed| installed.external()))
+            .adapter(|adapter| {
+                adapter.usual_causes = USUAL_CAUSES;
+                adapter.runs_twice = |job| {
+                    !job.brief
+                        && installed::load(base_options(job.options))
+                            .is_ok_and(|it| it.needs_proof())
+                };
+                adapter.around_run = |job, trace, go_on, simulate| {
+                    sim_core::id::name_nodes_from(1);
+                    let run = run::Run { servers: Some(Progress::new(job)), ..run::Run::new(job) };
+                    run::around(run, || simulate(job, trace, go_on))
+                };
+            })
+    }
+}

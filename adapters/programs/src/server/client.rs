@@ -1,0 +1,74 @@
+//! The program of a client. It reads one request in each line, asks the servers, and writes the reply.
+
+use super::computer::{Computer, Log, describe};
+use super::process::{Ctx, Step, Stop};
+use super::progress;
+use crate::json::{self, Json, quoted};
+use crate::output::Lines;
+use crate::run;
+use serde_json::Value;
+use sim_core::files::FileSystem;
+use sim_core::{NodeId, RequestId};
+
+#[derive(Default)]
+pub struct Client {
+    /// The world has no disk for a client. This one has no faults, and its syncs take no time.
+    disk: Box<FileSystem>,
+    replies: Lines,
+    log: Log,
+}
+
+impl Client {
+    pub fn new(computer: &mut Computer, ctx: &Ctx) -> Result<Client, Stop> {
+        let (mut start, mut client) =
+            (progress::with(|it| it.roles.clients[ctx.id().index()].clone()), Client::default());
+        start.env.insert("SPLITBRAIN_LOAD".into(), run::with(|run| run.workload).name().into());
+        start.provide(&mut client.disk)?;
+        computer.spawn(&start, true).map(|_| client)
+    }
+
+    pub fn call(node: NodeId, mut request: Value, computer: &mut Computer, ctx: &Ctx) {
+        progress::with(|it| _ = it.first_call.get_or_insert(ctx.now()));
+        request["node"] = node.to_string().into();
+        computer.machine.feed(format!("{request}\n").as_bytes());
+    }
+
+    pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Step {
+        std::mem::swap(&mut self.disk, ctx.files());
+        let turn = computer.turn(ctx);
+        std::mem::swap(&mut self.disk, ctx.files());
+        for sync in self.disk.finish_syncs() {
+            computer.machine.synced(sync);
+            computer.wake_at(ctx.now(), ctx);
+        }
+        self.log.add(&turn.stderr, ctx);
+        let client = ctx.id();
+        if let Some(end) = &turn.end {
+            self.log.add(b"\n", ctx);
+            return Err(
+                format!("the client {client} {}{}", describe(end), self.log.last_output()).into()
+            );
+        }
+        for line in self
+            .replies
+            .add(&turn.stdout)
+            .ok_or_else(|| format!("the client {client} {}", Lines::too_long()))?
+        {
+            let reply = json::parse(&line);
+            let number = reply["in_reply_to"].as_u64().ok_or_else(|| {
+                format!(
+                    "the client {client} wrote {}. Each line of its standard output must be a JSON object with \
+                     \"in_reply_to\"; write logs to standard error",
+                    quoted(&line)
+                )
+            })?;
+            if run::with(|run| {
+                run.clients.asked(client).is_some_and(|asked| asked["msg_id"] == number)
+            }) {
+                progress::with(|it| it.has_served |= reply["type"] != "error");
+                ctx.reply(RequestId { client, number: number as u32 }, Json(line));
+            }
+        }
+        Ok(())
+    }
+}

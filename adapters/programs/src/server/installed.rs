@@ -1,0 +1,163 @@
+//! Finds the programs of a scenario on the host, once for all runs. They start only inside the simulation.
+
+#![allow(clippy::disallowed_methods)] // Python finds its libraries through the environment
+
+use super::options::{Options, Texts};
+use super::roles::{Roles, Start};
+use crate::guest::native::files_at_start;
+use crate::program::{self, Launch, permission, surroundings};
+use crate::protocol::MOST_NODES;
+use common::External;
+use native::{Command, HOME, Host, Machine};
+use sim_core::NodeId;
+use sim_core::files::FileSystem;
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, PoisonError};
+
+const SYSTEM_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+static LOADED: Mutex<Vec<(Options, Arc<Installed>)>> = Mutex::new(Vec::new());
+
+#[derive(Default)]
+pub struct Installed {
+    /// By their names in the scenario.
+    programs: BTreeMap<String, Launch>,
+    /// The variables of all machines. Those of the host would make runs differ, and could name a proxy.
+    env: Texts,
+    versions: Vec<(String, String)>,
+    has_run_twice: AtomicBool,
+}
+
+/// Whether the command line allows all programs of these options.
+pub fn is_allowed(options: &Options) -> bool {
+    options.programs().into_iter().all(permission::allows_any_arguments)
+}
+
+pub fn load(options: &Options) -> Result<Arc<Installed>, String> {
+    let mut loaded = LOADED.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some((_, installed)) = loaded.iter().find(|(known, _)| known == options) {
+        return Ok(installed.clone());
+    }
+    permission::check_unsealed()?;
+    let installed = Arc::new(Installed::new(options)?);
+    loaded.push((options.clone(), installed.clone()));
+    Ok(installed)
+}
+
+/// The user decides with this text, so it leaves out nothing that the programs get.
+fn refusal(options: &Options) -> String {
+    fn list(key: &str, value: &serde_json::Value) -> String {
+        match value {
+            serde_json::Value::Object(table) => {
+                table.iter().map(|(name, value)| list(&format!("{key}.{name}"), value)).collect()
+            }
+            _ if value.is_null() || value.as_array().is_some_and(Vec::is_empty) => String::new(),
+            _ => format!("\n  {}", crate::json::printable(&format!("{key} = {value}"), usize::MAX)),
+        }
+    }
+    let missing =
+        options.programs().into_iter().filter(|name| !permission::allows_any_arguments(name));
+    format!(
+        "this file would start programs, which can read all that you can:{}\nIf you trust it, add:{}",
+        list("server", &serde_json::to_value(options).unwrap_or_default()),
+        String::from_iter(missing.map(|name| format!(" --allow {}", permission::as_word(name))))
+    )
+}
+
+impl Installed {
+    fn new(options: &Options) -> Result<Installed, String> {
+        native::check()
+            .map_err(|why| format!("servers run only inside the simulation, and {why}"))?;
+        if let Some(name) =
+            options.programs().into_iter().find(|name| !permission::locate(name.as_ref()).exists())
+        {
+            return Err(format!(
+                "cannot find the program {name:?} of [server]; install it, or write its path from the current directory"
+            ));
+        }
+        if !is_allowed(options) {
+            return Err(refusal(options));
+        }
+        crate::guest::allow_many_pipes();
+        let (mut installed, mut path) = (Installed::default(), String::new());
+        for name in options.programs() {
+            let launch = program::launch(&permission::locate(name.as_ref()))?;
+            // Commands find the tools that lie beside a server.
+            path.extend(launch.path.parent().map(|directory| format!("{}:", directory.display())));
+            installed.versions.push((format!("the hash of {name}"), launch.hash.clone()));
+            installed.programs.insert(name.to_owned(), launch);
+        }
+        installed.env = environment(&(path + SYSTEM_PATH));
+        let env = Vec::from_iter(installed.env.values().map(Into::into));
+        installed.versions.extend(surroundings::versions(&installed.libraries(options)?, &env));
+        Ok(installed)
+    }
+
+    /// The files of the host that the programs load at their start.
+    fn libraries(&self, options: &Options) -> Result<Vec<PathBuf>, String> {
+        let roles = Roles::new(
+            &Options { bin: Some(options.bin.clone().unwrap_or_default()), ..options.clone() },
+            MOST_NODES,
+            1,
+        )?;
+        let (host, mut all) = (Host { id: NodeId(0), nodes: MOST_NODES, clients: 0 }, Vec::new());
+        let starts = roles.nodes.iter().map(|role| &role.server).chain(&roles.clients);
+        for start in
+            self.programs.keys().filter_map(|name| starts.clone().find(|start| start.bin == *name))
+        {
+            let (mut machine, mut disk) = (Machine::on_network(host, 0)?, FileSystem::default());
+            start.provide(&mut disk)?;
+            machine.spawn(&self.command(start), true)?;
+            all.extend(files_at_start(machine, disk));
+        }
+        let own = Vec::from_iter(
+            self.programs.keys().flat_map(|name| permission::locate(name.as_ref()).canonicalize()),
+        );
+        all.retain(|path| !own.contains(path));
+        Ok(all)
+    }
+
+    pub fn command(&self, start: &Start) -> Command {
+        let (Launch { path, args, .. }, mut env) = (&self.programs[&start.bin], self.env.clone());
+        env.extend(start.env.clone());
+        // The module `splitbrain` lies there.
+        env.entry("PYTHONPATH".into())
+            .and_modify(|path| *path = format!("{HOME}:{path}"))
+            .or_insert(HOME.into());
+        let env = env.iter().map(|(name, value)| format!("{name}={value}").into()).collect();
+        Command { path: path.clone(), args: [&args[..], &start.args].concat(), env }
+    }
+
+    /// True for the first run, which must show that the programs have no other source of randomness than the seed.
+    pub fn needs_proof(&self) -> bool {
+        !self.has_run_twice.swap(true, Ordering::Relaxed)
+    }
+
+    pub fn external(&self) -> External {
+        External { versions: self.versions.clone(), is_real_time: false, refused: Vec::new() }
+    }
+}
+
+fn environment(path: &str) -> Texts {
+    let fixed = [
+        ("HOME", HOME),
+        ("LANG", "C.UTF-8"),
+        ("PATH", path),
+        ("PYTHONUNBUFFERED", "1"),
+        ("USER", "user"),
+    ];
+    let mut env = Texts::new();
+    env.extend(
+        fixed.iter().chain(&surroundings::FIXED).map(|&(name, value)| (name.into(), value.into())),
+    );
+    // `pip install --user` puts libraries there.
+    let local = std::env::var("HOME").map(|home| home + "/.local").ok();
+    env.extend(
+        local
+            .filter(|it| PathBuf::from(it).join("lib").is_dir())
+            .map(|it| ("PYTHONUSERBASE".into(), it)),
+    );
+    env
+}

@@ -1,0 +1,135 @@
+//! The section `[server]` of a scenario.
+
+use super::roles::Roles;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use sim_core::Span;
+use std::collections::BTreeMap;
+
+pub type Texts = BTreeMap<String, String>;
+
+/// The servers and their client.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
+pub struct Options {
+    /// The server: a path from the current directory, or a name on the `PATH`. It is an executable, a script, or a
+    /// package of Go or Cargo. Required.
+    pub bin: Option<String>,
+    /// Its arguments. They do not pass through a shell.
+    pub args: Vec<String>,
+    /// The variables of its environment, by name.
+    pub env: Texts,
+    /// The files that its disk has before the first start: each path below `/data` with its text.
+    pub files: Texts,
+    /// A command of the shell that prepares a new disk, such as `initdb`.
+    pub setup: Option<String>,
+    /// A regular expression for the log line after which the server is ready. Default: it is ready when it opens a port.
+    pub ready: Option<String>,
+    /// A regular expression for the log line of a new leader. `{epoch}` stands for the number of its term.
+    pub leads: Option<String>,
+    /// A regular expression for the log line of a leader that steps down. Default: it leads until another node does.
+    pub follows: Option<String>,
+    /// What happens if a server exits after its start: `fail` (the run violates `no-panic`), `restart` (after 1 s), or
+    /// `stay-down`.
+    pub on_exit: OnExit,
+    /// Whether any sync stores all earlier changes of names, like the journal of ext4. Otherwise a new name is safe
+    /// only after a sync of its directory. Default: `true`.
+    pub journal: Option<bool>,
+    /// The program of the clients, named like `bin`. It is required if there are clients.
+    pub client: Option<String>,
+    /// The arguments of the client.
+    pub client_args: Vec<String>,
+    /// The variables of the client's environment, by name.
+    pub client_env: Texts,
+    /// The nodes or groups that clients ask. Default: all nodes.
+    pub client_nodes: Option<String>,
+    /// Your own placeholders, by name. Variants can then change a part of a text.
+    pub values: Texts,
+    /// Groups of nodes that run something else, by name.
+    pub groups: BTreeMap<String, Group>,
+    /// Commands that run beside a server.
+    pub commands: Vec<Command>,
+}
+
+/// Nodes that run something else. A key that is left out has the value of `[server]`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
+pub struct Group {
+    /// Its nodes, such as `"n4 n5"`. Required.
+    pub nodes: String,
+    /// The earliest time of their first start.
+    pub at: Option<Span>,
+    /// The nodes or groups that must be ready before their first start.
+    pub after: Option<String>,
+    /// The server.
+    pub bin: Option<String>,
+    /// Its arguments.
+    pub args: Option<Vec<String>>,
+    /// Further variables.
+    pub env: Texts,
+    /// Further files.
+    pub files: Texts,
+    /// The command that prepares a new disk.
+    pub setup: Option<String>,
+    /// The log line after which it is ready.
+    pub ready: Option<String>,
+    /// The log line of a new leader.
+    pub leads: Option<String>,
+    /// The log line of a leader that steps down.
+    pub follows: Option<String>,
+}
+
+/// A command that runs beside a server. It is repeated each second until it succeeds.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
+pub struct Command {
+    /// The command, for the shell. Required.
+    pub run: String,
+    /// The nodes or groups that run it, as soon as their server is ready. Default: `n1`.
+    pub on: Option<String>,
+    /// Its earliest time. Default: before the clients start.
+    pub at: Option<Span>,
+}
+
+/// What happens if a server exits.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum OnExit {
+    #[default]
+    Fail,
+    Restart,
+    StayDown,
+}
+
+pub const SHELL: &str = "/bin/sh";
+
+impl Options {
+    /// Finds the mistakes that do not depend on the number of nodes.
+    pub fn check(&self) -> Result<(), String> {
+        if self.bin.is_none()
+            && (self.groups.is_empty() || self.groups.values().any(|group| group.bin.is_none()))
+        {
+            return Err("`bin` is missing; name the server, such as bin = \"etcd\"".into());
+        }
+        let bin = Some(self.bin.clone().unwrap_or_default());
+        Roles::new(&Options { bin, ..self.clone() }, crate::protocol::MOST_NODES, 1).map(drop)
+    }
+
+    /// The programs that it starts.
+    pub fn programs(&self) -> Vec<&str> {
+        let mut setups = self.groups.values().map(|group| &group.setup).chain([&self.setup]);
+        let shell = (!self.commands.is_empty() || setups.any(Option::is_some)).then_some(SHELL);
+        let named = self
+            .bin
+            .iter()
+            .chain(self.groups.values().flat_map(|group| &group.bin))
+            .chain(&self.client);
+        let mut all = Vec::new();
+        for program in named.map(String::as_str).chain(shell) {
+            if !all.contains(&program) {
+                all.push(program);
+            }
+        }
+        all
+    }
+}

@@ -1,0 +1,159 @@
+//! A machine as a process of the world: each event is followed by a turn.
+
+use super::client::Client;
+use super::computer::Computer;
+use super::options::Options;
+use super::progress;
+use super::supervisor::Supervisor;
+use crate::run;
+use crate::workload::{Op, Requests};
+use serde::Serialize;
+use sim_core::foreign::{Foreign, Hooks, Shared};
+use sim_core::{Context, NodeId, Process, Reporting, Request, Time};
+use sockets::Packet;
+use std::borrow::Cow;
+
+/// None if it could not start.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Server(Option<Shared<(Computer, Software)>>);
+
+enum Software {
+    Node(Box<Supervisor>),
+    Client(Client),
+}
+
+/// The only timer of a process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Wake;
+
+pub type Ctx = Context<Server>;
+pub type Step = Result<(), Stop>;
+
+/// Why a run ends early.
+pub enum Stop {
+    /// It cannot follow its scenario. This is no violation.
+    GivenUp(String),
+    /// What has happened to a server, and its last output.
+    Crashed(String, String),
+}
+
+impl From<String> for Stop {
+    fn from(why: String) -> Stop {
+        Stop::GivenUp(why)
+    }
+}
+
+impl Stop {
+    fn end_run(self, ctx: &mut Ctx) {
+        let (why, output) = match self {
+            Stop::GivenUp(why) => {
+                (progress::with(|it| it.given_up.insert(why).clone()), String::new())
+            }
+            Stop::Crashed(why, output) => (why, output),
+        };
+        run::with(|run| run.last_output = Some(output));
+        ctx.abort(why);
+    }
+}
+
+impl Server {
+    fn start(options: &Options, ctx: &mut Ctx) -> Result<(Computer, Software), Stop> {
+        progress::with(|it| it.given_up.clone()).map_or(Ok(()), Err)?;
+        let mut computer = Computer::new(ctx)?;
+        let software = match ctx.id().is_client() {
+            true => Software::Client(Client::new(&mut computer, ctx)?),
+            false => Software::Node(Supervisor::new(options, ctx).into()),
+        };
+        Ok((computer, software))
+    }
+
+    fn step(&self, ctx: &mut Ctx, event: &dyn Fn(&mut Computer, &Ctx)) {
+        let Some(running) = &self.0 else { return };
+        let (computer, software) = &mut *running.get();
+        event(computer, ctx);
+        let step = match software {
+            Software::Node(supervisor) => supervisor.step(computer, ctx),
+            Software::Client(client) => client.step(computer, ctx),
+        };
+        step.unwrap_or_else(|stop| stop.end_run(ctx));
+    }
+
+    fn as_node<T>(&self, look: impl FnOnce(&Computer, &Supervisor) -> T) -> Option<T> {
+        let (computer, Software::Node(supervisor)) = &*self.0.as_ref()?.get() else { return None };
+        Some(look(computer, supervisor))
+    }
+
+    pub(super) fn owed(&self) -> Option<String> {
+        self.as_node(|_, supervisor| supervisor.owed())?
+    }
+
+    pub(super) fn is_up(&self) -> bool {
+        self.as_node(|_, supervisor| supervisor.stays_down()) == Some(false)
+    }
+}
+
+impl Process for Server {
+    type Message = Packet;
+    type Timer = Wake;
+    type Record = ();
+    type Service = Requests;
+    type Config = Options;
+
+    const KINDS: &'static [&'static str] = Packet::KINDS;
+    const REPORTING: Reporting<Self> = Reporting::DEFAULT.revision(|_| Some(0));
+    const FOREIGN: Option<Hooks<Self>> = Hooks::ALL;
+
+    fn boot(options: &Options, _: &[()], ctx: &mut Ctx) -> Self {
+        let server = Server(
+            Server::start(options, ctx).map_err(|stop| stop.end_run(ctx)).ok().map(Shared::new),
+        );
+        server.step(ctx, &|_, _| ());
+        server
+    }
+    fn on_message(&mut self, from: NodeId, packet: &Packet, ctx: &mut Ctx) {
+        self.step(ctx, &|computer, _| computer.machine.receive(from, packet.clone()));
+    }
+    fn on_timer(&mut self, _: Wake, ctx: &mut Ctx) {
+        self.step(ctx, &|computer, _| computer.alarm = Time::NEVER);
+    }
+    fn kind(packet: &Packet) -> usize {
+        packet.kind()
+    }
+    fn size(packet: &Packet) -> u32 {
+        packet.size()
+    }
+    fn state_summary(&self) -> String {
+        String::new()
+    }
+}
+
+impl Foreign for Server {
+    fn kind_name(_: &Packet) -> Option<Cow<'static, str>> {
+        None
+    }
+    fn show(packet: &Packet) -> String {
+        packet
+            .message()
+            .map_or_else(|| packet.to_string(), |message| format!("{packet}: {message}"))
+    }
+    fn on_synced(&mut self, sync: u64, ctx: &mut Ctx) {
+        self.step(ctx, &|computer, _| computer.machine.synced(sync));
+    }
+    fn on_kill(&mut self) -> Vec<(NodeId, Packet)> {
+        let resets = self.as_node(|Computer { machine, .. }, supervisor| {
+            supervisor.past(|past| past.unwritten = Some(machine.unwritten()));
+            machine.resets()
+        });
+        resets.unwrap_or_default()
+    }
+    fn reject(packet: &Packet) -> Option<Packet> {
+        packet.reset()
+    }
+    fn boot_library(options: &Options, ctx: &mut Ctx) -> Option<Self> {
+        Some(Server::boot(options, &[], ctx))
+    }
+    fn on_call(&mut self, to: NodeId, request: &Request<Requests>, ctx: &mut Ctx) {
+        let Op::Wire(body) = &request.op else { return };
+        self.step(ctx, &|computer, ctx| Client::call(to, body.clone(), computer, ctx));
+    }
+}

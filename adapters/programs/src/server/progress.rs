@@ -1,0 +1,155 @@
+//! How far the cluster of a run has started. A run that cannot follow its scenario has no verdict.
+
+use super::installed::{self, Installed};
+use super::roles::Roles;
+use crate::run;
+use common::catalogue::base_options;
+use common::{Job, RunOutput};
+use native::Unwritten;
+use sim_core::fault::Disturbs;
+use sim_core::observe::FaultPhase;
+use sim_core::outcome::{Finding, Verdict};
+use sim_core::{FaultStep, Highlight, NodeId, Time};
+use std::sync::Arc;
+
+/// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
+const STARTED: &str = "started";
+
+#[derive(Default)]
+pub struct Progress {
+    pub(super) installed: Arc<Installed>,
+    pub(super) roles: Roles,
+    pub(super) nodes: Vec<Past>,
+    pub(super) healed: Time,
+    pub(super) has_faults: bool,
+    /// When the first client asked, and whether any operation has succeeded.
+    pub(super) first_call: Option<Time>,
+    pub(super) has_served: bool,
+    /// The highest epoch of a leader.
+    pub(super) epoch: Option<u64>,
+    pub(super) highlights: Vec<Highlight>,
+    /// Why the run was given up, and what a node that is up had not done at the last look.
+    pub(super) given_up: Option<String>,
+    pub(super) owed: Option<String>,
+}
+
+/// What is known of a node across its crashes.
+#[derive(Default)]
+pub(super) struct Past {
+    pub is_set_up: bool,
+    pub starts: u32,
+    pub was_ready: bool,
+    /// The number of its commands that have succeeded.
+    pub commands: usize,
+    /// Whether a fault may have taken synced data from its disk.
+    pub is_damaged: bool,
+    pub unwritten: Option<Unwritten>,
+}
+
+pub(super) fn with<T>(work: impl FnOnce(&mut Progress) -> T) -> T {
+    run::with(|run| work(run.servers.get_or_insert_default()))
+}
+
+impl Progress {
+    pub(super) fn new(job: &Job<'_>) -> Progress {
+        let (options, clients) =
+            (base_options(job.options), job.clients.as_ref().map_or(0, |_| job.settings.clients));
+        let prepared = installed::load(options).and_then(|installed| {
+            if clients > 0 && options.client.is_none() {
+                return Err(
+                    "`client` is missing; name its program, or write clients.count = 0".into()
+                );
+            }
+            let roles = Roles::new(options, job.settings.nodes, clients)?;
+            let nodes = roles.nodes.iter().map(|_| Past::default()).collect();
+            Ok(Progress { installed, roles, nodes, healed: job.plan.heal, ..Progress::default() })
+        });
+        prepared.unwrap_or_else(|why| Progress {
+            given_up: Some(format!("[server]: {why}")),
+            ..Progress::default()
+        })
+    }
+
+    /// The nodes that clients ask.
+    pub fn asked(&self) -> &[NodeId] {
+        &self.roles.asked
+    }
+
+    /// Whether clients may start. They do not wait for a server that a fault may hold up.
+    pub fn is_open(&self) -> bool {
+        self.roles.nodes.iter().zip(&self.nodes).all(|(role, past)| {
+            (past.was_ready || role.at > Time::ZERO || self.has_faults)
+                && role.commands.get(past.commands).is_none_or(|(at, _)| at.is_some())
+        })
+    }
+
+    pub fn see_fault(&mut self, step: &FaultStep<'_>) {
+        if step.phase == FaultPhase::Strikes {
+            self.has_faults = true;
+            for node in step
+                .hit
+                .iter()
+                .filter(|node| !node.is_client() && step.kind.disturbs() == Disturbs::SyncedData)
+            {
+                self.nodes[node.index()].is_damaged = true;
+            }
+        }
+    }
+
+    /// Adds to the result what only the machines know.
+    pub fn conclude(self, RunOutput { outcome, trace, .. }: &mut RunOutput) {
+        if let Some(trace) = trace {
+            trace.is_of_servers = true;
+            for one in &self.highlights {
+                trace
+                    .highlights
+                    .insert(trace.highlights.partition_point(|it| it.at <= one.at), one.clone());
+            }
+        }
+        let Some(why) = self.given_up.clone().or(self.owed.clone()) else {
+            return self.notes().into_iter().for_each(|note| outcome.notes.add(note, None));
+        };
+        for finding in &mut outcome.findings {
+            let is_consequence = if finding.property == "no-panic" {
+                self.given_up.is_some()
+            } else {
+                !self.has_served
+            };
+            if finding.verdict != Verdict::Broken || is_consequence {
+                (finding.verdict, finding.why) =
+                    (Verdict::NotJudged, "the scenario did not run as written".into());
+                (finding.at, finding.step) = (None, None);
+            }
+        }
+        let (property, verdict) = (STARTED.into(), Verdict::Unknown);
+        outcome.findings.push(Finding {
+            property,
+            verdict,
+            promised: true,
+            why,
+            at: None,
+            step: None,
+            beyond: Vec::new(),
+        });
+    }
+
+    /// What made the run gentler than its scenario looks.
+    fn notes(&self) -> Vec<&'static str> {
+        let Roles { nodes, clients, asked } = &self.roles;
+        let all = [
+            (
+                self.epoch.is_none() && nodes.iter().any(|role| role.leads.is_some()),
+                "in a run, no log line matched `leads`",
+            ),
+            (
+                self.first_call.is_some_and(|at| at.0 > self.healed.0 / 2),
+                "in a run, the first operation started after half of `duration`",
+            ),
+            (
+                (1..asked.len()).contains(&clients.len()),
+                "each client keeps to one node, and some nodes had no client",
+            ),
+        ];
+        all.into_iter().filter_map(|(applies, note)| applies.then_some(note)).collect()
+    }
+}

@@ -1,0 +1,190 @@
+//! What each machine of a run starts: the options, with their groups and placeholders resolved.
+
+use super::options::{Group, Options, SHELL, Texts};
+use super::placeholders::{Placeholders, name_of, nodes_named};
+use native::HOME;
+use regex_lite::Regex;
+use sim_core::files::FileSystem;
+use sim_core::{NodeId, Span, Time};
+use std::rc::Rc;
+
+/// The module that makes a client in Python short.
+const PYTHON_MODULE: &str = include_str!("../../client/splitbrain.py");
+
+#[derive(Default)]
+pub struct Roles {
+    pub nodes: Vec<Rc<Role>>,
+    pub clients: Vec<Start>,
+    /// The nodes that clients ask.
+    pub asked: Vec<NodeId>,
+}
+
+/// A program as the scenario names it, with what it finds.
+#[derive(Clone)]
+pub struct Start {
+    pub bin: String,
+    pub args: Vec<String>,
+    pub env: Texts,
+    /// By their paths below `/data`.
+    pub files: Texts,
+}
+
+pub struct Role {
+    pub server: Start,
+    pub setup: Option<String>,
+    pub at: Time,
+    pub after: Vec<NodeId>,
+    pub ready: Option<Regex>,
+    pub leads: Option<Regex>,
+    pub follows: Option<Regex>,
+    /// Its commands in their order, each with its earliest time.
+    pub commands: Vec<(Option<Span>, String)>,
+}
+
+impl Start {
+    /// A command of the shell in the same surroundings.
+    pub fn shell(&self, command: &str) -> Start {
+        Start { bin: SHELL.into(), args: vec!["-ec".into(), command.into()], ..self.clone() }
+    }
+
+    /// Gives an empty disk its first files.
+    pub fn provide(&self, disk: &mut FileSystem) -> Result<(), String> {
+        disk.provide_directory(&HOME[1..]);
+        for (name, text) in &self.files {
+            let path = format!("{HOME}/{name}");
+            for (end, _) in path.match_indices('/').skip(2) {
+                let _ = disk.create_directory(&path[..end]);
+            }
+            let written = disk.create(&path).and_then(|id| disk.write(id, 0, text.as_bytes()));
+            written.map_err(|why| format!("cannot create the file {name:?}: {why}"))?;
+        }
+        disk.store_all();
+        Ok(())
+    }
+}
+
+fn in_key<T>(key: &str, result: Result<T, String>) -> Result<T, String> {
+    result.map_err(|why| format!("in `{key}`, {why}"))
+}
+
+fn pattern(text: &str, names: Placeholders<'_>) -> Result<Regex, String> {
+    let filled = names.fill(&text.replace("{epoch}", r"(?P<epoch>\d+)"))?;
+    Regex::new(&filled).map_err(|why| format!("{text:?} is no regular expression: {why}"))
+}
+
+fn arguments(texts: &[String], names: Placeholders<'_>) -> Result<Vec<String>, String> {
+    let mut all = Vec::new();
+    for text in texts {
+        match text.starts_with("{words") {
+            true => all.extend(names.fill(text)?.split_whitespace().map(String::from)),
+            false => all.push(names.fill(text)?),
+        }
+    }
+    Ok(all)
+}
+
+/// Later tables replace the entries of earlier ones.
+fn table(tables: &[&Texts], names: Placeholders<'_>) -> Result<Texts, String> {
+    let mut all = Texts::new();
+    for (name, text) in tables.iter().copied().flatten() {
+        all.insert(name.strip_prefix("/data/").unwrap_or(name).to_owned(), names.fill(text)?);
+    }
+    Ok(all)
+}
+
+impl Role {
+    fn new(group: &Group, names: Placeholders<'_>) -> Result<Role, String> {
+        let Placeholders { options, own, count, .. } = names;
+        let either = |own: &Option<String>, common: &Option<String>| own.clone().or(common.clone());
+        let pattern = |key, own, common| {
+            let text = either(own, common).filter(|text| !text.is_empty());
+            in_key(key, text.map(|text| pattern(&text, names)).transpose())
+        };
+        let server = Start {
+            bin: either(&group.bin, &options.bin)
+                .ok_or_else(|| format!("{} is in no group, and `bin` is missing", name_of(own)))?,
+            args: in_key("args", arguments(group.args.as_ref().unwrap_or(&options.args), names))?,
+            env: in_key("env", table(&[&options.env, &group.env], names))?,
+            files: in_key("files", table(&[&options.files, &group.files], names))?,
+        };
+        if let Some(path) =
+            server.files.keys().find(|path| path.split('/').any(|part| ["", ".."].contains(&part)))
+        {
+            return Err(format!(
+                "in `files`, {path:?} is no file below {HOME}; write a path such as \"server.conf\""
+            ));
+        }
+        let mut commands = Vec::<(Option<Span>, String)>::new();
+        for command in &options.commands {
+            if command.run.trim().is_empty() {
+                return Err(
+                    "in `commands`, `run` is missing; write the command for the shell".into()
+                );
+            }
+            if in_key("on", nodes_named(command.on.as_deref().unwrap_or("n1"), options, count))?
+                .contains(&own)
+            {
+                let place = commands.partition_point(|(at, _)| *at <= command.at);
+                commands.insert(place, (command.at, in_key("run", names.fill(&command.run))?));
+            }
+        }
+        Ok(Role {
+            server,
+            setup: in_key(
+                "setup",
+                either(&group.setup, &options.setup).map(|text| names.fill(&text)).transpose(),
+            )?,
+            at: Time::ZERO + group.at.unwrap_or_default(),
+            after: in_key(
+                "after",
+                group
+                    .after
+                    .as_ref()
+                    .map_or(Ok(Vec::new()), |text| nodes_named(text, options, count)),
+            )?,
+            ready: pattern("ready", &group.ready, &options.ready)?,
+            leads: pattern("leads", &group.leads, &options.leads)?,
+            follows: pattern("follows", &group.follows, &options.follows)?,
+            commands,
+        })
+    }
+}
+
+impl Roles {
+    pub fn new(options: &Options, count: u32, clients: u32) -> Result<Roles, String> {
+        let mut groups = vec![None; count as usize];
+        for name in options.groups.keys() {
+            for node in in_key(&format!("groups.{name}.nodes"), nodes_named(name, options, count))?
+            {
+                if let Some(other) = groups[node.index()].replace(name) {
+                    return Err(format!(
+                        "{} is in the groups {other:?} and {name:?}; keep one",
+                        name_of(node)
+                    ));
+                }
+            }
+        }
+        let asked = nodes_named(options.client_nodes.as_deref().unwrap_or("all"), options, count);
+        let mut roles = Roles { asked: in_key("client-nodes", asked)?, ..Roles::default() };
+        let (all, no_group) = ((0..count).map(NodeId), Group::default());
+        for (own, group) in all.clone().zip(&groups) {
+            let listed = &Vec::from_iter(all.clone().filter(|node| groups[node.index()] == *group));
+            let group = group.map_or(&no_group, |name| &options.groups[name]);
+            roles
+                .nodes
+                .push(Role::new(group, Placeholders { options, count, own, listed })?.into());
+        }
+        for own in (0..clients).map(NodeId::client) {
+            let Some(bin) = options.client.clone() else { break };
+            let names = Placeholders { options, count, own, listed: &roles.asked };
+            let nodes = Texts::from([("SPLITBRAIN_NODES".into(), "{each:{name}}".into())]);
+            roles.clients.push(Start {
+                bin,
+                args: in_key("client-args", arguments(&options.client_args, names))?,
+                env: in_key("client-env", table(&[&nodes, &options.client_env], names))?,
+                files: Texts::from([("splitbrain.py".into(), PYTHON_MODULE.into())]),
+            });
+        }
+        Ok(roles)
+    }
+}

@@ -1,0 +1,311 @@
+//! Runs the programs of a node, as systemd and an operator would: the setup, the server, and commands beside it.
+
+use super::computer::{Computer, Log, describe};
+use super::options::{OnExit, Options};
+use super::process::{Ctx, Step, Stop};
+use super::progress::{self, Past};
+use super::roles::Role;
+use crate::json::quoted;
+use crate::run;
+use native::{End, HOME, Job};
+use sim_core::{Fact, Highlight, NodeId, Span, Time};
+use std::rc::Rc;
+
+/// The pause before a program runs again.
+const RETRY: Span = Span::secs(1);
+/// How often a node looks at the others while the cluster starts.
+const POLL: Span = Span::millis(10);
+/// A server can open its port before it has checked all its settings. This time still belongs to its start.
+const START: Span = Span::secs(1);
+
+pub struct Supervisor {
+    pub id: NodeId,
+    role: Rc<Role>,
+    on_exit: OnExit,
+    has_journal: bool,
+    /// The setup, and after it the server.
+    service: Task,
+    command: Task,
+    is_ready: bool,
+    found_disk_full: bool,
+    /// The epoch in which it leads.
+    epoch: Option<u64>,
+}
+
+#[derive(Default)]
+struct Task {
+    job: Option<Job>,
+    /// When it started, or may start again.
+    start: Time,
+    log: Log,
+    /// How its last attempt failed.
+    failure: Option<String>,
+}
+
+impl Task {
+    fn begin(&mut self, job: Job, start: Time) {
+        (self.job, self.start, self.log) = (Some(job), start, Log::default());
+    }
+
+    /// Returns whether it has succeeded.
+    fn finish(&mut self, end: &End, ctx: &mut Ctx) -> bool {
+        self.log.add(b"\n", ctx);
+        self.failure = (*end != End::Exited(0)).then(|| describe(end) + &self.log.last_output());
+        (self.job, self.start) =
+            (None, if self.failure.is_some() { ctx.now() + RETRY } else { ctx.now() });
+        self.failure.is_none()
+    }
+
+    fn state(&self) -> String {
+        self.failure.clone().unwrap_or_else(|| format!("has not ended{}", self.log.last_output()))
+    }
+}
+
+fn highlight(kind: &'static str, text: String, ctx: &mut Ctx) {
+    ctx.log(format!("({text})"));
+    progress::with(|it| it.highlights.push(Highlight { at: ctx.now(), text, kind }));
+}
+
+impl Supervisor {
+    pub fn new(options: &Options, ctx: &mut Ctx) -> Supervisor {
+        let role = progress::with(|it| it.roles.nodes[ctx.id().index()].clone());
+        let supervisor = Supervisor {
+            id: ctx.id(),
+            on_exit: options.on_exit,
+            has_journal: options.journal != Some(false),
+            service: Task { start: role.at, ..Task::default() },
+            command: Task::default(),
+            role,
+            is_ready: false,
+            found_disk_full: false,
+            epoch: None,
+        };
+        supervisor.past(|past| {
+            past.unwritten.take().iter().for_each(|pages| pages.write_to(ctx.files()));
+            past.is_set_up &= ctx.files().find(HOME).is_ok();
+        });
+        supervisor
+    }
+
+    pub fn past<T>(&self, work: impl FnOnce(&mut Past) -> T) -> T {
+        progress::with(|it| work(&mut it.nodes[self.id.index()]))
+    }
+
+    pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Step {
+        let turn = computer.turn(ctx);
+        self.found_disk_full |= turn.found_disk_full;
+        let serves = self.service.job.is_some() && self.past(|past| past.is_set_up);
+        for (job, bytes) in &turn.logs {
+            let is_service = Some(*job) == self.service.job;
+            let lines =
+                if is_service { &mut self.service } else { &mut self.command }.log.add(bytes, ctx);
+            lines
+                .iter()
+                .filter(|_| is_service && serves && turn.end.is_none())
+                .for_each(|line| self.read(line, ctx));
+        }
+        if let Some(end) = &turn.end {
+            return Err(self.stop(end, self.is_starting(ctx)));
+        }
+        self.is_ready |= serves && turn.has_listened && self.role.ready.is_none();
+        self.past(|past| past.was_ready |= self.is_ready);
+        if self.role.follows.is_none() && progress::with(|it| it.epoch > self.epoch) {
+            self.step_down(ctx);
+        }
+        for (job, end) in &turn.exits {
+            match Some(*job) == self.service.job {
+                true if serves => self.server_ended(end, ctx)?,
+                true => self.setup_ended(end, computer, ctx)?,
+                false => self.command_ended(end, ctx),
+            }
+        }
+        let next = self
+            .start_service(computer, ctx)?
+            .min(self.start_command(computer, ctx)?)
+            .min(self.watch_start(ctx)?);
+        computer.wake_at(next, ctx);
+        Ok(())
+    }
+
+    fn read(&mut self, line: &str, ctx: &mut Ctx) {
+        let Role { ready, leads, follows, .. } = &*self.role;
+        self.is_ready =
+            self.is_ready || ready.as_ref().is_some_and(|pattern| pattern.is_match(line));
+        if let Some(found) = leads.as_ref().and_then(|pattern| pattern.captures(line)) {
+            let (named, highest) = (
+                found.name("epoch").and_then(|it| it.as_str().parse().ok()),
+                progress::with(|it| it.epoch),
+            );
+            let own = self.epoch.filter(|_| self.epoch == highest);
+            let epoch = named.or(own).unwrap_or(highest.unwrap_or(0).saturating_add(1));
+            if self.epoch.replace(epoch) != Some(epoch) {
+                progress::with(|it| it.epoch = highest.max(self.epoch));
+                ctx.claim(Fact::Leads { epoch });
+            }
+        } else if self.epoch.is_some()
+            && follows.as_ref().is_some_and(|pattern| pattern.is_match(line))
+        {
+            self.step_down(ctx);
+        }
+    }
+
+    fn step_down(&mut self, ctx: &mut Ctx) {
+        self.epoch.take().into_iter().for_each(|epoch| ctx.claim(Fact::Follows { epoch }));
+    }
+
+    /// A node that must be ready before this one starts.
+    fn awaited(&self) -> Option<NodeId> {
+        progress::with(|it| {
+            self.role.after.iter().copied().find(|node| !it.nodes[node.index()].was_ready)
+        })
+    }
+
+    /// Starts the setup or the server if it is due. Returns when it needs the next step.
+    fn start_service(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Result<Time, Stop> {
+        match () {
+            () if self.service.job.is_some() => return Ok(Time::NEVER),
+            () if self.service.start > ctx.now() => return Ok(self.service.start),
+            () if self.awaited().is_some() => return Ok(ctx.now() + POLL),
+            () => {}
+        }
+        let Role { server, setup, .. } = &*self.role;
+        // A setup that was interrupted starts again from nothing, as an operator would do it.
+        if !self.past(|past| past.is_set_up) {
+            ctx.files().wipe();
+            server.provide(ctx.files())?;
+            if self.has_journal {
+                ctx.files().use_journal();
+            }
+            if let Some(setup) = setup {
+                self.service.begin(computer.spawn(&server.shell(setup), false)?, ctx.now());
+                return Ok(ctx.now());
+            }
+        }
+        self.past(|past| (past.is_set_up, past.starts) = (true, past.starts + 1));
+        self.service.begin(computer.spawn(server, false)?, ctx.now());
+        Ok(ctx.now())
+    }
+
+    fn start_command(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Result<Time, Stop> {
+        let next = self.role.commands.get(self.past(|past| past.commands));
+        let Some((at, command)) = next.filter(|_| self.is_ready && self.command.job.is_none())
+        else {
+            return Ok(Time::NEVER);
+        };
+        let due = self.command.start.max(Time::ZERO + at.unwrap_or_default());
+        if due <= ctx.now() {
+            highlight("commands", format!("{} runs {}", self.id, quoted(command.trim())), ctx);
+            self.command.begin(computer.spawn(&self.role.server.shell(command), false)?, ctx.now());
+        }
+        Ok(due.max(ctx.now()))
+    }
+
+    /// Gives up if the clients have waited for this node through the whole scenario, although no fault occurred.
+    fn watch_start(&self, ctx: &Ctx) -> Result<Time, Stop> {
+        match progress::with(|it| (!it.has_faults && !it.is_open()).then_some(it.healed)) {
+            Some(end) if ctx.now() < end => Ok(end),
+            Some(_) if self.awaited().is_none() => {
+                self.owed().map_or(Ok(Time::NEVER), |why| Err(why.into()))
+            }
+            _ => Ok(Time::NEVER),
+        }
+    }
+
+    fn setup_ended(&mut self, end: &End, computer: &mut Computer, ctx: &mut Ctx) -> Step {
+        if self.service.finish(end, ctx) {
+            computer.machine.unwritten().write_to(ctx.files());
+            ctx.files().store_all();
+            self.past(|past| past.is_set_up = true);
+        } else if !progress::with(|it| it.has_faults) {
+            return Err(format!("the setup of {} {}", self.id, self.service.state()).into());
+        }
+        Ok(())
+    }
+
+    fn command_ended(&mut self, end: &End, ctx: &mut Ctx) {
+        match self.command.finish(end, ctx) {
+            true => self.past(|past| past.commands += 1),
+            false => highlight(
+                "failed commands",
+                format!("the command of {} has {}", self.id, describe(end)),
+                ctx,
+            ),
+        }
+    }
+
+    fn is_starting(&self, ctx: &Ctx) -> bool {
+        let is_new = ctx.now() < self.service.start + START && !progress::with(|it| it.has_served);
+        self.past(|past| past.starts <= 1) && (!self.is_ready || is_new)
+    }
+
+    fn stop(&self, end: &End, is_starting: bool) -> Stop {
+        let (what, output) =
+            (format!("{} {}", self.id, describe(end)), self.service.log.last_output());
+        if is_starting {
+            Stop::GivenUp(format!("{what} at its start{output}"))
+        } else {
+            Stop::Crashed(what, output)
+        }
+    }
+
+    fn server_ended(&mut self, end: &End, ctx: &mut Ctx) -> Step {
+        let is_starting = self.is_starting(ctx);
+        self.service.finish(end, ctx);
+        // To stop is a correct answer to a full or damaged disk.
+        let is_excused =
+            std::mem::take(&mut self.found_disk_full) || self.past(|past| past.is_damaged);
+        let may_need_others = self.on_exit == OnExit::Restart && progress::with(|it| it.has_faults);
+        if !is_excused && (self.on_exit == OnExit::Fail || is_starting && !may_need_others) {
+            return Err(self.stop(end, is_starting));
+        }
+        let (start, then) = match self.on_exit {
+            OnExit::StayDown if !is_excused => (Time::NEVER, "stayed down"),
+            _ => (ctx.now() + RETRY, "started again"),
+        };
+        let cause = if is_excused { " after a fault of the disk" } else { "" };
+        run::with(|run| {
+            run.notes.add(&format!("{}{cause}, and {then}", describe(end)), [self.id.to_string()])
+        });
+        highlight(
+            "exits of servers",
+            format!("the server of {} has {}", self.id, describe(end)),
+            ctx,
+        );
+        (self.service.start, self.is_ready) = (start, false);
+        self.step_down(ctx);
+        Ok(())
+    }
+
+    /// Whether its server has exited for good.
+    pub fn stays_down(&self) -> bool {
+        self.service.start == Time::NEVER
+    }
+
+    /// What the scenario demands of this node that has not happened yet.
+    pub fn owed(&self) -> Option<String> {
+        let (is_set_up, was_ready, done) =
+            self.past(|past| (past.is_set_up, past.was_ready, past.commands));
+        let (id, has_run) = (self.id, |task: &Task| task.job.is_some() || task.failure.is_some());
+        if was_ready {
+            let command = quoted(self.role.commands.get(done)?.1.trim());
+            let state = if has_run(&self.command) {
+                self.command.state()
+            } else {
+                "has not started".into()
+            };
+            return Some(format!("the command {command} of {id} {state}"));
+        }
+        let output = self.service.log.last_output();
+        Some(match (self.awaited(), &self.role.ready) {
+            (Some(other), _) => format!("{id} waited for {other}, which never became ready"),
+            _ if !is_set_up && !has_run(&self.service) => {
+                format!("the run ended before the time of {id}")
+            }
+            _ if !is_set_up => format!("the setup of {id} {}", self.service.state()),
+            (_, Some(_)) => format!("{id} wrote no line that matches `ready`{output}"),
+            (_, None) => format!(
+                "{id} opened no port for other machines. It must listen on {{ip}} or 0.0.0.0{output}"
+            ),
+        })
+    }
+}

@@ -1,0 +1,24 @@
+//! TCP and UDP over the simulated network. The adapters for tokio and for executables both use them.
+//!
+//! | module | its job |
+//! |---|---|
+//! | `address` | the IP address of each machine, and what a socket is bound to |
+//! | `packet` `message` | what travels over the network; the bytes of the application in it |
+//! | `tcp` `connection` | the listeners and connections of a machine; one end of a connection |
+//! | `udp` | the UDP sockets of a machine |
+//! | `wire` | how sockets send packets, and wake what waits for them |
+
+#![allow(missing_docs)] // only the adapters use this crate
+
+pub mod address;
+mod connection;
+mod message;
+mod packet;
+pub mod tcp;
+pub mod udp;
+mod wire;
+
+pub use address::{Binding, Endpoint, Scope};
+pub use message::Message;
+pub use packet::Packet;
+pub use wire::{Waiters, Wire};

@@ -1,0 +1,154 @@
+//! How a violation of real servers happened: faults, leaders and the operations involved, with log lines between them.
+
+use super::rest;
+use crate::colour::NAME;
+use crate::faults;
+use crate::layout::Layout;
+use crate::past::involved;
+use crate::typical::line;
+use crate::words::{self, count, cut};
+use results::summary::SeedViolation;
+use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
+use results::{CompactSort, Fact, NodeId, Time};
+use std::collections::BTreeSet;
+
+/// The maximum numbers of events and of log lines, and the length of one.
+const MAX_EVENTS: usize = 24;
+const MAX_LOG_LINES: usize = 14;
+const MAX_LENGTH: usize = 170;
+/// The maximum number of log lines between two events.
+const MAX_IN_A_ROW: usize = 3;
+/// Log lines with one of these come first.
+const TELLING: [&str; 13] = [
+    "panic", "fatal", "error", "warn", "fail", "lost", "corrupt", "truncat", "expir", "elect",
+    "promot", "recover", "restart",
+];
+
+struct Row {
+    at: Time,
+    text: String,
+    /// Whether it is about an operation or a holder that the violation names.
+    is_named: bool,
+}
+
+pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+    let end = breach.at.unwrap_or(Time::NEVER);
+    let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= end)];
+    let requests = involved(trace, breach);
+    let mut rows = Vec::from_iter(steps.iter().flat_map(|step| events(step, &requests)));
+    rows.extend(
+        words::named(&breach.why).into_iter().filter_map(|client| last_grant(steps, client)),
+    );
+    let highlights = trace.highlights.iter().filter(|one| one.at <= end);
+    rows.extend(highlights.map(|one| Row { at: one.at, text: one.text.clone(), is_named: false }));
+    // The cause is most likely soon after the first operation involved, or else soon before the end.
+    let focus = rows.iter().filter(|row| row.is_named).map(|row| row.at).fold(end, Time::min);
+    let distance =
+        |at: Time| if at < focus { (focus.0 - at.0).saturating_mul(4) } else { at.0 - focus.0 };
+    let all_events = rows.len();
+    rows.compact_sort_by_key(|row| (!row.is_named, distance(row.at), !row.at.0));
+    rows.truncate(MAX_EVENTS);
+    rows.compact_sort_by_key(|row| row.at);
+    let (mut log, all_lines) = log_lines(steps, &rows, &distance);
+    let heading = format!(
+        "\n{} {} of {} events, and {} of {} log lines\n",
+        layout.colour.paint(NAME, "How it happened:"),
+        rows.len(),
+        count(all_events as u64),
+        log.len(),
+        count(all_lines as u64),
+    );
+    log.append(&mut rows);
+    log.compact_sort_by_key(|row| row.at);
+    let lines = String::from_iter(log.iter().map(|row| line(row.at, &row.text, layout)));
+    heading + &lines + "  `replay` with --report FILE or --dump DIR gives all log lines.\n"
+}
+
+fn events(step: &TraceStep, requests: &[String]) -> Vec<Row> {
+    let row = |text, is_named| Row { at: step.at, text, is_named };
+    if let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause {
+        let text = match *phase {
+            "strikes" => faults::occurs(kind, hit, text),
+            "heals" => faults::ends(kind, hit, text),
+            _ => return Vec::new(),
+        };
+        return vec![row(if id == "0" { text } else { format!("fault {id}: {text}") }, false)];
+    }
+    let Some(node) = step.node else { return Vec::new() };
+    let of_request = |text: &str, verb: &str| {
+        requests
+            .iter()
+            .find_map(|id| Some(row(format!("{id} {verb} {}", cut(rest(text, id)?, 60)), true)))
+    };
+    let event = |effect: &TraceEffect| match effect {
+        TraceEffect::Claim { fact: Fact::Leads { .. } } => {
+            Some(row(format!("{node} becomes the leader"), false))
+        }
+        TraceEffect::File { text, lost: true } => Some(row(format!("{node} {text}"), false)),
+        TraceEffect::Invoke { text } => of_request(text, "starts:"),
+        TraceEffect::Return { text, .. } => of_request(text, "ends:"),
+        _ => None,
+    };
+    step.effects.iter().filter_map(event).collect()
+}
+
+fn last_grant(steps: &[TraceStep], client: NodeId) -> Option<Row> {
+    let enters =
+        |effect: &TraceEffect| matches!(effect, TraceEffect::Claim { fact: Fact::Enters { .. } });
+    let step =
+        steps.iter().rfind(|step| step.node == Some(client) && step.effects.iter().any(enters))?;
+    Some(Row { at: step.at, text: format!("{client} gets the lock"), is_named: true })
+}
+
+/// The lines of the servers that are shown between these events, and the number of all their lines.
+fn log_lines(
+    steps: &[TraceStep],
+    events: &[Row],
+    distance: &dyn Fn(Time) -> u64,
+) -> (Vec<Row>, usize) {
+    let mut all = Vec::new();
+    for step in steps {
+        for effect in &step.effects {
+            if let (TraceEffect::Log { text }, Some(node)) = (effect, step.node)
+                && !node.is_client()
+            {
+                all.push((step.at, node, text));
+            }
+        }
+    }
+    // Lines that differ only in their numbers say the same. Those before the first event are about the start.
+    let shape = |text: &str| {
+        String::from_iter(
+            text.to_lowercase()
+                .split(|c: char| !c.is_alphanumeric())
+                .filter(|word| word.chars().all(char::is_alphabetic)),
+        )
+    };
+    let (mut seen, mut ranked) = (BTreeSet::new(), Vec::new());
+    for (place, (at, _, text)) in
+        all.iter().enumerate().filter(|(_, (.., text))| !text.starts_with(['(', ' ']))
+    {
+        let (gap, shape) = (events.partition_point(|event| event.at < *at), shape(text));
+        let is_plain = !TELLING.iter().any(|word| shape.contains(word));
+        ranked.extend((gap > 0 || events.is_empty()).then_some((
+            (is_plain, distance(*at)),
+            place,
+            gap,
+            shape,
+        )));
+    }
+    ranked.compact_sort_by_key(|(rank, place, ..)| (*rank, !*place));
+    let (mut in_gap, mut chosen) = (vec![0; events.len() + 1], BTreeSet::new());
+    for (_, place, gap, shape) in ranked {
+        if chosen.len() < MAX_LOG_LINES && in_gap[gap] < MAX_IN_A_ROW && seen.insert(shape) {
+            in_gap[gap] += 1;
+            chosen.insert(place);
+        }
+    }
+    let row = |(at, node, text): (Time, NodeId, &String)| Row {
+        at,
+        text: format!("{node} | {}", cut(text, MAX_LENGTH)),
+        is_named: false,
+    };
+    (chosen.into_iter().map(|place| row(all[place])).collect(), all.len())
+}

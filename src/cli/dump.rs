@@ -1,0 +1,62 @@
+//! `replay --dump`: the logs and the files of the nodes at a failure.
+
+use crate::cli::external;
+use crate::cli::files::write_whole;
+use crate::cli::report::One;
+use scenarios::run::{Extras, Runner};
+use sim_core::outcome::Verdict;
+use sim_core::trace::{TraceCause, TraceEffect, TraceStep};
+use sim_core::{NodeId, Time};
+use std::collections::BTreeMap;
+use std::path::Path;
+
+/// Checks before the run that it can be written into this folder.
+pub fn check(folder: &Path, runner: &Runner<'_>) -> Result<(), String> {
+    if runner.external().is_none() || runner.is_real_time() {
+        return Err(
+            "--dump is for servers and programs in virtual time; for other runs, use --trace"
+                .into(),
+        );
+    }
+    match folder.read_dir().is_ok_and(|mut entries| entries.next().is_some()) {
+        true => Err(format!(
+            "--dump: {} is not empty; name a new directory, and one variant",
+            folder.display()
+        )),
+        false => Ok(()),
+    }
+}
+
+/// Writes the state at the first violation, or else at the end. Returns a sentence about it.
+pub fn write(
+    folder: &Path,
+    One { runner, case, outcome, trace, .. }: &One<'_>,
+) -> Result<String, String> {
+    let broken = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
+    let end = Time::ZERO + outcome.lasted;
+    let at = broken.filter_map(|finding| finding.at).fold(end, Time::min);
+    let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= at)];
+    let wrong = |why| format!("cannot write into {}: {why}", folder.display());
+    std::fs::create_dir_all(folder).map_err(wrong)?;
+    let mut logs = BTreeMap::<NodeId, String>::new();
+    for step in steps {
+        for effect in &step.effects {
+            if let (TraceEffect::Log { text }, Some(node)) = (effect, step.node) {
+                *logs.entry(node).or_default() +=
+                    &format!("{:.6} {text}\n", step.at.0 as f64 / 1e9);
+            }
+        }
+    }
+    for (node, log) in logs {
+        write_whole(&folder.join(format!("{node}.log")), log.as_bytes())?;
+    }
+    let changes_disk = |step: &&TraceStep| {
+        step.node.is_some_and(|node| !node.is_client())
+            && (step.cause == TraceCause::Boot
+                || step.effects.iter().any(|it| matches!(it, TraceEffect::File { .. })))
+    };
+    let step = steps.iter().rfind(changes_disk).map_or(0, |step| step.number);
+    external::dump_files(folder, step, || drop(runner.run_case(case, Extras::default())))
+        .map_err(wrong)?;
+    Ok(format!("The logs and files at {} are in {}", at.short(), folder.display()))
+}
