@@ -119,7 +119,10 @@ impl Kernel {
             name: name.to_owned(),
             clock: Clock::default(),
             entropy: Rng::named(seed, 0),
-            scheduler: Scheduler::new(Rng::named(seed, 1)),
+            scheduler: Scheduler::new(
+                Rng::named(seed, 1),
+                host.is_some_and(|host| host.id.is_client()),
+            ),
             threads: BTreeMap::new(),
             processes: BTreeMap::new(),
             current: 0,

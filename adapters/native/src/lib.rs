@@ -62,6 +62,8 @@ pub struct Host {
     pub nodes: u32,
     /// The number of clients.
     pub clients: u32,
+    /// The number of its processors. None: the seed chooses it.
+    pub processors: Option<u32>,
 }
 
 /// The clocks of a machine, in nanoseconds.

@@ -86,9 +86,10 @@ class _Session:
 
     def serve(self, write: Callable[[_Json], None]) -> None:
         while request := self.requests.get():
-            reply, self.is_free = self.execute(request)
+            reply, is_usable = self.execute(request)
+            self.is_free = is_usable
             write({**reply, "in_reply_to": request["msg_id"]})
-            if not self.is_free:
+            if not is_usable:
                 break
         try:
             if hasattr(self.client, "close"):

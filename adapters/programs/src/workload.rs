@@ -178,6 +178,8 @@ impl Model for Requests {
                 Count,
                 "acknowledged values that the final reads of a set or log lack"
             )
+            .first()
+            .labelled("acknowledged writes that were lost")
             .asks("How many acknowledged writes are lost?", Better::Less),
             own_measure!("unanswered", Count, "operations that got no answer before their timeout"),
             own_measure!(

@@ -64,9 +64,10 @@ pub struct Scheduler {
 }
 
 impl Scheduler {
-    pub fn new(mut rng: Rng) -> Scheduler {
+    /// The machine of a client `is_calm`: it is not under test, and its stalls would count as latency.
+    pub fn new(mut rng: Rng, is_calm: bool) -> Scheduler {
         let switch = [2, 8, 64][rng.index(3)];
-        let temper = TEMPERS[rng.index(TEMPERS.len())];
+        let temper = TEMPERS[if is_calm { 0 } else { rng.index(TEMPERS.len()) }];
         Scheduler {
             rng,
             switch,
@@ -83,7 +84,10 @@ impl Scheduler {
 impl Kernel {
     /// The processors that a guest sees.
     pub fn processors(&self) -> u64 {
-        self.scheduler.temper.processors
+        self.network
+            .host
+            .and_then(|host| host.processors)
+            .map_or(self.scheduler.temper.processors, u64::from)
     }
 
     /// Runs threads until the clock is too far ahead of `world`. Returns when the next one can run.

@@ -174,6 +174,6 @@ impl Drop for Words {
 std::arch::global_asm!(include_str!("vdso.s"), clock = const super::shared::CLOCK);
 
 unsafe extern "C" {
-    /// Four offsets of 32 bits, and then the code of `vdso.s`. It is never executed in this process.
+    /// Five offsets of 32 bits, and then the code of `vdso.s`. It is never executed in this process.
     pub safe static splitbrain_guest_code: [u8; 512];
 }

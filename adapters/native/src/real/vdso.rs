@@ -17,7 +17,8 @@ const DEFINITIONS: u64 = 0x280;
 const NAMES: u64 = 0x300;
 const TEXT: u64 = 0x400;
 
-const FUNCTIONS: [&str; 3] = ["__vdso_clock_gettime", "__vdso_gettimeofday", "__vdso_time"];
+const FUNCTIONS: [&str; 4] =
+    ["__vdso_clock_gettime", "__vdso_gettimeofday", "__vdso_time", "__vdso_getcpu"];
 
 /// The place of the gate (0), or of a function (from 1).
 fn place(index: usize) -> u64 {
@@ -56,9 +57,9 @@ pub fn image() -> Vec<u8> {
     ];
     put(DYNAMIC, &words(dynamic.as_flattened()));
     // One bucket, with a chain through all symbols.
-    put(HASH, &ints(&[1, 4, 1, 0, 2, 3, 0]));
+    put(HASH, &ints(&[1, 5, 1, 0, 2, 3, 4, 0]));
     // Go crashes without versions. The first definition is the object, and the second is LINUX_2.6 with its hash.
-    put(VERSIONS, &halves(&[0, 2, 2, 2]));
+    put(VERSIONS, &halves(&[0, 2, 2, 2, 2]));
     put(DEFINITIONS, &ints(&[0x1_0001, 0x1_0001, 0, 20, 28, 1, 0]));
     put(DEFINITIONS + 28, &ints(&[1, 0x1_0002, 0x3ae_75f6, 20, 0, 17, 0]));
     let mut names = b"\0linux-vdso.so.1\0LINUX_2.6\0".to_vec();

@@ -9,6 +9,7 @@ splitbrain_guest_code:
     .long .Lclock_gettime - splitbrain_guest_code
     .long .Lgettimeofday - splitbrain_guest_code
     .long .Ltime - splitbrain_guest_code
+    .long .Lgetcpu - splitbrain_guest_code
 
 # Makes a real call, which the filter knows by its address. Then stops at a second one, with the result in rdi.
 .Lgate:
@@ -89,6 +90,17 @@ splitbrain_guest_code:
 4:  mov eax, 201
     syscall
     ret
+
+# Each thread runs on the first processor.
+.Lgetcpu:
+    xor eax, eax
+    test rdi, rdi
+    jz 2f
+    mov [rdi], eax
+2:  test rsi, rsi
+    jz 3f
+    mov [rsi], eax
+3:  ret
 
 .org splitbrain_guest_code + 512
 .popsection

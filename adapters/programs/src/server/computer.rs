@@ -28,10 +28,10 @@ pub struct Computer {
 }
 
 impl Computer {
-    pub fn new(ctx: &mut Ctx) -> Result<Computer, Stop> {
+    pub fn new(processors: Option<u32>, ctx: &mut Ctx) -> Result<Computer, Stop> {
         let clients = progress::with(|it| it.roles.clients.len() as u32);
         let machine = Machine::on_network(
-            Host { id: ctx.id(), nodes: ctx.nodes(), clients },
+            Host { id: ctx.id(), nodes: ctx.nodes(), clients, processors },
             ctx.rng().bits(),
         )?;
         Ok(Computer { machine, epoch: EPOCH + ctx.rng().below(100_000), alarm: Time::NEVER })

@@ -102,7 +102,8 @@ impl Installed {
             MOST_NODES,
             1,
         )?;
-        let (host, mut all) = (Host { id: NodeId(0), nodes: MOST_NODES, clients: 0 }, Vec::new());
+        let (host, mut all) =
+            (Host { id: NodeId(0), nodes: MOST_NODES, clients: 0, processors: None }, Vec::new());
         let starts = roles.nodes.iter().map(|role| &role.server).chain(&roles.clients);
         for start in
             self.programs.keys().filter_map(|name| starts.clone().find(|start| start.bin == *name))

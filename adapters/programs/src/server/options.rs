@@ -35,6 +35,9 @@ pub struct Options {
     /// Whether any sync stores all earlier changes of names, like the journal of ext4. Otherwise a new name is safe
     /// only after a sync of its directory. Default: `true`.
     pub journal: Option<bool>,
+    /// The number of processors that a node sees, from 1 to 32. With 1, runs are faster and have fewer races. Default: the
+    /// seed chooses 2 or 4.
+    pub processors: Option<u32>,
     /// The program of the clients, named like `bin`. It is required if there are clients.
     pub client: Option<String>,
     /// The arguments of the client.
@@ -110,6 +113,9 @@ impl Options {
             && (self.groups.is_empty() || self.groups.values().any(|group| group.bin.is_none()))
         {
             return Err("`bin` is missing; name the server, such as bin = \"etcd\"".into());
+        }
+        if self.processors.is_some_and(|count| !(1..=32).contains(&count)) {
+            return Err("`processors` must be from 1 to 32".into());
         }
         let bin = Some(self.bin.clone().unwrap_or_default());
         Roles::new(&Options { bin, ..self.clone() }, crate::protocol::MOST_NODES, 1).map(drop)

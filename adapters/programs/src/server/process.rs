@@ -59,7 +59,7 @@ impl Stop {
 impl Server {
     fn start(options: &Options, ctx: &mut Ctx) -> Result<(Computer, Software), Stop> {
         progress::with(|it| it.given_up.clone()).map_or(Ok(()), Err)?;
-        let mut computer = Computer::new(ctx)?;
+        let mut computer = Computer::new(options.processors, ctx)?;
         let software = match ctx.id().is_client() {
             true => Software::Client(Client::new(&mut computer, ctx)?),
             false => Software::Node(Supervisor::new(options, ctx).into()),
