@@ -55,6 +55,10 @@ pub fn report(summary: &Summary, details: &Details<'_>, layout: impl Into<Layout
         return report.out;
     }
     report.warnings();
+    if crate::verdict::has_not_started(summary) && summary.seeds.unknown == summary.seeds.run {
+        report.undecided();
+        return report.out;
+    }
     for part in details.stories.iter().map(String::as_str).chain([details.typical]) {
         if !part.is_empty() {
             report.out.push('\n');

@@ -56,6 +56,11 @@ pub(crate) fn unserved(summary: &Summary) -> u64 {
     waits.map_or(0, |waits| waits.count)
 }
 
+/// Whether the undecided runs are those of real servers that could not follow their scenario.
+pub(crate) fn has_not_started(summary: &Summary) -> bool {
+    summary.undecided.first().is_some_and(|one| one.property == "started")
+}
+
 /// What happened in the runs of a summary. What limits the worth of a HOLDS comes first.
 pub(crate) fn headline(summary: &Summary) -> String {
     let (seeds, meant) = (summary.seeds, meant(summary));
@@ -66,6 +71,9 @@ pub(crate) fn headline(summary: &Summary) -> String {
         _ if seeds.run == 0 => parts.push("no run was completed".to_owned()),
         Verdict::Broken if seeds.broken == 0 => parts.insert(0, missed(summary)),
         Verdict::Broken => parts.insert(0, format!("{} failed", runs(seeds.broken))),
+        Verdict::Unknown if has_not_started(summary) => {
+            return format!("in {}, a server, command or client did not work", runs(seeds.unknown));
+        }
         Verdict::Unknown => {
             parts.insert(0, format!("in {}, a checker reached its limit", runs(seeds.unknown)))
         }

@@ -184,11 +184,16 @@ fn written(
     Some(listed.chain(random).chain(guests.map(ScriptedOperation::guest)).collect())
 }
 
+/// The protocol that runs real servers.
+pub(crate) const SERVER: &str = "server";
+
 /// Why a program cannot take the faults of a scenario.
-fn refusal(scenario: &Scenario, external: &External) -> Option<String> {
+fn refusal(scenario: &Scenario, protocol: &str, external: &External) -> Option<String> {
     let mut kinds = Vec::from_iter(scenario.faults.iter().map(|line| line.what.kind()));
     match scenario.nemesis.as_ref().map(|nemesis| &nemesis.kinds) {
         Some(FaultKinds::These(these)) => kinds.extend(these),
+        // A server has promises like a model, and takes every kind that they cover.
+        Some(_) if protocol == SERVER => {}
         Some(_) => {
             let help = "write them in [nemesis], for example kinds = [\"cut\"]";
             return Some(format!("a program gets only the faults that are named; {help}"));
@@ -254,7 +259,9 @@ impl<'a> Runner<'a> {
         };
         sim_core::id::name_nodes_from(entry.first_node());
         let external = entry.external(&options).transpose()?;
-        if let Some(why) = external.as_ref().and_then(|external| refusal(scenario, external)) {
+        if let Some(why) =
+            external.as_ref().and_then(|external| refusal(scenario, entry.name(), external))
+        {
             return Err(why);
         }
         let idle_bugs = bugs::Idle::of(entry.planted(&options));

@@ -34,6 +34,9 @@ pub fn for_file(runner: &Runner<'_>, breach: &SeedViolation, trace: &Trace) -> S
 
 /// One sentence that describes a property.
 pub fn about_property(runner: &Runner<'_>, property: &str) -> &'static str {
+    if property == "no-panic" && runner.external().is_some() {
+        return "no node exits, crashes or reaches a limit";
+    }
     let promises = runner.entry().promises(runner.options());
     let own = promises.iter().find(|promise| promise.property == property);
     own.map_or_else(|| about_general(property), |promise| promise.words)

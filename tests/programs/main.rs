@@ -10,6 +10,7 @@
 //! | [`reports`] | what a report shows of replies, services and lost values |
 //! | [`commands`] | the options of Maelstrom; `replay`, `shrink`, `fuzz` and `compare` |
 //! | [`native`] | executables in virtual time |
+//! | [`servers`] | the protocol `server` |
 //! | [`broken`] | programs that do not work |
 //! | [`safety`] | who may start a program, and that none outlives the command |
 
@@ -25,6 +26,7 @@ mod reports;
 #[allow(dead_code)]
 mod room;
 mod safety;
+mod servers;
 mod workloads;
 
 use libtest_mimic::{Arguments, Trial};
@@ -121,6 +123,7 @@ fn main() -> ExitCode {
         reports::all(),
         commands::all(),
         native::all(),
+        servers::all(),
         broken::all(),
         safety::all(),
     ];

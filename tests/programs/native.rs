@@ -37,28 +37,35 @@ const IDS: &str =
     "test -w unique-ids --bin node --node-count 2 --concurrency 4n --time-limit 3 --rate 200";
 const SET: &str = "test -w g-set --bin node --node-count 1 --time-limit 4 --rate 20 --seeds 3";
 
-fn node() -> &'static Path {
+pub fn compile(name: &str) -> PathBuf {
+    let program = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}-node"));
+    let mut rustc = Command::new("rustc");
+    rustc.args(["--edition", "2024", "-D", "warnings", "-C", "strip=symbols", "-o"]).arg(&program);
+    assert!(
+        rustc
+            .arg(root().join(format!("tests/programs/nodes/{name}.rs")))
+            .status()
+            .expect("rustc")
+            .success()
+    );
+    program
+}
+
+pub fn node() -> &'static Path {
     static NODE: OnceLock<PathBuf> = OnceLock::new();
-    NODE.get_or_init(|| {
-        let node = Path::new(env!("CARGO_TARGET_TMPDIR")).join("native-node");
-        let mut rustc = Command::new("rustc");
-        rustc.args(["--edition", "2024", "-D", "warnings", "-C", "strip=symbols", "-o"]).arg(&node);
-        assert!(
-            rustc
-                .arg(root().join("tests/programs/nodes/native.rs"))
-                .status()
-                .expect("rustc")
-                .success()
-        );
-        node
-    })
+    NODE.get_or_init(|| compile("native"))
+}
+
+/// A directory in which this program is `node`.
+pub fn room_for(program: &Path) -> Room {
+    let room = Room::new();
+    // Another thread may fork while we have the file open for writing, and it could not be executed then.
+    assert!(Command::new("cp").arg(program).arg(room.path("node")).status().expect("cp").success());
+    room
 }
 
 fn room() -> Room {
-    let room = Room::new();
-    // Another thread may fork while we have the file open for writing, and it could not be executed then.
-    assert!(Command::new("cp").arg(node()).arg(room.path("node")).status().expect("cp").success());
-    room
+    room_for(node())
 }
 
 fn with_env(room: &Room, words: &str, env: &[(&str, &str)]) -> crate::room::Said {

@@ -23,6 +23,8 @@ from trials import Settings, millis
 
 HERE = Path(__file__).resolve().parent
 TOLERANCE = 0.25
+# What the scenarios in virtual/ start.
+PROGRAMS = ("etcd", "java", "consul", "redis-server", "writer.py")
 
 
 @dataclass(frozen=True)
@@ -134,25 +136,38 @@ class Row:
 
     def predict(self, splitbrain: Path, seeds: int) -> list[float]:
         """The largest value of the measure in each run. The defaults come from `like`."""
-        text = (HERE / "predictions" / f"{self.name}.toml").read_text()
+        changes = [SCENARIO_LINES[key](value) for key, value in self.changes.items()]
+        return self.simulate("predictions", changes, [str(splitbrain), "run", f"--seeds={seeds}"])
+
+    def in_virtual_time(self, splitbrain: Path, seeds: int) -> list[float]:
+        """The same for the real servers inside the simulation, if the question has a scenario."""
+        if not (HERE / "virtual" / f"{self.name}.toml").exists():
+            return []
+        changes = [
+            f'server.values.{key} = "{millis(value) if isinstance(value, float) else value}"'
+            for key, value in self.changes.items()
+        ]
+        allowed = [f"--allow={name}" for name in PROGRAMS]
+        return self.simulate("virtual", changes, [str(splitbrain), *allowed, "run", f"--seeds={seeds}"])
+
+    def simulate(self, scenarios: str, changes: list[str], command: list[str]) -> list[float]:
+        text = (HERE / scenarios / f"{self.name}.toml").read_text()
         # All faults heal at the end of the duration, so longer timeouts need a longer run.
         pairs = zip(astuple(self.settings), astuple(Settings()))
         stretch = max(value / default for value, default in pairs if default)
         duration = stretch * float(tomllib.loads(text)["duration"].removesuffix("s"))
-        lines = [text, "[variants.measured]", f"duration = {span(duration)}"]
-        lines += [SCENARIO_LINES[key](value) for key, value in self.changes.items()]
+        lines = [text, "[variants.measured]", f"duration = {span(duration)}", *changes]
         with tempfile.TemporaryDirectory() as folder:
-            command = [str(splitbrain), "run", "-", f"--seeds={seeds}", "--measures=runs.json"]
             run = subprocess.run(
-                command,
+                [*command, "-", "--quiet", f"--measures={folder}/runs.json", f"--failures={folder}"],
                 input="\n".join(lines),
                 text=True,
-                cwd=folder,
+                cwd=HERE / scenarios,
                 capture_output=True,
                 check=False,
             )
             if run.returncode != 0:
-                sys.exit(f"the prediction of {self.text} failed:\n{run.stdout}{run.stderr}")
+                sys.exit(f"the simulation of {self.text} failed:\n{run.stdout}{run.stderr}")
             [scenario] = json.loads(Path(folder, "runs.json").read_text())["scenarios"]
         return [largest(run["measured"], self.question.measure) for run in scenario["seeds"]]
 
@@ -198,6 +213,7 @@ def arguments() -> argparse.Namespace:
     add("--trials", type=positive, help="real clusters for each row (default: 1 to 40)")
     add("--seeds", type=positive, default=100, help="simulated runs for each row (default: 100)")
     add("--splitbrain", type=Path, default=HERE.parents[1] / "target/release/splitbrain")
+    add("--virtual", action="store_true", help="also run the real servers in virtual time")
     stored = parser.add_mutually_exclusive_group().add_argument
     stored("--save", type=Path, metavar="FILE", help="append each trial to FILE, as a JSON line")
     stored("--load", type=Path, metavar="FILE", help="use the trials in FILE; start no servers")
@@ -229,7 +245,9 @@ def main() -> int:
     options = arguments()
     # An exception kills the servers on its way out; the default action of SIGTERM leaves them.
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
-    print("| Row | Version | Trials | Real | Predicted | Difference |\n" + "|---" * 6 + "|")
+    columns = ["Row", "Version", "Trials", "Real", "Predicted", "Difference"]
+    columns += ["Real, in virtual time"] if options.virtual else []
+    print(f"| {' | '.join(columns)} |\n" + "|---" * len(columns) + "|")
     misses = []
     for row in options.rows or map(Row, TABLE):
         predicted = row.predict(options.splitbrain.resolve(), options.seeds)
@@ -237,12 +255,19 @@ def main() -> int:
         real = [math.inf if trial["seconds"] is None else trial["seconds"] for trial in measured]
         compare = compare_holders if row.question.measure == TWO_HOLDERS else compare_times
         cells, agree = compare(real, predicted)
+        if options.virtual:
+            seeds = options.trials or row.question.trials
+            cells.append("")
+            if virtual := row.in_virtual_time(options.splitbrain.resolve(), seeds):
+                (_, summary, difference), is_real = compare_times(real, virtual)
+                cells[-1] = f"{summary}, {difference}"
+                agree = agree and is_real and compare_times(virtual, predicted)[1]
         versions = ", ".join(sorted({trial["version"] for trial in measured}))
         print(f"| `{row.text}` | {versions} | {len(real)} | {' | '.join(cells)} |", flush=True)
         if not agree:
             misses.append(row.text)
     for miss in misses:
-        print(f"the prediction differs from the real servers: {miss}", file=sys.stderr)
+        print(f"a simulation differs from the real servers: {miss}", file=sys.stderr)
     return 1 if misses else 0
 
 

@@ -4,9 +4,12 @@ use super::rest;
 use crate::colour::NAME;
 use crate::faults;
 use crate::layout::Layout;
+use crate::lives::is_crash;
 use crate::past::involved;
 use crate::typical::line;
 use crate::words::{self, count, cut};
+use Weight::{Minor, Named, Usual};
+use results::fault::{Disturbs, FaultKind};
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Time};
@@ -27,8 +30,16 @@ const TELLING: [&str; 13] = [
 struct Row {
     at: Time,
     text: String,
-    /// Whether it is about an operation or a holder that the violation names.
-    is_named: bool,
+    weight: Weight,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Weight {
+    /// It is about an operation or a holder that the violation names.
+    Named,
+    Usual,
+    /// A fault of single messages, or of a speed.
+    Minor,
 }
 
 pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
@@ -40,13 +51,14 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
         words::named(&breach.why).into_iter().filter_map(|client| last_grant(steps, client)),
     );
     let highlights = trace.highlights.iter().filter(|one| one.at <= end);
-    rows.extend(highlights.map(|one| Row { at: one.at, text: one.text.clone(), is_named: false }));
+    rows.extend(highlights.map(|one| Row { at: one.at, text: one.text.clone(), weight: Usual }));
     // The cause is most likely soon after the first operation involved, or else soon before the end.
-    let focus = rows.iter().filter(|row| row.is_named).map(|row| row.at).fold(end, Time::min);
+    let focus =
+        rows.iter().filter(|row| row.weight == Named).map(|row| row.at).fold(end, Time::min);
     let distance =
         |at: Time| if at < focus { (focus.0 - at.0).saturating_mul(4) } else { at.0 - focus.0 };
     let all_events = rows.len();
-    rows.compact_sort_by_key(|row| (!row.is_named, distance(row.at), !row.at.0));
+    rows.compact_sort_by_key(|row| (row.weight, distance(row.at), !row.at.0));
     rows.truncate(MAX_EVENTS);
     rows.compact_sort_by_key(|row| row.at);
     let (mut log, all_lines) = log_lines(steps, &rows, &distance);
@@ -65,31 +77,43 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
 }
 
 fn events(step: &TraceStep, requests: &[String]) -> Vec<Row> {
-    let row = |text, is_named| Row { at: step.at, text, is_named };
+    let row = |text, weight| Row { at: step.at, text, weight };
     if let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause {
         let text = match *phase {
             "strikes" => faults::occurs(kind, hit, text),
-            "heals" => faults::ends(kind, hit, text),
+            "heals" if !is_crash(kind) => faults::ends(kind, hit, text),
             _ => return Vec::new(),
         };
-        return vec![row(if id == "0" { text } else { format!("fault {id}: {text}") }, false)];
+        return vec![row(
+            if id == "0" { text } else { format!("fault {id}: {text}") },
+            if is_minor(kind) { Minor } else { Usual },
+        )];
     }
     let Some(node) = step.node else { return Vec::new() };
     let of_request = |text: &str, verb: &str| {
         requests
             .iter()
-            .find_map(|id| Some(row(format!("{id} {verb} {}", cut(rest(text, id)?, 60)), true)))
+            .find_map(|id| Some(row(format!("{id} {verb} {}", cut(rest(text, id)?, 60)), Named)))
     };
     let event = |effect: &TraceEffect| match effect {
         TraceEffect::Claim { fact: Fact::Leads { .. } } => {
-            Some(row(format!("{node} becomes the leader"), false))
+            Some(row(format!("{node} becomes the leader"), Usual))
         }
-        TraceEffect::File { text, lost: true } => Some(row(format!("{node} {text}"), false)),
+        TraceEffect::File { text, lost: true } => Some(row(format!("{node} {text}"), Usual)),
         TraceEffect::Invoke { text } => of_request(text, "starts:"),
         TraceEffect::Return { text, .. } => of_request(text, "ends:"),
         _ => None,
     };
-    step.effects.iter().filter_map(event).collect()
+    let restarts = step.cause == TraceCause::Boot && step.at > Time::ZERO;
+    let restart = restarts.then(|| row(format!("{node} restarts"), Usual));
+    restart.into_iter().chain(step.effects.iter().filter_map(event)).collect()
+}
+
+fn is_minor(kind: &str) -> bool {
+    use FaultKind::{ClockDrift, SlowDisk, SlowNode};
+    FaultKind::named(kind).is_some_and(|it| {
+        it.disturbs() == Disturbs::Messages || [ClockDrift, SlowDisk, SlowNode].contains(&it)
+    })
 }
 
 fn last_grant(steps: &[TraceStep], client: NodeId) -> Option<Row> {
@@ -97,7 +121,7 @@ fn last_grant(steps: &[TraceStep], client: NodeId) -> Option<Row> {
         |effect: &TraceEffect| matches!(effect, TraceEffect::Claim { fact: Fact::Enters { .. } });
     let step =
         steps.iter().rfind(|step| step.node == Some(client) && step.effects.iter().any(enters))?;
-    Some(Row { at: step.at, text: format!("{client} gets the lock"), is_named: true })
+    Some(Row { at: step.at, text: format!("{client} gets the lock"), weight: Named })
 }
 
 /// The lines of the servers that are shown between these events, and the number of all their lines.
@@ -148,7 +172,7 @@ fn log_lines(
     let row = |(at, node, text): (Time, NodeId, &String)| Row {
         at,
         text: format!("{node} | {}", cut(text, MAX_LENGTH)),
-        is_named: false,
+        weight: Usual,
     };
     (chosen.into_iter().map(|place| row(all[place])).collect(), all.len())
 }

@@ -193,6 +193,7 @@ fn general(property: &str) -> Option<&'static str> {
         "all-end" => "every transaction ends after the faults",
         "mutual-exclusion" => "a lock never has two holders that exclude each other",
         "fenced" => "no write with an old token follows one with a newer token",
+        "started" => "the servers, the commands and the clients work",
         "no-panic" => "the code of the protocol does not panic",
         _ => return None,
     })

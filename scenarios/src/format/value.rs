@@ -70,7 +70,7 @@ pub(super) fn section<'t, T>(
         Ok(read) => return Some(read),
         Err(error) => error,
     };
-    let before = found.len();
+    let (before, lacking) = (found.len(), read(nothing()).err());
     for (key, value) in table {
         if found.full() {
             return None;
@@ -80,7 +80,8 @@ pub(super) fn section<'t, T>(
         let alone = Spanned::new(place.clone(), DeValue::Table(alone));
         let Err(alone) = read(alone) else { continue };
         let has_place = error.span().is_some() || alone.span().is_some();
-        if has_place || alone.message() == error.message() {
+        let only_lacks = lacking.as_ref().is_some_and(|it| it.message() == alone.message());
+        if !only_lacks && (has_place || alone.message() == error.message()) {
             found.say(explain(&alone, value.span(), beside));
         }
     }

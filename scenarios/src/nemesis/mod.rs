@@ -19,6 +19,7 @@ use self::patterns::Patterns;
 use self::style::NemesisStyle;
 pub(crate) use self::style::aim_at_doer;
 use crate::format::{FaultKinds, Nemesis, Scenario, limits};
+use crate::run::SERVER;
 use common::{Entry, Options};
 use sim_core::fault::{
     Disturbs, Fault, FaultId, FaultKind, Lasts, PlannedFault, Random, Role, Target, Targets,
@@ -64,6 +65,19 @@ impl<'a> ClusterInfo<'a> {
         let Scenario { duration, clocks, clients, .. } = scenario;
         let (duration, clients, drift_ppm) = (*duration, clients.count, clocks.drift_ppm);
         ClusterInfo { words: entry, options, nodes, duration, clients, drift_ppm }
+    }
+
+    /// The roles that nodes can have. Real servers have none without a pattern for the log line of their leader, and
+    /// faults would wait for one in vain.
+    fn roles(&self) -> Vec<(&'static str, Target)> {
+        if self.words.name() == SERVER && self.words.external(self.options).is_some() {
+            let keys = serde_json::Value::from_iter(self.words.write_options(self.options));
+            let groups = keys["groups"].as_object().into_iter().flat_map(|groups| groups.values());
+            if groups.chain([&keys]).all(|keys| keys["leads"].is_null()) {
+                return Vec::new();
+            }
+        }
+        self.words.roles()
     }
 
     /// The kinds of message that nodes send each other, without those of added options.
@@ -388,7 +402,7 @@ impl Hunt<'_> {
 
     /// One node: any, the leader, or a follower if the protocol has them.
     fn one(&self, rng: &mut Rng) -> Target {
-        let roles = self.words.roles();
+        let roles = self.cluster.roles();
         let told = |role: &Target| roles.iter().any(|(_, target)| target == role);
         if let Some(target_choice) = self.style.target_choice(told(&Target::The(Role::Leader)), rng)
         {

@@ -39,7 +39,7 @@ impl Patterns<'_> {
     /// The leader, or any node if the protocol has none.
     fn leader(&self) -> Target {
         let leader = Target::The(Role::Leader);
-        let roles = self.cluster.words.roles();
+        let roles = self.cluster.roles();
         if roles.iter().any(|(_, target)| *target == leader) { leader } else { Target::Random }
     }
 

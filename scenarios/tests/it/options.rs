@@ -201,7 +201,7 @@ fn add_protocol(all: &mut Sections, entry: &dyn Entry, whole: &Value) {
 fn sections() -> Sections {
     let (mut all, whole) = (common_sections(), schema(&protocols::all()));
     protocols::all().iter().for_each(|entry| add_protocol(&mut all, entry, &whole));
-    // Only the command has `program`. Its options come from the schema that the command printed.
+    // Only the command has `program` and `server`. Their options come from the schema that the command printed.
     let stored = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/scenario.schema.json"));
     let stored: Value = serde_json::from_str(&stored.expect("the schema")).expect("JSON");
     let is_known = |key: &str| whole["properties"]["clients"]["properties"].get(key).is_some();
@@ -209,6 +209,10 @@ fn sections() -> Sections {
     for (name, section) in stored["properties"].as_object().expect("keys") {
         if whole["properties"].get(name).is_none() {
             all.insert(name.clone(), rows(section, &stored, |_| false));
+            for (key, one) in resolved(section, &stored)["properties"].as_object().expect("keys") {
+                let table = one.get("items").unwrap_or(&one["additionalProperties"]);
+                all.insert(format!("{name}.{key}"), rows(table, &stored, |_| false));
+            }
         }
     }
     all

@@ -120,8 +120,8 @@ fn rows() -> Vec<Row> {
             None => {}
         }
     }
-    // Only the command has this protocol.
-    rows.retain(|row| row.sections != ["program"]);
+    // Only the command has these protocols.
+    rows.retain(|row| !row.sections.iter().any(|it| it == "program" || it.starts_with("server")));
     rows
 }
 

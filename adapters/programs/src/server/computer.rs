@@ -96,13 +96,17 @@ impl Log {
             Vec::from_iter(lines.iter().map(|line| printable(&without_colours(line), LOGGED)));
         for line in &lines {
             self.count += 1;
+            ctx.log(line.clone());
+            // The stack of Java or Node.js would push its cause out.
+            if line.trim_start().starts_with("at ") {
+                continue;
+            }
             if is_reason(line) || line.contains("panicked at ") {
                 self.first.clear();
             }
             self.first.extend((self.first.len() < FIRST_LINES).then(|| (self.count, line.clone())));
             self.last.push_back((self.count, line.clone()));
             self.last.drain(..self.last.len().saturating_sub(LAST_LINES));
-            ctx.log(line.clone());
         }
         lines
     }

@@ -70,8 +70,15 @@ pub(super) fn inline(value: &Value) -> Option<String> {
             format!("[{}]", items.join(", "))
         }
         Value::Object(keys) => {
-            let pair =
-                |(key, value): (&String, &Value)| Some(format!("{key} = {}", inline(value)?));
+            let pair = |(key, value): (&String, &Value)| {
+                let is_bare = !key.is_empty()
+                    && key.chars().all(|c| c.is_ascii_alphanumeric() || "-_".contains(c));
+                Some(format!(
+                    "{} = {}",
+                    if is_bare { key.clone() } else { quoted(key) },
+                    inline(value)?
+                ))
+            };
             let pairs: Vec<String> = keys.iter().filter_map(pair).collect();
             if pairs.is_empty() { "{}".into() } else { format!("{{ {} }}", pairs.join(", ")) }
         }

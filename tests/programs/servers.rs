@@ -1,0 +1,246 @@
+//! The protocol `server`, with the small server of `nodes/server.rs`. `.ci/servers` runs real ones.
+
+use crate::native::{compile, node, room_for};
+use crate::room::{Room, SPLITBRAIN, Said};
+use crate::{Test, has, tests};
+use std::path::PathBuf;
+use std::sync::OnceLock;
+
+pub fn all() -> Vec<Test> {
+    tests![
+        Native a_right_server_holds_under_random_faults_with_any_number_of_jobs,
+        Native a_lost_write_is_explained_dumped_and_shrunk,
+        Native the_loss_of_a_key_that_is_no_longer_in_use_is_found,
+        Native a_lock_needs_one_holder_and_rising_tokens,
+        Native setups_groups_daemons_and_commands_run_in_their_order,
+        Native a_scenario_that_cannot_run_has_no_verdict,
+        Native a_later_exit_is_a_violation_unless_it_is_expected,
+        Native random_faults_wait_for_no_leader_that_no_log_line_reports,
+        Native mistakes_in_the_section_are_named_once,
+        Native servers_start_only_if_allowed_and_never_in_real_time,
+        Python the_module_for_python_tells_a_failure_from_an_unknown_result,
+    ]
+}
+
+const SCENARIO: &str = r#"
+title    = "A test"
+protocol = "server"
+nodes    = 2
+duration = "3s"
+seeds    = 2
+clients  = { count = 2, interval = "50ms" }
+
+[server]
+bin         = "node"
+args        = ["{name}", "{mistake}"]
+files       = { "conf/listen.txt" = "{ip}:7000" }
+values      = { mistake = "" }
+client      = "node"
+client-args = ["client"]
+
+[variants.v]
+"#;
+const ALLOW: &str = "--allow node --allow sh --allow client.py";
+const POWER_CUT: &str = "faults = [{ at = '2s', crash = 'n1', for = '200ms' }]";
+
+fn room() -> Room {
+    static SERVER: OnceLock<PathBuf> = OnceLock::new();
+    room_for(SERVER.get_or_init(|| compile("server")))
+}
+
+/// Runs the scenario with these changes.
+fn run(room: &Room, mistake: &str, changes: &[&str]) -> Said {
+    room.write(
+        "s.toml",
+        format!("{SCENARIO}server.values.mistake = '{mistake}'\n{}", changes.join("\n")),
+    );
+    room.run(&format!("{ALLOW} run s.toml"))
+}
+
+fn a_right_server_holds_under_random_faults_with_any_number_of_jobs() {
+    let room = room();
+    run(&room, "", &["nemesis = { swarm = true, every = '200ms..1s' }"]).ended(0);
+    let json = |more| {
+        room.run(&format!("{ALLOW} run s.toml --seeds 12 --format json {more}")).ended(0).out
+    };
+    assert_eq!(json("-j 1"), json("-j 3 --twice"));
+}
+
+fn a_lost_write_is_explained_dumped_and_shrunk() {
+    let (room, fault) = (room(), POWER_CUT.replace("n1", "leader"));
+    let changes = ["clients.load = 'g-set'", "server.leads = '^leads in term {epoch}'", &fault];
+    run(&room, "", &changes).ended(0);
+    run(
+        &room,
+        "no-sync",
+        &[changes[0], &POWER_CUT.replace("'n1'", "{ nodes = 'n1', disk = 'kept' }")],
+    )
+    .ended(0);
+    let story = [
+        "lost-element",
+        "n1 crashes",
+        "n1 restarts",
+        "n1 has lost unsynced",
+        "n1 | leads in term 7",
+        "n1 becomes the leader",
+    ];
+    has(&run(&room, "no-sync", &changes).ended(1).out, &story);
+    room.run(&format!("{ALLOW} replay last --dump d --report page.html")).ended(1);
+    has(&room.read("d/n1.log"), &["leads in term 7"]);
+    assert_eq!(room.read("d/n2/data/conf/listen.txt"), "10.0.0.2:7000");
+    assert!(
+        room.read("d/n1/data/log").contains("add")
+            && !room.read("d/n1/data/log").contains("\"msg_id\":1,")
+    );
+    has(&room.run(&format!("{ALLOW} replay last --dump d")).ended(2).err, &["not empty"]);
+    room.run(&format!("{ALLOW} shrink last --runs 20 -o small.toml")).ended(0);
+    has(&room.run(&format!("{ALLOW} run small.toml")).ended(1).out, &["lost-element"]);
+}
+
+fn the_loss_of_a_key_that_is_no_longer_in_use_is_found() {
+    let changes = ["clients = { key-count = 1, max-writes-per-key = 8 }", POWER_CUT];
+    has(&run(&room(), "forgets-first-key", &changes).ended(1).out, &["linearizable failed"]);
+}
+
+fn a_lock_needs_one_holder_and_rising_tokens() {
+    let (room, lock) = (room(), "nodes = 1\nclients.load = 'lock'");
+    let paused = [lock, "faults = [{ on = 'enters', pause = 'doer', for = '2s' }]"];
+    has(&run(&room, "", &[lock]).ended(0).out, &["kept every promise", "grants of the lock"]);
+    has(&run(&room, "two-holders", &[lock]).ended(1).out, &["mutual-exclusion failed"]);
+    has(
+        &run(&room, "", &paused).ended(0).out,
+        &["mutual-exclusion failed (not promised)", "was refused"],
+    );
+    has(&run(&room, "same-token", &paused).ended(1).out, &["fenced failed"]);
+}
+
+fn setups_groups_daemons_and_commands_run_in_their_order() {
+    let changes = [
+        "server.setup = 'mkdir once; sync; sleep 0.2; echo setup >> order'",
+        "server.groups.late = { nodes = 'n2', after = 'n1', bin = 'sh', args = ['-c', 'node n2 &'] }",
+        "server.commands = [{ at = '1s', run = 'echo timed >> order; sync' }, { run = 'echo first >> order' }]",
+        "faults = [{ at = '100ms', crash = 'n1', for = '100ms' }, { at = '2s', crash = 'n1', for = '100ms' }]",
+    ];
+    let room = room();
+    run(&room, "", &changes).ended(0);
+    room.run(&format!("{ALLOW} replay s.toml --seed 0 --dump d")).ended(0);
+    assert_eq!(room.read("d/n1/data/order"), "setup\nfirst\ntimed\n");
+    has(&room.read("d/n1.log"), &["greeted by 10.0.0.2"]);
+}
+
+fn a_scenario_that_cannot_run_has_no_verdict() {
+    let room = room();
+    for (change, why) in [
+        ("server.files.'conf/listen.txt' = 'nonsense'", "at its start. Its output: `Error:"),
+        ("server.files.'conf/listen.txt' = '127.0.0.1:7000'", "n2 opened no port"),
+        ("server.ready = 'never'", "no line that matches `ready`"),
+        ("server.setup = 'echo oh; exit 4'", "exited with code 4. Its output: `oh`"),
+        (
+            "server.commands = [{ at = '1s', run = 'false' }]\nsettle = '2s'",
+            "the command `false` of n1 exited",
+        ),
+        ("server.groups.g = { nodes = 'n3' }", "there is no node n3"),
+        ("server.groups.g = { nodes = 'n2', after = 'g' }", "n2 waited for n2"),
+        ("server.client-args = []", "the client c"),
+    ] {
+        has(&run(&room, "", &[change]).ended(3).out, &["UNDECIDED", "in the only run", why]);
+    }
+}
+
+fn a_later_exit_is_a_violation_unless_it_is_expected() {
+    let room = room();
+    has(&run(&room, "panics", &[]).ended(1).out, &["no-panic failed", "the ninth request"]);
+    has(
+        &run(&room, "panics", &["server.on-exit = 'restart'"]).ended(0).out,
+        &["code 101, and started again"],
+    );
+    has(
+        &run(&room, "", &[&POWER_CUT.replace("crash", "full-disk")]).ended(0).out,
+        &["after a fault of the disk"],
+    );
+}
+
+fn random_faults_wait_for_no_leader_that_no_log_line_reports() {
+    let room = room();
+    for leads in ["", "server.leads = 'leads'"] {
+        room.write(
+            "s.toml",
+            format!(
+                "{SCENARIO}nemesis = {{ kinds = ['pause'], every = '100ms', for = '9ms' }}\n{leads}"
+            ),
+        );
+        let plan = room.run(&format!("{ALLOW} run s.toml --dry-run")).ended(0).out;
+        assert_eq!(plan.contains("leader"), !leads.is_empty());
+    }
+}
+
+fn mistakes_in_the_section_are_named_once() {
+    let room = room();
+    for (change, why) in [
+        ("server.setup = '{nme}'", "in `setup`, there is no placeholder {nme}"),
+        ("server.leads = '('", "no regular expression"),
+        ("server.files.'../x' = ''", "no file below /data"),
+        ("server.groups.g.node = 'n1'", "did you mean `nodes`"),
+        ("server.bin = 'no-such-server'", "cannot find the program"),
+    ] {
+        let error = run(&room, "", &[change]).ended(2).err;
+        has(&error, &[why]);
+        assert_eq!(error.matches("error:").count(), 1, "{error}");
+    }
+}
+
+fn servers_start_only_if_allowed_and_never_in_real_time() {
+    let room = room();
+    room.write("s.toml", format!("{SCENARIO}server.setup = 'true'\nserver.env.LD_PRELOAD = 'x'"));
+    has(
+        &room.run("--allow node run s.toml").ended(2).err,
+        &["LD_PRELOAD", "{ip}:7000", "add: --allow /bin/sh"],
+    );
+    let words = ["in-container", SPLITBRAIN, "--allow=node", "--allow=sh", "run", "s.toml"];
+    has(&room.run_with(node(), &words, &[]).ended(2).err, &["only inside the simulation"]);
+}
+
+const CLIENT: &str = r#"
+import json, socket, time, splitbrain
+
+class Client:
+    def __init__(self, node):
+        self.node = node
+
+    def ask(self, **request):
+        with socket.create_connection((self.node, 7000)) as link:
+            link.sendall(json.dumps(request, separators=",:").encode())
+            link.shutdown(socket.SHUT_WR)
+            return json.loads("{" + link.makefile().read() + "}")
+
+    def add(self, element):
+        print("adding")
+        self.ask(type="add", element=element)
+        if element == 3:
+            AFTERWARDS
+
+    def read(self):
+        return {str(one).encode() for one in self.ask(type="read")["value"]}
+
+splitbrain.run(Client, definite=PermissionError)
+"#;
+
+fn the_module_for_python_tells_a_failure_from_an_unknown_result() {
+    if !programs::runs_natively() {
+        return;
+    }
+    let room = room();
+    for (afterwards, code, shown) in [
+        ("raise TimeoutError", 0, "HOLDS"),
+        ("time.sleep(100)", 0, "HOLDS"),
+        ("raise splitbrain.Failed", 1, "eventual failed"),
+        ("raise PermissionError", 1, "eventual failed"),
+        ("misspelt", 3, "NameError"),
+    ] {
+        room.write("client.py", CLIENT.replace("AFTERWARDS", afterwards));
+        let expects = if code == 0 { "expect.each.unknown = 1" } else { "" };
+        let changes =
+            ["server.client = 'client.py'", "clients = { load = 'g-set', count = 1 }", expects];
+        has(&run(&room, "", &changes).ended(code).out, &[shown]);
+    }
+}
