@@ -19,7 +19,7 @@ const ACK_EVERY: u32 = 32;
 /// The time until the first repetition, as on Linux. It doubles three times, so that a healed link works soon.
 const RESEND: Span = Span::millis(200);
 /// The time of the 15 repetitions after which Linux gives up, with these short pauses.
-const PATIENCE: Span = Span::secs(22);
+const PATIENCE: Span = Span::millis(22_200);
 
 /// When a connection gives up a peer that is silent.
 #[derive(Clone, Copy)]
@@ -238,7 +238,9 @@ impl Connection {
             if self.outgoing.waited >= self.patience() {
                 return self.fail(ErrorKind::TimedOut, wire);
             }
-            self.outgoing.resend_at = Some(wire.now + RESEND * (1 << self.outgoing.tries.min(3)));
+            let left = Span(self.patience().0 - self.outgoing.waited.0);
+            self.outgoing.resend_at =
+                Some(wire.now + left.min(RESEND * (1 << self.outgoing.tries.min(3))));
             let first = self.outgoing.sent - self.outgoing.unacknowledged.len() as u32;
             for (number, body) in (first..).zip(self.outgoing.unacknowledged.clone()) {
                 self.transmit(number, body, wire);

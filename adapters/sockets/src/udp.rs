@@ -43,6 +43,12 @@ impl Udp {
         self.0.remove(&binding);
     }
 
+    /// Whether a socket on this port takes datagrams from this sender.
+    pub fn accepts(&mut self, from: Endpoint, is_local: bool, port: u16) -> bool {
+        receiver(&mut self.0, port, is_local)
+            .is_some_and(|it| it.peer.is_none_or(|peer| peer == from))
+    }
+
     pub fn receive(
         &mut self,
         from: NodeId,

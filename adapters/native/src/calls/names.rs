@@ -32,9 +32,21 @@ impl Kernel {
         self.create(&found.path, true, mode & 0o1777).map(|_| 0)
     }
 
+    /// Finds a name to remove or to replace. Even with a final slash, it never means the target of a link.
+    fn own_name(&self, [base, at]: [u64; 2]) -> Result<Found> {
+        let text = self.memory().path(at)?;
+        if text.ends_with('/')
+            && let Ok(Found { entry: Some(entry), .. }) =
+                self.find_text(base, text.trim_end_matches('/'), false)
+        {
+            require(self.is_directory(&entry), ENOTDIR)?;
+        }
+        self.find_text(base, &text, false)
+    }
+
     pub(super) fn unlinkat(&mut self, base: u64, at: u64, flags: c_int) -> Result {
         require(flags & !AT_REMOVEDIR == 0, EINVAL)?;
-        let found = self.find(base, at, false)?;
+        let found = self.own_name([base, at])?;
         match (flags == AT_REMOVEDIR, self.is_directory(found.entry.as_ref().ok_or(ENOENT)?)) {
             (false, true) => return Err(EISDIR),
             (true, false) => return Err(ENOTDIR),
@@ -50,7 +62,7 @@ impl Kernel {
             return Err(self.not_simulated("renameat2(RENAME_EXCHANGE)"));
         }
         require(flags & !RENAME_NOREPLACE == 0, EINVAL)?;
-        let (from, to) = (self.find(from[0], from[1], false)?, self.find(to[0], to[1], false)?);
+        let (from, to) = (self.own_name(from)?, self.own_name(to)?);
         require(!from.is_dots() && !to.is_dots(), EBUSY)?;
         let is_directory = self.is_directory(from.entry.as_ref().ok_or(ENOENT)?);
         require(flags == 0 || to.entry.is_none(), EEXIST)?;

@@ -11,7 +11,13 @@ pub struct Segment {
     /// None after its removal.
     key: Option<key_t>,
     size: u64,
+    mode: u32,
+    creator: pid_t,
 }
+
+/// The bit in the mode of a segment that was removed.
+const SHM_DEST: u32 = 0o1000;
+const PAGE: u64 = 4_096;
 
 /// The segments lie before the first mapped file.
 fn place(id: usize) -> u64 {
@@ -30,7 +36,12 @@ impl Kernel {
         require((1..=MOST_MEMORY).contains(&size), EINVAL)?;
         require(!has(flags, SHM_HUGETLB), ENOMEM)?;
         require(place(self.segments.len()) < SLOT, ENOSPC)?;
-        self.segments.push(Segment { key: Some(key), size });
+        self.segments.push(Segment {
+            key: Some(key),
+            size,
+            mode: flags as u32 & 0o777,
+            creator: self.pid(),
+        });
         Ok(self.segments.len() as i64 - 1)
     }
 
@@ -51,11 +62,13 @@ impl Kernel {
 
     pub(super) fn shmat(&mut self, id: usize, address: u64, flags: u64) -> Result {
         let access = PROT_READ | if has(flags, SHM_RDONLY) { 0 } else { PROT_WRITE };
+        let address = if has(flags, SHM_RND) { address / PAGE * PAGE } else { address };
         let how = MAP_SHARED | if address == 0 { 0 } else { MAP_FIXED_NOREPLACE };
         self.execute(
             SYS_mmap,
             [address, self.segment(id)?.size, access as u64, how as u64, SHARED_FD, place(id)],
         )
+        .map_err(|error| if error == EEXIST { EINVAL } else { error })
     }
 
     pub(super) fn shmdt(&mut self, address: u64) -> Result {
@@ -69,19 +82,19 @@ impl Kernel {
     }
 
     pub(super) fn shmctl(&mut self, id: usize, command: c_int, at: u64) -> Result {
-        let Segment { key, size } = *self.segment(id)?;
+        let Segment { key, size, mode, creator } = *self.segment(id)?;
         match command {
             IPC_RMID => self.segments[id].key = None,
             IPC_STAT => {
                 let owner = [
                     pair(key.unwrap_or(0) as u32, USER),
                     pair(USER, USER),
-                    pair(USER, 0o600),
+                    pair(USER, key.map_or(mode | SHM_DEST, |_| mode)),
                     0,
                     0,
                     0,
                 ];
-                let rest = [size, 0, 0, 0, 0, self.attachments(id), 0, 0];
+                let rest = [size, 0, 0, 0, creator as u64, self.attachments(id), 0, 0];
                 self.memory().write(at, &words(&[&owner[..], &rest].concat()))?;
             }
             _ => return Err(self.not_simulated(&format!("shmctl({command})"))),

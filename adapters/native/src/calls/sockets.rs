@@ -16,6 +16,7 @@ mod udp;
 mod unix;
 
 use crate::kernel::descriptor::{Description, Object};
+use crate::kernel::pipe::Stream;
 use crate::kernel::socket::{Address, Role, Socket, binding_of};
 use crate::kernel::{Kernel, Result, require};
 use libc::*;
@@ -71,7 +72,7 @@ impl Kernel {
         if socket.inet().port() != 0 {
             return Ok(());
         }
-        self.network.bound.retain(|it| it.strong_count() > 0);
+
         let rng = &mut Rng::at(self.network.rng.bits());
         let is_used = |binding| self.has_rival(socket, binding, address.port() != 0);
         let binding = binding_of(address).or_free(rng, &is_used).or(Err(EADDRINUSE))?;
@@ -82,8 +83,13 @@ impl Kernel {
             socket.role.replace(Role::Udp(binding));
         }
         socket.local.replace(Address::Inet(SocketAddrV4::new(*address.ip(), binding.port)));
-        self.network.bound.push(Rc::downgrade(description));
+        self.hold_port(description);
         Ok(())
+    }
+
+    fn hold_port(&mut self, description: &Rc<Description>) {
+        self.network.bound.retain(|it| it.strong_count() > 0);
+        self.network.bound.push(Rc::downgrade(description));
     }
 
     /// Whether another socket keeps this one from a port; see `SO_REUSEADDR` and `SO_REUSEPORT` in socket(7).
@@ -107,6 +113,7 @@ impl Kernel {
             _ if socket.listens() => return Ok(0),
             Role::Fresh if socket.family == AF_INET => self.listen_tcp(&description)?,
             Role::Fresh if *socket.local.borrow() != Address::Unix(Vec::new()) => {
+                socket.set_peer_process(self.pid());
                 Role::UnixListener(Rc::default())
             }
             _ => return Err(EINVAL),
@@ -138,7 +145,15 @@ impl Kernel {
             Socket { local, peer, options, ..Socket::new(listener.family, listener.kind, role) };
         written.inspect_err(|_| self.close_socket(&socket))?;
         self.set_timeouts(&socket);
-        self.open(Object::Socket(socket), O_RDWR | flags)
+        if let Role::Pair(Stream { reads: Some(pipe), .. }) = socket.role() {
+            socket.set_peer_process(pipe.borrow().connector);
+        }
+        let fd = self.open(Object::Socket(socket), O_RDWR | flags)?;
+        if listener.family == AF_INET {
+            // The port stays in use after the listener has closed.
+            self.hold_port(&self.description(fd as u64)?);
+        }
+        Ok(fd)
     }
 
     pub(super) fn connect(&mut self, fd: u64, address: [u64; 2]) -> Result {
@@ -167,6 +182,12 @@ impl Kernel {
         let socket = description.socket()?;
         require((SHUT_RD..=SHUT_RDWR).contains(&how), EINVAL)?;
         let (reads, writes, stamp) = (how != SHUT_WR, how != SHUT_RD, self.stir());
+        // A UDP socket without a peer reports an error, but Linux still wakes its readers.
+        let is_connected = self.is_connected(socket);
+        if is_connected || socket.kind == SOCK_DGRAM {
+            socket.is_shut.update(|before| [before[0] || reads, before[1] || writes]);
+            socket.changed.set(stamp);
+        }
         match socket.role() {
             Role::Pair(stream) => {
                 let pipes = stream
@@ -176,32 +197,27 @@ impl Kernel {
                     .chain(stream.writes.iter().filter(|_| writes));
                 pipes.for_each(|pipe| pipe.borrow_mut().close(stamp));
             }
-            Role::Tcp(id) if self.is_connected(socket) => {
-                self.with_connection(id, |connection, wire| {
-                    if reads {
-                        connection.stop_reading(wire);
-                    }
-                    if writes {
-                        connection.shut_down(wire);
-                    }
-                })?
-            }
+            Role::Tcp(id) if is_connected => self.with_connection(id, |connection, wire| {
+                if reads {
+                    connection.stop_reading(wire);
+                }
+                if writes {
+                    connection.shut_down(wire);
+                }
+            })?,
             // Programs wake a thread in `accept` in this way.
             _ if socket.listens() && reads => self.close_socket(socket),
-            _ => require(
-                socket.family == AF_UNIX || socket.listens() || self.is_connected(socket),
-                ENOTCONN,
-            )?,
+            _ => require(socket.family == AF_UNIX || socket.listens() || is_connected, ENOTCONN)?,
         }
         Ok(0)
     }
 
     fn is_connected(&self, socket: &Socket) -> bool {
         let Role::Tcp(id) = socket.role() else { return socket.peer.borrow().is_some() };
-        self.network
-            .tcp
-            .connection(id)
-            .is_some_and(|it| it.ends.peer_id != 0 && it.error().is_none())
+        self.network.tcp.connection(id).is_some_and(|it| {
+            let both_have_closed = it.closed() == [true; 2] && !socket.is_shut.get()[0];
+            it.ends.peer_id != 0 && it.error().is_none() && !both_have_closed
+        })
     }
 
     pub(super) fn getsockname(&mut self, fd: u64, address: [u64; 2]) -> Result {

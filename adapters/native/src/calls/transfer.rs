@@ -6,7 +6,7 @@ use crate::kernel::paths::host_error;
 use crate::kernel::pipe::{ATOMIC, Stream};
 use crate::kernel::signals::Signal;
 use crate::kernel::thread::Wait;
-use crate::kernel::{Kernel, RESTART, Result, require};
+use crate::kernel::{Kernel, LATER, RESTART, Result, require};
 use crate::real::{Memory, SCRATCH};
 use crate::{End, MOST_OUTPUT};
 use libc::*;
@@ -142,6 +142,12 @@ impl Kernel {
         )
     }
 
+    /// The result of a transfer that must wait or fails after this many bytes.
+    pub(super) fn stop_at(&mut self, done: usize, error: c_int) -> Result {
+        self.thread().progress = done as u64;
+        if done == 0 || error == LATER { Err(error) } else { Ok(done as i64) }
+    }
+
     /// Sends `SIGPIPE` unless the flags forbid it, and returns the error.
     pub(super) fn broken_pipe(&mut self, flags: c_int) -> c_int {
         if flags & MSG_NOSIGNAL == 0 {
@@ -159,7 +165,9 @@ impl Kernel {
             if offset_at == 0 { [file.position.get()] } else { self.memory().words(offset_at)? };
         // The call could not update the offset after a sync. Programs then copy by themselves.
         require(!self.description(to)?.has(O_APPEND | O_DSYNC), EINVAL)?;
-        let count = self.read(from, Buffers::One(SCRATCH, count.min(PAGE as u64)), Some(start))?;
+        let count = self
+            .read(from, Buffers::One(SCRATCH, count.min(PAGE as u64)), Some(start))
+            .map_err(|error| if error == EISDIR { EINVAL } else { error })?;
         let count = self.write(to, Buffers::One(SCRATCH, count as u64), None, 0)?;
         match offset_at {
             0 => file.position.set(start + count as u64),
@@ -217,6 +225,26 @@ impl Kernel {
         }
     }
 
+    /// Reads from a Unix stream with `MSG_WAITALL`. Descriptors end the read early.
+    pub(super) fn read_whole(
+        &mut self,
+        description: &Description,
+        stream: &Stream,
+        parts: &Parts,
+        flags: c_int,
+    ) -> Result {
+        let mut done = self.thread().progress as usize;
+        let has_descriptors = || stream.reads.as_ref().is_some_and(|it| it.borrow().arrived() > 0);
+        while done < parts.length() && !has_descriptors() {
+            match self.read_stream(description, stream, &parts.behind(done), flags) {
+                Ok((0, _)) => break,
+                Ok((count, _)) => done += count as usize,
+                Err(error) => return self.stop_at(done, error),
+            }
+        }
+        Ok(done as i64)
+    }
+
     /// Returns the number of bytes, and whether a message had more.
     pub(super) fn read_stream(
         &mut self,
@@ -226,10 +254,7 @@ impl Kernel {
         flags: c_int,
     ) -> Result<(i64, bool)> {
         let mut pipe = stream.reads.as_ref().ok_or(EBADF)?.borrow_mut();
-        let wanted =
-            if flags & MSG_WAITALL != 0 && pipe.lengths.is_none() { parts.length() } else { 0 };
-        let is_enough = |count: &usize| *count >= wanted || pipe.is_closed || pipe.room() == 0;
-        let Some(available) = pipe.available().filter(is_enough) else {
+        let Some(available) = pipe.available() else {
             let is_reset = stream
                 .writes
                 .as_ref()

@@ -28,6 +28,8 @@ pub struct Pipe {
     /// The number of bytes that it ever got, and the descriptors that travel with some of them.
     pub written: u64,
     pub passed: VecDeque<(Range<u64>, Rc<Description>)>,
+    /// The process that has made the connection, for `SO_PEERCRED`.
+    pub connector: super::Id,
 }
 
 impl Pipe {
@@ -41,6 +43,7 @@ impl Pipe {
             for_reader: 0,
             for_writer: 0,
             written: 0,
+            connector: 0,
             passed: VecDeque::new(),
         }))
     }
@@ -78,12 +81,15 @@ impl Pipe {
         self.bytes.drain(..count);
     }
 
-    /// The descriptors that came with the bytes that were read.
+    /// The number of descriptors that came with the bytes that were read.
+    pub fn arrived(&self) -> usize {
+        self.passed
+            .partition_point(|(bytes, _)| bytes.start < self.written - self.bytes.len() as u64)
+    }
+
+    /// Removes the descriptors that have arrived.
     pub fn take_passed(&mut self) -> Vec<Rc<Description>> {
-        let count = self
-            .passed
-            .partition_point(|(bytes, _)| bytes.start < self.written - self.bytes.len() as u64);
-        self.passed.drain(..count).map(|(_, description)| description).collect()
+        self.passed.drain(..self.arrived()).map(|(_, description)| description).collect()
     }
 
     pub fn close(&mut self, stamp: u64) {

@@ -51,6 +51,10 @@ pub struct Socket {
     pub has_reported: Cell<bool>,
     /// Whether its last datagram went to a closed port of this machine.
     pub is_refused: Cell<bool>,
+    /// Whether `shutdown` has ended its reading, and its writing.
+    pub is_shut: Cell<[bool; 2]>,
+    /// The stamp of its last shutdown or refusal.
+    pub changed: Cell<u64>,
 }
 
 pub fn binding_of(address: SocketAddrV4) -> Binding {
@@ -71,7 +75,8 @@ impl Socket {
             AF_UNIX => Address::Unix(Vec::new()),
             _ => Address::Netlink(0),
         });
-        let (peer, options, is_connecting, has_reported, is_refused) = Default::default();
+        let (peer, options, is_connecting, has_reported, is_refused, is_shut, changed) =
+            Default::default();
         Socket {
             family,
             kind,
@@ -82,6 +87,8 @@ impl Socket {
             is_connecting,
             has_reported,
             is_refused,
+            is_shut,
+            changed,
         }
     }
 
@@ -143,7 +150,11 @@ impl Kernel {
             Role::Mailbox(it) => Some(queue(it.borrow().0.len(), it.borrow().1)),
             Role::Pair(stream) => Some((stream.events(), stream.stamps())),
         };
-        found.unwrap_or((POLLOUT | when(socket.kind != SOCK_DGRAM, POLLHUP), [0; 2]))
+        let (events, stamps) =
+            found.unwrap_or((POLLOUT | when(socket.kind != SOCK_DGRAM, POLLHUP), [0; 2]));
+        let [reads, writes] = socket.is_shut.get().map(|is| is && socket.kind == SOCK_DGRAM);
+        let ended = when(reads, POLLIN | POLLRDHUP) | when(reads && writes, POLLHUP);
+        (events | ended, stamps.map(|stamp| stamp.max(socket.changed.get())))
     }
 
     /// The error that no call has reported yet.
@@ -173,7 +184,7 @@ impl Kernel {
             (other.kind, other.inet()) == (socket.kind, socket.inet())
                 && matches!(other.role(), Role::TcpListener(_) | Role::Udp(_))
         };
-        let stamp = self.stir();
+        self.stir();
         match socket.role.replace(Role::Fresh) {
             Role::TcpListener(_) | Role::Udp(_) if self.has_bound(&shares) => {}
             Role::TcpListener(at) => {
@@ -191,17 +202,21 @@ impl Kernel {
                 });
             }
             Role::UnixListener(queue) => {
-                queue.borrow().0.iter().for_each(|(_, stream)| stream.close(stamp))
+                for (_, stream) in queue.take().0 {
+                    self.close_pair(&stream);
+                    stream.reads.iter().for_each(|pipe| pipe.borrow_mut().is_reset = true);
+                }
             }
-            Role::Pair(stream) => {
-                stream.close(stamp);
-                let unread = stream
-                    .reads
-                    .iter()
-                    .flat_map(|pipe| std::mem::take(&mut pipe.borrow_mut().passed));
-                unread.for_each(|(_, description)| self.release_description(0, description));
-            }
+            Role::Pair(stream) => self.close_pair(&stream),
             Role::Fresh | Role::Mailbox(_) => {}
         }
+    }
+
+    /// Closes one end of a Unix connection, and the descriptors that it has not received.
+    fn close_pair(&mut self, stream: &Stream) {
+        stream.close(self.stir());
+        let unread =
+            stream.reads.iter().flat_map(|pipe| std::mem::take(&mut pipe.borrow_mut().passed));
+        unread.for_each(|(_, description)| self.release_description(0, description));
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::probe::*;
 use crate::world::{self, run};
-use native::End;
+use native::{End, Machine};
 use sim_core::files::FileSystem;
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher as _, RandomState};
@@ -15,6 +15,7 @@ macro_rules! listed {
         pub const $list: &[(&str, fn())] = &[$((stringify!($name), $name)),*];
     };
 }
+pub(crate) use listed;
 
 listed!(ALL:
     fn everything_that_varies() {
@@ -187,6 +188,15 @@ fn children() -> Vec<String> {
     processes.filter(is_traced).collect()
 }
 
+/// Checks that the only guest holds nothing but the shared memory of its machine.
+pub fn assert_no_real_descriptor() {
+    let [guest] = &children()[..] else { panic!("not one guest") };
+    let real = std::fs::read_dir(format!("{guest}/fd"))
+        .unwrap()
+        .map(|fd| fd.unwrap().path().read_link().unwrap());
+    assert_eq!(Vec::from_iter(real), [std::path::Path::new("/memfd:splitbrain (deleted)")]);
+}
+
 listed!(TESTS:
     fn a_seed_repeats_and_another_one_differs_in_all_that_is_random() {
         let runs = Vec::from_iter((0..8).map(|seed| run("everything_that_varies", seed)));
@@ -220,16 +230,14 @@ listed!(TESTS:
     }
 
     fn a_guest_gets_no_real_socket_and_changes_no_file_of_the_host() {
-        let mut machine = world::start("reaching_out", 0);
+        let mut machine = Machine::start(&world::command("reaching_out"), "n0", 0).unwrap();
         let run = world::finish(&mut machine, &mut FileSystem::default());
         let results = Vec::from_iter(run.stdout.lines().filter_map(|line| Some(line.split_once(" -> ")?.1)));
         let errors = [ENOSYS, EROFS, EROFS, ENOENT, ENOENT, ESRCH, ENOSYS];
         assert_eq!(results, errors.map(|error| outcome((-error).into())));
         assert_eq!(run.refusals[0], "called `socket`, which is not simulated, and got ENOSYS");
         assert!(run.refusals[1].ends_with("which is not on the simulated disk, and got EROFS"));
-        let [guest] = &children()[..] else { panic!("not one guest") };
-        let real = std::fs::read_dir(format!("{guest}/fd")).unwrap().map(|fd| fd.unwrap().path().read_link().unwrap());
-        assert_eq!(Vec::from_iter(real), [std::path::Path::new("/memfd:splitbrain (deleted)")]);
+        assert_no_real_descriptor();
         drop(machine);
         assert_eq!(children(), [""; 0]);
     }

@@ -1,6 +1,6 @@
 //! Runs each sequence on Linux and in the simulation, and compares what they print.
 
-use crate::{guests, sequences, world};
+use crate::{guests, network, sequences, world};
 use libtest_mimic::{Arguments, Trial};
 use native::End;
 use std::process::{Command, ExitCode, Stdio};
@@ -40,7 +40,7 @@ pub fn main() -> ExitCode {
     match Vec::from_iter(arguments.iter().map(String::as_str))[..] {
         ["--child", ..] => sequences::as_child(&arguments),
         ["--sequence", name] => {
-            let mut all = sequences::all().into_iter().chain(guests::ALL.iter().copied());
+            let mut all = sequences::all().into_iter().chain([guests::ALL, network::ALL].concat());
             all.find(|(known, _)| *known == name).expect("a sequence").1();
         }
         _ => {
@@ -53,7 +53,10 @@ pub fn main() -> ExitCode {
             let same = sequences::all()
                 .into_iter()
                 .map(|(name, _)| trial(name, Box::new(move || compare(name))));
-            let own = guests::TESTS.iter().map(|(name, test)| trial(name, Box::new(test)));
+            let own = guests::TESTS
+                .iter()
+                .chain(network::TESTS)
+                .map(|(name, test)| trial(name, Box::new(test)));
             // Some containers forbid tracing. CI must not.
             let is_ignored =
                 native::check().is_err() && std::env::var_os("SPLITBRAIN_ALL_PROGRAMS").is_none();

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `sequences` | each prints the same on Linux and in the simulation |
 //! | `guests` | what only the simulation does: it repeats, it has limits, and it keeps guests from the host |
+//! | `network` | the same for sockets, several machines and jobs |
 
 #![allow(clippy::disallowed_methods, clippy::disallowed_types)] // guests use the threads and clocks that are simulated
 
@@ -11,6 +12,10 @@
 mod guests;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod harness;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod net;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod network;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #[allow(unsafe_code)]
 mod probe;

@@ -115,7 +115,8 @@ pub fn outcome(result: i64) -> String {
         EPERM ENOENT ESRCH EINTR EIO ENXIO E2BIG ENOEXEC EBADF ECHILD EAGAIN ENOMEM EACCES EFAULT
         EBUSY EEXIST ENODEV ENOTDIR EISDIR EINVAL EMFILE ENOTTY EFBIG ENOSPC ESPIPE EPIPE ERANGE
         EDEADLK ENAMETOOLONG ENOSYS ENOTEMPTY ELOOP EOVERFLOW ENOTSOCK EMSGSIZE EOPNOTSUPP
-        ECONNRESET ETIMEDOUT EPROTONOSUPPORT
+        ECONNRESET ETIMEDOUT EPROTONOSUPPORT EADDRINUSE EAFNOSUPPORT ECONNABORTED ECONNREFUSED
+        EDESTADDRREQ EDOM EINPROGRESS EISCONN ENOPROTOOPT ENOTCONN EPROTOTYPE
     };
     let name = names.iter().find(|(number, _)| -i64::from(*number) == result);
     name.map_or_else(|| result.to_string(), |(_, name)| name.to_string())
@@ -484,4 +485,24 @@ pub fn count_in_memory(count: &AtomicI64, limit: i64) {
     unsafe {
         std::arch::asm!("2: inc qword ptr [{0}]", "cmp [{0}], {1}", "jl 2b", in(reg) count.as_ptr(), in(reg) limit);
     }
+}
+
+/// Returns the IPv4 interfaces from the C library, which asks netlink(7).
+pub fn library_interfaces() -> Vec<(String, [u8; 4])> {
+    let (mut next, mut all) = (std::ptr::null_mut(), Vec::new());
+    // SAFETY: The library returns a valid list, which is never freed. Each address has at least 16 bytes.
+    unsafe {
+        assert_eq!(getifaddrs(&mut next), 0);
+        while let Some(entry) = next.as_ref() {
+            let address = entry.ifa_addr.cast::<sockaddr_in>().as_ref();
+            if let Some(address) = address.filter(|it| i32::from(it.sin_family) == AF_INET) {
+                all.push((
+                    text(CStr::from_ptr(entry.ifa_name).to_bytes()),
+                    address.sin_addr.s_addr.to_ne_bytes(),
+                ));
+            }
+            next = entry.ifa_next;
+        }
+    }
+    all
 }

@@ -8,16 +8,21 @@ mod directory;
 mod epoll;
 mod event;
 mod file;
+mod link;
 mod lock;
 mod mapping;
 mod metadata;
 mod pipe;
 mod poll;
 mod process;
+mod segment;
 mod signal;
 mod socket;
+mod tcp;
 mod thread;
 mod time;
+mod udp;
+mod unix;
 
 pub use process::as_child;
 
@@ -29,16 +34,21 @@ pub fn all() -> Vec<(&'static str, fn())> {
         epoll::ALL,
         event::ALL,
         file::ALL,
+        link::ALL,
         lock::ALL,
         mapping::ALL,
         metadata::ALL,
         pipe::ALL,
         poll::ALL,
         process::ALL,
+        segment::ALL,
         signal::ALL,
         socket::ALL,
+        tcp::ALL,
         thread::ALL,
         time::ALL,
+        udp::ALL,
+        unix::ALL,
     ];
     let prefix = concat!(module_path!(), "::");
     groups.concat().into_iter().map(|(path, run)| (&path[prefix.len()..], run)).collect()

@@ -53,6 +53,7 @@ impl Kernel {
             })?,
         };
         require(parts.length() < SOCKET_CAPACITY, EMSGSIZE)?;
+        require(!socket.is_shut.get()[1], EPIPE)?;
         let bytes = parts.gather(0, parts.length())?;
         require(bytes.len() == parts.length(), EFAULT)?;
         match to {
@@ -94,6 +95,11 @@ impl Kernel {
             (Role::Tcp(id), ..) => {
                 return Ok((self.read_tcp(description, id, parts, flags)?, false, None));
             }
+            (Role::Pair(stream), _, SOCK_STREAM)
+                if flags & (MSG_WAITALL | MSG_PEEK) == MSG_WAITALL =>
+            {
+                return Ok((self.read_whole(description, &stream, parts, flags)?, false, None));
+            }
             (Role::Pair(stream), ..) => {
                 return self
                     .read_stream(description, &stream, parts, flags)
@@ -104,6 +110,10 @@ impl Kernel {
             _ => self.take_error(socket).map_or(Ok(()), Err)?,
         }
         let Some((from, bytes)) = self.next_datagram(socket, flags & MSG_PEEK != 0) else {
+            if socket.is_shut.get()[0] && !description.has(O_NONBLOCK) && flags & MSG_DONTWAIT == 0
+            {
+                return Ok((0, false, None));
+            }
             return self.wait_for(description, flags).map(|count| (count, false, None));
         };
         let count = parts.fill(&bytes[..bytes.len().min(parts.length())])?;
@@ -169,7 +179,9 @@ impl Kernel {
             self.write_address([name, at + NAME_LENGTH], from.as_ref())?;
         }
         self.memory().write(control_at, &control)?;
-        let flags = if is_cut { MSG_TRUNC } else { 0 } | if lacks { MSG_CTRUNC } else { 0 };
+        let flags = flags & MSG_CMSG_CLOEXEC
+            | if is_cut { MSG_TRUNC } else { 0 }
+            | if lacks { MSG_CTRUNC } else { 0 };
         let rest = [&control.len().to_le_bytes()[..], &flags.to_le_bytes()].concat();
         self.memory().write(at + CONTROL_LENGTH, &rest).map(|()| count)
     }

@@ -39,6 +39,10 @@ fn value(socket: &Socket, name: Name) -> [u64; 2] {
     let usual = match name {
         (SOL_SOCKET, SO_SNDBUF | SO_RCVBUF) => SOCKET_CAPACITY as u64,
         (SOL_SOCKET, SO_RCVLOWAT | SO_SNDLOWAT) => 1,
+        // Without a peer there is no user. Zeros would mean root.
+        (SOL_SOCKET, SO_PEERCRED) if !socket.has(SO_PEERCRED) => {
+            return [pair(0, u32::MAX), u32::MAX.into()];
+        }
         (SOL_IP, IP_TTL) => 64,
         (SOL_TCP, TCP_KEEPIDLE) => 7_200,
         (SOL_TCP, TCP_KEEPINTVL) => 75,
@@ -50,6 +54,13 @@ fn value(socket: &Socket, name: Name) -> [u64; 2] {
 }
 
 impl Socket {
+    /// Sets what `SO_PEERCRED` reports. As on Linux, a listener stores its own process for its clients.
+    pub(super) fn set_peer_process(&self, pid: pid_t) {
+        self.options
+            .borrow_mut()
+            .insert((SOL_SOCKET, SO_PEERCRED), [pair(pid as u32, USER), USER.into()]);
+    }
+
     /// The time of `SO_RCVTIMEO` or `SO_SNDTIMEO`.
     pub fn timeout(&self, name: c_int) -> Option<u64> {
         Unit::Micro.read(self.option(SOL_SOCKET, name)).ok().filter(|time| *time > 0)
@@ -66,19 +77,23 @@ impl Kernel {
         bytes.resize(16, 0);
         let [first, second] = [0, 1].map(|place| u64::from_le_bytes(bytes.as_chunks().0[place]));
         let first = match name {
-            (SOL_SOCKET, SO_TYPE | SO_DOMAIN | SO_PROTOCOL | SO_ERROR | SO_ACCEPTCONN) => {
+            (
+                SOL_SOCKET,
+                SO_TYPE | SO_DOMAIN | SO_PROTOCOL | SO_ERROR | SO_ACCEPTCONN | SO_PEERCRED,
+            ) => {
                 return Err(ENOPROTOOPT);
             }
             (SOL_SOCKET, SO_RCVTIMEO | SO_SNDTIMEO) if second >= 1_000_000 => return Err(EDOM),
             (SOL_SOCKET, SO_SNDBUF | SO_RCVBUF) => 2 * first.clamp(2_304, SOCKET_CAPACITY as u64),
-            (SOL_SOCKET, SO_KEEPALIVE | SO_REUSEADDR | SO_REUSEPORT) | (SOL_TCP, TCP_NODELAY) => {
-                first.min(1)
-            }
+            (SOL_SOCKET, SO_BROADCAST | SO_KEEPALIVE | SO_REUSEADDR | SO_REUSEPORT)
+            | (SOL_TCP, TCP_NODELAY) => first.min(1),
             (SOL_TCP, TCP_KEEPIDLE | TCP_KEEPINTVL | TCP_KEEPCNT)
                 if !(1..32_768).contains(&first) =>
             {
                 return Err(EINVAL);
             }
+            (SOL_TCP, TCP_KEEPCNT) if first > 127 => return Err(EINVAL),
+            (SOL_TCP, TCP_USER_TIMEOUT) if (first as c_int) < 0 => return Err(EINVAL),
             (SOL_IP, IP_ADD_MEMBERSHIP) => {
                 return Err(self.not_simulated("setsockopt(IP_ADD_MEMBERSHIP)"));
             }
@@ -93,6 +108,7 @@ impl Kernel {
         /// The states of TCP.
         const ESTABLISHED: c_int = 1;
         const CLOSED: c_int = 7;
+        const LISTENING: c_int = 10;
         let description = self.description(fd)?;
         let (socket, number) = (description.socket()?, |number: c_int| [number as u64, 0]);
         let length = self.room_at(length_at)?.min(size(socket, name)?);
@@ -104,7 +120,7 @@ impl Kernel {
             }
             (SOL_SOCKET, SO_ACCEPTCONN) => number(socket.listens().into()),
             (SOL_SOCKET, SO_ERROR) => number(self.take_error(socket).unwrap_or(0)),
-            (SOL_SOCKET, SO_PEERCRED) => [pair(self.pid() as u32, USER), USER.into()],
+            (SOL_TCP, TCP_INFO) if socket.listens() => number(LISTENING),
             (SOL_TCP, TCP_INFO) => {
                 number(if self.is_connected(socket) { ESTABLISHED } else { CLOSED })
             }

@@ -4,7 +4,7 @@ use crate::calls::transfer::Parts;
 use crate::kernel::descriptor::Description;
 use crate::kernel::network::address_of;
 use crate::kernel::socket::{ANYWHERE, Address, Role, binding_of};
-use crate::kernel::{Kernel, LATER, Result, require};
+use crate::kernel::{Kernel, Result, require};
 use libc::*;
 use sockets::tcp::SocketId;
 use sockets::{Binding, Scope};
@@ -83,18 +83,23 @@ impl Kernel {
         parts: &Parts,
         flags: c_int,
     ) -> Result {
-        let (before, peeks) = (self.thread().progress as usize, flags & MSG_PEEK != 0);
+        let peeks = flags & MSG_PEEK != 0;
+        let before = if peeks { 0 } else { self.thread().progress as usize };
         let (count, has_ended, has_failed) = self.with_connection(id, |connection, wire| {
             let mut count = 0;
             if let Poll::Ready(Ok(bytes)) = connection.poll_peek(Waker::noop()) {
-                count = parts.behind(before).scatter(bytes)?;
+                let rest = parts.behind(before);
+                count = if flags & MSG_TRUNC == 0 {
+                    rest.scatter(bytes)?
+                } else {
+                    bytes.len().min(rest.length())
+                };
                 connection.consume(if peeks { 0 } else { count }, wire);
             }
             Result::Ok((count, connection.closed()[0], connection.error().is_some()))
         })??;
         let done = before + count;
-        let wanted =
-            if flags & MSG_WAITALL != 0 && !peeks { parts.length() } else { parts.length().min(1) };
+        let wanted = if flags & MSG_WAITALL != 0 { parts.length() } else { parts.length().min(1) };
         match () {
             () if done >= wanted || has_ended || has_failed && done > 0 => Ok(done as i64),
             () if has_failed => self.take_error(description.socket()?).map_or(Ok(0), Err),
@@ -135,11 +140,5 @@ impl Kernel {
                 Err(error) => return self.stop_at(done, error),
             }
         }
-    }
-
-    /// The result of a transfer that must wait or fails after this many bytes.
-    fn stop_at(&mut self, done: usize, error: c_int) -> Result {
-        self.thread().progress = done as u64;
-        if done == 0 || error == LATER { Err(error) } else { Ok(done as i64) }
     }
 }

@@ -1,8 +1,8 @@
 //! udp(7), without broadcast and multicast.
 
 use crate::kernel::descriptor::Description;
-use crate::kernel::network::{LOOPBACK, address_of};
-use crate::kernel::socket::{ANYWHERE, Address, Role, Socket, binding_of};
+use crate::kernel::network::LOOPBACK;
+use crate::kernel::socket::{ANYWHERE, Address, Role, Socket};
 use crate::kernel::{Kernel, Result, require};
 use libc::*;
 use std::net::SocketAddrV4;
@@ -48,10 +48,13 @@ impl Kernel {
         let peer = self.network.route(to).ok_or_else(|| self.unreachable(to))?;
         self.take_error(socket).map_or(Ok(()), Err)?;
         // Resolvers learn from this that the machine has no name server.
-        let receives = |it: &Socket| matches!(it.role(), Role::Udp(at) if at.overlaps(binding_of(address_of(peer))));
-        if self.is_connected(socket) && self.network.is_own(peer.0) && !self.has_bound(&receives) {
+        let from = (peer.0, socket.inet().port());
+        if self.is_connected(socket)
+            && self.network.is_own(peer.0)
+            && !self.network.udp.accepts(from, peer.0 == LOOPBACK, peer.1)
+        {
             socket.is_refused.set(true);
-            self.stir();
+            socket.changed.set(self.stir());
         }
         self.send_packet(peer.0, packet);
         Ok(())

@@ -29,9 +29,12 @@ impl Kernel {
         require([SOCK_STREAM, SOCK_DGRAM, SOCK_SEQPACKET].contains(&kind), EINVAL)?;
         require(family == AF_UNIX, EOPNOTSUPP)?;
         require([0, PF_UNIX].contains(&protocol), EPROTONOSUPPORT)?;
-        let socket = |end| Socket {
-            peer: Some(Address::Unix(Vec::new())).into(),
-            ..Socket::new(family, kind, Role::Pair(end))
+        let pid = self.pid();
+        let socket = |end| {
+            let socket = Socket::new(family, kind, Role::Pair(end));
+            socket.peer.replace(Some(Address::Unix(Vec::new())));
+            socket.set_peer_process(pid);
+            socket
         };
         self.open_pair(at, ends(kind).map(|end| (Object::Socket(socket(end)), O_RDWR | flags)))
     }
@@ -54,8 +57,8 @@ impl Kernel {
         Ok(())
     }
 
-    /// The role of the socket that has this name.
-    fn role_at(&self, name: &[u8], kind: c_int) -> Result<Role> {
+    /// The socket that has this name.
+    fn socket_at(&self, name: &[u8], kind: c_int) -> Result<Rc<Description>> {
         let key = match name {
             [] => return Err(EINVAL),
             [0, ..] => UnixName::Abstract(name.to_vec()),
@@ -66,24 +69,29 @@ impl Kernel {
         };
         let description =
             self.network.names.get(&key).and_then(|it| it.upgrade()).ok_or(ECONNREFUSED)?;
-        let other = description.socket()?;
-        require(other.kind == kind, EPROTOTYPE).map(|()| other.role())
+        require(description.socket()?.kind == kind, EPROTOTYPE).map(|()| description)
     }
 
     pub(super) fn connect_unix(&mut self, socket: &Socket, name: Vec<u8>) -> Result {
-        match (socket.role(), self.role_at(&name, socket.kind)?) {
-            (Role::Mailbox(_), _) => {}
+        let target = self.socket_at(&name, socket.kind)?;
+        let target = target.socket()?;
+        let peer = match (socket.role(), target.role()) {
+            (Role::Mailbox(_), _) => Address::Unix(name),
             (Role::Fresh, Role::UnixListener(queue)) => {
                 let ([own, other], mut queue) = (ends(socket.kind), queue.borrow_mut());
                 queue.0.push_back((socket.local.borrow().clone(), other));
                 queue.1 = self.stir();
-                own.writes.iter().for_each(|pipe| pipe.borrow_mut().for_writer = queue.1);
+                if let Some(mut pipe) = own.writes.as_ref().map(|pipe| pipe.borrow_mut()) {
+                    (pipe.for_writer, pipe.connector) = (queue.1, self.pid());
+                }
+                socket.set_peer_process(target.option(SOL_SOCKET, SO_PEERCRED)[0] as pid_t);
                 socket.role.replace(Role::Pair(own));
+                target.local.borrow().clone()
             }
             (Role::Fresh, _) => return Err(ECONNREFUSED),
             _ => return Err(if socket.listens() { EINVAL } else { EISCONN }),
-        }
-        socket.peer.replace(Some(Address::Unix(name)));
+        };
+        socket.peer.replace(Some(peer));
         Ok(0)
     }
 
@@ -94,7 +102,9 @@ impl Kernel {
         bytes: &[u8],
         flags: c_int,
     ) -> Result<()> {
-        let Role::Mailbox(queue) = self.role_at(to, SOCK_DGRAM)? else { return Err(EPERM) };
+        let Role::Mailbox(queue) = self.socket_at(to, SOCK_DGRAM)?.socket()?.role() else {
+            return Err(EPERM);
+        };
         let mut queue = queue.borrow_mut();
         if queue.0.len() >= MOST_DATAGRAMS {
             return self.wait_to_write(description, flags).map(drop);

@@ -40,6 +40,24 @@ fn command(role: &str) -> Command {
 }
 
 sequences!(
+    fn signal_at_the_end_of_the_parent() {
+        show!(SYS_prctl, PR_SET_PDEATHSIG, 65);
+        let (has_ended, writer) = pipe(0);
+        let parent = fork(|| {
+            let (is_ready, writer) = pipe(0);
+            fork(|| {
+                block(&[SIGUSR1]);
+                show!(SYS_prctl, PR_SET_PDEATHSIG, SIGUSR1);
+                poke(writer);
+                show!(SYS_rt_sigtimedwait, &set(&[SIGUSR1]), NULL, &span(20_000 * MS), 8);
+            });
+            await_byte(is_ready);
+        });
+        close(writer);
+        await_byte(has_ended);
+        reap(parent);
+    }
+
     fn exit_codes() {
         for code in [0, 1, 255, 256 + 3] {
             in_child(|| quit(code));

@@ -1,11 +1,7 @@
 //! Sequences that use pairs of Unix sockets.
 
+use crate::net::message;
 use crate::probe::*;
-
-/// Returns a `msghdr` without an address or control data. The flags of the result are at index 6.
-fn message(parts: &[[i64; 2]]) -> [i64; 7] {
-    [0, 0, parts.register(), parts.len() as i64, 0, 0, 0]
-}
 
 sequences!(
     fn stream_in_both_directions() {
