@@ -127,7 +127,7 @@ impl Progress {
         }
         let real = self.begun.elapsed();
         let times = virtual_time.0 as f64 / real.as_nanos().max(1) as f64;
-        let speed = match times < 1.0 {
+        let speed = match times < 10.0 {
             true => format!("{times:.1} times as fast as real time"),
             false => format!("{} times faster than real time", count(times as u64)),
         };

@@ -89,7 +89,7 @@ impl Kernel {
                 Source::Device(device) => Status::of_device(*device),
                 Source::Directory => Status::invented(S_IFDIR | 0o555, 1, 0),
             },
-            Object::Socket(_) => own(S_IFSOCK),
+            Object::Socket(_) => own(S_IFSOCK | 0o777),
             Object::Stream(_) | Object::Output(_) => own(S_IFIFO),
             _ => own(0),
         }
@@ -207,6 +207,7 @@ impl Kernel {
 
     /// There is only one user, so this can change nothing.
     pub(super) fn chown(&mut self, [base, path_at, flags]: [u64; 3], owner: [u64; 2]) -> Result {
+        require(!has(flags, !(AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)), EINVAL)?;
         self.status_at(base, path_at, flags)?;
         super::system::keep_user(&owner)
     }

@@ -1,5 +1,7 @@
 //! The files that would describe the host. A guest sees invented ones, and nothing else of these directories.
 
+mod figures;
+
 use super::Kernel;
 use super::paths::Entry;
 use crate::real::USER;
@@ -48,6 +50,9 @@ impl Kernel {
     pub(super) fn invented(&self, path: &str) -> Option<Entry> {
         let (name, process) = (&self.name, &self.processes[&self.pid()]);
         let (text, link) = (|it: String| Entry::Text(it.into()), |it: &str| Entry::Link(it.into()));
+        if let Some(entry) = self.network.host.and_then(|_| self.figures(path)) {
+            return Some(entry);
+        }
         Some(match path {
             "/dev/null" => Entry::Device(Device::Null),
             "/dev/zero" => Entry::Device(Device::Zero),

@@ -82,5 +82,6 @@ sequences!(
         show!(SYS_fchown, CLOSED, -1, -1);
         show!(SYS_chown, UNMAPPED, -1, -1);
         show!(SYS_fchownat, AT_FDCWD, c"f", -1, -1, AT_SYMLINK_NOFOLLOW);
+        show!(SYS_fchownat, AT_FDCWD, c"f", -1, -1, BAD_FLAG);
     }
 );

@@ -8,7 +8,7 @@ sequences!(
         let fd = fresh(SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC);
         show!(SYS_fcntl, fd, F_GETFD);
         show!(SYS_fcntl, fd, F_GETFL);
-        see!(status(fd).st_mode & S_IFMT, local(fd));
+        see!(status(fd).st_mode, local(fd));
         show!(SYS_socket, AF_INET, SOCK_STREAM | BAD_FLAG, 0);
         show!(SYS_socket, AF_INET, SOCK_STREAM, IPPROTO_UDP);
         show!(SYS_socket, 999, SOCK_STREAM, 0);
