@@ -105,7 +105,7 @@ fn the_loss_of_a_key_that_is_no_longer_in_use_is_found() {
 fn a_lock_needs_one_holder_and_rising_tokens() {
     let (room, lock) = (room(), "nodes = 1\nclients.load = 'lock'");
     let paused = [lock, "faults = [{ on = 'enters', pause = 'doer', for = '2s' }]"];
-    has(&run(&room, "", &[lock]).ended(0).out, &["kept every promise", "grants of the lock"]);
+    has(&run(&room, "", &[lock]).ended(0).out, &["kept every promise", "mutual-exclusion"]);
     has(&run(&room, "two-holders", &[lock]).ended(1).out, &["mutual-exclusion failed"]);
     has(
         &run(&room, "", &paused).ended(0).out,

@@ -148,7 +148,9 @@ class Row:
             for key, value in self.changes.items()
         ]
         allowed = [f"--allow={name}" for name in PROGRAMS]
-        return self.simulate("virtual", changes, [str(splitbrain), *allowed, "run", f"--seeds={seeds}"])
+        return self.simulate(
+            "virtual", changes, [str(splitbrain), *allowed, "run", f"--seeds={seeds}"]
+        )
 
     def simulate(self, scenarios: str, changes: list[str], command: list[str]) -> list[float]:
         text = (HERE / scenarios / f"{self.name}.toml").read_text()
@@ -159,7 +161,13 @@ class Row:
         lines = [text, "[variants.measured]", f"duration = {span(duration)}", *changes]
         with tempfile.TemporaryDirectory() as folder:
             run = subprocess.run(
-                [*command, "-", "--quiet", f"--measures={folder}/runs.json", f"--failures={folder}"],
+                [
+                    *command,
+                    "-",
+                    "--quiet",
+                    f"--measures={folder}/runs.json",
+                    f"--failures={folder}",
+                ],
                 input="\n".join(lines),
                 text=True,
                 cwd=HERE / scenarios,

@@ -229,8 +229,10 @@ impl ClientCheck<Requests> for Check {
             return self.holders.found();
         }
         // The followers of a replicated register may ignore clients.
-        let unserved =
-            self.served.violation(!self.has_faults && self.load.workload != Workload::LinKv);
+        let unserved = self.served.violation(
+            !self.has_faults && self.load.workload != Workload::LinKv,
+            self.load.workload.has_final_reads(),
+        );
         let unavailable = self.required().and_then(|share| self.in_time.below(share));
         unserved
             .into_iter()

@@ -104,8 +104,8 @@ impl Served {
         }
     }
 
-    /// `each_node`: whether each node must answer.
-    pub fn violation(&self, each_node: bool) -> Option<TimedViolation> {
+    /// `each_node`: whether each node must answer. Final reads already demand this at the end.
+    pub fn violation(&self, each_node: bool, has_final_reads: bool) -> Option<TimedViolation> {
         if let Some((name, tally)) = self.kinds.iter().find(|(_, tally)| tally.never_succeeds()) {
             let what = format!("no {name} succeeded in {} calls", tally.ended);
             return tally.violation(EACH_KIND, &what);
@@ -118,10 +118,9 @@ impl Served {
                 &format!("{node} answered no operation, although no fault occurred"),
             );
         }
-        let (node, (tally, ..)) = self
-            .silences
-            .iter()
-            .find(|(_, (_, first, last))| each_node && last.since(*first) >= SILENT)?;
+        let (node, (tally, ..)) = self.silences.iter().find(|(_, (_, first, last))| {
+            each_node && !has_final_reads && last.since(*first) >= SILENT
+        })?;
         let what = format!("{node} stopped answering, although no fault occurred");
         tally.violation(EACH_KIND, &what)
     }
