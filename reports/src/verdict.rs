@@ -23,9 +23,18 @@ pub(crate) fn of(summary: &Summary) -> Verdict {
         && summary.properties.iter().all(|one| !one.promised)
         && summary.expectations.iter().all(|one| one.scope == "strict");
     match summary.verdict() {
-        Verdict::Holds if is_empty => Verdict::NotJudged,
+        Verdict::Holds if is_empty || untested(summary).is_some() => Verdict::NotJudged,
         other => other,
     }
+}
+
+/// Why no run of real servers could judge anything that their clients saw, if that is so.
+fn untested(summary: &Summary) -> Option<&str> {
+    let own = || summary.properties.iter().filter(|one| !BASIC.contains(&one.property.as_str()));
+    let is_untested = summary.protocol == "server"
+        && summary.operations > 0
+        && own().all(|one| one.not_judged == summary.seeds.run);
+    own().next().filter(|_| is_untested).map(|one| one.why_not.as_str())
 }
 
 /// The verdict on one run.
@@ -80,6 +89,9 @@ pub(crate) fn headline(summary: &Summary) -> String {
         _ if !meant.is_empty() => {
             let names: Vec<String> = meant.iter().map(|one| one.text.clone()).collect();
             parts.insert(0, format!("as expected, {} failed", listed(&names)));
+        }
+        _ if untested(summary).is_some() => {
+            return untested(summary).unwrap_or_default().to_owned();
         }
         _ if unpromised.is_some() => parts.push(counted(seeds.run, "run")),
         _ => {

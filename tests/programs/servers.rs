@@ -11,6 +11,7 @@ pub fn all() -> Vec<Test> {
         Native a_right_server_holds_under_random_faults_with_any_number_of_jobs,
         Native a_lost_write_is_explained_dumped_and_shrunk,
         Native the_loss_of_a_key_that_is_no_longer_in_use_is_found,
+        Native a_run_that_tests_too_little_does_not_hold,
         Native a_lock_needs_one_holder_and_rising_tokens,
         Native setups_groups_daemons_and_commands_run_in_their_order,
         Native a_scenario_that_cannot_run_has_no_verdict,
@@ -102,6 +103,17 @@ fn the_loss_of_a_key_that_is_no_longer_in_use_is_found() {
     has(&run(&room(), "forgets-first-key", &changes).ended(1).out, &["linearizable failed"]);
 }
 
+fn a_run_that_tests_too_little_does_not_hold() {
+    let room = room();
+    has(
+        &run(&room, "never-swaps", &["duration = '15s'"]).ended(1).out,
+        &["no cas changed a value"],
+    );
+    let early = ["server.groups.late = { nodes = 'n1', at = '2500ms' }", POWER_CUT];
+    has(&run(&room, "no-sync", &early).ended(0).out, &["NOT JUDGED", "the faults were over"]);
+    room.run(&format!("{ALLOW} run s.toml --strict")).ended(1);
+}
+
 fn a_lock_needs_one_holder_and_rising_tokens() {
     let (room, lock) = (room(), "nodes = 1\nclients.load = 'lock'");
     let paused = [lock, "faults = [{ on = 'enters', pause = 'doer', for = '2s' }]"];
@@ -116,7 +128,7 @@ fn a_lock_needs_one_holder_and_rising_tokens() {
 
 fn setups_groups_daemons_and_commands_run_in_their_order() {
     let changes = [
-        "server.setup = 'mkdir once; sync; sleep 0.2; echo setup >> order'",
+        "server.setup = 'mkdir once; [ $(stat -Lc %d /dev/shm) != $(stat -c %d .) ]; sync; sleep 0.2; echo setup >> order'",
         "server.groups.late = { nodes = 'n2', after = 'n1', bin = 'sh', args = ['-c', 'node n2 &'] }",
         "server.commands = [{ at = '1s', run = 'echo timed >> order; sync' }, { run = 'echo first >> order' }]",
         "faults = [{ at = '100ms', crash = 'n1', for = '100ms' }, { at = '2s', crash = 'n1', for = '100ms' }]",
@@ -219,7 +231,7 @@ class Client:
         if element == 3:
             AFTERWARDS
 
-    def read(self):
+    async def read(self):
         return {str(one).encode() for one in self.ask(type="read")["value"]}
 
 splitbrain.run(Client, definite=PermissionError)

@@ -232,11 +232,15 @@ impl Kernel {
 
     /// Reports that we refuse what Linux would allow, and returns the error. `what` continues a sentence.
     pub fn refuse(&mut self, what: String, error: c_int) -> c_int {
-        let text = format!("{what}, and got {:?}", nix::errno::Errno::from_raw(error));
+        self.report(format!("{what}, and got {:?}", nix::errno::Errno::from_raw(error)));
+        error
+    }
+
+    /// Reports a difference from Linux, once.
+    pub fn report(&mut self, text: String) {
         if self.refusals.len() < MOST_REFUSALS && self.refusals.insert(text.clone()) {
             self.turn.refusals.push(text);
         }
-        error
     }
 
     /// Refuses a call, or one form of it.

@@ -10,13 +10,14 @@
 An exception means that the result is unknown, unless it is `Failed` or listed in `definite`.
 """
 
+import functools
 import json
 import os
 import queue
 import re
 import sys
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine
 from typing import Any
 
 NODES = os.environ.get("SPLITBRAIN_NODES", "").split(",")
@@ -52,6 +53,20 @@ def _plain(value: Any) -> Any:
     return [_plain(item) for item in value] if hasattr(value, "__iter__") else value
 
 
+@functools.cache
+def _event_loop() -> Callable[[Any], Any]:
+    """It also runs between requests, so that a library can keep its connections alive."""
+    import asyncio  # Only here, because it is slow to load.
+
+    loop = asyncio.new_event_loop()
+    threading.Thread(target=loop.run_forever, daemon=True).start()
+    return lambda work: asyncio.run_coroutine_threadsafe(work, loop).result()
+
+
+def _awaited(value: Any) -> Any:
+    return _event_loop()(value) if isinstance(value, Coroutine) else value
+
+
 def _error(code: int, text: str) -> _Json:
     return {"type": "error", "code": code, "text": text}
 
@@ -63,7 +78,7 @@ def _reply(kind: str, result: Any) -> _Json:
             raise _Mistake(f"`cas` must return True or False, not {result!r}")
         return reply if result else _error(_MISMATCH, "the key has another value")
     if kind == "acquire":
-        if result is None or result is False:
+        if not result:
             return _error(_FAILED, "the lock is taken")
         reply["token"] = 0 if result is True else _plain(result)
     elif kind in ("echo", "generate"):
@@ -93,7 +108,7 @@ class _Session:
                 break
         try:
             if hasattr(self.client, "close"):
-                self.client.close()
+                _awaited(self.client.close())
         except Exception as error:  # noqa: BLE001
             print(f"close: {error!r}")
 
@@ -102,11 +117,11 @@ class _Session:
         kind = request["type"]
         try:
             if self.client is None:
-                self.client = self.connect(self.node)
+                self.client = _awaited(self.connect(self.node))
             if not hasattr(self.client, kind):
                 raise _Mistake(f"the workload needs the method `{kind}`")
             result = getattr(self.client, kind)(*(request[name] for name in _ARGUMENTS if name in request))
-            return _reply(kind, result), True
+            return _reply(kind, _awaited(result)), True
         except Exception as error:
             if self.is_mistake(error):
                 raise

@@ -22,9 +22,9 @@ const MAX_LENGTH: usize = 170;
 /// The maximum number of log lines between two events.
 const MAX_IN_A_ROW: usize = 3;
 /// Log lines with one of these come first.
-const TELLING: [&str; 13] = [
-    "panic", "fatal", "error", "warn", "fail", "lost", "corrupt", "truncat", "expir", "elect",
-    "promot", "recover", "restart",
+const TELLING: [&str; 14] = [
+    "panic", "alert", "fatal", "error", "warn", "fail", "lost", "corrupt", "truncat", "expir",
+    "elect", "promot", "recover", "restart",
 ];
 
 struct Row {
@@ -140,7 +140,7 @@ fn log_lines(
             }
         }
     }
-    // Lines that differ only in their numbers say the same. Those before the first event are about the start.
+    // Lines that differ only in their numbers say the same. Plain ones before the first event are about the start.
     let shape = |text: &str| {
         String::from_iter(
             text.to_lowercase()
@@ -154,7 +154,7 @@ fn log_lines(
     {
         let (gap, shape) = (events.partition_point(|event| event.at < *at), shape(text));
         let is_plain = !TELLING.iter().any(|word| shape.contains(word));
-        ranked.extend((gap > 0 || events.is_empty()).then_some((
+        ranked.extend((gap > 0 || !is_plain || events.is_empty()).then_some((
             (is_plain, distance(*at)),
             place,
             gap,

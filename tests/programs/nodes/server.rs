@@ -49,6 +49,7 @@ impl State {
             "read" if key.is_empty() => result = format!(r#","value":[{}]"#, self.set.join(",")),
             "read" => result = format!(r#","value":{current}"#),
             "cas" if current != old => return r#""type":"error","code":22"#.into(),
+            "cas" if mistake == "never-swaps" => return r#""type":"error","code":11"#.into(),
             "cas" | "write" => drop(self.registers.insert(key.into(), [value, new].concat())),
             "add" => self.set.push(field(request, "element").into()),
             "acquire" if is_held && mistake != "two-holders" => {

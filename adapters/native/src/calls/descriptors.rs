@@ -69,6 +69,7 @@ impl Kernel {
             F_GETLK | F_SETLK | F_SETLKW | F_OFD_GETLK | F_OFD_SETLK | F_OFD_SETLKW => {
                 self.lock_range(&description, command, argument)
             }
+            F_SETOWN => Ok(0),
             F_GETPIPE_SZ | F_SETPIPE_SZ => {
                 let (Object::Stream(Stream { reads: Some(pipe), writes: None })
                 | Object::Stream(Stream { reads: None, writes: Some(pipe) })) = &description.object
@@ -96,6 +97,11 @@ impl Kernel {
         let description = self.description(fd)?;
         match request {
             FIOCLEX | FIONCLEX => self.close_on_exec(fd, request == FIOCLEX),
+            // nginx needs the call to succeed, but not the signal.
+            FIOASYNC => {
+                self.report("asked for SIGIO, which is not simulated and never arrives".into());
+                self.memory().int(argument).map(|_| 0)
+            }
             FIONBIO => {
                 let flags = if self.memory().int(argument)? == 0 { 0 } else { O_NONBLOCK };
                 set_flags(&description, O_NONBLOCK, flags)

@@ -4,7 +4,7 @@ use super::has;
 use super::time::Unit;
 use crate::kernel::descriptor::{Description, Object, Source};
 use crate::kernel::invented::Device;
-use crate::kernel::paths::Entry;
+use crate::kernel::paths::{Entry, SHARED_MEMORY};
 use crate::kernel::{Kernel, Result, require};
 use crate::real::{USER, pair, words};
 use libc::*;
@@ -18,6 +18,8 @@ const PATH_FLAGS: c_int = AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH | AT_NO_AUTOMOUNT;
 /// The numbers of the devices. 0 has all that is invented.
 const HOST: u64 = 1;
 const DISK: u64 = 2;
+/// MariaDB syncs no log that is on the same device as `/dev/shm`.
+const MEMORY: u64 = 3;
 
 #[derive(Default)]
 pub struct Status {
@@ -62,7 +64,9 @@ impl Kernel {
         let (mode, times) =
             (kind | attributes.mode.unwrap_or(usual), [attributes.accessed, attributes.modified]);
         let links = if attributes.was_linked { self.files.links(id) as u64 } else { 1 };
-        Status { device: DISK, inode: inode_on_disk(id), mode, links, size, times }
+        let device =
+            if kind == S_IFDIR && self.files.find(SHARED_MEMORY) == Ok(id) { MEMORY } else { DISK };
+        Status { device, inode: inode_on_disk(id), mode, links, size, times }
     }
 
     /// The loader tells libraries apart by their inodes. Python and Java compare the time with that of their caches.

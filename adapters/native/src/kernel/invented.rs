@@ -59,7 +59,7 @@ impl Kernel {
             "/dev/full" => Entry::Device(Device::Full),
             "/dev/random" | "/dev/urandom" => Entry::Device(Device::Random),
             "/dev/fd" => link("/proc/self/fd"),
-            "/dev/shm" => link("/tmp"),
+            "/dev/shm" => link(super::paths::SHARED_MEMORY),
             "/dev/stdin" => link("/proc/self/fd/0"),
             "/dev/stdout" => link("/proc/self/fd/1"),
             "/dev/stderr" => link("/proc/self/fd/2"),

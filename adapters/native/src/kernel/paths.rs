@@ -14,7 +14,9 @@ use std::fs::Metadata;
 use std::path::Path;
 
 /// The directories of the simulated disk.
-pub const WRITABLE: [&str; 2] = [HOME, "/tmp"];
+pub const WRITABLE: [&str; 3] = [HOME, "/tmp", SHARED_MEMORY];
+/// Where `/dev/shm` leads.
+pub const SHARED_MEMORY: &str = "/shm";
 const MOST_LINKS: usize = 40;
 const LONGEST_NAME: usize = 255;
 

@@ -65,7 +65,9 @@ impl Client {
             if run::with(|run| {
                 run.clients.asked(client).is_some_and(|asked| asked["msg_id"] == number)
             }) {
-                progress::with(|it| it.has_served |= reply["type"] != "error");
+                if reply["type"] != "error" {
+                    progress::with(|it| it.see_success(ctx.now()));
+                }
                 ctx.reply(RequestId { client, number: number as u32 }, Json(line));
             }
         }

@@ -6,7 +6,7 @@ use crate::run;
 use common::catalogue::base_options;
 use common::{Job, RunOutput};
 use native::Unwritten;
-use sim_core::fault::Disturbs;
+use sim_core::fault::{Disturbs, FaultId};
 use sim_core::observe::FaultPhase;
 use sim_core::outcome::{Finding, Verdict};
 use sim_core::{FaultStep, Highlight, NodeId, Time};
@@ -25,6 +25,9 @@ pub struct Progress {
     /// When the first client asked, and whether any operation has succeeded.
     pub(super) first_call: Option<Time>,
     pub(super) has_served: bool,
+    /// The faults that last, and whether one has occurred or lasted after an operation had succeeded.
+    active: Vec<FaultId>,
+    is_tested: bool,
     /// The highest epoch of a leader.
     pub(super) epoch: Option<u64>,
     pub(super) highlights: Vec<Highlight>,
@@ -83,8 +86,16 @@ impl Progress {
         })
     }
 
+    pub(super) fn see_success(&mut self, at: Time) {
+        self.has_served = true;
+        self.is_tested |= !self.active.is_empty() && at <= self.healed;
+    }
+
     pub fn see_fault(&mut self, step: &FaultStep<'_>) {
+        self.active.retain(|id| *id != step.id);
         if step.phase == FaultPhase::Strikes {
+            self.active.extend(step.kind.lasts().then_some(step.id));
+            self.is_tested |= self.has_served;
             self.has_faults = true;
             for node in step
                 .hit
@@ -104,6 +115,16 @@ impl Progress {
                 trace
                     .highlights
                     .insert(trace.highlights.partition_point(|it| it.at <= one.at), one.clone());
+            }
+        }
+        if self.has_faults && !self.is_tested && self.has_served {
+            let is_vacuous =
+                |one: &&mut Finding| one.verdict == Verdict::Holds && one.property != "no-panic";
+            for finding in outcome.findings.iter_mut().filter(is_vacuous) {
+                (finding.verdict, finding.why) = (
+                    Verdict::NotJudged,
+                    "the faults were over before an operation succeeded".into(),
+                );
             }
         }
         let Some(why) = self.given_up.clone().or(self.owed.clone()) else {

@@ -149,6 +149,8 @@ impl Check {
         let end = self.see_request_end(is_ok, act);
         let Some(Open { id, op, called, .. }) = self.open.remove(&act.client) else { return };
         self.hardness.end();
+        self.served.mismatches +=
+            u64::from(matches!(ending, Ending::Ok(result) if result.0 == wire::FOUND_OTHER));
         if let Some(end) = &end {
             self.all.add(end, is_ok);
             if called <= self.healed {

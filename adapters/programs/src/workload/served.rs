@@ -9,6 +9,8 @@ use std::collections::BTreeMap;
 const CALLS: u64 = 10;
 const WAITED: Span = Span::secs(5);
 
+/// About a third of the comparisons match, so this many mismatches alone are no accident.
+const MISMATCHES: u64 = 50;
 /// A node has stopped if its last requests have all timed out, for this long.
 const SILENT: Span = Span::secs(10);
 
@@ -86,6 +88,8 @@ pub struct Served {
     kinds: BTreeMap<String, Tally>,
     /// Each answer counts as a success here, also an error.
     nodes: BTreeMap<NodeId, Tally>,
+    /// How often a `cas` has found another value.
+    pub mismatches: u64,
     /// For each node, the timeouts since its last answer, and the ends of the first and the last one.
     silences: BTreeMap<NodeId, (Tally, Time, Time)>,
 }
@@ -109,6 +113,13 @@ impl Served {
         if let Some((name, tally)) = self.kinds.iter().find(|(_, tally)| tally.never_succeeds()) {
             let what = format!("no {name} succeeded in {} calls", tally.ended);
             return tally.violation(EACH_KIND, &what);
+        }
+        let never_swaps = |cas: &&Tally| cas.succeeded == self.mismatches && cas.failed >= CALLS;
+        if let Some(cas) =
+            self.kinds.get("cas").filter(never_swaps).filter(|_| self.mismatches >= MISMATCHES)
+        {
+            return cas
+                .violation(EACH_KIND, &format!("no cas changed a value in {} calls", cas.ended));
         }
         if let Some((node, tally)) =
             self.nodes.iter().find(|(_, tally)| each_node && tally.never_succeeds())

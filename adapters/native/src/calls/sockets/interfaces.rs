@@ -128,6 +128,13 @@ impl Kernel {
             SIOCGIFADDR => address(named()?.ip),
             SIOCGIFNETMASK => named().map(|_| address(MASK))?,
             SIOCGIFHWADDR => [&named()?.hardware.to_le_bytes()[..], &named()?.mac()].concat(),
+            // The other requests for sockets.
+            0x8900..0x8a00 => {
+                return Err(self.refuse(
+                    format!("called `ioctl({request:#x})`, which is not simulated"),
+                    ENOTTY,
+                ));
+            }
             _ => return Err(ENOTTY),
         };
         memory.write(at + IFNAMSIZ as u64, &value).map(|()| 0)
