@@ -109,6 +109,7 @@ fn a_run_that_tests_too_little_does_not_hold() {
         &run(&room, "never-swaps", &["duration = '15s'"]).ended(1).out,
         &["no cas changed a value"],
     );
+    has(&run(&room, "never-swaps", &[]).ended(0).out, &["not judged: each-kind-served"]);
     let early = ["server.groups.late = { nodes = 'n1', at = '2500ms' }", POWER_CUT];
     has(&run(&room, "no-sync", &early).ended(0).out, &["NOT JUDGED", "the faults were over"]);
     room.run(&format!("{ALLOW} run s.toml --strict")).ended(1);
@@ -128,7 +129,8 @@ fn a_lock_needs_one_holder_and_rising_tokens() {
 
 fn setups_groups_daemons_and_commands_run_in_their_order() {
     let changes = [
-        "server.setup = 'mkdir once; [ $(stat -Lc %d /dev/shm) != $(stat -c %d .) ]; sync; sleep 0.2; echo setup >> order'",
+        "server.setup = 'mkdir once; [ $(stat -Lc %d /dev/shm) != $(stat -c %d .) ]; \
+         sync; sleep 0.2; echo setup >> order'",
         "server.groups.late = { nodes = 'n2', after = 'n1', bin = 'sh', args = ['-c', 'node n2 &'] }",
         "server.commands = [{ at = '1s', run = 'echo timed >> order; sync' }, { run = 'echo first >> order' }]",
         "faults = [{ at = '100ms', crash = 'n1', for = '100ms' }, { at = '2s', crash = 'n1', for = '100ms' }]",

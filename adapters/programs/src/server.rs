@@ -55,7 +55,7 @@ impl Protocol for Server {
                 progress::with(|progress| progress.owed = owed);
                 unfinished
             })
-            // splitbrain cannot know which nodes a server needs. What stays down must be a minority of those that clients ask.
+            // We cannot know which nodes a server needs, and assume a majority of those that clients ask.
             .can_make_progress(|nodes| {
                 let up = |node: &&NodeId| nodes.process(node.0).is_some();
                 progress::with(|it| 2 * it.asked().iter().filter(up).count() > it.asked().len())

@@ -64,7 +64,7 @@ impl Kernel {
             Some(Entry::Disk(id)) if has(O_TRUNC) => {
                 let had_bytes = self.length_of(id) > 0;
                 self.resize_file(id, 0)?;
-                // File systems can store the new length long before the new content. A power loss then leaves an empty file.
+                // File systems can store the new length before the new content, so a power loss can empty the file.
                 if had_bytes && self.entropy.below(2) == 0 {
                     self.files.store(id);
                 }

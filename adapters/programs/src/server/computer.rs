@@ -83,7 +83,7 @@ pub fn describe(end: &End) -> String {
 pub struct Log {
     lines: Lines,
     count: usize,
-    /// The lines that are kept, with their numbers. A wrong option comes before the usage, and a panic before the stacks.
+    /// The kept lines, with their numbers. A wrong option comes before the usage, and a panic before the stacks.
     first: Vec<(usize, String)>,
     last: VecDeque<(usize, String)>,
 }

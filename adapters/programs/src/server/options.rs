@@ -23,7 +23,7 @@ pub struct Options {
     pub files: Texts,
     /// A command of the shell that prepares a new disk, such as `initdb`.
     pub setup: Option<String>,
-    /// A regular expression for the log line after which the server is ready. Default: it is ready when it opens a port.
+    /// A regular expression for the log line after which the server is ready. Default: when it opens a port.
     pub ready: Option<String>,
     /// A regular expression for the log line of a new leader. `{epoch}` stands for the number of its term.
     pub leads: Option<String>,
@@ -35,8 +35,8 @@ pub struct Options {
     /// Whether any sync stores all earlier changes of names, like the journal of ext4. Otherwise a new name is safe
     /// only after a sync of its directory. Default: `true`.
     pub journal: Option<bool>,
-    /// The number of processors that a node sees, from 1 to 32. With 1, runs are faster and have fewer races. Default: the
-    /// seed chooses 2 or 4.
+    /// The number of processors that a node sees, from 1 to 32. With 1, runs are faster and have fewer races.
+    /// Default: the seed chooses 2 or 4.
     pub processors: Option<u32>,
     /// The program of the clients, named like `bin`. It is required if there are clients.
     pub client: Option<String>,

@@ -1,7 +1,7 @@
 //! Puts names and addresses into the texts of `[server]`.
 //!
-//! Scripts and files of settings have braces of their own. So a placeholder starts with a small letter, has no `$` before
-//! it, and is one word or a list.
+//! Scripts and files of settings have braces of their own. So a placeholder starts with a small letter, has no `$`
+//! before it, and is one word or a list.
 
 use super::options::Options;
 use sim_core::NodeId;

@@ -136,9 +136,10 @@ impl Served {
         tally.violation(EACH_KIND, &what)
     }
 
-    /// The successes of the kind that has the fewest.
+    /// The successes of the kind that has the fewest. A `cas` counts only if it has changed a value.
     pub fn fewest(&self) -> u64 {
-        self.kinds.values().map(|tally| tally.succeeded).min().unwrap_or(0)
+        let idle = |kind: &str| if kind == "cas" { self.mismatches } else { 0 };
+        self.kinds.iter().map(|(kind, tally)| tally.succeeded - idle(kind)).min().unwrap_or(0)
     }
 
     pub fn unanswered(&self) -> u64 {
