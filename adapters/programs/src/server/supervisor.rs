@@ -241,7 +241,12 @@ impl Supervisor {
     fn stop(&self, end: &End, is_starting: bool) -> Stop {
         let (what, output) =
             (format!("{} {}", self.id, describe(end)), self.service.log.last_output());
-        if is_starting {
+        if *end == End::NeverWaits {
+            // It may only wait for another of its threads, which runs at the same time on a real machine.
+            Stop::GivenUp(format!(
+                "{what}. If a thread spins until another one runs, try processors = 1{output}"
+            ))
+        } else if is_starting {
             Stop::GivenUp(format!("{what} at its start{output}"))
         } else {
             Stop::Crashed(what, output)
