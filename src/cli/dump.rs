@@ -12,9 +12,10 @@ use std::path::Path;
 
 /// Checks before the run that it can be written into this folder.
 pub fn check(folder: &Path, runner: &Runner<'_>) -> Result<(), String> {
-    if runner.external().is_none() || runner.is_real_time() {
+    // Only programs with real files refuse some faults.
+    if runner.external().is_none_or(|program| !program.refused.is_empty()) {
         return Err(
-            "--dump is for servers and programs in virtual time; for other runs, use --trace"
+            "--dump is for servers and programs with a simulated disk; for other runs, use --trace"
                 .into(),
         );
     }

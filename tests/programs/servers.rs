@@ -77,6 +77,8 @@ fn a_lost_write_is_explained_dumped_and_shrunk() {
         &[changes[0], &POWER_CUT.replace("'n1'", "{ nodes = 'n1', disk = 'kept' }")],
     )
     .ended(0);
+    let strict = run(&room, "", &[changes[0], "server.journal = false", POWER_CUT]);
+    has(&strict.ended(1).out, &["the directory `data` was not synced"]);
     let story = [
         "lost-element",
         "n1 crashes",
@@ -163,6 +165,8 @@ fn a_scenario_that_cannot_run_has_no_verdict() {
 
 fn a_later_exit_is_a_violation_unless_it_is_expected() {
     let room = room();
+    let down = run(&room, "panics", &["server.on-exit = 'stay-down'\nsettle = '2s'", POWER_CUT]);
+    has(&down.ended(1).out, &["and stayed down", "live-again"]);
     has(&run(&room, "panics", &[]).ended(1).out, &["no-panic failed", "the ninth request"]);
     has(
         &run(&room, "panics", &["server.on-exit = 'restart'"]).ended(0).out,

@@ -48,9 +48,11 @@ impl Protocol for Server {
         protocol::with_workloads::<Self>(&kinds)
             .deadlines(&[protocol::READS_AT_THE_END], |_, nodes, _| {
                 let owed = nodes.live().find_map(|(_, node)| node.owed());
-                let mut unfinished = run::with(|run| {
-                    run.clients.unfinished(&|node| nodes.process(node.0).is_some_and(Server::is_up))
-                });
+                let up = Vec::from_iter(
+                    nodes.live().filter(|(_, node)| node.is_up()).map(|(id, _)| NodeId(id)),
+                );
+                let mut unfinished =
+                    run::with(|run| run.clients.unfinished(&|node| up.contains(&node)));
                 unfinished.extend(owed.iter().map(|_| ("", String::new())));
                 progress::with(|progress| progress.owed = owed);
                 unfinished

@@ -88,7 +88,7 @@ impl Server {
     }
 
     pub(super) fn is_up(&self) -> bool {
-        self.as_node(|_, supervisor| supervisor.stays_down()) == Some(false)
+        self.as_node(|_, supervisor| supervisor.past(|past| past.stays_down)) == Some(false)
     }
 }
 

@@ -42,6 +42,8 @@ pub(super) struct Past {
     pub is_set_up: bool,
     pub starts: u32,
     pub was_ready: bool,
+    /// Whether its server has exited for good.
+    pub stays_down: bool,
     /// The number of its commands that have succeeded.
     pub commands: usize,
     /// Whether a fault may have taken synced data from its disk.

@@ -163,7 +163,9 @@ impl Supervisor {
     /// Starts the setup or the server if it is due. Returns when it needs the next step.
     fn start_service(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Result<Time, Stop> {
         match () {
-            () if self.service.job.is_some() => return Ok(Time::NEVER),
+            () if self.service.job.is_some() || self.past(|past| past.stays_down) => {
+                return Ok(Time::NEVER);
+            }
             () if self.service.start > ctx.now() => return Ok(self.service.start),
             () if self.awaited().is_some() => return Ok(ctx.now() + POLL),
             () => {}
@@ -263,10 +265,9 @@ impl Supervisor {
         if !is_excused && (self.on_exit == OnExit::Fail || is_starting && !may_need_others) {
             return Err(self.stop(end, is_starting));
         }
-        let (start, then) = match self.on_exit {
-            OnExit::StayDown if !is_excused => (Time::NEVER, "stayed down"),
-            _ => (ctx.now() + RETRY, "started again"),
-        };
+        let stays_down = self.on_exit == OnExit::StayDown && !is_excused;
+        self.past(|past| past.stays_down = stays_down);
+        let then = if stays_down { "stayed down" } else { "started again" };
         let cause = if is_excused { " after a fault of the disk" } else { "" };
         run::with(|run| {
             run.notes.add(&format!("{}{cause}, and {then}", describe(end)), [self.id.to_string()])
@@ -276,14 +277,9 @@ impl Supervisor {
             format!("the server of {} has {}", self.id, describe(end)),
             ctx,
         );
-        (self.service.start, self.is_ready) = (start, false);
+        (self.service.start, self.is_ready) = (ctx.now() + RETRY, false);
         self.step_down(ctx);
         Ok(())
-    }
-
-    /// Whether its server has exited for good.
-    pub fn stays_down(&self) -> bool {
-        self.service.start == Time::NEVER
     }
 
     /// What the scenario demands of this node that has not happened yet.
