@@ -69,6 +69,11 @@ pub trait App: Sized + 'static {
         BuiltIn
     }
 
+    /// Further host names of a node, such as `db`. If several nodes have one name, it resolves to all of them.
+    fn host_names(_node: NodeId) -> Vec<String> {
+        Vec::new()
+    }
+
     /// The kind of a message, such as `vote`. Reports show it, and faults can select it. By default, HTTP/1 messages
     /// have their method or their status.
     fn kind(message: Message<'_>) -> Option<Cow<'static, str>> {

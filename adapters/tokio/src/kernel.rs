@@ -15,6 +15,8 @@ use tokio::task::coop;
 pub(crate) struct Kernel {
     pub id: NodeId,
     pub nodes: u32,
+    /// [`App::host_names`](crate::App::host_names).
+    pub host_names: fn(NodeId) -> Vec<String>,
     /// The monotonic clock.
     pub now: Time,
     pub rng: Rng,
@@ -54,6 +56,7 @@ impl Kernel {
         Kernel {
             id,
             nodes,
+            host_names: |_| Vec::new(),
             now: Time::ZERO,
             tcp: tcp::Tcp::new(&mut rng),
             udp: udp::Udp::default(),
@@ -90,6 +93,17 @@ impl Kernel {
     ) -> io::Result<usize> {
         self.output.push(Output::Send(to, udp::packet(from_port, to_port, bytes)?));
         Ok(bytes.len())
+    }
+
+    /// When [`send_due`](Self::send_due) has something to do next.
+    #[inline]
+    pub fn next_due(&mut self) -> Time {
+        self.tcp.next_due()
+    }
+
+    /// What the machine sends when its process is killed.
+    pub fn on_kill(&mut self) -> Vec<(NodeId, Packet)> {
+        self.tcp.resets()
     }
 
     /// Sends the acknowledgements and repetitions whose time has come.

@@ -52,7 +52,7 @@ impl Machine {
     /// When the tasks or the kernel have something to do next.
     #[inline]
     pub fn next_due(&mut self) -> Time {
-        self.due.min(self.kernel().tcp.next_due())
+        self.due.min(self.kernel().next_due())
     }
 
     /// Whether a task can continue.

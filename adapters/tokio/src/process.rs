@@ -43,7 +43,8 @@ impl<A: App> Tokio<A> {
         main: impl FnOnce(UnboundedReceiver<Asked<A::Service>>) -> F,
     ) -> Self {
         let (requests, received) = mpsc::unbounded_channel();
-        let machine = Machine::new(ctx.id(), ctx.nodes(), ctx.rng());
+        let mut machine = Machine::new(ctx.id(), ctx.nodes(), ctx.rng());
+        machine.kernel().host_names = A::host_names;
         let process = Tokio(Shared::new(Running { machine, requests, alarm: Time::NEVER }));
         let spawn = || {
             let main = Box::pin(main(received));
@@ -166,7 +167,7 @@ impl<A: App> Foreign for Tokio<A> {
         self.step(ctx, |kernel| kernel.end_sync(sync), None);
     }
     fn on_kill(&mut self) -> Vec<(NodeId, Packet)> {
-        self.0.get().machine.kernel().tcp.resets()
+        self.0.get().machine.kernel().on_kill()
     }
     fn reject(packet: &Packet) -> Option<Packet> {
         packet.reset()
