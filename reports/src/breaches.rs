@@ -29,8 +29,8 @@ pub(crate) fn fingerprints(summary: &Summary) -> Vec<Vec<&SeedViolation>> {
 }
 
 /// A sentence for each group of violations. When the first violation `has_story` already, only its other seeds are
-/// listed. Other properties are then left out if they failed only in runs in which the first one failed, too: they are
-/// most likely consequences.
+/// listed. Another property then gets only one sentence for the runs in which the first one failed, too: these
+/// violations are most likely consequences.
 pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
     let groups = fingerprints(summary);
     let known =
@@ -48,7 +48,9 @@ pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
             continue;
         }
         let is_other = groups[0][0].property != first.property;
-        if has_story && is_other && seeds.iter().all(|seed| known.contains(seed)) {
+        let is_explained = first.seed == groups[0][0].seed
+            || groups[..place].iter().any(|earlier| earlier[0].property == first.property);
+        if has_story && is_other && is_explained && seeds.iter().all(|seed| known.contains(seed)) {
             continue;
         }
         let at = first.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
@@ -65,17 +67,16 @@ pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
     sentences
 }
 
-/// What failed in the run of the first violation after it, and when. It is most likely a consequence.
-fn followed(groups: &[Vec<&SeedViolation>]) -> Option<String> {
-    let (first, others) = groups.split_first()?;
-    let later = others.iter().map(|group| group[0]).filter(|one| one.seed == first[0].seed);
+/// What else failed in the run of the first violation, and why. It is most likely a consequence.
+fn followed(groups: &[Vec<&SeedViolation>]) -> Vec<String> {
+    let later =
+        groups[1..].iter().map(|group| group[0]).filter(|one| one.seed == groups[0][0].seed);
     let later = later.map(|breach| {
         let at = breach.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
-        format!("{}{at}", breach.property)
+        let why = breach.why.lines().next().unwrap_or_default();
+        format!("Later in the same run, {} failed{at}: {why}", breach.property)
     });
-    let later: Vec<String> = later.collect();
-    (!later.is_empty())
-        .then(|| format!("Later in the same run, this failed too: {}.", join(&later)))
+    later.collect()
 }
 
 /// The seeds in which a promised property failed.

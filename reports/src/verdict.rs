@@ -28,13 +28,16 @@ pub(crate) fn of(summary: &Summary) -> Verdict {
     }
 }
 
-/// Why no run of real servers could judge anything that their clients saw, if that is so.
+/// Why no run could judge anything, if that is so: of real servers with clients, or of a test that may have hung.
 fn untested(summary: &Summary) -> Option<&str> {
     let own = || summary.properties.iter().filter(|one| !BASIC.contains(&one.property.as_str()));
-    let is_untested = summary.protocol == "server"
-        && summary.operations > 0
-        && own().all(|one| one.not_judged == summary.seeds.run);
-    own().next().filter(|_| is_untested).map(|one| one.why_not.as_str())
+    let of_servers =
+        own().next().filter(|_| summary.protocol == "server" && summary.operations > 0);
+    let is_untested = own().all(|one| one.not_judged == summary.seeds.run);
+    of_servers
+        .or(own().find(|one| one.property == "finishes"))
+        .filter(|_| is_untested)
+        .map(|one| one.why_not.as_str())
 }
 
 /// The verdict on one run.

@@ -20,12 +20,15 @@ mod disturbance;
 mod kind;
 mod table;
 mod text;
+mod verb;
 
 pub use arguments::{Argument, ArgumentValue};
 pub use disturbance::{Disturbance, Trouble};
 pub use kind::{Disturbs, Fired, Random};
 pub use table::FaultKind;
 pub use text::words;
+#[doc(hidden)]
+pub use verb::Verb;
 
 use crate::id::NodeId;
 use crate::time::{Chance, Span, SpanRange, Time};
@@ -172,6 +175,12 @@ pub enum Fault {
     Twins {
         /// The nodes that get a copy.
         nodes: Targets,
+    },
+    /// Messages wait in the network until the fault heals, also those that are already on their way. Its kind is
+    /// [`FaultKind::Delay`], so the same promises cover it.
+    Hold {
+        /// The links on which they wait.
+        links: Links,
     },
 }
 

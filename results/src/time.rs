@@ -83,6 +83,13 @@ impl Time {
     }
 }
 
+/// A longer duration than a span can hold becomes the longest span.
+impl From<std::time::Duration> for Span {
+    fn from(duration: std::time::Duration) -> Span {
+        Span(duration.as_nanos().try_into().unwrap_or(u64::MAX))
+    }
+}
+
 impl Span {
     /// A span of length zero.
     pub const ZERO: Span = Span(0);

@@ -37,6 +37,7 @@ pub fn draw(
         scenario.faults.iter().flat_map(|line| repeated(line, stream, heal)).collect();
     if let Some(settings) = &scenario.nemesis {
         let cluster = nemesis::ClusterInfo::of(scenario, entry, options, nodes);
+        let settings = &nemesis::long::nemesis(settings, scenario, &cluster, seed);
         let first = scenario.faults.iter().map(|line| line.id + 1).max().unwrap_or(1);
         let has_cuts = || nemesis::allowed(settings, &cluster).contains(&FaultKind::Cut);
         match scenario.keys.partitions.filter(|_| has_cuts()) {

@@ -264,6 +264,11 @@ impl<'a> Runner<'a> {
         {
             return Err(why);
         }
+        if let Some(why) = entry.refuses(FaultKind::Duplicate)
+            && scenario.network.duplicate != sim_core::Chance::NEVER
+        {
+            return Err(format!("{} cannot take `network.duplicate`: {why}", entry.name()));
+        }
         let idle_bugs = bugs::Idle::of(entry.planted(&options));
         Ok(Runner {
             name,

@@ -35,11 +35,12 @@ mod simpler;
 pub use bench::Breaks;
 
 use crate::explicit::explicit;
-use crate::format::{Count, LineLasts, Scenario};
+use crate::format::{Count, LineLasts, Scenario, What};
 use crate::run::{Case, Extras, Runner};
 use bench::Bench;
 use common::{Catalogue, Job};
 use rayon::prelude::*;
+use sim_core::fault::Fault;
 use sim_core::fault::FaultId;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::settings::{Clocks, NetworkSettings};
@@ -432,10 +433,11 @@ impl Scenario {
         }
     }
 
-    /// Removes random network behaviour and all link faults except cuts.
+    /// Removes random network behaviour and all link faults except cuts and holds.
     fn calm_network(&mut self) {
         chances(&mut self.network).into_iter().for_each(|chance| *chance = Chance::NEVER);
-        self.faults.retain(|line| !line.what.kind().is_about_messages());
+        let is_hold = |what: &What| matches!(what, What::Fixed(Fault::Hold { .. }));
+        self.faults.retain(|line| !line.what.kind().is_about_messages() || is_hold(&line.what));
     }
 
     /// Whether random network behaviour or a fault affects single messages.

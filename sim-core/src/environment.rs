@@ -36,6 +36,7 @@ pub struct Environment {
     pub(crate) disk_streams: Vec<Rng>,
     pub(crate) clients: Vec<ClientMachine>,
     pub(crate) client_drift: u64,
+    pub(crate) panicked: Option<(NodeId, String)>,
 }
 
 /// The machine that a client runs on.
@@ -96,6 +97,7 @@ impl Environment {
                 .with_kinds(&settings.network.delay, kinds)
                 .disturbed_by(&messages)
                 .healing_at(faults.heal()),
+            panicked: None,
             node_streams: streams(Stream::Node, settings.nodes),
             client_streams: streams(Stream::Client, settings.clients),
             disk_streams: streams(Stream::Disk, settings.nodes),

@@ -23,6 +23,15 @@ pub trait Foreign: Process {
     /// Whether clients run on the machines of the nodes: their messages bypass the network, and no fault affects them.
     const LOCAL_CLIENTS: bool = false;
 
+    /// Whether a trace gets the kinds and texts of messages only after the run. Code of users writes them, and each
+    /// hash map that it creates changes the order of the later ones in the nodes.
+    #[doc(hidden)]
+    const DESCRIBES_LATER: bool = false;
+
+    /// Whether [`Process::state_summary`] and the timers mean something to people.
+    #[doc(hidden)]
+    const SHOWS_STATE: bool = false;
+
     /// With local clients: when a message arrives that bypasses the network. `own` is the message if a node sends it to
     /// itself; otherwise it is from or to a client.
     #[doc(hidden)]
@@ -73,6 +82,8 @@ pub struct Hooks<P: Process> {
     pub(crate) on_kill: fn(&mut P) -> Vec<(NodeId, P::Message)>,
     pub(crate) on_pause: fn(&mut P),
     pub(crate) local_clients: bool,
+    describes_later: bool,
+    shows_state: bool,
     pub(crate) local_arrival: fn(NodeId, Option<&P::Message>, Time) -> Time,
     pub(crate) reject: fn(&P::Message) -> Option<P::Message>,
     pub(crate) boot_library: fn(&P::Config, &mut Context<P>) -> Option<P>,
@@ -88,6 +99,8 @@ impl<P: Foreign> Hooks<P> {
         on_kill: P::on_kill,
         on_pause: P::on_pause,
         local_clients: P::LOCAL_CLIENTS,
+        describes_later: P::DESCRIBES_LATER,
+        shows_state: P::SHOWS_STATE,
         local_arrival: P::local_arrival,
         reject: P::reject,
         boot_library: P::boot_library,
@@ -101,6 +114,17 @@ pub const NO_TWINS: &str = "a running program cannot be copied";
 /// Whether a process runs foreign code. Write `if const { is_foreign::<P>() }`, so that other protocols get no code.
 pub const fn is_foreign<P: Process>() -> bool {
     P::FOREIGN.is_some()
+}
+
+/// See [`Foreign::DESCRIBES_LATER`].
+#[doc(hidden)]
+pub const fn describes_later<P: Process>() -> bool {
+    matches!(P::FOREIGN, Some(Hooks { describes_later: true, .. }))
+}
+
+/// See [`Foreign::SHOWS_STATE`].
+pub(crate) const fn hides_state<P: Process>() -> bool {
+    matches!(P::FOREIGN, Some(Hooks { shows_state: false, .. }))
 }
 
 /// Whether a message between these two bypasses the network; see [`Foreign::LOCAL_CLIENTS`].

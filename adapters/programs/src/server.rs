@@ -46,6 +46,7 @@ impl Protocol for Server {
         let counts = |kind: &FaultKind| !kind.is_lie() && kind.disturbs() != Disturbs::SyncedData;
         let kinds = Vec::from_iter(FaultKind::ALL.into_iter().filter(counts));
         protocol::with_workloads::<Self>(&kinds)
+            .roles(&common::protocol::election_roles())
             .deadlines(&[protocol::READS_AT_THE_END], |_, nodes, _| {
                 let owed = nodes.live().find_map(|(_, node)| node.owed());
                 let up = Vec::from_iter(

@@ -66,6 +66,11 @@ pub trait Entry: Send + Sync {
     }
     /// The roles that faults can target.
     fn roles(&self) -> Vec<(&'static str, Target)>;
+    /// Whether its nodes are known to claim these roles. Otherwise random faults would wait for them in vain.
+    #[doc(hidden)]
+    fn claims_roles(&self) -> bool {
+        true
+    }
     /// The events that faults can wait for.
     fn events(&self) -> Vec<String>;
     /// The kinds of message that only added options cause; see [`Protocol::ADDED_KINDS`](crate::Protocol::ADDED_KINDS).

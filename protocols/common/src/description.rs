@@ -21,7 +21,9 @@ pub(crate) use hooks::{from_hooks, own};
 
 use crate::promise::Promise;
 use crate::protocol::{External, Protocol, Setup};
-use sim_core::{Added, Matching, NodeSet, Nodes, Process, SettingWarning, Settings, Span, Time};
+use sim_core::{
+    Added, Matching, NodeSet, Nodes, Process, Property, SettingWarning, Settings, Span, Time,
+};
 use std::ops::Deref;
 
 /// The options that a scenario has chosen for a protocol. It dereferences to the protocol's `Config`.
@@ -80,7 +82,7 @@ pub struct Description<'a, P: Protocol> {
     pub(crate) terms: Terms<'a>,
     conditions: Vec<(&'static str, Condition<P>)>,
     deadlines: Vec<(&'static str, Deadline<P>)>,
-    unfinished: Option<Unfinished<P>>,
+    unfinished: Vec<Unfinished<P>>,
     /// The older hook, which knows properties by their names.
     applies: Option<fn(&Setup<'_, P>, &str) -> bool>,
     pub(crate) warnings: Option<Warnings<P>>,
@@ -96,6 +98,7 @@ pub struct Description<'a, P: Protocol> {
 /// The parts that depend on the options, and not on the protocol's types.
 pub(crate) struct Terms<'a> {
     pub promises: Vec<Promise>,
+    with_deadline: Vec<Property>,
     /// The properties that do not apply.
     without: Vec<&'static str>,
     max_drift: Vec<(&'static str, u32)>,
@@ -116,6 +119,7 @@ impl Terms<'_> {
     fn new() -> Self {
         Terms {
             promises: Vec::new(),
+            with_deadline: Vec::new(),
             without: Vec::new(),
             max_drift: Vec::new(),
             max_delay: None,
@@ -150,7 +154,7 @@ impl<P: Protocol> Description<'_, P> {
             terms: Terms::new(),
             conditions: Vec::new(),
             deadlines: Vec::new(),
-            unfinished: None,
+            unfinished: Vec::new(),
             applies: None,
             warnings: None,
             can_make_progress: None,

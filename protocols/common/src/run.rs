@@ -10,6 +10,7 @@
 //! | `liveness` | the checks of the time after the faults |
 //! | `findings` | which properties hold, and which of them are promised under the faults that occurred |
 //! | `causes` | slow disks and links, which can explain why the cluster did not recover |
+//! | `panics` | where and why the code has panicked |
 //! | `again` | the second run that confirms a failure of foreign code |
 //! | `highlights` `warnings` | events for the story of the run; settings without an effect |
 
@@ -22,10 +23,13 @@ mod highlights;
 mod judged;
 mod liveness;
 mod observers;
+mod panics;
 mod simulation;
 mod warnings;
 
 pub use again::Simulate;
+#[doc(hidden)]
+pub use panics::{place_of_panic, text_of_panic};
 
 use crate::catalogue::additions;
 use crate::description::{Configured, Description, fixed};
@@ -46,7 +50,6 @@ use sim_core::{Added, ClientSettings, Safety, ScriptedOperation, Settings, Span,
 use simulation::{Simulation, Typed};
 use std::any::Any;
 use std::collections::BTreeSet;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
 /// Options in the protocol's own type. Only the protocol's entry in the catalogue knows this type.
@@ -250,15 +253,15 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         sim.recovery_time() + clients::search(job, rules.fixed.nodes_to_tolerate)
     });
     let mut ended = Ended::default();
-    let panicked = catch_unwind(AssertUnwindSafe(|| {
+    let panicked = panics::catch(&mut || {
         sim.start();
         ended = until_recovered(sim, (job, rules), go_on, &mut settle);
-    }));
-    ended.panicked = panicked.is_err();
+    });
+    ended.panicked = panicked.is_some();
     sim.conclude(ended.lacking.is_some());
     let mut findings = Findings { job, rules, sim, list: Vec::new(), evidence: Vec::new() };
     findings.safety();
-    findings.panic(panicked.err());
+    findings.panic(panicked);
     // A caller that wants the trace of a stopped run also wants the verdict on it.
     let judged = sim.judge_history(job.budget, &|| job.trace || go_on(sim.environment().now()));
     if let Some(property) = judged.property.filter(|_| rules.can_have_clients) {

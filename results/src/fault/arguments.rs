@@ -108,12 +108,16 @@ pub(super) fn messages<'a, const N: usize>(
     of: &'a mut Messages,
     more: [Argument<'a>; N],
 ) -> Vec<Argument<'a>> {
-    let links = "The links: `all`, `n1` for all links of a node, `A | B` for those between two sides, or `A > B` for \
-                 one direction.";
     let kinds = "The kinds of message, such as `vote`. Default: all, and the requests and replies of clients.";
-    let links = argument("links", links, ArgumentValue::Links(&mut of.links));
+    let links = on_links(&mut of.links);
     let kinds = argument("kinds", kinds, ArgumentValue::Kinds(&mut of.kinds));
     [links, kinds].into_iter().chain(more).collect()
+}
+
+pub(super) fn on_links(links: &mut Links) -> Argument<'_> {
+    let about = "The links: `all`, `n1` for all links of a node, `A | B` for those between two sides, or `A > B` for \
+                 one direction.";
+    argument("links", about, ArgumentValue::Links(links))
 }
 
 pub(super) fn share(rate: &mut Chance, drawn: RangeInclusive<u32>) -> Argument<'_> {

@@ -1,9 +1,9 @@
 //! One declaration for each kind of fault. To add a fault, add its variant to [`Fault`], declare it here, and write its
-//! effect in `find.rs` and `inflict.rs` in `sim-core/src/world`. The compiler names each place that is missing.
+//! effect in `targets.rs` and `apply.rs` in `sim-core/src/injection`. The compiler names each place that is missing.
 
 use super::arguments::{
-    between, drift, jump, kept, later, lying, messages, named, one, rejected, several, share,
-    spoiled, time, times,
+    between, drift, jump, kept, later, lying, messages, named, on_links, one, rejected, several,
+    share, spoiled, time, times,
 };
 use super::kind::{Declaration, Disturbs, Random};
 use super::{About, Argument, DiskLoss, Fault, Lie, Links, Messages, Sides};
@@ -45,6 +45,7 @@ macro_rules! kinds {
             pub fn kind(&self) -> FaultKind {
                 match self {
                     $($fault => FaultKind::$kind,)+
+                    Fault::Hold { .. } => FaultKind::Delay,
                 }
             }
 
@@ -54,11 +55,26 @@ macro_rules! kinds {
             pub fn arguments(&mut self) -> Vec<Argument<'_>> {
                 match self {
                     $($fault => Vec::from($arguments),)+
+                    Fault::Hold { links } => vec![on_links(links)],
                 }
             }
         }
     };
 }
+
+/// No kind of its own: each list of tolerated faults that users have written would lack it.
+pub(super) static HOLD: Declaration = Declaration {
+    name: "hold",
+    about: "messages wait in the network, also those on their way, and arrive in order when it heals; it counts as \
+            a `delay`",
+    text: "hold the messages {links}",
+    disturbs: Disturbs::Messages,
+    lasts: true,
+    takes_down: false,
+    random: Random::Never,
+    example: "hold = \"n1 > n2\"",
+    default: Fault::Hold { links: Links::All },
+};
 
 kinds! {
     Crash {

@@ -8,7 +8,7 @@ use crate::words::join;
 /// Describes a fault with the text of its kind. `hit` contains the nodes that it hits, by sides for a cut.
 pub fn words(fault: &Fault, hit: &[Vec<NodeId>]) -> String {
     let mut fault = fault.clone();
-    let template = fault.kind().declared().text;
+    let template = super::Verb::of(&fault).0.text;
     let mut arguments = fault.arguments();
     let mut text = String::new();
     for (place, part) in template.split(['{', '}']).enumerate() {

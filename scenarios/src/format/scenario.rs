@@ -221,7 +221,7 @@ pub struct Nemesis {
     pub except: Vec<FaultKind>,
     /// The time between the starts of two faults.
     pub every: SpanRange,
-    /// How long each fault lasts.
+    /// How long each fault lasts. With the default and your own protocol, half of the seeds go up to its recovery time.
     #[serde(rename = "for")]
     pub lasts: SpanRange,
     /// The most nodes that may be down at once, at least 1; a cut counts as one. `swarm` can exceed it.

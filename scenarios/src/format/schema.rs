@@ -13,7 +13,7 @@ use common::Catalogue;
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value, json};
-use sim_core::fault::{ArgumentValue, DiskLoss, FaultKind};
+use sim_core::fault::{ArgumentValue, DiskLoss, Verb};
 use sim_core::settings::{Clocks, Costs, NetworkSettings};
 use sim_core::{Chance, Span, SpanRange};
 
@@ -164,10 +164,10 @@ fn fault(generator: &mut SchemaGenerator) -> Value {
     let event = json!({ "type": "string", "examples": ["leads", "sends vote"] });
     *on = json!({ "description": about, "anyOf": [event, on["anyOf"][0].take()] });
     let mut one = Vec::new();
-    for kind in FaultKind::ALL.into_iter().filter(|kind| kind.verb() == *kind) {
-        let about = sentence(kind.about());
-        table["properties"][kind.name()] = described(arguments(kind, generator), &about);
-        one.push(json!({ "required": [kind.name()] }));
+    for verb in Verb::basic() {
+        let about = sentence(verb.about());
+        table["properties"][verb.name()] = described(arguments(verb, generator), &about);
+        one.push(json!({ "required": [verb.name()] }));
     }
     table["oneOf"] = one.into();
     table["anyOf"] = json!([{ "required": ["at"] }, { "required": ["on"] }]);
@@ -181,8 +181,8 @@ fn sentence(about: &str) -> String {
 }
 
 /// The arguments of a fault as a table, or the first one alone if all others are optional.
-fn arguments(kind: FaultKind, generator: &mut SchemaGenerator) -> Value {
-    let mut fault = kind.fault();
+fn arguments(verb: Verb, generator: &mut SchemaGenerator) -> Value {
+    let mut fault = verb.fault();
     let arguments = fault.arguments();
     let is_bare = is_bare(&arguments);
     let (mut keys, mut required) = (Map::new(), Vec::new());

@@ -8,7 +8,7 @@ use super::problem::{Diagnostics, Draft};
 use super::target::{NameScope, Nodes, known};
 use super::value::{Value, explain, parse, unknown};
 use serde::Deserialize;
-use sim_core::fault::{Argument, ArgumentValue, Disturbs, Fault, FaultKind, Target, Targets};
+use sim_core::fault::{self, Argument, ArgumentValue, Disturbs, Fault, FaultKind, Target, Targets};
 use std::fmt::Display;
 use std::ops::{Range, RangeInclusive};
 use toml::Spanned;
@@ -16,7 +16,7 @@ use toml::de::{DeTable, DeValue};
 
 /// The names of all faults in scenario files. Some kinds are another fault with a certain argument.
 pub(super) fn verbs() -> impl Iterator<Item = &'static str> {
-    FaultKind::ALL.into_iter().filter(|kind| kind.verb() == *kind).map(FaultKind::name)
+    fault::Verb::basic().map(fault::Verb::name)
 }
 
 /// Whether the value of the first argument can stand alone, because all others are optional.
@@ -26,7 +26,7 @@ pub(super) fn is_bare(arguments: &[Argument<'_>]) -> bool {
 
 /// A fault whose arguments are not read yet.
 pub(super) struct Verb<'t> {
-    kind: FaultKind,
+    word: fault::Verb,
     /// The place of the key.
     pub(super) key: Range<usize>,
     value: Value<'t>,
@@ -36,23 +36,23 @@ impl<'t> Verb<'t> {
     /// The fault that a key names. Names of kinds that are another fault with a certain argument count too: they appear
     /// in reports and in `[nemesis]`.
     pub(super) fn named(word: &str, key: Range<usize>, value: Value<'t>) -> Option<Verb<'t>> {
-        Some(Verb { kind: FaultKind::named(word)?, key, value })
+        Some(Verb { word: fault::Verb::named(word)?, key, value })
     }
 
     /// The name of the fault in scenario files.
     pub(super) fn name(&self) -> &'static str {
-        self.kind.verb().name()
+        fault::Verb::of(&self.word.fault()).name()
     }
 
     /// The fault, with the names of nodes and messages looked up.
     pub(super) fn resolve(self, scope: &NameScope<'_>, found: &mut Diagnostics) -> Option<What> {
-        let kind = self.kind;
+        let (word, kind) = (self.word, self.word.kind());
         if let Some(wrong) = refusal(scope.entries, kind) {
             found.say(Draft::at(self.key, wrong).help("remove this fault"));
             return None;
         }
         let place = self.value.span();
-        let mut fault = kind.fault();
+        let mut fault = word.fault();
         let mut arguments = fault.arguments();
         // The name of such a kind already says what the disk keeps.
         let is_fixed = |value: &ArgumentValue<'_>| matches!(value, ArgumentValue::Disk(_));
@@ -65,7 +65,7 @@ impl<'t> Verb<'t> {
             found.say(unknown(key.span(), "key", key.get_ref(), keys));
             return None;
         }
-        let mut reader = Reader { kind, scope, found, leap: None };
+        let mut reader = Reader { word, scope, found, leap: None };
         let mut is_complete = true;
         for Argument { key, value, .. } in arguments {
             is_complete &= match table.remove(key) {
@@ -73,7 +73,7 @@ impl<'t> Verb<'t> {
                 None if value.is_optional() => true,
                 None => {
                     let wrong = Draft::at(place.clone(), format!("`{key}` is missing"));
-                    reader.found.say(wrong.help(example(kind)));
+                    reader.found.say(wrong.help(example(word)));
                     false
                 }
             };
@@ -90,7 +90,8 @@ impl<'t> Verb<'t> {
 
     /// The arguments as a table. Text or a list of names stands for the first one.
     fn table(self, arguments: &[Argument<'_>], found: &mut Diagnostics) -> Option<DeTable<'t>> {
-        let Verb { kind, key, value } = self;
+        let (name, kind) = (self.name(), self.word.kind());
+        let Verb { word, key, value } = self;
         let place = value.span();
         let first = arguments[0].key;
         let wrong = match value.get_ref() {
@@ -109,9 +110,8 @@ impl<'t> Verb<'t> {
                 Draft::at(place, "a node is named by text").fix(format!("\"n{number}\""), "")
             }
             other => {
-                let name = kind.verb();
                 let wrong = format!("`{name}` needs text or a table, not {}", other.type_str());
-                Draft::at(place, wrong).help(example(kind))
+                Draft::at(place, wrong).help(example(word))
             }
         };
         found.say(wrong);
@@ -119,13 +119,13 @@ impl<'t> Verb<'t> {
     }
 }
 
-fn example(kind: FaultKind) -> String {
-    format!("write it like {}", kind.example())
+fn example(word: fault::Verb) -> String {
+    format!("write it like {}", word.example())
 }
 
 /// Reads the arguments of one fault.
 struct Reader<'a, 'f> {
-    kind: FaultKind,
+    word: fault::Verb,
     scope: &'a NameScope<'a>,
     found: &'f mut Diagnostics,
     /// How far a clock jumps. Each repetition of the fault draws it from this range.
@@ -184,7 +184,7 @@ impl Reader<'_, '_> {
             Ok(value) => return Some(value),
             Err(error) => explain(&error, place, &[]),
         };
-        self.found.say(wrong.or_help(|| example(self.kind)));
+        self.found.say(wrong.or_help(|| example(self.word)));
         None
     }
 
@@ -213,12 +213,12 @@ impl Reader<'_, '_> {
             Target::Node(id) => id.is_client(),
             _ => false,
         };
-        let wrong = match self.kind.verb().disturbs() {
+        let wrong = match self.word.kind().verb().disturbs() {
             Disturbs::Disk | Disturbs::SyncedData if targets.iter().any(is_client) => {
                 Draft::at(place, "clients have no disk").help("name only nodes")
             }
             Disturbs::Requests if !targets.iter().all(is_client) => {
-                let name = self.kind;
+                let name = self.word.name();
                 Draft::at(place, "this fault affects clients, not nodes")
                     .help(format!("write {name} = \"c1\", or {name} = \"clients\" for all"))
             }

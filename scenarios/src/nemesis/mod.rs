@@ -9,12 +9,15 @@
 
 mod arguments;
 mod liars;
+pub(crate) mod long;
 pub(crate) mod partitions;
 mod patterns;
 mod sides;
 mod style;
 
 use self::liars::Liars;
+#[doc(hidden)]
+pub use self::long::duration as default_duration;
 use self::patterns::Patterns;
 use self::style::NemesisStyle;
 pub(crate) use self::style::aim_at_doer;
@@ -77,7 +80,7 @@ impl<'a> ClusterInfo<'a> {
                 return Vec::new();
             }
         }
-        self.words.roles()
+        if self.words.claims_roles() { self.words.roles() } else { Vec::new() }
     }
 
     /// The kinds of message that nodes send each other, without those of added options.

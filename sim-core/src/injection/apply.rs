@@ -113,13 +113,14 @@ impl dyn Cluster + '_ {
         rng: &mut Rng,
     ) {
         let nodes = all.iter().copied();
-        let mut disturb = |of, what| self.env().disturb(of, what, number, hit);
+        let mut disturb = |of: &Messages, what| self.env().disturb(of, what, number, hit);
         match fault {
             Fault::Loss { of, rate } => disturb(of, LinkFault::Loss(*rate)),
             Fault::Delay { of, by } => disturb(of, LinkFault::Delay(*by)),
             Fault::Duplicate { of, rate, by } => disturb(of, LinkFault::Duplicate(*rate, *by)),
             Fault::Reorder { of, rate, by } => disturb(of, LinkFault::Reorder(*rate, *by)),
             Fault::Corrupt { of, rate } => disturb(of, LinkFault::Corrupt(*rate)),
+            Fault::Hold { links } => disturb(&links.clone().into(), LinkFault::Hold),
             Fault::Cut { sides } => {
                 let links = self.env().between(hit, sides.one_way);
                 self.env().network.add_fault(number, links.into(), LinkFault::Cut);
@@ -185,7 +186,7 @@ impl dyn Cluster + '_ {
             Fault::FullDisk { .. } => all.iter().for_each(|node| self.sync(*node, false)),
             // The current sync restarts at the normal speed of the disk.
             Fault::SlowDisk { .. } => all.iter().for_each(|node| self.sync(*node, true)),
-            Fault::Cut { .. } => self.send_stalled(),
+            Fault::Cut { .. } | Fault::Hold { .. } => self.send_stalled(),
             _ => {}
         }
     }
@@ -209,6 +210,7 @@ impl dyn Cluster + '_ {
             Fault::LyingSync { .. } => self.each(all, |it| it.disk.lying -= 1),
             Fault::ClockDrift { ppm, .. } => self.change_rates(all, -i64::from(*ppm)),
             Fault::Cut { .. }
+            | Fault::Hold { .. }
             | Fault::Loss { .. }
             | Fault::Delay { .. }
             | Fault::Duplicate { .. }

@@ -78,7 +78,7 @@ pub(crate) trait Cluster {
     fn move_timers(&mut self, node: NodeId, new: &dyn Fn(Time) -> Time);
     /// Removes messages by their sender, receiver and event. Those that wait for a cut to heal have no event.
     fn drop_messages(&mut self, is_lost: &mut dyn FnMut(NodeId, NodeId, Option<u64>) -> bool);
-    /// Sends the messages that waited for a cut to heal, in their old order, if no other cut blocks their link.
+    /// Sends the messages that waited for a cut or a hold, in their old order, if no other one blocks their link.
     fn send_stalled(&mut self);
     fn spoil(&mut self, client: NodeId, readers: Spoiled);
     fn makes_liars(&self, kind: FaultKind) -> bool;

@@ -2,7 +2,7 @@
 
 use super::{Hit, View};
 use crate::CompactSort;
-use crate::fault::{DiskLoss, Fault, Links, Role, Sides, Target, Targets};
+use crate::fault::{DiskLoss, Fault, Links, Messages, Role, Sides, Target, Targets};
 use crate::foreign::{KindNames, NO_TWINS};
 use crate::process::NodeId;
 use crate::random::Rng;
@@ -24,11 +24,12 @@ impl View<'_> {
         const NO_CRASH: &str = "the clients of this load cannot crash; they can pause";
         match fault {
             Fault::Cut { sides } => self.find_sides(sides, rng).ok_or(Miss::Absent),
-            Fault::Loss { of, .. }
-            | Fault::Delay { of, .. }
-            | Fault::Duplicate { of, .. }
-            | Fault::Reorder { of, .. }
-            | Fault::Corrupt { of, .. } => match &of.links {
+            Fault::Loss { of: Messages { links, .. }, .. }
+            | Fault::Delay { of: Messages { links, .. }, .. }
+            | Fault::Duplicate { of: Messages { links, .. }, .. }
+            | Fault::Reorder { of: Messages { links, .. }, .. }
+            | Fault::Corrupt { of: Messages { links, .. }, .. }
+            | Fault::Hold { links } => match links {
                 Links::All => Ok(Vec::new()),
                 Links::Of(targets) => {
                     self.find_side(targets, &[], rng).map(|group| vec![group]).ok_or(Miss::Absent)

@@ -82,6 +82,7 @@ impl LinkSet {
 #[derive(Clone, Debug)]
 pub(crate) enum LinkFault {
     Cut,
+    Hold,
     Loss(Chance),
     Delay(SpanRange),
     Duplicate(Chance, Option<SpanRange>),

@@ -4,7 +4,7 @@ use super::{Event, Stalled, World, copy};
 use crate::context::{Context, Effect, Kinds, Target};
 use crate::fact::Fact;
 use crate::fault::Role;
-use crate::foreign::{hooks, is_foreign, is_local, kind_of};
+use crate::foreign::{describes_later, hooks, is_foreign, is_local, kind_of};
 use crate::injection::Pattern;
 use crate::network::{Fate, Sent};
 use crate::nodes::{Alarm, Barrier, NodeExtras};
@@ -111,7 +111,10 @@ impl<P: Process> World<P> {
             return self.push(at, Event::Message { from, to: to.0, message });
         }
         let (source, target) = (self.env.network.address(from), self.env.network.address(to));
-        if let Some(at) = self.env.network.arrival(source, target, leaves) {
+        // Code of users finds the kind of a message. It must run equally often, whatever the run records.
+        if const { !describes_later::<P>() }
+            && let Some(at) = self.env.network.arrival(source, target, leaves)
+        {
             return self.push(at, Event::Message { from, to: to.0, message });
         }
         let size = P::size(&message);
@@ -367,7 +370,7 @@ impl<P: Process> World<P> {
         if self.env.network.transport == Transport::Stream
             && self.env.network.is_cut(source, target)
         {
-            return self.stalled.push(Stalled { from, to, event, size });
+            return self.stalled.push(Stalled { from, to, event, size, event_id: None });
         }
         let kind = match &event {
             Event::Message { message, .. } => Some(kind_of::<P>(message)),

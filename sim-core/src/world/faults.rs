@@ -1,12 +1,12 @@
 //! What the injection of faults needs from a world. Only this part of it is compiled for each protocol.
 
-use super::{Event, Stalled, World};
+use super::{Event, Stalled, World, copy};
 use crate::environment::Environment;
 use crate::fault::{DiskLoss, FaultId, FaultKind, Role};
-use crate::foreign::{hooks, is_foreign};
+use crate::foreign::{hooks, is_foreign, is_local};
 use crate::injection::{Cluster, Hardware, Pattern, View};
 use crate::nodes::{NodeExtras, Nodes};
-use crate::observe::{FaultStep, Lost, Machine, Observer, Partition};
+use crate::observe::{FaultStep, Lost, LostTo, Machine, Observer, Partition};
 use crate::outcome::NoEffect;
 use crate::process::{NodeId, Process};
 use crate::random::Rng;
@@ -41,6 +41,38 @@ impl<P: Process> World<P> {
             nodes.list.push(node.copy(healthy.binary_search(&identity).is_ok()));
         }
         nodes
+    }
+
+    /// Whether a cut loses a message that is about to arrive, or a hold keeps it.
+    #[inline(never)]
+    pub(super) fn is_stopped(
+        &mut self,
+        id: u64,
+        event: &Event<P>,
+        observer: &mut dyn Observer<P>,
+    ) -> bool {
+        let Some((from, to)) = event.link(&self.nodes) else { return false };
+        let Environment { network, fired, now, .. } = &mut self.env;
+        let (source, target) = (network.address(from), network.address(to));
+        if const { is_foreign::<P>() } && is_local::<P>(from, to) {
+            return false;
+        }
+        if network.drops(source, target) {
+            observer.lost(&Lost { at: *now, event: id, from, to, why: LostTo::Cut });
+            return true;
+        }
+        let is_held = network.holds(source, target);
+        if is_held {
+            fired.count(FaultKind::Delay, *now);
+            self.stalled.push(Stalled {
+                from,
+                to,
+                event: copy(event),
+                size: 0,
+                event_id: Some(id),
+            });
+        }
+        is_held
     }
 
     /// Starts the faults that must occur before the events that `count` finds. Returns true if any did.
@@ -179,14 +211,18 @@ impl<P: Process> Cluster for Observed<'_, P> {
     }
     fn drop_messages(&mut self, is_lost: &mut dyn FnMut(NodeId, NodeId, Option<u64>) -> bool) {
         let World { nodes, stalled, queue, .. } = self.0;
-        stalled.retain(|stalled| !is_lost(stalled.from, stalled.to, None));
+        stalled.retain(|stalled| !is_lost(stalled.from, stalled.to, stalled.event_id));
         queue.retain(&mut |event_id, event| {
             event.link(nodes).is_none_or(|(from, to)| !is_lost(from, to, Some(event_id)))
         });
     }
     fn send_stalled(&mut self) {
-        for Stalled { from, to, event, size } in std::mem::take(&mut self.0.stalled) {
-            self.0.transmit(from, to, event, size, self.0.env.now, self.1);
+        let now = self.0.env.now;
+        for Stalled { from, to, event, size, event_id } in std::mem::take(&mut self.0.stalled) {
+            match event_id {
+                Some(event_id) => self.0.queue.put_back(now, event_id, event),
+                None => self.0.transmit(from, to, event, size, now, self.1),
+            }
         }
     }
     fn spoil(&mut self, client: NodeId, readers: Spoiled) {

@@ -9,7 +9,7 @@ use scenarios::format::{Scenario, read, write};
 use scenarios::library::LIBRARY;
 use scenarios::near;
 use serde_json::Value;
-use sim_core::fault::FaultKind;
+use sim_core::fault::{FaultKind, Verb};
 use sim_core::topology::{TOPOLOGIES, Topology};
 use std::fmt::Write as _;
 
@@ -47,7 +47,7 @@ pub fn run(app: &App, args: &Explain) -> Exit {
 /// Every name that can be explained.
 fn names(app: &App) -> Vec<String> {
     let mut names: Vec<String> = LIBRARY.iter().map(|shipped| shipped.name.to_owned()).collect();
-    names.extend(FaultKind::ALL.iter().map(|kind| kind.name().to_owned()));
+    names.extend(Verb::all().map(|verb| verb.name().to_owned()));
     names.extend(app.catalogue.all_measures().iter().map(|measure| measure.name.to_owned()));
     names.extend(TOPOLOGIES.iter().map(|topology| topology.name.to_owned()));
     names.extend(TOPOLOGIES.iter().flat_map(|topology| topology.sites).map(ToString::to_string));
@@ -104,8 +104,8 @@ fn find(app: &App, what: &str) -> Option<String> {
     {
         return Some(text);
     }
-    if let Some(kind) = FaultKind::named(what) {
-        return Some(fault(app, kind));
+    if let Some(verb) = Verb::named(what) {
+        return Some(fault(app, verb));
     }
     if let Some(measure) = app.catalogue.all_measures().iter().find(|one| one.name == what) {
         let kind = if measure.distribution { "many values per run" } else { "one value per run" };
@@ -326,8 +326,8 @@ fn property(entry: &dyn Entry, name: &str) -> Option<String> {
 /// Options that change what a fault causes.
 const CHANGED_BY: [(FaultKind, &str); 1] = [(FaultKind::FullDisk, "heartbeats-wait-for-disk")];
 
-fn fault(app: &App, kind: FaultKind) -> String {
-    let mut text = format!("{kind}: {}\n", kind.about());
+fn fault(app: &App, verb: Verb) -> String {
+    let (mut text, kind) = (format!("{}: {}\n", verb.name(), verb.about()), verb.kind());
     for entry in app.catalogue.iter() {
         let survives = entry.survives(&entry.default_options());
         let does = if survives.contains(&kind) { "promises" } else { "does not promise" };

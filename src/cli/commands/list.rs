@@ -9,7 +9,7 @@ use protocols::Entry;
 use reports::export::FORMS;
 use scenarios::library::{LIBRARY, TOPICS, topic};
 use serde_json::{Value, json};
-use sim_core::fault::FaultKind;
+use sim_core::fault::Verb;
 use sim_core::topology::TOPOLOGIES;
 use std::io::IsTerminal as _;
 
@@ -65,9 +65,8 @@ pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
             bugs.iter().map(|one| bug(entry, one)).collect()
         }),
         Kind::Properties => each(&properties),
-        Kind::Faults => FaultKind::ALL
-            .iter()
-            .map(|kind| json!({ "name": kind.name(), "summary": kind.about() }))
+        Kind::Faults => Verb::all()
+            .map(|verb| json!({ "name": verb.name(), "summary": verb.about() }))
             .collect(),
         Kind::Targets => targets(&protocols),
         Kind::Events => each(&|entry| {

@@ -203,6 +203,10 @@ where
     fn roles(&self) -> Vec<(&'static str, Target)> {
         fixed::<P>().roles.clone()
     }
+    fn claims_roles(&self) -> bool {
+        let elects = || run::safety::<P>().contains(&checkers::properties::SINGLE_LEADER.name);
+        SHIPPED || fixed::<P>().has_own_roles || elects()
+    }
     fn events(&self) -> Vec<String> {
         events(P::KINDS)
     }

@@ -24,6 +24,8 @@ pub struct Adapter {
     pub around_run: Around,
     /// Whether to run a job twice even if it does not fail.
     pub runs_twice: fn(&Job<'_>) -> bool,
+    /// Why a property that has not failed in the current run is not judged, or None if it holds.
+    pub doubts: fn(&str) -> Option<String>,
     /// The versions of other software on which its runs depend, by name. Failure files record them.
     pub versions: fn() -> Vec<(String, String)>,
 }
@@ -36,6 +38,7 @@ impl Default for Adapter {
             refuses: |_| None,
             around_run: |job, trace, go_on, simulate| simulate(job, trace, go_on),
             runs_twice: |_| false,
+            doubts: |_| None,
             versions: Vec::new,
         }
     }
@@ -47,6 +50,14 @@ impl<'a, P: Protocol> Description<'a, P> {
     pub fn adapter(mut self, set: impl FnOnce(&mut Adapter)) -> Self {
         set(&mut self.fixed.adapter);
         self
+    }
+
+    /// Promises each property with a deadline that has no promise yet.
+    #[doc(hidden)]
+    pub fn promise_deadlines(self, under: &[FaultKind]) -> Self {
+        let mut lacking = self.terms.with_deadline.clone();
+        lacking.retain(|one| self.promised().iter().all(|promise| promise.property != one.name));
+        self.promise(under, &lacking)
     }
 
     /// Prepares the program that the options name. The error says why it cannot run.

@@ -20,9 +20,9 @@ impl<'a, P: Protocol> Description<'a, P> {
     }
 
     /// The roles that faults can target, by name. Default: `leader`, `a-follower`, `followers` and `candidate`, which
-    /// nodes claim with facts. A protocol without leaders has none: `&[]`.
+    /// nodes claim with facts. Random faults use the default only with the invariant `SingleLeader`.
     pub fn roles(mut self, roles: &[(&'static str, Target)]) -> Self {
-        self.fixed.roles = roles.to_vec();
+        (self.fixed.roles, self.fixed.has_own_roles) = (roles.to_vec(), true);
         self
     }
 

@@ -18,6 +18,8 @@ pub(crate) struct Fixed {
     pub nodes: RangeInclusive<u32>,
     pub nodes_to_tolerate: fn(u32) -> u32,
     pub roles: Vec<(&'static str, Target)>,
+    /// Whether the protocol has named its roles, and does not only have the default.
+    pub has_own_roles: bool,
     /// The liveness properties that the protocol checks itself.
     pub liveness: Vec<&'static str>,
     /// Properties, each with the fact without which it is not judged.
@@ -39,6 +41,7 @@ impl Fixed {
             nodes: 1..=1_000,
             nodes_to_tolerate: |faults| faults.saturating_mul(2).saturating_add(1),
             roles: election_roles(),
+            has_own_roles: false,
             liveness: Vec::new(),
             evidence: Vec::new(),
             implied_by: Vec::new(),

@@ -39,12 +39,13 @@ pub(crate) fn from_hooks<P: Protocol>(options: Configured<'_, P>) -> Description
     it.terms.check_every = P::check_every(config);
     it.terms.program = Box::new(|| P::external(config));
     it.applies = Some(P::applies);
-    it.unfinished = Some(P::unfinished);
+    it.unfinished.push(P::unfinished);
+    it.fixed.roles = P::roles();
+    it.fixed.has_own_roles = it.fixed.roles != crate::protocol::election_roles();
     it.planting.plant_added = Some(P::plant_added);
     it.planting.unmask = Some(Box::new(P::unmask));
     it.nodes(P::sizes())
         .nodes_to_tolerate(P::tolerating)
-        .roles(&P::roles())
         .measures(P::own_measures())
         .closed_forms(P::CLOSED_FORMS)
         .added_kinds(P::ADDED_KINDS)

@@ -79,6 +79,7 @@ impl<P: Protocol> Description<'_, P> {
     /// If this is a safety property.
     pub fn deadline(mut self, property: Property, unmet: Deadline<P>) -> Self {
         self.fixed.add_liveness(&[property]);
+        self.terms.with_deadline.push(property);
         self.deadlines.push((property.name, unmet));
         self
     }
@@ -87,7 +88,8 @@ impl<P: Protocol> Description<'_, P> {
     /// property with its description. An entry with another name violates nothing, and only keeps the run going.
     pub fn deadlines(mut self, properties: &[Property], unmet: Unfinished<P>) -> Self {
         self.fixed.add_liveness(properties);
-        self.unfinished = Some(unmet);
+        self.terms.with_deadline.extend(properties);
+        self.unfinished.push(unmet);
         self
     }
 
@@ -154,7 +156,10 @@ impl<P: Protocol> Description<'_, P> {
         nodes: &Nodes<P>,
         healed: Time,
     ) -> Vec<(&'static str, String)> {
-        let mut all = self.unfinished.map_or(Vec::new(), |unmet| unmet(safety, nodes, healed));
+        let mut all = Vec::new();
+        for unmet in &self.unfinished {
+            all.append(&mut unmet(safety, nodes, healed));
+        }
         for (name, unmet) in &self.deadlines {
             all.extend(unmet(safety, nodes, healed).map(|what| (*name, what)));
         }

@@ -1,13 +1,12 @@
 //! Which properties hold, and which of them are promised under the faults that occurred.
 
 use super::Job;
+use super::panics::Panic;
 use super::simulation::{Rules, Simulation};
 use checkers::model::TimedViolation;
 use sim_core::Time;
 use sim_core::fault::FaultKind;
-use sim_core::foreign::Aborted;
 use sim_core::outcome::{Evidence, Finding, Verdict};
-use std::any::Any;
 
 /// The verdicts of a run.
 pub(super) struct Findings<'a> {
@@ -29,6 +28,11 @@ impl Findings<'_> {
     ) {
         if verdict != Verdict::Broken && !self.sim.applies(property) {
             return;
+        }
+        if verdict == Verdict::Holds
+            && let Some(doubt) = (self.rules.fixed.adapter.doubts)(property)
+        {
+            (verdict, why) = (Verdict::NotJudged, doubt);
         }
         if let Some(evidence) = self.evidence_of(property) {
             if evidence.count == 0 && verdict == Verdict::Holds {
@@ -130,18 +134,11 @@ impl Findings<'_> {
         }
     }
 
-    pub fn panic(&mut self, panicked: Option<Box<dyn Any + Send>>) {
-        let Some(payload) = panicked else {
+    pub fn panic(&mut self, panicked: Option<Panic>) {
+        let Some(panic) = panicked else {
             return self.add("no-panic", Verdict::Holds, String::new(), None, None);
         };
-        let words = payload.downcast_ref::<String>().map(String::as_str);
-        let words = words.or_else(|| payload.downcast_ref::<&str>().copied());
-        let why = match payload.downcast_ref() {
-            Some(Aborted(why)) => why.clone(),
-            None => {
-                format!("the protocol's code panicked: {}", words.unwrap_or("without a message"))
-            }
-        };
+        let why = panic.sentence(self.sim.environment());
         let (at, step) = (self.sim.environment().now(), self.sim.environment().steps());
         self.add("no-panic", Verdict::Broken, why, Some(at), Some(step));
     }

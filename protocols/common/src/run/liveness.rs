@@ -57,7 +57,7 @@ impl Due {
 pub(super) fn stays_apart(sim: &dyn Simulation, job: &Job<'_>, kinds: &[FaultKind]) -> bool {
     let mut forever = job.plan.strikes.iter().filter(|one| one.lasts == Lasts::Forever);
     let kind = |fault: &Fault| match fault {
-        Fault::Loss { rate: Chance::ALWAYS, .. } => FaultKind::Cut,
+        Fault::Loss { rate: Chance::ALWAYS, .. } | Fault::Hold { .. } => FaultKind::Cut,
         other => other.kind(),
     };
     forever.any(|one| kinds.contains(&kind(&one.fault)))

@@ -9,13 +9,13 @@ use checkers::liveness::{AllEnd, CatchUp};
 use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::context::Kinds;
 use sim_core::drive::replay::{Digest, Recording};
-use sim_core::foreign::is_foreign;
+use sim_core::foreign::describes_later;
 use sim_core::history::History;
 use sim_core::measure::Measures;
 use sim_core::observe::{ClientState, Lost, Partition};
 use sim_core::outcome::{Outcome, Samples};
 use sim_core::reach::Reach;
-use sim_core::trace::Trace;
+use sim_core::trace::{Trace, Undescribed};
 use sim_core::{
     Cause, Claim, ClientStep, Effect, Fact, FaultStep, NodeId, NodeSet, Nodes, Observer, RequestId,
     Safety, Step, Time, VecMap, Violation,
@@ -26,6 +26,7 @@ pub(super) struct Observers<P: Protocol> {
     pub general: Box<General>,
     pub history: History<P::Service>,
     pub safety: P::Safety,
+    pub undescribed: Undescribed<P>,
     pub voters: fn(&Nodes<P>) -> Option<NodeSet>,
     /// For services with promises of their own.
     pub client_check: Option<Box<dyn ClientCheck<P::Service>>>,
@@ -105,6 +106,7 @@ impl<P: Protocol> Observers<P> {
             general: General::new(job, trace, in_order, does_transactions::<P>()),
             voters: description.voters.or(description.members).unwrap_or(|_| None),
             history: History::default(),
+            undescribed: Undescribed::NONE,
             safety: P::Safety::default(),
             client_check: P::Service::client_check(),
         }
@@ -142,6 +144,9 @@ impl<P: Protocol> Observer<P> for Observers<P> {
             }
         }
         general.records.observe(nodes, step);
+        if const { describes_later::<P>() } && self.general.is_tracing() {
+            self.undescribed.keep(step);
+        }
     }
 
     fn client(&mut self, step: &ClientStep<'_, P>) {
@@ -181,9 +186,10 @@ impl<P: Protocol> Observer<P> for Observers<P> {
     }
 
     fn aside(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) {
-        if const { is_foreign::<P>() || P::HAS_CONNECTIONS } {
-            self.general.digest.aside(nodes, step);
-            self.general.records.aside(nodes, step);
+        self.general.digest.aside(nodes, step);
+        self.general.records.aside(nodes, step);
+        if const { describes_later::<P>() } && self.general.is_tracing() {
+            self.undescribed.keep(step);
         }
     }
 }

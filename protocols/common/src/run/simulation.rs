@@ -12,6 +12,7 @@ use checkers::model::{ClientsOf, HistoryVerdict, Model, TimedViolation};
 use sim_core::drive::timed::{self, Stopped};
 use sim_core::environment::Environment;
 use sim_core::fault::FaultKind;
+use sim_core::foreign::describes_later;
 use sim_core::measure::OwnMeasure;
 use sim_core::outcome::Outcome;
 use sim_core::trace::{Trace, TraceOperation};
@@ -285,7 +286,12 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         judged::shown(&self.observers.history)
     }
     fn finish(&mut self, outcome: &mut Outcome) -> &mut General {
-        let Observers { general, safety, client_check, .. } = &mut self.observers;
+        let Observers { general, safety, client_check, undescribed, .. } = &mut self.observers;
+        if const { describes_later::<P>() }
+            && let Some((Some(trace), ..)) = &mut general.records
+        {
+            undescribed.describe(trace);
+        }
         let of_clients = client_check.as_ref().map(|check| (check.samples(), check.counts()));
         general.finish(self.world.now(), of_clients, outcome);
         if let Some(check) = client_check {

@@ -4,7 +4,7 @@ use super::super::fault::{Leap, Wait, What};
 use super::super::target::SHAPES;
 use super::parts::quoted;
 use common::Entry;
-use sim_core::fault::{ArgumentValue, DiskLoss, Fault, Links, Sides, Target, Targets};
+use sim_core::fault::{ArgumentValue, DiskLoss, Fault, Links, Sides, Target, Targets, Verb};
 use sim_core::{Chance, Span};
 
 /// Writes the faults of one protocol.
@@ -78,7 +78,7 @@ impl<'v> Speaker<'v> {
                 (Fault::ClockJump { nodes, by: Span::ZERO, back: false }, Some(*by))
             }
         };
-        let verb = fault.kind().verb().name();
+        let verb = Verb::of(&fault).name();
         let mut keys: Keys = Vec::new();
         for argument in fault.arguments() {
             if let Some(value) = self.value(argument.value, leap)? {

@@ -1,0 +1,59 @@
+//! The words with which scenario files start a fault.
+
+use super::kind::Declaration;
+use super::table::HOLD;
+use super::{Fault, FaultKind};
+
+/// A word for a fault: the name of a kind, or `hold`, which belongs to the kind `delay`.
+#[derive(Clone, Copy)]
+pub struct Verb(pub(super) &'static Declaration);
+
+impl Verb {
+    /// All words.
+    pub fn all() -> impl Iterator<Item = Verb> {
+        FaultKind::ALL.into_iter().map(FaultKind::declared).chain([&HOLD]).map(Verb)
+    }
+
+    /// The words that do not stand for another one with a certain argument.
+    pub fn basic() -> impl Iterator<Item = Verb> {
+        Verb::all().filter(|verb| verb.kind().verb() == verb.kind())
+    }
+
+    /// The word with this name.
+    pub fn named(name: &str) -> Option<Verb> {
+        Verb::all().find(|verb| verb.name() == name)
+    }
+
+    /// The basic word for a fault.
+    pub fn of(fault: &Fault) -> Verb {
+        match fault {
+            Fault::Hold { .. } => Verb(&HOLD),
+            other => Verb(other.kind().verb().declared()),
+        }
+    }
+
+    /// The word itself.
+    pub fn name(self) -> &'static str {
+        self.0.name
+    }
+
+    /// What the fault does, in one sentence.
+    pub fn about(self) -> &'static str {
+        self.0.about
+    }
+
+    /// A line of a scenario file with this fault.
+    pub fn example(self) -> &'static str {
+        self.0.example
+    }
+
+    /// The fault with the default of each argument.
+    pub fn fault(self) -> Fault {
+        self.0.default.clone()
+    }
+
+    /// The kind under which promises and reports count it.
+    pub fn kind(self) -> FaultKind {
+        self.0.default.kind()
+    }
+}
