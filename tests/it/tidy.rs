@@ -11,7 +11,7 @@ const FAMILY: &[&str] = &["sim-core", "checkers", "common"];
 const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "common", "consensus"];
 
 /// The folder of each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 27] = [
+const MAY_USE: [(&str, &[&str]); 30] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
@@ -49,7 +49,22 @@ const MAY_USE: [(&str, &[&str]); 27] = [
     ("adapters/sockets", &["sim-core"]),
     ("adapters/shims", &[]),
     ("adapters/wasi", &["sim-core"]),
-    ("adapters/tokio", &["sim-core", "checkers", "common", "shims", "sockets"]),
+    ("adapters/tokio", &["sim-core", "checkers", "common", "linked", "shims", "sockets"]),
+    ("adapters/sans-io", &["sim-core", "checkers", "common", "linked", "shims"]),
+    ("adapters/linked", &["sim-core", "checkers", "common", "shims"]),
+    (
+        "library",
+        &[
+            "sim-core",
+            "checkers",
+            "histories",
+            "protocols",
+            "scenarios",
+            "reports",
+            "sans-io",
+            "tokio-adapter",
+        ],
+    ),
     ("scenarios", &["results", "sim-core", "checkers", "common"]),
     ("reports", &["results"]),
     ("live", &["sim-core", "common", "scenarios", "reports"]),
@@ -66,7 +81,7 @@ const MAY_USE: [(&str, &[&str]); 27] = [
             "reports",
             "live",
             "programs",
-            "tokio-adapter",
+            "splitbrain-lib",
             "wasi-host",
         ],
     ),
@@ -75,13 +90,18 @@ const MAY_USE: [(&str, &[&str]); 27] = [
 ];
 
 /// Dependencies that only tests may have, so that a change to a protocol does not rebuild these crates.
-const TESTS_MAY_USE: [(&str, &str); 3] =
-    [("scenarios", "protocols"), ("live", "protocols"), ("tokio-adapter", "scenarios")];
+const TESTS_MAY_USE: [(&str, &str); 4] = [
+    ("sans-io", "scenarios"),
+    ("scenarios", "protocols"),
+    ("live", "protocols"),
+    ("tokio-adapter", "scenarios"),
+];
 
 /// The name of the crate in a folder.
 fn crate_in(folder: &str) -> &str {
     match folder {
         "" => "splitbrain",
+        "library" => "splitbrain-lib",
         "adapters/tokio" => "tokio-adapter",
         "adapters/wasi" => "wasi-host",
         _ => folder.rsplit('/').next().unwrap_or(folder),
@@ -108,7 +128,9 @@ pub fn files() -> Vec<PathBuf> {
     for folder in ["results", "sim-core", "checkers", "protocols", "adapters", "scenarios"] {
         gather(&root().join(folder), &mut found);
     }
-    for folder in ["histories", "reports", "live", "src", "tests/it", "tests/check", "examples"] {
+    for folder in
+        ["histories", "reports", "library", "live", "src", "tests/it", "tests/check", "examples"]
+    {
         gather(&root().join(folder), &mut found);
     }
     gather(&root().join("tests/programs"), &mut found);

@@ -4,7 +4,7 @@
 //! passes variadic integers exactly like fixed ones. A parameter that the caller omitted has an arbitrary value, which
 //! is only passed on, and which glibc then ignores.
 
-use crate::{CURRENT, ESCAPE, Escape, Virtual};
+use crate::{CURRENT, ESCAPE, Escape, MAY_START_THREAD, PRINT, Virtual};
 use libc::{c_char, c_int, c_long, c_uint, c_void, mode_t, timespec};
 use std::ffi::CStr;
 use std::sync::atomic::{AtomicPtr, Ordering};
@@ -19,6 +19,8 @@ macro_rules! real {
         unsafe { std::mem::transmute::<*mut c_void, $signature>(address)($($argument),*) }
     }};
 }
+
+mod waits;
 
 /// The address of the next function with this name. It takes no lock, because locks call `syscall`.
 fn find(known: &AtomicPtr<c_void>, name: &CStr) -> *mut c_void {
@@ -39,10 +41,14 @@ fn refuses(attempt: Escape) -> bool {
     let is_inside = CURRENT.get().is_some();
     if is_inside {
         ESCAPE.set(ESCAPE.get().or(Some(attempt)));
-        // SAFETY: glibc returns the address of this thread's `errno`, which is valid as long as the thread.
-        unsafe { *libc::__errno_location() = libc::EPERM };
+        set_errno(libc::EPERM);
     }
     is_inside
+}
+
+fn set_errno(error: c_int) {
+    // SAFETY: glibc returns the address of this thread's `errno`, which is valid as long as the thread.
+    unsafe { *libc::__errno_location() = error };
 }
 
 /// Fills a buffer from SplitMix64. An empty buffer draws nothing: libraries probe with one, once in each process.
@@ -104,6 +110,12 @@ unsafe extern "C" fn syscall(
     e: c_long,
     f: c_long,
 ) -> c_long {
+    if number == libc::SYS_futex
+        // SAFETY: These are the arguments of this system call.
+        && let Some(result) = unsafe { waits::futex(a as _, b as _, c as _, d as _) }
+    {
+        return result;
+    }
     let Some(answers) = CURRENT.get().filter(|_| number == libc::SYS_getrandom) else {
         return real!(
             c"syscall" as unsafe extern "C" fn(c_long, ...) -> c_long,
@@ -125,7 +137,7 @@ type Pointer = *mut c_void;
 
 #[unsafe(no_mangle)]
 unsafe extern "C" fn pthread_create(a: Pointer, b: Pointer, c: Pointer, d: Pointer) -> c_int {
-    if refuses(Escape::Thread) {
+    if !MAY_START_THREAD.take() && refuses(Escape::Thread) {
         return libc::EPERM;
     }
     real!(
@@ -135,14 +147,6 @@ unsafe extern "C" fn pthread_create(a: Pointer, b: Pointer, c: Pointer, d: Point
         c,
         d
     )
-}
-
-#[unsafe(no_mangle)]
-unsafe extern "C" fn socket(domain: c_int, kind: c_int, protocol: c_int) -> c_int {
-    if refuses(Escape::Socket) {
-        return -1;
-    }
-    real!(c"socket" as unsafe extern "C" fn(c_int, c_int, c_int) -> c_int, domain, kind, protocol)
 }
 
 /// A real file would survive every simulated crash, and hide a missing sync.
@@ -166,10 +170,53 @@ unsafe extern "C" fn exit(mut status: c_int) -> ! {
     real!(c"exit" as unsafe extern "C" fn(c_int) -> !, status)
 }
 
+/// Declares functions that only fail inside a simulation, each with its result in that case.
+macro_rules! refused {
+    ($($escape:ident: $name:ident $symbol:literal ($($argument:ident: $type:ty),*) = $failure:expr;)+) => {$(
+        #[unsafe(no_mangle)]
+        unsafe extern "C" fn $name($($argument: $type),*) -> c_int {
+            if refuses(Escape::$escape) {
+                return $failure;
+            }
+            real!($symbol as unsafe extern "C" fn($($type),*) -> c_int, $($argument),*)
+        }
+    )+};
+}
+
+refused! {
+    Socket: socket c"socket" (domain: c_int, kind: c_int, protocol: c_int) = -1;
+    Socket: getaddrinfo c"getaddrinfo" (a: Pointer, b: Pointer, c: Pointer, d: Pointer) = libc::EAI_SYSTEM;
+    File: mkdir c"mkdir" (path: Pointer, mode: mode_t) = -1;
+    File: rmdir c"rmdir" (path: Pointer) = -1;
+    File: rename c"rename" (from: Pointer, to: Pointer) = -1;
+    File: unlink c"unlink" (path: Pointer) = -1;
+    File: unlinkat c"unlinkat" (folder: c_int, path: Pointer, flags: c_int) = -1;
+    Process: fork c"fork" () = -1;
+    Process: posix_spawnp c"posix_spawnp" (a: Pointer, b: Pointer, c: Pointer, d: Pointer, e: Pointer, f: Pointer)
+        = libc::EPERM;
+}
+
+/// A handler of a node is not installed. So its signal never arrives, and Ctrl-C still ends the program.
 #[unsafe(no_mangle)]
-unsafe extern "C" fn mkdir(path: *const c_char, mode: mode_t) -> c_int {
-    if refuses(Escape::File) {
-        return -1;
+unsafe extern "C" fn sigaction(signal: c_int, new: Pointer, old: Pointer) -> c_int {
+    // After an invalid access, the standard library removes its own handler in order to crash.
+    let is_ignored = CURRENT.get().is_some() && !matches!(signal, libc::SIGSEGV | libc::SIGBUS);
+    let new = if is_ignored { std::ptr::null_mut() } else { new };
+    real!(c"sigaction" as unsafe extern "C" fn(c_int, Pointer, Pointer) -> c_int, signal, new, old)
+}
+
+/// The real standard output is for reports.
+#[unsafe(no_mangle)]
+unsafe extern "C" fn write(file: c_int, bytes: *const u8, length: usize) -> isize {
+    if file != libc::STDOUT_FILENO || length == 0 || CURRENT.get().is_none() {
+        return real!(
+            c"write" as unsafe extern "C" fn(c_int, *const u8, usize) -> isize,
+            file,
+            bytes,
+            length
+        );
     }
-    real!(c"mkdir" as unsafe extern "C" fn(*const c_char, mode_t) -> c_int, path, mode)
+    // SAFETY: The caller passes this many bytes.
+    PRINT.get()(unsafe { std::slice::from_raw_parts(bytes, length) });
+    length as isize
 }

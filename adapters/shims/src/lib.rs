@@ -34,16 +34,58 @@ pub struct Virtual {
 pub enum Escape {
     /// Starting a thread.
     Thread,
-    /// Creating a socket.
+    /// Creating a socket, or resolving a name.
     Socket,
-    /// Opening a file for writing, or creating a directory.
+    /// Opening a file for writing, or changing a directory.
     File,
+    /// Starting a child process.
+    Process,
 }
+
+/// Why a [helper thread](adopt) cannot continue.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct Wait {
+    /// When the wait ends, by the monotonic clock.
+    pub until: Option<Duration>,
+    /// Whether another thread can end it earlier.
+    pub is_for_others: bool,
+    /// Whether the thread has only found that its last wait has not ended.
+    pub is_repeated: bool,
+}
+
+/// Lets the rest of the simulation run. It returns the new clocks, at any time.
+pub type Pause = fn(Wait) -> Virtual;
 
 // Constant and without destructors, so that they work at any time in the life of a thread, and never allocate.
 thread_local! {
     static CURRENT: Cell<Option<Virtual>> = const { Cell::new(None) };
     static ESCAPE: Cell<Option<Escape>> = const { Cell::new(None) };
+    static MAY_START_THREAD: Cell<bool> = const { Cell::new(false) };
+    static PAUSE: Cell<Option<Pause>> = const { Cell::new(None) };
+    static PRINT: Cell<fn(&[u8])> = const { Cell::new(|_| ()) };
+}
+
+/// Passes what this thread writes to standard output inside a simulation to a function.
+pub fn print_with(print: fn(&[u8])) {
+    PRINT.set(print);
+}
+
+/// Lets this thread start one more thread, which must call [`adopt`].
+pub fn allow_thread() {
+    MAY_START_THREAD.set(true);
+}
+
+/// Moves this thread into a simulation. It calls `pause` when it would sleep or wait for another thread.
+pub fn adopt(answers: Virtual, pause: Pause) {
+    CURRENT.set(Some(answers));
+    PAUSE.set(Some(pause));
+}
+
+/// Takes an adopted thread out of the simulation. Returns its first attempt to leave.
+pub fn release() -> Option<Escape> {
+    CURRENT.set(None);
+    ESCAPE.take()
 }
 
 /// Runs code inside a simulation. Also returns its first attempt to leave.

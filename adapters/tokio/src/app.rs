@@ -2,9 +2,9 @@
 
 use crate::{Client, Message, Node, Tokio, served};
 use checkers::Model;
-use common::{BugAbout, Promise};
+use common::{BugAbout, Description, Promise};
 use sim_core::fault::FaultKind;
-use sim_core::{Config, Safety, Span};
+use sim_core::{Config, NodeId, Safety, Span};
 use std::any::TypeId;
 use std::borrow::Cow;
 use std::ops::RangeInclusive;
@@ -48,7 +48,7 @@ pub trait App: Sized + 'static {
     const NODES: RangeInclusive<u32> = 1..=1_000;
     /// The kinds of fault that it must tolerate.
     const FAULTS: &'static [FaultKind] = DEFAULT_FAULTS;
-    /// The maximum time, after all faults have healed, until it answers again.
+    /// The maximum time, after all faults have healed, until it answers again. Random faults last up to this time.
     const RECOVERY: Span = Span::secs(10);
     /// Whether it recognises a repeated request by its id. Clients then repeat a write until it is answered.
     /// Otherwise each write is attempted at most once, and its result is unknown after a timeout.
@@ -88,13 +88,21 @@ pub trait App: Sized + 'static {
     /// By default: a correct history, recovery, and the properties of [`Safety`](App::Safety), all under
     /// [`FAULTS`](App::FAULTS).
     fn promises(_config: &Self::Config) -> Vec<Promise> {
-        let mut properties = Self::Safety::properties();
-        let decides = properties.contains(&"agreement");
-        properties.extend(Self::Service::judged().property());
-        properties.push("live-again");
-        properties.extend(has_client::<Self>().then_some(served::SERVED.name));
-        properties.extend(decides.then_some("catch-up"));
-        Promise::all_under(Self::FAULTS, properties.into_iter().map(|name| (name, meaning(name))))
+        let mut all =
+            linked::usual_promises::<Self::Service>(Self::Safety::properties(), Self::FAULTS);
+        let served = has_client::<Self>().then_some((served::SERVED.name, served::SERVED.sentence));
+        all.extend(Promise::all_under(Self::FAULTS, served));
+        all
+    }
+
+    /// Adds to the description that follows from the other items, for example a
+    /// [`deadline`](Description::deadline) on values that nodes [`publish`](crate::publish). Each deadline is promised
+    /// under [`FAULTS`](App::FAULTS).
+    fn describe<'a>(
+        _config: &'a Self::Config,
+        usual: Description<'a, Tokio<Self>>,
+    ) -> Description<'a, Tokio<Self>> {
+        usual
     }
 
     /// The bugs that can be planted.
@@ -105,23 +113,6 @@ pub trait App: Sized + 'static {
     /// Plants a bug. Returns false if there is no such bug.
     fn plant(_config: &mut Self::Config, _bug: &str) -> bool {
         false
-    }
-}
-
-fn meaning(property: &str) -> &'static str {
-    match property {
-        "linearizable" => {
-            "every operation takes effect at one instant between its call and its return"
-        }
-        "serializable" => {
-            "every transaction takes effect at one instant between its call and its return"
-        }
-        "live-again" => "after all faults have healed, new requests succeed within the time limit",
-        _ if property == served::SERVED.name => served::SERVED.sentence,
-        "catch-up" => "after all faults have healed, every member learns all decisions in time",
-        "single-leader" => "at most one node leads in each epoch",
-        "agreement" => "all nodes decide the same value for each slot",
-        _ => "the service's own invariant with this name holds at every step",
     }
 }
 

@@ -14,21 +14,24 @@ pub mod fs;
 pub mod net;
 
 mod app;
+mod blocking;
 mod client;
+mod finishes;
 mod kernel;
 mod log;
 mod machine;
 mod node;
 mod process;
+mod published;
 mod run;
 #[cfg_attr(not(tokio_unstable), path = "runtime_without_flag.rs")]
 mod runtime;
 mod served;
-mod versions;
 
 pub use app::{App, DEFAULT_FAULTS, Result};
 pub use client::{Call, Client, Refused};
 pub use node::{Node, Request, claim, claim_members, claim_quorums};
 pub use process::Tokio;
+pub use published::{difference, publish};
 #[doc(inline)]
 pub use sockets::Message;

@@ -1,7 +1,6 @@
 //! Passes the `tracing` events of nodes to the trace of the run.
 
 use crate::kernel::{self, Output};
-use crate::run;
 use std::error::Error;
 use std::fmt::{Debug, Write};
 use std::sync::LazyLock;
@@ -23,7 +22,7 @@ pub(crate) static SUBSCRIBER: LazyLock<Dispatch> = LazyLock::new(|| {
 
 /// Adds a line to the trace, if the run has one.
 pub(crate) fn line(text: impl FnOnce() -> String) {
-    if run::with(|run| run.logs) {
+    if linked::is_tracing() {
         let mut text = text();
         if let Some((end, _)) = text.char_indices().find(|(place, _)| *place >= LONGEST) {
             text.replace_range(end.., "…");
@@ -52,7 +51,7 @@ impl Subscriber for ToTrace {
         if self.selects(about) { Interest::sometimes() } else { Interest::never() }
     }
     fn enabled(&self, about: &Metadata<'_>) -> bool {
-        run::with(|run| run.logs) && self.selects(about)
+        linked::is_tracing() && self.selects(about)
     }
     fn event(&self, event: &Event<'_>) {
         line(|| {

@@ -1,18 +1,14 @@
 //! One start of a node or client: its runtime and its kernel. It runs the tasks, and contains what goes wrong in them.
 
-use crate::kernel::{self, Kernel};
-use crate::run::{self, Progress};
+use crate::kernel::{self, Kernel, Output};
 use crate::runtime::Runtime;
+use crate::{blocking, run};
+use common::run::{place_of_panic, text_of_panic};
 use shims::{Escape, Virtual};
 use sim_core::{NodeId, Rng, Span, Time};
 use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind};
-use std::sync::{Arc, Once};
+use std::sync::Once;
 use std::time::Duration;
-
-/// The monotonic clock at the start of a run. Code may subtract from an `Instant`.
-const UPTIME: Duration = Duration::from_secs(1_000_000);
-/// The wall clock at the start of a run: the beginning of 2025.
-const EPOCH: Duration = Duration::from_secs(1_735_689_600);
 
 pub(crate) struct Machine {
     runtime: Option<Runtime>,
@@ -24,23 +20,21 @@ pub(crate) struct Machine {
     due: Time,
     /// Each turn gets a seed of its own. If a library draws once in each process, this changes only one turn.
     seeds: Rng,
-    turns: u32,
-    progress: Arc<Progress>,
 }
 
 impl Machine {
     pub fn new(id: NodeId, nodes: u32, rng: &mut Rng) -> Machine {
         record_panics();
-        let progress = run::with(|run| run.progress.clone());
+        assert!(
+            run::with(|run| run.is_isolated),
+            "tokio nodes run in `fuzz` and in scenarios, not step by step"
+        );
         Machine {
             runtime: None,
             kernel: Some(Box::new(Kernel::new(id, nodes, Rng::at(rng.bits())))),
             clocks: Default::default(),
             due: Time::ZERO,
             seeds: Rng::at(rng.bits()),
-            turns: 0,
-            progress: progress
-                .expect("tokio nodes run in `fuzz` and in scenarios, not step by step"),
         }
     }
 
@@ -69,9 +63,9 @@ impl Machine {
         let passed = if self.runtime.is_some() { now.since(before) } else { Span::ZERO };
         let (seed, mut sleep) = (self.seeds.bits(), None);
         self.kernel().woken.reverse();
-        let failure = self.enter(|runtime| {
+        let failure = self.enter(|runtime, clocks| {
             let runtime = runtime.get_or_insert_with(|| Runtime::new(seed));
-            sleep = runtime.run(Duration::from_nanos(passed.0), || {
+            sleep = runtime.run(Duration::from_nanos(passed.0), clocks, || {
                 while let Ok(Some(task)) = kernel::with(|kernel| kernel.woken.pop()) {
                     task.wake();
                 }
@@ -83,27 +77,31 @@ impl Machine {
         failure
     }
 
-    fn enter(&mut self, code: impl FnOnce(&mut Option<Runtime>)) -> Option<String> {
-        let (id, seed) = (self.kernel().id, self.seeds.bits());
-        let monotonic = UPTIME + Duration::from_nanos(self.clocks.0.0);
-        let wall = EPOCH + Duration::from_nanos(self.clocks.1.0);
-        self.turns = self.turns.wrapping_add(1);
-        self.progress.enter(id, self.turns);
-        let runtime = &mut self.runtime;
-        let (escape, failure) = kernel::lend(&mut self.kernel, || {
-            let code = || {
-                if catch_unwind(AssertUnwindSafe(|| code(runtime))).is_err() {
-                    // Usually the hook has already recorded a better description.
-                    kernel::fail("panicked".into());
-                }
-            };
-            if run::has_shims() {
-                return shims::inside(Virtual { monotonic, wall, seed }, code).1;
-            }
-            code();
-            None
+    /// Records whether the node still has something to do.
+    pub fn note_progress(&mut self) {
+        let (id, has_tasks) =
+            (self.kernel().id, self.runtime.as_ref().is_some_and(Runtime::has_tasks));
+        let is_idle = self.next_due() == Time::NEVER && self.kernel().syncs.is_empty();
+        run::with(|run| {
+            let progress = run.finishes.of(id);
+            (progress.has_tasks, progress.is_idle) = (has_tasks, is_idle);
         });
-        self.progress.leave();
+    }
+
+    fn enter(&mut self, code: impl FnOnce(&mut Option<Runtime>, Virtual)) -> Option<String> {
+        let (id, clocks) = (self.kernel().id, linked::clocks(self.clocks, self.seeds.bits()));
+        let runtime = &mut self.runtime;
+        let code = || {
+            if catch_unwind(AssertUnwindSafe(|| code(runtime, clocks))).is_err() {
+                // Usually the hook has already recorded a better description.
+                kernel::fail("panicked".into());
+            }
+        };
+        let (((), escape), failure) =
+            kernel::lend(&mut self.kernel, || linked::inside(id, clocks, code));
+        if linked::is_tracing() {
+            self.kernel().output.extend(linked::printed().into_iter().map(Output::Log));
+        }
         // After an escape, a panic or an error is only its result.
         escape
             .map(|escape| advice(escape).to_owned())
@@ -115,21 +113,32 @@ impl Machine {
 /// A crash. Destructors run, but the files are gone, and nothing that they send leaves the machine.
 impl Drop for Machine {
     fn drop(&mut self) {
-        self.enter(|runtime| *runtime = None);
+        self.enter(|runtime, clocks| runtime.take().into_iter().for_each(|it| it.stop(clocks)));
+        let id = self.kernel().id;
+        run::with(|run| {
+            run.finishes.nodes.remove(&id);
+            run.published.retain(|(node, _), _| *node != id);
+        });
     }
 }
 
-fn advice(escape: Escape) -> &'static str {
+pub(crate) fn advice(escape: Escape) -> &'static str {
     match escape {
         Escape::Thread => {
-            "starts a thread, which cannot be simulated. Replace `tokio::fs` and `tokio::net` by the modules of \
-             `splitbrain::tokio`, and `spawn_blocking` or `thread::spawn` by `tokio::spawn`"
+            "starts a thread. Replace `thread::spawn` by `spawn_blocking`, or run the unchanged program with the \
+             protocol `server`: see docs/guides/servers.md"
         }
         Escape::Socket => {
-            "uses a real socket, a signal or a child process. Replace `tokio::net` and `std::net` by \
-             `splitbrain::tokio::net`, and leave out `tokio::signal` and `tokio::process`"
+            "uses a real socket. Replace `tokio::net` and `std::net` by `splitbrain::tokio::net`. If a library opens \
+             its own sockets, run the unchanged program with the protocol `server`: see docs/guides/servers.md"
         }
-        Escape::File => "writes to a real file. Replace `std::fs` by `splitbrain::tokio::fs`",
+        Escape::File => {
+            "writes to a real file. Replace `tokio::fs` and `std::fs` by `splitbrain::tokio::fs`, or run the \
+             unchanged program with the protocol `server`: see docs/guides/servers.md"
+        }
+        Escape::Process => {
+            "starts a child process. Run the unchanged program with the protocol `server`: see docs/guides/servers.md"
+        }
     }
 }
 
@@ -140,28 +149,21 @@ fn record_panics() {
         let earlier = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |panic| match kernel::is_lent() {
             true => kernel::fail(describe(panic)),
+            false if blocking::is_helper() => blocking::fail(describe(panic)),
             false => earlier(panic),
         }));
     });
 }
 
 fn describe(panic: &PanicHookInfo<'_>) -> String {
-    let payload = panic.payload();
-    let text = payload.downcast_ref::<String>().map(String::as_str);
-    let text = text.or(payload.downcast_ref::<&str>().copied()).unwrap_or("without a message");
+    let text = text_of_panic(panic.payload());
     if text.contains("IO is disabled") {
+        run::with(|run| run.lacks_driver = true);
         return advice(Escape::Socket).to_owned();
     }
     if text.contains("SetGlobalDefaultError") {
         return "installs a `tracing` subscriber. Leave this out: the simulation has its own"
             .into();
     }
-    let place = panic.location().map(|at| format!(" at {}:{}", short(at.file()), at.line()));
-    format!("panicked{}: {}", place.unwrap_or_default(), text.replace('\n', " "))
-}
-
-/// A path from the folder of its crate on. The rest differs between computers.
-fn short(path: &str) -> &str {
-    let folder = path.rfind("/src/").and_then(|src| path[..src].rfind('/'));
-    folder.filter(|_| path.starts_with('/')).map_or(path, |slash| &path[slash + 1..])
+    format!("panicked{}: {text}", place_of_panic(panic.location()))
 }

@@ -28,6 +28,18 @@ impl<A: App> Node<A> {
         (0..self.nodes).map(NodeId).filter(move |node| *node != me)
     }
 
+    /// Requires that [`App::node`] returns, at the latest when the recovery time after the faults is over. Call it
+    /// first in a node with assertions, or a hang would skip them. This is the property `finishes`.
+    pub fn must_finish(&self) {
+        run::with(|run| run.finishes.declare(self.id, true));
+    }
+
+    /// Says that the node need not finish. A test needs this only if it has no clients, no deadlines, and
+    /// no node that [must finish](Self::must_finish).
+    pub fn runs_forever(&self) {
+        run::with(|run| run.finishes.declare(self.id, false));
+    }
+
     /// Waits for the next request of a built-in client. It is safe to cancel, for example in `select!`.
     pub async fn request(&mut self) -> Request<A::Service> {
         if has_client::<A>() {

@@ -1,18 +1,20 @@
 //! An [`App`] as a protocol: events of the world go to its machine, and the output of its tasks becomes effects.
 
 use crate::app::has_client;
+use crate::finishes::FINISHES;
 use crate::kernel::{self, Kernel, Output, Packet};
 use crate::machine::Machine;
 use crate::node::Asked;
-use crate::{App, Client, Node, Result, log, run, runtime, served, versions};
+use crate::{App, Client, Node, Result, log, run, runtime, served};
 use checkers::properties::{CATCH_UP, SINGLE_LEADER};
 use common::{Configured, Description, Protocol};
 use serde::Serialize;
+use sim_core::fault::FaultKind;
 use sim_core::foreign::{Foreign, Hooks, Shared};
 use sim_core::{
-    Abilities, Answer, Context, NodeId, NodeSet, Nodes, Process, Reply, Request, Safety, Time,
+    Abilities, Answer, Context, NodeId, NodeSet, Nodes, Process, Reply, Request, Safety, Service,
+    Time,
 };
-use std::any::TypeId;
 use std::borrow::Cow;
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -28,6 +30,8 @@ struct Running<A: App> {
     requests: UnboundedSender<Asked<A::Service>>,
     /// When the timer of the process expires.
     alarm: Time,
+    /// Whether `finishes` needs to know what its tasks do.
+    is_watched: bool,
 }
 
 /// The only timer of a process. It stands for the timers of tokio and of TCP.
@@ -38,6 +42,10 @@ pub struct Wake;
 type Event<'a> = Option<Box<dyn FnOnce() + 'a>>;
 
 impl<A: App> Tokio<A> {
+    pub(crate) fn id(&self) -> NodeId {
+        self.0.get().machine.kernel().id
+    }
+
     fn start<F: Future<Output = Result> + 'static>(
         ctx: &mut Context<Self>,
         main: impl FnOnce(UnboundedReceiver<Asked<A::Service>>) -> F,
@@ -45,13 +53,18 @@ impl<A: App> Tokio<A> {
         let (requests, received) = mpsc::unbounded_channel();
         let mut machine = Machine::new(ctx.id(), ctx.nodes(), ctx.rng());
         machine.kernel().host_names = A::host_names;
-        let process = Tokio(Shared::new(Running { machine, requests, alarm: Time::NEVER }));
+        let (id, is_watched) = (ctx.id(), run::with(|run| run.finishes.has_only_assertions));
+        let process =
+            Tokio(Shared::new(Running { machine, requests, alarm: Time::NEVER, is_watched }));
         let spawn = || {
             let main = Box::pin(main(received));
-            tokio::task::spawn_local(async {
+            tokio::task::spawn_local(async move {
                 if let Err(error) = main.await {
                     kernel::fail(format!("ended with an error: {}", log::with_causes(&*error)));
                 }
+                run::with(|run| {
+                    _ = run.finishes.nodes.entry(id).and_modify(|it| it.has_returned = true)
+                });
             });
         };
         process.step(ctx, |_| (), Some(Box::new(spawn)));
@@ -70,7 +83,7 @@ impl<A: App> Tokio<A> {
     }
 
     fn step(&self, ctx: &mut Context<Self>, receive: impl FnOnce(&mut Kernel), event: Event<'_>) {
-        let Running { machine, alarm, .. } = &mut *self.0.get();
+        let Running { machine, alarm, is_watched, .. } = &mut *self.0.get();
         let now = ctx.now();
         machine.kernel().now = now;
         receive(machine.kernel());
@@ -83,6 +96,9 @@ impl<A: App> Tokio<A> {
                 break;
             }
             failure = machine.run(ctx.wall(), || ());
+        }
+        if *is_watched {
+            machine.note_progress();
         }
         std::mem::swap(&mut machine.kernel().files, ctx.files());
         let due = machine.next_due();
@@ -136,10 +152,19 @@ impl<A: App> Process for Tokio<A> {
 
     fn boot(config: &A::Config, _: &[()], ctx: &mut Context<Self>) -> Self {
         let (id, nodes, config) = (ctx.id(), ctx.nodes(), config.clone());
+        let has_only_assertions = has_only_assertions::<A>(&config);
+        run::with(|run| run.finishes.starts(id, has_only_assertions));
         Self::start(ctx, |requests| A::node(Node { id, nodes, config, requests }))
     }
     fn on_message(&mut self, from: NodeId, packet: &Packet, ctx: &mut Context<Self>) {
-        self.step(ctx, |kernel| kernel.receive(from, packet), None);
+        let is_watched = self.0.get().is_watched;
+        let receive = |kernel: &mut Kernel| {
+            kernel.receive(from, packet);
+            if is_watched && !kernel.woken.is_empty() {
+                run::with(|run| run.finishes.has_traffic = true);
+            }
+        };
+        self.step(ctx, receive, None);
     }
     fn on_timer(&mut self, _: Wake, ctx: &mut Context<Self>) {
         self.0.get().alarm = Time::NEVER;
@@ -157,6 +182,8 @@ impl<A: App> Process for Tokio<A> {
 }
 
 impl<A: App> Foreign for Tokio<A> {
+    const DESCRIBES_LATER: bool = true;
+
     fn kind_name(packet: &Packet) -> Option<Cow<'static, str>> {
         A::kind(packet.message()?)
     }
@@ -202,28 +229,46 @@ impl<A: App> Protocol for Tokio<A> {
         let promises = A::promises(options.config);
         // Random faults that aim at a leader would be wasted on a service without one.
         let elects = A::Safety::properties().contains(&SINGLE_LEADER.name);
-        Description::<Self>::new()
+        // A promise with fewer kinds than the app's own would take these from the random faults.
+        let mut faults = Vec::from(FaultKind::ALL);
+        faults.retain(|kind| {
+            A::FAULTS.contains(kind) || promises.iter().all(|one| one.under.contains(kind))
+        });
+        let usual = Description::<Self>::new()
             .only_if(promises.iter().any(|one| one.property == CATCH_UP.name), &[CATCH_UP])
             .promises(promises)
-            .only_when(|setup| has_client::<A>() && setup.clients.is_some(), &[served::SERVED])
-            .deadlines(&[served::SERVED], |_, _, healed| {
-                run::with(|run| run.served.unfinished(healed))
-            })
             .roles(&if elects { common::protocol::election_roles() } else { Vec::new() })
             .nodes(A::NODES)
             .members(members)
             .can_make_progress(can_make_progress)
             .recovery_time(|_| A::RECOVERY)
             .validate(|_| runtime::COMPLAINT.map(str::to_owned))
-            .bugs_by_hand(A::bugs(), A::plant, |config, _| has_bug::<A>(config))
+            .bugs_by_hand(A::bugs(), A::plant, |config, _| has_bug::<A>(config));
+        A::describe(options.config, usual)
+            .deadlines(&[FINISHES], |_, nodes, _| {
+                Vec::from_iter(run::with(|run| run.finishes.unfinished(nodes.len())))
+            })
+            .only_when(|_| run::with(|run| run.finishes.applies()), &[FINISHES])
+            .promise_deadlines(&faults)
+            .deadlines(&[served::SERVED], |_, _, healed| {
+                run::with(|run| run.served.unfinished(healed))
+            })
+            .only_when(|setup| has_client::<A>() && setup.clients.is_some(), &[served::SERVED])
             .adapter(|adapter| {
                 adapter.usual_causes = USUAL_CAUSES;
-                adapter.versions = || versions::VERSIONS.clone();
-                adapter.around_run = |job, trace, go_on, simulate| {
-                    run::isolated((TypeId::of::<A>(), A::RECOVERY), (job, trace), go_on, simulate)
-                };
+                adapter.versions = || linked::VERSIONS.clone();
+                adapter.around_run = run::isolated::<A>;
+                adapter.doubts =
+                    |name| run::with(|run| run.finishes.doubt()).filter(|_| name == FINISHES.name);
             })
     }
+}
+
+/// Whether an app has neither clients nor deadlines, which would notice a hang.
+fn has_only_assertions<A: App>(config: &A::Config) -> bool {
+    let own = || A::describe(config, Description::new()).promise_deadlines(&[]);
+    <<A::Service as Service>::Client as sim_core::Client>::loads().is_empty()
+        && own().promised().is_empty()
 }
 
 /// Planting a bug changes nothing if the options already have it.

@@ -1,6 +1,8 @@
 //! The tokio runtime of one machine, run step by step. This is the only file that uses tokio's unstable interface.
 
+use crate::blocking::Blocking;
 use crate::{kernel, run};
+use shims::Virtual;
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 use tokio::runtime::event_loop::LocalEventLoop;
@@ -20,29 +22,52 @@ pub(crate) struct Runtime {
     /// Without shims, the clock is paused. It would jump to the next timer, except while a blocking task runs.
     holds_clock: Option<std::sync::mpsc::Sender<()>>,
     tasks: LocalEventLoop,
+    blocking: Blocking,
 }
 
 impl Runtime {
     pub fn new(seed: u64) -> Runtime {
-        let is_paused = !run::has_shims();
+        let is_paused = !linked::has_shims();
         let mut builder = Builder::new_current_thread();
         builder.enable_time().start_paused(is_paused);
         builder.rng_seed(RngSeed::from_bytes(&seed.to_le_bytes()));
         if let one_in @ 1.. = run::with(|run| run.preempts) {
             builder.on_before_task_poll(move |_| preempt(one_in));
         }
+        if run::with(|run| run.has_driver) {
+            builder.enable_all();
+        }
+        let blocking = Blocking::default();
+        if !is_paused {
+            blocking.control(&mut builder);
+        }
         let tasks = builder.build_local_event_loop(Default::default());
-        let tasks = tasks.expect("a runtime without I/O needs no resources");
+        let tasks = tasks.expect("the limit of open files allows a runtime");
         let holds_clock = is_paused.then(|| {
             let (holds, held) = std::sync::mpsc::channel();
             tasks.handle().spawn_blocking(move || held.recv());
             holds
         });
-        Runtime { holds_clock, tasks }
+        Runtime { holds_clock, tasks, blocking }
+    }
+
+    pub fn has_tasks(&self) -> bool {
+        self.tasks.handle().metrics().num_alive_tasks() > 0
+    }
+
+    /// Drops the tasks, and ends the threads.
+    pub fn stop(mut self, clocks: Virtual) {
+        self.tasks.shutdown_background();
+        self.blocking.stop(clocks);
     }
 
     /// Lets time pass, calls `event`, and runs the tasks until all wait. Returns the time until the next timer.
-    pub fn run(&mut self, passed: Duration, event: impl FnOnce()) -> Option<Duration> {
+    pub fn run(
+        &mut self,
+        passed: Duration,
+        clocks: Virtual,
+        event: impl FnOnce(),
+    ) -> Option<Duration> {
         let is_paused = self.holds_clock.is_some();
         self.tasks.tick_with(TASKS, || {
             if is_paused {
@@ -55,7 +80,12 @@ impl Runtime {
         for _ in 0..TURNS {
             match self.tasks.next_sleep() {
                 Some(Duration::ZERO) => self.tasks.tick(TASKS),
-                sleep => return sleep,
+                _ if self.blocking.run(clocks) => continue,
+                sleep => {
+                    let threads =
+                        self.blocking.next_due().map(|due| due.saturating_sub(clocks.monotonic));
+                    return sleep.into_iter().chain(threads).min();
+                }
             };
         }
         kernel::fail("has a task that always yields and never waits, so time cannot pass".into());

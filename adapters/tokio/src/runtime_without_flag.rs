@@ -1,5 +1,6 @@
 //! Takes the place of `runtime.rs` in a build without `--cfg tokio_unstable`, so that `--all-features` compiles.
 
+use shims::Virtual;
 use std::time::Duration;
 
 const MISSING: &str = "tokio nodes need a compiler flag. Add these two lines to .cargo/config.toml:\n\
@@ -16,7 +17,18 @@ impl Runtime {
         Runtime
     }
 
-    pub fn run(&mut self, _passed: Duration, _event: impl FnOnce()) -> Option<Duration> {
+    pub fn has_tasks(&self) -> bool {
+        false
+    }
+
+    pub fn stop(self, _clocks: Virtual) {}
+
+    pub fn run(
+        &mut self,
+        _passed: Duration,
+        _clocks: Virtual,
+        _event: impl FnOnce(),
+    ) -> Option<Duration> {
         crate::kernel::fail(format!("cannot start: {MISSING}"));
         None
     }

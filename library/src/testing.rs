@@ -4,7 +4,10 @@
 //! for its protocol: it runs one seed or many. [`hunt`] checks that a planted bug is found.
 
 mod fuzz;
-pub(crate) mod seeds;
+mod places;
+#[doc(hidden)]
+pub mod seeds;
+mod watching;
 
 pub use fuzz::{Fuzz, fuzz};
 #[doc(inline)]

@@ -11,7 +11,7 @@
 //! | run without clients | [`NoService`] |
 //! | write another service | [`Service`], [`Client`], [`Answer`], [`Model`] |
 //! | test | [`fuzz`](fn@fuzz), [`Nemesis`], [`SpanRange`], [`Chance`] |
-//! | get all commands for it | [`main`](crate::main), with a [`Catalogue`] |
+//! | get all commands for it | `splitbrain::main`, with a [`Catalogue`] |
 
 pub use crate::fuzz;
 pub use checkers::Model;

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 /// The compiler, the shims, and the libraries in this program.
-pub(crate) static VERSIONS: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
+pub static VERSIONS: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
     let program = std::env::current_exe().and_then(std::fs::read).unwrap_or_default();
-    let shims = if crate::run::has_shims() { "on" } else { "off" };
+    let shims = if crate::has_shims() { "on" } else { "off" };
     let own = [("rustc", env!("RUSTC_VERSION")), ("shims", shims)];
     let join = |all: BTreeSet<&str>| Vec::from_iter(all).join(" and ");
     let libraries = libraries(&program).into_iter().map(|(name, all)| (name.into(), join(all)));

@@ -1,6 +1,7 @@
 //! Tests your own protocol inside `cargo test`: it runs many seeds, and panics with the story of the first failure.
 //!
 //! ```no_run
+//! # use splitbrain_lib as splitbrain;
 //! use splitbrain::{prelude::*, protocols::raft::Raft};
 //!
 //! // #[test] fn raft_survives() {
@@ -15,24 +16,28 @@
 
 #![allow(clippy::disallowed_methods)] // the environment says what a test replays
 
+use super::places::Places;
 use super::seeds::Seeds;
+use super::watching::Watching;
 use crate::failures::file::write_whole;
 use crate::failures::{FailureStore, Find, plants_others};
 use protocols::catalogue::Named;
+use protocols::run::DETERMINISTIC;
 use protocols::{Catalogue, Entry, Options, Protocol};
-use scenarios::campaign::{self, Portion, Run, Search, Target, Watch};
+use scenarios::campaign::{self, Portion, Search, Target};
 use scenarios::failure::Failure;
 use scenarios::format::{self, Count, Expect, Nemesis, Scenario, Subject};
+use scenarios::nemesis::{ClusterInfo, default_duration};
+use scenarios::plan;
 use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{Task, shrink};
 use sim_core::foreign::is_foreign;
-use sim_core::outcome::Verdict;
 use sim_core::settings::NetworkSettings;
 use sim_core::summary::SeedViolation;
-use sim_core::{Client, Process, Service, Span, SpanRange};
+use sim_core::{Client, Process, Service, Span, SpanRange, Time};
 use std::ops::{Range, RangeInclusive};
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 
 type Load<P> = <<<P as Process>::Service as Service>::Client as Client>::Load;
@@ -42,6 +47,9 @@ type Load<P> = <<<P as Process>::Service as Service>::Client as Client>::Load;
 pub struct Fuzz<P: Protocol> {
     catalogue: Catalogue,
     scenario: Scenario,
+    /// Whether the user has set the duration.
+    has_duration: bool,
+    faults: Vec<String>,
     bugs: Vec<String>,
     seeds: Range<u64>,
     search: Search,
@@ -52,7 +60,8 @@ pub struct Fuzz<P: Protocol> {
 }
 
 /// Prepares a search for failures of a protocol. By default, three nodes and three clients run for twelve seconds on
-/// 200 seeds, under random faults of all kinds that the protocol promises to tolerate.
+/// 200 seeds, under random faults of all kinds that the protocol promises to tolerate. With a recovery time above
+/// ten seconds, the runs are longer in proportion.
 ///
 /// # Panics
 ///
@@ -72,6 +81,8 @@ where
     Fuzz {
         catalogue: only(entry),
         scenario: first_scenario(entry),
+        has_duration: false,
+        faults: Vec::new(),
         bugs: Vec::new(),
         seeds: 0..200,
         search: Search::default(),
@@ -99,6 +110,7 @@ where
     /// `like` need [`listed_in`](Self::listed_in) first.
     ///
     /// ```no_run
+    /// # use splitbrain_lib as splitbrain;
     /// use splitbrain::{prelude::*, protocols::raft::Raft};
     ///
     /// fuzz::<Raft<Kv>>().options("heartbeat = '20ms'").check();
@@ -160,7 +172,7 @@ where
             breaks.is_empty() && each.is_empty() && all.is_empty() && between.is_empty(),
             "a search checks only `holds` in [expect]; remove the other keys, or use the command `run`"
         );
-        self.seeds = self.scenario.own_seeds();
+        (self.seeds, self.has_duration) = (self.scenario.own_seeds(), true);
         self
     }
     /// Sets the number of clients, and their pause between an answer and the next request.
@@ -188,12 +200,28 @@ where
     }
     /// Sets the virtual time in which faults occur.
     pub fn duration(mut self, duration: Span) -> Self {
-        self.scenario.duration = duration;
+        (self.scenario.duration, self.has_duration) = (duration, true);
         self
     }
     /// Sets the kinds of random faults, and how often they occur.
     pub fn nemesis(mut self, nemesis: Nemesis) -> Self {
         self.scenario.nemesis = Some(nemesis);
+        self
+    }
+    /// Adds faults at exact times, each with the keys of a scenario file. The random faults stay, unless you call
+    /// [`without_nemesis`](Self::without_nemesis). The search panics if one of these has no effect in any run.
+    ///
+    /// ```no_run
+    /// # use splitbrain_lib::{prelude::*, protocols::raft::Raft};
+    /// fuzz::<Raft<Kv>>().faults(&["at = '1s', hold = 'n1 > n2', for = '2s'", "at = '2s', crash = 'n1'"]).check();
+    /// ```
+    pub fn faults(mut self, faults: &[&str]) -> Self {
+        self.faults.extend(faults.iter().map(ToString::to_string));
+        self
+    }
+    /// Turns the random faults off.
+    pub fn without_nemesis(mut self) -> Self {
+        self.scenario.nemesis = None;
         self
     }
     /// Plants these bugs of the protocol.
@@ -243,11 +271,8 @@ where
     }
 
     fn hunt(&self) -> Result<(), String> {
-        let text = format::write(&self.scenario, &self.catalogue, &[])?;
         let name = self.scenario.subjects[0].protocol.clone();
-        // Failure files contain this text, so the search uses the scenario as it is read from it.
-        let scenario =
-            format::read(text.as_bytes(), &name, &self.catalogue).map_err(|e| e.to_string())?;
+        let (text, scenario) = self.written().unwrap_or_else(|problems| panic!("\n{problems}"));
         if let Some(promise) = self.catalogue.0[0].unchecked(&scenario.subjects[0].options).first()
         {
             panic!(
@@ -274,18 +299,46 @@ where
             [Target { course: runner, portion: Portion::whole(seeds), known: Vec::new() }];
         let runner = &targets[0].course;
         let store = FailureStore::new(runner, &text, &places.failures);
-        let unjudged = Mutex::new(scenario.expect.holds.clone());
-        let watch = Watching { store: &store, found: AtomicBool::new(false), unjudged };
+        let watch = Watching { store: &store, seen: Mutex::default() };
         campaign::run(&targets, self.search, &watch, &mut |_, _| ());
-        let first = store.all().into_values().min_by_key(|find| find.seed);
-        if let (None, Some(name)) =
-            (&first, watch.unjudged.into_inner().unwrap_or_default().first())
-        {
-            panic!(
-                "[expect] says that `{name}` holds, but no run could judge it; the command `run` shows why"
-            );
+        let Some(find) = first_run(&store).into_iter().next() else {
+            let seen = watch.seen.into_inner().unwrap_or_default();
+            seen.require(&places.test, &scenario.expect.holds, &self.faults);
+            return Ok(());
+        };
+        Err(self.story(&places, runner, &store, &find))
+    }
+
+    /// The text of the scenario. Failure files contain it, so the search uses the scenario as it is read from it.
+    fn written(&self) -> Result<(String, Scenario), String> {
+        let (entry, options) = (self.catalogue.0[0], &self.scenario.subjects[0].options);
+        let mut scenario = self.scenario.clone();
+        if !self.has_duration && !entry.is_shipped() {
+            let nodes = plan::nodes(&scenario.nodes, entry, options, 0);
+            scenario.duration =
+                default_duration(&scenario, &ClusterInfo::of(&scenario, entry, options, nodes));
         }
-        first.map_or(Ok(()), |find| Err(self.story(&places, runner, &store, &find)))
+        let mut text = format::write(&scenario, &self.catalogue, &[])?;
+        if !self.faults.is_empty() {
+            if !scenario.faults.is_empty() {
+                return Err("the scenario has faults already; write all faults in one place".into());
+            }
+            let lines =
+                Vec::from_iter(self.faults.iter().map(|fault| format!("    {{ {fault} }},\n")));
+            text = format!("faults = [\n{}]\n{text}", lines.concat());
+        }
+        let scenario = format::read(text.as_bytes(), entry.name(), &self.catalogue)
+            .map_err(|e| e.to_string())?;
+        let promises = entry.promises(options);
+        for kind in scenario.faults[..self.faults.len()].iter().map(|line| line.what.kind()) {
+            if !promises.is_empty() && promises.iter().all(|promise| !promise.under.contains(&kind))
+            {
+                return Err(format!(
+                    "no promise covers `{kind}`, so no violation would count; add it to a promise"
+                ));
+            }
+        }
+        Ok((text, scenario))
     }
 
     /// The story of a failure, the small scenario that it is reduced to, and how to replay it.
@@ -297,7 +350,7 @@ where
         find: &Find,
     ) -> String {
         let failure = &find.failure;
-        let mut story = store.story_of(&breach(failure, find.seed), find);
+        let mut story = stories(store).unwrap_or_default();
         if self.is_meant {
             return story;
         }
@@ -359,8 +412,7 @@ where
             let case = runner.case(seed);
             store.see(&case, &runner.run_case(&case, Extras::default()).outcome);
         }
-        let Some(find) = store.all().into_values().next() else { return Ok(()) };
-        let story = store.story_of(&breach(&find.failure, find.seed), &find);
+        let Some(story) = stories(&store) else { return Ok(()) };
         let name = &runner.name;
         Err(format!("the regression {name} fails again\n\n{story}"))
     }
@@ -379,14 +431,32 @@ where
         let outcome = runner.run_case(&case, Extras::default()).outcome;
         let store = FailureStore::new(&runner, &failure.scenario, &places.failures);
         store.see(&case, &outcome);
-        let all = store.all();
-        let again =
-            all.values().find(|find| find.failure.verdict.property == failure.verdict.property);
-        match again.or(all.values().next()) {
-            None => Ok(()),
-            Some(find) => Err(store.story_of(&breach(&find.failure, find.seed), find)),
-        }
+        stories(&store).map_or(Ok(()), Err)
     }
+}
+
+/// The failures of the lowest seed, the earliest first.
+fn first_run(store: &FailureStore<'_>) -> Vec<Find> {
+    let mut finds = Vec::from_iter(store.all().into_values());
+    let seed = finds.iter().map(|find| find.seed).min();
+    finds.retain(|find| Some(find.seed) == seed);
+    finds.sort_by_key(|Find { failure: Failure { verdict, .. }, .. }| {
+        (verdict.property != DETERMINISTIC, verdict.at.unwrap_or(Time::NEVER), verdict.step)
+    });
+    finds
+}
+
+/// The story of the first failure, and what else failed in its run.
+fn stories(store: &FailureStore<'_>) -> Option<String> {
+    let finds = first_run(store);
+    let (first, later) = finds.split_first()?;
+    let mut story = store.story_of(&breach(&first.failure, first.seed), first);
+    for verdict in later.iter().map(|find| &find.failure.verdict) {
+        let at = verdict.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
+        story +=
+            &format!("\nLater in the same run, {} failed{at}: {}\n", verdict.property, verdict.why);
+    }
+    Some(story)
 }
 
 fn only(entry: &'static dyn Entry) -> Catalogue {
@@ -424,67 +494,6 @@ fn breach(failure: &Failure, seed: u64) -> SeedViolation {
         promised: true,
         fingerprint: verdict.fingerprint,
         ..SeedViolation::default()
-    }
-}
-
-/// The number of seeds after which the search stops if one of them failed. Because batches are complete, the report
-/// does not depend on the number of threads.
-const SOON: u64 = 20;
-
-/// Ends the search after the first batch of seeds that has a failure.
-struct Watching<'a> {
-    store: &'a FailureStore<'a>,
-    found: AtomicBool,
-    /// The properties of `holds` in `[expect]` that no run has judged yet.
-    unjudged: Mutex<Vec<String>>,
-}
-
-impl Watch for Watching<'_> {
-    fn seen(&self, run: &Run<'_>) {
-        if run.outcome.verdict() == Verdict::Broken {
-            self.found.store(true, Ordering::Relaxed);
-        }
-        let findings = run.outcome.findings.iter();
-        let is_kept = |name: &str| {
-            findings.clone().any(|it| it.property == name && it.verdict == Verdict::Holds)
-        };
-        self.unjudged.lock().iter_mut().for_each(|names| names.retain(|name| !is_kept(name)));
-        self.store.see(run.case, run.outcome);
-    }
-    fn goes_on(&self) -> bool {
-        !self.found.load(Ordering::Relaxed)
-    }
-    fn batch(&self) -> u64 {
-        SOON
-    }
-}
-
-/// The directories of a test.
-struct Places {
-    /// The test's name, as `cargo test` takes it.
-    test: String,
-    failures: PathBuf,
-    regressions: PathBuf,
-    /// Whether new regression scenarios are stored.
-    keeps: bool,
-}
-
-impl Places {
-    /// The name of the thread is that of the test. Cargo sets the directory of the package, and the path of the program
-    /// shows the target directory.
-    fn new() -> Places {
-        let thread = std::thread::current();
-        let test = thread.name().filter(|name| *name != "main").unwrap_or("test").to_owned();
-        let folder = test.replace("::", "-");
-        let package = std::env::var("CARGO_MANIFEST_DIR").map(PathBuf::from).unwrap_or_default();
-        let program = std::env::current_exe().unwrap_or_default();
-        let target = program.ancestors().nth(3).map_or(package.join("target"), Path::to_path_buf);
-        Places {
-            test,
-            keeps: std::env::var_os("CI").is_none(),
-            failures: target.join("splitbrain").join(&folder),
-            regressions: package.join("tests").join("regressions").join(&folder),
-        }
     }
 }
 

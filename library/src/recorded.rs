@@ -1,6 +1,7 @@
 //! Record what the clients of a real system see, and judge it.
 //!
 //! ```
+//! # use splitbrain_lib as splitbrain;
 //! use splitbrain::Recorder;
 //! use std::sync::atomic::{AtomicI64, Ordering::SeqCst};
 //!
@@ -21,7 +22,8 @@
 //! # Ok::<(), splitbrain::recorded::Error>(())
 //! ```
 
-pub(crate) mod limits;
+#[doc(hidden)]
+pub mod limits;
 mod recorder;
 
 #[doc(inline)]
