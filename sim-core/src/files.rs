@@ -17,6 +17,8 @@ mod bytes;
 mod change;
 mod content;
 mod crash;
+#[doc(hidden)]
+pub mod path;
 
 pub use change::Change;
 

@@ -6,15 +6,10 @@ use crate::kernel::paths::{Entry, Found, host_error};
 use crate::kernel::{Kernel, Result, require};
 use crate::real::{bytes_of, words};
 use libc::*;
+use sim_core::files::path::{check_removal, check_rename};
 
 /// The size of a `linux_dirent64` without its name.
 const ENTRY: usize = 19;
-
-impl Found {
-    fn is_dots(&self) -> bool {
-        self.name == "." || self.name == ".."
-    }
-}
 
 impl Kernel {
     /// Fails unless a guest may change this name.
@@ -47,11 +42,7 @@ impl Kernel {
     pub(super) fn unlinkat(&mut self, base: u64, at: u64, flags: c_int) -> Result {
         require(flags & !AT_REMOVEDIR == 0, EINVAL)?;
         let found = self.own_name([base, at])?;
-        match (flags == AT_REMOVEDIR, self.is_directory(found.entry.as_ref().ok_or(ENOENT)?)) {
-            (false, true) => return Err(EISDIR),
-            (true, false) => return Err(ENOTDIR),
-            _ => require(!found.is_dots(), if found.name == "." { EINVAL } else { ENOTEMPTY })?,
-        }
+        check_removal(self, &found, flags == AT_REMOVEDIR)?;
         self.check_changeable(&found)?;
         self.files.remove(&found.path).map(|()| 0).map_err(|error| self.disk_error(error))
     }
@@ -63,11 +54,7 @@ impl Kernel {
         }
         require(flags & !RENAME_NOREPLACE == 0, EINVAL)?;
         let (from, to) = (self.own_name(from)?, self.own_name(to)?);
-        require(!from.is_dots() && !to.is_dots(), EBUSY)?;
-        let is_directory = self.is_directory(from.entry.as_ref().ok_or(ENOENT)?);
-        require(flags == 0 || to.entry.is_none(), EEXIST)?;
-        require(is_directory || !to.has_slash, ENOTDIR)?;
-        require(!from.path.starts_with(&format!("{}/", to.path)), ENOTEMPTY)?;
+        check_rename(self, [&from, &to], flags == 0)?;
         self.check_changeable(&from)?;
         self.check_changeable(&to)?;
         self.files.rename(&from.path, &to.path).map_err(|error| self.disk_error(error))?;

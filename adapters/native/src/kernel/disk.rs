@@ -17,15 +17,25 @@ const UNCOUNTED: u64 = 1 << 20;
 /// A write can fill this much more than its length, and a new file counts as this much.
 const BLOCK: u64 = 4_096;
 
+/// The number of an error about a path.
+pub(super) fn errno(error: ErrorKind) -> c_int {
+    match error {
+        ErrorKind::NotFound => ENOENT,
+        ErrorKind::AlreadyExists => EEXIST,
+        ErrorKind::NotADirectory => ENOTDIR,
+        ErrorKind::IsADirectory => EISDIR,
+        ErrorKind::DirectoryNotEmpty => ENOTEMPTY,
+        ErrorKind::InvalidFilename => ENAMETOOLONG,
+        ErrorKind::TooManyLinks => ELOOP,
+        ErrorKind::ResourceBusy => EBUSY,
+        _ => EINVAL,
+    }
+}
+
 impl Kernel {
     /// The number of an error of the disk.
     pub fn disk_error(&mut self, error: ErrorKind) -> c_int {
         match error {
-            ErrorKind::NotFound => ENOENT,
-            ErrorKind::AlreadyExists => EEXIST,
-            ErrorKind::NotADirectory => ENOTDIR,
-            ErrorKind::IsADirectory => EISDIR,
-            ErrorKind::DirectoryNotEmpty => ENOTEMPTY,
             ErrorKind::StorageFull => {
                 self.turn.found_disk_full = true;
                 ENOSPC
@@ -33,7 +43,7 @@ impl Kernel {
             ErrorKind::FileTooLarge => {
                 self.refuse(format!("needed a file of more than {} MiB", LARGEST_FILE >> 20), EFBIG)
             }
-            _ => EINVAL,
+            _ => errno(error),
         }
     }
 

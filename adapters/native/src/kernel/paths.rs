@@ -4,21 +4,21 @@
 //! We follow each link ourselves, so that none leads to a hidden file.
 
 use super::descriptor::{OpenFile, Source};
+use super::disk::errno;
 use super::invented::{Device, is_hidden};
 use super::{Kernel, Result, require};
 use crate::HOME;
-use crate::real::bytes_of;
 use libc::*;
 use sim_core::files::FileId;
+use sim_core::files::path::{self, Tree};
 use std::fs::Metadata;
+use std::io::ErrorKind;
 use std::path::Path;
 
 /// The directories of the simulated disk.
 pub const WRITABLE: [&str; 3] = [HOME, "/tmp", SHARED_MEMORY];
 /// Where `/dev/shm` leads.
 pub const SHARED_MEMORY: &str = "/shm";
-const MOST_LINKS: usize = 40;
-const LONGEST_NAME: usize = 255;
 
 pub enum Entry {
     Disk(FileId),
@@ -33,17 +33,7 @@ pub enum Entry {
     Descriptor(u64),
 }
 
-pub struct Found {
-    /// Absolute, and without links, `.` or `..`.
-    pub path: String,
-    /// None if only its directory exists.
-    pub entry: Option<Entry>,
-    /// Whether its directory is on the simulated disk.
-    pub is_on_disk: bool,
-    /// The last name as it was written. It can be `.` or `..`.
-    pub name: String,
-    pub has_slash: bool,
-}
+pub type Found = path::Found<Entry>;
 
 /// If a program lies below `/data` on the host: the entry of `/data` that contains it.
 pub(super) fn own_folder(program: &Path) -> Option<String> {
@@ -67,6 +57,30 @@ fn on_host(path: &str) -> Result<Option<Entry>> {
     }
 }
 
+impl Tree for Kernel {
+    type Entry = Entry;
+    type Error = c_int;
+
+    fn error(kind: ErrorKind) -> c_int {
+        errno(kind)
+    }
+    fn root(&self) -> Result<Entry> {
+        on_host("/")?.ok_or(ENOENT)
+    }
+    fn child(&self, parent: &Entry, path: &str) -> Result<Option<Entry>> {
+        self.entry(path, Self::is_on_disk(parent))
+    }
+    fn can_enter(&self, entry: &Entry) -> bool {
+        self.is_directory(entry)
+    }
+    fn is_on_disk(entry: &Entry) -> bool {
+        matches!(entry, Entry::Disk(_))
+    }
+    fn leads_to(&self, entry: &Entry) -> Option<String> {
+        self.target_of(entry)
+    }
+}
+
 impl Kernel {
     /// Resolves the path at an address of the guest. A relative one starts at the descriptor `base`.
     pub fn find(&self, base: u64, at: u64, follows: bool) -> Result<Found> {
@@ -80,51 +94,7 @@ impl Kernel {
             AT_FDCWD => self.processes[&self.pid()].directory.clone(),
             _ => self.path_of(self.any_description(base)?.file().ok_or(ENOTDIR)?).ok_or(ENOENT)?,
         };
-        let has_slash = text.ends_with('/');
-        let names = |path: &str| {
-            Vec::from_iter(path.rsplit('/').filter(|it| !it.is_empty()).map(String::from))
-        };
-        let mut rest = names(&format!("{start}/{text}"));
-        let name = rest.first().cloned().unwrap_or_default();
-        // Each directory on the way, with the length of its path.
-        let mut walked = vec![(0, on_host("/")?.ok_or(ENOENT)?)];
-        let (mut path, mut links) = (String::new(), 0);
-        while let Some(next) = rest.pop() {
-            let (_, parent) = walked.last().expect("the root stays");
-            require(self.is_directory(parent), ENOTDIR)?;
-            require(
-                next.len() <= LONGEST_NAME || bytes_of(&next).len() <= LONGEST_NAME,
-                ENAMETOOLONG,
-            )?;
-            match next.as_str() {
-                "." => {}
-                ".." => walked.truncate(1.max(walked.len() - 1)),
-                _ => {
-                    let is_on_disk = matches!(parent, Entry::Disk(_));
-                    path = format!("{path}/{next}");
-                    let entry = self.entry(&path, is_on_disk)?;
-                    match (entry.as_ref().and_then(|entry| self.target_of(entry)), entry) {
-                        (Some(target), _) if follows || has_slash || !rest.is_empty() => {
-                            links += 1;
-                            require(links <= MOST_LINKS, ELOOP)?;
-                            walked.truncate(if target.starts_with('/') { 1 } else { walked.len() });
-                            rest.extend(names(&target));
-                        }
-                        (_, Some(entry)) => walked.push((path.len(), entry)),
-                        _ if rest.is_empty() => {
-                            return Ok(Found { path, entry: None, is_on_disk, name, has_slash });
-                        }
-                        _ => return Err(ENOENT),
-                    }
-                }
-            }
-            path.truncate(walked.last().map_or(0, |(length, _)| *length));
-        }
-        let (_, entry) = walked.pop().expect("the root stays");
-        require(!has_slash || self.is_directory(&entry), ENOTDIR)?;
-        let is_on_disk = matches!(walked.last(), Some((_, Entry::Disk(_))));
-        let path = if path.is_empty() { "/".to_owned() } else { path };
-        Ok(Found { path, entry: Some(entry), is_on_disk, name, has_slash })
+        path::resolve(self, &format!("{start}/{text}"), follows)
     }
 
     fn entry(&self, path: &str, is_on_disk: bool) -> Result<Option<Entry>> {

@@ -4,6 +4,7 @@ use super::tracee::Tracee;
 use libc::{EFAULT, ENAMETOOLONG, PATH_MAX, c_int};
 use nix::sys::ptrace;
 use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
+pub use sim_core::files::path::{bytes_of, text_of};
 use std::io::{IoSlice, IoSliceMut};
 
 type Result<T> = std::result::Result<T, c_int>;
@@ -16,27 +17,6 @@ pub fn words(values: &[u64]) -> Vec<u8> {
 /// Two fields of 32 bits as one word.
 pub fn pair(first: u32, second: u32) -> u64 {
     u64::from(first) | u64::from(second) << 32
-}
-
-/// In a path, a byte that is not UTF-8 becomes a character of the last plane for private use.
-const ESCAPED: u32 = 0x10_fe00;
-
-pub fn text_of(bytes: &[u8]) -> String {
-    let escape = |byte: &u8| char::from_u32(ESCAPED + u32::from(*byte));
-    let chunks = bytes.utf8_chunks();
-    chunks.flat_map(|it| it.valid().chars().chain(it.invalid().iter().filter_map(escape))).collect()
-}
-
-/// A path as the guest wrote it.
-pub fn bytes_of(path: &str) -> Vec<u8> {
-    let mut bytes = Vec::new();
-    for character in path.chars() {
-        match u8::try_from(u32::from(character).wrapping_sub(ESCAPED)) {
-            Ok(byte) => bytes.push(byte),
-            Err(_) => bytes.extend(character.encode_utf8(&mut [0; 4]).bytes()),
-        }
-    }
-    bytes
 }
 
 /// A line of `/proc/PID/maps`.
