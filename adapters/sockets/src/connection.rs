@@ -1,8 +1,9 @@
 //! One end of a TCP connection: numbered segments, acknowledgements, repetitions and a window (after RFC 9293).
 
-use crate::packet::{Body, Bytes, Packet, Segment, SocketId};
-use crate::{Waiters, Wire};
+use crate::packet::{Body, Bytes, Extra, Packet, Segment, SocketId};
+use crate::{Route, Waiters, Wire};
 use sim_core::{NodeId, Span, Time};
+use std::cell::Cell;
 use std::collections::{BTreeMap, VecDeque};
 use std::io::{self, ErrorKind, IoSlice};
 use std::task::{Poll, Waker};
@@ -49,6 +50,8 @@ pub struct Ends {
     pub peer_id: SocketId,
     pub peer_port: u16,
     pub is_server: bool,
+    /// From the end that has connected to the end that has accepted.
+    pub route: Option<Route>,
 }
 
 pub struct Connection {
@@ -56,6 +59,8 @@ pub struct Connection {
     outgoing: Outgoing,
     incoming: Incoming,
     error: Option<ErrorKind>,
+    /// Whether a call has reported the error. Linux does so once.
+    has_reported: Cell<bool>,
     pub timeouts: Timeouts,
     /// Whether an application has it, or will get it from a listener.
     pub(crate) is_open: bool,
@@ -103,10 +108,21 @@ impl Connection {
         };
         let (outgoing, is_open, queued) = (Outgoing::default(), !ends.is_server, Time::NEVER);
         let timeouts = Timeouts { patience: PATIENCE, keepalive: None };
-        let mut connection =
-            Connection { ends, outgoing, incoming, error: None, timeouts, is_open, queued };
-        let first =
-            if ends.is_server { Body::Accept } else { Body::Connect { from_port: ends.port } };
+        let mut connection = Connection {
+            ends,
+            outgoing,
+            incoming,
+            error: None,
+            has_reported: Cell::new(false),
+            timeouts,
+            is_open,
+            queued,
+        };
+        let first = if ends.is_server {
+            Body::Accept
+        } else {
+            Body::Connect { from_port: ends.port, route: Extra::new(ends.route) }
+        };
         connection.send(first, wire);
         connection
     }
@@ -145,6 +161,34 @@ impl Connection {
 
     pub fn error(&self) -> Option<ErrorKind> {
         self.error
+    }
+
+    pub fn has_new_error(&self) -> bool {
+        self.error.is_some() && !self.has_reported.get()
+    }
+
+    /// The error that no call has reported yet.
+    pub fn take_error(&self) -> Option<ErrorKind> {
+        match self.error.filter(|_| !self.has_reported.replace(true))? {
+            ErrorKind::ConnectionReset if self.incoming.is_closed => Some(ErrorKind::BrokenPipe),
+            error => Some(error),
+        }
+    }
+
+    /// Whether no further bytes will arrive.
+    pub fn has_ended(&self) -> bool {
+        self.error.is_some() || self.incoming.is_closed
+    }
+
+    /// Whether both directions have ended.
+    pub fn is_hung_up(&self) -> bool {
+        self.error.is_some() || self.closed() == [true; 2]
+    }
+
+    /// The tasks that wait to read, and those that wait to write.
+    #[inline]
+    pub fn waiters(&mut self) -> [&mut Waiters; 2] {
+        [&mut self.incoming.readers, &mut self.outgoing.writers]
     }
 
     /// The number of bytes that can be read.
@@ -330,9 +374,8 @@ impl Connection {
     /// The number of bytes that can be written.
     #[inline]
     pub fn poll_room(&mut self, waker: &Waker) -> Poll<io::Result<usize>> {
-        if let Some(error) = self.error.or(self.outgoing.is_closed.then_some(ErrorKind::BrokenPipe))
-        {
-            return Poll::Ready(Err(error.into()));
+        if self.error.is_some() || self.outgoing.is_closed {
+            return Poll::Ready(Err(self.take_error().unwrap_or(ErrorKind::BrokenPipe).into()));
         }
         match self.room() {
             0 => self.outgoing.writers.wait(waker),

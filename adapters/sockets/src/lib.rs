@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `address` | the IP address of each machine, and what a socket is bound to |
 //! | `packet` `message` | what travels over the network; the bytes of the application in it |
+//! | `ports` | which sockets may have the same port |
 //! | `tcp` `connection` | the listeners and connections of a machine; one end of a connection |
 //! | `udp` | the UDP sockets of a machine |
 //! | `wire` | how sockets send packets, and wake what waits for them |
@@ -14,11 +15,12 @@ pub mod address;
 mod connection;
 mod message;
 mod packet;
+pub mod ports;
 pub mod tcp;
 pub mod udp;
 mod wire;
 
-pub use address::{Binding, Endpoint, Scope};
+pub use address::{Binding, Endpoint, Route, Scope};
 pub use message::Message;
 pub use packet::Packet;
 pub use wire::{Waiters, Wire};

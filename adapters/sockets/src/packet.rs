@@ -1,8 +1,12 @@
 //! What travels over the simulated network.
 
-use crate::Message;
+use crate::address::address_of;
+use crate::{Message, Route};
 use serde::{Serialize, Serializer};
+use sim_core::NodeId;
 use std::fmt;
+use std::hash::{Hash, Hasher};
+use std::net::SocketAddr;
 use std::rc::Rc;
 
 /// A TCP segment or a UDP datagram.
@@ -10,6 +14,30 @@ use std::rc::Rc;
 pub enum Packet {
     Tcp(Segment),
     Udp(Datagram),
+    /// No socket has taken this datagram: "port unreachable" of ICMP.
+    Refusal(Datagram),
+}
+
+/// A part that few packets have. If it is absent, it changes neither the digest nor the trace.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Extra<T>(Option<Box<T>>);
+
+impl<T: Copy> Extra<T> {
+    pub(crate) fn new(value: Option<T>) -> Extra<T> {
+        Extra(value.map(Box::new))
+    }
+    pub(crate) fn get(&self) -> Option<T> {
+        self.0.as_deref().copied()
+    }
+    fn is_absent(&self) -> bool {
+        self.0.is_none()
+    }
+}
+
+impl<T: Hash> Hash for Extra<T> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.iter().for_each(|value| value.hash(state));
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -26,6 +54,30 @@ pub struct Datagram {
     pub from_port: u16,
     pub to_port: u16,
     pub bytes: Bytes,
+    #[serde(skip_serializing_if = "Extra::is_absent")]
+    pub header: Extra<Header>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Header {
+    pub route: Route,
+    /// Only a connected socket notices a refusal, so the others get none.
+    pub wants_refusal: bool,
+}
+
+impl Datagram {
+    /// Its source address, if this machine has sent it.
+    pub fn sender(&self, machine: NodeId) -> SocketAddr {
+        match self.header.get() {
+            Some(header) => (header.route.from, self.from_port).into(),
+            None => address_of((machine, self.from_port)).into(),
+        }
+    }
+
+    pub(crate) fn refusal(&self) -> Option<Packet> {
+        let without_bytes = || Datagram { bytes: Bytes([].into()), ..self.clone() };
+        self.header.get()?.wants_refusal.then(|| Packet::Refusal(without_bytes()))
+    }
 }
 
 /// Identifies one end of a connection. No later connection has the same number, so late copies cannot enter it.
@@ -51,6 +103,8 @@ pub struct Segment {
 pub enum Body {
     Connect {
         from_port: u16,
+        #[serde(skip_serializing_if = "Extra::is_absent")]
+        route: Extra<Route>,
     },
     Accept,
     Data(Bytes),
@@ -77,7 +131,11 @@ impl Packet {
     pub const KINDS: &[&str] = &["data", "connect", "accept", "ack", "close", "reset"];
 
     pub fn kind(&self) -> usize {
-        let Packet::Tcp(segment) = self else { return 0 };
+        let segment = match self {
+            Packet::Tcp(segment) => segment,
+            Packet::Udp(_) => return 0,
+            Packet::Refusal(_) => return 5,
+        };
         match segment.body {
             Body::Data(_) => 0,
             Body::Connect { .. } => 1,
@@ -97,7 +155,7 @@ impl Packet {
             Packet::Udp(Datagram { to_port, bytes, .. }) => {
                 Some(Message { bytes: &bytes.0, port: *to_port, is_reply: false })
             }
-            Packet::Tcp(_) => None,
+            Packet::Tcp(_) | Packet::Refusal(_) => None,
         }
     }
 
@@ -106,14 +164,19 @@ impl Packet {
     }
 
     pub fn reset(&self) -> Option<Packet> {
-        if let Packet::Tcp(segment) = self { segment.reset() } else { None }
+        match self {
+            Packet::Tcp(segment) => segment.reset(),
+            Packet::Udp(datagram) => datagram.refusal(),
+            Packet::Refusal(_) => None,
+        }
     }
 }
 
 impl fmt::Display for Packet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (Packet::Tcp(Segment { port, .. }) | Packet::Udp(Datagram { to_port: port, .. })) =
-            self;
+        let (Packet::Tcp(Segment { port, .. })
+        | Packet::Udp(Datagram { to_port: port, .. })
+        | Packet::Refusal(Datagram { to_port: port, .. })) = self;
         write!(f, "port {port}")
     }
 }

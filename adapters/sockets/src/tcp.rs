@@ -5,7 +5,7 @@ pub use crate::packet::SocketId;
 
 use crate::address::receiver;
 use crate::packet::{Body, Packet, Segment};
-use crate::{Binding, Endpoint, Scope, Waiters, Wire};
+use crate::{Binding, Endpoint, Route, Scope, Waiters, Wire};
 use sim_core::{NodeId, Rng, Time};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, VecDeque};
@@ -14,7 +14,8 @@ use std::task::{Poll, Waker};
 
 pub struct Tcp {
     last_id: SocketId,
-    rng: Rng,
+    /// For the choice of ports.
+    pub rng: Rng,
     connections: BTreeMap<SocketId, Connection>,
     /// The accepted connections by their other end, to recognise a repeated `Connect`.
     accepted: BTreeMap<(NodeId, SocketId), SocketId>,
@@ -26,6 +27,8 @@ pub struct Tcp {
 #[derive(Default)]
 pub struct Listener {
     pub backlog: VecDeque<Ends>,
+    /// It ignores new connections while its backlog is longer than this. Their clients try again.
+    limit: Option<usize>,
     pub waiters: Waiters,
 }
 
@@ -36,11 +39,13 @@ impl Tcp {
         Tcp { last_id, rng, connections, accepted, listeners, timers }
     }
 
-    /// Listens on a port, or on a free one for 0. Returns the port.
-    pub fn listen(&mut self, wanted: Binding) -> io::Result<u16> {
-        let binding = wanted.among(&self.listeners, &mut self.rng)?;
-        self.listeners.insert(binding, Listener::default());
-        Ok(binding.port)
+    /// Listens on a port. Sockets with the same binding share one backlog.
+    pub fn listen(&mut self, binding: Binding, limit: Option<usize>) -> io::Result<()> {
+        if !self.listeners.contains_key(&binding) {
+            let binding = binding.among(&self.listeners, &mut self.rng)?;
+            self.listeners.insert(binding, Listener { limit, ..Listener::default() });
+        }
+        Ok(())
     }
 
     pub fn listener(&self, binding: Binding) -> Option<&Listener> {
@@ -49,6 +54,13 @@ impl Tcp {
 
     pub fn connection(&self, id: SocketId) -> Option<&Connection> {
         self.connections.get(&id)
+    }
+
+    /// Whether a connection already has these addresses.
+    pub fn has_connection(&self, port: u16, peer: Endpoint, route: Option<Route>) -> bool {
+        let mut alive =
+            self.connections.values().filter(|it| it.error().is_none()).map(|it| it.ends);
+        alive.any(|it| (it.port, (it.peer, it.peer_port), it.route) == (port, peer, route))
     }
 
     pub fn stop_listening(&mut self, binding: Binding, wire: &mut Wire<'_>) {
@@ -68,20 +80,14 @@ impl Tcp {
         }
     }
 
-    /// Connects from this port, or else from a free one.
     pub fn connect(
         &mut self,
-        port: Option<u16>,
+        port: u16,
         (peer, peer_port): Endpoint,
+        route: Option<Route>,
         wire: &mut Wire<'_>,
-    ) -> io::Result<Ends> {
-        let port = match port {
-            Some(port) => port,
-            None => {
-                Binding { port: 0, scope: Scope::Any }.among(&self.listeners, &mut self.rng)?.port
-            }
-        };
-        Ok(self.add(Ends { id: 0, port, peer, peer_id: 0, peer_port, is_server: false }, wire))
+    ) -> Ends {
+        self.add(Ends { id: 0, port, peer, peer_id: 0, peer_port, is_server: false, route }, wire)
     }
 
     fn add(&mut self, mut ends: Ends, wire: &mut Wire<'_>) -> Ends {
@@ -119,7 +125,9 @@ impl Tcp {
         wire: &mut Wire<'_>,
     ) {
         let is_known = match segment.body {
-            Body::Connect { from_port } => self.answer((from, from_port), is_local, segment, wire),
+            Body::Connect { from_port, ref route } => {
+                self.answer((from, from_port), route.get(), is_local, segment, wire)
+            }
             _ => self.pass_on(is_local, segment, wire),
         };
         if !is_known && let Some(reset) = segment.reset() {
@@ -130,6 +138,7 @@ impl Tcp {
     fn answer(
         &mut self,
         (peer, peer_port): (NodeId, u16),
+        route: Option<Route>,
         is_local: bool,
         &Segment { from: peer_id, port, .. }: &Segment,
         wire: &mut Wire<'_>,
@@ -137,13 +146,14 @@ impl Tcp {
         if self.accepted.contains_key(&(peer, peer_id)) {
             return true;
         }
-        let listens = receiver(&mut self.listeners, port, is_local).is_some();
-        if listens {
-            let ends =
-                self.add(Ends { id: 0, port, peer, peer_id, peer_port, is_server: true }, wire);
+        let reached = Scope::reached(route, is_local);
+        let Some(listener) = receiver(&mut self.listeners, port, reached) else { return false };
+        if listener.limit.is_none_or(|limit| listener.backlog.len() <= limit) {
+            let ends = self
+                .add(Ends { id: 0, port, peer, peer_id, peer_port, is_server: true, route }, wire);
             self.accepted.insert((peer, peer_id), ends.id);
         }
-        listens
+        true
     }
 
     /// A listener gets a connection only after the third segment: the first may have been an old copy.
@@ -155,7 +165,8 @@ impl Tcp {
         let was_established = connection.is_established();
         connection.receive(segment, wire);
         if connection.ends.is_server && !was_established && connection.is_established() {
-            match receiver(&mut self.listeners, connection.ends.port, is_local) {
+            let reached = Scope::reached(connection.ends.route, is_local);
+            match receiver(&mut self.listeners, connection.ends.port, reached) {
                 None => connection.reset(wire),
                 Some(listener) => {
                     connection.is_open = true;

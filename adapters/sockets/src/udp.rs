@@ -1,14 +1,20 @@
 //! The UDP sockets of a machine.
 
-use crate::address::receiver;
-use crate::packet::{Bytes, Datagram, Packet};
-use crate::{Binding, Endpoint, Waiters, Wire};
+pub use crate::packet::Header;
+
+use crate::address::{address_of, receiver};
+use crate::packet::{Bytes, Datagram, Extra, Packet};
+use crate::{Binding, Endpoint, Route, Scope, Waiters, Wire};
 use sim_core::{NodeId, Rng};
 use std::collections::{BTreeMap, VecDeque};
 use std::io::{self, ErrorKind};
+use std::net::{IpAddr, SocketAddr};
 
 /// The maximum size of a datagram over IPv4.
 pub const LARGEST: usize = 65_507;
+const LARGEST_V6: usize = 65_527;
+/// About the memory that Linux needs for a datagram, apart from its bytes.
+const OVERHEAD: usize = 832;
 /// A socket drops datagrams while this many wait.
 const WAITING: usize = 1_024;
 
@@ -18,9 +24,30 @@ pub struct Udp(BTreeMap<Binding, Socket>);
 #[derive(Default)]
 pub struct Socket {
     /// If it is connected: the only sender that it accepts.
-    pub peer: Option<Endpoint>,
-    pub waiting: VecDeque<(Endpoint, Bytes)>,
+    pub peer: Option<SocketAddr>,
+    pub waiting: VecDeque<(NodeId, Datagram)>,
+    /// The size of its receive buffer in bytes, if it has a limit.
+    pub buffer: Option<usize>,
+    /// The multicast groups that it has joined, each with its interface.
+    pub groups: Vec<(IpAddr, Scope)>,
+    /// Whether a refusal has arrived that no call has reported yet.
+    pub is_refused: bool,
     pub readers: Waiters,
+    pub writers: Waiters,
+}
+
+impl Socket {
+    fn has_room_for(&self, new: &Datagram) -> bool {
+        let all = self.waiting.iter().map(|(_, it)| it).chain([new]);
+        let sizes = all.map(|it| it.bytes.0.len() + OVERHEAD);
+        self.waiting.len() < WAITING
+            && self.buffer.is_none_or(|buffer| sizes.sum::<usize>() <= buffer)
+    }
+
+    fn wake(&mut self, wire: &mut Wire<'_>) {
+        self.readers.wake(wire);
+        self.writers.wake(wire);
+    }
 }
 
 impl Udp {
@@ -45,8 +72,17 @@ impl Udp {
 
     /// Whether a socket on this port takes datagrams from this sender.
     pub fn accepts(&mut self, from: Endpoint, is_local: bool, port: u16) -> bool {
-        receiver(&mut self.0, port, is_local)
-            .is_some_and(|it| it.peer.is_none_or(|peer| peer == from))
+        self.receiver(address_of(from).into(), port, Scope::reached(None, is_local)).is_some()
+    }
+
+    fn receiver(&mut self, from: SocketAddr, port: u16, reached: Scope) -> Option<&mut Socket> {
+        receiver(&mut self.0, port, reached).filter(|it| it.peer.is_none_or(|peer| peer == from))
+    }
+
+    /// One socket joins for the whole machine; see `IP_MULTICAST_ALL` in ip(7).
+    fn has_joined(&self, route: Route) -> bool {
+        let interface = Scope::reached(None, route.from.is_loopback());
+        self.0.values().any(|it| it.groups.contains(&(route.to, interface)))
     }
 
     pub fn receive(
@@ -56,20 +92,53 @@ impl Udp {
         datagram: &Datagram,
         wire: &mut Wire<'_>,
     ) {
-        let from = (from, datagram.from_port);
-        if let Some(socket) = receiver(&mut self.0, datagram.to_port, is_local)
-            && socket.peer.is_none_or(|peer| peer == from)
-            && socket.waiting.len() < WAITING
+        let route = datagram.header.get().map(|header| header.route);
+        if route.is_some_and(|route| route.to.is_multicast() && !self.has_joined(route)) {
+            return;
+        }
+        match self.receiver(
+            datagram.sender(from),
+            datagram.to_port,
+            Scope::reached(route, is_local),
+        ) {
+            Some(socket) if socket.has_room_for(datagram) => {
+                socket.waiting.push_back((from, datagram.clone()));
+                socket.wake(wire);
+            }
+            Some(_) => {}
+            None => datagram.refusal().into_iter().for_each(|it| wire.output.send(from, it)),
+        }
+    }
+
+    /// Handles the refusal of a datagram that this machine has sent.
+    pub fn refuse(&mut self, sent: &Datagram, wire: &mut Wire<'_>) {
+        if let Some(Header { route, .. }) = sent.header.get()
+            && let Some(socket) = receiver(&mut self.0, sent.from_port, Scope::of(route.from))
+            && socket.peer == Some((route.to, sent.to_port).into())
         {
-            socket.waiting.push_back((from, datagram.bytes.clone()));
-            socket.readers.wake(wire);
+            socket.is_refused = true;
+            // An error does not make a socket readable.
+            let was_ready = socket.readers.is_ready;
+            socket.wake(wire);
+            socket.readers.is_ready = was_ready;
         }
     }
 }
 
-pub fn packet(from_port: u16, to_port: u16, bytes: &[u8]) -> io::Result<Packet> {
-    if bytes.len() > LARGEST {
+pub fn packet(
+    from_port: u16,
+    to_port: u16,
+    header: Option<Header>,
+    bytes: &[u8],
+) -> io::Result<Packet> {
+    let is_v6 = header.is_some_and(|header| header.route.to.is_ipv6());
+    if bytes.len() > if is_v6 { LARGEST_V6 } else { LARGEST } {
         return Err(io::Error::new(ErrorKind::InvalidInput, "the datagram is too long"));
     }
-    Ok(Packet::Udp(Datagram { from_port, to_port, bytes: Bytes(bytes.into()) }))
+    Ok(Packet::Udp(Datagram {
+        from_port,
+        to_port,
+        bytes: Bytes(bytes.into()),
+        header: Extra::new(header),
+    }))
 }

@@ -37,19 +37,27 @@ pub struct Waiters {
     tasks: Vec<Waker>,
     /// The stamp of the last event that woke them. Edge-triggered `epoll` needs it.
     pub stamp: u64,
+    /// Whether an event has occurred since an operation had to wait. tokio reports this as readiness.
+    pub is_ready: bool,
 }
 
 impl Waiters {
     pub fn wait<T>(&mut self, waker: &Waker) -> Poll<T> {
+        self.is_ready = false;
+        self.watch(waker);
+        Poll::Pending
+    }
+
+    /// Wakes this task at the next event.
+    pub fn watch(&mut self, waker: &Waker) {
         if !self.tasks.iter().any(|known| known.will_wake(waker)) {
             self.tasks.push(waker.clone());
         }
-        Poll::Pending
     }
 
     #[inline]
     pub fn wake(&mut self, wire: &mut Wire<'_>) {
-        (self.stamp, wire.has_woken) = (wire.stamp, true);
+        (self.stamp, self.is_ready, wire.has_woken) = (wire.stamp, true, true);
         if !self.tasks.is_empty() {
             wire.woken.append(&mut self.tasks);
         }

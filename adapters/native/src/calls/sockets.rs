@@ -22,6 +22,7 @@ use crate::kernel::{Kernel, Result, require};
 use libc::*;
 use sim_core::Rng;
 use sockets::Binding;
+use sockets::ports::Usage;
 use std::net::SocketAddrV4;
 use std::rc::Rc;
 
@@ -92,15 +93,13 @@ impl Kernel {
         self.network.bound.push(Rc::downgrade(description));
     }
 
-    /// Whether another socket keeps this one from a port; see `SO_REUSEADDR` and `SO_REUSEPORT` in socket(7).
+    /// Whether another socket keeps this one from a port.
     fn has_rival(&self, socket: &Socket, binding: Binding, may_share: bool) -> bool {
+        let new = Usage { binding, ..socket.usage() };
         self.has_bound(&|other| {
-            let both = |option| may_share && socket.has(option) && other.has(option);
             other.kind == socket.kind
-                && binding_of(other.inet()).overlaps(binding)
-                && !(std::ptr::eq(other, socket)
-                    || both(SO_REUSEPORT)
-                    || both(SO_REUSEADDR) && !other.listens())
+                && !std::ptr::eq(other, socket)
+                && other.usage().excludes(&new, may_share)
         })
     }
 

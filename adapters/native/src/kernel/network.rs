@@ -6,6 +6,7 @@ use crate::Host;
 use libc::ENOTCONN;
 use sim_core::files::FileId;
 use sim_core::{NodeId, Rng, Time};
+pub use sockets::address::{LOOPBACK, address_of};
 use sockets::address::{ip_of, machine_at};
 use sockets::tcp::{Connection, SocketId, Tcp};
 use sockets::udp::Udp;
@@ -13,9 +14,6 @@ use sockets::{Endpoint, Packet, Wire};
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::rc::Weak;
-
-/// Stands for 127.0.0.1 where a machine is expected.
-pub const LOOPBACK: NodeId = NodeId(u32::MAX);
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub enum UnixName {
@@ -34,10 +32,6 @@ pub struct Network {
     pub names: BTreeMap<UnixName, Weak<Description>>,
     /// The packets for the next turn, with their senders.
     pub arrived: Vec<(NodeId, Packet)>,
-}
-
-pub fn address_of((machine, port): Endpoint) -> SocketAddrV4 {
-    SocketAddrV4::new(if machine == LOOPBACK { Ipv4Addr::LOCALHOST } else { ip_of(machine) }, port)
 }
 
 impl Network {
@@ -68,6 +62,8 @@ impl Network {
         match packet {
             Packet::Tcp(segment) => self.tcp.receive(from, from == LOOPBACK, segment, wire),
             Packet::Udp(datagram) => self.udp.receive(from, from == LOOPBACK, datagram, wire),
+            // The datagrams of guests do not ask for one.
+            Packet::Refusal(_) => {}
         }
         self.tcp.send_due(wire);
     }

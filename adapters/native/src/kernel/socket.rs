@@ -4,6 +4,7 @@ use super::Kernel;
 use super::descriptor::Description;
 use super::pipe::Stream;
 use libc::*;
+use sockets::ports::Usage;
 use sockets::tcp::{Connection, SocketId};
 use sockets::{Binding, Scope};
 use std::cell::{Cell, RefCell};
@@ -47,8 +48,6 @@ pub struct Socket {
     pub options: RefCell<BTreeMap<(c_int, c_int), [u64; 2]>>,
     /// Whether no `connect` has reported the result of its attempt yet.
     pub is_connecting: Cell<bool>,
-    /// Whether a call has reported the error of its connection. Linux does so once.
-    pub has_reported: Cell<bool>,
     /// Whether its last datagram went to a closed port of this machine.
     pub is_refused: Cell<bool>,
     /// Whether `shutdown` has ended its reading, and its writing.
@@ -75,8 +74,7 @@ impl Socket {
             AF_UNIX => Address::Unix(Vec::new()),
             _ => Address::Netlink(0),
         });
-        let (peer, options, is_connecting, has_reported, is_refused, is_shut, changed) =
-            Default::default();
+        let (peer, options, is_connecting, is_refused, is_shut, changed) = Default::default();
         Socket {
             family,
             kind,
@@ -85,7 +83,6 @@ impl Socket {
             peer,
             options,
             is_connecting,
-            has_reported,
             is_refused,
             is_shut,
             changed,
@@ -110,6 +107,15 @@ impl Socket {
         self.options.borrow().get(&(level, name)).copied().unwrap_or_default()
     }
 
+    pub fn usage(&self) -> Usage {
+        Usage {
+            binding: binding_of(self.inet()),
+            reuses_address: self.has(SO_REUSEADDR),
+            reuses_port: self.has(SO_REUSEPORT),
+            listens: self.listens(),
+        }
+    }
+
     pub fn has(&self, name: c_int) -> bool {
         self.option(SOL_SOCKET, name)[0] != 0
     }
@@ -119,16 +125,13 @@ fn when(is: bool, events: c_short) -> c_short {
     if is { events } else { 0 }
 }
 
-fn events_of(connection: &Connection, has_reported: bool) -> c_short {
-    let (has_failed, [has_ended, is_shut]) = (connection.error().is_some(), connection.closed());
+fn events_of(connection: &Connection) -> c_short {
+    let cannot_write = connection.error().is_some() || connection.closed()[1];
     when(connection.available() > 0, POLLIN)
-        | when(has_ended || has_failed, POLLIN | POLLRDHUP)
-        | when(
-            connection.ends.peer_id != 0 && connection.room() > 0 || is_shut || has_failed,
-            POLLOUT,
-        )
-        | when(has_ended && is_shut || has_failed, POLLHUP)
-        | when(has_failed && !has_reported, POLLERR)
+        | when(connection.has_ended(), POLLIN | POLLRDHUP)
+        | when(connection.ends.peer_id != 0 && connection.room() > 0 || cannot_write, POLLOUT)
+        | when(connection.is_hung_up(), POLLHUP)
+        | when(connection.has_new_error(), POLLERR)
 }
 
 impl Kernel {
@@ -142,9 +145,7 @@ impl Kernel {
             Role::TcpListener(at) => {
                 tcp.listener(*at).map(|it| queue(it.backlog.len(), it.waiters.stamp))
             }
-            Role::Tcp(id) => tcp
-                .connection(*id)
-                .map(|it| (events_of(it, socket.has_reported.get()), it.stamps())),
+            Role::Tcp(id) => tcp.connection(*id).map(|it| (events_of(it), it.stamps())),
             Role::Udp(at) => udp.get(*at).map(|it| queue(it.waiting.len(), it.readers.stamp)),
             Role::UnixListener(it) => Some(queue(it.borrow().0.len(), it.borrow().1)),
             Role::Mailbox(it) => Some(queue(it.borrow().0.len(), it.borrow().1)),
@@ -162,11 +163,10 @@ impl Kernel {
         let Role::Tcp(id) = socket.role() else {
             return socket.is_refused.take().then_some(ECONNREFUSED);
         };
-        let connection = self.network.tcp.connection(id)?;
-        Some(match connection.error().filter(|_| !socket.has_reported.replace(true))? {
+        Some(match self.network.tcp.connection(id)?.take_error()? {
             ErrorKind::ConnectionRefused => ECONNREFUSED,
             ErrorKind::TimedOut => ETIMEDOUT,
-            _ if connection.closed()[0] => EPIPE,
+            ErrorKind::BrokenPipe => EPIPE,
             _ => ECONNRESET,
         })
     }

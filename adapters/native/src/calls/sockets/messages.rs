@@ -72,9 +72,12 @@ impl Kernel {
         match socket.role() {
             Role::Udp(binding) => {
                 let waiting = &mut self.network.udp.socket(binding).ok()?.waiting;
-                let (from, bytes) =
+                let (from, datagram) =
                     if peeks { waiting.front().cloned() } else { waiting.pop_front() }?;
-                Some((Address::Inet(address_of(from)), bytes.0.to_vec()))
+                Some((
+                    Address::Inet(address_of((from, datagram.from_port))),
+                    datagram.bytes.0.to_vec(),
+                ))
             }
             Role::Mailbox(queue) if peeks => queue.borrow().0.front().cloned(),
             Role::Mailbox(queue) => queue.borrow_mut().0.pop_front().inspect(|_| _ = self.stir()),

@@ -19,9 +19,7 @@ impl Kernel {
         let socket = description.socket()?;
         let binding = binding_of(socket.inet());
         require(!self.has_rival(socket, binding, true), EADDRINUSE)?;
-        if self.network.tcp.listener(binding).is_none() {
-            self.network.tcp.listen(binding).or(Err(EADDRINUSE))?;
-        }
+        self.network.tcp.listen(binding, None).or(Err(EADDRINUSE))?;
         self.turn.has_listened |= binding.scope != Scope::Loopback;
         Ok(Role::TcpListener(binding))
     }
@@ -50,12 +48,11 @@ impl Kernel {
             self.take_port(description, ANYWHERE)?;
             let local = SocketAddrV4::new(self.network.source(peer.0), socket.inet().port());
             let ends =
-                self.on_wire(|network, wire| network.tcp.connect(Some(local.port()), peer, wire));
-            socket.role.replace(Role::Tcp(ends.or(Err(EADDRNOTAVAIL))?.id));
+                self.on_wire(|network, wire| network.tcp.connect(local.port(), peer, None, wire));
+            socket.role.replace(Role::Tcp(ends.id));
             socket.local.replace(Address::Inet(local));
             socket.peer.replace(Some(Address::Inet(address_of(peer))));
             socket.is_connecting.set(true);
-            socket.has_reported.set(false);
             self.set_timeouts(socket);
             require(!description.has(O_NONBLOCK), EINPROGRESS)?;
         }

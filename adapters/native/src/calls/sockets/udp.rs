@@ -1,7 +1,7 @@
 //! udp(7), without broadcast and multicast.
 
 use crate::kernel::descriptor::Description;
-use crate::kernel::network::LOOPBACK;
+use crate::kernel::network::{LOOPBACK, address_of};
 use crate::kernel::socket::{ANYWHERE, Address, Role, Socket};
 use crate::kernel::{Kernel, Result, require};
 use libc::*;
@@ -28,7 +28,7 @@ impl Kernel {
         if let Role::Udp(binding) = socket.role()
             && let Ok(queue) = self.network.udp.socket(binding)
         {
-            queue.peer = only;
+            queue.peer = only.map(|it| address_of(it).into());
         }
         socket.peer.replace(peer.map(Address::Inet));
         Ok(0)
@@ -44,7 +44,7 @@ impl Kernel {
         require(to.port() != 0, EINVAL)?;
         self.take_port(description, ANYWHERE)?;
         let packet =
-            sockets::udp::packet(socket.inet().port(), to.port(), bytes).or(Err(EMSGSIZE))?;
+            sockets::udp::packet(socket.inet().port(), to.port(), None, bytes).or(Err(EMSGSIZE))?;
         let peer = self.network.route(to).ok_or_else(|| self.unreachable(to))?;
         self.take_error(socket).map_or(Ok(()), Err)?;
         // Resolvers learn from this that the machine has no name server.
