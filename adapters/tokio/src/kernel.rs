@@ -1,10 +1,14 @@
 //! The simulated kernel of a machine. Sockets and files are only numbers in its tables, so they are `Send`.
 
+mod writes;
+
 pub use sockets::Packet;
 pub(crate) use sockets::{Waiters, Wire, tcp, udp};
+pub(crate) use writes::{Handle, Ticket};
 
 use sim_core::files::FileSystem;
 use sim_core::{Fact, NodeId, NodeSet, RequestId, Rng, Time};
+use sockets::ports::Ports;
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -21,9 +25,11 @@ pub(crate) struct Kernel {
     pub now: Time,
     pub rng: Rng,
     pub tcp: tcp::Tcp,
+    pub ports: Ports,
     pub udp: udp::Udp,
     /// The machine's files during a step, and otherwise an empty stand-in.
     pub files: Box<FileSystem>,
+    writes: writes::Writes,
     /// The syncs that are running, with the tasks that wait for them.
     pub syncs: BTreeMap<u64, Waiters>,
     /// The members that the node claimed last, with their slot.
@@ -60,7 +66,9 @@ impl Kernel {
             now: Time::ZERO,
             tcp: tcp::Tcp::new(&mut rng),
             udp: udp::Udp::default(),
+            ports: Ports::default(),
             rng,
+            writes: writes::Writes::default(),
             files: Box::default(),
             syncs: BTreeMap::new(),
             members: None,
@@ -77,28 +85,20 @@ impl Kernel {
 
     #[inline]
     pub fn receive(&mut self, from: NodeId, packet: &Packet) {
-        let is_local = from == self.id;
+        // A packet for a loopback address says so in its route.
+        let is_local = false;
         let wire = &mut Wire::new(self.now, &mut self.output, &mut self.woken);
         match packet {
             Packet::Tcp(segment) => self.tcp.receive(from, is_local, segment, wire),
             Packet::Udp(datagram) => self.udp.receive(from, is_local, datagram, wire),
+            Packet::Refusal(datagram) => self.udp.refuse(datagram, wire),
         }
-    }
-
-    pub fn send_udp(
-        &mut self,
-        from_port: u16,
-        (to, to_port): sockets::Endpoint,
-        bytes: &[u8],
-    ) -> io::Result<usize> {
-        self.output.push(Output::Send(to, udp::packet(from_port, to_port, bytes)?));
-        Ok(bytes.len())
     }
 
     /// When [`send_due`](Self::send_due) has something to do next.
     #[inline]
     pub fn next_due(&mut self) -> Time {
-        self.tcp.next_due()
+        self.tcp.next_due().min(self.writes.next_due())
     }
 
     /// What the machine sends when its process is killed.
@@ -106,11 +106,16 @@ impl Kernel {
         self.tcp.resets()
     }
 
-    /// Sends the acknowledgements and repetitions whose time has come.
+    /// Sends the acknowledgements and repetitions whose time has come, and carries out such writes to files.
     #[inline]
     pub fn send_due(&mut self) {
         let (tcp, mut wire) = self.tcp();
         tcp.send_due(&mut wire);
+        self.finish_due_writes();
+    }
+
+    pub fn poll_sync(&mut self, sync: u64, waker: &Waker) -> Poll<()> {
+        self.syncs.get_mut(&sync).map_or(Poll::Ready(()), |waiters| waiters.wait(waker))
     }
 
     pub fn end_sync(&mut self, sync: u64) {

@@ -1,92 +1,44 @@
 //! Open files.
 
-use super::{Metadata, on};
-use crate::kernel;
-use sim_core::files::{self, FileId, FileSystem};
+use super::{Metadata, OpenOptions};
+use crate::kernel::{self, Handle, Kernel, Ticket};
 use std::future::poll_fn;
-use std::io::{self, ErrorKind, SeekFrom};
+use std::io::{self, ErrorKind, IoSlice, SeekFrom};
 use std::path::Path;
 use std::pin::Pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use std::task::{Context, Poll};
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::task::{Context, Poll, Waker, ready};
 use tokio::io::{AsyncRead, AsyncSeek, AsyncWrite, ReadBuf};
 
-/// How to open a file.
-#[derive(Clone, Debug, Default)]
-pub struct OpenOptions {
-    read: bool,
-    write: bool,
-    append: bool,
-    truncate: bool,
-    create: bool,
-    create_new: bool,
-}
-
-macro_rules! switches {
-    ($($name:ident: $about:literal),*) => {$(
-        #[doc = $about]
-        pub fn $name(&mut self, $name: bool) -> &mut OpenOptions {
-            self.$name = $name;
-            self
-        }
-    )*};
-}
-
-impl OpenOptions {
-    /// Options that allow nothing.
-    pub fn new() -> OpenOptions {
-        OpenOptions::default()
-    }
-
-    switches! {
-        read: "Allows reading.",
-        write: "Allows writing.",
-        append: "Allows writing, always at the end.",
-        truncate: "Empties the file.",
-        create: "Creates the file if it is missing.",
-        create_new: "Creates the file, and fails if it exists."
-    }
-
-    fn writes(&self) -> bool {
-        self.write || self.append
-    }
-
-    /// Opens a file, or a directory for reading.
-    pub async fn open(&self, path: impl AsRef<Path>) -> io::Result<File> {
-        let open = |files: &mut FileSystem, path: &str| {
-            self.find(files, path).inspect(|id| files.open(*id))
-        };
-        Ok(File { id: on(path, open).await?, options: self.clone(), position: Arc::default() })
-    }
-
-    fn find(&self, files: &mut FileSystem, path: &str) -> files::Result<FileId> {
-        let changes = self.truncate || self.create || self.create_new;
-        let is_valid = match self.writes() {
-            true => !(self.append && self.truncate) || self.create_new,
-            false => self.read && !changes,
-        };
-        match files.find(path) {
-            _ if !is_valid => Err(ErrorKind::InvalidInput),
-            _ if self.create_new => files.create(path),
-            Err(ErrorKind::NotFound) if self.create => files.create(path),
-            Ok(id) if self.writes() && files.is_directory(id) => Err(ErrorKind::IsADirectory),
-            Ok(id) if self.truncate => files.resize(id, 0).map(|()| id),
-            found => found,
-        }
-    }
-}
+/// The maximum number of bytes in one read or write, as in tokio.
+const BUFFER: usize = 2 << 20;
 
 /// An open file or directory.
+///
+/// As in tokio, a write returns at once and runs in the background. Only the next write or `flush` reports its error.
 #[derive(Debug)]
 pub struct File {
-    id: FileId,
-    options: OpenOptions,
-    /// Clones share it.
-    position: Arc<AtomicU64>,
+    handle: Arc<Handle>,
+    /// The last write, until a call has reported its result.
+    last_write: Option<Arc<Ticket>>,
+    /// Whether no call has waited for the last write or seek.
+    is_busy: AtomicBool,
+    has_bad_seek: bool,
+    max_buf_size: usize,
 }
 
 impl File {
+    pub(super) fn new(handle: Arc<Handle>) -> File {
+        File {
+            handle,
+            last_write: None,
+            is_busy: false.into(),
+            has_bad_seek: false,
+            max_buf_size: BUFFER,
+        }
+    }
+
     /// Opens a file or a directory for reading.
     pub async fn open(path: impl AsRef<Path>) -> io::Result<File> {
         File::options().read(true).open(path).await
@@ -108,19 +60,16 @@ impl File {
     }
 
     /// Waits until the earlier writes to this file, or the names in this directory, are on the disk.
+    ///
+    /// It succeeds even if the last write has failed. Call `flush` first to get that error.
     pub async fn sync_all(&self) -> io::Result<()> {
+        self.idle().await?;
         let sync = kernel::with(|kernel| {
-            let sync = kernel.files.sync(self.id);
+            let sync = kernel.files.sync(self.handle.id);
             kernel.syncs.entry(sync).or_default();
             sync
         })?;
-        poll_fn(|cx| {
-            kernel::poll(cx, |kernel, waker| match kernel.syncs.get_mut(&sync) {
-                Some(waiters) => waiters.wait(waker),
-                None => Poll::Ready(Ok(())),
-            })
-        })
-        .await
+        poll_fn(|cx| kernel::poll(cx, |kernel, waker| kernel.poll_sync(sync, waker).map(Ok))).await
     }
 
     /// The same as [`sync_all`](File::sync_all).
@@ -130,35 +79,76 @@ impl File {
 
     /// Cuts the file, or extends it with zeros. The position stays.
     pub async fn set_len(&self, size: u64) -> io::Result<()> {
-        allowed(self.options.writes(), "writing")?;
+        self.idle().await?;
+        if !self.handle.writes {
+            return Err(not_open(ErrorKind::InvalidInput, "writing"));
+        }
+        i64::try_from(size).or(Err(ErrorKind::InvalidInput))?;
         tokio::task::yield_now().await;
-        Ok(kernel::with(|kernel| kernel.files.resize(self.id, size))??)
+        Ok(kernel::with(|kernel| kernel.files.resize(self.handle.id, size))??)
     }
 
     /// The length and the type.
     pub async fn metadata(&self) -> io::Result<Metadata> {
-        kernel::with(|kernel| Metadata::of(&kernel.files, self.id))
+        self.idle().await?;
+        kernel::with(|kernel| Metadata::of(&kernel.files, self.handle.id))
     }
 
     /// Another handle with the same position.
     pub async fn try_clone(&self) -> io::Result<File> {
-        kernel::with(|kernel| kernel.files.open(self.id))?;
-        Ok(File { id: self.id, options: self.options.clone(), position: self.position.clone() })
+        self.idle().await?;
+        kernel::with(|kernel| kernel.files.open(self.handle.id))?;
+        let mut clone = File::new(self.handle.clone());
+        clone.max_buf_size = self.max_buf_size;
+        Ok(clone)
+    }
+
+    /// The maximum number of bytes in one read or write. The default is 2 MiB.
+    pub fn max_buf_size(&self) -> usize {
+        self.max_buf_size
+    }
+
+    /// Sets [`max_buf_size`](File::max_buf_size). It panics for 0.
+    #[track_caller]
+    pub fn set_max_buf_size(&mut self, max_buf_size: usize) {
+        assert!(max_buf_size > 0, "the buffer of a file needs at least 1 byte");
+        self.max_buf_size = max_buf_size;
+    }
+
+    async fn idle(&self) -> io::Result<()> {
+        poll_fn(|cx| kernel::with(|kernel| self.poll_idle(kernel, cx.waker()))?.map(|_| Ok(())))
+            .await
+    }
+
+    /// Waits for the last write, and returns its error. The error stays until `poll_result` reports it.
+    fn poll_idle(&self, kernel: &mut Kernel, waker: &Waker) -> Poll<Option<ErrorKind>> {
+        let error = match &self.last_write {
+            Some(ticket) => ready!(kernel.poll_write(ticket, waker)).err(),
+            None => None,
+        };
+        self.is_busy.store(false, Relaxed);
+        Poll::Ready(error)
+    }
+
+    fn poll_result(&mut self, kernel: &mut Kernel, waker: &Waker) -> Poll<io::Result<()>> {
+        let error = ready!(self.poll_idle(kernel, waker));
+        self.last_write = None;
+        Poll::Ready(match error {
+            Some(kind) if !self.handle.writes => Err(not_open(kind, "writing")),
+            Some(kind) => Err(kind.into()),
+            None => Ok(()),
+        })
     }
 }
 
 impl Drop for File {
     fn drop(&mut self) {
-        let _ = kernel::with(|kernel| kernel.files.close(self.id));
+        let _ = kernel::with(|kernel| kernel.files.close(self.handle.id));
     }
 }
 
-fn allowed(is_allowed: bool, what: &str) -> io::Result<()> {
-    if is_allowed {
-        Ok(())
-    } else {
-        Err(io::Error::other(format!("the file is not open for {what}")))
-    }
+fn not_open(kind: ErrorKind, what: &str) -> io::Error {
+    io::Error::new(kind, format!("the file is not open for {what}"))
 }
 
 impl AsyncRead for File {
@@ -167,13 +157,20 @@ impl AsyncRead for File {
         cx: &mut Context<'_>,
         buf: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        allowed(self.options.read, "reading")?;
-        kernel::poll(cx, |kernel, _| {
-            let position = usize::try_from(self.position.load(Relaxed)).unwrap_or(usize::MAX);
-            let rest = kernel.files.read(self.id)?.get(position..).unwrap_or_default();
-            let count = rest.len().min(buf.remaining());
+        kernel::poll(cx, |kernel, waker| {
+            ready!(self.poll_idle(kernel, waker));
+            if buf.remaining() == 0 {
+                return Poll::Ready(Ok(()));
+            }
+            if !self.handle.reads {
+                return Poll::Ready(Err(not_open(ErrorKind::Other, "reading")));
+            }
+            let position =
+                usize::try_from(self.handle.position.load(Relaxed)).unwrap_or(usize::MAX);
+            let rest = kernel.files.read(self.handle.id)?.get(position..).unwrap_or_default();
+            let count = rest.len().min(buf.remaining()).min(self.max_buf_size);
             buf.put_slice(&rest[..count]);
-            self.position.fetch_add(count as u64, Relaxed);
+            self.handle.position.fetch_add(count as u64, Relaxed);
             Poll::Ready(Ok(()))
         })
     }
@@ -185,40 +182,62 @@ impl AsyncWrite for File {
         cx: &mut Context<'_>,
         buf: &[u8],
     ) -> Poll<io::Result<usize>> {
-        allowed(self.options.writes(), "writing")?;
-        kernel::poll(cx, |kernel, _| {
-            let end = kernel.files.read(self.id)?.len() as u64;
-            let offset = if self.options.append { end } else { self.position.load(Relaxed) };
-            kernel.files.write(self.id, offset, buf)?;
-            self.position.store(offset + buf.len() as u64, Relaxed);
-            Poll::Ready(Ok(buf.len()))
+        self.poll_write_vectored(cx, &[IoSlice::new(buf)])
+    }
+
+    fn poll_write_vectored(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        bufs: &[IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        kernel::poll(cx, |kernel, waker| {
+            ready!(self.poll_result(kernel, waker))?;
+            let mut bytes = Vec::new();
+            for buf in bufs {
+                bytes.extend_from_slice(&buf[..buf.len().min(self.max_buf_size - bytes.len())]);
+            }
+            let count = bytes.len();
+            self.last_write = Some(kernel.start_write(self.handle.clone(), bytes));
+            (self.is_busy, self.has_bad_seek) = (true.into(), false);
+            Poll::Ready(Ok(count))
         })
     }
 
-    fn poll_flush(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Poll::Ready(Ok(()))
+    fn is_write_vectored(&self) -> bool {
+        true
     }
 
-    fn poll_shutdown(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Poll::Ready(Ok(()))
+    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        kernel::with(|kernel| self.poll_result(kernel, cx.waker()))?
+    }
+
+    fn poll_shutdown(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        self.poll_flush(cx)
     }
 }
 
 impl AsyncSeek for File {
-    fn start_seek(self: Pin<&mut Self>, to: SeekFrom) -> io::Result<()> {
+    fn start_seek(mut self: Pin<&mut Self>, to: SeekFrom) -> io::Result<()> {
+        if self.is_busy.swap(true, Relaxed) {
+            return Err(io::Error::other("a write or seek is running; wait with `poll_complete`"));
+        }
+        let Handle { id, position, .. } = &*self.handle;
         let (base, offset) = match to {
             SeekFrom::Start(position) => (position, 0),
-            SeekFrom::Current(offset) => (self.position.load(Relaxed), offset),
+            SeekFrom::Current(offset) => (position.load(Relaxed), offset),
             SeekFrom::End(offset) => {
-                (kernel::with(|kernel| Metadata::of(&kernel.files, self.id))?.len(), offset)
+                (kernel::with(|kernel| Metadata::of(&kernel.files, *id))?.len(), offset)
             }
         };
-        self.position
-            .store(base.checked_add_signed(offset).ok_or(ErrorKind::InvalidInput)?, Relaxed);
+        let target = base.checked_add_signed(offset).filter(|it| i64::try_from(*it).is_ok());
+        self.has_bad_seek = target.map(|target| position.store(target, Relaxed)).is_none();
         Ok(())
     }
 
-    fn poll_complete(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<u64>> {
-        Poll::Ready(Ok(self.position.load(Relaxed)))
+    fn poll_complete(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<u64>> {
+        let has_failed = self.has_bad_seek && self.is_busy.load(Relaxed);
+        ready!(kernel::with(|kernel| self.poll_idle(kernel, cx.waker()))?);
+        let position = self.handle.position.load(Relaxed);
+        Poll::Ready(if has_failed { Err(ErrorKind::InvalidInput.into()) } else { Ok(position) })
     }
 }

@@ -1,69 +1,104 @@
 //! A TCP connection, as its application sees it.
 
+use super::options::{Locked, Options, option};
+use super::readiness::{Source, State, readiness};
 use super::tcp::{self, OwnedReadHalf, OwnedWriteHalf, ReadHalf, WriteHalf};
-use super::{ToSocketAddrs, address};
-use crate::kernel::tcp::{Connection, Ends, SocketId};
+use super::{TcpSocket, ToSocketAddrs, address};
+use crate::kernel::tcp::{Connection, Ends, Keepalive, SocketId};
 use crate::kernel::{self, Kernel, Wire};
 use crate::run;
+use bytes::BufMut;
+use sim_core::Span;
+use sockets::address::ip_of;
+use sockets::ports::Lease;
 use std::future::poll_fn;
-use std::io::{self, IoSlice};
+use std::io::{self, ErrorKind, IoSlice, IoSliceMut, Read};
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll, Waker, ready};
-use tokio::io::ReadBuf;
+use std::time::Duration;
+use tokio::io::{Interest, ReadBuf, Ready};
+
+/// The defaults of Linux.
+const KEEPALIVE: Keepalive = Keepalive { idle: Span::secs(7_200), patience: Span::secs(9 * 75) };
 
 /// A TCP connection. Its bytes arrive complete and in order, or it fails.
 #[derive(Debug)]
 pub struct TcpStream {
-    id: SocketId,
-    local: SocketAddr,
-    peer: SocketAddr,
-    nodelay: AtomicBool,
+    pub(super) id: SocketId,
+    pub(super) peer: SocketAddr,
+    options: Locked<Options>,
+    lease: Lease,
     splits_reads: bool,
 }
 
 impl TcpStream {
-    pub(super) fn new(ends: Ends) -> io::Result<TcpStream> {
-        Ok(TcpStream {
-            id: ends.id,
-            local: address::address((kernel::with(|kernel| kernel.id)?, ends.port)),
-            peer: address::address((ends.peer, ends.peer_port)),
-            nodelay: AtomicBool::new(false),
-            splits_reads: run::with(|run| run.splits_reads),
-        })
+    pub(super) fn new(ends: Ends, mut options: Options) -> io::Result<TcpStream> {
+        kernel::with(|kernel| {
+            let (own, peer) = match ends.route {
+                Some(route) if ends.is_server => (route.to, route.from),
+                Some(route) => (route.from, route.to),
+                None => (ip_of(kernel.id).into(), ip_of(ends.peer).into()),
+            };
+            options.local = address::seen_by(options.local, (own, ends.port).into());
+            let (tcp, mut wire) = kernel.tcp();
+            tcp.with(ends.id, &mut wire, |connection, _| {
+                connection.timeouts.keepalive = options.keepalive.then_some(KEEPALIVE);
+                // tokio takes an accepted stream to be ready.
+                connection.waiters().into_iter().for_each(|it| it.is_ready = ends.is_server);
+            })?;
+            Ok(TcpStream {
+                id: ends.id,
+                peer: address::seen_by(options.local, (peer, ends.peer_port).into()),
+                lease: kernel.ports.hold(options.usage(false)),
+                options: Locked::new(options),
+                splits_reads: run::with(|run| run.splits_reads),
+            })
+        })?
     }
 
-    /// Opens a connection. It is refused if the other machine is up and nothing listens on the port.
+    /// Connects to the first address that accepts. A machine refuses if it is up and nothing listens on the port.
     pub async fn connect<A: ToSocketAddrs>(addr: A) -> io::Result<TcpStream> {
-        let (peer, port) = address::route(addr.resolve()?)?;
-        let stream = TcpStream::new(kernel::with(|kernel| {
-            let (tcp, mut wire) = kernel.tcp();
-            tcp.connect(None, (peer, port), &mut wire)
-        })??)?;
-        stream.wait(|connection, waker| connection.poll_connected(waker)).await?;
-        Ok(stream)
+        let (addresses, mut last) = (addr.resolve_all()?, None);
+        for address in addresses {
+            match TcpSocket::for_address(address)?.connect(address).await {
+                Ok(stream) => return Ok(stream),
+                Err(error) => last = Some(error),
+            }
+        }
+        Err(last.unwrap_or_else(address::no_address))
+    }
+
+    pub(super) async fn connected(self) -> io::Result<TcpStream> {
+        let poll = |kernel: &mut Kernel, waker: &Waker| {
+            self.with(kernel, |it, _| it.poll_connected(waker))?
+        };
+        poll_fn(|cx| kernel::poll(cx, poll)).await?;
+        Ok(self)
     }
 
     /// The address of this end.
     pub fn local_addr(&self) -> io::Result<SocketAddr> {
-        Ok(self.local)
+        Ok(self.options.get().local)
     }
 
-    /// The address of the other end.
+    /// The address of the other end. It fails after a reset, and after both ends have shut down.
     pub fn peer_addr(&self) -> io::Result<SocketAddr> {
-        Ok(self.peer)
+        match kernel::with(|kernel| self.with(kernel, |it, _| it.is_hung_up()))?? {
+            true => Err(ErrorKind::NotConnected.into()),
+            false => Ok(self.peer),
+        }
     }
 
-    /// The value of [`set_nodelay`](TcpStream::set_nodelay).
-    pub fn nodelay(&self) -> io::Result<bool> {
-        Ok(self.nodelay.load(Ordering::Relaxed))
+    /// The error of the connection, unless a call has already reported it.
+    pub fn take_error(&self) -> io::Result<Option<io::Error>> {
+        kernel::with(|kernel| self.with(kernel, |it, _| it.take_error().map(io::Error::from)))?
     }
 
-    /// Has no effect: each write leaves at once.
-    pub fn set_nodelay(&self, nodelay: bool) -> io::Result<()> {
-        self.nodelay.store(nodelay, Ordering::Relaxed);
-        Ok(())
-    }
+    option!(nodelay);
+    option!(quickack, set_quickack, "Has no effect.");
+    option!(linger);
+    option!(ttl);
+    readiness!(poll_read_ready, poll_write_ready);
 
     /// Borrows a half that reads and a half that writes.
     pub fn split(&mut self) -> (ReadHalf<'_>, WriteHalf<'_>) {
@@ -75,24 +110,41 @@ impl TcpStream {
         tcp::into_split(self)
     }
 
-    /// Waits until a read would not wait.
-    pub async fn readable(&self) -> io::Result<()> {
-        self.wait(|connection, waker| connection.poll_peek(waker).map(|_| Ok(()))).await
-    }
-
-    /// Waits until a write would not wait.
-    pub async fn writable(&self) -> io::Result<()> {
-        self.wait(|connection, waker| connection.poll_room(waker).map(|_| Ok(()))).await
-    }
-
     /// Reads without waiting.
     pub fn try_read(&self, buf: &mut [u8]) -> io::Result<usize> {
-        kernel::attempt(|kernel, waker| self.read(kernel, waker, &mut ReadBuf::new(buf), true))
+        kernel::attempt(|kernel, waker| {
+            self.read(kernel, waker, &mut ReadBuf::new(buf), Reading::Try)
+        })
+    }
+
+    /// Reads into several buffers without waiting.
+    pub fn try_read_vectored(&self, bufs: &mut [IoSliceMut<'_>]) -> io::Result<usize> {
+        self.try_take(bufs.iter().map(|buf| buf.len()).sum())?.as_slice().read_vectored(bufs)
+    }
+
+    /// Appends to a buffer without waiting.
+    pub fn try_read_buf<B: BufMut>(&self, buf: &mut B) -> io::Result<usize> {
+        let bytes = self.try_take(buf.chunk_mut().len())?;
+        buf.put_slice(&bytes);
+        Ok(bytes.len())
+    }
+
+    fn try_take(&self, most: usize) -> io::Result<Vec<u8>> {
+        let available = kernel::with(|kernel| self.with(kernel, |it, _| it.available()))??;
+        let mut bytes = vec![0; most.min(available)];
+        let count = self.try_read(&mut bytes)?;
+        bytes.truncate(count);
+        Ok(bytes)
     }
 
     /// Writes without waiting.
     pub fn try_write(&self, buf: &[u8]) -> io::Result<usize> {
-        kernel::attempt(|kernel, waker| self.write(kernel, waker, &[IoSlice::new(buf)]))
+        self.try_write_vectored(&[IoSlice::new(buf)])
+    }
+
+    /// Writes several buffers without waiting.
+    pub fn try_write_vectored(&self, bufs: &[IoSlice<'_>]) -> io::Result<usize> {
+        kernel::attempt(|kernel, waker| self.write(kernel, waker, bufs))
     }
 
     /// Reads without removing the bytes.
@@ -106,7 +158,7 @@ impl TcpStream {
         cx: &mut Context<'_>,
         buf: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<usize>> {
-        kernel::poll(cx, |kernel, waker| self.read(kernel, waker, buf, false))
+        kernel::poll(cx, |kernel, waker| self.read(kernel, waker, buf, Reading::Peek))
     }
 
     pub(super) fn receive(
@@ -114,7 +166,7 @@ impl TcpStream {
         cx: &mut Context<'_>,
         buf: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        kernel::poll(cx, |kernel, waker| self.read(kernel, waker, buf, true)).map_ok(drop)
+        kernel::poll(cx, |kernel, waker| self.read(kernel, waker, buf, Reading::Poll)).map_ok(drop)
     }
 
     pub(super) fn send(
@@ -134,18 +186,23 @@ impl TcpStream {
         kernel: &mut Kernel,
         waker: &Waker,
         buf: &mut ReadBuf<'_>,
-        consumes: bool,
+        reading: Reading,
     ) -> Poll<io::Result<usize>> {
         // A stream has no boundaries between messages: a read can end anywhere.
         let split = (self.splits_reads && kernel.rng.below(8) == 0).then(|| kernel.rng.bits());
         self.with(kernel, |connection, wire| {
-            let bytes = ready!(connection.poll_peek(waker))?;
+            let Ok(bytes) = ready!(connection.poll_peek(waker)) else {
+                return Poll::Ready(connection.take_error().map_or(Ok(0), |it| Err(it.into())));
+            };
             let most = bytes.len().min(buf.remaining());
             let count = split
                 .and_then(|draw| draw.checked_rem(most as u64))
                 .map_or(most, |n| n as usize + 1);
             buf.put_slice(&bytes[..count]);
-            connection.consume(if consumes { count } else { 0 }, wire);
+            if reading == Reading::Poll && count == bytes.len() && buf.remaining() > 0 {
+                connection.waiters()[0].is_ready = false;
+            }
+            connection.consume(if reading == Reading::Peek { 0 } else { count }, wire);
             Poll::Ready(Ok(count))
         })?
     }
@@ -161,18 +218,6 @@ impl TcpStream {
         })?
     }
 
-    async fn wait(
-        &self,
-        until: fn(&mut Connection, &Waker) -> Poll<io::Result<()>>,
-    ) -> io::Result<()> {
-        poll_fn(|cx| {
-            kernel::poll(cx, |kernel, waker| {
-                self.with(kernel, |connection, _| until(connection, waker))?
-            })
-        })
-        .await
-    }
-
     fn with<R>(
         &self,
         kernel: &mut Kernel,
@@ -183,8 +228,33 @@ impl TcpStream {
     }
 }
 
+#[derive(Clone, Copy, PartialEq)]
+enum Reading {
+    Peek,
+    Try,
+    /// Through `AsyncRead`. If the buffer does not become full, tokio ends the readiness.
+    Poll,
+}
+
+impl Source for TcpStream {
+    fn state<R>(&self, kernel: &mut Kernel, look: impl FnOnce(State<'_>) -> R) -> io::Result<R> {
+        self.with(kernel, |it, _| {
+            let (is_closed, has_error) = ([it.has_ended(), it.is_hung_up()], it.has_new_error());
+            look(State { waiters: it.waiters(), is_closed, has_error })
+        })
+    }
+}
+
 impl Drop for TcpStream {
     fn drop(&mut self) {
-        let _ = kernel::with(|kernel| self.with(kernel, Connection::close));
+        let _ = kernel::with(|kernel| {
+            kernel.ports.release(self.lease);
+            self.with(kernel, |connection, wire| {
+                if self.options.get().linger == Some(Duration::ZERO) {
+                    connection.reset(wire);
+                }
+                connection.close(wire);
+            })
+        });
     }
 }

@@ -1,12 +1,14 @@
 //! The halves of a [`TcpStream`], and the traits for reading and writing.
 
 use super::TcpStream;
-use std::io::{self, IoSlice};
+use bytes::BufMut;
+use std::fmt;
+use std::io::{self, IoSlice, IoSliceMut};
 use std::net::SocketAddr;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
-use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf, Ready};
 
 /// The borrowed half that reads.
 #[derive(Debug)]
@@ -22,16 +24,59 @@ pub struct OwnedReadHalf(Arc<TcpStream>);
 
 /// The owned half that writes. Dropping it ends the stream to the peer.
 #[derive(Debug)]
-pub struct OwnedWriteHalf(Arc<TcpStream>);
+pub struct OwnedWriteHalf(Arc<TcpStream>, OnDrop);
+
+#[derive(Debug, PartialEq)]
+enum OnDrop {
+    ShutDown,
+    StayOpen,
+}
+
+/// The error of `reunite`. It gives both halves back.
+#[derive(Debug)]
+pub struct ReuniteError(pub OwnedReadHalf, pub OwnedWriteHalf);
+
+impl fmt::Display for ReuniteError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("the halves belong to different streams")
+    }
+}
+
+impl std::error::Error for ReuniteError {}
 
 pub(super) fn into_split(stream: TcpStream) -> (OwnedReadHalf, OwnedWriteHalf) {
     let stream = Arc::new(stream);
-    (OwnedReadHalf(stream.clone()), OwnedWriteHalf(stream))
+    (OwnedReadHalf(stream.clone()), OwnedWriteHalf(stream, OnDrop::ShutDown))
+}
+
+impl OwnedReadHalf {
+    /// Undoes [`TcpStream::into_split`].
+    pub fn reunite(self, other: OwnedWriteHalf) -> Result<TcpStream, ReuniteError> {
+        if self.0.id != other.0.id {
+            return Err(ReuniteError(self, other));
+        }
+        other.forget();
+        Ok(Arc::into_inner(self.0).expect("a stream has only two halves"))
+    }
+}
+
+impl OwnedWriteHalf {
+    /// Undoes [`TcpStream::into_split`].
+    pub fn reunite(self, other: OwnedReadHalf) -> Result<TcpStream, ReuniteError> {
+        other.reunite(self)
+    }
+
+    /// Drops this half. The stream to the peer stays open until the other half is dropped.
+    pub fn forget(mut self) {
+        self.1 = OnDrop::StayOpen;
+    }
 }
 
 impl Drop for OwnedWriteHalf {
     fn drop(&mut self) {
-        let _ = self.0.shut_down();
+        if self.1 == OnDrop::ShutDown {
+            let _ = self.0.shut_down();
+        }
     }
 }
 
@@ -50,6 +95,10 @@ macro_rules! halves {
         }
 
         impl $half {
+            /// See [`TcpStream::ready`].
+            pub async fn ready(&self, interest: Interest) -> io::Result<Ready> {
+                self.0.ready(interest).await
+            }
             /// The address of this end.
             pub fn local_addr(&self) -> io::Result<SocketAddr> {
                 self.0.local_addr()
@@ -62,6 +111,58 @@ macro_rules! halves {
     )*};
 }
 halves!(ReadHalf<'_>, WriteHalf<'_>, OwnedReadHalf, OwnedWriteHalf);
+
+macro_rules! read_halves {
+    ($($half:ty),*) => {$(
+        impl $half {
+            /// See [`TcpStream::readable`].
+            pub async fn readable(&self) -> io::Result<()> {
+                self.0.readable().await
+            }
+            /// See [`TcpStream::peek`].
+            pub async fn peek(&mut self, buf: &mut [u8]) -> io::Result<usize> {
+                self.0.peek(buf).await
+            }
+            /// See [`TcpStream::poll_peek`].
+            pub fn poll_peek(&mut self, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<usize>> {
+                self.0.poll_peek(cx, buf)
+            }
+            /// See [`TcpStream::try_read`].
+            pub fn try_read(&self, buf: &mut [u8]) -> io::Result<usize> {
+                self.0.try_read(buf)
+            }
+            /// See [`TcpStream::try_read_vectored`].
+            pub fn try_read_vectored(&self, bufs: &mut [IoSliceMut<'_>]) -> io::Result<usize> {
+                self.0.try_read_vectored(bufs)
+            }
+            /// See [`TcpStream::try_read_buf`].
+            pub fn try_read_buf<B: BufMut>(&self, buf: &mut B) -> io::Result<usize> {
+                self.0.try_read_buf(buf)
+            }
+        }
+    )*};
+}
+read_halves!(ReadHalf<'_>, OwnedReadHalf);
+
+macro_rules! write_halves {
+    ($($half:ty),*) => {$(
+        impl $half {
+            /// See [`TcpStream::writable`].
+            pub async fn writable(&self) -> io::Result<()> {
+                self.0.writable().await
+            }
+            /// See [`TcpStream::try_write`].
+            pub fn try_write(&self, buf: &[u8]) -> io::Result<usize> {
+                self.0.try_write(buf)
+            }
+            /// See [`TcpStream::try_write_vectored`].
+            pub fn try_write_vectored(&self, bufs: &[IoSlice<'_>]) -> io::Result<usize> {
+                self.0.try_write_vectored(bufs)
+            }
+        }
+    )*};
+}
+write_halves!(WriteHalf<'_>, OwnedWriteHalf);
 
 fn stream<T: AsRef<TcpStream>>(half: &T) -> &TcpStream {
     half.as_ref()

@@ -1,5 +1,6 @@
 //! Files across crashes, and the same results as the real file system.
 
+use crate::Probe;
 use crate::runs::{log, run, sleep};
 use sim_core::trace::TraceEffect;
 use std::io::SeekFrom;
@@ -78,11 +79,112 @@ fn a_full_disk_is_an_error_until_it_heals() {
         let mut file = File::create("a").await?;
         for _ in 0..2 {
             sleep(1_500).await;
-            info!("{:?}", file.write_all(b"1").await.map_err(|error| error.kind()));
+            file.write_all(b"1").await?;
+            info!("{:?}", file.flush().await.map_err(|error| error.kind()));
         }
     });
     let full = "nodes = 1\nfaults = [{ at = '1s', for = '1s', full-disk = 'n1' }]";
     assert_eq!(log::<Fills>(full, 0), ["Err(StorageFull)", "Ok(())"]);
+}
+
+/// The first app fails with this text in one of a few seeds, and the second holds in all.
+fn only_the_first_fails<Wrong: Probe, Right: Probe>(lines: &str, text: &str) {
+    let mut failures = (0..12).flat_map(|seed| run::<Wrong>(lines, seed).failures());
+    assert!(failures.any(|failure| failure.contains(text)));
+    (0..30).for_each(|seed| assert_eq!(log::<Right>(lines, seed), ["checked"]));
+}
+
+async fn save(path: &str, flushes: bool) -> std::io::Result<File> {
+    let mut file = File::create(path).await?;
+    file.write_all(b"value").await?;
+    if flushes {
+        file.flush().await?;
+    }
+    Ok(file)
+}
+
+async fn check(path: &str) -> std::io::Result<()> {
+    assert!(fs::read(path).await? == b"value", "the value is lost");
+    info!("checked");
+    Ok(())
+}
+
+#[test]
+fn a_read_can_miss_a_write_without_flush() {
+    async fn store(flushes: bool) -> std::io::Result<()> {
+        save("a", flushes).await?;
+        check("a").await
+    }
+    app!(Wrong, |_| { store(false).await? });
+    app!(Right, |_| { store(true).await? });
+    only_the_first_fails::<Wrong, Right>("nodes = 1", "the value is lost");
+}
+
+#[test]
+fn a_sync_and_a_rename_can_overtake_a_write_without_flush() {
+    async fn store(flushes: bool) -> std::io::Result<()> {
+        if fs::try_exists("a").await? {
+            return check("a").await;
+        }
+        save("new", flushes).await?;
+        File::open("new").await?.sync_all().await?;
+        fs::rename("new", "a").await?;
+        File::open(".").await?.sync_all().await
+    }
+    app!(Wrong, |_| { store(false).await? });
+    app!(Right, |_| { store(true).await? });
+    only_the_first_fails::<Wrong, Right>(&crashes(&["synced"]), "the value is lost");
+}
+
+#[test]
+fn a_kill_can_lose_a_write_without_flush() {
+    async fn store(flushes: bool) -> std::io::Result<()> {
+        if fs::try_exists("a").await? {
+            return check("a").await;
+        }
+        sleep(995).await;
+        save("a", flushes).await.map(drop)
+    }
+    app!(Wrong, |_| { store(false).await? });
+    app!(Right, |_| { store(true).await? });
+    only_the_first_fails::<Wrong, Right>(&crashes(&["kept"]), "the value is lost");
+}
+
+#[test]
+fn a_sync_does_not_report_the_error_of_a_write() {
+    async fn store(flushes: bool) -> std::io::Result<()> {
+        let mut file = File::create("a").await?;
+        sleep(1_500).await;
+        while file.write_all(b"value").await.is_err()
+            || flushes && file.flush().await.is_err()
+            || file.sync_all().await.is_err()
+        {
+            sleep(100).await;
+        }
+        check("a").await
+    }
+    app!(Wrong, |_| { store(false).await? });
+    app!(Right, |_| { store(true).await? });
+    let full = "nodes = 1\nfaults = [{ at = '1s', for = '1s', full-disk = 'n1' }]";
+    only_the_first_fails::<Wrong, Right>(full, "the value is lost");
+}
+
+#[test]
+#[cfg(unix)]
+fn a_flushed_write_is_safe_with_the_flag_for_syncs() {
+    async fn store(flags: i32) -> std::io::Result<()> {
+        if fs::try_exists("a").await? {
+            return check("a").await;
+        }
+        let mut file =
+            File::options().write(true).create(true).custom_flags(flags).open("a").await?;
+        File::open(".").await?.sync_all().await?;
+        file.write_all(b"value").await?;
+        file.flush().await
+    }
+    app!(Wrong, |_| { store(0).await? });
+    app!(Right, |_| { store(libc::O_DSYNC).await? });
+    only_the_first_fails::<Wrong, Right>(&crashes(&["synced"]), "the value is lost");
 }
 
 /// The same calls for the simulated and for the real file system. `wait` completes a call.
@@ -120,7 +222,7 @@ macro_rules! calls {
                 }
             };
             see!(file.seek(SeekFrom::Start(7)));
-            let wrote = file.write_all(b"ab")$(.$wait)?.is_ok();
+            let wrote = file.write_all(b"ab")$(.$wait)?.and(file.flush()$(.$wait)?).is_ok();
             see!(file.seek(SeekFrom::Current(-2)));
             seen.push(format!("{wrote} {:?}", file.read(&mut [0; 9])$(.$wait)?.ok()));
             see!(file.seek(SeekFrom::End(-99)));

@@ -4,11 +4,13 @@ use crate::runs::{log, run, sleep};
 use sim_core::trace::TraceEffect;
 use std::borrow::Cow;
 use std::collections::BTreeSet;
+use std::io::ErrorKind;
+use std::net::Ipv4Addr;
 use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::{Instant, timeout};
 use tokio_adapter::Message;
-use tokio_adapter::net::{TcpListener, TcpStream, UdpSocket, lookup_host};
+use tokio_adapter::net::{TcpListener, TcpSocket, TcpStream, UdpSocket, lookup_host};
 use tracing::info;
 
 #[test]
@@ -175,4 +177,169 @@ fn messages_have_the_names_that_the_app_gives_them_and_faults_select_these() {
     assert_eq!(with(&loses("vote")), [ping]);
     assert_eq!(with(&loses("ping")), [ping, vote]);
     assert_eq!(with("{ on = 'sends vote', crash = 'n2' }"), [ping]);
+}
+
+#[test]
+fn a_server_never_sees_two_connections_from_one_address() {
+    app!(Many, |node| {
+        if node.id.0 == 0 {
+            let (listener, mut peers) = (TcpListener::bind("0.0.0.0:7").await?, BTreeSet::new());
+            for _ in 0..1_000 {
+                peers.insert(listener.accept().await?.1);
+            }
+            info!("{}", peers.len());
+        } else {
+            let mut open = Vec::new();
+            for _ in 0..500 {
+                open.push(TcpStream::connect("n1:7").await?);
+                TcpStream::connect("n1:7").await?;
+            }
+        }
+    });
+    assert_eq!(log::<Many>("nodes = 2\nduration = '60s'", 0), ["1000"]);
+}
+
+#[test]
+fn an_own_host_name_resolves_to_all_its_nodes() {
+    app!(Named, |node| {
+        if node.id.0 == 0 {
+            for name in ["db:7", "DB.:7", "n2.example:7"] {
+                info!("{:?}", Vec::from_iter(lookup_host(name).await?));
+            }
+            info!("{}", TcpStream::connect("db:7").await?.peer_addr()?);
+        } else if node.id.0 == 2 {
+            TcpListener::bind("n3.example:7").await?.accept().await?;
+        }
+    }
+    fn host_names(node: sim_core::NodeId) -> Vec<String> {
+        if node.0 == 0 { Vec::new() } else { vec!["Db".into(), format!("{node}.example")] }
+    });
+    let both = "[10.0.0.2:7, 10.0.0.3:7]";
+    assert_eq!(log::<Named>("nodes = 3", 0), [both, both, "[10.0.0.2:7]", "10.0.0.3:7"]);
+}
+
+/// Logs the datagrams of the next second, in the order of the nodes.
+async fn log_datagrams(socket: &UdpSocket, node: u32) {
+    sleep(1_000 + 10 * u64::from(node)).await;
+    let mut bytes = Vec::new();
+    while socket.try_recv_buf(&mut bytes).is_ok() {}
+    bytes.sort();
+    info!("[{}]", String::from_utf8_lossy(&bytes));
+}
+
+#[test]
+fn a_broadcast_needs_permission_and_reaches_the_sockets_on_all_addresses() {
+    app!(Broadcasts, |node| {
+        let socket = UdpSocket::bind(["0.0.0.0:9", "[::]:9", "n3:9"][node.id.index()]).await?;
+        if node.id.0 == 0 {
+            let denied = socket.send_to(b"a", "255.255.255.255:9").await.unwrap_err();
+            assert_eq!(denied.kind(), ErrorKind::PermissionDenied);
+            socket.set_broadcast(true)?;
+            sleep(5).await;
+            socket.send_to(b"b", "255.255.255.255:9").await?;
+            socket.send_to(b"c", "10.255.255.255:9").await?;
+        }
+        log_datagrams(&socket, node.id.0).await;
+    });
+    assert_eq!(log::<Broadcasts>("nodes = 3", 0), ["[bc]", "[bc]", "[]"]);
+    let cut = "nodes = 3\nfaults = [{ at = '0s', cut = 'n1 | n2' }]";
+    assert_eq!(log::<Broadcasts>(cut, 0), ["[bc]", "[]", "[]"]);
+}
+
+#[test]
+fn a_multicast_reaches_the_members_of_its_group() {
+    app!(Multicasts, |node| {
+        let (group, any) = (Ipv4Addr::new(239, 1, 2, 3), Ipv4Addr::UNSPECIFIED);
+        let socket = UdpSocket::bind((if node.id.0 == 1 { group } else { any }, 9)).await?;
+        let kind = |result: std::io::Result<()>| result.unwrap_err().kind();
+        assert_eq!(kind(socket.leave_multicast_v4(group, any)), ErrorKind::AddrNotAvailable);
+        assert_eq!(kind(socket.join_multicast_v4(any, any)), ErrorKind::InvalidInput);
+        socket.join_multicast_v4(group, any)?;
+        assert_eq!(kind(socket.join_multicast_v4(group, any)), ErrorKind::AddrInUse);
+        if node.id.0 == 0 {
+            for (bytes, returns, ttl) in [(b"a", true, 1), (b"b", false, 1), (b"c", true, 0)] {
+                socket.set_multicast_loop_v4(returns)?;
+                socket.set_multicast_ttl_v4(ttl)?;
+                socket.send_to(bytes, (group, 9)).await?;
+                socket.send_to(b"x", "239.9.9.9:9").await?;
+            }
+        } else if node.id.0 == 2 {
+            socket.leave_multicast_v4(group, any)?;
+        }
+        log_datagrams(&socket, node.id.0).await;
+    });
+    assert_eq!(log::<Multicasts>("nodes = 3", 0), ["[ac]", "[ab]", "[]"]);
+}
+
+#[test]
+fn a_closed_port_refuses_a_datagram_unless_its_machine_is_dead() {
+    app!(Asks, |node| {
+        if node.id.0 == 1 {
+            let socket = UdpSocket::bind("0.0.0.0:0").await?;
+            socket.connect("n1:9").await?;
+            for _ in 0..2 {
+                socket.send(b"x").await?;
+                sleep(1_500).await;
+                info!("{:?}", socket.take_error()?.map(|error| error.kind()));
+            }
+        }
+    });
+    let after = |disk| {
+        let crash = format!("{{ at = '1s', crash = {{ nodes = 'n1', disk = '{disk}' }} }}");
+        log::<Asks>(&format!("nodes = 2\nfaults = [{crash}]"), 0)
+    };
+    assert_eq!(after("kept"), ["Some(ConnectionRefused)"; 2]);
+    assert_eq!(after("synced"), ["Some(ConnectionRefused)", "None"]);
+}
+
+#[test]
+fn the_loopback_address_and_the_address_of_the_machine_are_separate() {
+    app!(Separate, |node| {
+        if node.id.0 == 0 {
+            let _both = (TcpListener::bind("n1:7").await?, TcpListener::bind("localhost:8").await?);
+            for to in ["localhost:7", "n1:8"] {
+                info!("{:?}", TcpStream::connect(to).await.unwrap_err().kind());
+            }
+            info!("{}", TcpStream::connect("n1:7").await?.peer_addr()?);
+            let socket = UdpSocket::bind("localhost:0").await?;
+            info!("{:?}", socket.send_to(b"x", "n2:9").await.unwrap_err().kind());
+        }
+    });
+    let refused = "ConnectionRefused";
+    assert_eq!(log::<Separate>("nodes = 2", 0), [refused, refused, "10.0.0.1:7", "InvalidInput"]);
+}
+
+#[test]
+fn keepalive_notices_a_restart_after_two_hours() {
+    app!(Idles, |node| {
+        if node.id.0 == 0 {
+            let _stream = TcpListener::bind("0.0.0.0:7").await?.accept().await?;
+            sleep(60_000).await;
+        } else {
+            let (socket, start) = (TcpSocket::new_v4()?, Instant::now());
+            socket.set_keepalive(true)?;
+            let error = socket.connect("10.0.0.1:7".parse()?).await?.read_u8().await.unwrap_err();
+            info!("{:?} after {} s", error.kind(), start.elapsed().as_secs());
+        }
+    });
+    let crash = "nodes = 2\nduration = '7300s'\nfaults = [{ at = '1s', crash = 'n1', for = '1s' }]";
+    assert_eq!(log::<Idles>(crash, 0), ["ConnectionReset after 7200 s"]);
+}
+
+#[test]
+fn sockets_and_files_keep_their_auto_traits() {
+    use std::panic::{RefUnwindSafe, UnwindSafe};
+    use tokio_adapter::{fs, net::tcp};
+    fn check<T: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe>() {}
+    check::<(TcpListener, TcpSocket, TcpStream, UdpSocket, tcp::ReuniteError)>();
+    check::<(fs::File, fs::OpenOptions, fs::ReadDir, fs::DirEntry)>();
+    fn _futures(
+        udp: &UdpSocket,
+        tcp: &TcpStream,
+        file: &fs::File,
+        buf: &mut [u8],
+    ) -> impl Send + Sync {
+        let sockets = (TcpStream::connect(""), tcp.readable(), udp.recv(buf), udp.send(b""));
+        (sockets, file.sync_all(), file.metadata(), file.try_clone(), fs::copy("", ""))
+    }
 }
