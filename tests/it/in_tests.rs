@@ -133,3 +133,17 @@ fn a_scenario_sets_the_other_sections() {
         "[[faults]]\nat = '0s'\ncrash = 'n1'\nfor = 'forever'\n[expect]\nholds = ['live-again']";
     assert!(panic_of(|| hasty(is_down).find()).contains("no run could judge it"));
 }
+
+#[test]
+fn faults_occur_at_exact_times_and_must_count() {
+    let with = |faults: &[&str]| {
+        fuzz::<Notebook<true>>().without_nemesis().seeds(0..3).faults(faults).find()
+    };
+    assert_eq!(with(&[]), None);
+    assert!(
+        with(&["at = '1234ms', crash = 'n1', for = '1s'"]).expect("a failure").contains("1.234s")
+    );
+    assert!(panic_of(|| with(&["at = '1s', hodl = 'n1'"])).contains("hold"));
+    assert!(panic_of(|| with(&["at = '1s', hold = 'n1'"])).contains("no promise covers `delay`"));
+    assert!(panic_of(|| with(&["at = '1s', crash = 'leader'"])).contains("no effect in any run"));
+}

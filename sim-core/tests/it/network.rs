@@ -42,6 +42,23 @@ fn a_stream_delivers_in_order_after_a_cut_has_healed() {
 }
 
 #[test]
+fn a_hold_keeps_new_messages_and_those_on_their_way_until_the_last_one_heals() {
+    let hold = |from| {
+        let sides = Sides { groups: vec![vec![n(from)], vec![Target::Rest]], one_way: true };
+        Fault::Hold { links: Links::Between(sides) }
+    };
+    for transport in [Transport::Datagram, Transport::Stream] {
+        let mut stage =
+            Stage::new(2, &talk()).fault(2, 5, hold(1)).fault(4, 8, hold(1)).fault(1, 50, hold(2));
+        stage.settings.network.delay = Delay::Uniform(SpanRange::exactly(Span::millis(3)));
+        stage.settings.network.transport = transport;
+        let heard = ["12ms n2 hears 1", "12ms n2 hears 2", "12ms n2 hears 3", "14ms n2 hears 4"];
+        let notes = about(&stage.play(), "n2");
+        assert_eq!(Vec::from_iter(notes.iter().filter(|line| line.contains("hears"))), heard);
+    }
+}
+
+#[test]
 fn messages_on_a_stream_arrive_in_order() {
     let acts: Vec<Act> = (1..=50).map(|word| Send(2, word)).collect();
     let mut stage = Stage::new(2, &[Line(1, Boot, acts)]);

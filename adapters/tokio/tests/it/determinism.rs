@@ -123,3 +123,25 @@ fn a_failure_that_does_not_repeat_is_reported_with_its_first_step() {
     assert!(failures[0].starts_with(start), "{failures:?}");
     assert!(failures[1].starts_with("no-panic"), "{failures:?}");
 }
+
+#[test]
+#[cfg_attr(not(target_os = "linux"), ignore = "needs the shims")]
+fn hash_maps_in_show_and_kind_do_not_change_the_run() {
+    app!(Decodes, |_| {
+        let socket = tokio_adapter::net::UdpSocket::bind("0.0.0.0:1").await?;
+        for _ in 0..5 {
+            socket.send_to(&Vec::from_iter(HashSet::<u8>::from_iter(0..20)), "n2:1").await?;
+            sleep(10).await;
+        }
+    }
+    fn show(_: tokio_adapter::Message<'_>) -> String {
+        format!("shown {:?}", HashSet::<u8>::new())
+    }
+    fn kind(message: tokio_adapter::Message<'_>) -> Option<std::borrow::Cow<'static, str>> {
+        Some(Self::show(message)[..4].to_owned().into())
+    });
+    let [plain, traced] = [false, true].map(|trace| run_with::<Decodes>("nodes = 2", 0, trace));
+    assert_eq!(plain.0.outcome.digest, traced.0.outcome.digest);
+    let sent = format!("{:?}", traced.effects().next());
+    assert!(sent.contains(r#"kind: "show", text: "shown {}""#), "{sent}");
+}

@@ -41,8 +41,12 @@ macro_rules! app {
 
 #[cfg(tokio_unstable)]
 mod clients;
+#[cfg(all(tokio_unstable, target_os = "linux"))]
+mod dependencies;
 #[cfg(tokio_unstable)]
 mod determinism;
+#[cfg(tokio_unstable)]
+mod endings;
 #[cfg(tokio_unstable)]
 mod files;
 #[cfg(tokio_unstable)]
@@ -56,13 +60,14 @@ use checkers::model::kv::Kv;
 use common::Catalogue;
 use common::catalogue::Named;
 use scenarios::format::Scenario;
+use sim_core::{Client, Service};
 use std::pin::Pin;
 use std::sync::Mutex;
 use tokio_adapter::{App, Node, Tokio};
 
 /// The code that a test runs.
 trait Probe {
-    type App: App<Service = Kv, Config = Options>;
+    type App: App<Config = Options, Service: Service<Client: Client<Load: Send + Sync>>>;
     /// The line of a scenario that selects it.
     fn options() -> String {
         String::new()

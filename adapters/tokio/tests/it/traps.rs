@@ -44,10 +44,18 @@ fn a_task_that_only_yields_fails_the_run() {
 #[test]
 #[cfg_attr(not(target_os = "linux"), ignore = "needs the shims")]
 fn threads_and_real_input_and_output_fail_the_run() {
-    app!(Blocks, |_| { tokio::task::spawn_blocking(|| ()).await? });
+    app!(Blocks, |_| { std::thread::spawn(|| ()) });
     ends_with::<Blocks>(&["n1 starts a thread"]);
     app!(Binds, |_| { std::net::TcpListener::bind("127.0.0.1:0").ok() });
-    ends_with::<Binds>(&["n1 uses a real socket"]);
+    ends_with::<Binds>(&["n1 uses a real socket", "the protocol `server`"]);
+    app!(Resolves, |_| { tokio::net::lookup_host("localhost:1").await?.count() });
+    ends_with::<Resolves>(&["n1 uses a real socket"]);
+    app!(Starts, |_| { std::process::Command::new("true").status()? });
+    ends_with::<Starts>(&["n1 starts a child process"]);
+    app!(Helper, |_| { tokio::fs::write("/dev/null", "a").await.ok() });
+    ends_with::<Helper>(&["n1 writes to a real file"]);
+    app!(Panics, |_| { tokio::task::spawn_blocking(|| panic!("boom")) });
+    ends_with::<Panics>(&["n1 panicked at ", "boom"]);
     app!(Writes, |_| { std::fs::write("/dev/null", "a")? });
     ends_with::<Writes>(&["n1 writes to a real file"]);
 }
