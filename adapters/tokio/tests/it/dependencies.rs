@@ -30,7 +30,7 @@ fn blocking_code_waits_for_tasks_and_ends_with_a_crash() {
         spawn_blocking(move || {
             asked.iter().try_for_each(|number| answer.blocking_send(number * 2))
         });
-        spawn_blocking(|| (0..).for_each(|_: u64| std::thread::sleep(Duration::from_secs(1))));
+        spawn_blocking(|| (0..u64::MAX).for_each(|_| std::thread::sleep(Duration::from_secs(1))));
         (1..4).try_for_each(|number| ask.send(number))?;
         while let Some(number) = answers.recv().await {
             info!("{number}");
