@@ -143,6 +143,7 @@ fn faults_occur_at_exact_times_and_must_count() {
     assert!(
         with(&["at = '1234ms', crash = 'n1', for = '1s'"]).expect("a failure").contains("1.234s")
     );
+    assert!(panic_of(|| with(&["at = '9s', crash = 'n1', for = '8s'"])).contains("heal at 12s"));
     assert!(panic_of(|| with(&["at = '1s', hodl = 'n1'"])).contains("hold"));
     assert!(panic_of(|| with(&["at = '1s', hold = 'n1'"])).contains("no promise covers `delay`"));
     assert!(panic_of(|| with(&["at = '1s', crash = 'leader'"])).contains("no effect in any run"));

@@ -9,7 +9,7 @@ use shims::{Virtual, Wait};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::mpsc::{self, Receiver, Sender};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 use tokio::runtime::Builder;
 
@@ -35,7 +35,7 @@ struct Starting {
 
 /// A thread, as its node sees it.
 struct Thread {
-    turns: Sender<Virtual>,
+    turn: Arc<Turn>,
     reports: Receiver<Report>,
     /// When it can continue, by the monotonic clock.
     due: Option<Duration>,
@@ -44,9 +44,16 @@ struct Thread {
 
 /// The node, as its thread sees it.
 struct Helper {
-    turns: Receiver<Virtual>,
+    turn: Arc<Turn>,
     reports: Sender<Report>,
     report: Report,
+}
+
+/// The clocks for the next turn of a thread. A channel would park the thread, which can be inside `park` already.
+#[derive(Default)]
+struct Turn {
+    clocks: Mutex<Option<Virtual>>,
+    starts: Condvar,
 }
 
 /// What a thread has done in its turn.
@@ -60,8 +67,8 @@ struct Report {
 
 thread_local!(static HELPER: RefCell<Option<Helper>> = const { RefCell::new(None) });
 
-fn lock(starting: &Mutex<Starting>) -> MutexGuard<'_, Starting> {
-    starting.lock().unwrap_or_else(PoisonError::into_inner)
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Blocking {
@@ -95,7 +102,8 @@ impl Blocking {
             if !thread.waits_for_others && thread.due > Some(clocks.monotonic) {
                 return true;
             }
-            let _ = thread.turns.send(Virtual { seed: draw(u64::MAX), ..clocks });
+            *lock(&thread.turn.clocks) = Some(Virtual { seed: draw(u64::MAX), ..clocks });
+            thread.turn.starts.notify_one();
             let Report { wait, failure, printed } = thread.reports.recv().unwrap_or_default();
             String::from_utf8_lossy(&printed).lines().for_each(|line| log::line(|| line.into()));
             failure.into_iter().for_each(kernel::fail);
@@ -129,17 +137,15 @@ impl Starting {
         shims::allow_thread();
         self.count += 1;
         let name = format!("blocking-{}", self.count);
-        let (turns, reports) = (mpsc::channel(), mpsc::channel());
+        let (turn, reports) = (Arc::<Turn>::default(), mpsc::channel());
         self.threads.push(Thread {
-            turns: turns.0,
+            turn: turn.clone(),
             reports: reports.1,
             due: None,
             waits_for_others: false,
         });
-        self.helpers.insert(
-            name.clone(),
-            Helper { turns: turns.1, reports: reports.0, report: Report::default() },
-        );
+        self.helpers
+            .insert(name.clone(), Helper { turn, reports: reports.0, report: Report::default() });
         name
     }
 }
@@ -167,10 +173,7 @@ fn end_turn(wait: Option<Wait>) {
 }
 
 fn next_turn() -> Virtual {
-    loop {
-        match with_helper(|helper| helper.turns.recv()) {
-            Ok(clocks) => return clocks,
-            Err(_) => std::thread::park(),
-        }
-    }
+    let turn = with_helper(|helper| helper.turn.clone());
+    let clocks = turn.starts.wait_while(lock(&turn.clocks), |clocks| clocks.is_none());
+    clocks.unwrap_or_else(PoisonError::into_inner).take().expect("the wait has ended")
 }

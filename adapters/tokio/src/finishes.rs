@@ -9,14 +9,14 @@ use std::collections::BTreeMap;
 pub(crate) const FINISHES: Property =
     Property::liveness("finishes", "each node that must finish returns from `App::node` in time");
 
-const ADVICE: &str = "call `node.must_finish()` or `node.runs_forever()`";
+const ADVICE: &str = "call `node.must_finish()` in each node that must return, and `node.runs_forever()` in each \
+    node whose tasks never end";
 
 #[derive(Default)]
 pub(crate) struct Finishes {
     /// Whether the app has neither clients nor deadlines.
     pub has_only_assertions: bool,
-    /// Whether any node has said what it does, and whether any had to finish.
-    is_declared: bool,
+    /// Whether any node had to finish.
     is_required: bool,
     /// Whether a message has let any task continue.
     pub has_traffic: bool,
@@ -28,6 +28,7 @@ pub(crate) struct Finishes {
 #[derive(Default)]
 pub(crate) struct Progress {
     must_finish: bool,
+    pub runs_forever: bool,
     pub has_returned: bool,
     pub has_tasks: bool,
     /// Whether only a message can let one of its tasks continue.
@@ -40,59 +41,62 @@ impl Finishes {
         self.nodes.insert(node, Progress::default());
     }
 
-    pub fn declare(&mut self, node: NodeId, must_finish: bool) {
-        self.of(node).must_finish = must_finish;
-        self.is_declared = true;
-        self.is_required |= must_finish;
+    pub fn require(&mut self, node: NodeId) {
+        self.of(node).must_finish = true;
+        self.is_required = true;
     }
 
     pub fn of(&mut self, node: NodeId) -> &mut Progress {
         self.nodes.entry(node).or_default()
     }
 
-    fn is_guessed(&self) -> bool {
-        self.has_only_assertions && !self.is_declared
-    }
-
     pub fn applies(&self) -> bool {
-        self.is_required || self.is_guessed()
+        self.is_required
+            || self.has_only_assertions && self.nodes.values().any(|it| !it.runs_forever)
     }
 
-    fn waiting(&self) -> Option<NodeId> {
-        let waits = |it: &Progress| {
-            if self.is_guessed() { it.has_tasks } else { it.must_finish && !it.has_returned }
-        };
-        self.nodes.iter().find(|(_, progress)| waits(progress)).map(|(node, _)| *node)
+    /// The names of these nodes. None if there is no such node.
+    fn names(&self, is_meant: fn(&Progress) -> bool) -> Option<String> {
+        let nodes = self.nodes.iter().filter(|(_, it)| is_meant(it));
+        nodes.map(|(node, _)| node.to_string()).reduce(|names, name| format!("{names}, {name}"))
+    }
+
+    fn late(&self) -> Option<String> {
+        self.names(|it| it.must_finish && !it.has_returned)
+    }
+
+    /// The nodes with tasks that may serve, or may hang.
+    fn unclear(&self) -> Option<String> {
+        self.names(|it| it.has_tasks && !it.runs_forever)
     }
 
     /// An entry without the name of the property only keeps the run going.
     pub fn unfinished(&self, nodes: usize) -> Option<(&'static str, String)> {
-        let node = self.waiting()?;
         let hangs = !self.has_traffic && self.nodes.values().all(|it| it.is_idle || !it.has_tasks);
-        Some(match self.is_guessed() {
-            // It may wait for a node that stays down.
+        Some(match (self.late(), self.unclear()) {
+            (None, None) => return None,
+            // They may wait for a node that stays down.
             _ if self.nodes.len() < nodes => ("", String::new()),
-            false => (FINISHES.name, format!("{node} did not return from `App::node`")),
-            true if hangs => {
+            (Some(late), _) => (FINISHES.name, format!("{late} did not return from `App::node`")),
+            (_, Some(unclear)) if hangs => {
                 let intended = "if this is intended, call `node.runs_forever()`";
-                (
-                    FINISHES.name,
-                    format!(
-                        "no node ever received a message, and {node} did not finish ({intended})"
-                    ),
-                )
+                let why = format!(
+                    "no node ever received a message, and {unclear} did not finish ({intended})"
+                );
+                (FINISHES.name, why)
             }
-            true => ("", String::new()),
+            _ => ("", String::new()),
         })
     }
 
     /// Why the property is not judged.
     pub fn doubt(&self) -> Option<String> {
-        self.waiting().map(|node| match self.is_guessed() {
-            true => {
-                format!("{node} did not finish, and may not have reached its assertions; {ADVICE}")
-            }
-            false => format!("{node} did not finish, but another node stayed down"),
+        let late = self
+            .late()
+            .map(|nodes| format!("{nodes} did not finish, but another node stayed down"));
+        late.or_else(|| {
+            let nodes = self.unclear()?;
+            Some(format!("tasks of {nodes} did not finish, and may not have reached their assertions; {ADVICE}"))
         })
     }
 }

@@ -6,6 +6,7 @@ pub use sockets::Packet;
 pub(crate) use sockets::{Waiters, Wire, tcp, udp};
 pub(crate) use writes::{Handle, Ticket};
 
+use crate::blocking;
 use sim_core::files::FileSystem;
 use sim_core::{Fact, NodeId, NodeSet, RequestId, Rng, Time};
 use sockets::ports::Ports;
@@ -157,9 +158,19 @@ pub(crate) fn fail(what: String) {
 pub(crate) fn with<R>(code: impl FnOnce(&mut Kernel) -> R) -> io::Result<R> {
     let result =
         if is_lent() { KERNEL.with_borrow_mut(|it| it.as_deref_mut().map(code)) } else { None };
-    result.ok_or_else(|| {
-        io::Error::other("simulated sockets and files work only inside a node or client")
-    })
+    result.ok_or_else(outside)
+}
+
+#[cold]
+fn outside() -> io::Error {
+    // A fact that is lost would let its check pass.
+    if blocking::is_helper() {
+        blocking::fail(
+            "uses `net`, `fs`, `claim` or `publish` in `spawn_blocking`. Move the call to a task"
+                .into(),
+        );
+    }
+    io::Error::other("simulated sockets and files work only inside a node or client")
 }
 
 /// The same for an operation that can wait. Like tokio's own I/O, it lets other tasks run from time to time.

@@ -31,13 +31,13 @@ impl<A: App> Node<A> {
     /// Requires that [`App::node`] returns, at the latest when the recovery time after the faults is over. Call it
     /// first in a node with assertions, or a hang would skip them. This is the property `finishes`.
     pub fn must_finish(&self) {
-        run::with(|run| run.finishes.declare(self.id, true));
+        run::with(|run| run.finishes.require(self.id));
     }
 
-    /// Says that the node need not finish. A test needs this only if it has no clients, no deadlines, and
-    /// no node that [must finish](Self::must_finish).
+    /// Says that this node has tasks that never end, as a server has. A test needs this only if it has neither clients
+    /// nor deadlines. With [`must_finish`](Self::must_finish), [`App::node`] must still return.
     pub fn runs_forever(&self) {
-        run::with(|run| run.finishes.declare(self.id, false));
+        run::with(|run| run.finishes.of(self.id).runs_forever = true);
     }
 
     /// Waits for the next request of a built-in client. It is safe to cancel, for example in `select!`.

@@ -26,7 +26,7 @@ use protocols::run::DETERMINISTIC;
 use protocols::{Catalogue, Entry, Options, Protocol};
 use scenarios::campaign::{self, Portion, Search, Target};
 use scenarios::failure::Failure;
-use scenarios::format::{self, Count, Expect, Nemesis, Scenario, Subject};
+use scenarios::format::{self, Count, Expect, LineLasts, Nemesis, Scenario, Subject};
 use scenarios::nemesis::{ClusterInfo, default_duration};
 use scenarios::plan;
 use scenarios::run::{Extras, Runner};
@@ -327,8 +327,18 @@ where
                 Vec::from_iter(self.faults.iter().map(|fault| format!("    {{ {fault} }},\n")));
             text = format!("faults = [\n{}]\n{text}", lines.concat());
         }
-        let scenario = format::read(text.as_bytes(), entry.name(), &self.catalogue)
+        let scenario = format::read(text.as_bytes(), "the settings of `fuzz`", &self.catalogue)
             .map_err(|e| e.to_string())?;
+        for (line, text) in scenario.faults.iter().zip(&self.faults) {
+            // It would heal early, and so be gentler than the test says.
+            if matches!(line.lasts, LineLasts::For(lasts) if line.at.to + lasts.to > scenario.duration)
+            {
+                let end = scenario.duration;
+                return Err(format!(
+                    "all faults heal at {end}, before `{text}` ends; set a longer `.duration(…)`"
+                ));
+            }
+        }
         let promises = entry.promises(options);
         for kind in scenario.faults[..self.faults.len()].iter().map(|line| line.what.kind()) {
             if !promises.is_empty() && promises.iter().all(|promise| !promise.under.contains(&kind))

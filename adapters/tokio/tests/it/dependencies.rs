@@ -56,3 +56,17 @@ fn a_signal_never_arrives_and_output_goes_to_the_log() {
     // The harness can have left a part of a line in the buffer of standard output.
     assert!(matches!(&run.log()[..], [one, two] if one.ends_with("one") && two.ends_with("two")));
 }
+
+#[test]
+fn blocking_code_may_log_but_cannot_report_to_the_checkers() {
+    app!(Logs, |_| {
+        spawn_blocking(|| info!("a line")).await?;
+    });
+    app!(Publishes, |_| {
+        spawn_blocking(|| tokio_adapter::publish(1)).await?;
+    });
+    assert_eq!(run::<Logs>("nodes = 1", 0).failures(), [""; 0]);
+    assert!(
+        run::<Publishes>("nodes = 1", 0).failures().concat().contains("Move the call to a task")
+    );
+}

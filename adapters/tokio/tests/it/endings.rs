@@ -16,6 +16,8 @@ const WAITS_TWICE: usize = 2;
 const MUST_FINISH: usize = 4;
 const FOREVER: usize = 8;
 const PUBLISHES: usize = 16;
+const FIRST_FOREVER: usize = 32;
+const LEAVES_TASK: usize = 64;
 
 impl Probe for Exchange {
     type App = Exchange;
@@ -30,6 +32,8 @@ impl App for Exchange {
         let has = |change| node.config.main & change != 0;
         has(MUST_FINISH).then(|| node.must_finish());
         has(FOREVER).then(|| node.runs_forever());
+        (has(FIRST_FOREVER) && node.id.0 == 0).then(|| node.runs_forever());
+        has(LEAVES_TASK).then(|| tokio::spawn(std::future::pending::<()>()));
         let socket = UdpSocket::bind("0.0.0.0:1").await?;
         publish(node.id.0);
         // Until long after the faults.
@@ -70,6 +74,10 @@ fn a_test_that_hangs_does_not_hold() {
         (MUST_FINISH, Some(Holds)),
         (MUST_FINISH | WAITS_TWICE, Some(Broken)),
         (FOREVER | SILENT, None),
+        (FIRST_FOREVER | WAITS_TWICE, Some(NotJudged)),
+        (MUST_FINISH | LEAVES_TASK, Some(NotJudged)),
+        (MUST_FINISH | LEAVES_TASK | FOREVER, Some(Holds)),
+        (MUST_FINISH | WAITS_TWICE | FOREVER, Some(Broken)),
         (PUBLISHES | WAITS_TWICE, None),
     ] {
         assert_eq!(finding("finishes", changes).map(|found| found.0), verdict, "{changes}");
