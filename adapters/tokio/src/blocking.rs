@@ -115,6 +115,10 @@ impl Blocking {
         has_continued
     }
 
+    pub fn has_threads(&self) -> bool {
+        !self.threads.is_empty()
+    }
+
     /// When the next thread can continue by itself.
     pub fn next_due(&self) -> Option<Duration> {
         self.threads.iter().filter_map(|thread| thread.due).min()

@@ -52,7 +52,7 @@ impl Runtime {
     }
 
     pub fn has_tasks(&self) -> bool {
-        self.tasks.handle().metrics().num_alive_tasks() > 0
+        self.tasks.handle().metrics().num_alive_tasks() > 0 || self.blocking.has_threads()
     }
 
     /// Drops the tasks, and ends the threads.

@@ -18,6 +18,7 @@ const FOREVER: usize = 8;
 const PUBLISHES: usize = 16;
 const FIRST_FOREVER: usize = 32;
 const LEAVES_TASK: usize = 64;
+const LEAVES_THREAD: usize = 128;
 
 impl Probe for Exchange {
     type App = Exchange;
@@ -34,6 +35,8 @@ impl App for Exchange {
         has(FOREVER).then(|| node.runs_forever());
         (has(FIRST_FOREVER) && node.id.0 == 0).then(|| node.runs_forever());
         has(LEAVES_TASK).then(|| tokio::spawn(std::future::pending::<()>()));
+        let for_an_hour = || std::thread::sleep(std::time::Duration::from_secs(3_600));
+        has(LEAVES_THREAD).then(|| tokio::task::spawn_blocking(for_an_hour));
         let socket = UdpSocket::bind("0.0.0.0:1").await?;
         publish(node.id.0);
         // Until long after the faults.
@@ -74,6 +77,7 @@ fn a_test_that_hangs_does_not_hold() {
         (MUST_FINISH, Some(Holds)),
         (MUST_FINISH | WAITS_TWICE, Some(Broken)),
         (FOREVER | SILENT, None),
+        (LEAVES_THREAD, Some(NotJudged)),
         (FIRST_FOREVER | WAITS_TWICE, Some(NotJudged)),
         (MUST_FINISH | LEAVES_TASK, Some(NotJudged)),
         (MUST_FINISH | LEAVES_TASK | FOREVER, Some(Holds)),
