@@ -3,7 +3,7 @@
 
 #[cfg(feature = "recorded")]
 pub use recorded::{Recorder, check};
-pub use testing::{Fuzz, fuzz};
+pub use testing::{Explore, Fuzz, explore, fuzz};
 
 pub use protocols;
 pub use protocols::catalogue;

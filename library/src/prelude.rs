@@ -10,10 +10,10 @@
 //! | check a property of your own | a [`Property`], and an [`Invariant`] with [`Step`], [`Nodes`] and [`Violation`] |
 //! | run without clients | [`NoService`] |
 //! | write another service | [`Service`], [`Client`], [`Answer`], [`Model`] |
-//! | test | [`fuzz`](fn@fuzz), [`Nemesis`], [`SpanRange`], [`Chance`] |
+//! | test | [`fuzz`](fn@fuzz), [`explore`](fn@explore), [`Nemesis`], [`SpanRange`], [`Chance`] |
 //! | get all commands for it | `splitbrain::main`, with a [`Catalogue`] |
 
-pub use crate::fuzz;
+pub use crate::{explore, fuzz};
 pub use checkers::Model;
 pub use checkers::model::kv::{Kv, KvOp, KvReply};
 pub use checkers::model::parley::NoService;

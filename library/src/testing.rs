@@ -1,14 +1,17 @@
 //! Search for failures, and run scenarios from your own code.
 //!
 //! [`fuzz()`] is the short way, for use in `cargo test`. To run a scenario file, [`read`] it, and make a [`Runner`]
-//! for its protocol: it runs one seed or many. [`hunt`] checks that a planted bug is found.
+//! for its protocol: it runs one seed or many. [`hunt`] checks that a planted bug is found. [`explore()`] tries every
+//! order of events of a small cluster.
 
+mod explore;
 mod fuzz;
 mod places;
 #[doc(hidden)]
 pub mod seeds;
 mod watching;
 
+pub use explore::{Explore, explore};
 pub use fuzz::{Fuzz, fuzz};
 #[doc(inline)]
 pub use protocols::{Catalogue, Entry, RunOutput};

@@ -16,6 +16,7 @@
 //! | [`export`] | a run in the formats of other tools |
 //! | [`page`] | the report of one run as an HTML page |
 //! | [`checked`] | the verdict on a history that a real system recorded |
+//! | `explored` | the verdict of a search of all orders of events |
 //! | [`steps`] | a plain list of steps |
 //! | [`known`] | the results of known failures that ran again |
 //! | [`mutants`] | which planted bugs were found |
@@ -27,6 +28,8 @@ pub mod checked;
 pub mod colour;
 pub mod columns;
 pub mod compared;
+#[doc(hidden)]
+pub mod explored;
 pub mod export;
 pub mod json;
 pub mod junit;

@@ -1,7 +1,7 @@
 //! The report of many runs of one scenario: the verdict, what happened, what was checked, and what was measured.
 
 mod checked;
-mod headline;
+pub(crate) mod headline;
 mod runs;
 
 pub(crate) use checked::{is_general, is_seen, measured as what_was_measured};

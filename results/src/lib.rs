@@ -27,6 +27,7 @@
 //! | [`id`] [`time`] [`words`] | names of nodes and requests, virtual time, and numbers as text |
 
 pub mod compared;
+pub mod explored;
 pub mod fact;
 pub mod fault;
 pub mod id;

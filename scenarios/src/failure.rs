@@ -5,8 +5,10 @@ use crate::format::{Choices, limits};
 use crate::library;
 use crate::run::{Case, Runner};
 use common::Entry;
+use common::run::ordered::{order_of, with_order};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use sim_core::drive::order::Order;
 use sim_core::drive::replay::{Departure, departure, text_hash};
 use sim_core::fault::Plan;
 use sim_core::outcome::{Finding, Outcome};
@@ -45,6 +47,10 @@ pub struct Failure {
     pub overrides: Overrides,
     /// All faults with their ids and times.
     pub plan: Plan,
+    /// The exact order of events, if `explore` has found the failure. It replaces the plan.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    #[doc(hidden)]
+    pub order: Option<Order>,
     /// The violation.
     pub verdict: Broke,
     /// The digest of the run, in hexadecimal: two runs with the same digest are identical.
@@ -137,6 +143,7 @@ impl Failure {
             scenario: text.into(),
             overrides: Overrides { bugs: runner.planted.clone(), choices, nodes },
             plan: case.plan.clone(),
+            order: order_of(&case.options),
             verdict: Broke {
                 property: finding.property.clone(),
                 why: finding.why.clone(),
@@ -159,7 +166,7 @@ impl Failure {
         let Failure { protocol, seed, overrides, digest, waypoints, .. } = self;
         Asked {
             scenario: hex(text_hash(&self.scenario)),
-            plan: digest_of(&self.plan),
+            plan: self.order.as_ref().map_or_else(|| digest_of(&self.plan), digest_of),
             run: digest_of(&(protocol, seed, overrides)),
             outcome: digest_of(&(digest, self.steps, waypoints)),
         }
@@ -169,12 +176,16 @@ impl Failure {
     pub fn case<'a>(&self, runner: &Runner<'a>) -> Case<'a> {
         let drawn = runner.case(self.seed);
         let Overrides { choices, nodes, .. } = self.overrides.clone();
-        runner.case_of(&Input {
+        let mut case = runner.case_of(&Input {
             seed: self.seed,
             nodes: nodes.unwrap_or(drawn.nodes),
             choices: choices.unwrap_or(drawn.choices),
             plan: self.plan.clone(),
-        })
+        });
+        if let Some(order) = &self.order {
+            case.options = with_order(&case.options, order.clone());
+        }
+        case
     }
 
     /// The name of its file, without the extension.
@@ -368,7 +379,7 @@ pub fn schema() -> serde_json::Value {
                 "type": "array",
                 "items": { "type": "array", "items": [number(), digest()], "minItems": 2, "maxItems": 2 }
             },
-            "asked": asked, "replay": text()
+            "order": part::<Order>(), "asked": asked, "replay": text()
         }
     })
 }

@@ -9,6 +9,7 @@
 //! | [`measured`] | the measures of one run as single numbers |
 //! | [`mod@compare`] | compares protocols or scenarios on the same seeds |
 //! | [`campaign`] | searches many seeds for failures, uniformly or guided, on one machine or several |
+//! | `explore` | tries every order of events of a small cluster |
 //! | [`mutants`] | planted bugs, and the checks that detect them |
 //! | [`explicit`] | the run of one seed as a scenario without random choices |
 //! | [`mod@shrink`] | reduces a failure to a small scenario |
@@ -19,6 +20,8 @@ pub mod between;
 pub mod campaign;
 pub mod compare;
 pub mod explicit;
+#[doc(hidden)]
+pub mod explore;
 pub mod failure;
 pub mod fingerprint;
 pub mod format;

@@ -19,6 +19,11 @@ pub(crate) struct Clock {
 }
 
 impl Clock {
+    /// A clock that shows `local` at the true time `since`.
+    pub fn showing(local: Time, since: Time) -> Clock {
+        Clock { local, since, ..Clock::default() }
+    }
+
     /// The time of the monotonic clock at a true time.
     #[inline]
     pub fn now(&self, at: Time) -> Time {

@@ -162,6 +162,16 @@ impl<R: Clone> Disk<R> {
         }
     }
 
+    /// Stores this many writes of the buffer, and loses the others. Returns the kind of crash that does this.
+    pub fn keep_only(&mut self, count: usize) -> DiskLoss {
+        self.store(count.min(self.buffer.len()));
+        match (count, self.buffer.drain(..).len()) {
+            (0, _) => DiskLoss::Synced,
+            (_, 0) => DiskLoss::Kept,
+            _ => DiskLoss::Torn,
+        }
+    }
+
     /// The process ends. The disk keeps the records that the process will restart from.
     pub fn crash(&mut self, loss: DiskLoss, rng: &mut Rng) {
         self.system.crash(loss, rng);

@@ -1,6 +1,7 @@
 //! Every command and option, with its help text.
 
 mod check;
+mod explore;
 #[cfg(feature = "programs")]
 mod test;
 mod values;
@@ -9,6 +10,7 @@ use crate::testing::seeds::Seeds;
 pub use check::Check;
 use clap::builder::styling::{AnsiColor, Styles};
 use clap::{Args, Parser, Subcommand, ValueEnum};
+pub use explore::Explore;
 use scenarios::campaign::Search;
 use sim_core::Span;
 use std::path::PathBuf;
@@ -101,6 +103,8 @@ pub enum Command {
     Play(Play),
     /// Search many seeds for failures and store each distinct failure once
     Fuzz(Fuzz),
+    /// Try every order of events of a small cluster, within bounds
+    Explore(Explore),
     /// Combine the results of `fuzz --shard`
     Merge(Merge),
     /// Reduce a failure to a small scenario
@@ -480,6 +484,8 @@ pub enum Schemas {
     Trace,
     History,
     Check,
+    /// The JSON output of `explore`
+    Explore,
 }
 
 /// Arguments of `completions`.

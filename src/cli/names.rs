@@ -16,6 +16,7 @@ use scenarios::near;
 pub fn correct(catalogue: Catalogue, command: &mut Command) -> Result<(), String> {
     match command {
         Command::Run(args) => plain_bugs(catalogue, &mut args.bug),
+        Command::Explore(args) => plain_bugs(catalogue, &mut args.bug),
         Command::Shrink(args) => plain_bugs(catalogue, &mut args.bug),
         Command::Replay(args) => {
             correct_protocols(catalogue, args.protocol.iter_mut())?;

@@ -148,3 +148,21 @@ fn faults_occur_at_exact_times_and_must_count() {
     assert!(panic_of(|| with(&["at = '1s', hold = 'n1'"])).contains("no promise covers `delay`"));
     assert!(panic_of(|| with(&["at = '1s', crash = 'leader'"])).contains("no effect in any run"));
 }
+
+#[test]
+fn all_orders_of_events_need_a_crash_to_show_a_missing_sync() {
+    explore::<Notebook<false>>().crashes(2).check();
+    explore::<Notebook<true>>().crashes(0).check();
+    let story = explore::<Notebook<true>>().find().expect("a failure");
+    assert!(
+        story.contains("linearizable fails after 3 events") && story.contains("SPLITBRAIN_REPLAY="),
+        "{story}"
+    );
+    assert!(
+        panic_of(|| explore::<Notebook<false>>().max_time(Span::ZERO).check()).contains("UNKNOWN")
+    );
+    assert!(
+        panic_of(|| explore::<Notebook<false>>().requests(&[]).check())
+            .contains("nothing but no-panic")
+    );
+}

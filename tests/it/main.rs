@@ -5,6 +5,7 @@
 //! | [`cli`] | every command: text and JSON output, and exit codes |
 //! | [`answers`] | what the first lines of a comparison and of a run say |
 //! | [`determinism`] | the same output with any number of threads, and from every build |
+//! | [`explore`] | the search of all orders of events: its reductions, its failures and its limits |
 //! | [`exports`] | exported histories, judged by checkers that are not ours |
 //! | [`fuzz`] | searches: uniform, guided, with a time limit, in parts, killed |
 //! | [`shares`] | searches on several machines |
@@ -39,6 +40,7 @@ mod causes;
 mod cli;
 mod compared;
 mod determinism;
+mod explore;
 mod exports;
 mod failures;
 mod findings;

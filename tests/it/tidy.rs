@@ -11,7 +11,7 @@ const FAMILY: &[&str] = &["sim-core", "checkers", "common"];
 const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "common", "consensus"];
 
 /// The folder of each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 30] = [
+const MAY_USE: [(&str, &[&str]); 31] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
@@ -65,7 +65,8 @@ const MAY_USE: [(&str, &[&str]); 30] = [
             "tokio-adapter",
         ],
     ),
-    ("scenarios", &["results", "sim-core", "checkers", "common"]),
+    ("explorer", &["results", "sim-core", "common"]),
+    ("scenarios", &["results", "sim-core", "checkers", "common", "explorer"]),
     ("reports", &["results"]),
     ("live", &["sim-core", "common", "scenarios", "reports"]),
     ("live/in-page", &["protocols", "live"]),
@@ -128,9 +129,17 @@ pub fn files() -> Vec<PathBuf> {
     for folder in ["results", "sim-core", "checkers", "protocols", "adapters", "scenarios"] {
         gather(&root().join(folder), &mut found);
     }
-    for folder in
-        ["histories", "reports", "library", "live", "src", "tests/it", "tests/check", "examples"]
-    {
+    for folder in [
+        "histories",
+        "explorer",
+        "reports",
+        "library",
+        "live",
+        "src",
+        "tests/it",
+        "tests/check",
+        "examples",
+    ] {
         gather(&root().join(folder), &mut found);
     }
     gather(&root().join("tests/programs"), &mut found);

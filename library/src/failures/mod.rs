@@ -272,3 +272,26 @@ pub fn plants_others(runner: &Runner<'_>, bugs: &[String]) -> bool {
     runner.entry().is_mutated(&runner.subject.options)
         && !runner.own_bugs().iter().any(|own| bugs.contains(own))
 }
+
+/// The violation of a failure, as reports take it.
+pub fn breach_of(failure: &Failure, seed: u64) -> SeedViolation {
+    let verdict = failure.verdict.clone();
+    SeedViolation {
+        seed,
+        property: verdict.property,
+        why: verdict.why,
+        at: verdict.at,
+        step: verdict.step,
+        promised: true,
+        fingerprint: verdict.fingerprint,
+        ..SeedViolation::default()
+    }
+}
+
+/// Writes a failure that is not one of many. Returns its file.
+pub fn write_alone(failure: &mut Failure, folder: &Path, program: &str) -> Result<PathBuf, String> {
+    let path = folder.join(failure.file_stem() + ".json");
+    failure.replay = replay_command(program, &path);
+    let text = serde_json::to_string_pretty(failure).map_err(|e| e.to_string())? + "\n";
+    write_whole(&path, text.as_bytes()).map(|()| path)
+}

@@ -20,7 +20,7 @@ use super::places::Places;
 use super::seeds::Seeds;
 use super::watching::Watching;
 use crate::failures::file::write_whole;
-use crate::failures::{FailureStore, Find, plants_others};
+use crate::failures::{FailureStore, Find, breach_of, plants_others};
 use protocols::catalogue::Named;
 use protocols::run::DETERMINISTIC;
 use protocols::{Catalogue, Entry, Options, Protocol};
@@ -33,24 +33,23 @@ use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{Task, shrink};
 use sim_core::foreign::is_foreign;
 use sim_core::settings::NetworkSettings;
-use sim_core::summary::SeedViolation;
 use sim_core::{Client, Process, Service, Span, SpanRange, Time};
 use std::ops::{Range, RangeInclusive};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
 
-type Load<P> = <<<P as Process>::Service as Service>::Client as Client>::Load;
+pub(super) type Load<P> = <<<P as Process>::Service as Service>::Client as Client>::Load;
 
 /// A search for failures, with its settings. [`fuzz`] creates it.
 #[must_use = "the search starts with `check`"]
 pub struct Fuzz<P: Protocol> {
-    catalogue: Catalogue,
-    scenario: Scenario,
+    pub(super) catalogue: Catalogue,
+    pub(super) scenario: Scenario,
     /// Whether the user has set the duration.
     has_duration: bool,
     faults: Vec<String>,
-    bugs: Vec<String>,
+    pub(super) bugs: Vec<String>,
     seeds: Range<u64>,
     search: Search,
     regressions: Option<PathBuf>,
@@ -310,7 +309,7 @@ where
     }
 
     /// The text of the scenario. Failure files contain it, so the search uses the scenario as it is read from it.
-    fn written(&self) -> Result<(String, Scenario), String> {
+    pub(super) fn written(&self) -> Result<(String, Scenario), String> {
         let (entry, options) = (self.catalogue.0[0], &self.scenario.subjects[0].options);
         let mut scenario = self.scenario.clone();
         if !self.has_duration && !entry.is_shipped() {
@@ -428,7 +427,7 @@ where
     }
 
     /// Replays one failure file.
-    fn replay(&self, places: &Places, path: &Path) -> Result<(), String> {
+    pub(super) fn replay(&self, places: &Places, path: &Path) -> Result<(), String> {
         let failed = |why: String| format!("SPLITBRAIN_REPLAY={}: {why}", path.display());
         let bytes = std::fs::read(path).map_err(|e| failed(e.to_string()))?;
         let failure = Failure::read(&bytes).map_err(failed)?;
@@ -460,7 +459,7 @@ fn first_run(store: &FailureStore<'_>) -> Vec<Find> {
 fn stories(store: &FailureStore<'_>) -> Option<String> {
     let finds = first_run(store);
     let (first, later) = finds.split_first()?;
-    let mut story = store.story_of(&breach(&first.failure, first.seed), first);
+    let mut story = store.story_of(&breach_of(&first.failure, first.seed), first);
     for verdict in later.iter().map(|find| &find.failure.verdict) {
         let at = verdict.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
         story +=
@@ -490,20 +489,6 @@ fn read_options(entry: &dyn Entry, toml: &str) -> Options {
     match format::read_options(toml, &format!("[{}]", entry.name()), entry) {
         Ok(options) => options,
         Err(problems) => panic!("\n{problems}"),
-    }
-}
-
-fn breach(failure: &Failure, seed: u64) -> SeedViolation {
-    let verdict = failure.verdict.clone();
-    SeedViolation {
-        seed,
-        property: verdict.property,
-        why: verdict.why,
-        at: verdict.at,
-        step: verdict.step,
-        promised: true,
-        fingerprint: verdict.fingerprint,
-        ..SeedViolation::default()
     }
 }
 

@@ -14,6 +14,6 @@ pub fn all() -> Catalogue {
         #[cfg(feature = "generals")]
         "generals" => generals::General,
         #[cfg(feature = "pbft")]
-        "pbft" => pbft::Pbft<checkers::model::kv::Kv>,
+        "pbft" => pbft::Pbft<checkers::model::kv::Kv>; is explored,
     }
 }

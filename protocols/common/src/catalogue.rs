@@ -218,6 +218,11 @@ pub trait Entry: Send + Sync {
     fn run_outlined(&self, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
         self.run_while(&Job { trace: true, ..job.clone() }, go_on)
     }
+    /// What `explore` needs. None for foreign code, and for shipped protocols that depend on clocks.
+    #[doc(hidden)]
+    fn explorable(&self) -> Option<crate::run::ordered::Explorable> {
+        None
+    }
     /// Runs a golden script; see [`sim_core::drive::scripted`].
     ///
     /// # Errors
@@ -303,12 +308,12 @@ macro_rules! catalogue {
 /// [`catalogue!`] for the `#[inline]` function `all` of a shipped family.
 ///
 /// The optimised crate of the family then compiles only the simulations. Options, schemas and scripts are compiled by
-/// the caller of `all`, the crate `protocols`, which is not optimised.
+/// the caller of `all`, the crate `protocols`, which is not optimised. `; is explored` adds the code for `explore`.
 #[macro_export]
 #[doc(hidden)]
 macro_rules! family {
     ($($(#[$if:meta])* $name:literal => $protocol:ty $(as $about:literal $(with $preset:path)?)?
-        $(; adds $adds:path)?),* $(,)?) => {{
+        $(; adds $adds:path)? $(; is $explored:ident)?),* $(,)?) => {{
         const ENTRIES: &[&dyn $crate::Entry] = &[$(
             $(#[$if])*
             &$crate::catalogue!(@ $name, $protocol $(, $about $(, $preset)?)?)$(.adding(&$adds))?.shipped({
@@ -321,7 +326,13 @@ macro_rules! family {
                     $crate::run::run_into::<$protocol>(job, trace, go_on)
                 }
                 simulate
-            })
+            })$(.$explored({
+                #[inline(never)]
+                fn explorable() -> $crate::run::ordered::Explorable {
+                    $crate::run::ordered::Explorable::of::<$protocol>()
+                }
+                explorable
+            }))?
         ),*];
         $crate::Catalogue(ENTRIES)
     }};

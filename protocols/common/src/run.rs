@@ -10,6 +10,7 @@
 //! | `liveness` | the checks of the time after the faults |
 //! | `findings` | which properties hold, and which of them are promised under the faults that occurred |
 //! | `causes` | slow disks and links, which can explain why the cluster did not recover |
+//! | `ordered` | what `explore` needs |
 //! | `panics` | where and why the code has panicked |
 //! | `again` | the second run that confirms a failure of foreign code |
 //! | `highlights` `warnings` | events for the story of the run; settings without an effect |
@@ -23,13 +24,15 @@ mod highlights;
 mod judged;
 mod liveness;
 mod observers;
+#[doc(hidden)]
+pub mod ordered;
 mod panics;
 mod simulation;
 mod warnings;
 
 pub use again::Simulate;
 #[doc(hidden)]
-pub use panics::{place_of_panic, text_of_panic};
+pub use panics::{does_panic, place_of_panic, text_of_panic};
 
 use crate::catalogue::additions;
 use crate::description::{Configured, Description, fixed};
@@ -47,7 +50,7 @@ use sim_core::outcome::{Outcome, Verdict};
 use sim_core::reach::Reach;
 use sim_core::trace::Trace;
 use sim_core::{Added, ClientSettings, Safety, ScriptedOperation, Settings, Span, Time};
-use simulation::{Simulation, Typed};
+use simulation::{Follow, Simulation, Typed};
 use std::any::Any;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -237,6 +240,16 @@ fn run_once<P: Protocol>(
     trace: Option<Trace>,
     go_on: &dyn Fn(Time) -> bool,
 ) -> RunOutput {
+    run_with::<P>(job, trace, go_on, None)
+}
+
+#[inline(never)]
+fn run_with<P: Protocol>(
+    job: &Job<'_>,
+    trace: Option<Trace>,
+    go_on: &dyn Fn(Time) -> bool,
+    follow: Option<Follow<P>>,
+) -> RunOutput {
     let (config, mut added) = (additions::base::<P::Config>(job.options), job.added());
     let mut own = config.clone();
     let mut limits = Vec::new();
@@ -244,6 +257,7 @@ fn run_once<P: Protocol>(
     // The description comes after the clients, because the servers may have limited their added options.
     let description = P::describe(Configured::new(config, &added));
     let mut typed = Typed::new((job, trace), (description, &added), own, clients, limits);
+    typed.follow = follow;
     simulate(&mut typed, job, go_on)
 }
 
@@ -252,10 +266,14 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     let mut settle = job.settle.unwrap_or_else(|| {
         sim.recovery_time() + clients::search(job, rules.fixed.nodes_to_tolerate)
     });
-    let mut ended = Ended::default();
-    let panicked = panics::catch(&mut || {
-        sim.start();
-        ended = until_recovered(sim, (job, rules), go_on, &mut settle);
+    let (mut ended, order, mut is_complete) =
+        (Ended::default(), ordered::order_of(job.options), true);
+    let panicked = panics::catch(&mut || match &order {
+        Some(order) => is_complete = sim.follow(order),
+        None => {
+            sim.start();
+            ended = until_recovered(sim, (job, rules), go_on, &mut settle);
+        }
     });
     ended.panicked = panicked.is_some();
     sim.conclude(ended.lacking.is_some());
@@ -277,7 +295,14 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         };
         findings.add(property, verdict, why, judged.at, None);
     }
-    findings.liveness(ended, settle);
+    match order {
+        None => findings.liveness(ended, settle),
+        Some(_) if is_complete => {}
+        Some(_) => {
+            let why = "an event of the recorded order cannot happen".to_owned();
+            findings.add(DETERMINISTIC, Verdict::Unknown, why, None, None);
+        }
+    }
     findings.unchecked();
     let env = sim.environment();
     let no_effect = env.without_effect();

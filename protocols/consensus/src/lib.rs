@@ -30,20 +30,20 @@ use common::{Catalogue, family};
 pub fn all() -> Catalogue {
     family! {
         #[cfg(feature = "raft")]
-        "raft" => raft::Raft<checkers::model::kv::Kv>,
+        "raft" => raft::Raft<checkers::model::kv::Kv>; is explored,
         #[cfg(feature = "paxos")]
-        "multi-paxos" => multi_paxos::MultiPaxos<checkers::model::kv::Kv>,
+        "multi-paxos" => multi_paxos::MultiPaxos<checkers::model::kv::Kv>; is explored,
         #[cfg(feature = "paxos")]
-        "paxos" => paxos::Paxos,
+        "paxos" => paxos::Paxos; is explored,
         #[cfg(feature = "paxos")]
-        "fast-paxos" => fast_paxos::FastPaxos,
+        "fast-paxos" => fast_paxos::FastPaxos; is explored,
         #[cfg(feature = "raft")]
         "raft-election" => raft::Raft<checkers::model::election::Election>
             as "Raft with clients that only ask who leads, for comparison with Bully and ring elections",
         #[cfg(feature = "baselines")]
-        "unreplicated" => unreplicated::Unreplicated<checkers::model::kv::Kv>,
+        "unreplicated" => unreplicated::Unreplicated<checkers::model::kv::Kv>; is explored,
         #[cfg(feature = "baselines")]
-        "read-one-write-all" => read_one_write_all::ReadOneWriteAll<checkers::model::kv::Kv>,
+        "read-one-write-all" => read_one_write_all::ReadOneWriteAll<checkers::model::kv::Kv>; is explored,
         #[cfg(feature = "zab")]
         "zab" => zab::Zab<checkers::model::kv::Kv>; adds zab::added::ADDITIONS,
     }

@@ -11,7 +11,7 @@ use common::{Catalogue, family};
 #[inline]
 pub fn all() -> Catalogue {
     family! {
-        "two-phase-commit" => two_phase_commit::TwoPhaseCommit,
+        "two-phase-commit" => two_phase_commit::TwoPhaseCommit; is explored,
         "saga" => saga::Saga<Orders>,
         "saga-choreographed" => saga::Saga<Orders> as "sagas without an orchestrator: services react to events"
             with saga::Config::choreographed,

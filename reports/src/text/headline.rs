@@ -44,7 +44,7 @@ pub(super) fn between(
     verdict(word(found), scenario, &result, layout)
 }
 
-fn word(verdict: Verdict) -> (&'static str, Style) {
+pub(crate) fn word(verdict: Verdict) -> (&'static str, Style) {
     match verdict {
         Verdict::Holds => ("HOLDS ", GOOD),
         Verdict::NotJudged => ("NOT JUDGED", WARN),
@@ -56,7 +56,12 @@ fn word(verdict: Verdict) -> (&'static str, Style) {
 /// `HOLDS  raft/soak: all 100 runs kept every promise`. Scripts search for the first word.
 ///
 /// The name is never cut: its end distinguishes the variants. If it is longer than a line, it continues below.
-fn verdict((word, style): (&str, Style), name: &str, result: &str, layout: Layout) -> String {
+pub(crate) fn verdict(
+    (word, style): (&str, Style),
+    name: &str,
+    result: &str,
+    layout: Layout,
+) -> String {
     let (mut out, mut before) = (layout.colour.paint(style, word) + " ", word.len() + 1);
     let mut name = whole(name);
     while before + width(&name) >= layout.width {
@@ -79,7 +84,7 @@ fn verdict((word, style): (&str, Style), name: &str, result: &str, layout: Layou
     out
 }
 
-fn lines(out: &mut String, text: &str, layout: Layout) {
+pub(crate) fn lines(out: &mut String, text: &str, layout: Layout) {
     for line in wrap(text, layout.width - INDENT) {
         out.push_str(format!("{}{line}", " ".repeat(INDENT)).trim_end());
         out.push('\n');

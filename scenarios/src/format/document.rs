@@ -204,6 +204,7 @@ fn document<'t>(
     let network = file.network(&protocols, found);
     let costs = file.plain("costs", found);
     let clocks = file.plain("clocks", found);
+    let explore = file.plain("explore", found);
     let clients = file.take("clients").map(|(_, clients)| clients);
     let (clients, loads) = clients::read(clients, &protocols, found);
     let own: Vec<_> = protocols.iter().flat_map(|entry| entry.own_measures()).collect();
@@ -270,7 +271,7 @@ fn document<'t>(
         expect: expect.unwrap_or_default(),
         variant,
         variants: Vec::new(),
-        keys: Keys { partitions: partitions.flatten(), ..keys },
+        keys: Keys { partitions: partitions.flatten(), explore, ..keys },
     })
 }
 

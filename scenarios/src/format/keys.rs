@@ -17,6 +17,9 @@ pub struct Keys {
     pub(crate) drawn: BTreeSet<String>,
     /// The value of `nemesis.partitions`. `Nemesis` cannot get a field for it, because programs write it as a literal.
     pub(crate) partitions: Option<Span>,
+    /// The section `[explore]`. `Scenario` cannot get a field for it either.
+    #[doc(hidden)]
+    pub explore: super::Explore,
 }
 
 impl fmt::Debug for Keys {

@@ -29,6 +29,7 @@ mod delay_of;
 mod document;
 mod encoding;
 mod expect;
+mod explore;
 mod fault;
 mod file;
 mod keys;
@@ -54,6 +55,8 @@ pub use comparison::Comparison;
 pub use document::{drawn, read, read_options};
 pub use encoding::text_of;
 pub use expect::{Expect, Statistic, Wanted};
+#[doc(hidden)]
+pub use explore::Explore;
 pub use fault::{FaultLine, Leap, LineLasts, Repeat, Wait, What};
 pub use keys::Keys;
 pub use problem::{Mark, Problem, Problems};

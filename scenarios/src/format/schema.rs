@@ -89,6 +89,11 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
     );
     key("nemesis", "Random faults.", nemesis(g));
     key(
+        "explore",
+        "The requests and the bounds of the command `explore`.",
+        of::<super::Explore>(g),
+    );
+    key(
         "expect",
         "Required results, in addition to the promises of the protocol.",
         expect(catalogue, g),

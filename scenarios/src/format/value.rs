@@ -12,7 +12,7 @@ use toml::de::{DeTable, DeValue, Error, ValueDeserializer};
 pub(super) type Value<'t> = Spanned<DeValue<'t>>;
 
 /// The keys of the top level. People often write them below a section by mistake.
-pub(super) const TOP: [&str; 24] = [
+pub(super) const TOP: [&str; 25] = [
     "format",
     "title",
     "claim",
@@ -34,6 +34,7 @@ pub(super) const TOP: [&str; 24] = [
     "nemesis",
     "swarm",
     "expect",
+    "explore",
     "variants",
     "sweep",
     "$schema",

@@ -83,7 +83,7 @@ impl Liars {
 }
 
 impl dyn Cluster + '_ {
-    pub(super) fn becomes_liar(&mut self, node: NodeId, kind: FaultKind) {
+    pub fn becomes_liar(&mut self, node: NodeId, kind: FaultKind) {
         self.mark_liar(node);
         let env = self.env();
         if env.liars.since.iter().all(|(known, ..)| *known != node) {

@@ -134,7 +134,12 @@ impl<P: Process> World<P> {
         true
     }
 
-    fn by_hand(&mut self, fault: &Fault, hit: Vec<Vec<NodeId>>, observer: &mut dyn Observer<P>) {
+    pub(super) fn by_hand(
+        &mut self,
+        fault: &Fault,
+        hit: Vec<Vec<NodeId>>,
+        observer: &mut dyn Observer<P>,
+    ) {
         let number = BY_HAND + self.env.steps;
         let mut rng = Rng::named(number, 0);
         let id = (FaultId::default(), number);

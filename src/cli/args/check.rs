@@ -63,7 +63,7 @@ pub(super) fn one_of<T: Copy + Send + Sync>(
     })
 }
 
-fn bytes(text: &str) -> Result<u64, &'static str> {
+pub(super) fn bytes(text: &str) -> Result<u64, &'static str> {
     let number = text.trim_end_matches(char::is_alphabetic);
     let unit = match text[number.len()..].to_lowercase().as_str() {
         "m" | "mb" => 1e6,

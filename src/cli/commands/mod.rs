@@ -3,6 +3,7 @@
 mod check;
 mod compare;
 mod explain;
+mod explore;
 mod fuzz;
 mod list;
 mod matrix;
@@ -70,6 +71,7 @@ fn dispatch(app: &App, command: Command) -> Exit {
         Command::Replay(args) => replay::run(app, &args),
         Command::Play(args) => play::run(app, &args),
         Command::Fuzz(args) => fuzz::run(app, &args),
+        Command::Explore(args) => explore::run(app, &args),
         Command::Merge(args) => merge::run(app, &args),
         Command::Shrink(args) => shrink::run(app, &args),
         Command::Mutants(args) => mutants::run(app, &args),
@@ -92,6 +94,7 @@ fn outputs(command: &Command) -> Vec<&Path> {
         Command::Replay(args) => (vec![&args.trace, &args.report], &*args.export),
         Command::Fuzz(args) => (vec![&args.junit, &args.json], &[][..]),
         Command::Merge(args) => (vec![&args.output, &args.junit], &[][..]),
+        Command::Explore(args) => (vec![&args.report], &[][..]),
         Command::Shrink(args) => (vec![&args.output], &[][..]),
         Command::Compare(args) => (vec![&args.output], &[][..]),
         Command::Check(args) => (vec![&args.report, &args.junit], &[][..]),
@@ -109,6 +112,7 @@ fn warn_of_report(app: &App, command: &Command) {
         Command::Test(args) => &args.report,
         Command::Replay(args) => &args.report,
         Command::Check(args) => &args.report,
+        Command::Explore(args) => &args.report,
         _ => return,
     };
     let Some(path) = path.as_deref().filter(|path| !files::is_standard(path)) else { return };

@@ -18,6 +18,7 @@ pub fn run(app: &App, args: &Schema) -> Exit {
         Schemas::Mutants => reports::json::schema("mutants"),
         Schemas::Trace => reports::json::schema("trace"),
         Schemas::History => serde_json::from_str(histories::read::SCHEMA).ok(),
+        Schemas::Explore => Some(schemars::schema_for!(scenarios::explore::Exploration).to_value()),
         Schemas::Check => reports::json::schema("check"),
     };
     match schema.map(|schema| serde_json::to_string_pretty(&schema)) {

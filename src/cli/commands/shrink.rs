@@ -34,6 +34,13 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
     if let Some(bug) = args.bug.iter().find(|bug| !failure.overrides.bugs.contains(bug)) {
         return Err(other_bug(&kept, bug).into());
     }
+    if failure.order.is_some() {
+        return Err(format!(
+            "`explore` has found this failure, so it is short already: {}",
+            kept.replay_line()
+        )
+        .into());
+    }
     if runner.is_real_time() {
         return Err("this program runs in real time; `shrink` needs runs that repeat".into());
     }

@@ -96,6 +96,11 @@ pub fn join(base: Options, added: Added) -> Options {
     if added.values().is_empty() { base } else { Arc::new(Extended { base, added }) }
 }
 
+/// The options without the added ones.
+pub(crate) fn plain(options: &Options) -> Options {
+    options.downcast_ref::<Extended>().map_or(options, |all| &all.base).clone()
+}
+
 /// The options in the protocol's or the load's own type.
 ///
 /// # Panics

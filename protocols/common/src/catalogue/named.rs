@@ -5,6 +5,7 @@ use super::{Entry, Section};
 use crate::description::{Configured, Terms, fixed, with_default};
 use crate::promise::{self, Promise};
 use crate::protocol::{BugAbout, ClosedForm, External, Protocol};
+use crate::run::ordered::{Explorable, order_of};
 use crate::run::{self, ALL_END, CHANGE_OVER, Job, Options, RunOutput};
 use checkers::model::{Model, ServicePromise};
 use schemars::{JsonSchema, Schema, SchemaGenerator};
@@ -29,6 +30,7 @@ use toml::de::{DeTable, DeValue, Error, ValueDeserializer};
 /// With `SHIPPED`, the entry calls a simulation that the crate of its family has compiled; see `family!`.
 pub struct Named<P: Process, const SHIPPED: bool = false> {
     simulation: Option<Simulation>,
+    explorable: Option<fn() -> Explorable>,
     name: &'static str,
     /// The description and the default options, if this is another form of a protocol that already has a name.
     form: Option<Form<P>>,
@@ -48,7 +50,14 @@ struct Form<P: Process> {
 impl<P: Process> Named<P> {
     /// The protocol `P` with this name.
     pub const fn new(name: &'static str) -> Self {
-        Named { simulation: None, name, form: None, additions: &Additions::NONE, of: PhantomData }
+        Named {
+            simulation: None,
+            explorable: None,
+            name,
+            form: None,
+            additions: &Additions::NONE,
+            of: PhantomData,
+        }
     }
 
     /// Another form of a protocol with its own name, so that one scenario can run both. It has another service or
@@ -65,11 +74,16 @@ impl<P: Process> Named<P> {
     #[doc(hidden)]
     pub const fn shipped(self, simulation: Simulation) -> Named<P, true> {
         let Named { name, form, additions, of, .. } = self;
-        Named { simulation: Some(simulation), name, form, additions, of }
+        Named { simulation: Some(simulation), explorable: None, name, form, additions, of }
     }
 }
 
 impl<P: Process, const SHIPPED: bool> Named<P, SHIPPED> {
+    #[doc(hidden)]
+    pub const fn explored(self, explorable: fn() -> Explorable) -> Self {
+        Named { explorable: Some(explorable), ..self }
+    }
+
     fn first_values(&self) -> P::Config {
         let mut config = P::Config::default();
         if let Some(form) = &self.form {
@@ -92,11 +106,22 @@ where
         trace: Option<Trace>,
         go_on: &dyn Fn(Time) -> bool,
     ) -> RunOutput {
+        if let Some(explorable) = self.for_explore().filter(|_| order_of(job.options).is_some()) {
+            return (explorable.follow)(job, trace);
+        }
         // The compiler generates no code for the branch that a constant excludes.
         if SHIPPED {
             self.simulation.expect("set by `shipped`")(job, trace, go_on)
         } else {
             run::run_into::<P>(job, trace, go_on)
+        }
+    }
+
+    fn for_explore(&self) -> Option<Explorable> {
+        if const { SHIPPED || is_foreign::<P>() } {
+            Some(self.explorable?())
+        } else {
+            Some(Explorable::of::<P>())
         }
     }
 
@@ -202,6 +227,9 @@ where
     }
     fn roles(&self) -> Vec<(&'static str, Target)> {
         fixed::<P>().roles.clone()
+    }
+    fn explorable(&self) -> Option<Explorable> {
+        self.for_explore()
     }
     fn claims_roles(&self) -> bool {
         let elects = || run::safety::<P>().contains(&checkers::properties::SINGLE_LEADER.name);

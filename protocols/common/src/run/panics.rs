@@ -35,6 +35,11 @@ pub(super) fn catch(code: &mut dyn FnMut()) -> Option<Panic> {
     payload.map(|payload| Panic { payload, place })
 }
 
+/// Runs code, and returns whether it has panicked. Nothing is printed.
+pub fn does_panic(code: &mut dyn FnMut()) -> bool {
+    catch(code).is_some()
+}
+
 impl Panic {
     pub fn sentence(&self, env: &Environment) -> String {
         if let Some(Aborted(why)) = self.payload.downcast_ref() {

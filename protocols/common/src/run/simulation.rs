@@ -9,6 +9,7 @@ use crate::promise::{self, Promise};
 use crate::protocol::{Protocol, Setup};
 use checkers::liveness::live;
 use checkers::model::{ClientsOf, HistoryVerdict, Model, TimedViolation};
+use sim_core::drive::order::Order;
 use sim_core::drive::timed::{self, Stopped};
 use sim_core::environment::Environment;
 use sim_core::fault::FaultKind;
@@ -17,8 +18,8 @@ use sim_core::measure::OwnMeasure;
 use sim_core::outcome::Outcome;
 use sim_core::trace::{Trace, TraceOperation};
 use sim_core::{
-    Added, Client, Evidence, Highlight, NodeId, NodeSet, Safety, ScriptedOperation, Service,
-    SettingWarning, Span, Time, World,
+    Added, Client, Evidence, Highlight, NodeId, NodeSet, Observer, Safety, ScriptedOperation,
+    Service, SettingWarning, Span, Time, World,
 };
 
 /// What a protocol declares for the options of a run. The fields are explained in [`Description`].
@@ -69,6 +70,7 @@ pub(super) trait Simulation {
     fn catch_up_time(&self, slots: u64) -> Span;
     fn drift_bound(&self, property: &str) -> Option<u32>;
     fn start(&mut self);
+    fn follow(&mut self, order: &Order) -> bool;
     /// Runs until this time, for at most `limit` events.
     fn advance(&mut self, until: Time, limit: u64) -> Stopped;
     fn environment(&self) -> &Environment;
@@ -96,7 +98,11 @@ pub(super) trait Simulation {
     fn finish(&mut self, outcome: &mut Outcome) -> &mut General;
 }
 
+/// [`World::follow`]. Only protocols that can be explored get its code.
+pub(super) type Follow<P> = fn(&mut World<P>, &Order, &mut dyn Observer<P>) -> bool;
+
 pub(super) struct Typed<'a, P: Protocol> {
+    pub follow: Option<Follow<P>>,
     config: &'a P::Config,
     description: Description<'a, P>,
     clients: Option<ClientsOf<P::Service>>,
@@ -132,7 +138,7 @@ impl<'a, P: Protocol> Typed<'a, P> {
         if job.write_out {
             world.write_out();
         }
-        Typed { config, description, clients, limits, world, observers }
+        Typed { follow: None, config, description, clients, limits, world, observers }
     }
 
     fn added(&self) -> &Added {
@@ -193,6 +199,9 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         self.world.start(&mut self.observers);
         let voters = (self.observers.voters)(self.world.nodes());
         self.observers.general.voters.see(Time::ZERO, voters);
+    }
+    fn follow(&mut self, order: &Order) -> bool {
+        self.follow.is_some_and(|follow| follow(&mut self.world, order, &mut self.observers))
     }
     fn advance(&mut self, until: Time, limit: u64) -> Stopped {
         timed::run(&mut self.world, until, limit, &mut self.observers)

@@ -1,0 +1,179 @@
+//! The state of the cluster, and its successors.
+//!
+//! A state is a list of numbers: what is left of the bounds, what the checkers have seen, each node, and the messages
+//! in flight, sorted by link. A message can stay in flight for ever, which stands for its loss.
+
+use crate::tables::{Event, Letter, Missing, Tables, link};
+use results::explored::Bounds;
+use sim_core::NodeId;
+
+const LEFT: usize = 0;
+pub(crate) const SEEN: usize = 1;
+pub(crate) const NODES: usize = 2;
+
+/// One unit of each bound in the first number. The last one counts the nodes that have not started.
+const OPERATION: u32 = 1;
+const TIMEOUT: u32 = 1 << 4;
+const CRASH: u32 = 1 << 8;
+const DUPLICATE: u32 = 1 << 12;
+const LIE: u32 = 1 << 16;
+const START: u32 = 1 << 20;
+
+fn has(state: &[u32], unit: u32) -> bool {
+    state[LEFT] & (15 * unit) != 0
+}
+
+/// A move with the choices of the network.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Edge(u32);
+
+impl Edge {
+    pub fn number(self) -> usize {
+        (self.0 >> 2) as usize
+    }
+    /// Whether its message can arrive again.
+    pub fn stays(self) -> bool {
+        self.0 & 1 == 1
+    }
+    /// 1 if its answers are lost.
+    pub fn loses(self) -> usize {
+        (self.0 >> 1 & 1) as usize
+    }
+}
+
+pub(crate) fn first(bounds: Bounds, nodes: u32) -> Vec<u32> {
+    let left = bounds.all().into_iter().rfold(nodes, |left, bound| left << 4 | u32::from(bound));
+    [left, 0].into_iter().chain(0..nodes).collect()
+}
+
+/// Finds the successors of one state.
+pub(crate) struct Successors<'a, F> {
+    pub tables: &'a Tables,
+    pub state: &'a [u32],
+    pub next: &'a mut Vec<u32>,
+    pub found: F,
+}
+
+impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
+    pub fn all(mut self) -> Result<(), Missing> {
+        let (state, model) = (self.state, &self.tables.model);
+        // Starts cannot influence each other, so one order of them is enough.
+        if has(state, START) {
+            return self.event(model.nodes - state[LEFT] / START, Event::Start, START, None);
+        }
+        self.messages()?;
+        if has(state, OPERATION) || has(state, DUPLICATE) {
+            self.requests()?;
+        }
+        for (event, unit) in [(Event::Timeout, TIMEOUT), (Event::Crash, CRASH)] {
+            if has(state, unit) {
+                (0..model.nodes).try_for_each(|node| self.event(node, event, unit, None))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn messages(&mut self) -> Result<(), Missing> {
+        let (state, model) = (self.state, &self.tables.model);
+        let mut last = None;
+        for (place, &letter) in state.iter().enumerate().skip(NODES + model.nodes as usize) {
+            if last.replace(self.rank(letter)) == Some(self.rank(letter)) {
+                continue;
+            }
+            let (from, to) = link(letter);
+            let lies = has(state, LIE) && from != to && model.liars.contains(&NodeId(from));
+            for &(event, cost) in
+                &[(Event::Message(letter), 0), (Event::Lie(letter), LIE)][..=usize::from(lies)]
+            {
+                self.event(to, event, cost, Some(place))?;
+                if has(state, DUPLICATE) && !self.is_ordered(letter) {
+                    self.event(to, event, cost + DUPLICATE, None)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn requests(&mut self) -> Result<(), Missing> {
+        let (state, model) = (self.state, &self.tables.model);
+        let called = self.tables.seen[state[SEEN]].called;
+        for (client, (_, first)) in (0..).zip(&model.requests) {
+            let cost = if called >> client & 1 == 1 { DUPLICATE } else { OPERATION };
+            for node in (0..model.nodes).filter(|_| has(state, cost)) {
+                if cost == DUPLICATE || first.contains(&NodeId(node)) {
+                    self.event(node, Event::Request(client), cost, None)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The messages of a node to itself do not cross the network.
+    fn is_ordered(&self, letter: Letter) -> bool {
+        self.tables.model.has_streams || link(letter).0 == link(letter).1
+    }
+
+    /// Of the messages with the same rank, only the first can arrive.
+    fn rank(&self, letter: Letter) -> u32 {
+        if self.is_ordered(letter) { letter | 0xff_ffff } else { letter }
+    }
+
+    /// `arrives` is the place of the message that leaves the network.
+    fn event(
+        &mut self,
+        node: u32,
+        event: Event,
+        cost: u32,
+        arrives: Option<usize>,
+    ) -> Result<(), Missing> {
+        let (tables, state, at) = (self.tables, self.state, NODES + node as usize);
+        let flight = NODES + tables.model.nodes as usize;
+        let frees_link = arrives.is_some_and(|place| self.is_ordered(state[place]));
+        let stays = arrives.is_none() && matches!(event, Event::Message(_) | Event::Lie(_));
+        for number in tables.moves_of(state[at], event)? {
+            let step = &tables.moves[number as usize];
+            // An event without an effect only takes possibilities away.
+            let may_repeat = cost == OPERATION && has(state, DUPLICATE);
+            let is_useless = step.is_idle && !frees_link && !may_repeat && !tables.model.is_plain;
+            if is_useless || step.stops && !has(&[state[LEFT] - cost], CRASH) {
+                continue;
+            }
+            self.next.clear();
+            self.next.extend_from_slice(state);
+            (self.next[LEFT], self.next[at]) = (state[LEFT] - cost, step.next);
+            if let Some(place) = arrives {
+                self.next.remove(place);
+            }
+            if event == Event::Crash {
+                self.next.truncate(flight);
+                for &letter in &state[flight..] {
+                    if !self.is_ordered(letter) || link(letter).0 != node && link(letter).1 != node
+                    {
+                        self.next.push(letter);
+                    }
+                }
+            }
+            for &letter in &step.sent {
+                let rank = self.rank(letter);
+                let place = self.next[flight..].partition_point(|other| *other <= rank);
+                self.next.insert(flight + place, letter);
+            }
+            if matches!(cost, TIMEOUT | CRASH | START)
+                && !has(self.next, cost)
+                && !tables.model.is_plain
+            {
+                let unused = [TIMEOUT, CRASH].map(|unit| !has(self.next, unit));
+                for node in &mut self.next[NODES..flight] {
+                    *node = tables.reduced(*node, unused)?;
+                }
+            }
+            // A client that may ask again can miss an answer.
+            let may_lose = step.notes[0] != step.notes[1] && has(self.next, DUPLICATE);
+            for loses in 0..1 + u32::from(may_lose) {
+                self.next[SEEN] = tables.seen_after(state[SEEN], step.notes[loses as usize])?;
+                (self.found)(self.next, Edge(number << 2 | loses << 1 | u32::from(stays)));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,113 @@
+//! The state of a node: its process, its clock, its timers and its disk.
+
+use sim_core::drive::handlers::Output;
+use sim_core::{NodeId, Span, Time};
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Node {
+    pub id: NodeId,
+    /// None if it waits for a sync that never ends, so that it can only crash.
+    pub process: Option<u32>,
+    /// It stands still, and jumps to the end of each timer that expires.
+    pub clock: Time,
+    /// In the order in which they were set. None if no timer may expire any more: they then make no difference.
+    pub timers: Option<Vec<Timer>>,
+    /// None if no node may crash any more.
+    pub disk: Option<Disk>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Timer {
+    name: u32,
+    after: Span,
+    end: Time,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub(crate) struct Disk {
+    /// The records with their files, sorted by file.
+    stored: Vec<(u16, u32)>,
+    /// The writes that are not synced: the file, the records, and whether they replace it.
+    pub buffer: Vec<(u16, Vec<u32>, bool)>,
+    pub crashes: u32,
+}
+
+impl Disk {
+    fn store(&mut self) {
+        for (file, records, replaces) in self.buffer.drain(..) {
+            self.stored.retain(|(other, _)| !replaces || *other != file);
+            let end = self.stored.partition_point(|(other, _)| *other <= file);
+            self.stored.splice(end..end, records.into_iter().map(|record| (file, record)));
+        }
+    }
+
+    /// The records after a crash that keeps this many writes of the buffer.
+    pub fn crash(&mut self, keeps: usize) -> Vec<u32> {
+        self.buffer.truncate(keeps);
+        self.store();
+        self.crashes += 1;
+        self.stored.iter().map(|(_, record)| *record).collect()
+    }
+}
+
+impl Node {
+    pub fn new(id: NodeId) -> Node {
+        Node {
+            id,
+            process: None,
+            clock: Time::ZERO,
+            timers: Some(Vec::new()),
+            disk: Some(Disk::default()),
+        }
+    }
+
+    /// The timers that can expire next. One cannot overtake an earlier one that is no longer than itself.
+    pub fn next_timers(&self) -> Vec<u32> {
+        let all = self.timers.as_deref().unwrap_or_default();
+        let is_free =
+            |place: &usize| all[..*place].iter().all(|earlier| earlier.after > all[*place].after);
+        (0..all.len()).filter(is_free).map(|place| all[place].name).collect()
+    }
+
+    pub fn expire(&mut self, name: u32) {
+        let ends =
+            self.timers.iter().flatten().filter(|timer| timer.name == name).map(|timer| timer.end);
+        self.clock = ends.fold(self.clock, Time::max);
+        self.cancel(name);
+    }
+
+    fn cancel(&mut self, name: u32) {
+        self.timers.iter_mut().for_each(|all| all.retain(|timer| timer.name != name));
+    }
+
+    /// Carries out the effects of a step, and returns those that leave the node. Unless its `syncs` end, the node
+    /// stops at the first one that has something to store.
+    pub fn apply<'a>(&mut self, outputs: &'a [Output], syncs: bool) -> Vec<&'a Output> {
+        let mut leaving = Vec::new();
+        for output in outputs {
+            match (output, &mut self.disk) {
+                (&Output::SetTimer { timer: name, after }, _) => {
+                    self.cancel(name);
+                    self.timers
+                        .iter_mut()
+                        .for_each(|all| all.push(Timer { name, after, end: self.clock + after }));
+                }
+                (Output::CancelTimer { timer }, _) => self.cancel(*timer),
+                (Output::Write { file, records, replaces }, Some(disk)) => {
+                    disk.buffer.push((*file, records.clone(), *replaces));
+                }
+                (Output::Sync, Some(disk)) if syncs => disk.store(),
+                (Output::Sync, Some(disk)) if !disk.buffer.is_empty() => self.process = None,
+                (Output::Write { .. } | Output::Sync, _) => {}
+                (Output::Send { goes_ahead_of_disk: true, .. } | Output::Propose { .. }, _) => {
+                    leaving.push(output)
+                }
+                _ => leaving.extend(self.process.map(|_| output)),
+            }
+        }
+        if self.process.is_none() {
+            self.timers.iter_mut().for_each(Vec::clear);
+        }
+        leaving
+    }
+}

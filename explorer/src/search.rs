@@ -1,0 +1,298 @@
+//! The breadth-first search, and the order in which it raises the bounds.
+
+use crate::Model;
+use crate::calls::Calls;
+use crate::cluster::{self, Edge, NODES, SEEN, Successors};
+use crate::tables::{Missing, Tables};
+use rayon::prelude::*;
+use results::explored::{Bounds, Stage};
+use rustc_hash::FxHashSet;
+use sim_core::drive::handlers::{Handlers, Sort};
+use sim_core::drive::order::{Happening, Order};
+use std::collections::VecDeque;
+
+/// The states that one thread expands at a time, and the number of such chunks between two looks at the limits.
+const CHUNK: usize = 256;
+const BATCH: usize = 32;
+/// The known states are in this many tables, so that memory grows in small steps.
+const SHARDS: usize = 64;
+
+/// All bounds up to these, the smallest first.
+pub fn stages(most: Bounds) -> Vec<Bounds> {
+    let mut all = vec![[0; 5]];
+    for (place, most) in most.all().into_iter().enumerate() {
+        let with = |value| {
+            all.iter().map(move |known| {
+                std::array::from_fn(|at| if at == place { value } else { known[at] })
+            })
+        };
+        all = (0..=most).flat_map(with).collect();
+    }
+    all.sort_by_key(|bounds| bounds.iter().sum::<u8>());
+    all.into_iter().map(Bounds::of).collect()
+}
+
+/// The caller of a search.
+pub trait Watch {
+    /// Runs these orders with the checkers. Returns the place of the first that fails.
+    fn judge(&mut self, orders: &[Order]) -> Option<usize>;
+    /// Called from time to time. Returns why the search must stop.
+    fn stops(&mut self, stage: &Stage) -> Option<String>;
+    /// For tests: gets the hashes of the processes in each state, if all nodes are up.
+    fn visitor(&mut self) -> Option<&mut dyn FnMut(Vec<u64>)> {
+        None
+    }
+}
+
+/// Why a stage is not complete.
+#[derive(Debug)]
+pub enum Ended {
+    /// This order fails.
+    Fails(Order),
+    /// It was stopped for this reason.
+    Stopped(String),
+}
+
+/// A search. Its stages share the calls of handlers, and what was judged.
+pub struct Search {
+    calls: Calls,
+    known: Known,
+}
+
+/// What threads read.
+struct Known {
+    tables: Tables,
+    /// The hashes of the states of this stage.
+    visited: [FxHashSet<u64>; SHARDS],
+    judged_seen: Marks,
+    judged_calls: Marks,
+    judged_combinations: FxHashSet<u64>,
+}
+
+#[derive(Default)]
+struct Marks(Vec<bool>);
+
+impl Marks {
+    fn has(&self, number: u32) -> bool {
+        self.0.get(number as usize) == Some(&true)
+    }
+    fn set(&mut self, number: u32) {
+        self.0.resize(self.0.len().max(number as usize + 1), false);
+        self.0[number as usize] = true;
+    }
+}
+
+/// States without an allocation for each.
+struct States<T> {
+    numbers: Vec<u32>,
+    lengths: Vec<(u32, T)>,
+}
+
+impl<T: Copy> States<T> {
+    const NONE: Self = States { numbers: Vec::new(), lengths: Vec::new() };
+
+    fn push(&mut self, state: &[u32], about: T) {
+        self.numbers.extend_from_slice(state);
+        self.lengths.push((state.len() as u32, about));
+    }
+
+    fn iter(&self) -> impl Iterator<Item = (&[u32], T)> {
+        let mut rest = &self.numbers[..];
+        self.lengths
+            .iter()
+            .map_while(move |(length, about)| Some((rest.split_off(..*length as usize)?, *about)))
+    }
+}
+
+/// The number of a state, and an edge from it.
+type Origin = (u32, Edge);
+
+/// The tree of one stage, and the states of its next level with their numbers.
+#[derive(Default)]
+struct Tree {
+    origins: Vec<Origin>,
+    next: VecDeque<States<u32>>,
+}
+
+impl Tree {
+    fn add(&mut self, state: &[u32], origin: Origin) {
+        if self.next.back().is_none_or(|chunk| chunk.lengths.len() == CHUNK) {
+            self.next.back_mut().into_iter().for_each(|full| full.numbers.shrink_to_fit());
+            self.next.push_back(States::NONE);
+        }
+        self.next.back_mut().expect("a chunk").push(state, self.origins.len() as u32);
+        self.origins.push(origin);
+    }
+}
+
+fn hash(state: &[u32]) -> u64 {
+    let mix = |hash: u64, word: u64| {
+        let product = u128::from(hash ^ word) * 0x9E37_79B9_7F4A_7C15;
+        (product >> 64) as u64 ^ product as u64
+    };
+    mix(
+        state.iter().fold(0x243F_6A88_85A3_08D3, |hash, word| mix(hash, (*word).into())),
+        state.len() as u64,
+    )
+}
+
+impl Known {
+    /// Whether the checkers have not seen this call or this history yet.
+    #[inline]
+    fn is_unjudged(&self, state: &[u32], edge: Edge) -> bool {
+        let step = &self.tables.moves[edge.number()];
+        !self.judged_seen.has(state[SEEN])
+            || (step.panics || self.tables.model.samples > 0) && !self.judged_calls.has(step.call)
+    }
+
+    /// Whether the checkers must see these processes with this history, and have not yet.
+    fn adds_combination(&mut self, state: &[u32]) -> bool {
+        let Tables { model, nodes, .. } = &self.tables;
+        let processes = state[NODES..][..model.nodes as usize]
+            .iter()
+            .map(|node| nodes[*node].process.unwrap_or(u32::MAX));
+        model.judges_combinations
+            && self
+                .judged_combinations
+                .insert(hash(&Vec::from_iter(processes.chain([state[SEEN]]))))
+    }
+
+    /// Adds the successors that are not known yet. After an error, it has added some of them.
+    fn expand(
+        &self,
+        (state, number): (&[u32], u32),
+        next: &mut Vec<u32>,
+        new: &mut States<(u64, Origin)>,
+    ) -> Result<(), Missing> {
+        let found = |state: &[u32], edge| {
+            let hash = hash(state);
+            if !self.visited[hash as usize % SHARDS].contains(&hash)
+                || self.is_unjudged(state, edge)
+            {
+                new.push(state, (hash, (number, edge)));
+            }
+        };
+        Successors { tables: &self.tables, state, next, found }.all()
+    }
+
+    fn order(&self, tree: &Tree, last: Origin) -> Order {
+        let before = |(number, _): &Origin| (*number > 0).then(|| tree.origins[*number as usize]);
+        let (tables, mut turns, mut seen) = (&self.tables, Vec::new(), 0);
+        for (_, edge) in Vec::from_iter(std::iter::successors(Some(last), before)).into_iter().rev()
+        {
+            let (step, returned) = (&tables.moves[edge.number()], tables.seen[seen].returned);
+            seen = tables.seen_after(seen, step.notes[edge.loses()]).unwrap_or(seen);
+            turns.extend_from_slice(&step.turns);
+            let turn = turns.last_mut().expect("a move has a turn");
+            turn.returns = tables.seen[seen].returned & !returned;
+            if let Happening::Message { stays, .. } = &mut turn.event {
+                *stays = edge.stays();
+            }
+        }
+        let requests = tables.model.requests.iter().map(|(text, _)| text.clone()).collect();
+        Order { requests, liars: tables.model.liars.clone(), turns }
+    }
+}
+
+impl Search {
+    /// Prepares the search of a cluster with this code.
+    pub fn new(model: Model, handlers: Box<dyn Handlers>) -> Search {
+        let (visited, (judged_seen, judged_calls, judged_combinations)) =
+            (std::array::from_fn(|_| FxHashSet::default()), Default::default());
+        Search {
+            calls: Calls::new(handlers),
+            known: Known {
+                tables: Tables::new(model),
+                visited,
+                judged_seen,
+                judged_calls,
+                judged_combinations,
+            },
+        }
+    }
+
+    /// Whether nodes have made random choices, of which only some were tried.
+    pub fn has_sampled(&self) -> bool {
+        self.calls.has_sampled
+    }
+
+    /// Searches all states within these bounds.
+    pub fn stage(&mut self, bounds: Bounds, watch: &mut dyn Watch) -> (Stage, Option<Ended>) {
+        let (mut stage, mut tree, nodes) =
+            (Stage::default(), Tree::default(), self.known.tables.model.nodes);
+        stage.bounds = bounds;
+        self.known.visited.fill_with(FxHashSet::default);
+        tree.add(&cluster::first(bounds, nodes), Origin::default());
+        for depth in 0_u32.. {
+            let mut level = std::mem::take(&mut tree.next);
+            if level.is_empty() {
+                break;
+            }
+            // The first levels start the nodes.
+            stage.depth = depth.saturating_sub(nodes);
+            while !level.is_empty() {
+                let batch = Vec::from_iter(level.drain(..level.len().min(BATCH)));
+                self.show(&batch, watch);
+                let orders = self.advance(&batch, &mut tree);
+                stage.states = (tree.origins.len() as u64).saturating_sub(nodes.into());
+                if let Some(place) = watch.judge(&orders) {
+                    return (stage, Some(Ended::Fails(orders[place].clone())));
+                }
+                let is_full = (stage.states > 4_000_000_000)
+                    .then(|| "it has reached 4 billion states".to_owned());
+                if let Some(why) = watch.stops(&stage).or(is_full) {
+                    return (stage, Some(Ended::Stopped(why)));
+                }
+            }
+        }
+        stage.is_complete = true;
+        (stage, None)
+    }
+
+    /// Adds the successors of these states to the tree. Returns the orders that the checkers must see.
+    fn advance(&mut self, batch: &[States<u32>], tree: &mut Tree) -> Vec<Order> {
+        let Search { known, calls } = self;
+        let expanded = batch.par_iter().map(|chunk| {
+            let (mut new, mut next) = (States::NONE, Vec::new());
+            let lacking = Vec::from_iter(
+                chunk.iter().filter(|state| known.expand(*state, &mut next, &mut new).is_err()),
+            );
+            (new, lacking)
+        });
+        let (mut orders, mut next) = (Vec::new(), Vec::new());
+        for (mut new, lacking) in expanded.collect::<Vec<_>>() {
+            for state in lacking {
+                while let Err(missing) = known.expand(state, &mut next, &mut new) {
+                    known.tables.add(missing, calls);
+                }
+            }
+            for (state, (hash, origin)) in new.iter() {
+                let is_new = known.visited[hash as usize % SHARDS].insert(hash);
+                if is_new {
+                    tree.add(state, origin);
+                }
+                let is_early = tree.origins.len() as u64 <= known.tables.model.samples;
+                if is_new && (known.adds_combination(state) || is_early)
+                    || known.is_unjudged(state, origin.1)
+                {
+                    known.judged_seen.set(state[SEEN]);
+                    known.judged_calls.set(known.tables.moves[origin.1.number()].call);
+                    orders.push(known.order(tree, origin));
+                }
+            }
+        }
+        orders
+    }
+
+    fn show(&self, batch: &[States<u32>], watch: &mut dyn Watch) {
+        let (Some(visit), tables) = (watch.visitor(), &self.known.tables) else { return };
+        let hash = |node: &u32| {
+            Some(self.calls.handlers.hash(Sort::Process, tables.nodes[*node].process?))
+        };
+        let nodes = batch
+            .iter()
+            .flat_map(States::iter)
+            .map(|(state, _)| &state[NODES..][..tables.model.nodes as usize]);
+        nodes.filter_map(|nodes| nodes.iter().map(hash).collect()).for_each(visit);
+    }
+}

@@ -1,0 +1,291 @@
+//! The numbers of states and events, and the moves between them. Threads only read these tables. What they miss is
+//! added later, in the order of the states, so the numbers are the same for any number of threads.
+
+use crate::Model;
+use crate::calls::{Called, Calls};
+use crate::node::Node;
+use crate::seen::{Note, Seen};
+use rustc_hash::FxHashMap;
+use sim_core::NodeId;
+use sim_core::context::Target;
+use sim_core::drive::handlers::{Call, Input, Output, Sort};
+use sim_core::drive::order::{Happening, Turn};
+use std::hash::Hash;
+use std::ops::{Index, Range};
+use std::sync::Arc;
+
+/// Values with numbers.
+pub(crate) struct Numbers<T>(Vec<Arc<T>>, FxHashMap<Arc<T>, u32>);
+
+impl<T: Eq + Hash> Numbers<T> {
+    fn starting_with(first: impl IntoIterator<Item = T>) -> Self {
+        let mut all = Numbers(Vec::new(), FxHashMap::default());
+        first.into_iter().for_each(|value| _ = all.of(value));
+        all
+    }
+
+    fn of(&mut self, value: T) -> u32 {
+        *self.1.entry(Arc::new(value)).or_insert_with_key(|value| {
+            self.0.push(value.clone());
+            self.0.len() as u32 - 1
+        })
+    }
+}
+
+impl<T> Index<u32> for Numbers<T> {
+    type Output = T;
+    fn index(&self, number: u32) -> &T {
+        &self.0[number as usize]
+    }
+}
+
+/// A message in flight: four bits each for the sender and the receiver, and its number.
+pub(crate) type Letter = u32;
+
+pub(crate) fn link(letter: Letter) -> (u32, u32) {
+    (letter >> 28, letter >> 24 & 15)
+}
+
+/// What can happen at a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Event {
+    Start,
+    Message(Letter),
+    /// A wrong message arrives in the place of this one.
+    Lie(Letter),
+    Request(u32),
+    /// Any timer that can expire next.
+    Timeout,
+    Crash,
+}
+
+/// One way in which a node takes an event.
+pub(crate) struct Move {
+    pub next: u32,
+    pub sent: Box<[Letter]>,
+    /// What it shows to the checkers, and the same if its answers are lost. 0: nothing.
+    pub notes: [u32; 2],
+    /// Whether it changes nothing.
+    pub is_idle: bool,
+    /// Whether only a crash can follow.
+    pub stops: bool,
+    pub panics: bool,
+    /// See [`Called::number`].
+    pub call: u32,
+    pub turns: Box<[Turn]>,
+}
+
+/// An entry that a table lacks.
+#[derive(Clone, Copy)]
+pub(crate) enum Missing {
+    Moves(u32, Event),
+    Seen(u32, u32),
+    Reduced(u32, Unused),
+}
+
+/// Whether the timers and the disks make no difference any more.
+pub(crate) type Unused = [bool; 2];
+
+pub(crate) struct Tables {
+    pub model: Model,
+    /// The first ones have not started.
+    pub nodes: Numbers<Node>,
+    pub seen: Numbers<Seen>,
+    notes: Numbers<Vec<Note>>,
+    pub moves: Vec<Move>,
+    moves_of: FxHashMap<(u32, Event), Range<u32>>,
+    seen_after: FxHashMap<(u32, u32), u32>,
+    reduced: FxHashMap<(u32, Unused), u32>,
+}
+
+impl Tables {
+    pub fn new(model: Model) -> Tables {
+        Tables {
+            nodes: Numbers::starting_with((0..model.nodes).map(NodeId).map(Node::new)),
+            seen: Numbers::starting_with([Seen::default()]),
+            notes: Numbers::starting_with([Vec::new()]),
+            moves: Vec::new(),
+            moves_of: FxHashMap::default(),
+            seen_after: FxHashMap::default(),
+            reduced: FxHashMap::default(),
+            model,
+        }
+    }
+
+    #[inline]
+    pub fn moves_of(&self, node: u32, event: Event) -> Result<Range<u32>, Missing> {
+        self.moves_of.get(&(node, event)).cloned().ok_or(Missing::Moves(node, event))
+    }
+
+    #[inline]
+    pub fn seen_after(&self, seen: u32, notes: u32) -> Result<u32, Missing> {
+        match notes {
+            0 => Ok(seen),
+            _ => self.seen_after.get(&(seen, notes)).copied().ok_or(Missing::Seen(seen, notes)),
+        }
+    }
+
+    pub fn reduced(&self, node: u32, unused: Unused) -> Result<u32, Missing> {
+        self.reduced.get(&(node, unused)).copied().ok_or(Missing::Reduced(node, unused))
+    }
+
+    pub fn add(&mut self, missing: Missing, calls: &mut Calls) {
+        match missing {
+            Missing::Moves(node, event) => {
+                let first = self.moves.len() as u32;
+                self.add_moves(node, event, calls);
+                self.moves_of.insert((node, event), first..self.moves.len() as u32);
+            }
+            Missing::Seen(before, notes) => {
+                let mut seen = self.seen[before].clone();
+                self.notes[notes].iter().for_each(|note| seen.add(*note, self.model.matching));
+                self.seen_after.insert((before, notes), self.seen.of(seen));
+            }
+            Missing::Reduced(number, unused @ [timers, disk]) => {
+                let mut node = self.nodes[number].clone();
+                node.timers.take_if(|_| timers);
+                node.disk.take_if(|_| disk);
+                self.reduced.insert((number, unused), self.nodes.of(node));
+            }
+        }
+    }
+
+    fn add_moves(&mut self, number: u32, event: Event, calls: &mut Calls) {
+        for (node, input, events) in self.inputs(&self.nodes[number], event, calls) {
+            let is_boot = matches!(input, Input::Boot { .. });
+            let process =
+                if is_boot { node.disk.as_ref().map(|disk| disk.crashes) } else { node.process };
+            let call =
+                Call { node: node.id, process: process.unwrap_or(0), clock: node.clock, input };
+            for called in calls.results(&call).iter() {
+                for syncs in [true, false] {
+                    let turn = |event: &Happening| {
+                        let (event, draws) = (event.clone(), called.draws);
+                        Turn { node: node.id, event, clock: node.clock, draws, syncs, returns: 0 }
+                    };
+                    self.add_move(
+                        (number, &node),
+                        event,
+                        called,
+                        events.iter().map(turn).collect(),
+                    );
+                }
+            }
+        }
+    }
+
+    /// The inputs for which an event stands. Each has the node just before the call, and its name in an order.
+    fn inputs(
+        &self,
+        node: &Node,
+        event: Event,
+        calls: &mut Calls,
+    ) -> Vec<(Node, Input, Vec<Happening>)> {
+        let one = |input, happening| (node.clone(), input, vec![happening]);
+        match event {
+            Event::Start => vec![one(Input::Boot { records: Vec::new() }, Happening::Boot)],
+            Event::Crash => {
+                let writes = node.disk.as_ref().map_or(0, |disk| disk.buffer.len());
+                let crash = |keeps| {
+                    let mut node = node.clone();
+                    node.timers.iter_mut().for_each(Vec::clear);
+                    let records = node.disk.as_mut().expect("crashes are left").crash(keeps);
+                    (
+                        node,
+                        Input::Boot { records },
+                        vec![Happening::Crash { keeps }, Happening::Boot],
+                    )
+                };
+                (0..=writes)
+                    .filter(|keeps| self.model.tears || [0, writes].contains(keeps))
+                    .map(crash)
+                    .collect()
+            }
+            _ if node.process.is_none() => Vec::new(),
+            Event::Request(client) => {
+                vec![one(Input::Request { client }, Happening::Request { client })]
+            }
+            Event::Timeout => Vec::from_iter(node.next_timers().into_iter().map(|timer| {
+                let hash = calls.handlers.hash(Sort::Timer, timer);
+                let mut expired = one(Input::Timer { timer }, Happening::Timer { hash });
+                expired.0.expire(timer);
+                expired
+            })),
+            Event::Message(letter) | Event::Lie(letter) => {
+                let (from, message) = (NodeId(link(letter).0), letter & 0xff_ffff);
+                let hash = calls.handlers.hash(Sort::Message, message);
+                let arrives = |message, lie| {
+                    one(
+                        Input::Message { from, message },
+                        Happening::Message { from, hash, stays: false, lie },
+                    )
+                };
+                if let Event::Message(_) = event {
+                    return vec![arrives(message, None)];
+                }
+                let forged = calls.forgeries(&self.model.lies, message, (from, node.id));
+                forged.into_iter().map(|(message, lie)| arrives(message, Some(lie))).collect()
+            }
+        }
+    }
+
+    fn add_move(
+        &mut self,
+        (before, node): (u32, &Node),
+        event: Event,
+        called: &Called,
+        turns: Box<[Turn]>,
+    ) {
+        let (mut node, stops) = (Node { process: called.process, ..node.clone() }, !turns[0].syncs);
+        let (sent, mut notes) = self.sorted(node.id, node.apply(&called.outputs, !stops));
+        // Otherwise a crash during the sync is the same as one before or after the step, with lost messages.
+        let is_different = !sent.is_empty()
+            || !notes.is_empty()
+            || self.model.tears && node.disk.as_ref().is_some_and(|disk| disk.buffer.len() > 1)
+            || self.model.is_plain;
+        if stops && (node.process == called.process || !is_different) {
+            return;
+        }
+        let next = self.nodes.of(node);
+        let is_idle = next == before && sent.is_empty() && notes.is_empty();
+        if let Event::Request(client) = event {
+            notes.insert(0, Note::Call { client });
+        }
+        let unanswered =
+            notes.iter().copied().filter(|note| !matches!(note, Note::Reply { .. })).collect();
+        let notes = [notes, unanswered].map(|notes| self.notes.of(notes));
+        let (sent, panics, call) = (sent.into(), called.process.is_none(), called.number);
+        self.moves.push(Move { next, sent, notes, is_idle, stops, panics, call, turns });
+    }
+
+    /// What leaves a node, as messages and as notes for the checkers.
+    fn sorted(&self, from: NodeId, leaving: Vec<&Output>) -> (Vec<Letter>, Vec<Note>) {
+        let (mut sent, mut notes) = (Vec::new(), Vec::new());
+        for output in leaving {
+            match *output {
+                Output::Send { to, message, .. } => {
+                    assert!(message < 1 << 24, "too many different messages");
+                    let gets = |node: &u32| {
+                        to == Target::One(NodeId(*node)) || to == Target::Peers && *node != from.0
+                    };
+                    sent.extend(
+                        (0..self.model.nodes)
+                            .filter(gets)
+                            .map(|to| from.0 << 28 | to << 24 | message),
+                    );
+                }
+                Output::Reply { client, reply }
+                    if (client as usize) < self.model.requests.len() =>
+                {
+                    notes.push(Note::Reply { client, reply, by: Some(from) });
+                }
+                Output::Claim(fact) if self.model.tracks(from, &fact) => {
+                    notes.push(Note::of(from, fact))
+                }
+                Output::Propose { hash } => notes.push(Note::Proposal { hash }),
+                _ => {}
+            }
+        }
+        (sent, notes)
+    }
+}

@@ -1,0 +1,182 @@
+//! Tries every order of events of a small cluster inside `cargo test`.
+
+#![allow(clippy::disallowed_methods, clippy::disallowed_types)] // the environment and the limit of time are real
+
+use super::fuzz::{Fuzz, Load, fuzz};
+use super::places::Places;
+use crate::failures::{breach_of, story, write_alone};
+use protocols::Protocol;
+use reports::Colour;
+use scenarios::explore::{Setup, Stage};
+use scenarios::run::Runner;
+use sim_core::Span;
+use sim_core::outcome::Verdict;
+use sim_core::settings::Transport;
+use std::path::Path;
+use std::time::Instant;
+
+/// About 4 GB.
+const MOST_STATES: u64 = 50_000_000;
+
+/// A search of all orders of events, with its bounds. [`explore`] creates it.
+#[must_use = "the search starts with `check`"]
+pub struct Explore<P: Protocol> {
+    base: Fuzz<P>,
+    keys: scenarios::format::Explore,
+    time: Span,
+}
+
+/// Prepares a search of all orders of events. By default, it has three nodes, two requests that conflict, one timeout
+/// and one crash. `docs/guides/explore.md` is the guide.
+///
+/// ```no_run
+/// # use splitbrain_lib::{prelude::*, protocols::paxos::Paxos};
+/// explore::<Paxos>().requests(&["propose 1 1 @ n1", "propose 1 2 @ n2"]).timeouts(0).crashes(1).check();
+/// ```
+pub fn explore<P: Protocol>() -> Explore<P>
+where
+    P::Config: Send + Sync,
+    Load<P>: Send + Sync,
+{
+    Explore { base: fuzz().without_nemesis(), keys: Default::default(), time: Span::secs(60) }
+}
+
+impl<P: Protocol> Explore<P>
+where
+    P::Config: Send + Sync,
+{
+    /// Sets the number of nodes.
+    pub fn nodes(self, nodes: u32) -> Self {
+        Explore { base: self.base.nodes(nodes..=nodes), ..self }
+    }
+    /// Sets the options of the protocol.
+    pub fn config(self, config: P::Config) -> Self {
+        Explore { base: self.base.config(config), ..self }
+    }
+    /// Sets the options of the protocol as [`Fuzz::options`] does.
+    #[track_caller]
+    pub fn options(self, toml: &str) -> Self {
+        Explore { base: self.base.options(toml), ..self }
+    }
+    /// Plants these bugs of the protocol.
+    pub fn bugs(self, bugs: &[&str]) -> Self {
+        Explore { base: self.base.bugs(bugs), ..self }
+    }
+    /// Sets the operation of each client. `put x 1` can go to any node, and `put x 1 @ n2` first goes to n2.
+    pub fn requests(mut self, requests: &[&str]) -> Self {
+        self.keys.requests = Some(requests.iter().map(ToString::to_string).collect());
+        self
+    }
+    /// Sets how many of the requests are called.
+    pub fn operations(mut self, most: u8) -> Self {
+        self.keys.operations = Some(most);
+        self
+    }
+    /// Sets how many timers expire.
+    pub fn timeouts(mut self, most: u8) -> Self {
+        self.keys.timeouts = Some(most);
+        self
+    }
+    /// Sets how often a node crashes and restarts.
+    pub fn crashes(mut self, most: u8) -> Self {
+        self.keys.crashes = Some(most);
+        self
+    }
+    /// Sets how many messages or requests arrive once more.
+    pub fn duplicates(mut self, most: u8) -> Self {
+        self.keys.duplicates = Some(most);
+        self
+    }
+    /// Sets how many wrong messages the Byzantine nodes send.
+    pub fn lies(mut self, most: u8) -> Self {
+        self.keys.lies = Some(most);
+        self
+    }
+    /// Sets the Byzantine nodes. Default: `n1`.
+    pub fn liars(mut self, nodes: &[&str]) -> Self {
+        self.keys.liars = Some(nodes.iter().map(ToString::to_string).collect());
+        self
+    }
+    /// Sets how many of the first states within each set of bounds your own invariants see.
+    pub fn samples(mut self, states: u64) -> Self {
+        self.keys.samples = Some(states);
+        self
+    }
+    /// Lets each link deliver in order, like a connection. This needs far fewer states.
+    pub fn ordered_links(mut self) -> Self {
+        self.base.scenario.network.transport = Transport::Stream;
+        self
+    }
+    /// Sets the real time after which the search gives up. Default: a minute.
+    pub fn max_time(self, time: Span) -> Self {
+        Explore { time, ..self }
+    }
+
+    /// Runs the search, and prints what it has checked.
+    ///
+    /// # Panics
+    ///
+    /// If a promise was violated, and in the cases of [`find`](Self::find).
+    #[track_caller]
+    pub fn check(self) {
+        if let Some(story) = self.find() {
+            panic!("\n{story}");
+        }
+    }
+
+    /// Runs the search, and returns the story of a failure.
+    ///
+    /// # Panics
+    ///
+    /// If the protocol cannot be explored with these settings, if the search reaches a limit, or if no promise could
+    /// be checked.
+    #[track_caller]
+    pub fn find(self) -> Option<String> {
+        match self.search() {
+            Ok(story) => story,
+            Err(why) => panic!("\n{why}"),
+        }
+    }
+
+    fn search(&self) -> Result<Option<String>, String> {
+        let (places, Explore { base, keys, time }) = (Places::new(), self);
+        if let Ok(path) = std::env::var("SPLITBRAIN_REPLAY") {
+            return Ok(base.replay(&places, Path::new(&path)).err());
+        }
+        let (text, scenario) = base.written()?;
+        let subject = &scenario.subjects[0];
+        let runner =
+            Runner::new(base.catalogue, &subject.protocol, &scenario, subject, &base.bugs)?;
+        let begun = Instant::now();
+        let mut stops = |stage: &Stage| {
+            let is_late =
+                (Span::from(begun.elapsed()) > *time).then(|| format!("`max_time` is {time}"));
+            is_late
+                .or((stage.states > MOST_STATES)
+                    .then(|| "a test has at most 50 million states".into()))
+        };
+        let (result, failure) = scenarios::explore::explore(
+            &runner,
+            Setup::new(&runner, keys, None)?,
+            &text,
+            &mut stops,
+        );
+        let report = |story: &str| reports::explored::text(&result, story, Colour::Never);
+        let Some(mut failure) = failure else {
+            if result.verdict != Verdict::Holds {
+                return Err(report(""));
+            }
+            println!("{}", report(""));
+            return Ok(None);
+        };
+        let mut breach = breach_of(&failure, 0);
+        if let Ok(path) = write_alone(&mut failure, &places.failures, "splitbrain") {
+            breach.replay = format!(
+                "SPLITBRAIN_REPLAY={} cargo test {} -- --exact",
+                path.display(),
+                places.test
+            );
+        }
+        Ok(Some(report(&story::for_file(&runner, &breach, &story::trace(&runner, &failure)))))
+    }
+}

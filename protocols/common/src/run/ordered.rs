@@ -1,0 +1,69 @@
+//! What `explore` needs of a protocol: its handlers, and runs with an exact order of events.
+
+use super::{Job, Options, RunOutput, run_with};
+use crate::catalogue::additions;
+use crate::description::Configured;
+use crate::protocol::Protocol;
+use sim_core::drive::handlers::{Handlers, handlers};
+use sim_core::drive::order::Order;
+use sim_core::fault::Plan;
+use sim_core::settings::Costs;
+use sim_core::trace::Trace;
+use sim_core::{Settings, Span, World};
+
+/// A protocol for `explore`.
+#[derive(Clone, Copy)]
+pub struct Explorable {
+    /// Its code with these options, on this many nodes, and with one request of each client.
+    pub code: fn(&Options, u32, &[String]) -> Code,
+    pub(crate) follow: fn(&Job<'_>, Option<Trace>) -> RunOutput,
+}
+
+/// The code of a cluster.
+pub struct Code {
+    /// The handlers of its nodes.
+    pub handlers: Box<dyn Handlers>,
+    /// How many nodes must give a client the same reply.
+    pub matching: u32,
+    /// Why its clients are more than single requests, if they are.
+    pub refusal: Option<&'static str>,
+}
+
+impl Explorable {
+    /// The functions of this protocol.
+    pub const fn of<P: Protocol>() -> Explorable {
+        Explorable {
+            code: code::<P>,
+            follow: |job, trace| run_with::<P>(&plain(job), trace, &|_| true, Some(World::follow)),
+        }
+    }
+}
+
+fn code<P: Protocol>(options: &Options, nodes: u32, requests: &[String]) -> Code {
+    let (config, added) = (additions::base::<P::Config>(options), additions::added(options));
+    let matching = (P::describe(Configured::new(config, &added)).terms.matching)(nodes).replies;
+    let has_own_clients = !<P::Service as checkers::Model>::promises().is_empty();
+    let refusal = has_own_clients
+        .then_some("the promises of its service depend on its clients and their clocks");
+    Code { handlers: handlers::<P>(config, &added, nodes, requests), matching, refusal }
+}
+
+/// The order that the options of a job carry, if any.
+pub fn order_of(options: &Options) -> Option<Order> {
+    additions::added(options).find().cloned()
+}
+
+/// Options with which a job follows this order.
+pub fn with_order(options: &Options, order: Order) -> Options {
+    additions::join(additions::plain(options), additions::added(options).with(order))
+}
+
+/// The job without all that the order replaces.
+fn plain<'a>(job: &Job<'a>) -> Job<'a> {
+    let clients = order_of(job.options).map_or(0, |order| order.requests.len() as u32);
+    let costs = Costs { message: Span::ZERO, ..Costs::default() };
+    let settings = Settings { nodes: job.settings.nodes, clients, costs, ..Settings::default() };
+    let mut job = Job { settings, plan: Plan::default(), ..job.clone() };
+    job.clients.iter_mut().for_each(|clients| clients.written = None);
+    job
+}

@@ -1,0 +1,187 @@
+//! Runs an exact [`Order`] of events. Each one takes a millisecond of true time, and sets the clock of its node.
+
+use super::faults::Observed;
+use super::{Event, World, copy};
+use crate::clock::Clock;
+use crate::drive::handlers::request;
+use crate::drive::order::{Forgery, Happening, Order, Turn};
+use crate::drive::stable::stable_hash;
+use crate::fault::{Fault, FaultId, FaultKind, Target};
+use crate::observe::{ClientCause, ClientStep, FaultPhase, Observer};
+use crate::seal::{Liar, Spoiled};
+use crate::service::{Answer, ClientEffect, Ending, Service};
+use crate::{NodeId, Process, Rng, Span, Time};
+
+type Found<P> = Option<(u64, Event<P>)>;
+
+impl<P: Process> World<P> {
+    /// Runs these events in a world that has not started, and in which handling an event takes no time. The world
+    /// plays the clients. Returns false at the first event that cannot happen.
+    #[doc(hidden)]
+    pub fn follow(&mut self, order: &Order, observer: &mut dyn Observer<P>) -> bool {
+        let count = self.env.settings.nodes;
+        for liar in &order.liars {
+            if liar.0 < count {
+                Observed(self, observer).cluster().becomes_liar(*liar, FaultKind::Forge);
+            }
+        }
+        for (place, turn) in order.turns.iter().enumerate() {
+            let is_repeated =
+                order.turns[..place].iter().any(|earlier| earlier.event == turn.event);
+            self.env.now =
+                Time::ZERO + Span::millis((place as u64 + 1).saturating_sub(count.into()));
+            if turn.node.0 >= count || self.take_turn(order, turn, is_repeated, observer).is_none()
+            {
+                return false;
+            }
+            while turn.syncs
+                && let Some((id, Event::Synced { node, sync })) = self.take_event(
+                    false,
+                    &|it| matches!(it, Event::Synced { node, .. } if *node == turn.node.0),
+                )
+            {
+                self.synced(node, sync, id, observer);
+            }
+            self.answer_clients(turn.returns, observer);
+        }
+        true
+    }
+
+    fn take_turn(
+        &mut self,
+        order: &Order,
+        turn: &Turn,
+        is_repeated: bool,
+        observer: &mut dyn Observer<P>,
+    ) -> Option<()> {
+        let (machine, now) = (turn.node.0, self.env.now);
+        self.env.node_streams[machine as usize] = Rng::at(turn.draws);
+        let node = &mut self.nodes.list[machine as usize];
+        node.extras().clock = Clock::showing(turn.clock, now);
+        let (id, event) = match turn.event {
+            Happening::Boot => {
+                self.boot(machine, observer);
+                return Some(());
+            }
+            Happening::Crash { keeps } => {
+                let disk = node.extras().disk.keep_only(keeps);
+                let crash = Fault::Crash { nodes: vec![Target::Node(turn.node)], disk };
+                self.by_hand(&crash, vec![vec![turn.node]], observer);
+                return Some(());
+            }
+            Happening::Timer { hash } => {
+                let is_it = |timer: &P::Timer| stable_hash(timer) == hash;
+                let alarm = node
+                    .timers
+                    .iter_mut()
+                    .find(|it| it.deadline != Time::NEVER && is_it(&it.timer))?;
+                (alarm.deadline, alarm.queued, alarm.expired) = (Time::NEVER, Time::NEVER, true);
+                self.take_event(false, &|it| matches!(it, Event::Timer { node, timer } if *node == machine && is_it(timer)))?
+            }
+            Happening::Message { from: sender, hash, stays, ref lie } => {
+                let (id, mut event) = self.take_event(stays, &|it| match it {
+                    Event::Message { from, to, message } => {
+                        (*from, *to) == (sender, machine) && stable_hash(message) == hash
+                    }
+                    _ => false,
+                })?;
+                if stays {
+                    let words = format!("duplicate a message from {sender} to {}", turn.node);
+                    self.announce(FaultKind::Duplicate, sender, &words, observer);
+                }
+                if const { !P::LIES.is_empty() }
+                    && let (Some(Forgery { name, draws, part }), Event::Message { message, .. }) =
+                        (lie, &mut event)
+                {
+                    let mut liar = Liar {
+                        id: sender,
+                        nodes: self.env.settings.nodes,
+                        rng: &mut Rng::at(*draws),
+                    };
+                    *message = copy(P::lie(name, message, turn.node, &mut liar)?.get(*part)?);
+                    let words =
+                        format!("make {sender} send a wrong message to {}: {name}", turn.node);
+                    self.announce(FaultKind::Forge, sender, &words, observer);
+                }
+                (id, event)
+            }
+            Happening::Request { client } => {
+                let request = request::<P::Service>(client, &order.requests)?;
+                let effects = [
+                    ClientEffect::Invoke { id: request.id, op: copy(&request.op) },
+                    ClientEffect::Ask { to: turn.node, request: copy(&request) },
+                ];
+                observer.client(&self.step_of_client(client, &effects[usize::from(is_repeated)..]));
+                self.env.event_id += 1;
+                (
+                    self.env.event_id,
+                    Event::Request { to: machine, request, spoiled: Spoiled::default() },
+                )
+            }
+        };
+        self.handle(machine, id, &event, observer).then_some(())
+    }
+
+    /// Passes their first reply to these clients. All other answers are lost.
+    fn answer_clients(&mut self, mut clients: u32, observer: &mut dyn Observer<P>) {
+        while let Some((event, Event::Answer { client, from, id, answer })) =
+            self.take_event(false, &|it| matches!(it, Event::Answer { .. }))
+        {
+            let bit = 1_u32.checked_shl(client).unwrap_or(0);
+            let (Answer::Done(reply), 1.., 1) = (&answer, clients & bit, id.number) else {
+                continue;
+            };
+            clients &= !bit;
+            let ending =
+                if P::Service::is_failure(reply) { Ending::Fail } else { Ending::Ok(copy(reply)) };
+            let (effects, answered) = ([ClientEffect::Return { id, ending }], Some((from, id)));
+            let step = self.step_of_client(client, &effects);
+            observer.client(&ClientStep {
+                event,
+                answered,
+                cause: ClientCause::Answer(&answer),
+                ..step
+            });
+        }
+    }
+
+    fn step_of_client<'a>(
+        &mut self,
+        client: u32,
+        effects: &'a [ClientEffect<P::Service>],
+    ) -> ClientStep<'a, P> {
+        self.env.steps += 1;
+        let (at, number, next_event) = (self.env.now, self.env.steps, self.env.event_id + 1);
+        let (client, cause) = (NodeId::client(client), ClientCause::Itself);
+        ClientStep { at, number, event: 0, next_event, client, answered: None, cause, effects }
+    }
+
+    fn announce(
+        &mut self,
+        kind: FaultKind,
+        node: NodeId,
+        words: &str,
+        observer: &mut dyn Observer<P>,
+    ) {
+        self.env.fired.count(kind, self.env.now);
+        Observed(self, observer).cluster().report(
+            FaultId::default(),
+            kind,
+            FaultPhase::Strikes,
+            &[node],
+            words,
+        );
+    }
+
+    /// The oldest such event. It leaves the queue, unless it `stays`.
+    #[inline(never)]
+    fn take_event(&mut self, stays: bool, is_it: &dyn Fn(&Event<P>) -> bool) -> Found<P> {
+        let mut oldest: Found<P> = None;
+        for (_, id, event) in self.queue.iter() {
+            if oldest.as_ref().is_none_or(|(oldest, _)| id < *oldest) && is_it(event) {
+                oldest = Some((id, copy(event)));
+            }
+        }
+        oldest.filter(|(id, _)| stays || self.discard(*id))
+    }
+}

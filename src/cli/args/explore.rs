@@ -1,0 +1,53 @@
+//! The arguments of `explore`.
+
+use super::{check, values};
+use clap::Args;
+use sim_core::Span;
+use std::path::PathBuf;
+
+/// Arguments of `explore`. The bounds replace those of the section `[explore]`.
+#[derive(Debug, Args)]
+pub struct Explore {
+    /// A scenario file, a shipped scenario such as `paxos/explore`, or a protocol
+    #[arg(value_name = "SCENARIO")]
+    pub what: String,
+    /// Number of nodes [default: the smallest of the scenario]
+    #[arg(long, value_name = "N")]
+    pub nodes: Option<u32>,
+    /// The request of one client, such as `put x 1`, or `put x 1 @ n2` for one node; repeat it for more clients
+    #[arg(long, value_name = "TEXT")]
+    pub request: Vec<String>,
+    /// Call at most N of the requests
+    #[arg(long, value_name = "N")]
+    pub operations: Option<u8>,
+    /// Let at most N timers expire
+    #[arg(long, value_name = "N")]
+    pub timeouts: Option<u8>,
+    /// Crash and restart a node at most N times
+    #[arg(long, value_name = "N")]
+    pub crashes: Option<u8>,
+    /// Deliver at most N messages or requests once more
+    #[arg(long, value_name = "N")]
+    pub duplicates: Option<u8>,
+    /// Let Byzantine nodes send at most N wrong messages
+    #[arg(long, value_name = "N")]
+    pub lies: Option<u8>,
+    /// Plant these bugs
+    #[arg(long, value_name = "ID", value_delimiter = ',', alias = "bugs")]
+    pub bug: Vec<String>,
+    /// Stop after this time, and report what was covered
+    #[arg(long, value_name = "T")]
+    pub max_time: Option<Span>,
+    /// Stop when the process uses this much memory [default: 4GB, or less if the process has a limit]
+    #[arg(long, value_name = "SIZE", value_parser = check::bytes)]
+    pub max_memory: Option<u64>,
+    /// Write the failure as an HTML page
+    #[arg(long, value_name = "FILE")]
+    pub report: Option<PathBuf>,
+    /// Number of worker threads [default: all cores]
+    #[arg(short, long, value_name = "N", env = "SPLITBRAIN_JOBS", value_parser = values::threads)]
+    pub jobs: Option<usize>,
+    /// Directory for failure files
+    #[arg(long, value_name = "DIR", env = "SPLITBRAIN_FAILURES", default_value = "failures")]
+    pub failures: PathBuf,
+}
