@@ -1,14 +1,17 @@
-//! Calls each handler once for each state and input, or a few times if it draws random numbers.
+//! Calls each handler once for each state and input, or many times if it draws random numbers.
 
 use common::run::does_panic;
 use rustc_hash::FxHashMap;
 use sim_core::drive::handlers::{Call, Handlers, Input, Output, Sort};
 use sim_core::drive::order::Forgery;
-use sim_core::{NodeId, Rng};
+use sim_core::{NodeId, Rng, Span};
+use std::mem::discriminant;
 use std::rc::Rc;
 
-/// How many sequences of random numbers a handler or a lie gets.
+/// How many sequences of random numbers a lie gets.
 const DRAWS: u64 = 8;
+/// A step with more results than this draws from a large range, as for an identifier.
+const FEW: usize = 16;
 
 /// One result of a call.
 pub(crate) struct Called {
@@ -18,9 +21,17 @@ pub(crate) struct Called {
     /// None after a panic.
     pub process: Option<u32>,
     pub outputs: Vec<Output>,
+    /// The shortest and the longest time of each timer that it sets, over all draws with this result.
+    pub times: Vec<[Span; 2]>,
 }
 
 impl Called {
+    /// Whether the two have the same kinds of effect.
+    fn has_shape_of(&self, other: &Called) -> bool {
+        self.process.is_some() == other.process.is_some()
+            && self.outputs.iter().map(discriminant).eq(other.outputs.iter().map(discriminant))
+    }
+
     /// Whether the two differ at most in the times of their timers.
     fn is_like(&self, other: &Called) -> bool {
         let is_like = |pair| match pair {
@@ -38,13 +49,31 @@ pub(crate) struct Calls {
     pub handlers: Box<dyn Handlers>,
     known: FxHashMap<Call, Rc<[Called]>>,
     count: u32,
-    /// Whether random numbers have changed more than the times of timers.
-    pub has_sampled: bool,
+    /// How many sequences of random numbers a handler gets.
+    draws: u64,
+    pub randomness: Randomness,
+}
+
+/// How nodes have used random numbers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Randomness {
+    /// Not at all.
+    Unused,
+    /// Each result that occurred was followed.
+    Followed,
+    /// A step had too many results.
+    Cut,
 }
 
 impl Calls {
-    pub fn new(handlers: Box<dyn Handlers>) -> Calls {
-        Calls { handlers, known: FxHashMap::default(), count: 0, has_sampled: false }
+    pub fn new(handlers: Box<dyn Handlers>, draws: u64) -> Calls {
+        Calls {
+            handlers,
+            known: FxHashMap::default(),
+            count: 0,
+            draws,
+            randomness: Randomness::Unused,
+        }
     }
 
     /// The different results of a call. At a start, `process` is the number of earlier starts.
@@ -52,37 +81,57 @@ impl Calls {
         if let Some(known) = self.known.get(call) {
             return known.clone();
         }
-        let (first, has_drawn) = self.once(call, 0);
-        let mut all: Vec<Called> = Vec::new();
-        // Each state has its own numbers, so that a node does not draw the same identifier twice.
-        let name = match call.input {
-            Input::Boot { .. } => call.process.into(),
-            _ => self.handlers.hash(Sort::Process, call.process),
-        };
-        let mut positions = Rng::named(name, call.node.0.into());
-        for _ in 0..if has_drawn { DRAWS } else { 0 } {
-            let (other, _) = self.once(call, positions.bits());
-            if !all.iter().any(|known| known.is_like(&other)) {
-                all.push(other);
-            }
-        }
-        if all.iter().all(|other| other.is_like(&first)) {
-            all = vec![first];
-        } else {
-            self.has_sampled = true;
-            // If all results differ, the node draws an identifier, and one is as good as another.
-            if all.len() as u64 == DRAWS && !all.iter().any(|other| other.is_like(&first)) {
-                all.truncate(1);
+        // All states get the same numbers, so that their timers are equal.
+        let mut all = self.sample(call, Rng::at(0));
+        if all.len() > FEW {
+            self.randomness = Randomness::Cut;
+            // But a node must not draw the same identifier twice.
+            let name = match call.input {
+                Input::Boot { .. } => call.process.into(),
+                _ => self.handlers.hash(Sort::Process, call.process),
+            };
+            all.clear();
+            for one in self.sample(call, Rng::named(name, call.node.0.into())) {
+                if !all.iter().any(|known| known.has_shape_of(&one)) {
+                    all.push(one);
+                }
             }
         }
         self.known.entry(call.clone()).or_insert(all.into()).clone()
     }
 
+    /// The different results with these random numbers, until there are more than a few.
+    fn sample(&mut self, call: &Call, mut positions: Rng) -> Vec<Called> {
+        let mut all: Vec<Called> = Vec::new();
+        for _ in 0..self.draws {
+            let (one, has_drawn) = self.once(call, positions.bits());
+            match all.iter_mut().find(|known| known.is_like(&one)) {
+                Some(known) => {
+                    for ([least, most], [time, _]) in known.times.iter_mut().zip(one.times) {
+                        (*least, *most) = (time.min(*least), time.max(*most));
+                    }
+                }
+                None => {
+                    self.count += 1;
+                    all.push(one);
+                }
+            }
+            if !has_drawn || all.len() > FEW {
+                break;
+            }
+            self.randomness = self.randomness.max(Randomness::Followed);
+        }
+        all
+    }
+
     fn once(&mut self, call: &Call, draws: u64) -> (Called, bool) {
         let (mut rng, mut outputs, mut process) = (Rng::at(draws), Vec::new(), None);
         does_panic(&mut || process = Some(self.handlers.call(call, &mut rng, &mut outputs)));
-        self.count += 1;
-        (Called { number: self.count, draws, process, outputs }, rng.position() != draws)
+        let times = Vec::from_iter(outputs.iter().filter_map(|output| match output {
+            Output::SetTimer { after, .. } => Some([*after; 2]),
+            _ => None,
+        }));
+        (Called { number: self.count, draws, process, outputs, times }, rng.position() != draws)
     }
 
     /// The different messages into which these lies can turn one.
@@ -102,7 +151,9 @@ impl Calls {
                     results.push((draws, forged));
                 }
             }
-            self.has_sampled |= results.len() > 1;
+            if results.len() > 1 {
+                self.randomness = Randomness::Cut;
+            }
             if results.len() as u64 == DRAWS {
                 results.truncate(1);
             }

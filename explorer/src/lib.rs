@@ -22,6 +22,7 @@ mod search;
 mod seen;
 mod tables;
 
+pub use calls::Randomness;
 pub use search::{Ended, Search, Watch, stages};
 
 use sim_core::{Fact, NodeId};
@@ -52,6 +53,8 @@ pub struct Model {
     pub samples: u64,
     /// Whether each new combination of the processes and the history is judged.
     pub judges_combinations: bool,
+    /// How often a step that draws random numbers is tried.
+    pub draws: u64,
     /// Turns off all reductions, to test them.
     pub is_plain: bool,
 }

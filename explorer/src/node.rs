@@ -1,5 +1,6 @@
 //! The state of a node: its process, its clock, its timers and its disk.
 
+use crate::calls::Called;
 use sim_core::drive::handlers::Output;
 use sim_core::{NodeId, Span, Time};
 
@@ -19,7 +20,8 @@ pub(crate) struct Node {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Timer {
     name: u32,
-    after: Span,
+    /// The shortest and the longest time that it can have.
+    times: [Span; 2],
     end: Time,
 }
 
@@ -64,8 +66,9 @@ impl Node {
     /// The timers that can expire next. One cannot overtake an earlier one that is no longer than itself.
     pub fn next_timers(&self) -> Vec<u32> {
         let all = self.timers.as_deref().unwrap_or_default();
-        let is_free =
-            |place: &usize| all[..*place].iter().all(|earlier| earlier.after > all[*place].after);
+        let is_free = |place: &usize| {
+            all[..*place].iter().all(|earlier| earlier.times[1] > all[*place].times[0])
+        };
         (0..all.len()).filter(is_free).map(|place| all[place].name).collect()
     }
 
@@ -82,15 +85,16 @@ impl Node {
 
     /// Carries out the effects of a step, and returns those that leave the node. Unless its `syncs` end, the node
     /// stops at the first one that has something to store.
-    pub fn apply<'a>(&mut self, outputs: &'a [Output], syncs: bool) -> Vec<&'a Output> {
-        let mut leaving = Vec::new();
-        for output in outputs {
+    pub fn apply<'a>(&mut self, called: &'a Called, syncs: bool) -> Vec<&'a Output> {
+        let (mut leaving, mut times) = (Vec::new(), called.times.iter());
+        for output in &called.outputs {
             match (output, &mut self.disk) {
                 (&Output::SetTimer { timer: name, after }, _) => {
                     self.cancel(name);
+                    let times = *times.next().expect("one for each timer");
                     self.timers
                         .iter_mut()
-                        .for_each(|all| all.push(Timer { name, after, end: self.clock + after }));
+                        .for_each(|all| all.push(Timer { name, times, end: self.clock + after }));
                 }
                 (Output::CancelTimer { timer }, _) => self.cancel(*timer),
                 (Output::Write { file, records, replaces }, Some(disk)) => {

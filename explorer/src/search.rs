@@ -1,7 +1,7 @@
 //! The breadth-first search, and the order in which it raises the bounds.
 
 use crate::Model;
-use crate::calls::Calls;
+use crate::calls::{Calls, Randomness};
 use crate::cluster::{self, Edge, NODES, SEEN, Successors};
 use crate::tables::{Missing, Tables};
 use rayon::prelude::*;
@@ -28,7 +28,8 @@ pub fn stages(most: Bounds) -> Vec<Bounds> {
         };
         all = (0..=most).flat_map(with).collect();
     }
-    all.sort_by_key(|bounds| bounds.iter().sum::<u8>());
+    // Two events of one kind usually give more states than one each of two kinds.
+    all.sort_by_key(|bounds| (bounds.iter().sum::<u8>(), bounds.iter().copied().max()));
     all.into_iter().map(Bounds::of).collect()
 }
 
@@ -200,7 +201,7 @@ impl Search {
         let (visited, (judged_seen, judged_calls, judged_combinations)) =
             (std::array::from_fn(|_| FxHashSet::default()), Default::default());
         Search {
-            calls: Calls::new(handlers),
+            calls: Calls::new(handlers, model.draws.max(1)),
             known: Known {
                 tables: Tables::new(model),
                 visited,
@@ -211,9 +212,9 @@ impl Search {
         }
     }
 
-    /// Whether nodes have made random choices, of which only some were tried.
-    pub fn has_sampled(&self) -> bool {
-        self.calls.has_sampled
+    /// How nodes have used random numbers.
+    pub fn randomness(&self) -> Randomness {
+        self.calls.randomness
     }
 
     /// Searches all states within these bounds.

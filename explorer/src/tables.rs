@@ -237,10 +237,10 @@ impl Tables {
         turns: Box<[Turn]>,
     ) {
         let (mut node, stops) = (Node { process: called.process, ..node.clone() }, !turns[0].syncs);
-        let (sent, mut notes) = self.sorted(node.id, node.apply(&called.outputs, !stops));
+        let (sent, mut notes) = self.sorted(node.id, node.apply(called, !stops));
         // Otherwise a crash during the sync is the same as one before or after the step, with lost messages.
         let is_different = !sent.is_empty()
-            || !notes.is_empty()
+            || stops && !self.sorted(node.id, called.outputs.iter().collect()).1.is_empty()
             || self.model.tears && node.disk.as_ref().is_some_and(|disk| disk.buffer.len() > 1)
             || self.model.is_plain;
         if stops && (node.process == called.process || !is_different) {

@@ -28,7 +28,7 @@ pub fn text(result: &Exploration, story: &str, layout: impl Into<Layout>) -> Str
 fn headline(result: &Exploration) -> String {
     let Stage { bounds, states, depth, .. } = result.stages.last().copied().unwrap_or_default();
     let all = format!("all {} with at most {bounds}", counted(states, "state"));
-    let text = match (&result.violation, &result.stopped) {
+    let mut text = match (&result.violation, &result.stopped) {
         (Some((property, _)), _) => {
             format!(
                 "{property} fails after {}, with {bounds}",
@@ -42,6 +42,9 @@ fn headline(result: &Exploration) -> String {
         _ if result.sampled.is_empty() => format!("no violation in {all}"),
         _ => format!("no violation in {all}; some promises were checked only along some orders"),
     };
+    if result.omits_draws && result.violation.is_none() {
+        text += "; only some random values were tried";
+    }
     match result.bugs.as_slice() {
         [] => text,
         bugs => format!("{text}; planted: {}", join(bugs)),
@@ -58,8 +61,8 @@ fn covered(result: &Exploration) -> Vec<String> {
         |one: &&Stage| earlier.iter().filter(|other| other.bounds.include(one.bounds)).count() == 1;
     let complete =
         |one: &Stage| format!("Complete: {} with {}.", counted(one.states, "state"), one.bounds);
-    let (events, states) = (counted(last.depth.into(), "event"), count(last.states));
-    let partly = format!("Only up to {events}: {states} states with {}.", last.bounds);
+    let (events, states) = (counted(last.depth.into(), "event"), counted(last.states, "state"));
+    let partly = format!("Only up to {events}: {states} with {}.", last.bounds);
     earlier.iter().filter(is_largest).map(complete).chain([partly, FEWER.into()]).collect()
 }
 

@@ -99,6 +99,8 @@ pub struct Exploration {
     pub bounds: Bounds,
     /// What else limits the search, in sentences.
     pub assumptions: Vec<String>,
+    /// Whether a step or a lie had more random results than were followed.
+    pub omits_draws: bool,
     /// The searches in their order. Only the last one can be incomplete.
     pub stages: Vec<Stage>,
     /// Why the search was stopped before it had a result.

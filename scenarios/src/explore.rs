@@ -10,7 +10,7 @@ use crate::failure::Failure;
 use crate::run::{Case, Extras, Runner};
 use common::run::DETERMINISTIC;
 use common::run::ordered::with_order;
-use explorer::{Ended, Model, Search, Watch};
+use explorer::{Ended, Model, Randomness, Search, Watch};
 use rayon::prelude::*;
 use sim_core::NodeId;
 use sim_core::drive::order::Order;
@@ -94,17 +94,19 @@ pub fn explore(
         orders: 0,
         doubts: BTreeMap::new(),
     };
+    let draws = model.draws;
     let mut search = Search::new(model, handlers);
     let ended = explorer::stages(bounds).into_iter().find_map(|bounds| {
         let (stage, ended) = search.stage(bounds, &mut watch);
         result.stages.push(stage);
         ended
     });
-    if search.has_sampled() {
-        result.assumptions.push(
-            "Nodes draw random numbers; at most 8 outcomes of each such step were tried.".into(),
-        );
+    if search.randomness() > Randomness::Unused {
+        result
+            .assumptions
+            .push(format!("A step that draws random numbers was tried up to {draws} times."));
     }
+    result.omits_draws = search.randomness() == Randomness::Cut;
     result.orders = watch.orders;
     for name in judge.wanted.iter().cloned() {
         match watch.doubts.remove(&name).unwrap_or(Some("it does not apply here".into())) {
@@ -156,7 +158,11 @@ fn started(runner: &Runner<'_>, setup: &Setup<'_>) -> Exploration {
     let has_faults =
         !scenario.faults.is_empty() || !scenario.messages.is_empty() || scenario.nemesis.is_some();
     let sentences = [
-        (*has_streams, "Each link delivers in order, and only a crash loses messages.".to_owned()),
+        (
+            *has_streams,
+            "Each link delivers in order and without duplicates, and only a crash loses messages."
+                .to_owned(),
+        ),
         (!has_streams, "Messages arrive in any order, or never.".to_owned()),
         (true, "The clock of a node moves only when one of its timers expires.".to_owned()),
         (

@@ -97,7 +97,7 @@ fn a_failure_has_the_smallest_bounds_and_replays() {
 #[test]
 fn a_limit_gives_no_verdict() {
     let out = Room::new().run("explore raft --timeouts 9 --max-time 200ms").ended(3).out;
-    assert!(out.starts_with("UNKNOWN") && out.contains("Only up to"), "{out}");
+    assert!(out.starts_with("UNDECIDED") && out.contains("Only up to"), "{out}");
     if cfg!(target_os = "linux") {
         assert!(
             Room::new()
@@ -171,4 +171,50 @@ fn an_own_invariant_sees_every_combination_of_node_states() {
     explore::<Counter>().samples(1).timeouts(8).check();
     let story = explore::<Counter>().samples(1).timeouts(9).find().expect("a failure");
     assert!(story.contains("locked fails after 9 events"), "{story}");
+}
+
+/// Panics if its die shows the face of its bet, and its random timer then overtakes a fixed one.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+struct Gambler(bool);
+
+impl Process for Gambler {
+    type Message = ();
+    type Timer = bool;
+    type Record = ();
+    type Service = NoService;
+    type Config = Bet;
+    fn boot(bet: &Bet, _: &[()], ctx: &mut Context<Self>) -> Self {
+        let random = Span::millis(150 + ctx.rng().below(150));
+        ctx.set_timer(false, Span::millis(bet.fixed));
+        ctx.set_timer(true, random);
+        Gambler(ctx.rng().below(10) == bet.face)
+    }
+    fn on_timer(&mut self, is_random: bool, _: &mut Context<Self>) {
+        assert!(!(self.0 && is_random));
+    }
+    fn on_message(&mut self, _: NodeId, (): &(), _: &mut Context<Self>) {}
+}
+
+#[derive(
+    Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, serde::Deserialize, schemars::JsonSchema,
+)]
+#[serde(default)]
+struct Bet {
+    face: u64,
+    fixed: u64,
+}
+
+impl Protocol for Gambler {
+    type Safety = ();
+    fn about() -> &'static str {
+        "a gambler"
+    }
+}
+
+#[test]
+fn each_face_of_a_die_and_each_possible_order_of_random_timers_is_tried() {
+    let fails =
+        |face, fixed| explore::<Gambler>().nodes(1).config(Bet { face, fixed }).find().is_some();
+    assert!((0..10).all(|face| fails(face, 200)));
+    assert!(!fails(10, 200) && !fails(0, 150));
 }

@@ -159,7 +159,8 @@ fn all_orders_of_events_need_a_crash_to_show_a_missing_sync() {
         "{story}"
     );
     assert!(
-        panic_of(|| explore::<Notebook<false>>().max_time(Span::ZERO).check()).contains("UNKNOWN")
+        panic_of(|| explore::<Notebook<false>>().max_time(Span::ZERO).check())
+            .contains("UNDECIDED")
     );
     assert!(
         panic_of(|| explore::<Notebook<false>>().requests(&[]).check())

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 pub(crate) const FINISHES: Property =
     Property::liveness("finishes", "each node that must finish returns from `App::node` in time");
 
-const ADVICE: &str = "call `node.must_finish()` in each node that must return, and `node.runs_forever()` in each \
-    node whose tasks never end";
+const ADVICE: &str = "call `node.must_finish()` in each node that must return, and await its tasks; call \
+    `node.runs_forever()` in each node whose tasks never end";
 
 #[derive(Default)]
 pub(crate) struct Finishes {
@@ -81,7 +81,7 @@ impl Finishes {
             (_, Some(unclear)) if hangs => {
                 let intended = "if this is intended, call `node.runs_forever()`";
                 let why = format!(
-                    "no node ever received a message, and {unclear} did not finish ({intended})"
+                    "no node ever received a message, and tasks of {unclear} did not finish ({intended})"
                 );
                 (FINISHES.name, why)
             }

@@ -38,7 +38,9 @@ where
     P::Config: Send + Sync,
     Load<P>: Send + Sync,
 {
-    Explore { base: fuzz().without_nemesis(), keys: Default::default(), time: Span::secs(60) }
+    let mut base = fuzz().without_nemesis();
+    base.scenario.title = "All orders of events in a small cluster".into();
+    Explore { base, keys: Default::default(), time: Span::secs(60) }
 }
 
 impl<P: Protocol> Explore<P>

@@ -438,6 +438,9 @@ where
         let runner = Runner::new(self.catalogue, name, &scenario, &scenario.subjects[0], bugs)?;
         let case = failure.case(&runner);
         let outcome = runner.run_case(&case, Extras::default()).outcome;
+        if let Some(misfit) = outcome.finding(DETERMINISTIC).filter(|_| failure.order.is_some()) {
+            return Err(failed(format!("{}; run the test without this variable", misfit.why)));
+        }
         let store = FailureStore::new(&runner, &failure.scenario, &places.failures);
         store.see(&case, &outcome);
         stories(&store).map_or(Ok(()), Err)

@@ -76,7 +76,10 @@ impl<P: Process> World<P> {
                     .iter_mut()
                     .find(|it| it.deadline != Time::NEVER && is_it(&it.timer))?;
                 (alarm.deadline, alarm.queued, alarm.expired) = (Time::NEVER, Time::NEVER, true);
-                self.take_event(false, &|it| matches!(it, Event::Timer { node, timer } if *node == machine && is_it(timer)))?
+                self.take_event(false, &|it| match it {
+                    Event::Timer { node, timer } => *node == machine && is_it(timer),
+                    _ => false,
+                })?
             }
             Happening::Message { from: sender, hash, stays, ref lie } => {
                 let (id, mut event) = self.take_event(stays, &|it| match it {
