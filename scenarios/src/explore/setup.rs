@@ -93,7 +93,7 @@ impl<'a> Setup<'a> {
             lies: entry.lies().iter().map(|(name, _)| *name).collect(),
             has_streams: scenario.network.transport == Transport::Stream,
             tears: entry.survives(&case.options).contains(&FaultKind::TornCrash),
-            // Shipped protocols draw only times and peers.
+            // Shipped protocols draw in most steps, mainly for their timers.
             draws: if entry.is_shipped() { 32 } else { 256 },
             samples: keys.samples.unwrap_or(if entry.is_shipped() { 500 } else { 10_000 }),
             ..Model::default()

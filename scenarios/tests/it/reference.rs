@@ -228,7 +228,7 @@ fn the_table_of_sections_lists_the_keys_of_each() {
             lists += 1;
         }
     }
-    assert_eq!(lists, 10);
+    assert_eq!(lists, 11);
 }
 
 #[test]
