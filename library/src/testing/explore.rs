@@ -15,7 +15,7 @@ use sim_core::settings::Transport;
 use std::path::Path;
 use std::time::Instant;
 
-/// About 4 GB.
+/// Tests share the memory of their process, so the limit counts states.
 const MOST_STATES: u64 = 50_000_000;
 
 /// A search of all orders of events, with its bounds. [`explore`] creates it.
