@@ -64,3 +64,8 @@ pub const NO_LOWER_LEADER: Property =
 /// Checked by [`TruthfulAnswers`](crate::safety::TruthfulAnswers).
 pub const TRUTHFUL_ANSWERS: Property =
     Property::safety("truthful-answers", "a node gives clients the name of its own leader");
+/// Checked for the parts of the state that a protocol declares with `Description::durable`.
+pub const DURABLE_STATE: Property = Property::safety(
+    "durable-state",
+    "a node that restarts from all of its writes has the durable state that it had before",
+);

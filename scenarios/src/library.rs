@@ -23,3 +23,13 @@ include!(concat!(env!("OUT_DIR"), "/library.rs"));
 pub fn named(name: &str) -> Option<&'static Shipped> {
     LIBRARY.iter().find(|shipped| shipped.name == name)
 }
+
+/// The swarm tests of a protocol: `NAME/swarm` first, and then each `NAME/…-swarm`.
+#[doc(hidden)]
+pub fn swarms(protocol: &str) -> impl Iterator<Item = &'static Shipped> {
+    let folder = format!("{protocol}/");
+    let first = named(&format!("{folder}swarm"));
+    let is_further =
+        move |one: &&Shipped| one.name.starts_with(&folder) && one.name.ends_with("-swarm");
+    first.into_iter().chain(LIBRARY.iter().filter(is_further))
+}

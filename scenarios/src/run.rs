@@ -383,7 +383,11 @@ impl<'a> Runner<'a> {
         let subject = subject.unwrap_or(self.subject);
         // The runner was made only after a check that the protocol has these bugs.
         let options = self.change.apply(self.entry, &subject.options);
-        let options = options.unwrap_or_else(|_| subject.options.clone());
+        let mut options = options.unwrap_or_else(|_| subject.options.clone());
+        let expected = [scenario.expect.holds.as_slice(), &scenario.expect.breaks].concat();
+        if !expected.is_empty() && self.entry.is_mutated(&options) {
+            options = common::conduct::expecting(&options, expected);
+        }
         (self.change.without_bugs(self.entry, &subject.options), options, subject.load.clone())
     }
 

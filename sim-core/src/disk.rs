@@ -208,6 +208,21 @@ impl<R: Clone> Disk<R> {
         true
     }
 
+    /// The number of records in the files, and of writes in the buffer.
+    pub fn count(&self) -> usize {
+        self.files.values().fold(self.buffer.len(), |sum, file| sum + file.records.len())
+    }
+
+    /// All records that were written, whether or not they are synced or readable.
+    pub fn into_all(mut self) -> Vec<R> {
+        self.store(self.buffer.len());
+        let mut all = Vec::new();
+        for file in self.files.values_mut() {
+            all.append(&mut file.records);
+        }
+        all
+    }
+
     /// A copy of the readable records.
     #[inline(never)]
     pub fn read(&self) -> Vec<R> {

@@ -3,6 +3,8 @@
 //! A cluster can have a million nodes, most of them idle. `Node` therefore contains only what every node needs. The
 //! rest is in a box that is created when a node needs it.
 
+mod intent;
+
 use crate::added::Added;
 use crate::clock::Clock;
 use crate::context::Effect;
@@ -46,6 +48,8 @@ pub(crate) struct NodeExtras<P: Process> {
     pub clock: Clock,
     /// Effects that wait for a sync.
     pub held: Vec<Effect<P>>,
+    /// The place in `held` of the first effect of the last step.
+    pub newly_held: usize,
     pub barriers: Vec<Barrier>,
     pub inbox: VecDeque<(u64, Event<P>)>,
     /// Whether the queue contains an event that wakes the node for its inbox.
@@ -62,6 +66,7 @@ impl<P: Process> NodeExtras<P> {
             disk: Disk::default(),
             clock: Clock::default(),
             held: Vec::new(),
+            newly_held: 0,
             barriers: Vec::new(),
             inbox: VecDeque::new(),
             waking: false,
@@ -112,6 +117,7 @@ impl<P: Process> Node<P> {
                 disk: extras.disk.clone(),
                 clock: extras.clock.clone(),
                 held: extras.held.clone(),
+                newly_held: 0,
                 barriers: extras.barriers.clone(),
                 inbox: VecDeque::new(),
                 waking: false,

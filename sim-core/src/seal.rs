@@ -72,6 +72,23 @@ impl Seal {
     }
 }
 
+fn changed_places(length: usize, draw: u64) -> Vec<usize> {
+    let (mut places, mut rng) = (Vec::from_iter(0..length), crate::random::Rng::named(draw, 0));
+    let (one, other) = (rng.index(length), rng.index(length));
+    match rng.below(9) {
+        _ if length == 0 => {}
+        0 => places.insert(other, one),
+        1 => places[other] = one,
+        2 => places = vec![one; length + rng.index(4)],
+        3 => _ = places.remove(one),
+        4 => places.truncate(one),
+        5 => places.swap(one, other),
+        6 => places.reverse(),
+        _ => places = places.repeat(2 + rng.index(4)),
+    }
+    places
+}
+
 /// What a Byzantine node can use to create messages: its own identity, its random numbers and its own signature.
 #[derive(Debug)]
 pub struct Liar<'a> {
@@ -92,6 +109,11 @@ impl Liar<'_> {
     /// Its random numbers.
     pub fn rng(&mut self) -> &mut crate::random::Rng {
         self.rng
+    }
+    /// A list with some elements repeated, dropped or moved. The same `draw` gives the same change, so that several
+    /// receivers can get the same false message.
+    pub fn change_list<T: Clone>(list: &[T], draw: u64) -> Vec<T> {
+        changed_places(list.len(), draw).into_iter().map(|place| list[place].clone()).collect()
     }
     /// Its own signature on any value.
     pub fn seal(&self, content: &impl Hash) -> Seal {

@@ -18,7 +18,7 @@ use sim_core::summary::{Hunt, SeedViolation, Summary};
 use std::ops::Range;
 use std::path::Path;
 
-/// The scenarios to search: those that are named, or the swarm test of each protocol.
+/// The scenarios to search: those that are named, or all swarm tests of each protocol.
 ///
 /// # Errors
 ///
@@ -40,20 +40,20 @@ pub fn sources(app: &App, named: &[String], protocols: &[String]) -> Result<Vec<
     let wanted = |name: &str| protocols.is_empty() || protocols.iter().any(|p| p == name);
     let entries =
         app.catalogue.iter().filter(|entry| wanted(entry.name()) && !external::needs_path(*entry));
-    let swarms = entries.filter_map(|entry| {
-        let name = format!("{}/swarm", entry.name());
+    let mut all = Vec::new();
+    for entry in entries {
+        let read = |name: &str, text: &str| sources::read(app.catalogue, name, text.as_bytes());
+        let shipped = library::swarms(entry.name()).map(|one| read(one.name, one.text));
         // A user's protocol may have the name of a shipped one, but other options.
-        let fits = |text: &str| {
-            entry.is_shipped() || sources::read(app.catalogue, &name, text.as_bytes()).is_ok()
-        };
-        match library::named(&name).filter(|shipped| fits(shipped.text)) {
-            Some(shipped) => Some((name, shipped.text.to_owned())),
-            // The swarm test of a protocol also draws its other forms.
-            None if protocols.is_empty() && names::is_form(app.catalogue, entry.name()) => None,
-            None => Some((name, swarm_of(entry))),
+        let mut own = Vec::from_iter(shipped.filter(|read| entry.is_shipped() || read.is_ok()));
+        // The swarm test of a protocol also draws its other forms.
+        if own.is_empty() && !(protocols.is_empty() && names::is_form(app.catalogue, entry.name()))
+        {
+            own.push(read(&format!("{}/swarm", entry.name()), &swarm_of(entry)));
         }
-    });
-    swarms.map(|(name, text)| sources::read(app.catalogue, &name, text.as_bytes())).collect()
+        all.append(&mut own);
+    }
+    all.into_iter().collect()
 }
 
 /// The swarm test for a protocol that ships without one.

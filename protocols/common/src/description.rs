@@ -2,13 +2,14 @@
 //!
 //! | module | contents |
 //! |---|---|
-//! | `promises` `cluster` `bugs` `adapter` | the methods that build it, by topic |
+//! | `promises` `conduct` `cluster` `bugs` `adapter` | the methods that build it, by topic |
 //! | `fixed` | the parts that do not depend on options; they are computed once |
 //! | `hooks` | the description of a protocol that has the older, single hooks |
 
 mod adapter;
 mod bugs;
 mod cluster;
+mod conduct;
 mod fixed;
 mod hooks;
 mod promises;
@@ -16,6 +17,7 @@ mod promises;
 pub use adapter::Adapter;
 pub use bugs::PlantedBug;
 pub(crate) use cluster::has_majority;
+pub(crate) use conduct::Checks;
 pub(crate) use fixed::{Fixed, fixed};
 pub(crate) use hooks::{from_hooks, own};
 
@@ -67,7 +69,7 @@ type Prepare<'a> = Box<dyn Fn() -> Option<Result<External, String>> + 'a>;
 /// - What is promised: [`promise`](Self::promise), [`promise_if`](Self::promise_if), [`max_drift`](Self::max_drift),
 ///   [`max_delay`](Self::max_delay).
 /// - What is checked: [`deadline`](Self::deadline), [`without`](Self::without), [`only_when`](Self::only_when),
-///   [`evidence_from`](Self::evidence_from).
+///   [`evidence_from`](Self::evidence_from), [`durable`](Self::durable).
 /// - The cluster: [`nodes`](Self::nodes), [`roles`](Self::roles), [`can_make_progress`](Self::can_make_progress),
 ///   [`byzantine_nodes`](Self::byzantine_nodes).
 /// - Times: [`recovery_time`](Self::recovery_time), [`shortest_timer`](Self::shortest_timer).
@@ -83,6 +85,8 @@ pub struct Description<'a, P: Protocol> {
     conditions: Vec<(&'static str, Condition<P>)>,
     deadlines: Vec<(&'static str, Deadline<P>)>,
     unfinished: Vec<Unfinished<P>>,
+    checks: Vec<conduct::NewCheck<P>>,
+    durable: Vec<crate::conduct::Part<P>>,
     /// The older hook, which knows properties by their names.
     applies: Option<fn(&Setup<'_, P>, &str) -> bool>,
     pub(crate) warnings: Option<Warnings<P>>,
@@ -99,6 +103,7 @@ pub struct Description<'a, P: Protocol> {
 pub(crate) struct Terms<'a> {
     pub promises: Vec<Promise>,
     with_deadline: Vec<Property>,
+    conduct: Vec<Property>,
     /// The properties that do not apply.
     without: Vec<&'static str>,
     max_drift: Vec<(&'static str, u32)>,
@@ -120,6 +125,7 @@ impl Terms<'_> {
         Terms {
             promises: Vec::new(),
             with_deadline: Vec::new(),
+            conduct: Vec::new(),
             without: Vec::new(),
             max_drift: Vec::new(),
             max_delay: None,
@@ -155,6 +161,8 @@ impl<P: Protocol> Description<'_, P> {
             conditions: Vec::new(),
             deadlines: Vec::new(),
             unfinished: Vec::new(),
+            checks: Vec::new(),
+            durable: Vec::new(),
             applies: None,
             warnings: None,
             can_make_progress: None,

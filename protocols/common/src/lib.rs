@@ -4,12 +4,15 @@
 //! |---|---|
 //! | [`protocol`] `description` [`promise`] [`planted`] | what a protocol declares: its checks, promises and planted bugs |
 //! | [`mod@catalogue`] | protocols by name, without their own types |
+//! | [`conduct`] | checks of single steps: what is due, and what a restart must recover |
 //! | [`run`] | runs one seed and judges it |
 //! | [`ballot`] [`quorum`] [`lease`] [`session`] [`piece`] [`front`] [`per_machine`] [`vector_clock`] | building blocks |
 
 pub mod ballot;
 #[doc(hidden)]
 pub mod catalogue;
+#[doc(hidden)]
+pub mod conduct;
 mod description;
 pub mod front;
 #[doc(hidden)]

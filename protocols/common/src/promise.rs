@@ -73,9 +73,14 @@ pub const SYNCHRONOUS: &[FaultKind] = &[
 
 /// The promises of a protocol and of its service. What a service promises holds under the faults under which the log is
 /// linearizable, except those that the service names.
-pub(crate) fn all<S: Model>(own: &[Promise], added: &Added) -> Vec<Promise> {
+pub(crate) fn all<S: Model>(terms: &Terms<'_>, added: &Added) -> Vec<Promise> {
     let remaining = S::promises_with(added);
-    with_service(weakened(own.to_vec(), S::promises(), &remaining), &remaining)
+    let mut all =
+        with_service(weakened(terms.promises.clone(), S::promises(), &remaining), &remaining);
+    let mut conduct = terms.promises_of_conduct();
+    conduct.retain(|one| all.iter().all(|known| known.property != one.property));
+    all.append(&mut conduct);
+    all
 }
 
 /// A protocol without a log makes the promises of its service itself. Added options weaken these, too.

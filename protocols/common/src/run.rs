@@ -166,8 +166,8 @@ fn unique(mut properties: Vec<&'static str>, of_service: &[ServicePromise]) -> V
     properties
 }
 
-/// The names of all properties that are checked. `liveness` are those that the protocol checks itself.
-pub(crate) fn properties<P: Protocol>(liveness: &[&'static str]) -> Vec<&'static str> {
+/// The names of all properties that are checked. `own` are those that only the description names.
+pub(crate) fn properties<P: Protocol>(own: &[&'static str]) -> Vec<&'static str> {
     let mut properties = safety::<P>();
     properties.extend(P::Service::judged().property());
     if let Judged::ByLoad(names) = P::Service::JUDGED {
@@ -175,7 +175,7 @@ pub(crate) fn properties<P: Protocol>(liveness: &[&'static str]) -> Vec<&'static
     }
     properties.extend(GENERAL);
     properties.extend(does_transactions::<P>().then_some(ALL_END));
-    properties.extend(liveness);
+    properties.extend(own);
     properties.extend(P::CHANGES_MEMBERS.then_some(CHANGE_OVER));
     properties.extend(is_foreign::<P>().then_some(DETERMINISTIC));
     properties
@@ -184,7 +184,7 @@ pub(crate) fn properties<P: Protocol>(liveness: &[&'static str]) -> Vec<&'static
 /// The promises that no invariant, deadline or service checks.
 pub(crate) fn unchecked<P: Protocol>(description: &Description<'_, P>) -> Vec<&'static str> {
     // A log promises this for any service, and the service decides how its history is checked.
-    let checked = [properties::<P>(&description.fixed.liveness), vec![LINEARIZABLE.name]].concat();
+    let checked = [properties::<P>(&description.fixed.own()), vec![LINEARIZABLE.name]].concat();
     let promised = description.promised().iter().map(|promise| promise.property);
     promised.filter(|property| !checked.contains(property)).collect()
 }

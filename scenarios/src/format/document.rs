@@ -108,7 +108,7 @@ fn spell_out(table: &mut DeTable<'_>) {
     }
     for (key, value) in table.iter_mut() {
         match (key.get_ref().as_ref(), value.get_mut()) {
-            ("swarm" | "sweep", DeValue::Table(section)) => spell_out(section),
+            ("swarm" | "rare" | "sweep", DeValue::Table(section)) => spell_out(section),
             ("variants", DeValue::Table(variants)) => {
                 for (_, variant) in variants.iter_mut() {
                     if let DeValue::Table(variant) = variant.get_mut() {

@@ -103,7 +103,10 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
         key(entry.name(), &about, entry.options_schema(g).to_value());
     }
     let about = "Settings that each seed draws: keys of the scenario, each with a list of values.";
-    let swarm = described(lists(&keys, &generator), about);
+    let mut swarm = described(lists(&keys, &generator), about);
+    let about = "Settings that one seed in 16 draws, all together. Only [swarm] has this section.";
+    swarm["properties"][super::swarm::RARE] =
+        described(json!({ "$ref": "#/properties/swarm" }), about);
     let about = "One variant for each value: keys of the scenario, each with a list of values.";
     let sweep = described(json!({ "$ref": "#/properties/swarm" }), about);
     let variants = variants(&keys);

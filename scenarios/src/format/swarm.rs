@@ -12,6 +12,9 @@
 //! before the file is read. So it gets the same checks. A value that
 //! is a table changes only its own keys. If a value does not fit those drawn before it, the seed uses the value of the
 //! file.
+//!
+//! One seed in 16 also draws the keys of `[swarm.rare]`, all of them together, and they replace the other values. This
+//! suits large clusters, which are slow, and settings that matter only in combination.
 
 use super::lay::{DRAWN, Key, OfLists, lay, walk};
 use super::limits;
@@ -21,6 +24,10 @@ use std::fmt;
 use std::sync::Arc;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
+
+/// The section in `[swarm]` whose keys only one of [`RARE_SEEDS`] seeds draws.
+pub(super) const RARE: &str = "rare";
+const RARE_SEEDS: u64 = 16;
 
 /// The settings that each seed draws.
 #[derive(Clone, Default)]
@@ -58,7 +65,12 @@ impl Swarm {
     pub fn draw(&self, seed: u64) -> Choices {
         let stream = key(seed, Stream::Scenario);
         let named = |draw: &Draw| Rng::named(stream, name(&draw.key));
-        self.draws.iter().map(|draw| Some(named(draw).index(draw.values.len()))).collect()
+        let is_rare = Rng::named(stream, name(RARE)).below(RARE_SEEDS) == 0;
+        let is_drawn = |draw: &Draw| is_rare || draw.key.split('.').next() != Some(RARE);
+        self.draws
+            .iter()
+            .map(|draw| is_drawn(draw).then(|| named(draw).index(draw.values.len())))
+            .collect()
     }
 
     /// The drawn values for reports: `raft.reads = "lease"`.
@@ -91,7 +103,7 @@ impl<'t> Laid<'t> {
     ) -> Self {
         let mut laid = Laid::default();
         let Some((key, section)) = table.remove_entry("swarm") else { return laid };
-        let DeValue::Table(section) = section.into_inner() else {
+        let DeValue::Table(mut section) = section.into_inner() else {
             found.say(
                 Draft::at(key.span(), "`swarm` is a section")
                     .help("write [swarm], and below it nodes = [3, 5]"),
@@ -101,7 +113,23 @@ impl<'t> Laid<'t> {
         let known: Vec<&str> = DRAWN.into_iter().chain(protocols.iter().copied()).collect();
         let what = "the values to draw from";
         let of = OfLists { name: "[swarm]", what, known: &known };
-        walk(section, &of, &mut laid.draws, found);
+        let rare = section.remove_entry(RARE);
+        walk(
+            section,
+            &OfLists { known: &[known.as_slice(), &[RARE]].concat(), ..of },
+            &mut laid.draws,
+            found,
+        );
+        let usual = laid.draws.len();
+        match rare.map(|(key, section)| (key, section.into_inner())) {
+            Some((_, DeValue::Table(rare))) => walk(rare, &of, &mut laid.draws, found),
+            Some((key, _)) => found.say(
+                Draft::at(key.span(), "`rare` is a section")
+                    .help("write [swarm.rare], and below it nodes = [15, 31]"),
+            ),
+            None => {}
+        }
+        laid.draws[usual..].iter_mut().for_each(|key| key.path.insert(0, RARE.into()));
         if laid.draws.len() > limits::DRAWS {
             let wrong =
                 format!("[swarm] has {} keys; the maximum is {}", laid.draws.len(), limits::DRAWS);
@@ -126,7 +154,7 @@ impl<'t> Laid<'t> {
     pub(super) fn lay(mut self, choices: &[Option<usize>], table: &mut DeTable<'t>) {
         for (Key { path, at, value }, choice) in self.draws.iter_mut().zip(choices) {
             let Some(place) = choice.filter(|place| *place < value.len()) else { continue };
-            lay(path, at, value.swap_remove(place), table);
+            lay(&path[usize::from(path[0] == RARE)..], at, value.swap_remove(place), table);
         }
     }
 }

@@ -186,6 +186,12 @@ pub fn draw(
         patterns.chains(nemesis, &mut rng(16));
         patterns.outcasts(&mut rng(17));
         patterns.power_failures(nemesis, &mut rng(18));
+        // A real server needs longer to start than these patterns let it live.
+        if cluster.words.name() != SERVER {
+            patterns.earlier_lives(&mut rng(20));
+            patterns.torn_steps(nemesis, &mut rng(21));
+            patterns.long_absence(&mut rng(22));
+        }
     }
     // A fault that comes and goes may continue after the end.
     strikes.retain(|strike| strike.at.0 < cluster.duration.0);

@@ -8,14 +8,18 @@
 //! - **Outcasts**: one server is cut off again and again for longer than others wait for a leader, and then returns. It
 //!   may be unable to receive but still able to send.
 //! - **Power failures**: all nodes crash at once. No other copy can then hide that a write was not synced.
+//! - **Messages for an earlier life**: a node restarts quickly. Messages that were sent to it before arrive after its
+//!   first new requests, and can look like their answers.
+//! - **Torn steps**: a node crashes between the writes of one step, and sometimes again while it recovers.
+//! - **A long absence**: one node is away for most of the run, and then has much to catch up.
 
 use super::{ClusterInfo, NAMED, UNBOUNDED, between, moments};
 use crate::format::Nemesis;
 use sim_core::fault::{
-    DiskLoss, Fault, FaultId, FaultKind, Lasts, Moment, PlannedFault, Role, Sides, Target,
+    DiskLoss, Fault, FaultId, FaultKind, Lasts, Links, Moment, PlannedFault, Role, Sides, Target,
 };
 use sim_core::random::Rng;
-use sim_core::{NodeId, Span, Time};
+use sim_core::{NodeId, Span, SpanRange, Time};
 
 /// Adds faults to a plan, each with the next number.
 pub(super) struct Patterns<'a> {
@@ -115,7 +119,7 @@ impl Patterns<'_> {
         if has_cuts != [true, true] || nodes < 3 || rng.below(4) > 0 {
             return;
         }
-        let outcast = Target::Node(NodeId(rng.below(u64::from(nodes)) as u32));
+        let outcast = self.node(rng);
         let mut at = Time::ZERO;
         loop {
             at = at + rng.within(Span::millis(100), Span::millis(1_000));
@@ -127,6 +131,86 @@ impl Patterns<'_> {
             self.add(at, None, fault, Lasts::For(lasts));
             at = at + lasts;
         }
+    }
+
+    /// In one of six seeds, during the whole run.
+    pub(super) fn earlier_lives(&mut self, rng: &mut Rng) {
+        if !self.allows(&[FaultKind::Crash, FaultKind::Delay]) || rng.below(6) > 0 {
+            return;
+        }
+        let (node, longest) = (self.node(rng), [30, 150, 600][rng.index(3)]);
+        let mut at = Time::ZERO;
+        while at.0 < self.cluster.duration.0 {
+            // Numbers that start again at a restart meet their old values only after a short life.
+            at = at + rng.within(Span::millis(40), Span::millis(600));
+            let (kept, down) = (
+                rng.within(Span::millis(5), Span::millis(60)),
+                rng.within(Span::millis(1), Span::millis(20)),
+            );
+            let links = Links::Between(Sides {
+                groups: vec![vec![Target::Rest], vec![node.clone()]],
+                one_way: true,
+            });
+            let by = SpanRange { from: kept + down, to: kept + down + Span::millis(longest) };
+            self.add(at, None, Fault::Delay { of: links.into(), by }, Lasts::For(kept));
+            at = at + kept;
+            self.add(
+                at,
+                None,
+                Fault::Crash { nodes: vec![node.clone()], disk: DiskLoss::Synced },
+                Lasts::For(down),
+            );
+        }
+    }
+
+    /// In one of eight seeds, during the whole run.
+    pub(super) fn torn_steps(&mut self, nemesis: &Nemesis, rng: &mut Rng) {
+        let events = moments(nemesis, self.cluster.words);
+        if !self.allows(&[FaultKind::TornCrash]) || events.is_empty() || rng.below(8) > 0 {
+            return;
+        }
+        let (event, mut at) = (events[rng.index(events.len())].as_str(), Time::ZERO);
+        while at.0 < self.cluster.duration.0 {
+            at = at + rng.within(Span::millis(100), Span::millis(1_000));
+            for event in [event, "boots"].into_iter().take(1 + rng.index(2)) {
+                let on = Moment {
+                    event: event.to_owned(),
+                    by: Vec::new(),
+                    nth: 1,
+                    after: Span::ZERO,
+                    before: false,
+                };
+                let crash = Fault::Crash { nodes: vec![Target::Doer], disk: DiskLoss::Torn };
+                self.add(
+                    at,
+                    Some(on),
+                    crash,
+                    Lasts::For(rng.within(Span::millis(1), Span::millis(50))),
+                );
+            }
+        }
+    }
+
+    /// In one of sixteen seeds.
+    pub(super) fn long_absence(&mut self, rng: &mut Rng) {
+        if self.allows(&[FaultKind::Cut]) && rng.below(16) == 0 {
+            let (tenth, fault) =
+                (Span(self.cluster.duration.0 / 10), cut(vec![self.node(rng)], false));
+            self.add(
+                Time::ZERO + rng.within(Span::ZERO, tenth),
+                None,
+                fault,
+                Lasts::For(rng.within(tenth * 5, tenth * 8)),
+            );
+        }
+    }
+
+    fn allows(&self, kinds: &[FaultKind]) -> bool {
+        self.cluster.nodes > 1 && kinds.iter().all(|kind| self.allowed.contains(kind))
+    }
+
+    fn node(&self, rng: &mut Rng) -> Target {
+        Target::Node(NodeId(rng.below(u64::from(self.cluster.nodes)) as u32))
     }
 
     /// In one of six seeds, up to three times. Never if only one node may be down at once.

@@ -144,6 +144,7 @@ impl<P: Process> World<P> {
         let mut now = std::mem::take(&mut self.spare);
         let node = &mut self.nodes.list[machine as usize];
         let (process, extras) = (&node.process, node.extras.get_or_insert_with(NodeExtras::new));
+        extras.newly_held = extras.held.len();
         let mut written = extras.disk.written();
         let goes_ahead = |message: &P::Message| {
             process.as_ref().is_some_and(|process| process.goes_ahead_of_disk(message))

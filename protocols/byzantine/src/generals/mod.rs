@@ -191,6 +191,7 @@ const LIES: &[(&str, &str)] = &[
     ("reversed-order", "a traitor sends or forwards the opposite order"),
     ("forged-path", "a traitor claims that another general sent the order"),
     ("forged-order", "a traitor puts another general's signature on a different order"),
+    ("changed-lists", "a path or a chain of signatures has repeated, missing or moved generals"),
 ];
 
 fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<Vec<Message>> {
@@ -213,6 +214,17 @@ fn lie(lie: &str, message: &Message, to: NodeId, liar: &mut Liar<'_>) -> Option<
         }
         ("reversed-order", Message::Signed(signed)) => {
             signed.ordered_anew(liar).map(|other| vec![Message::Signed(other)])
+        }
+        ("changed-lists", Message::Oral { battle, path, order }) => {
+            let generals = Liar::change_list(path.generals(), liar.rng().bits());
+            let path = generals.into_iter().fold(Path::default(), |path, next| path.then(next));
+            Some(vec![
+                Message::Oral { battle: *battle, path, order: order.reversed() },
+                message.clone(),
+            ])
+        }
+        ("changed-lists", Message::Signed(signed)) => {
+            Some(vec![Message::Signed(signed.rearranged(liar))])
         }
         ("forged-order", Message::Signed(signed)) => {
             Some(vec![Message::Signed(signed.altered(liar))])

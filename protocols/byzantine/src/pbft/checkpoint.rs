@@ -44,7 +44,7 @@ pub struct Checkpoints<S: Service> {
     pub(super) own: VecMap<Seq, (StateDigest, Arc<Snapshot<S>>)>,
     /// The newest reported checkpoints of each replica. The maximum number is that of the checkpoints that a
     /// replica can have.
-    said: VecMap<NodeId, VecMap<Seq, StateDigest>>,
+    pub(super) said: VecMap<NodeId, VecMap<Seq, StateDigest>>,
 }
 
 impl<S: Service> Checkpoints<S> {
@@ -242,10 +242,9 @@ impl<S: Service> Pbft<S> {
         ctx.claim(Fact::Installs { slot: seq, state: snapshot.digest() });
         self.make_stable(seq, ctx);
         self.next = self.next.max(seq + 1);
-        let done: Vec<_> = self.waiting.queue.values().map(|one| one.sealed.request.id).collect();
-        for id in done.into_iter().filter(|id| self.sessions.find(*id) != Known::New) {
-            self.waiting.remove(id);
-        }
+        let waiting = self.waiting.queue.values().map(|one| one.sealed.request.id);
+        let done = waiting.filter(|id| self.sessions.find(*id) != Known::New).collect();
+        self.stop_waiting(done, ctx);
         self.execute_committed(ctx);
     }
 }

@@ -7,11 +7,11 @@
 use super::bugs::{Bug, Bugs};
 use super::checkpoint::Snapshot;
 use super::decision::Rules;
-use super::exchange;
 use super::message::{
     Ack, Digest, Entry, Message, NewView, PrePrepare, SealedViewChange, Seq, ViewChange, Vote,
 };
 use super::quorums::Quorums;
+use super::{exchange, malformed};
 use common::session::Sessions;
 use sim_core::drive::replay::stable_hash;
 use sim_core::seal::Liar;
@@ -46,6 +46,11 @@ pub(super) const LIES: &[(&str, &str)] = &[
     ("bad-newview", "NEW-VIEW messages omit required messages or choose the null request"),
     ("bad-checkpoint", "CHECKPOINT messages contain the digest of a wrong state"),
     ("bad-state-transfer", "the replica answers a state request with a wrong state"),
+    ("changed-lists", "a list in a message has repeated, missing or moved elements"),
+    (
+        "out-of-range",
+        "messages contain numbers just outside of their range, or belong to another role",
+    ),
     (
         exchange::NAME,
         "messages contain parts of other messages, for example a batch under the digest of another \
@@ -118,6 +123,8 @@ pub(super) fn lie<S: Service>(
             }
             Some(vec![Message::State(Arc::new(other))])
         }
+        ("changed-lists", _) => malformed::with_changed_list(message, liar),
+        ("out-of-range", _) => malformed::out_of_range(message, liar),
         (exchange::NAME, Message::ViewChange(change)) => {
             exchange::with_other_sets(&change.content, to, liar)
         }
@@ -214,7 +221,7 @@ fn overtake(change: &ViewChange) -> ViewChange {
 }
 
 /// A VIEW-CHANGE message with invented content. All receivers get the same one.
-fn distort(change: &ViewChange) -> ViewChange {
+pub(super) fn distort(change: &ViewChange) -> ViewChange {
     let draw = stable_hash(change);
     let highest = highest(change) + draw / 4 % 2;
     let mut change = change.clone();

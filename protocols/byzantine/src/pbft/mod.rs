@@ -42,7 +42,7 @@
 //! | TOCS 5.1: tentative execution, read-only operations, batches | `execution`, `normal` |
 //! | TOCS 3: signatures and vectors of codes | [`sim_core::Seal`], `view_change` |
 //! | quorums for any `n` | [`quorums`] |
-//! | Byzantine behaviour, and planted bugs | `lies`, [`bugs`] |
+//! | Byzantine behaviour, and planted bugs | `lies`, `malformed`, `exchange`, [`bugs`] |
 
 pub mod bugs;
 #[doc(hidden)]
@@ -55,6 +55,7 @@ mod execution;
 #[doc(hidden)]
 pub mod invariants;
 mod lies;
+mod malformed;
 #[doc(hidden)]
 pub mod message;
 mod normal;

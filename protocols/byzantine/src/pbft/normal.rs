@@ -148,6 +148,14 @@ impl<S: Service> Pbft<S> {
         }
     }
 
+    /// Drops requests that wait. A timer without a request would start a needless view change.
+    pub(super) fn stop_waiting(&mut self, requests: Vec<RequestId>, ctx: &mut Context<Self>) {
+        requests.iter().for_each(|id| self.waiting.remove(*id));
+        if !requests.is_empty() && self.waiting.first().is_none() {
+            ctx.cancel_timer(Timer::Request);
+        }
+    }
+
     /// The primary proposes the requests that have no sequence number.
     pub(super) fn propose_waiting(&mut self, ctx: &mut Context<Self>) {
         while self.leads()

@@ -44,6 +44,23 @@ impl<S: Model> Protocol for Pbft<S> {
             .promise(&under, &[EXECUTION_ORDER, STABLE_CHECKPOINTS, EXACTLY_ONCE, VALIDITY])
             .promise(&under, &[WATER_MARKS, ONE_VOTE, CERTIFICATES, LINEARIZABLE, LIVE_AGAIN])
             .promise(&under, &[CATCH_UP])
+            .duties::<super::invariants::duties::Duties>()
+            .durable("its view", |a, b| {
+                (a.view, a.active, &a.change) == (b.view, b.active, &b.change)
+                    && (!a.active || a.began == b.began)
+            })
+            .durable("its sets P and Q", |a, b| {
+                a.prepared == b.prepared && a.pre_prepared == b.pre_prepared
+            })
+            .durable("its votes in this view", has_same_votes)
+            .durable("its checkpoints", |a, b| {
+                a.stable() == b.stable()
+                    && a.checkpoints.own.keys().eq(b.checkpoints.own.keys())
+                    && a.state_after(b.executed) == Some(b.state_digest())
+            })
+            .durable("the earliest state from which it may read", |a, b| {
+                !a.config.read_only || b.reading_from.max(b.executed) >= a.executed
+            })
             .only_when(|setup| setup.calls(|op| !S::is_read(op)), &[EXACTLY_ONCE])
             .evidence_from("commits", &[AGREEMENT, VALIDITY, PREPARED_UNIQUENESS])
             .evidence_from("commits", &[VIEW_CHANGE_PRESERVATION, EXECUTION_ORDER])
@@ -90,6 +107,13 @@ impl<S: Model> Protocol for Pbft<S> {
             .bugs(|config| &mut config.bugs)
             .unmask(Bug::config)
     }
+}
+
+fn has_same_votes<S: Model>(live: &Pbft<S>, restarted: &Pbft<S>) -> bool {
+    live.log.iter().filter(|(_, slot)| slot.accepted.is_some()).all(|(seq, slot)| {
+        let again = restarted.log.get(seq).map(|it| (it.accepted, it.prepared));
+        again == Some((slot.accepted, slot.prepared)) && restarted.next > *seq
+    })
 }
 
 fn matching(config: &Config, nodes: u32) -> Matching {

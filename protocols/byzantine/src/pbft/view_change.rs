@@ -352,7 +352,7 @@ impl<S: Service> Pbft<S> {
                 given_up.push(awaited.sealed.request.id);
             }
         }
-        given_up.into_iter().for_each(|id| self.waiting.remove(id));
+        self.stop_waiting(given_up, ctx);
         if !self.leads() {
             let primary = self.primary(self.view);
             for awaited in self.waiting.queue.values() {

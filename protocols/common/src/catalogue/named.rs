@@ -251,7 +251,7 @@ where
         World::<P>::makes_liars(kind)
     }
     fn properties(&self) -> Vec<&'static str> {
-        run::properties::<P>(&fixed::<P>().liveness)
+        run::properties::<P>(&fixed::<P>().own())
     }
     fn endings(&self) -> Vec<&'static str> {
         let mut endings = vec!["live-again", "catch-up", ALL_END, CHANGE_OVER];
@@ -260,13 +260,13 @@ where
         endings
     }
     fn is_internal(&self, property: &str) -> bool {
-        fixed::<P>().evidence_of(property).is_some()
+        fixed::<P>().evidence_of(property).is_some() || fixed::<P>().conduct.contains(&property)
     }
     fn service(&self) -> Option<std::any::TypeId> {
         Some(std::any::TypeId::of::<P::Service>())
     }
     fn promises(&self, options: &Options) -> Vec<Promise> {
-        Self::terms(options, |terms| promise::all::<P::Service>(&terms.promises, &added(options)))
+        Self::terms(options, |terms| promise::all::<P::Service>(terms, &added(options)))
     }
     /// Promises of the service that some of these faults break do not count.
     fn survives(&self, options: &Options) -> Vec<FaultKind> {

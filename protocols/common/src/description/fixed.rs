@@ -22,6 +22,8 @@ pub(crate) struct Fixed {
     pub has_own_roles: bool,
     /// The liveness properties that the protocol checks itself.
     pub liveness: Vec<&'static str>,
+    /// The properties that have a check of [`conduct`](crate::conduct).
+    pub conduct: Vec<&'static str>,
     /// Properties, each with the fact without which it is not judged.
     pub evidence: Vec<(&'static str, &'static str)>,
     pub implied_by: Vec<(&'static str, Vec<&'static str>)>,
@@ -43,6 +45,7 @@ impl Fixed {
             roles: election_roles(),
             has_own_roles: false,
             liveness: Vec::new(),
+            conduct: Vec::new(),
             evidence: Vec::new(),
             implied_by: Vec::new(),
             measures: Vec::new(),
@@ -60,6 +63,11 @@ impl Fixed {
             assert!(is_liveness, "`{name}` has a deadline; declare it with `Property::liveness`");
             self.liveness.push(name);
         }
+    }
+
+    /// The properties that only the description names.
+    pub fn own(&self) -> Vec<&'static str> {
+        [self.liveness.as_slice(), &self.conduct].concat()
     }
 
     /// The fact without which a property is not judged.

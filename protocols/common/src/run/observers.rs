@@ -2,7 +2,7 @@
 
 use super::highlights::Voters;
 use super::{Job, does_transactions};
-use crate::description::Description;
+use crate::description::{Checks, Description};
 use crate::protocol::Protocol;
 use checkers::Model;
 use checkers::liveness::{AllEnd, CatchUp};
@@ -26,6 +26,7 @@ pub(super) struct Observers<P: Protocol> {
     pub general: Box<General>,
     pub history: History<P::Service>,
     pub safety: P::Safety,
+    pub checks: Checks<P>,
     pub undescribed: Undescribed<P>,
     pub voters: fn(&Nodes<P>) -> Option<NodeSet>,
     /// For services with promises of their own.
@@ -108,6 +109,7 @@ impl<P: Protocol> Observers<P> {
             history: History::default(),
             undescribed: Undescribed::NONE,
             safety: P::Safety::default(),
+            checks: Vec::new(),
             client_check: P::Service::client_check(),
         }
     }
@@ -123,6 +125,11 @@ impl<P: Protocol> Observer<P> for Observers<P> {
         // No promise covers what a Byzantine node believes or claims.
         if !nodes.is_liar(step.machine) {
             self.safety.check(nodes, step, &mut |one| general.report(one, step.at, step.number));
+            for (property, check) in &mut self.checks {
+                if let Some(why) = check.step(nodes, step) {
+                    general.report(Violation { property, why }, step.at, step.number);
+                }
+            }
             if step.kinds.any_of(Kinds::CLAIMS) || matches!(step.cause, Cause::Boot) {
                 general.catch_up.observe(nodes, step);
                 general.all_end.observe(nodes, step);
@@ -170,6 +177,9 @@ impl<P: Protocol> Observer<P> for Observers<P> {
         self.general.digest.fault(nodes, step);
         self.general.measures.fault(nodes, step);
         self.safety.fault(nodes, step);
+        for (_, check) in &mut self.checks {
+            check.fault(step);
+        }
         if let Some(check) = &mut self.client_check {
             check.fault(step);
         }

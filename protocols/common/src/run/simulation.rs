@@ -123,6 +123,7 @@ impl<'a, P: Protocol> Typed<'a, P> {
     ) -> Self {
         let config = additions::base::<P::Config>(job.options);
         let mut observers = Observers::<P>::new(job, trace, &description);
+        observers.checks = description.checks(&own, added);
         if let Some(clients) = &mut clients {
             clients.matching = (description.terms.matching)(job.settings.nodes);
             if let Some(check) = &mut observers.client_check {
@@ -160,14 +161,18 @@ impl<'a, P: Protocol> Typed<'a, P> {
 impl<P: Protocol> Simulation for Typed<'_, P> {
     fn rules(&self) -> Rules {
         let (terms, settings) = (&self.description.terms, self.world.settings());
+        let mut safety = super::safety::<P>();
+        for (name, _) in &self.observers.checks {
+            safety.push(name);
+        }
         Rules {
             liars: (terms.byzantine_nodes)(settings.nodes),
             delay_bound: terms.max_delay.map(|(bound, _)| bound),
             timely: self.added().find::<crate::front::Timely>().map(|timely| timely.0),
             check_every: terms.check_every,
             time_after_recovery: (terms.time_after_recovery)(settings),
-            promises: promise::all::<P::Service>(&terms.promises, self.added()),
-            safety: super::safety::<P>(),
+            promises: promise::all::<P::Service>(terms, self.added()),
+            safety,
             liveness: self.description.fixed.liveness.clone(),
             unchecked: super::unchecked(&self.description),
             measures: super::measures::<P>(),
@@ -258,7 +263,10 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         !is_of_other_load && self.description.applies(&self.setup(), property)
     }
     fn evidence(&self, property: &str) -> Option<Evidence> {
-        let Observers { safety, client_check, .. } = &self.observers;
+        let Observers { safety, client_check, checks, .. } = &self.observers;
+        if let Some((_, check)) = checks.iter().find(|(name, _)| *name == property) {
+            return Some(check.evidence());
+        }
         safety.evidence(property).or_else(|| client_check.as_ref()?.evidence(property))
     }
     fn excuses(&self, property: &str, kind: FaultKind) -> bool {

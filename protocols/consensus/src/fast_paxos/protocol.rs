@@ -48,6 +48,10 @@ impl Protocol for FastPaxos {
 
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         promises::describe::<Self>(options.pace(), true)
+            .durable("its promises and votes", |a, b| a.node.has_acceptors_of(&b.node))
+            .durable("its decisions", |a, b| {
+                a.node.learner.decisions() == b.node.learner.decisions()
+            })
             .validate(|options| options.pace().complaint())
             .bugs(|config| &mut config.bugs)
     }

@@ -54,6 +54,15 @@ impl<S: Service> MultiPaxos<S> {
         ctx.sync();
     }
 
+    /// Adopts the ballot of a leader that other acceptors have elected. They may be those of earlier slots, and then
+    /// the lease that this acceptor has granted can still be valid.
+    fn follow_ballot(&mut self, ballot: Ballot, ctx: &mut Context<Self>) {
+        if self.config.reads == Reads::Lease && ballot.proposer != self.promised.proposer {
+            self.heard_earlier_leader = self.heard_leader.or(Some(self.booted));
+        }
+        self.promise(ballot, ctx);
+    }
+
     /// Phase 2b: "If an acceptor receives an accept request for a proposal numbered n, it accepts the proposal unless
     /// it has already responded to a prepare request having a number greater than n." Vote and promise have separate
     /// numbers, because the promise may be higher.
@@ -69,7 +78,7 @@ impl<S: Service> MultiPaxos<S> {
             return self.refuse(from, ballot, ctx);
         }
         if ballot > self.promised {
-            self.promise(ballot, ctx);
+            self.follow_ballot(ballot, ctx);
         }
         if from != self.id {
             self.hear(from, ctx);
@@ -107,10 +116,10 @@ impl<S: Service> MultiPaxos<S> {
         if self.config.reads != Reads::Lease || self.bugs.on(Bug::MasterLeaseNoWait) {
             return false;
         }
-        if from == self.promised.proposer && !self.promised.is_none() {
-            return false;
-        }
         let recent = |at| ctx.now() - at < self.config.election_timeout.from;
+        if from == self.promised.proposer && !self.promised.is_none() {
+            return self.heard_earlier_leader.is_some_and(recent);
+        }
         self.role == Role::Leader
             || self.heard_leader.is_some_and(recent)
             || from != self.id && recent(self.booted)
@@ -129,7 +138,7 @@ impl<S: Service> MultiPaxos<S> {
             return self.refuse(from, ballot, ctx);
         }
         if ballot > self.promised {
-            self.promise(ballot, ctx);
+            self.follow_ballot(ballot, ctx);
         }
         self.hear(from, ctx);
         let voted = self.log.last_voted();

@@ -108,6 +108,8 @@ pub struct MultiPaxos<S: Service> {
     role: Role,
     leader: Option<NodeId>,
     heard_leader: Option<Time>,
+    /// When it last may have granted a lease to a proposer other than that of its promise.
+    heard_earlier_leader: Option<Time>,
     booted: Time,
     /// The highest ballot that this server has seen.
     seen: Ballot,
@@ -255,6 +257,7 @@ impl<S: Service> MultiPaxos<S> {
             role: Role::Follower,
             leader: None,
             heard_leader: None,
+            heard_earlier_leader: None,
             booted: now,
             seen: Ballot::default(),
             ballot: Ballot::default(),

@@ -47,6 +47,20 @@ impl<S: Model> Protocol for MultiPaxos<S> {
             .promise(CRASH_RECOVERY, &[LIVE_AGAIN, CATCH_UP])
             .promise_if(has_leases, CRASH_RECOVERY, &[LINEARIZABLE_WITH_LEASES, LEASE_DISJOINTNESS])
             .promise_if(needs_no_clock, CRASH_RECOVERY, &[LINEARIZABLE])
+            .duties::<super::invariants::duties::Duties>()
+            .durable("its promise", |a, b| a.promised == b.promised)
+            .durable("its votes", |a, b| {
+                a.log.votes(b.executed + 1).eq(b.log.votes(b.executed + 1))
+            })
+            .durable("its snapshot", |a, b| {
+                a.snapshot.as_ref().is_none_or(|it| {
+                    (it.slot, &it.state, &it.sessions, &it.frame.memberships)
+                        == (b.executed, &b.service, &b.sessions, &b.memberships)
+                })
+            })
+            .durable("an unused number for its next read", |a, b| {
+                !(1..1 << 24).contains(&a.reads.ticket.wrapping_sub(b.reads.ticket))
+            })
             .max_drift(drift, &[LINEARIZABLE, LEASE_DISJOINTNESS])
             .only_if(has_leases, &[LEASE_DISJOINTNESS])
             .only_when(|setup| setup.calls(|op| !S::is_read(op)), &[EXACTLY_ONCE])

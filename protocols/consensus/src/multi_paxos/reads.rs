@@ -36,7 +36,7 @@ pub struct Pending<S: Service> {
     lease: Option<(Time, NodeSet)>,
     /// The number of the next read. The first number is random. Otherwise an answer to a read from before a restart
     /// could be taken for the answer to a new one.
-    ticket: u64,
+    pub(super) ticket: u64,
     asked: Vec<Asked<S>>,
 }
 

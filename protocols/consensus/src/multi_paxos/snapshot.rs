@@ -12,7 +12,7 @@ use super::message::{Message, Record};
 use common::piece::Piece;
 use common::session::Sessions;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Service};
+use sim_core::{Context, Fact, NodeId, Service, Time};
 use std::sync::Arc;
 
 /// The state after a slot. It replaces the slots up to it.
@@ -40,8 +40,10 @@ pub struct Frame {
 /// The pieces received so far, in order, and the snapshot to which they belong.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Incoming<S: Service> {
-    slot: Slot,
+    pub(super) slot: Slot,
     count: u32,
+    /// The sender of the last piece, and when it arrived.
+    last: (NodeId, Time),
     pieces: Vec<Arc<Piece<S>>>,
 }
 
@@ -127,10 +129,22 @@ impl<S: Service> MultiPaxos<S> {
         let is_same = |incoming: &Incoming<S>| {
             (incoming.slot, incoming.count) == (slot, count) || self.bugs.on(Bug::SnapshotChunkMix)
         };
+        // A leader asks several servers. If their snapshots replaced each other, none would become complete.
+        let is_under_way = |incoming: &Incoming<S>| {
+            let (sender, at) = incoming.last;
+            sender != from
+                && incoming.slot > self.executed
+                && ctx.now() - at < self.config.election_timeout.from
+        };
+        if self.incoming.as_ref().is_some_and(|other| !is_same(other) && is_under_way(other)) {
+            return;
+        }
+        let last = (from, ctx.now());
         let incoming = self.incoming.take().filter(is_same);
-        let mut incoming = incoming.unwrap_or(Incoming { slot, count, pieces: Vec::new() });
+        let mut incoming = incoming.unwrap_or(Incoming { slot, count, last, pieces: Vec::new() });
         if offset as usize == incoming.pieces.len() {
             incoming.pieces.push(data.clone());
+            incoming.last = last;
         }
         let wanted = incoming.pieces.len() as u32;
         if wanted == count {

@@ -33,6 +33,7 @@
 mod acceptor;
 pub mod bugs;
 pub mod config;
+mod duties;
 #[doc(hidden)]
 pub mod invariants;
 mod learning;

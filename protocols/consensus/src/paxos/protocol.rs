@@ -22,6 +22,11 @@ impl Protocol for Paxos {
 
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         promises::describe::<Self>(options.pace(), options.back_off == BackOff::Random)
+            .duties::<super::duties::Duties>()
+            .durable("its promises and votes", |a, b| a.node.has_acceptors_of(&b.node))
+            .durable("its decisions", |a, b| {
+                a.node.learner.decisions() == b.node.learner.decisions()
+            })
             .validate(|options| options.complaint())
             .warnings(|setup| {
                 let never_pauses = setup.config.back_off == BackOff::None;

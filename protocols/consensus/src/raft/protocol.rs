@@ -5,6 +5,7 @@ use super::bugs::Bug;
 use super::config::Reads;
 use super::lessor::Lessor;
 use super::promises::*;
+use super::snapshot::Snapshot;
 use crate::longest_trip;
 use checkers::Model;
 use common::planted::unknown_bug;
@@ -63,6 +64,22 @@ impl<S: Model> Protocol for Raft<S> {
             .promise_if(keeps_leader, CRASH_RECOVERY, &[LEADER_STICKINESS])
             .promise_if(has_leases, CRASH_RECOVERY, &[LINEARIZABLE_WITH_LEASES, LEASE_DISJOINTNESS])
             .promise_if(needs_no_clock, CRASH_RECOVERY, &[LINEARIZABLE])
+            .duties::<super::invariants::duties::Duties>()
+            .durable("its term and its vote", |a, b| (a.term, a.voted_for) == (b.term, b.voted_for))
+            .durable("its log", |a, b| {
+                let last = a.log.last_index();
+                a.position() == b.position() && a.log.chain_at(last) == b.log.chain_at(last)
+            })
+            .durable("its configuration", |a, b| a.membership() == b.membership())
+            .durable("its snapshot", |a, b| {
+                let is_restored =
+                    |it: &Snapshot<S>| it.state == b.service && it.sessions == b.sessions;
+                [b.snapshot_index(), b.last_applied, b.commit_index] == [a.snapshot_index(); 3]
+                    && a.snapshot.as_deref().is_none_or(is_restored)
+            })
+            .durable("an unused number for its next read", |a, b| {
+                !(1..1 << 24).contains(&a.reads.ticket.wrapping_sub(b.reads.ticket))
+            })
             .max_drift(drift, &[LINEARIZABLE, LEASE_DISJOINTNESS])
             .only_if(has_leases, &[LEASE_DISJOINTNESS])
             .only_when(|setup| setup.calls(|op| !S::is_read(op)), &[EXACTLY_ONCE])

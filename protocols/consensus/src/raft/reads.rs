@@ -27,9 +27,9 @@ pub struct Pending<S: Service> {
     /// The newest round that a majority has answered.
     pub(super) confirmed: u64,
     /// Reads that arrived before the leader had committed an entry of its term.
-    early: Vec<Reader<S>>,
+    pub(super) early: Vec<Reader<S>>,
     /// Reads that wait for a round to be confirmed.
-    waiting: VecDeque<Waiting<S>>,
+    pub(super) waiting: VecDeque<Waiting<S>>,
     /// The end of the leader's lease. Until then, it may serve reads alone.
     pub(super) lease_until: Option<Time>,
     /// Whether the leader has asked another server to start an election. Voters answer that server at once, so this
@@ -37,34 +37,34 @@ pub struct Pending<S: Service> {
     lease_given_up: bool,
     /// The number of the next read for which this follower asks the leader. The first number is random. Otherwise an
     /// answer to a read from before a restart could be taken for the answer to a new one.
-    ticket: u64,
+    pub(super) ticket: u64,
     /// Reads for which this follower has asked the leader.
-    asked: Vec<Asked<S>>,
+    pub(super) asked: Vec<Asked<S>>,
 }
 
 /// The client or follower that reads.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-enum Reader<S: Service> {
+pub(super) enum Reader<S: Service> {
     Client(Request<S>),
     Follower { node: NodeId, ticket: u64 },
 }
 
 /// A read that waits at the leader.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-struct Waiting<S: Service> {
-    round: u64,
+pub(super) struct Waiting<S: Service> {
+    pub round: u64,
     index: Index,
     reader: Reader<S>,
 }
 
 /// A read that waits at a follower.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-struct Asked<S: Service> {
+pub(super) struct Asked<S: Service> {
     ticket: u64,
     at: Time,
     request: Request<S>,
     /// The index in the leader's answer.
-    index: Option<Index>,
+    pub index: Option<Index>,
 }
 
 /// Maximum number of unanswered rounds that are remembered.

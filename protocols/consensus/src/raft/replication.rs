@@ -20,11 +20,11 @@ pub struct Progress<S: Service> {
     /// The leader's newest round when `match_index` last increased.
     matched_in: u64,
     /// Whether the leader still searches for the point where the logs differ. It then sends one append at a time.
-    probing: bool,
+    pub(super) probing: bool,
     /// The first index of the append that searches for that point.
     probed: Index,
     /// The last index of each append that is on the way.
-    in_flight: VecDeque<Index>,
+    pub(super) in_flight: VecDeque<Index>,
     /// Number of heartbeats since `match_index` increased or the first append was sent.
     pub(super) idle: u32,
     /// When the server last answered.

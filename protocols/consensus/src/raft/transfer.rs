@@ -13,7 +13,7 @@ pub struct Transfer {
     /// The next leader.
     pub(super) target: NodeId,
     /// Whether the leader has sent TimeoutNow to the target.
-    told: bool,
+    pub(super) told: bool,
 }
 
 impl<S: Service> Raft<S> {

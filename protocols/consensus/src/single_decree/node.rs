@@ -17,7 +17,7 @@ pub struct Node<R> {
     pub nodes: u32,
     pub pace: Pace,
     /// On disk before a message that depends on it is sent.
-    acceptors: VecMap<Key, Acceptor<R>>,
+    pub(crate) acceptors: VecMap<Key, Acceptor<R>>,
     pub proposals: VecMap<Key, Proposal<R>>,
     pub learner: Learner<R>,
 }
@@ -90,6 +90,12 @@ impl<R: Copy + Ord + Default + Debug> Node<R> {
 
     pub fn acceptor(&mut self, key: Key) -> &mut Acceptor<R> {
         self.acceptors.entry(key).or_default()
+    }
+
+    /// Whether two nodes have promised and voted the same.
+    pub(crate) fn has_acceptors_of(&self, other: &Self) -> bool {
+        let is_used = |(_, acceptor): &(&Key, &Acceptor<R>)| **acceptor != Acceptor::default();
+        self.acceptors.iter().filter(is_used).eq(other.acceptors.iter().filter(is_used))
     }
 
     /// Stores a new vote in memory and in the journal.

@@ -48,6 +48,13 @@ impl<S: Model> Protocol for Zab<S> {
         let config = options.config;
         let has_fresh_reads = !matches!(config.reads, Reads::LeaderSync | Reads::Local);
         Description::<Self>::new()
+            .durable("its epochs", |a, b| {
+                (a.accepted_epoch, a.current_epoch) == (b.accepted_epoch, b.current_epoch)
+            })
+            .durable("its history", |a, b| {
+                let last = a.log.last_index();
+                last == b.log.last_index() && a.log.chain_at(last) == b.log.chain_at(last)
+            })
             .promise(CRASH_RECOVERY, &[SINGLE_LEADER, EPOCH_MONOTONICITY, SYNCHRONISATION])
             .promise(CRASH_RECOVERY, &[INTEGRITY, PRIMARY_ORDER, DURABILITY, TOTAL_ORDER])
             .promise(CRASH_RECOVERY, &[PRIMARY_INTEGRITY])

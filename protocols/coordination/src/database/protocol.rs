@@ -35,6 +35,7 @@ impl Protocol for Database {
             measure.label = Some("from a deadlock to its end");
         }
         Description::<Self>::new()
+            .durable("its committed rows", |a, b| a.values == b.values)
             .promise(
                 CRASH_RECOVERY,
                 &[SERIALIZABLE, COMPATIBLE_LOCKS, NEEDED_VICTIMS, FAIR_LOCKS, RETRY_RULES],

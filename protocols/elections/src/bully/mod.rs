@@ -32,6 +32,7 @@
 
 mod bugs;
 mod config;
+mod duties;
 mod invariants;
 mod message;
 mod original;

@@ -35,7 +35,7 @@ pub struct Reorganisation {
     open: VecSet<NodeId>,
     asks: Option<Ask>,
     /// The number of its own election.
-    number: u64,
+    pub(super) number: u64,
 }
 
 impl fmt::Display for Reorganisation {

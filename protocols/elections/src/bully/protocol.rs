@@ -3,6 +3,7 @@
 use super::Bully;
 use super::config::Variant;
 use super::invariants::Invariants;
+use crate::one_leader::{ONE_LEADER, OneLeader};
 use checkers::properties;
 use common::promise::SYNCHRONOUS;
 use common::{ClosedForm, Configured, Description, Protocol};
@@ -67,6 +68,10 @@ impl Protocol for Bully {
             .promise(SYNCHRONOUS, &[TRUTHFUL_ANSWERS, LIVE_AGAIN])
             .promise_if(is_textbook, SYNCHRONOUS, TEXTBOOK)
             .promise_if(!is_textbook, SYNCHRONOUS, ORIGINAL)
+            .check(ONE_LEADER, |_, _| {
+                OneLeader::new(|it: &Bully| it.config.answer * 2 + it.config.heartbeat * 2)
+            })
+            .duties::<super::duties::Duties>()
             // A message and its answer must fit into `answer`.
             .max_delay(Span((config.answer.0 / 2).saturating_sub(1)), "answer")
             .without(&[CATCH_UP])

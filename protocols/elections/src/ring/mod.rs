@@ -34,6 +34,7 @@
 
 mod bugs;
 mod config;
+mod duties;
 mod invariants;
 #[doc(hidden)]
 pub mod list;

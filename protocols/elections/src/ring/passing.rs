@@ -11,7 +11,7 @@ use sim_core::{Context, NodeId};
 /// A sent message that is not acknowledged yet.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Passed {
-    number: u64,
+    pub number: u64,
     token: Token,
     /// Number of successors that were tried.
     tried: usize,
@@ -21,7 +21,7 @@ pub(super) struct Passed {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Outbox {
     last: u64,
-    open: Vec<Option<Passed>>,
+    pub open: Vec<Option<Passed>>,
 }
 
 impl Outbox {

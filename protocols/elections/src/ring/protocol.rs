@@ -3,6 +3,7 @@
 use super::Ring;
 use super::config::Algorithm;
 use super::invariants::Invariants;
+use crate::one_leader::{ONE_LEADER, OneLeader};
 use common::promise::SYNCHRONOUS;
 use common::{ClosedForm, Configured, Description, Protocol, Setup};
 use sim_core::{CompactSort, Property, SettingWarning, Span};
@@ -60,6 +61,10 @@ impl Protocol for Ring {
             .promise(SYNCHRONOUS, &[LEADERS_AGREE, HIGHEST_LEADS, NO_LOWER_LEADER, BOUNDED_HOPS])
             .promise(SYNCHRONOUS, &[LIST_ONCE, SMALLER_SWALLOWED, OWN_NAME_ONCE])
             .promise(SYNCHRONOUS, &[LATER_ELECTION_STANDS, BOUNDED_WAIT, LIVE_AGAIN])
+            .check(ONE_LEADER, |_, _| {
+                OneLeader::new(|it: &Ring| it.config.patience(it.nodes) + it.config.heartbeat * 2)
+            })
+            .duties::<super::duties::Duties>()
             // A message and its acknowledgement must fit into `answer`.
             .max_delay(Span((config.answer.0 / 2).saturating_sub(1)), "answer")
             .without(&[CATCH_UP])

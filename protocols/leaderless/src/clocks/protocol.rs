@@ -29,6 +29,7 @@ impl Protocol for Clocks {
 
     fn describe(_: Configured<'_, Self>) -> Description<'_, Self> {
         Description::<Self>::new()
+            .durable("its clocks", |a, b| a.last == b.last)
             .promise(
                 CRASH_RECOVERY,
                 &[EVENTS_COUNTED, CLOCK_CONDITION, VECTOR_ORDER, VERSION_ORDER, LIVE_AGAIN],

@@ -59,6 +59,10 @@ impl Protocol for Dynamo {
         let writes_back = overlap && config.read_repair == ReadRepair::Blocking;
         let repairs_reads = config.read_repair != ReadRepair::Off;
         Description::<Self>::new()
+            .durable("its copies", |a, b| a.data == b.data)
+            .durable("its hints", |a, b| a.hints == b.hints)
+            .durable("the stage of the ring", |a, b| a.stage == b.stage)
+            .durable("its counter", |a, b| a.counter == b.counter)
             .promise_if(siblings && streams, CRASH_RECOVERY, &[NO_LOST_WRITE])
             .promise(CRASH_RECOVERY, &[TRUE_SIBLINGS])
             .promise_if(overlap, CRASH_RECOVERY, &[FRESH_READS])

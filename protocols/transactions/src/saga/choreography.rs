@@ -37,7 +37,7 @@ pub(super) struct Begun<S: Sagas> {
 pub(super) struct Origin<S: Sagas> {
     pub sagas: BTreeMap<SagaId, Begun<S>>,
     /// The sagas that have not ended.
-    open: VecSet<SagaId>,
+    pub open: VecSet<SagaId>,
     is_armed: bool,
 }
 

@@ -20,14 +20,14 @@ use sim_core::{Context, Fact, NodeId, Time, VecMap, VecSet};
 /// An event that is not acknowledged.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub(super) struct Row<S: Sagas> {
-    to: NodeId,
+    pub to: NodeId,
     /// The item that it is about.
-    key: u64,
+    pub key: u64,
     event: Event<S>,
     /// Number of times that it was sent.
-    sent: u32,
+    pub sent: u32,
     /// When it was last sent.
-    last: Time,
+    pub last: Time,
 }
 
 /// The unacknowledged events of a node, by number.

@@ -2,7 +2,7 @@
 
 use super::bugs::Bug;
 use super::config::{Config, Locks, Style};
-use super::invariants::{self, Invariants};
+use super::invariants::{self, Invariants, durable, duties::Duties};
 use super::promises::*;
 use super::{Saga, Sagas};
 use checkers::properties::CATCH_UP;
@@ -41,6 +41,10 @@ impl<S: Sagas> Protocol for Saga<S> {
             .promise_if(has_locks, CRASH_RECOVERY, &[MARKS_EXCLUDE])
             .promise(CRASH_RECOVERY, &[SAGAS_END, OUTBOX_DRAINS, LOCKS_RELEASED, LIVE_AGAIN])
             .deadlines(&[SAGAS_END, OUTBOX_DRAINS, LOCKS_RELEASED], invariants::unfinished)
+            .duties::<Duties>()
+            .durable("its rows and locks", durable::rows)
+            .durable("its outbox", durable::outbox)
+            .durable("its sagas", durable::sagas)
             .without(&[CATCH_UP])
             .only_if(S::can_run_short(), &[NEVER_NEGATIVE])
             .only_if(has_locks, &[MARKS_EXCLUDE, LOCKS_RELEASED])

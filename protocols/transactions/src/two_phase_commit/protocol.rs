@@ -3,7 +3,7 @@
 use super::TwoPhaseCommit;
 use super::bugs::Bug;
 use super::config::Config;
-use super::invariants::Invariants;
+use super::invariants::{Invariants, durable, duties::Duties};
 use super::promises::*;
 use checkers::model::bank::BankOp;
 use checkers::properties::CATCH_UP;
@@ -37,6 +37,12 @@ impl Protocol for TwoPhaseCommit {
             .promise(CRASH_RECOVERY, &[FORGOTTEN_WHEN_ALL_KNOW, PRESUMPTION, TOLD_THE_TRUTH])
             .promise(CRASH_RECOVERY, &[RUNS_ONCE, NEVER_ALONE, AUDITS_ADD_UP, CONSERVES_MONEY])
             .promise(CRASH_RECOVERY, &[SERIALIZABLE, LIVE_AGAIN, ALL_END])
+            .duties::<Duties>()
+            .durable("the number of its start", durable::start_number)
+            .durable("the decisions that it must send", durable::decisions)
+            .durable("its answers to clients", durable::refusals)
+            .durable("its data and the outcomes that it knows", durable::outcomes)
+            .durable("its transactions in doubt", durable::doubts)
             .without(&[CATCH_UP])
             .only_when(|run| run.calls(|op| matches!(op, BankOp::Audit { .. })), &[AUDITS_ADD_UP])
             .only_when(|run| run.calls(|op| matches!(op, BankOp::Lists(_))), &[SERIALIZABLE])

@@ -8,6 +8,7 @@ mod agreement;
 mod certificates;
 mod changes;
 mod checkpoints;
+pub(super) mod duties;
 mod votes;
 
 pub use agreement::{CommitAgreement, PreparedUniqueness, ViewChangePreservation};

@@ -6,6 +6,7 @@
 
 mod acceptors;
 mod choices;
+pub(super) mod duties;
 mod execution;
 mod leases;
 

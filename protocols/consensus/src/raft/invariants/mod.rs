@@ -5,6 +5,7 @@
 //! one; the remaining states would not show this.
 
 mod commits;
+pub(super) mod duties;
 mod elections;
 mod leases;
 mod logs;

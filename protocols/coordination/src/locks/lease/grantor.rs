@@ -19,7 +19,7 @@ pub struct Stored {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Grantor {
     pub(super) config: Config,
-    stored: Stored,
+    pub(super) stored: Stored,
     ends: Time,
     /// When the last holder has no power any more, if this was ordered.
     off_at: Option<Time>,

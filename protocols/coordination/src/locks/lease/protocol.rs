@@ -38,6 +38,10 @@ impl Protocol for Node {
         let mut in_time = CRASH_RECOVERY.to_vec();
         in_time.retain(|kind| !matches!(kind, FaultKind::Pause | FaultKind::SlowNode));
         Description::<Self>::new()
+            .durable("its last grant", |a, b| match (a, b) {
+                (Node::Grantor(a), Node::Grantor(b)) => a.stored == b.stored,
+                _ => true,
+            })
             .promise_if(cuts_power, CRASH_RECOVERY, &[EXCLUSIVE, POWERED_OFF_FIRST])
             .promise_if(!cuts_power, &in_time, &[EXCLUSIVE])
             .promise_if(answers, CRASH_RECOVERY, &[WRITES_AGAIN])

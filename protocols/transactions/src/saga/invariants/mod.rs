@@ -3,6 +3,8 @@
 //! The checks use what services report after a transaction is on disk. This history is kept for the whole run
 //! ([`history`]).
 
+pub mod durable;
+pub mod duties;
 mod history;
 mod marks;
 mod messages;

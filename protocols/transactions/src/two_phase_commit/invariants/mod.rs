@@ -14,6 +14,8 @@
 
 pub mod answers;
 pub mod doubts;
+pub(super) mod durable;
+pub(super) mod duties;
 pub mod votes;
 pub mod write_ahead;
 

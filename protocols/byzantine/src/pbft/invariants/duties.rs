@@ -1,0 +1,268 @@
+//! What a replica must do in the normal case (the paper, sections 4.1 to 4.3) and for replicas that are stuck.
+
+mod views;
+
+use super::super::Pbft;
+use super::super::message::{Digest, Message, PrePrepare, Record, Seq, Status, Timer, View, Vote};
+use super::super::normal::Votes;
+use common::conduct::{self, Due, must};
+use sim_core::{Cause, NodeId, Service};
+
+type Turn<'a, S> = conduct::Turn<'a, Pbft<S>>;
+
+/// A replica before its step.
+#[derive(Clone, Copy, Default)]
+pub struct Duties {
+    view: View,
+    active: bool,
+    executed: Seq,
+    stable: Seq,
+    waiting: usize,
+    oldest: Option<u64>,
+    /// Its progress at the last status check, if it waited for something.
+    checked: Option<(View, bool, Seq)>,
+}
+
+impl<S: Service> conduct::Duties<Pbft<S>> for Duties {
+    fn check(&mut self, turn: &Turn<'_, S>) -> Due {
+        let (due, replica) = (self.follow_rules(turn), turn.node);
+        (self.view, self.active, self.executed, self.stable) =
+            (replica.view, replica.active, replica.executed, replica.stable());
+        (self.waiting, self.oldest) = (replica.waiting.queue.len(), replica.waiting.first());
+        due
+    }
+}
+
+/// The fewest replicas among which one is honest.
+fn weak<S: Service>(turn: &Turn<'_, S>) -> usize {
+    turn.nodes.len().div_ceil(3)
+}
+
+/// The fewest replicas that share an honest one with every other such set.
+fn quorum<S: Service>(turn: &Turn<'_, S>) -> usize {
+    (turn.nodes.len() + weak(turn)).div_ceil(2)
+}
+
+fn primary<S: Service>(view: View, turn: &Turn<'_, S>) -> NodeId {
+    NodeId((view % turn.nodes.len() as u64) as u32)
+}
+
+impl Duties {
+    fn follow_rules<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
+        let replica = turn.node;
+        let leads = primary(replica.view, turn) == turn.me;
+        let installs = matches!(turn.cause, Cause::Message { message: Message::State(_), .. });
+        match *turn.cause {
+            Cause::Boot => return must("time its status checks", turn.awaits(Timer::Status)),
+            Cause::Message { from, message } => self.receive(from, message, turn)?,
+            Cause::Timer(Timer::Status) => self.check_status(turn)?,
+            Cause::Request(_)
+                if replica.active && !leads && replica.waiting.queue.len() > self.waiting =>
+            {
+                must(
+                    "forward the request",
+                    turn.sends(primary(replica.view, turn), &|it| {
+                        matches!(it, Message::Request(_))
+                    }),
+                )?;
+            }
+            _ => {}
+        }
+        must("sync before it sent a message", turn.forces(&|_| true))?;
+        for record in turn.records() {
+            match *record {
+                Record::PrePrepared { vote, .. } => {
+                    must(
+                        "send PREPARE",
+                        leads || turn.broadcasts(&|it| *it == Message::Prepare(vote)),
+                    )?;
+                    count_votes(vote, turn)?;
+                }
+                Record::Prepared(vote) => {
+                    must("send COMMIT", turn.broadcasts(&|it| *it == Message::Commit(vote)))?
+                }
+                Record::Checkpoint(ref snapshot) if !installs => {
+                    must(
+                        "send CHECKPOINT",
+                        turn.broadcasts(&|it| matches!(it, Message::Checkpoint { .. })),
+                    )?;
+                    stabilise(snapshot.seq, turn)?;
+                }
+                _ => {}
+            }
+        }
+        let now = (
+            replica.view,
+            replica.active,
+            replica.executed,
+            replica.stable(),
+            replica.waiting.queue.len(),
+        );
+        if leads
+            && replica.active
+            && !installs
+            && now != (self.view, self.active, self.executed, self.stable, self.waiting)
+        {
+            let has_room = replica.next
+                <= replica.high_water_mark().min(replica.executed + replica.config.in_flight);
+            let mut waiting = replica.waiting.queue.values();
+            must(
+                "propose a request that waits",
+                !has_room
+                    || waiting.all(|it| replica.waiting.proposed.contains(&it.sealed.request.id)),
+            )?;
+        }
+        if replica.executed > self.executed {
+            must("answer the clients", replica.config.tentative || turn.replies_to_executed())?;
+            execute(turn)?;
+        }
+        views::check(self, turn)
+    }
+
+    fn receive<S: Service>(&self, from: NodeId, message: &Message<S>, turn: &Turn<'_, S>) -> Due {
+        let replica = turn.node;
+        let is_in_window =
+            |seq: Seq| seq > replica.stable() && seq <= self.stable + replica.config.log_size;
+        match *message {
+            Message::PrePrepare(ref proposal) => {
+                pre_prepare(from, proposal, is_in_window(proposal.seq), turn)
+            }
+            Message::Prepare(vote) | Message::Commit(vote) if is_in_window(vote.seq) => {
+                let is_commit = matches!(message, Message::Commit(_));
+                let votes = replica
+                    .log
+                    .get(&vote.seq)
+                    .map(|it| if is_commit { &it.commits } else { &it.prepares });
+                let is_kept = votes
+                    .and_then(|all| all.get(&from))
+                    .is_some_and(|(view, _)| *view >= vote.view);
+                must("keep the vote", is_kept || !is_commit && from == primary(vote.view, turn))?;
+                count_votes(vote, turn)
+            }
+            Message::Committed(vote) => count_votes(vote, turn),
+            Message::Batch(_) => execute(turn),
+            Message::Checkpoint { seq, .. } => stabilise(seq, turn),
+            Message::FetchBatch(digest) if replica.batches.contains_key(&digest) => {
+                must("send the batch", turn.sends(from, &|it| matches!(it, Message::Batch(_))))
+            }
+            Message::FetchState(seq) if replica.state_after(seq).is_some() => {
+                must("send the state", turn.sends(from, &|it| matches!(it, Message::State(_))))
+            }
+            Message::Status(status) => help(from, status, turn),
+            _ => Ok(()),
+        }
+    }
+
+    fn check_status<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
+        let replica = turn.node;
+        must("time its status checks", turn.keeps(Timer::Status, true, replica.config.status))?;
+        let waits = !self.active
+            || self.waiting > 0
+            || replica.logged().is_some_and(|(_, last)| last > self.executed);
+        let now = waits.then_some((self.view, self.active, self.executed));
+        if std::mem::replace(&mut self.checked, now) != now || !waits {
+            return Ok(());
+        }
+        must("report that it is stuck", turn.broadcasts(&|it| matches!(it, Message::Status(_))))?;
+        must(
+            "send VIEW-CHANGE again",
+            self.active || turn.broadcasts(&|it| matches!(it, Message::ViewChange(_))),
+        )
+    }
+}
+
+fn pre_prepare<S: Service>(
+    from: NodeId,
+    proposal: &PrePrepare<S>,
+    is_in_window: bool,
+    turn: &Turn<'_, S>,
+) -> Due {
+    let (replica, PrePrepare { view, seq, digest, .. }) = (turn.node, proposal);
+    let fits_view = replica.began.as_ref().is_none_or(|new| {
+        *seq > new.start.0 + new.chosen.len() as u64 || new.chosen.contains(&(*seq, *digest))
+    });
+    if !(replica.active && *view == replica.view && from == primary(*view, turn) && fits_view) {
+        return must(
+            "ignore a proposal that does not belong to its view",
+            turn.records().next().is_none(),
+        );
+    }
+    let is_kept =
+        replica.log.get(seq).is_some_and(|slot| slot.accepted.is_some() || slot.unproven.is_some());
+    must("accept the proposal", is_kept || !is_in_window || Digest::of(&proposal.batch) != *digest)
+}
+
+fn count_votes<S: Service>(Vote { view, seq, digest }: Vote, turn: &Turn<'_, S>) -> Due {
+    let Some(slot) = turn.node.log.get(&seq) else { return Ok(()) };
+    let same = |votes: &Votes| votes.values().filter(|it| **it == (view, digest)).count();
+    // A vote of a later view may have replaced one that was counted.
+    let at_most = |votes: &Votes| same(votes) + votes.values().filter(|it| it.0 > view).count();
+    if view == turn.node.view && slot.accepted == Some(digest) {
+        let is_agreed = same(&slot.prepares) + 1 >= quorum(turn);
+        must("prepare a batch to which a quorum has agreed", slot.prepared || !is_agreed)?;
+        let prepares =
+            turn.records().any(|it| matches!(it, Record::Prepared(vote) if vote.seq == seq));
+        must("wait for the PREPARE messages of a quorum", is_agreed || !prepares)?;
+    }
+    match slot.committed {
+        None => must(
+            "commit the batch",
+            same(&slot.commits) < quorum(turn) && same(&slot.vouched) < weak(turn),
+        ),
+        Some(committed) if committed == (view, digest) => {
+            must(
+                "wait for enough votes to commit",
+                at_most(&slot.commits) >= quorum(turn) || at_most(&slot.vouched) >= weak(turn),
+            )?;
+            execute(turn)
+        }
+        Some(_) => Ok(()),
+    }
+}
+
+fn execute<S: Service>(turn: &Turn<'_, S>) -> Due {
+    let next = turn.node.log.get(&(turn.node.executed + 1)).and_then(|slot| slot.committed);
+    must(
+        "execute a committed batch",
+        next.is_none_or(|(_, digest)| turn.node.batch(digest).is_none()),
+    )
+}
+
+fn stabilise<S: Service>(seq: Seq, turn: &Turn<'_, S>) -> Due {
+    let Some(own) = turn.node.state_after(seq).filter(|_| seq > turn.node.stable()) else {
+        return Ok(());
+    };
+    let same = turn.node.checkpoints.said.values().filter(|it| it.get(&seq) == Some(&own)).count();
+    must("make a checkpoint stable that a quorum has reported", same < quorum(turn))
+}
+
+/// TOCS, section 5.2.
+fn help<S: Service>(to: NodeId, status: Status, turn: &Turn<'_, S>) -> Due {
+    let (replica, sends) = (turn.node, |is_it: fn(&Message<S>) -> bool| turn.sends(to, &is_it));
+    let has_newer = replica.checkpoints.own.keys().any(|seq| *seq > status.stable);
+    must(
+        "report its checkpoints",
+        !has_newer || sends(|it| matches!(it, Message::Checkpoint { .. })),
+    )?;
+    if (status.view, status.active) < (replica.view, true) {
+        must(
+            "send VIEW-CHANGE again",
+            replica.change.is_none() || sends(|it| matches!(it, Message::ViewChange(_))),
+        )?;
+        let has_begun =
+            replica.active && replica.began.is_some() && primary(replica.view, turn) == turn.me;
+        must("send NEW-VIEW again", !has_begun || sends(|it| matches!(it, Message::NewView(_))))?;
+    }
+    let Some(slot) = replica
+        .log
+        .get(&(status.executed.min(status.prepared) + 1))
+        .filter(|it| it.accepted.is_some())
+    else {
+        return Ok(());
+    };
+    must(
+        "repeat its vote",
+        sends(|it| matches!(it, Message::PrePrepare(_) | Message::Prepare(_))),
+    )?;
+    must("repeat COMMIT", !slot.prepared || sends(|it| matches!(it, Message::Commit(_))))
+}

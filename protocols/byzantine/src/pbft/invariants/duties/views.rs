@@ -1,0 +1,169 @@
+//! What a replica must do in a view change (TOCS, section 4.4), and its timers (the paper, section 4.5.2).
+
+use super::{Duties, Turn, primary, quorum, weak};
+use crate::pbft::message::{Entry, Message, NewView, Timer, ViewChange};
+use common::conduct::{Due, must};
+use sim_core::{Authentication, Cause, NodeId, NodeSet, Service, VecSet};
+
+pub fn check<S: Service>(before: &Duties, turn: &Turn<'_, S>) -> Due {
+    let replica = turn.node;
+    match *turn.cause {
+        Cause::Timer(timer @ (Timer::Request | Timer::ViewChange)) => {
+            let is_due = before.active == (timer == Timer::Request);
+            must("move to the next view", !is_due || replica.view == before.view + 1)?;
+        }
+        Cause::Message { from, message: Message::ViewChange(change) } => {
+            view_change(from, &change.content, before, turn)?
+        }
+        Cause::Message { from, message: Message::NewView(new) }
+            if (new.view, true) > (before.view, before.active) =>
+        {
+            let is_taken = [&replica.began, &replica.proposed].contains(&&Some(new.clone()));
+            must("accept a correct NEW-VIEW", is_taken || turn.nodes.is_liar(from.0))?;
+        }
+        _ => {}
+    }
+    let has_moved = (replica.view, replica.active) != (before.view, before.active);
+    match (&replica.began, replica.active) {
+        (Some(new), true) if has_moved => enter(new, turn)?,
+        (_, false) if has_moved => leave(turn)?,
+        _ => {}
+    }
+    let oldest = replica.waiting.first();
+    if !replica.active {
+        let left = replica.changes.values().filter(|it| it.content.view >= replica.view).count();
+        let is_right =
+            turn.awaits(Timer::ViewChange) == (left >= quorum(turn)) || turn.nodes.len() == 1;
+        return must("time the view change exactly when a quorum has joined it", is_right);
+    }
+    let executes = replica.executed > before.executed;
+    if let Some(after) = turn.sets(Timer::Request).filter(|_| !has_moved) {
+        must(
+            "let the timer of its oldest request run on",
+            oldest.is_none() || oldest != before.oldest,
+        )?;
+        must(
+            "wait for `timeout`",
+            after >= replica.config.timeout.min(replica.config.longest_timeout),
+        )?;
+    }
+    let installs = matches!(turn.cause, Cause::Message { message: Message::State(_), .. });
+    must("stop the timer when no request waits", oldest.is_some() || !turn.awaits(Timer::Request))?;
+    must("return to the shortest timeout", !executes || installs || replica.attempts == 0)?;
+    let is_new = oldest != before.oldest && !installs || has_moved;
+    must(
+        "time its oldest request",
+        oldest.is_none()
+            || turn.awaits(Timer::Request) && (!is_new || turn.sets(Timer::Request).is_some()),
+    )
+}
+
+fn is_well_formed(change: &ViewChange, log_size: u64) -> bool {
+    let mut numbers = VecSet::new();
+    let is_wrong = |entry: &Entry| entry.view >= change.view || entry.seq <= change.stable;
+    change.prepared.iter().all(|entry| numbers.insert(entry.seq) && !is_wrong(entry))
+        && !change.pre_prepared.iter().any(is_wrong)
+        && change
+            .checkpoints
+            .iter()
+            .all(|(seq, _)| seq.checked_sub(change.stable).is_some_and(|it| it <= log_size))
+}
+
+fn view_change<S: Service>(
+    from: NodeId,
+    change: &ViewChange,
+    before: &Duties,
+    turn: &Turn<'_, S>,
+) -> Due {
+    let replica = turn.node;
+    let kept = replica.changes.get(&from).map(|it| &it.content);
+    if change.replica != from || !is_well_formed(change, replica.config.log_size) {
+        return must(
+            "ignore a malformed VIEW-CHANGE",
+            replica.changes.values().all(|it| !std::ptr::eq(&it.content, change)),
+        );
+    }
+    let is_due = change.view >= before.view && !turn.nodes.is_liar(from.0);
+    must("keep the VIEW-CHANGE", !is_due || kept.is_some_and(|it| it.view >= change.view))?;
+    let ahead_of = |view| {
+        replica.changes.iter().filter(|(of, it)| **of != turn.me && it.content.view > view).count()
+    };
+    must("join f + 1 replicas in a later view", ahead_of(replica.view) < weak(turn))?;
+    let joins = replica.view > before.view && !replica.active;
+    must(
+        "wait for f + 1 replicas in a later view",
+        !joins || ahead_of(replica.view - 1) >= weak(turn),
+    )
+}
+
+fn leave<S: Service>(turn: &Turn<'_, S>) -> Due {
+    let replica = turn.node;
+    let is_complete = |change: &ViewChange| {
+        (change.view, change.stable, change.checkpoints.len())
+            == (replica.view, replica.stable(), replica.checkpoints.own.len())
+            && change
+                .prepared
+                .iter()
+                .map(|it| (it.seq, it.view, it.digest))
+                .eq(replica.prepared().map(|it| (it.seq, it.view, it.digest)))
+            && change.pre_prepared.len() == replica.pre_prepared.len()
+    };
+    must(
+        "send all that it knows in VIEW-CHANGE",
+        turn.broadcasts(
+            &|it| matches!(it, Message::ViewChange(change) if is_complete(&change.content)),
+        ),
+    )?;
+    let next = primary(replica.view, turn);
+    let mut others = replica
+        .changes
+        .iter()
+        .filter(|(of, it)| it.content.view == replica.view && ![turn.me, next].contains(of));
+    let needs_none = replica.config.authentication == Authentication::Signatures || next == turn.me;
+    must(
+        "acknowledge the VIEW-CHANGE messages",
+        needs_none
+            || others.all(|(of, _)| {
+                turn.sends(
+                    next,
+                    &|it| matches!(it, Message::ViewChangeAck(ack) if ack.replica == *of),
+                )
+            }),
+    )
+}
+
+fn enter<S: Service>(new: &NewView, turn: &Turn<'_, S>) -> Due {
+    let (replica, mut authors) = (turn.node, NodeSet::default());
+    let is_sound = new.changes.iter().map(|it| &it.content).all(|it| {
+        it.view == new.view
+            && it.replica.index() < turn.nodes.len()
+            && authors.insert(it.replica)
+            && is_well_formed(it, replica.config.log_size)
+    });
+    let has_no_gaps = new.chosen.iter().zip(new.start.0 + 1..).all(|((seq, _), next)| *seq == next);
+    must("ignore a malformed NEW-VIEW", is_sound && has_no_gaps)?;
+    for (seq, digest) in new
+        .chosen
+        .iter()
+        .filter(|(seq, _)| (replica.stable() + 1..=replica.high_water_mark()).contains(seq))
+    {
+        let is_accepted = replica.log.get(seq).is_some_and(|slot| slot.accepted == Some(*digest));
+        must(
+            "accept or fetch the batches of the new view",
+            is_accepted || turn.broadcasts(&|it| *it == Message::FetchBatch(*digest)),
+        )?;
+    }
+    must(
+        "fetch the state of the new view",
+        new.start.0 <= replica.executed || replica.transfer.is_some(),
+    )?;
+    let leader = primary(new.view, turn);
+    if leader == turn.me {
+        return must("send NEW-VIEW", turn.broadcasts(&|it| matches!(it, Message::NewView(_))));
+    }
+    must(
+        "forward the requests that wait",
+        replica.waiting.first().is_none()
+            || turn.sends(leader, &|it| matches!(it, Message::Request(_))),
+    )
+}

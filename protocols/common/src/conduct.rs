@@ -1,0 +1,34 @@
+//! Checks that find a wrong step of a node at once, even if it does no harm in this run.
+//!
+//! A planted bug is such a step on purpose, and its scenario names the harm that must follow. So these checks are off
+//! while a bug is planted, unless the scenario or one of the protocol's bugs names them.
+
+mod durable;
+mod duties;
+
+pub(crate) use durable::{Durable, Part};
+pub(crate) use duties::Dutiful;
+pub use duties::{DUTIES, Due, Duties, Turn, must};
+
+use crate::catalogue::additions;
+use crate::run::Options;
+use sim_core::{Evidence, FaultStep, Nodes, Process, Step};
+
+/// The check of one property.
+pub trait Check<P: Process> {
+    /// Why a step violates the property, if it does.
+    fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String>;
+    /// Called when a fault starts or heals.
+    fn fault(&mut self, _step: &FaultStep<'_>) {}
+    /// How often the run has put the property to the test.
+    fn evidence(&self) -> Evidence;
+}
+
+/// The properties that a scenario names in its expectations.
+#[derive(Clone, Debug)]
+pub(crate) struct Expected(pub Vec<String>);
+
+/// Options with which these properties are checked although a bug is planted.
+pub fn expecting(options: &Options, properties: Vec<String>) -> Options {
+    additions::join(additions::plain(options), additions::added(options).with(Expected(properties)))
+}

@@ -1,0 +1,82 @@
+//! Restarts a copy of a node from all that it has written, and compares it with the node. This finds a missing
+//! write, a compaction that drops something, and a wrong recovery, without a crash at the right moment.
+
+use super::Check;
+use sim_core::context::Kinds;
+use sim_core::{Cause, Evidence, Nodes, Process, Step, VecMap};
+
+/// The name of a part of the state, and whether a node and its restarted copy agree on it.
+pub(crate) type Part<P> = (&'static str, fn(&P, &P) -> bool);
+
+pub(crate) struct Durable<P: Process> {
+    config: P::Config,
+    parts: Vec<Part<P>>,
+    schedule: Schedule,
+}
+
+/// A restart reads the whole disk, so only some steps get one. Each sort of step gets fewer the more often it has
+/// occurred, and so rare steps get most.
+#[derive(Default)]
+struct Schedule {
+    /// How often each sort has occurred, and when it is next due.
+    sorts: VecMap<u32, (u64, u64)>,
+    records: u64,
+    restarts: u64,
+}
+
+/// All restarts together read this many records, and one more for every few steps of the run.
+const FREE_RECORDS: u64 = 500;
+const STEPS_PER_RECORD: u64 = 8;
+
+impl Schedule {
+    fn is_due(&mut self, sort: u32, step: u64, records: &dyn Fn() -> usize) -> bool {
+        let (count, next) = self.sorts.entry(sort).or_default();
+        *count += 1;
+        if *count < *next || self.records > FREE_RECORDS + step / STEPS_PER_RECORD {
+            return false;
+        }
+        *next = *count * 2 + step % *count;
+        (self.records, self.restarts) = (self.records + records() as u64, self.restarts + 1);
+        true
+    }
+}
+
+impl<P: Process> Durable<P> {
+    pub fn new(config: &P::Config, parts: &[Part<P>]) -> Self {
+        Durable { config: config.clone(), parts: parts.to_vec(), schedule: Schedule::default() }
+    }
+}
+
+impl<P: Process> Check<P> for Durable<P> {
+    fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String> {
+        let cause = match step.cause {
+            Cause::Boot | Cause::Synced | Cause::Killed => return None,
+            Cause::Request(_) => 0,
+            Cause::Timer(_) => 1,
+            Cause::Message { message, .. } => 2 + P::kind(message) as u32,
+        };
+        // A node that has forgotten a write may never make another one, so steps without writes get restarts too.
+        let sort = match step.kinds.any_of(Kinds::WRITES) {
+            true => (cause + 1) * 2 + u32::from(step.effects.iter().any(is_rewrite)),
+            false if step.number < 256 || step.number.is_multiple_of(16) => 0,
+            false => return None,
+        };
+        if !self.schedule.is_due(sort, step.number, &|| nodes.count_records(step.machine)) {
+            return None;
+        }
+        let (node, restarted) = (nodes.process(step.machine)?, nodes.restarted(step, &self.config));
+        let (what, _) = self.parts.iter().find(|(_, is_same)| !is_same(node, &restarted))?;
+        Some(format!(
+            "if {} restarted now with all of its writes, it would not recover {what}",
+            step.node
+        ))
+    }
+
+    fn evidence(&self) -> Evidence {
+        Evidence::new(self.schedule.restarts, "restarts of a copy")
+    }
+}
+
+fn is_rewrite<P: Process>(effect: &sim_core::Effect<P>) -> bool {
+    matches!(effect, sim_core::Effect::Rewrite { .. })
+}

@@ -1,0 +1,192 @@
+//! Steps that are due. A node that omits one often loses only time, because a retry or another node makes up for it.
+
+use super::Check;
+use sim_core::context::{Kinds, Target};
+use sim_core::{
+    Cause, Effect, Evidence, Fact, NodeId, Nodes, Process, Property, RequestId, Span, Step, Time,
+};
+
+/// Checked for the protocols that declare their [`Duties`].
+pub const DUTIES: Property = Property::safety(
+    "duties",
+    "a node takes each step of the algorithm when it is due, and not before",
+);
+
+/// The error completes the sentence "the node did not …".
+pub type Due = Result<(), &'static str>;
+
+/// A duty, and whether the node has met it.
+#[inline]
+pub fn must(what: &'static str, is_met: bool) -> Due {
+    if is_met { Ok(()) } else { Err(what) }
+}
+
+/// The duties of one node. The value remembers what the node has received since its start.
+pub trait Duties<P: Process>: Default + 'static {
+    /// Checks one call of the node's code.
+    fn check(&mut self, turn: &Turn<'_, P>) -> Due;
+}
+
+/// One call of a node's code with all of its effects, whether or not they wait for a sync.
+#[non_exhaustive]
+pub struct Turn<'a, P: Process> {
+    /// The node after the call.
+    pub node: &'a P,
+    /// Its identity.
+    pub me: NodeId,
+    /// Why it was called.
+    pub cause: &'a Cause<'a, P>,
+    /// The whole cluster.
+    pub nodes: &'a Nodes<P>,
+    step: &'a Step<'a, P>,
+    held: &'a [Effect<P>],
+}
+
+impl<P: Process> Turn<'_, P> {
+    /// The time of the node's clock.
+    pub fn now(&self) -> Time {
+        self.nodes.clock(self.step.machine, self.step.at)
+    }
+
+    /// The other nodes.
+    pub fn peers(&self) -> impl Iterator<Item = NodeId> {
+        (0..self.nodes.len() as u32).map(NodeId).filter(|node| *node != self.me)
+    }
+
+    /// Whether it sends such a message to this node.
+    pub fn sends(&self, receiver: NodeId, is_it: &dyn Fn(&P::Message) -> bool) -> bool {
+        self.has(|effect| match effect {
+            Effect::Send { to: Target::One(to), message } => *to == receiver && is_it(message),
+            Effect::Send { to: Target::Peers, message } => receiver != self.me && is_it(message),
+            _ => false,
+        })
+    }
+
+    /// Whether it sends such a message to every other node.
+    pub fn broadcasts(&self, is_it: &dyn Fn(&P::Message) -> bool) -> bool {
+        self.has(|it| matches!(it, Effect::Send { to: Target::Peers, message } if is_it(message)))
+            || self.peers().all(|node| self.sends(node, is_it))
+    }
+
+    /// Whether it answers or refuses this request.
+    pub fn replies(&self, request: RequestId) -> bool {
+        self.has(|effect| matches!(effect, Effect::Reply { id, .. } if *id == request))
+    }
+
+    /// Whether it answers each request of a client that it executes.
+    pub fn replies_to_executed(&self) -> bool {
+        !self.has(|effect| {
+            let Effect::Claim(claim) = effect else { return false };
+            let Fact::Executes { client, number, .. } = claim.fact else { return false };
+            let client = NodeId::client(client);
+            !client.names_a_leader() && !self.replies(RequestId { client, number })
+        })
+    }
+
+    /// The time to which it sets a timer, if it does.
+    pub fn sets(&self, wanted: P::Timer) -> Option<Span> {
+        self.step.effects.iter().rev().find_map(|effect| match effect {
+            Effect::SetTimer { timer, after } if *timer == wanted => Some(*after),
+            _ => None,
+        })
+    }
+
+    /// All timers that it sets.
+    pub fn timers(&self) -> impl Iterator<Item = (P::Timer, Span)> {
+        self.step.effects.iter().filter_map(|effect| match effect {
+            Effect::SetTimer { timer, after } => Some((*timer, *after)),
+            _ => None,
+        })
+    }
+
+    /// Whether a timer runs after the call.
+    pub fn awaits(&self, timer: P::Timer) -> bool {
+        self.nodes.has_timer(self.step, timer)
+    }
+
+    /// Whether a timer runs if and only if it is needed, and is set to no other time than this one.
+    pub fn keeps(&self, timer: P::Timer, is_needed: bool, time: Span) -> bool {
+        self.awaits(timer) == is_needed && self.sets(timer).is_none_or(|after| after == time)
+    }
+
+    /// Whether the call has any effect on a timer.
+    #[inline]
+    pub fn touches_timers(&self) -> bool {
+        matches!(self.cause, Cause::Boot | Cause::Timer(_))
+            || self
+                .step
+                .effects
+                .iter()
+                .any(|it| matches!(it, Effect::SetTimer { .. } | Effect::CancelTimer { .. }))
+    }
+
+    /// The records that it appends.
+    pub fn records(&self) -> impl Iterator<Item = &P::Record> {
+        self.step.effects.iter().filter_map(|effect| match effect {
+            Effect::Append { record, .. } => Some(record),
+            _ => None,
+        })
+    }
+
+    /// Whether it syncs such records before it sends anything else.
+    #[inline]
+    pub fn forces(&self, is_it: &dyn Fn(&P::Record) -> bool) -> bool {
+        if !self.step.kinds.any_of(Kinds::WRITES) {
+            return true;
+        }
+        let mut is_open = false;
+        for effect in self.step.effects {
+            match effect {
+                Effect::Append { record, .. } => is_open |= is_it(record),
+                Effect::Sync => is_open = false,
+                Effect::Send { .. } | Effect::Reply { .. } if is_open => return false,
+                _ => {}
+            }
+        }
+        !is_open
+    }
+
+    #[inline]
+    fn has(&self, is_it: impl Fn(&Effect<P>) -> bool) -> bool {
+        self.step.effects.iter().any(&is_it) || self.held.iter().any(&is_it)
+    }
+}
+
+/// The duties of all nodes.
+#[derive(Default)]
+pub(crate) struct Dutiful<D> {
+    nodes: Vec<D>,
+    turns: u64,
+}
+
+impl<P: Process, D: Duties<P>> Check<P> for Dutiful<D> {
+    fn step(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Option<String> {
+        let place = step.machine as usize;
+        match step.cause {
+            Cause::Synced | Cause::Killed => return None,
+            Cause::Boot => {
+                self.nodes.resize_with(nodes.len(), D::default);
+                *self.nodes.get_mut(place)? = D::default();
+            }
+            _ => self.turns += 1,
+        }
+        let (node, held) = (nodes.process(step.machine)?, nodes.held_back(step));
+        let turn = Turn { node, me: step.node, cause: &step.cause, nodes, step, held };
+        let what = self.nodes.get_mut(place)?.check(&turn).err()?;
+        Some(format!("{} did not {what}, after {}", step.node, occasion(&step.cause)))
+    }
+
+    fn evidence(&self) -> Evidence {
+        Evidence::new(self.turns, "steps")
+    }
+}
+
+#[cold]
+fn occasion<P: Process>(cause: &Cause<'_, P>) -> String {
+    match cause {
+        Cause::Message { from, message } => format!("`{}` from {from}", P::KINDS[P::kind(message)]),
+        Cause::Request(request) => format!("the request {}", request.id),
+        Cause::Timer(timer) => format!("its timer `{timer:?}`"),
+        _ => "its start".to_owned(),
+    }
+}

@@ -1,0 +1,76 @@
+//! The methods of a description that add the checks of [`conduct`](crate::conduct).
+
+use super::{Description, Terms};
+use crate::conduct::{Check, DUTIES, Durable, Duties, Dutiful, Expected};
+use crate::promise::{CRASH_RECOVERY, Promise};
+use crate::protocol::Protocol;
+use checkers::properties::DURABLE_STATE;
+use sim_core::fault::FaultKind;
+use sim_core::{Added, Process, Property};
+
+pub(super) type NewCheck<P> = fn(&Description<'_, P>, &<P as Process>::Config) -> Box<dyn Check<P>>;
+pub(crate) type Checks<P> = Vec<(&'static str, Box<dyn Check<P>>)>;
+
+impl<P: Protocol> Description<'_, P> {
+    /// Promises that a part of a node's state survives a restart; the property is `durable-state`. `what` names the
+    /// part, as in "its vote". Call this once for each part, with all options.
+    ///
+    /// After some steps, splitbrain starts a copy of the node from all records that it has written, synced or not.
+    /// `is_same` gets the node and then the copy. The run does not change, so no crash has to occur at the right
+    /// moment. While a bug is planted, this is checked only if a bug of the protocol or the scenario names it.
+    pub fn durable(mut self, what: &'static str, is_same: fn(&P, &P) -> bool) -> Self {
+        self.durable.push((what, is_same));
+        match self.durable.len() {
+            1 => {
+                self.check(DURABLE_STATE, |it, config| Box::new(Durable::new(config, &it.durable)))
+            }
+            _ => self,
+        }
+    }
+
+    /// Promises that nodes meet these duties.
+    #[doc(hidden)]
+    pub fn duties<D: Duties<P>>(self) -> Self {
+        self.check(DUTIES, |_, _| Box::new(Dutiful::<D>::default()))
+    }
+
+    /// Promises a property that has a check of its own.
+    #[doc(hidden)]
+    pub fn check(mut self, property: Property, new: NewCheck<P>) -> Self {
+        self.fixed.conduct.push(property.name);
+        self.terms.conduct.push(property);
+        self.checks.push(new);
+        self
+    }
+
+    /// The checks for a run with these options.
+    pub(crate) fn checks(&self, config: &P::Config, added: &Added) -> Checks<P> {
+        let mut all = Vec::new();
+        for (name, new) in self.fixed.conduct.iter().zip(&self.checks) {
+            if !self.planting.is_planted(config, added) || self.fixed.is_named(name, added) {
+                all.push((*name, new(self, config)));
+            }
+        }
+        all
+    }
+}
+
+impl super::Fixed {
+    fn is_named(&self, property: &str, added: &Added) -> bool {
+        self.bugs.iter().any(|bug| bug.breaks.contains(&property))
+            || added.find::<Expected>().is_some_and(|all| all.0.iter().any(|one| one == property))
+    }
+}
+
+impl Terms<'_> {
+    /// They hold under every fault that another promise covers. A protocol that contains this one does not get
+    /// their checks, so [`Description::promised`] omits them.
+    pub fn promises_of_conduct(&self) -> Vec<Promise> {
+        let is_covered = |kind: &FaultKind| match self.promises.is_empty() {
+            true => CRASH_RECOVERY.contains(kind),
+            false => self.promises.iter().any(|promise| promise.under.contains(kind)),
+        };
+        let under = Vec::from_iter(FaultKind::ALL.into_iter().filter(is_covered));
+        Promise::all_under(&under, self.conduct.iter().map(|one| (one.name, one.sentence)))
+    }
+}

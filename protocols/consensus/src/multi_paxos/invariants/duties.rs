@@ -1,0 +1,340 @@
+//! What a server must do, in each of its three roles, when a message or a timer arrives.
+
+use super::super::config::Reads;
+use super::super::log::Slot;
+use super::super::message::{Message, Timer};
+use super::super::{MultiPaxos, Role};
+use common::ballot::Ballot;
+use common::conduct::{self, Due, must};
+use sim_core::{Cause, NodeId, NodeSet, Service, Time, VecMap};
+
+type Turn<'a, S> = conduct::Turn<'a, MultiPaxos<S>>;
+
+/// A server before its step.
+#[derive(Default)]
+pub struct Duties {
+    role: Option<Role>,
+    promised: Ballot,
+    ballot: Ballot,
+    /// The highest ballot that an acceptor has named in a refusal.
+    rival: Ballot,
+    executed: Slot,
+    queued: usize,
+    started: Time,
+    heard_leader: Option<Time>,
+    /// When it last heard from a leader other than the proposer of its promise.
+    heard_other: Option<Time>,
+    /// What the last heartbeat has reported as chosen.
+    chosen: Slot,
+    promises: NodeSet,
+    answered: VecMap<NodeId, Time>,
+    /// The open proposals that the last heartbeat did not send again.
+    unrepeated: Vec<Slot>,
+}
+
+impl<S: Service> conduct::Duties<MultiPaxos<S>> for Duties {
+    fn check(&mut self, turn: &Turn<'_, S>) -> Due {
+        let (due, server) = (self.follow_rules(turn), turn.node);
+        (self.role, self.promised, self.ballot) =
+            (Some(server.role), server.promised, server.ballot);
+        (self.executed, self.queued) = (server.executed, server.queue.len());
+        due
+    }
+}
+
+impl Duties {
+    fn follow_rules<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
+        let (server, config) = (turn.node, &turn.node.config);
+        let (led, leads) = (self.role == Some(Role::Leader), server.role == Role::Leader);
+        match *turn.cause {
+            Cause::Boot => self.started = turn.now(),
+            Cause::Message { from, message } => {
+                self.as_acceptor(from, message, turn)?;
+                self.as_proposer(from, message, turn)?;
+                self.as_learner(from, message, turn)?;
+            }
+            Cause::Timer(Timer::Election) => self.run_ballot(turn)?,
+            Cause::Timer(Timer::Heartbeat) => self.heartbeat(turn)?,
+            Cause::Request(request)
+                if server.role == Role::Follower && !S::is_read(&request.op) =>
+            {
+                must("refuse a write", turn.replies(request.id))?;
+            }
+            Cause::Request(_) if server.queue.len() > self.queued => propose(turn)?,
+            _ => {}
+        }
+        if led != leads || turn.touches_timers() {
+            must("time its heartbeats", turn.keeps(Timer::Heartbeat, leads, config.heartbeat))?;
+            must(
+                "run its election timer exactly while it does not lead",
+                turn.awaits(Timer::Election) != leads,
+            )?;
+            let backs_off =
+                matches!(turn.cause, Cause::Message { message: Message::Nack { .. }, .. });
+            let fits = |after| {
+                (backs_off || config.election_timeout.from <= after)
+                    && after <= config.election_timeout.to
+            };
+            must("wait for `election-timeout`", turn.sets(Timer::Election).is_none_or(fits))?;
+        }
+        must("sync before it answered", turn.forces(&|_| true))?;
+        must("execute a chosen value", server.log.chosen(server.executed + 1).is_none())?;
+        must(
+            "answer the clients",
+            !leads || server.executed == self.executed || turn.replies_to_executed(),
+        )?;
+        must(
+            "drop its proposals",
+            server.role != Role::Follower || server.open.is_empty() && server.queue.is_empty(),
+        )
+    }
+
+    fn as_acceptor<S: Service>(
+        &mut self,
+        from: NodeId,
+        message: &Message<S>,
+        turn: &Turn<'_, S>,
+    ) -> Due {
+        let server = turn.node;
+        let asked = match *message {
+            Message::Prepare { ballot, .. }
+            | Message::Accept { ballot, .. }
+            | Message::Heartbeat { ballot, .. } => ballot,
+            Message::Query { ticket } => {
+                let answer =
+                    Message::Voted { ticket, slot: server.log.last_voted().max(server.executed) };
+                return must("report its last vote", turn.sends(from, &|it| *it == answer));
+            }
+            _ => return Ok(()),
+        };
+        if asked < self.promised {
+            let refusal = Message::Nack { ballot: asked, promised: self.promised };
+            return must(
+                "only refuse a lower ballot",
+                turn.sends(from, &|it| *it == refusal) && !turn.touches_timers(),
+            );
+        }
+        let is_prepare = matches!(message, Message::Prepare { .. });
+        if is_prepare && self.may_hold_lease(from, turn) {
+            return must("wait for the end of a lease", !turn.sends(from, &|_| true));
+        }
+        let is_answer = |it: &Message<S>| match (message, it) {
+            (Message::Prepare { .. }, Message::Promise { ballot, base, executed, .. }) => {
+                (*ballot, *base, *executed) == (asked, server.log.base(), server.executed)
+            }
+            (Message::Accept { slot, value, .. }, Message::Accepted { ballot, slot: voted }) => {
+                let has_vote = server
+                    .log
+                    .vote(*slot)
+                    .is_some_and(|it| (it.ballot, it.value.checksum) == (asked, value.checksum));
+                (*ballot, voted) == (asked, slot) && (has_vote || *slot <= server.log.base())
+            }
+            (Message::Heartbeat { round, .. }, Message::Alive { round: answered, .. }) => {
+                round == answered
+            }
+            _ => false,
+        };
+        must(
+            "accept the ballot and answer",
+            server.promised == asked && turn.sends(from, &is_answer),
+        )?;
+        if !is_prepare {
+            if asked.proposer != self.promised.proposer {
+                self.heard_other = self.heard_leader.or(Some(self.started));
+            }
+            self.heard_leader = Some(turn.now());
+            must("note the leader", server.leader == Some(from))?;
+        }
+        let yields = server.role == Role::Follower && turn.sets(Timer::Election).is_some();
+        must(
+            "follow, and restart its election timer",
+            yields || is_prepare && asked == self.promised,
+        )
+    }
+
+    /// "Paxos Made Live", section 5.2.
+    fn may_hold_lease<S: Service>(&self, proposer: NodeId, turn: &Turn<'_, S>) -> bool {
+        let (config, last) = (&turn.node.config, self.heard_leader.unwrap_or(self.started));
+        let is_holder = !self.promised.is_none() && self.promised.proposer == proposer;
+        let is_recent = |at: Time| turn.now() < at + config.election_timeout.from;
+        config.reads == Reads::Lease
+            && match is_holder {
+                true => self.heard_other.is_some_and(is_recent),
+                false => self.role == Some(Role::Leader) || is_recent(last),
+            }
+    }
+
+    fn run_ballot<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
+        let (ballot, first) = (turn.node.ballot, turn.node.executed + 1);
+        if ballot != self.ballot {
+            self.promises = NodeSet::default();
+        }
+        must("choose a ballot above all that it knows", ballot >= self.rival.max(self.promised))?;
+        let asks = turn.broadcasts(&|it| *it == Message::Prepare { ballot, first });
+        must("ask all for a promise", asks || self.may_hold_lease(turn.me, turn))
+    }
+
+    fn as_proposer<S: Service>(
+        &mut self,
+        from: NodeId,
+        message: &Message<S>,
+        turn: &Turn<'_, S>,
+    ) -> Due {
+        let server = turn.node;
+        let is_own = |ballot: Ballot| ballot == self.ballot && self.role != Some(Role::Follower);
+        match *message {
+            Message::Nack { ballot, promised } => {
+                let role = if is_own(ballot) { Some(Role::Follower) } else { self.role };
+                self.rival = self.rival.max(promised);
+                must("end exactly the ballot that was refused", Some(server.role) == role)
+            }
+            Message::Promise { ballot, .. } => {
+                let counts = is_own(ballot);
+                self.promises = self.promises.or(counts.then_some(from).into_iter().collect());
+                must(
+                    "count exactly the promises for its ballot",
+                    server.role == Role::Follower || server.promises.from == self.promises,
+                )?;
+                if counts && self.role == Some(Role::Candidate) {
+                    self.lead(turn)?;
+                }
+                if counts { propose(turn) } else { Ok(()) }
+            }
+            Message::Accepted { ballot, slot } if is_own(ballot) => {
+                match server.votes_counted(slot) {
+                    Some(votes) => must(
+                        "count the vote, and choose at a majority",
+                        votes.contains(from) && !server.memberships.of(slot).has_majority_in(votes),
+                    ),
+                    None if server.executed > self.executed => propose(turn),
+                    None => Ok(()),
+                }
+            }
+            Message::Alive { ballot, voted, .. } if is_own(ballot) => {
+                self.answered.insert(from, turn.now());
+                must(
+                    "fill the slots that have old votes",
+                    voted < server.next_slot || voted <= server.promises.last,
+                )
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn lead<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
+        let server = turn.node;
+        let leads = server.memberships.of(server.executed + 1).has_majority_in(self.promises);
+        must("lead exactly at a majority of promises", leads == (server.role == Role::Leader))?;
+        if !leads {
+            return Ok(());
+        }
+        (self.answered, self.unrepeated) =
+            (turn.peers().map(|peer| (peer, turn.now())).collect(), Vec::new());
+        let ahead = server.promises.ahead.filter(|(_, slot)| *slot > server.executed);
+        must(
+            "ask for the values that it lacks",
+            ahead.is_none_or(|(other, _)| catches_up(other, turn)),
+        )?;
+        must("send heartbeats", turn.broadcasts(&|it| matches!(it, Message::Heartbeat { .. })))
+    }
+
+    fn heartbeat<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
+        let (server, now) = (turn.node, turn.now());
+        let recent =
+            self.answered.iter().filter(|(_, at)| now <= **at + server.config.election_timeout.to);
+        let heard: NodeSet = recent.map(|(peer, _)| *peer).chain([turn.me]).collect();
+        let stays = server.memberships.of(server.executed + 1).has_majority_in(heard);
+        must(
+            "step down exactly when no majority has answered in time",
+            stays == (server.role == Role::Leader),
+        )?;
+        let is_it =
+            |it: &_| matches!(it, Message::Heartbeat { chosen, .. } if *chosen == server.executed);
+        must("send heartbeats", !stays || turn.broadcasts(&is_it))?;
+        let is_repeated = |open: Slot| {
+            let is_it = |it: &_| matches!(it, Message::Accept { slot, .. } if *slot == open);
+            server.memberships.of(open).iter().all(|to| to == turn.me || turn.sends(to, &is_it))
+        };
+        // The oldest and the newest proposal stand for all.
+        let ends = [server.open.keys().next(), server.open.keys().next_back()];
+        let now = ends.into_iter().flatten().copied().filter(|slot| !is_repeated(*slot)).collect();
+        let before = std::mem::replace(&mut self.unrepeated, now);
+        must(
+            "send a lost proposal again",
+            !before.iter().any(|slot| self.unrepeated.contains(slot)),
+        )?;
+        propose(turn)
+    }
+
+    fn as_learner<S: Service>(
+        &mut self,
+        from: NodeId,
+        message: &Message<S>,
+        turn: &Turn<'_, S>,
+    ) -> Due {
+        let (server, executed) = (turn.node, turn.node.executed);
+        match *message {
+            Message::Accept { ballot, chosen, .. } | Message::Heartbeat { ballot, chosen, .. }
+                if ballot >= self.promised =>
+            {
+                let knows_next =
+                    server.log.vote(executed + 1).is_some_and(|vote| vote.ballot == ballot);
+                must("learn a chosen value from its own vote", executed >= chosen || !knows_next)?;
+                let is_late = matches!(message, Message::Heartbeat { .. })
+                    && executed < std::mem::replace(&mut self.chosen, chosen);
+                must("ask for the values that it lacks", !is_late || catches_up(from, turn))
+            }
+            Message::CatchUp { from: first } if first <= executed => {
+                let count = (executed - first + 1).min(server.config.batch) as usize;
+                must(
+                    "send the chosen values",
+                    turn.sends(from, &|it| match it {
+                        Message::Learn { values, .. } => values.len() >= count,
+                        other => {
+                            matches!(other, Message::Install { .. }) && first <= server.log.base()
+                        }
+                    }),
+                )
+            }
+            Message::Next { .. } if server.snapshot.is_some() => must(
+                "send the next piece",
+                turn.sends(from, &|it| matches!(it, Message::Install { .. })),
+            ),
+            Message::Install { slot, .. }
+                if slot > executed && server.incoming.as_ref().is_none_or(|it| it.slot == slot) =>
+            {
+                must(
+                    "ask for the next piece",
+                    turn.sends(from, &|it| matches!(it, Message::Next { .. })),
+                )
+            }
+            Message::Learn { first, ref values }
+                if (first..first + values.len() as u64).contains(&(executed + 1)) =>
+            {
+                Err("learn the values")
+            }
+            Message::Learn { .. } | Message::Install { .. } if executed > self.executed => {
+                must(
+                    "ask for the values that it lacks",
+                    executed >= self.chosen || catches_up(from, turn),
+                )?;
+                propose(turn)
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+fn catches_up<S: Service>(with: NodeId, turn: &Turn<'_, S>) -> bool {
+    turn.sends(with, &|it| *it == Message::CatchUp { from: turn.node.executed + 1 })
+}
+
+fn propose<S: Service>(turn: &Turn<'_, S>) -> Due {
+    let (server, promises) = (turn.node, &turn.node.promises);
+    let slot = server.next_slot.max(server.executed + 1);
+    let is_due = server.role == Role::Leader
+        && (slot <= promises.last || !server.queue.is_empty())
+        && (promises.base + 1..=server.executed + server.config.window).contains(&slot)
+        && server.memberships.of(slot).has_majority_in(promises.from);
+    must("propose until the window is full", !is_due)
+}

@@ -1,0 +1,245 @@
+//! What a server must do when a message or a timer arrives: the "Rules for Servers" of Fig. 2, and those of the thesis.
+
+mod leading;
+
+use super::super::config::Reads;
+use super::super::log::{Index, Term};
+use super::super::message::{AppendEntries, AppendResult, Candidacy, Message, Record, Timer};
+use super::super::{Raft, Role};
+use common::conduct::{self, Due, must};
+use leading::Leading;
+use sim_core::{Cause, NodeId, NodeSet, Service, Time};
+
+type Turn<'a, S> = conduct::Turn<'a, Raft<S>>;
+
+/// A server before its step.
+#[derive(Default)]
+pub struct Duties {
+    role: Option<Role>,
+    term: Term,
+    voted_for: Option<NodeId>,
+    started: Time,
+    heard_leader: Option<Time>,
+    votes: NodeSet,
+    leading: Leading,
+}
+
+impl<S: Service> conduct::Duties<Raft<S>> for Duties {
+    fn check(&mut self, turn: &Turn<'_, S>) -> Due {
+        let due = self.follow_rules(turn);
+        (self.role, self.term, self.voted_for) =
+            (Some(turn.node.role), turn.node.term, turn.node.voted_for);
+        due
+    }
+}
+
+impl Duties {
+    fn follow_rules<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
+        let raft = turn.node;
+        let (led, leads) = (self.role == Some(Role::Leader), raft.role == Role::Leader);
+        let mut restarts_timer = led && !leads;
+        match *turn.cause {
+            Cause::Boot => (self.started, restarts_timer) = (turn.now(), true),
+            Cause::Message { from, message } => {
+                restarts_timer |= self.receive(from, message, turn)?
+            }
+            Cause::Timer(Timer::Election) => restarts_timer = true,
+            Cause::Timer(Timer::Heartbeat) if led => self.leading.check_quorum(turn)?,
+            Cause::Timer(Timer::TransferLate) => must("end the transfer", raft.transfer.is_none())?,
+            Cause::Request(request)
+                if !led && !S::is_read(&request.op) && !S::is_watch(&request.op) =>
+            {
+                must(
+                    "refuse a write",
+                    turn.replies(request.id) || S::session(&request.op).is_some(),
+                )?;
+            }
+            _ => {}
+        }
+        let is_new = matches!(turn.cause, Cause::Timer(Timer::Election)) || raft.term > self.term;
+        if is_new && matches!(raft.role, Role::PreCandidate | Role::Candidate) {
+            (self.votes, restarts_timer) = (NodeSet::of(turn.me), true);
+            ask_for_votes(turn)?;
+        }
+        if restarts_timer || led != leads || turn.touches_timers() {
+            timers(turn, restarts_timer)?;
+        }
+        must("apply all committed entries", raft.last_applied == raft.commit_index)?;
+        let every = raft.config.snapshot_after;
+        must("take a snapshot", every == 0 || raft.last_applied < raft.snapshot_index() + every)?;
+        let is_due = |read: &super::super::reads::Asked<S>| {
+            read.index.is_some_and(|it| it <= raft.last_applied)
+        };
+        must("serve a read whose index it has applied", !raft.reads.asked.iter().any(is_due))?;
+        if leads {
+            return self.leading.check(turn, !led);
+        }
+        let is_idle = raft.reads.early.is_empty()
+            && raft.reads.waiting.is_empty()
+            && raft.reads.lease_until.is_none();
+        must(
+            "give up the work of a leader",
+            is_idle && raft.transfer.is_none() && raft.change.is_none(),
+        )?;
+        must(
+            "sync before it answered",
+            turn.forces(&|record| !led || matches!(record, Record::Hard { .. })),
+        )
+    }
+
+    /// Returns whether the message must restart the election timer.
+    fn receive<S: Service>(
+        &mut self,
+        from: NodeId,
+        message: &Message<S>,
+        turn: &Turn<'_, S>,
+    ) -> Result<bool, &'static str> {
+        let (raft, term) = (turn.node, message.term());
+        match *message {
+            Message::PreVote(ref ask) => {
+                let granted = !self.has_leader(ask, turn) && self.supports(from, ask, raft);
+                let answer = (if granted { term } else { raft.term }, granted);
+                let is_it = |it: &_| matches!(*it, Message::PreVoteReply { term, granted } if (term, granted) == answer);
+                return must("answer as it would vote", turn.sends(from, &is_it)).map(|()| false);
+            }
+            Message::RequestVote(ref ask) if self.has_leader(ask, turn) => {
+                return must("ignore a candidate while it has a leader", raft.term == self.term)
+                    .map(|()| false);
+            }
+            Message::RequestVote(ref ask) => {
+                let answer = (term.max(self.term), self.supports(from, ask, raft));
+                let is_it = |it: &_| matches!(*it, Message::Vote { term, granted } if (term, granted) == answer);
+                must(
+                    if answer.1 { "grant its vote" } else { "refuse its vote" },
+                    turn.sends(from, &is_it),
+                )?;
+                return Ok(answer.1);
+            }
+            Message::PreVoteReply { granted, .. } if granted || term <= self.term => {
+                let counts =
+                    granted && self.role == Some(Role::PreCandidate) && term == self.term + 1;
+                let is_due = counts && self.count(from, raft);
+                must(
+                    "start its election exactly at a majority of pre-votes",
+                    is_due == (raft.term > self.term),
+                )?;
+                return Ok(false);
+            }
+            Message::Vote { granted, .. } if self.role == Some(Role::Candidate) => {
+                let is_due = granted && term == self.term && self.count(from, raft);
+                must(
+                    "become leader exactly at a majority of votes",
+                    is_due == (raft.role == Role::Leader),
+                )?;
+            }
+            Message::AppendEntries(_) | Message::InstallSnapshot { .. } if term >= self.term => {
+                self.heard_leader = Some(turn.now());
+                must(
+                    "follow the leader",
+                    (raft.role, raft.leader, raft.term) == (Role::Follower, Some(from), term),
+                )?;
+                match message {
+                    Message::AppendEntries(append) => append_entries(from, append, turn)?,
+                    _ => must(
+                        "answer",
+                        turn.sends(from, &|it| matches!(it, Message::Installed { .. })),
+                    )?,
+                }
+                return Ok(true);
+            }
+            Message::TimeoutNow { .. } if term >= self.term && raft.role != Role::Leader => {
+                let votes = raft.members.newest().1.everybody().contains(turn.me);
+                return must("start an election", !votes || raft.term > term).map(|()| false);
+            }
+            _ => {}
+        }
+        let has_adopted = (raft.term, raft.role, raft.voted_for) == (term, Role::Follower, None);
+        must("become a follower in the higher term", term <= self.term || has_adopted)
+            .map(|()| false)
+    }
+
+    fn count<S: Service>(&mut self, voter: NodeId, raft: &Raft<S>) -> bool {
+        self.votes.insert(voter);
+        is_quorum(raft, self.votes)
+    }
+
+    fn supports<S: Service>(&self, candidate: NodeId, ask: &Candidacy, raft: &Raft<S>) -> bool {
+        let is_bound =
+            ask.term == self.term && self.voted_for.is_some_and(|other| other != candidate);
+        let is_behind =
+            (ask.last_term, ask.last_index) < (raft.log.last_term(), raft.log.last_index());
+        ask.term >= self.term && !is_bound && !is_behind
+    }
+
+    /// Thesis, sections 4.2.3 and 6.4.1.
+    fn has_leader<S: Service>(&self, ask: &Candidacy, turn: &Turn<'_, S>) -> bool {
+        let config = &turn.node.config;
+        let last = self.heard_leader.or((config.reads == Reads::Lease).then_some(self.started));
+        let is_recent = last.is_some_and(|at| turn.now() < at + config.election_timeout.from);
+        config.voters_stand_by_leader()
+            && !ask.transfer
+            && (is_recent || self.role == Some(Role::Leader))
+    }
+}
+
+fn is_quorum<S: Service>(raft: &Raft<S>, servers: NodeSet) -> bool {
+    raft.members.newest().1.has_quorum(servers)
+}
+
+fn timers<S: Service>(turn: &Turn<'_, S>, restarts: bool) -> Due {
+    let (config, leads) = (&turn.node.config, turn.node.role == Role::Leader);
+    must("time its heartbeats", turn.keeps(Timer::Heartbeat, leads, config.heartbeat))?;
+    must(
+        "run its election timer exactly while it does not lead",
+        turn.awaits(Timer::Election) != leads,
+    )?;
+    let Some(after) = turn.sets(Timer::Election) else {
+        return must("restart its election timer", !restarts);
+    };
+    must("let its election timer run on", restarts)?;
+    must(
+        "wait for `election-timeout`",
+        config.election_timeout.from <= after && after <= config.election_timeout.to,
+    )
+}
+
+fn ask_for_votes<S: Service>(turn: &Turn<'_, S>) -> Due {
+    let raft = turn.node;
+    let is_transfer =
+        matches!(turn.cause, Cause::Message { message: Message::TimeoutNow { .. }, .. });
+    let own = (raft.log.last_term(), raft.log.last_index(), is_transfer);
+    let is_it = |it: &_| matches!(it, Message::PreVote(ask) | Message::RequestVote(ask) if (ask.last_term, ask.last_index, ask.transfer) == own);
+    let mut voters = raft.members.newest().1.everybody().iter();
+    must(
+        "ask every voter, with the end of its log",
+        voters.all(|voter| voter == turn.me || turn.sends(voter, &is_it)),
+    )
+}
+
+fn append_entries<S: Service>(
+    leader: NodeId,
+    append: &AppendEntries<S>,
+    turn: &Turn<'_, S>,
+) -> Due {
+    let (log, commit, prev) = (&turn.node.log, turn.node.commit_index, append.prev_index);
+    let answers = |is_right: &dyn Fn(AppendResult) -> bool| {
+        turn.sends(leader, &|it| matches!(*it, Message::Appended { round, outcome, .. } if round == append.round && is_right(outcome)))
+    };
+    if prev > commit && log.term_at(prev) != Some(append.prev_term) {
+        let is_start = |first: Index| match log.term_at(prev) {
+            None => first == log.last_index() + 1,
+            term => {
+                log.term_at(first) == term
+                    && (first <= log.base() + 1 || log.term_at(first - 1) != term)
+            }
+        };
+        let is_right = |it| matches!(it, AppendResult::Conflict { first, .. } if is_start(first));
+        return must("report where the conflicting term starts", answers(&is_right));
+    }
+    let last = prev + append.entries.len() as u64;
+    must(
+        "store and acknowledge the entries",
+        last <= log.last_index() && answers(&|it| it == AppendResult::Matched(last)),
+    )?;
+    must("adopt the commit index", commit >= append.commit.min(last))
+}

@@ -1,0 +1,233 @@
+//! What a node must do when a message or a timer arrives. It decides by a timeout only after it has asked all whom it
+//! must ask, and has waited for the full time.
+
+use super::{Ask, Bully, Message, Standing, Timer, Variant};
+use common::conduct::{self, Due, must};
+use sim_core::{Cause, NodeId, NodeSet, Span, Time};
+
+type Turn<'a> = conduct::Turn<'a, Bully>;
+
+/// A node before its step.
+#[derive(Default)]
+pub struct Duties {
+    standing: Option<Standing>,
+    epoch: u64,
+    /// The original variant: its last request, with the nodes that owe an answer, and those that have halted.
+    request: Option<(Ask, u64)>,
+    open: NodeSet,
+    up: NodeSet,
+    halted: Option<(u64, NodeId)>,
+}
+
+impl conduct::Duties<Bully> for Duties {
+    fn check(&mut self, turn: &Turn<'_>) -> Due {
+        let due = match turn.node.config.variant {
+            Variant::Textbook => self.textbook(turn),
+            Variant::Original => self.original(turn),
+        };
+        (self.standing, self.epoch) = (Some(turn.node.standing), turn.node.epoch);
+        due.and_then(|()| self.timers(turn))
+    }
+}
+
+fn higher(turn: &Turn<'_>) -> NodeSet {
+    NodeSet::first(turn.nodes.len() as u32).without(NodeSet::first(turn.me.0 + 1))
+}
+
+fn tells(all: NodeSet, message: Message, turn: &Turn<'_>) -> bool {
+    all.iter().all(|node| turn.sends(node, &|it| *it == message))
+}
+
+/// A node that was down knows no earlier elections, so the number comes from the clock.
+fn number_by_clock(number: u64, turn: &Turn<'_>) -> Due {
+    must("number its election by the clock", Time::ZERO + Span::millis(number + 1) > turn.now())
+}
+
+impl Duties {
+    fn timers(&self, turn: &Turn<'_>) -> Due {
+        let Bully { config, standing, .. } = turn.node;
+        let patience = config.coordinator * if config.variant == Variant::Original { 2 } else { 1 };
+        let asks = *standing == Standing::Asks || self.request.is_some();
+        must(
+            "wait for `answer` exactly while it asks",
+            turn.keeps(Timer::Answer, asks, config.answer),
+        )?;
+        must(
+            "wait for `coordinator` exactly while it expects a leader",
+            turn.keeps(Timer::Coordinator, *standing == Standing::Waits, patience),
+        )?;
+        must(
+            "wait for `silence` exactly while it follows",
+            turn.keeps(Timer::Silence, matches!(standing, Standing::Follows(_)), config.silence),
+        )?;
+        must(
+            "time its heartbeats",
+            turn.keeps(Timer::Heartbeat, *standing == Standing::Leads, config.heartbeat),
+        )
+    }
+
+    fn textbook(&self, turn: &Turn<'_>) -> Due {
+        let Bully { standing, epoch, .. } = *turn.node;
+        let is_highest = higher(turn).is_empty();
+        let wins = || {
+            let announces = tells(NodeSet::first(turn.me.0), Message::Coordinator { epoch }, turn);
+            must(
+                "announce a new epoch to all lower nodes",
+                standing == Standing::Leads && epoch > self.epoch && announces,
+            )?;
+            number_by_clock(epoch, turn)
+        };
+        let elects = || match is_highest {
+            true => wins(),
+            false => must(
+                "ask all higher nodes",
+                standing == Standing::Asks && tells(higher(turn), Message::Election, turn),
+            ),
+        };
+        let stays = || {
+            must(
+                "keep its role and its timers",
+                Some(standing) == self.standing && !turn.touches_timers(),
+            )
+        };
+        let (from, message) = match *turn.cause {
+            Cause::Boot | Cause::Timer(Timer::Silence | Timer::Coordinator) => return elects(),
+            Cause::Timer(Timer::Answer) => return wins(),
+            Cause::Timer(Timer::Heartbeat) => {
+                return must(
+                    "send heartbeats",
+                    turn.broadcasts(&|it| *it == Message::Heartbeat { epoch }),
+                );
+            }
+            Cause::Message { from, message } => (from, *message),
+            _ => return Ok(()),
+        };
+        match (message, self.standing) {
+            (Message::Ok, Some(Standing::Asks)) => {
+                must("wait for the higher node", standing == Standing::Waits)
+            }
+            (Message::Ok, _) => stays(),
+            (Message::Coordinator { epoch: new } | Message::Heartbeat { epoch: new }, before)
+                if from > turn.me =>
+            {
+                match matches!(before, Some(Standing::Follows(leader)) if leader > from)
+                    && new <= self.epoch
+                {
+                    true => stays(),
+                    false => must(
+                        "follow the leader",
+                        (standing, epoch) == (Standing::Follows(from), new)
+                            && turn.sets(Timer::Silence).is_some(),
+                    ),
+                }
+            }
+            (_, Some(Standing::Asks | Standing::Waits)) => stays(),
+            _ if is_highest => must(
+                "announce itself",
+                tells(NodeSet::of(from), Message::Coordinator { epoch }, turn),
+            ),
+            _ => elects(),
+        }
+    }
+
+    fn original(&mut self, turn: &Turn<'_>) -> Due {
+        let number = turn.node.reorganisation.number;
+        let next = match (turn.cause, self.request) {
+            (Cause::Boot | Cause::Timer(Timer::Silence | Timer::Coordinator), _) => 0,
+            (Cause::Timer(Timer::Answer), Some((Ask::AreYouThere, _))) => 1,
+            (Cause::Timer(Timer::Answer), Some((Ask::Halt, _))) => 2,
+            (Cause::Timer(Timer::Answer), _) => 0,
+            (Cause::Timer(Timer::Heartbeat), _) => {
+                return must(
+                    "check all nodes",
+                    turn.broadcasts(&|it| *it == Message::Ask { what: Ask::AreYouNormal, number }),
+                );
+            }
+            (&Cause::Message { from, message: &Message::Ask { what, number } }, _) => {
+                return self.answer(from, what, number, turn);
+            }
+            (
+                &Cause::Message { from, message: &Message::Answer { what, number, yes } },
+                request,
+            ) => {
+                let is_awaited = request == Some((what, number));
+                let is_checked = (what, number, self.standing)
+                    == (Ask::AreYouNormal, self.epoch, Some(Standing::Leads));
+                if is_awaited && what == Ask::AreYouThere {
+                    self.request = None;
+                    return must("wait for the higher node", turn.node.standing == Standing::Waits);
+                }
+                if is_awaited && yes {
+                    (self.open, self.up) =
+                        (self.open.without(NodeSet::of(from)), self.up.or(NodeSet::of(from)));
+                }
+                match ROUNDS.iter().position(|round| *round == what) {
+                    _ if !yes && (is_awaited || is_checked) => 0,
+                    Some(round) if is_awaited && self.open.is_empty() => round + 1,
+                    _ => return must("go on waiting", !turn.touches_timers()),
+                }
+            }
+            _ => return Ok(()),
+        };
+        self.ask(next, number, turn)
+    }
+
+    /// Starts the first round from this one on that has a node to ask.
+    fn ask(&mut self, round: usize, number: u64, turn: &Turn<'_>) -> Due {
+        if round == 0 {
+            (self.up, self.halted) = (NodeSet::default(), None);
+            number_by_clock(number, turn)?;
+        }
+        self.request = None;
+        for what in ROUNDS.into_iter().skip(round) {
+            self.open = match what {
+                Ask::AreYouThere => higher(turn),
+                Ask::Halt => {
+                    self.halted = Some((number, turn.me));
+                    NodeSet::first(turn.me.0)
+                }
+                _ => self.up,
+            };
+            if !self.open.is_empty() {
+                self.request = Some((what, number));
+                must(
+                    "start the next round of its election",
+                    tells(self.open, Message::Ask { what, number }, turn)
+                        && turn.sets(Timer::Answer).is_some(),
+                )?;
+                break;
+            }
+        }
+        let leads = matches!(self.request, None | Some((Ask::Ready, _)));
+        must(
+            "lead exactly when all have accepted it",
+            leads == (turn.node.standing == Standing::Leads),
+        )
+    }
+
+    fn answer(&mut self, from: NodeId, what: Ask, number: u64, turn: &Turn<'_>) -> Due {
+        let (election, standing) = (Some((number, from)), turn.node.standing);
+        if what == Ask::Halt && from > turn.me && election > self.halted {
+            (self.halted, self.request) = (election, None);
+            must("halt", standing == Standing::Waits && turn.sets(Timer::Coordinator).is_some())?;
+        }
+        let yes = match what {
+            Ask::AreYouThere => true,
+            Ask::Halt | Ask::NewCoordinator => self.halted == election,
+            Ask::Ready => {
+                self.halted == election && turn.node.reorganisation.coordinator == Some(from)
+            }
+            Ask::AreYouNormal => (standing, self.epoch) == (Standing::Follows(from), number),
+        };
+        must(
+            "restart its timer exactly for its own leader",
+            what != Ask::AreYouNormal || yes == turn.sets(Timer::Silence).is_some(),
+        )?;
+        must(
+            if yes { "agree" } else { "refuse" },
+            tells(NodeSet::of(from), Message::Answer { what, number, yes }, turn),
+        )
+    }
+}
+
+const ROUNDS: [Ask; 4] = [Ask::AreYouThere, Ask::Halt, Ask::NewCoordinator, Ask::Ready];

@@ -1,0 +1,58 @@
+//! What a node has requested in the step that an observer sees, before the world has carried it out.
+
+use super::Nodes;
+use crate::context::{Context, Effect};
+use crate::disk::Disk;
+use crate::observe::{Cause, Machine, Step};
+use crate::process::Process;
+use crate::random::Rng;
+use crate::time::Time;
+
+#[doc(hidden)]
+impl<P: Process> Nodes<P> {
+    /// The effects of this step that wait for a sync.
+    #[inline]
+    pub fn held_back(&self, step: &Step<'_, P>) -> &[Effect<P>] {
+        let extras = self.list[step.machine as usize].extras.as_ref();
+        match extras.filter(|_| !matches!(step.cause, Cause::Synced)) {
+            Some(extras) if !extras.barriers.is_empty() => &extras.held[extras.newly_held..],
+            _ => &[],
+        }
+    }
+
+    /// Whether a timer runs after this step.
+    pub fn has_timer(&self, step: &Step<'_, P>, wanted: P::Timer) -> bool {
+        for effect in step.effects.iter().rev() {
+            match effect {
+                Effect::SetTimer { timer, .. } if *timer == wanted => return true,
+                Effect::CancelTimer { timer } if *timer == wanted => return false,
+                _ => {}
+            }
+        }
+        let mut timers = self.list[step.machine as usize].timers.iter();
+        timers.any(|it| it.timer == wanted && (it.deadline != Time::NEVER || it.expired))
+    }
+
+    /// The number of records of a machine, synced or not.
+    pub fn count_records(&self, machine: Machine) -> usize {
+        self.list[machine as usize].extras.as_ref().map_or(0, |extras| extras.disk.count())
+    }
+
+    /// The process that would start after this step, from a disk that has kept every write. The run does not change.
+    pub fn restarted(&self, step: &Step<'_, P>, config: &P::Config) -> P {
+        let extras = self.list[step.machine as usize].extras.as_ref();
+        let mut disk = extras.map_or_else(Disk::default, |extras| extras.disk.clone());
+        for effect in step.effects {
+            match effect {
+                Effect::Append { file, record } => disk.append(*file, record.clone()),
+                Effect::Rewrite { file, records } => disk.rewrite(*file, records.clone()),
+                _ => {}
+            }
+        }
+        let mut ctx = Context::new(self.len() as u32, &self.added);
+        (ctx.id, ctx.rng) = (step.node, Rng::named(step.number, step.at.0));
+        ctx.now = self.clock(step.machine, step.at);
+        ctx.wall = self.wall_clock(step.machine, step.at);
+        P::boot(config, &disk.into_all(), &mut ctx)
+    }
+}
