@@ -3,6 +3,7 @@
 //! A state is a list of numbers: what is left of the bounds, what the checkers have seen, each node, and the messages
 //! in flight, sorted by link. A message can stay in flight for ever, which stands for its loss.
 
+use crate::Reduction;
 use crate::tables::{Event, Letter, Missing, Tables, link};
 use results::explored::Bounds;
 use sim_core::NodeId;
@@ -134,7 +135,10 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
             let step = &tables.moves[number as usize];
             // An event without an effect only takes possibilities away.
             let may_repeat = cost == OPERATION && has(state, DUPLICATE);
-            let is_useless = step.is_idle && !frees_link && !may_repeat && !tables.model.is_plain;
+            let is_useless = step.is_idle
+                && !frees_link
+                && !may_repeat
+                && tables.model.uses(Reduction::IdleEvents);
             if is_useless || step.stops && !has(&[state[LEFT] - cost], CRASH) {
                 continue;
             }
@@ -160,7 +164,7 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
             }
             if matches!(cost, TIMEOUT | CRASH | START)
                 && !has(self.next, cost)
-                && !tables.model.is_plain
+                && tables.model.uses(Reduction::UnusedParts)
             {
                 let unused = [TIMEOUT, CRASH].map(|unit| !has(self.next, unit));
                 for node in &mut self.next[NODES..flight] {

@@ -55,11 +55,27 @@ pub struct Model {
     pub judges_combinations: bool,
     /// How often a step that draws random numbers is tried.
     pub draws: u64,
-    /// Turns off all reductions, to test them.
-    pub is_plain: bool,
+    /// The reductions that are turned off, to test them.
+    pub without: Vec<Reduction>,
+}
+
+/// A way to search fewer states with the same result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Reduction {
+    /// Skips events that change nothing.
+    IdleEvents,
+    /// Forgets timers and disks when no timeout or crash is left.
+    UnusedParts,
+    /// Skips a crash during a sync if it equals one before or after the step.
+    EqualCrashes,
 }
 
 impl Model {
+    fn uses(&self, reduction: Reduction) -> bool {
+        !self.without.contains(&reduction)
+    }
+
     fn tracks(&self, node: NodeId, fact: &Fact) -> bool {
         !self.liars.contains(&node) && self.facts.contains(&Fact::EVENTS[fact.event()])
     }

@@ -131,10 +131,10 @@ fn hash(state: &[u32]) -> u64 {
         let product = u128::from(hash ^ word) * 0x9E37_79B9_7F4A_7C15;
         (product >> 64) as u64 ^ product as u64
     };
-    mix(
-        state.iter().fold(0x243F_6A88_85A3_08D3, |hash, word| mix(hash, (*word).into())),
-        state.len() as u64,
-    )
+    let (pairs, rest) = state.as_chunks::<2>();
+    let word = |[low, high]: [u32; 2]| u64::from(high) << 32 | u64::from(low);
+    let hash = pairs.iter().fold(0x243F_6A88_85A3_08D3, |hash, pair| mix(hash, word(*pair)));
+    mix(mix(hash, rest.first().map_or(0, |last| (*last).into())), state.len() as u64)
 }
 
 impl Known {

@@ -1,10 +1,10 @@
 //! The numbers of states and events, and the moves between them. Threads only read these tables. What they miss is
 //! added later, in the order of the states, so the numbers are the same for any number of threads.
 
-use crate::Model;
 use crate::calls::{Called, Calls};
 use crate::node::Node;
 use crate::seen::{Note, Seen};
+use crate::{Model, Reduction};
 use rustc_hash::FxHashMap;
 use sim_core::NodeId;
 use sim_core::context::Target;
@@ -242,7 +242,7 @@ impl Tables {
         let is_different = !sent.is_empty()
             || stops && !self.sorted(node.id, called.outputs.iter().collect()).1.is_empty()
             || self.model.tears && node.disk.as_ref().is_some_and(|disk| disk.buffer.len() > 1)
-            || self.model.is_plain;
+            || !self.model.uses(Reduction::EqualCrashes);
         if stops && (node.process == called.process || !is_different) {
             return;
         }

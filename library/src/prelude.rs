@@ -18,7 +18,8 @@ pub use checkers::Model;
 pub use checkers::model::kv::{Kv, KvOp, KvReply};
 pub use checkers::model::parley::NoService;
 pub use checkers::properties::{
-    AGREEMENT, CATCH_UP, EXACTLY_ONCE, LINEARIZABLE, LIVE_AGAIN, NO_PANIC, SINGLE_LEADER,
+    AGREEMENT, CATCH_UP, DURABLE_STATE, EXACTLY_ONCE, LINEARIZABLE, LIVE_AGAIN, NO_PANIC,
+    SINGLE_LEADER,
 };
 pub use checkers::safety::{Agreement, ExactlyOnce, SingleLeader};
 pub use protocols::promise::{CRASH_RECOVERY, SYNCHRONOUS};

@@ -265,7 +265,7 @@ pub struct Fuzz {
     /// Stop after this time, for example `90s`, `10m` or `8h`; without `--seeds`, the search continues until then
     #[arg(long, value_name = "T")]
     pub max_time: Option<Span>,
-    /// `uniform` draws every run independently; `guided` varies the runs that reached new states
+    /// `uniform` draws every run independently; `guided` varies earlier runs, and is usually slower
     #[arg(long, value_enum, default_value_t, value_name = "HOW", ignore_case = true)]
     pub search: Searches,
     /// Run part I of N, for example `1/4`; `merge` combines the results of all parts

@@ -1,7 +1,7 @@
 //! `explore`: its reductions lose nothing, its failures replay, and its limits are reported.
 
 use crate::room::Room;
-use scenarios::explore::explorer::{Search, Watch};
+use scenarios::explore::explorer::{Reduction, Search, Watch};
 use scenarios::explore::{Setup, Stage};
 use scenarios::run::Runner;
 use serde::Serialize;
@@ -26,13 +26,13 @@ impl<F: FnMut(Vec<u64>)> Watch for Collector<F> {
     }
 }
 
-fn reached(keys: &str, is_plain: bool) -> (BTreeSet<Vec<u64>>, usize, u64) {
+fn reached(keys: &str, without: Vec<Reduction>) -> (BTreeSet<Vec<u64>>, usize, u64) {
     let (catalogue, text) = (protocols::all(), format!("title = 't'\nduration = '1s'\n{keys}"));
     let scenario =
         scenarios::format::read(text.as_bytes(), "t", &catalogue).unwrap_or_else(|e| panic!("{e}"));
     let runner = Runner::new(catalogue, "t", &scenario, &scenario.subjects[0], &[]).unwrap();
     let mut setup = Setup::new(&runner, &scenario.keys.explore, None).unwrap();
-    (setup.model.is_plain, setup.model.samples) = (is_plain, 0);
+    (setup.model.without, setup.model.samples) = (without, 0);
     let mut all = BTreeSet::new();
     let mut collector = Collector(|nodes| _ = all.insert(nodes), 0);
     let (stage, _) = Search::new(setup.model, setup.handlers).stage(setup.bounds, &mut collector);
@@ -41,7 +41,9 @@ fn reached(keys: &str, is_plain: bool) -> (BTreeSet<Vec<u64>>, usize, u64) {
 }
 
 #[test]
-fn the_reductions_reach_all_that_the_plain_search_reaches() {
+fn each_reduction_reaches_all_that_the_plain_search_reaches() {
+    let all = [Reduction::IdleEvents, Reduction::UnusedParts, Reduction::EqualCrashes];
+    let mut saves = [false; 4];
     for (protocol, nodes, transport, bounds) in [
         (
             "paxos",
@@ -57,11 +59,18 @@ fn the_reductions_reach_all_that_the_plain_search_reaches() {
         let keys = format!(
             "protocol = '{protocol}'\nnodes = {nodes}\nnetwork.transport = '{transport}'\nexplore = {{ {bounds} }}"
         );
-        let [reduced, plain] = [false, true].map(|is_plain| reached(&keys, is_plain));
-        assert!(reduced.0.len() > 10 && reduced.0 == plain.0, "{keys}");
-        assert_eq!(reduced.1, plain.1, "{keys}");
-        assert!(reduced.2 < plain.2, "{keys}");
+        let plain = reached(&keys, all.to_vec());
+        // Each one alone, and then all together.
+        for (place, saves) in saves.iter_mut().enumerate() {
+            let others =
+                all.into_iter().filter(|one| all.get(place).is_some_and(|used| used != one));
+            let reduced = reached(&keys, others.collect());
+            assert!(reduced.0.len() > 10 && reduced.0 == plain.0, "{place}: {keys}");
+            assert_eq!(reduced.1, plain.1, "{place}: {keys}");
+            *saves |= reduced.2 < plain.2;
+        }
     }
+    assert_eq!(saves, [true; 4]);
 }
 
 #[test]
@@ -83,6 +92,7 @@ fn a_failure_has_the_smallest_bounds_and_replays() {
     for (words, bounds) in [
         ("raft --bug vote-not-persisted", [0, 1, 1, 0, 0]),
         ("paxos --bug own-value-despite-promises", [2, 0, 0, 0, 0]),
+        ("pbft --bug prepare-no-digest-match", [1, 0, 0, 0, 1]),
         ("2pc --bug answers-forgotten --duplicates 1", [1, 0, 1, 1, 0]),
     ] {
         let room = Room::new();

@@ -210,6 +210,9 @@ fn node(name: &str, nodes: u32) -> Result<NodeId, String> {
 fn liars(runner: &Runner<'_>, case: &Case<'_>, keys: &Explore) -> Result<Vec<NodeId>, String> {
     let (entry, nodes) = (runner.entry(), case.nodes);
     let names = match &keys.liars {
+        Some(_) if keys.lies.is_none() => {
+            return Err("`liars` has no effect without `lies`; write lies = 1".into());
+        }
         _ if keys.lies.unwrap_or(0) == 0 => return Ok(Vec::new()),
         Some(names) if names.is_empty() => return Err("`lies` needs a node in `liars`".into()),
         Some(names) => names.clone(),

@@ -59,6 +59,11 @@ pub fn write(
     if let Some(nemesis) = &scenario.nemesis {
         self::nemesis(nemesis, scenario.keys.partitions, &mut out);
     }
+    if let Ok(serde_json::Value::Object(keys)) = serde_json::to_value(&scenario.keys.explore) {
+        let mut block = Block::section("explore");
+        block.options(&keys.into_iter().filter(|(_, value)| !value.is_null()).collect());
+        block.end(&mut out);
+    }
     swarm(&scenario.swarm, &mut out);
     expect(&scenario.expect, &mut out);
     Ok(out)

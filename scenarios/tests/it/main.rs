@@ -1,5 +1,6 @@
 //! Tests of scenario files as their authors use them.
 
+mod conduct;
 mod delays;
 mod errors;
 mod hostile;
@@ -15,6 +16,7 @@ mod shrunk;
 mod slips;
 mod stopwatch;
 mod swarm;
+mod swarms;
 mod tally;
 mod variants;
 mod words;

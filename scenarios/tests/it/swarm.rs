@@ -282,3 +282,40 @@ fn swarms_strike_the_leader_when_a_node_is_back() {
     let count = (0..200).filter(chained).count();
     assert!((25..80).contains(&count), "{count} of 200");
 }
+
+#[test]
+fn rare_settings_are_drawn_together_and_written_back() {
+    let scenario = good(&format!(
+        "{DRAWS}[swarm.rare]\nnodes = [9]\nnetwork.loss = ['9%']\n[explore]\ncrashes = 2"
+    ));
+    let again = good(&format::write(&scenario, &CATALOGUE, &[]).expect("a text"));
+    assert_eq!((&again.swarm.draws, again.keys.explore.crashes), (&scenario.swarm.draws, Some(2)));
+    let is_rare = |seed: &u64| {
+        let one = drawn(&scenario, *seed);
+        let is_large = matches!(one.nodes, format::Count::N(9));
+        assert_eq!(is_large, one.network.loss == Chance::percent(9));
+        is_large
+    };
+    assert!((10..35).contains(&(0..320).filter(is_rare).count()));
+    assert!(
+        bad(format!("{DRAWS}rare = [9]").as_bytes()).render(false).contains("write [swarm.rare]")
+    );
+}
+
+#[test]
+fn swarms_keep_messages_until_their_receiver_has_restarted() {
+    let outlives = |pair: &[PlannedFault]| match (
+        &pair[0].fault,
+        &pair[1].fault,
+        pair[0].lasts,
+        pair[1].lasts,
+    ) {
+        (Fault::Delay { by, .. }, Fault::Crash { .. }, Lasts::For(kept), Lasts::For(down)) => {
+            pair[0].at + kept == pair[1].at && pair[0].at + by.from >= pair[1].at + down
+        }
+        _ => false,
+    };
+    let swarm = Nemesis { swarm: true, ..Nemesis::default() };
+    let count = (0..200).filter(|seed| strikes(&swarm, *seed).windows(2).any(outlives)).count();
+    assert!((20..50).contains(&count), "{count} of 200");
+}

@@ -1,0 +1,82 @@
+//! `duties`, `durable-state` and `one-leader` fail for planted bugs, but only where a scenario asks for them.
+
+use scenarios::run::{Extras, Runner};
+use scenarios::{format, library};
+use sim_core::outcome::Verdict;
+
+/// Why the property fails in the first seeds of the protocol's swarm test.
+fn violation(protocol: &str, bug: &str, property: &str, is_required: bool) -> Option<String> {
+    let (catalogue, swarm) = (protocols::all(), library::swarms(protocol).next().unwrap().text);
+    let expect =
+        if is_required { format!("[expect]\nholds = ['{property}']") } else { String::new() };
+    let text = format!("{}\n{expect}", swarm.split("\n[expect").next().unwrap());
+    let scenario = format::read(text.as_bytes(), protocol, &catalogue).unwrap();
+    let runner =
+        Runner::new(catalogue, protocol, &scenario, &scenario.subjects[0], &[bug.to_owned()])
+            .unwrap();
+    (0..30).find_map(|seed| {
+        let outcome = runner.run(seed, Extras::default()).outcome;
+        outcome
+            .finding(property)
+            .filter(|it| it.verdict == Verdict::Broken)
+            .map(|it| it.why.clone())
+    })
+}
+
+fn assert_found(property: &str, rows: &[(&str, &str, &str)]) {
+    let found = rows
+        .iter()
+        .map(|(protocol, bug, words)| (bug, words, violation(protocol, bug, property, true)));
+    let wrong = Vec::from_iter(
+        found.filter(|(_, words, why)| !why.as_ref().is_some_and(|why| why.contains(**words))),
+    );
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn a_step_that_is_omitted_or_early_violates_duties() {
+    assert_found(
+        "duties",
+        &[
+            ("raft", "check-quorum-needs-all", "step down"),
+            ("raft", "reply-before-fsync", "sync before"),
+            ("multi-paxos", "nack-counts-as-promise", "the ballot that was refused"),
+            ("multi-paxos", "master-lease-no-wait", "the end of a lease"),
+            ("paxos", "acceptor-forgets-vote", "sync before"),
+            ("pbft", "vc-drops-prepared", "all that it knows"),
+            ("pbft", "timer-starts-on-vc-sent", "time the view change"),
+            ("bully", "bully-no-wait-timer", "wait for `coordinator`"),
+            ("bully", "bully-halt-skipped", "next round"),
+            ("ring", "ring-dead-successor-not-skipped", "next successor"),
+            ("two-phase-commit", "read-only-vote-not-counted", "decide after the last one"),
+            ("saga", "choreo-missed-event-no-timeout", "watch its open sagas"),
+        ],
+    );
+}
+
+#[test]
+fn what_a_restart_would_lose_violates_durable_state() {
+    assert_found(
+        "durable-state",
+        &[
+            ("raft", "vote-not-persisted", "its term and its vote"),
+            ("raft", "snapshot-journal-loses-tail", "its log"),
+            ("multi-paxos", "snapshot-journal-loses-votes", "its votes"),
+            ("two-phase-commit", "checkpoint-leaves-doubt-out", "in doubt"),
+            ("two-phase-commit", "answers-forgotten", "its answers"),
+            ("saga", "mark-forgotten-at-boot", "its rows and locks"),
+            ("saga", "dual-write", "its outbox"),
+            ("lease-leader", "token-not-stored", "its last grant"),
+        ],
+    );
+}
+
+#[test]
+fn two_leaders_without_a_restart_violate_one_leader() {
+    assert_found("one-leader", &[("bully", "bully-ok-suppressed", "lead at the same time")]);
+}
+
+#[test]
+fn a_stored_scenario_with_a_planted_bug_gets_no_new_failure() {
+    assert_eq!(violation("raft", "vote-not-persisted", "durable-state", false), None);
+}

@@ -1,0 +1,43 @@
+//! The shipped swarm tests, which `fuzz --protocol` runs.
+
+use scenarios::format;
+use scenarios::library::{LIBRARY, swarms};
+use scenarios::run::Runner;
+use std::collections::BTreeSet;
+
+/// Options that no swarm test changes, by protocol.
+const FIXED: &[(&str, &str)] = &[];
+
+#[test]
+fn fuzz_runs_every_swarm_test() {
+    let run = BTreeSet::from_iter(
+        protocols::all().iter().flat_map(|entry| swarms(entry.name())).map(|one| one.name),
+    );
+    let all = LIBRARY.iter().map(|one| one.name).filter(|name| name.contains("swarm"));
+    assert_eq!(run, all.collect());
+}
+
+#[test]
+fn each_option_is_changed_by_a_swarm_test() {
+    let (catalogue, mut never) = (protocols::all(), Vec::new());
+    for entry in catalogue.iter().filter(|entry| swarms(entry.name()).next().is_some()) {
+        let mut left = BTreeSet::from_iter(entry.defaults().into_iter().map(|(key, _)| key));
+        left.retain(|key| !key.ends_with("bugs"));
+        for shipped in swarms(entry.name()) {
+            let scenario = format::read(shipped.text.as_bytes(), shipped.name, &catalogue).unwrap();
+            let runner =
+                Runner::new(catalogue, shipped.name, &scenario, &scenario.subjects[0], &[])
+                    .unwrap();
+            for seed in 0..100 {
+                entry
+                    .write_options(&runner.case(seed).options)
+                    .keys()
+                    .for_each(|key| _ = left.remove(key));
+            }
+        }
+        if !left.is_empty() {
+            never.push((entry.name(), Vec::from_iter(left).join(" ")));
+        }
+    }
+    assert_eq!(Vec::from_iter(never.iter().map(|(name, keys)| (*name, keys.as_str()))), FIXED);
+}
