@@ -99,7 +99,10 @@ impl Duties {
             Message::PreVote(ref ask) => {
                 let granted = !self.has_leader(ask, turn) && self.supports(from, ask, raft);
                 let answer = (if granted { term } else { raft.term }, granted);
-                let is_it = |it: &_| matches!(*it, Message::PreVoteReply { term, granted } if (term, granted) == answer);
+                let is_it = |it: &_| match *it {
+                    Message::PreVoteReply { term, granted } => (term, granted) == answer,
+                    _ => false,
+                };
                 return must("answer as it would vote", turn.sends(from, &is_it)).map(|()| false);
             }
             Message::RequestVote(ref ask) if self.has_leader(ask, turn) => {
@@ -208,7 +211,12 @@ fn ask_for_votes<S: Service>(turn: &Turn<'_, S>) -> Due {
     let is_transfer =
         matches!(turn.cause, Cause::Message { message: Message::TimeoutNow { .. }, .. });
     let own = (raft.log.last_term(), raft.log.last_index(), is_transfer);
-    let is_it = |it: &_| matches!(it, Message::PreVote(ask) | Message::RequestVote(ask) if (ask.last_term, ask.last_index, ask.transfer) == own);
+    let is_it = |it: &_| match *it {
+        Message::PreVote(ask) | Message::RequestVote(ask) => {
+            (ask.last_term, ask.last_index, ask.transfer) == own
+        }
+        _ => false,
+    };
     let mut voters = raft.members.newest().1.everybody().iter();
     must(
         "ask every voter, with the end of its log",
@@ -223,7 +231,10 @@ fn append_entries<S: Service>(
 ) -> Due {
     let (log, commit, prev) = (&turn.node.log, turn.node.commit_index, append.prev_index);
     let answers = |is_right: &dyn Fn(AppendResult) -> bool| {
-        turn.sends(leader, &|it| matches!(*it, Message::Appended { round, outcome, .. } if round == append.round && is_right(outcome)))
+        turn.sends(leader, &|it| match *it {
+            Message::Appended { round, outcome, .. } => round == append.round && is_right(outcome),
+            _ => false,
+        })
     };
     if prev > commit && log.term_at(prev) != Some(append.prev_term) {
         let is_start = |first: Index| match log.term_at(prev) {

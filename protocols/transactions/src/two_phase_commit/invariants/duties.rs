@@ -223,7 +223,12 @@ fn has_rival(node: &Participant, tx: Tx) -> bool {
 
 fn ask(id: Tx, open: &Open, turn: &Turn<'_>) -> Due {
     use coordinator::Stage::{Asked, Voted, Worked};
-    let is_it = |it: &_| matches!(it, Message::Work { tx, .. } | Message::Prepare { tx, .. } | Message::Decision { tx, .. } if *tx == id);
+    let is_it = |it: &_| match *it {
+        Message::Work { tx, .. } | Message::Prepare { tx, .. } | Message::Decision { tx, .. } => {
+            tx == id
+        }
+        _ => false,
+    };
     let mut due = open.sites.iter().filter(|(_, site)| {
         matches!(
             (open.phase, site.stage),

@@ -133,7 +133,10 @@ impl Leading {
 
     fn heartbeat<S: Service>(&mut self, turn: &Turn<'_, S>) -> Due {
         for peer in self.peers.iter().filter(|peer| *peer != turn.me) {
-            let is_it = |it: &_| matches!(it, Message::AppendEntries(append) if append.commit == turn.node.commit_index);
+            let is_it = |it: &Message<S>| match it {
+                Message::AppendEntries(append) => append.commit == turn.node.commit_index,
+                _ => false,
+            };
             must("send its commit index to every follower", turn.sends(peer, &is_it))?;
             let follower = &mut self.followers[peer.index()];
             let is_served = follower.matched >= self.last || sends_data(peer, turn);
