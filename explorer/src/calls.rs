@@ -51,29 +51,13 @@ pub(crate) struct Calls {
     count: u32,
     /// How many sequences of random numbers a handler gets.
     draws: u64,
-    pub randomness: Randomness,
-}
-
-/// How nodes have used random numbers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Randomness {
-    /// Not at all.
-    Unused,
-    /// Each result that occurred was followed.
-    Followed,
-    /// A step had too many results.
-    Cut,
+    /// Whether a node or a lie has used random numbers.
+    pub has_drawn: bool,
 }
 
 impl Calls {
     pub fn new(handlers: Box<dyn Handlers>, draws: u64) -> Calls {
-        Calls {
-            handlers,
-            known: FxHashMap::default(),
-            count: 0,
-            draws,
-            randomness: Randomness::Unused,
-        }
+        Calls { handlers, known: FxHashMap::default(), count: 0, draws, has_drawn: false }
     }
 
     /// The different results of a call. At a start, `process` is the number of earlier starts.
@@ -84,7 +68,6 @@ impl Calls {
         // All states get the same numbers, so that their timers are equal.
         let mut all = self.sample(call, Rng::at(0));
         if all.len() > FEW {
-            self.randomness = Randomness::Cut;
             // But a node must not draw the same identifier twice.
             let name = match call.input {
                 Input::Boot { .. } => call.process.into(),
@@ -119,7 +102,7 @@ impl Calls {
             if !has_drawn || all.len() > FEW {
                 break;
             }
-            self.randomness = self.randomness.max(Randomness::Followed);
+            self.has_drawn = true;
         }
         all
     }
@@ -151,9 +134,7 @@ impl Calls {
                     results.push((draws, forged));
                 }
             }
-            if results.len() > 1 {
-                self.randomness = Randomness::Cut;
-            }
+            self.has_drawn |= results.len() > 1;
             if results.len() as u64 == DRAWS {
                 results.truncate(1);
             }

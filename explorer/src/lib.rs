@@ -22,7 +22,6 @@ mod search;
 mod seen;
 mod tables;
 
-pub use calls::Randomness;
 pub use search::{Ended, Search, Watch, stages};
 
 use sim_core::{Fact, NodeId};

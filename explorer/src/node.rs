@@ -109,9 +109,42 @@ impl Node {
                 _ => leaving.extend(self.process.map(|_| output)),
             }
         }
-        if self.process.is_none() {
-            self.timers.iter_mut().for_each(Vec::clear);
+        if let Some(all) = &mut self.timers {
+            // The timers of one step start together, so the shorter one counts as the earlier one.
+            let is_new = |it: &Timer| {
+                called.outputs.iter().any(
+                    |output| matches!(output, Output::SetTimer { timer, .. } if *timer == it.name),
+                )
+            };
+            all.sort_by_key(|timer| is_new(timer).then_some(timer.times[0]));
+            all.retain(|_| self.process.is_some());
         }
         leaving
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The timers that can expire first after these steps. Each timer is named after its milliseconds.
+    fn first(steps: &[&[u32]]) -> Vec<u32> {
+        let (mut node, time) = (Node { process: Some(0), ..Node::new(NodeId(0)) }, |ms: &u32| {
+            Span::millis((*ms).into())
+        });
+        for step in steps {
+            let outputs =
+                step.iter().map(|ms| Output::SetTimer { timer: *ms, after: time(ms) }).collect();
+            let times = step.iter().map(|ms| [time(ms); 2]).collect();
+            node.apply(&Called { number: 0, draws: 0, process: Some(0), outputs, times }, true);
+        }
+        node.next_timers()
+    }
+
+    #[test]
+    fn a_longer_timer_expires_first_only_if_an_earlier_step_has_set_it() {
+        assert_eq!(first(&[&[200], &[100]]), [200, 100]);
+        assert_eq!(first(&[&[200, 100]]), [100]);
+        assert_eq!(first(&[&[100], &[200]]), [100]);
     }
 }

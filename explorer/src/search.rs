@@ -1,7 +1,7 @@
 //! The breadth-first search, and the order in which it raises the bounds.
 
 use crate::Model;
-use crate::calls::{Calls, Randomness};
+use crate::calls::Calls;
 use crate::cluster::{self, Edge, NODES, SEEN, Successors};
 use crate::tables::{Missing, Tables};
 use rayon::prelude::*;
@@ -212,9 +212,9 @@ impl Search {
         }
     }
 
-    /// How nodes have used random numbers.
-    pub fn randomness(&self) -> Randomness {
-        self.calls.randomness
+    /// Whether a node or a lie has used random numbers.
+    pub fn has_drawn(&self) -> bool {
+        self.calls.has_drawn
     }
 
     /// Searches all states within these bounds.

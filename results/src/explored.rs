@@ -99,7 +99,7 @@ pub struct Exploration {
     pub bounds: Bounds,
     /// What else limits the search, in sentences.
     pub assumptions: Vec<String>,
-    /// Whether a step or a lie had more random results than were followed.
+    /// Whether a step or a lie drew random numbers, of which the search tries only some.
     pub omits_draws: bool,
     /// The searches in their order. Only the last one can be incomplete.
     pub stages: Vec<Stage>,

@@ -10,7 +10,7 @@ use crate::failure::Failure;
 use crate::run::{Case, Extras, Runner};
 use common::run::DETERMINISTIC;
 use common::run::ordered::with_order;
-use explorer::{Ended, Model, Randomness, Search, Watch};
+use explorer::{Ended, Model, Search, Watch};
 use rayon::prelude::*;
 use sim_core::NodeId;
 use sim_core::drive::order::Order;
@@ -101,12 +101,12 @@ pub fn explore(
         result.stages.push(stage);
         ended
     });
-    if search.randomness() > Randomness::Unused {
+    result.omits_draws = search.has_drawn();
+    if result.omits_draws {
         result
             .assumptions
             .push(format!("A step that draws random numbers was tried up to {draws} times."));
     }
-    result.omits_draws = search.randomness() == Randomness::Cut;
     result.orders = watch.orders;
     for name in judge.wanted.iter().cloned() {
         match watch.doubts.remove(&name).unwrap_or(Some("it does not apply here".into())) {
@@ -165,6 +165,7 @@ fn started(runner: &Runner<'_>, setup: &Setup<'_>) -> Exploration {
         ),
         (!has_streams, "Messages arrive in any order, or never.".to_owned()),
         (true, "The clock of a node moves only when one of its timers expires.".to_owned()),
+        (true, "A mistake that needs a certain time on a clock can be missed.".to_owned()),
         (
             !liars.is_empty(),
             format!("Byzantine: {}.", join(&Vec::from_iter(liars.iter().map(NodeId::to_string)))),

@@ -155,11 +155,11 @@ fn bounds(keys: &Explore, requests: usize, tolerates_crashes: bool) -> Result<Bo
         keys.duplicates.unwrap_or(0),
         keys.lies.unwrap_or(0),
     ];
-    match requests > MOST.into() || all.iter().any(|bound| *bound > MOST) {
-        true => {
-            Err(format!("a bound or the number of requests is too large; each is at most {MOST}"))
-        }
-        false => Ok(Bounds::of(all)),
+    let names = ["requests", "operations", "timeouts", "crashes", "duplicates", "lies"];
+    let values = [requests].into_iter().chain(all.map(usize::from));
+    match names.iter().zip(values).find(|(_, value)| *value > MOST.into()) {
+        Some((name, value)) => Err(format!("{value} {name} are too many; write at most {MOST}")),
+        None => Ok(Bounds::of(all)),
     }
 }
 
