@@ -260,7 +260,13 @@ impl<S: Service> Pbft<S> {
                 Record::ViewChange(change) => self.note_view_change(change.clone()),
                 Record::NewView(new) => self.note_new_view(new.clone()),
                 Record::Executed(seq) => self.reading_from = *seq,
-                Record::Checkpoint(snapshot) => self.restore(snapshot),
+                Record::Checkpoint(snapshot) => {
+                    // Only a fetched state is above the high water mark. A crash kept it from becoming stable.
+                    if snapshot.seq > self.high() {
+                        self.checkpoints.stable = snapshot.seq;
+                    }
+                    self.restore(snapshot);
+                }
                 Record::Stable(seq) => self.checkpoints.stable = *seq,
             }
         }

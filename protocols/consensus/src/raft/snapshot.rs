@@ -47,8 +47,8 @@ pub struct SnapshotId {
 /// A snapshot that is being sent to a follower, and the number of the last piece sent.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Shipment<S: Service> {
-    snapshot: Arc<Snapshot<S>>,
-    offset: u32,
+    pub(super) snapshot: Arc<Snapshot<S>>,
+    pub(super) offset: u32,
 }
 
 /// The pieces received so far, in order, and the snapshot to which they belong.

@@ -196,7 +196,8 @@ impl Certificates {
             }
             Effect::Append { record: Record::NewView(new), .. } => {
                 let unproven = || self.changes.unproven(nodes, step, new);
-                let why = unfounded(new, quorums).or_else(unproven)?;
+                let log_size = nodes.process(step.machine)?.config.log_size;
+                let why = unfounded(new, quorums, log_size).or_else(unproven)?;
                 Some(format!("entered view {}, {why}", new.view))
             }
             Effect::Append { record: Record::ViewChange(change), .. } => {
@@ -255,7 +256,7 @@ pub(super) fn byzantine<S: Service>(nodes: &Nodes<Pbft<S>>) -> NodeSet {
 }
 
 /// Explains which of its requirements a new view does not meet.
-fn unfounded(new: &NewView, quorums: Quorums) -> Option<String> {
+fn unfounded(new: &NewView, quorums: Quorums, log_size: u64) -> Option<String> {
     let said: Vec<&ViewChange> = new.changes.iter().map(|change| &change.content).collect();
     let count = |says: &dyn Fn(&ViewChange) -> bool| {
         let authors = said.iter().filter(|change| change.view == new.view && says(change));
@@ -303,7 +304,10 @@ fn unfounded(new: &NewView, quorums: Quorums) -> Option<String> {
         ));
     }
     let last = new.chosen.last().map_or(start, |(seq, _)| *seq);
-    let dropped = entries().map(|entry| entry.seq).find(|seq| *seq > last && !forgotten(*seq));
+    // Nothing is committed above the window: the honest replicas of the quorum that can continue have not got there.
+    let omitted = last + 1..=start.saturating_add(log_size);
+    let dropped =
+        entries().map(|entry| entry.seq).find(|seq| omitted.contains(seq) && !forgotten(*seq));
     dropped.map(|seq| format!("which omits a batch that may be committed at {seq}"))
 }
 

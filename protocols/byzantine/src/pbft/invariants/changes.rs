@@ -8,12 +8,18 @@ use super::certificates::byzantine;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{Authentication, Cause, Effect, NodeId, NodeSet, Nodes, Service, Step};
 
-/// The replicas that have sent or received each VIEW-CHANGE message. A message is identified by its view, its author
-/// and its digest.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Changes(Ghost<(View, NodeId, u64), NodeSet>);
+/// Identifies a VIEW-CHANGE message: its view, its author and its digest.
+type Key = (View, NodeId, u64);
 
-fn key(change: &SealedViewChange) -> (View, NodeId, u64) {
+#[derive(Clone, Debug, Default)]
+pub(super) struct Changes {
+    /// The replicas that have sent or received each message.
+    known: Ghost<Key, NodeSet>,
+    /// The replicas that have acknowledged a message to a receiver.
+    acknowledged: Ghost<(Key, NodeId), NodeSet>,
+}
+
+fn key(change: &SealedViewChange) -> Key {
     (change.content.view, change.content.replica, stable_hash(&change.content))
 }
 
@@ -22,13 +28,16 @@ impl Changes {
         if let Cause::Message { from, message: Message::ViewChange(change) } = &step.cause
             && change.content.replica == *from
         {
-            self.0.note(key(change), step.node);
+            self.known.note(key(change), step.node);
+        }
+        if let Cause::Message { from, message: Message::ViewChangeAck(ack) } = step.cause {
+            self.acknowledged.note(((ack.view, ack.replica, ack.digest), step.node), from);
         }
         for effect in step.effects {
             if let Effect::Send { message: Message::ViewChange(change), .. } = effect
                 && change.content.replica == step.node
             {
-                self.0.note(key(change), step.node);
+                self.known.note(key(change), step.node);
             }
         }
     }
@@ -47,7 +56,15 @@ impl Changes {
         let is_primary = new.view % u64::from(quorums.replicas) == u64::from(me.0);
         new.changes.iter().filter(|change| change.content.replica != me).find_map(|change| {
             let author = change.content.replica;
-            let known = self.0.said(key(change))?;
+            let known = self.known.said(key(change))?;
+            if by_codes
+                && !is_primary
+                && !known.contains(me)
+                && let Some(few) =
+                    self.acknowledged.said((key(change), me)).filter(|by| by.len() < quorums.weak)
+            {
+                return Some(format!("whose VIEW-CHANGE of {author} only {few} have acknowledged"));
+            }
             let all = known.or(byzantine(nodes));
             let is_proven = match (nodes.is_liar(author.0), is_primary) {
                 (false, _) => known.contains(author),

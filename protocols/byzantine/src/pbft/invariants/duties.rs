@@ -6,6 +6,7 @@ use super::super::Pbft;
 use super::super::message::{Digest, Message, PrePrepare, Record, Seq, Status, Timer, View, Vote};
 use super::super::normal::Votes;
 use common::conduct::{self, Due, must};
+use common::session::Known;
 use sim_core::{Cause, NodeId, Service};
 
 type Turn<'a, S> = conduct::Turn<'a, Pbft<S>>;
@@ -148,6 +149,13 @@ impl Duties {
             Message::FetchState(seq) if replica.state_after(seq).is_some() => {
                 must("send the state", turn.sends(from, &|it| matches!(it, Message::State(_))))
             }
+            Message::State(ref state) if replica.executed > self.executed => {
+                let mut waiting = replica.waiting.queue.values().map(|it| it.sealed.request.id);
+                must(
+                    "stop waiting for the requests in the state",
+                    waiting.all(|id| state.sessions.find(id) == Known::New),
+                )
+            }
             Message::Status(status) => help(from, status, turn),
             _ => Ok(()),
         }
@@ -164,10 +172,14 @@ impl Duties {
             return Ok(());
         }
         must("report that it is stuck", turn.broadcasts(&|it| matches!(it, Message::Status(_))))?;
+        if self.active {
+            return Ok(());
+        }
         must(
             "send VIEW-CHANGE again",
-            self.active || turn.broadcasts(&|it| matches!(it, Message::ViewChange(_))),
-        )
+            turn.broadcasts(&|it| matches!(it, Message::ViewChange(_))),
+        )?;
+        views::acknowledge(turn)
     }
 }
 

@@ -141,6 +141,9 @@ impl Duties {
             self.open.clear();
         }
         let message = match *turn.cause {
+            Cause::Message { message: Message::Acquired { life, .. }, .. } if *life != own.life => {
+                return must("ignore a grant from before its restart", !is_new);
+            }
             _ if is_new => {
                 return own.open.iter().try_for_each(|saga| self.advance(*saga, own, turn));
             }
@@ -170,7 +173,9 @@ impl Duties {
                 )?;
                 (saga, None)
             }
-            Message::Fenced { epoch, .. } => {
+            Message::Fenced { epoch, holder } => {
+                let is_vacant = !own.is_active && (epoch, holder) == (own.epoch, Some(turn.me));
+                must("replace its own earlier epoch", !is_vacant || own.wanted.is_some())?;
                 return must("adopt the newer epoch", own.epoch >= epoch);
             }
             Message::Heartbeat { epoch } if epoch >= own.epoch => {

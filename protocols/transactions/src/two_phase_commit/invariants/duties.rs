@@ -85,6 +85,11 @@ impl Duties {
         if let Cause::Message { from, message } = *turn.cause {
             self.answer(node, from, message, turn)?;
         }
+        if let Cause::Boot = turn.cause
+            && let Some(Record::Participant(checkpoint)) = turn.nodes.durable(turn.me.0).next()
+        {
+            must("remember which transactions are over", node.floor >= checkpoint.floor)?;
+        }
         self.branches.retain(|tx, _| node.branches.contains_key(tx));
         for (&tx, branch) in &node.branches {
             let (timer, time) = match branch.stage {

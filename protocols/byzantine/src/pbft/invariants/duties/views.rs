@@ -108,12 +108,18 @@ fn leave<S: Service>(turn: &Turn<'_, S>) -> Due {
                 .eq(replica.prepared().map(|it| (it.seq, it.view, it.digest)))
             && change.pre_prepared.len() == replica.pre_prepared.len()
     };
+    must("stay within its water marks", replica.executed <= replica.high_water_mark())?;
     must(
         "send all that it knows in VIEW-CHANGE",
         turn.broadcasts(
             &|it| matches!(it, Message::ViewChange(change) if is_complete(&change.content)),
         ),
     )?;
+    acknowledge(turn)
+}
+
+pub fn acknowledge<S: Service>(turn: &Turn<'_, S>) -> Due {
+    let replica = turn.node;
     let next = primary(replica.view, turn);
     let mut others = replica
         .changes

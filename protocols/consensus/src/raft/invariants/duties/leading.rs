@@ -2,6 +2,7 @@
 
 use super::{Turn, is_quorum};
 use crate::raft::Role;
+use crate::raft::config::{Learners, Reads};
 use crate::raft::log::Index;
 use crate::raft::message::{AppendResult, Message, Timer};
 use common::conduct::{Due, must};
@@ -15,6 +16,9 @@ pub struct Leading {
     last: Index,
     commit: Index,
     peers: NodeSet,
+    voters: NodeSet,
+    /// Each later round of heartbeats gives a lease. None without leases, and after a transfer has started.
+    leases_after: Option<u64>,
     followers: Vec<Follower>,
 }
 
@@ -33,6 +37,8 @@ impl Leading {
         if is_new {
             let followers = vec![Follower::default(); turn.nodes.len()];
             *self = Leading { first: raft.log.last_index(), followers, ..Leading::default() };
+            self.voters = raft.members.newest().1.everybody();
+            self.leases_after = (raft.config.reads == Reads::Lease).then_some(raft.reads.round);
             must("append an entry of its term", raft.log.last_term() == raft.term)?;
         }
         if self.peers != raft.peers {
@@ -54,7 +60,14 @@ impl Leading {
             let is_sync =
                 |it: &_| matches!(it, Message::OwnSync { index, .. } if *index == self.last);
             must("wait for its own disk", turn.sends(turn.me, &is_sync))?;
-            for follower in raft.members.newest().1.everybody().iter().filter(|it| *it != turn.me) {
+            let before = std::mem::replace(&mut self.voters, raft.members.newest().1.everybody());
+            let has_caught_up =
+                |new| raft.config.learners == Learners::No || raft.match_index(new) >= self.first;
+            must(
+                "let a new voter catch up",
+                self.voters.without(before).iter().all(has_caught_up),
+            )?;
+            for follower in self.voters.iter().filter(|it| *it != turn.me) {
                 self.replicate(follower, turn)?;
             }
         }
@@ -64,6 +77,12 @@ impl Leading {
             let (index, members) = raft.members.newest();
             let is_final = !members.is_joint() && members.voters.contains(turn.me);
             must("continue the change of the members", index > self.commit || is_final)?;
+        }
+        self.leases_after.take_if(|_| raft.transfer.is_some());
+        if self.leases_after.is_some_and(|first| first < raft.reads.round)
+            && raft.reads.confirmed == raft.reads.round
+        {
+            must("take a lease", raft.reads.lease_until.is_some())?;
         }
         let Some(read) = raft.reads.waiting.front() else { return Ok(()) };
         must("start a round of heartbeats for a read", read.round <= raft.reads.round)?;
@@ -87,6 +106,14 @@ impl Leading {
             | Message::Installed { round, .. } => (round, 0),
             _ => return Ok(()),
         };
+        if let Message::Installed { last_index, wanted: Some(offset), .. } = *message
+            && let Some(shipment) = &raft.progress[from.index()].shipment
+        {
+            must(
+                "continue with the piece that the follower needs",
+                shipment.snapshot.index != last_index || shipment.offset == offset,
+            )?;
+        }
         let (follower, matched) = (&mut self.followers[from.index()], raft.match_index(from));
         let is_repeated = stored <= follower.matched
             && matches!(message, Message::Appended { outcome: AppendResult::Matched(_), .. });
