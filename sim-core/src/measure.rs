@@ -148,6 +148,12 @@ impl Measures {
         self.clients.invoked >= operations && self.clients.open.is_empty()
     }
 
+    /// The number of operations that clients have called.
+    #[doc(hidden)]
+    pub fn calls(&self) -> u64 {
+        self.clients.invoked
+    }
+
     /// How often nodes have claimed the fact with this name from [`Fact::EVENTS`].
     pub fn claimed(&self, event: &str) -> Option<u64> {
         Some(self.counts.facts[Fact::EVENTS.iter().position(|name| *name == event)?])

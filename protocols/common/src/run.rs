@@ -20,6 +20,7 @@ mod causes;
 mod clients;
 mod ending;
 mod findings;
+mod flood;
 mod highlights;
 mod judged;
 mod liveness;
@@ -48,6 +49,7 @@ use sim_core::foreign::is_foreign;
 use sim_core::measure::OwnMeasure;
 use sim_core::outcome::{Outcome, Verdict};
 use sim_core::reach::Reach;
+use sim_core::settings::Costs;
 use sim_core::trace::Trace;
 use sim_core::{Added, ClientSettings, Safety, ScriptedOperation, Settings, Span, Time};
 use simulation::{Follow, Simulation, Typed};
@@ -261,6 +263,13 @@ fn run_with<P: Protocol>(
     simulate(&mut typed, job, go_on)
 }
 
+/// What a slow processor adds to the delay of a message, which may wait for three others. A protocol's limit for
+/// delays allows for the default processor.
+#[doc(hidden)]
+pub fn handling_time(costs: &Costs) -> Span {
+    Span(costs.message.0.saturating_sub(Costs::default().message.0)) * 4
+}
+
 fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> bool) -> RunOutput {
     let rules = &sim.rules();
     let mut settle = job.settle.unwrap_or_else(|| {
@@ -280,6 +289,9 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     let mut findings = Findings { job, rules, sim, list: Vec::new(), evidence: Vec::new() };
     findings.safety();
     findings.panic(panicked);
+    if ended.at_limit && flood::is_flooded(sim, job.settings.nodes) {
+        findings.flood();
+    }
     // A caller that wants the trace of a stopped run also wants the verdict on it.
     let judged = sim.judge_history(job.budget, &|| job.trace || go_on(sim.environment().now()));
     if let Some(property) = judged.property.filter(|_| rules.can_have_clients) {

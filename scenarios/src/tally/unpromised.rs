@@ -24,14 +24,16 @@ pub(super) fn explain(
 /// The part of a sentence after "because".
 fn reason(beyond: &BTreeSet<FaultKind>, runner: &Runner<'_>) -> String {
     let (name, network) = (runner.entry().name(), &runner.scenario.network);
-    let longest = network.longest_delay();
+    let handling = common::run::handling_time(&runner.scenario.costs);
+    let longest = network.longest_delay() + handling;
     if let Some((bound, option)) =
         runner.entry().delay_bound(runner.options()).filter(|(bound, _)| longest > *bound)
     {
         let key = if network.topology.is_some() { "topology" } else { "delay" };
+        let costs = if handling.0 > 0 { " and costs.message" } else { "" };
         let limit = if option.is_empty() { name.to_owned() } else { format!("{name}.{option}") };
         return format!(
-            "messages take up to {} (network.{key}), but {limit} allows only {}",
+            "messages take up to {} (network.{key}{costs}), but {limit} allows only {}",
             longest.short(),
             bound.short()
         );

@@ -2,7 +2,7 @@
 
 use scenarios::run::{Extras, Runner};
 use scenarios::{format, library};
-use sim_core::outcome::Verdict;
+use sim_core::outcome::{Outcome, Verdict};
 
 /// Why the property fails in the first seeds of the protocol's swarm test.
 fn violation(protocol: &str, bug: &str, property: &str, is_required: bool) -> Option<String> {
@@ -79,4 +79,41 @@ fn two_leaders_without_a_restart_violate_one_leader() {
 #[test]
 fn a_stored_scenario_with_a_planted_bug_gets_no_new_failure() {
     assert_eq!(violation("raft", "vote-not-persisted", "durable-state", false), None);
+}
+
+fn outcomes(keys: &str, seeds: u64) -> Vec<Outcome> {
+    let (catalogue, text) = (protocols::all(), format!("title = 't'\nduration = '3s'\n{keys}"));
+    let scenario = format::read(text.as_bytes(), "t", &catalogue).unwrap();
+    let runner = Runner::new(catalogue, "t", &scenario, &scenario.subjects[0], &[]).unwrap();
+    (0..seeds).map(|seed| runner.run(seed, Extras::default()).outcome).collect()
+}
+
+#[test]
+fn one_leader_is_not_promised_with_slow_processors() {
+    let is_promised = |cost| {
+        let keys = format!("protocol = 'bully'\nnodes = 4\ncosts.message = '{cost}'");
+        outcomes(&keys, 1)[0].finding("one-leader").unwrap().promised
+    };
+    assert_eq!(["50us", "30ms"].map(is_promised), [true, false]);
+}
+
+#[test]
+fn pbft_passes_with_the_smallest_window() {
+    let keys = "protocol = 'pbft'\nnodes = 4\nnemesis = { swarm = true, kinds = 'promised' }\n\
+                pbft = { checkpoint-every = 1, log-size = 2 }";
+    let mut all = outcomes(keys, 150).into_iter().flat_map(|it| it.findings);
+    assert_eq!(all.find(|it| it.promised && it.verdict == Verdict::Broken), None);
+}
+
+#[test]
+fn a_flood_is_undecided_and_names_its_cause() {
+    let outcome = &outcomes("protocol = 'ring'\nnodes = 5\nnetwork.delay = '30ms'", 1)[0];
+    let finding = outcome.finding("no-panic").unwrap();
+    assert!(finding.promised && finding.verdict == Verdict::Unknown);
+    assert!(
+        finding.why.ends_with("`answer` is too short for a round trip of 60ms"),
+        "{}",
+        finding.why
+    );
+    assert!(outcome.steps < 1_000_000);
 }

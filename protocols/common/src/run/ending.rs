@@ -3,8 +3,8 @@
 use super::liveness::stays_apart;
 use super::observers::General;
 use super::simulation::{Rules, Simulation};
-use super::{Job, clients};
-use sim_core::drive::timed::{Stopped, most_pending};
+use super::{Job, clients, flood};
+use sim_core::drive::timed::Stopped;
 use sim_core::fault::FaultKind;
 use sim_core::{Span, Time};
 
@@ -16,7 +16,7 @@ const POLL_EVENTS: u64 = 2_000;
 /// How a run ended.
 #[derive(Debug, Default)]
 pub(super) struct Ended {
-    /// It reached the maximum number of steps.
+    /// It reached the maximum number of steps, or was flooded.
     pub at_limit: bool,
     /// The cluster had recovered. This may have changed since then: after a membership change, the newest member
     /// may still have to catch up.
@@ -48,8 +48,7 @@ pub(super) fn until_recovered(
             if sim.advance(until, events) != Stopped::AtLimit {
                 return true;
             }
-            let is_flooded = sim.count_pending() > most_pending(job.settings.nodes as usize);
-            left = if is_flooded { 0 } else { left - events };
+            left = if flood::is_flooded(sim, job.settings.nodes) { 0 } else { left - events };
         }
         false
     };

@@ -49,8 +49,14 @@ impl Findings<'_> {
         let drifts = bound.is_some_and(|bound| env.worst_drift() > bound);
         let network = &self.job.settings.network;
         let minds_delays = promise.is_some_and(|one| !one.under.contains(&FaultKind::Delay));
-        let bound = rules.delay_bound.or(rules.timely.filter(|_| minds_delays));
-        let is_slow = bound.is_some_and(|bound| network.longest_delay() > bound);
+        let is_slow = match rules.delay_bound {
+            Some((bound, _)) => {
+                network.longest_delay() + super::handling_time(&self.job.settings.costs) > bound
+            }
+            None => {
+                minds_delays && rules.timely.is_some_and(|bound| network.longest_delay() > bound)
+            }
+        };
         let under = |kind: &FaultKind| {
             always
                 || promise.is_some_and(|promise| promise.under.contains(kind))

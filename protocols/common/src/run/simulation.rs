@@ -36,7 +36,7 @@ pub(super) struct Rules {
     pub can_have_clients: bool,
     pub measures: Vec<OwnMeasure>,
     pub liars: u32,
-    pub delay_bound: Option<Span>,
+    pub delay_bound: Option<(Span, &'static str)>,
     /// The maximum delay for only the promises that do not cover delays.
     pub timely: Option<Span>,
     pub check_every: Option<Span>,
@@ -167,7 +167,7 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         }
         Rules {
             liars: (terms.byzantine_nodes)(settings.nodes),
-            delay_bound: terms.max_delay.map(|(bound, _)| bound),
+            delay_bound: terms.max_delay,
             timely: self.added().find::<crate::front::Timely>().map(|timely| timely.0),
             check_every: terms.check_every,
             time_after_recovery: (terms.time_after_recovery)(settings),

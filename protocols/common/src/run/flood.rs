@@ -1,0 +1,51 @@
+//! Notices a run in which messages cause more and more messages. It would take hours, and use up the memory.
+
+use super::findings::Findings;
+use super::simulation::Simulation;
+use super::{causes, highlights};
+use sim_core::Span;
+use sim_core::drive::timed::most_pending;
+use sim_core::outcome::Verdict;
+
+/// So many events may always wait at a node.
+const BACKLOG: u64 = 30_000;
+/// So many more may wait for each node and each request, because an overload by clients is no flood.
+const PER_SOURCE: u64 = 16;
+/// One more may wait for each such time, because a paused or slow node collects heartbeats.
+const PERIOD: Span = Span::millis(1);
+
+pub(super) fn is_flooded(sim: &dyn Simulation, nodes: u32) -> bool {
+    let (env, measures) = (sim.environment(), &sim.observers().measures);
+    let sources = u64::from(nodes) + measures.calls() + measures.retries();
+    let most = BACKLOG + PER_SOURCE * sources + env.now().0 / PERIOD.0;
+    sim.count_pending() > most_pending(nodes as usize)
+        || env.worst_backlog().is_some_and(|worst| worst.events > most)
+}
+
+impl Findings<'_> {
+    /// Leaves the run undecided, through the one property that every run has.
+    pub fn flood(&mut self) {
+        let mut why = vec![format!(
+            "the run was stopped at {}, because its messages multiply",
+            self.sim.environment().now()
+        )];
+        why.extend(highlights::overload(self.sim).map(|one| one.text));
+        let delay = self.job.settings.network.longest_delay();
+        match self.rules.delay_bound {
+            Some((bound, option)) if delay > bound && !option.is_empty() => why.push(format!(
+                "likely cause: `{option}` is too short for a round trip of {}",
+                (delay * 2).short()
+            )),
+            _ => why.extend(causes::of_standstill(self.sim, self.job)),
+        }
+        let held = self
+            .list
+            .iter_mut()
+            .find(|it| it.property == "no-panic" && it.verdict == Verdict::Holds);
+        if let Some(finding) = held {
+            (finding.verdict, finding.promised, finding.why) =
+                (Verdict::Unknown, true, why.join("; "));
+            finding.beyond.clear();
+        }
+    }
+}
