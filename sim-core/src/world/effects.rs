@@ -13,6 +13,9 @@ use crate::process::{NodeId, Process};
 use crate::settings::Transport;
 use crate::time::{Span, Time};
 
+/// The first timers of a node keep their places, because they are usually set again.
+const LASTING_TIMERS: usize = 8;
+
 impl<P: Process> World<P> {
     /// Takes the context back, shows the step to the observers, and carries out its effects in order.
     #[inline(always)]
@@ -302,7 +305,17 @@ impl<P: Process> World<P> {
                     return;
                 }
             }
-            None => timers.push(Alarm { timer, deadline: at, queued: at, expired: false }),
+            None => {
+                // With a timer for each key or request, the list would grow without end.
+                let is_over = |it: &&mut Alarm<_>| {
+                    it.queued == Time::NEVER && it.deadline == Time::NEVER && !it.expired
+                };
+                let new = Alarm { timer, deadline: at, queued: at, expired: false };
+                match timers.iter_mut().skip(LASTING_TIMERS).find(is_over) {
+                    Some(over) => *over = new,
+                    None => timers.push(new),
+                }
+            }
         }
         self.push(at, Event::Timer { node, timer });
     }
