@@ -13,8 +13,6 @@ use crate::model::Model;
 use rustc_hash::FxHashMap;
 use sim_core::RequestId;
 use sim_core::history::Operation;
-use std::cmp::Reverse;
-use std::collections::BinaryHeap;
 
 /// The places of requests in the order that the system exposed.
 pub struct Witness(FxHashMap<RequestId, u64>);
@@ -41,19 +39,19 @@ impl Witness {
         history: &[Operation<S>],
         seen: &[KeyOp<'_, S>],
     ) -> Option<Vec<usize>> {
-        // The states before, between and after the operations of the order.
-        let mut states = vec![initial.clone()];
         let request = |one: usize| (history[seen[one].index].id, S::is_read(seen[one].act.op));
         let (placed, reads) = self.order(&intervals(seen), &request)?;
-        let apply = |state: &S, one: usize| {
-            let mut state = state.clone();
+        let explains = |state: &mut S, one: usize| {
             let reply = state.apply(seen[one].act.op);
-            seen[one].act.reply.is_none_or(|expected| *expected == reply).then_some(state)
+            seen[one].act.reply.is_none_or(|expected| *expected == reply)
         };
-        for (one, _) in &placed {
-            states.push(apply(&states[states.len() - 1], *one)?);
-        }
-        with_reads(&placed, &reads, &|read, place| apply(&states[place], read).is_some())
+        let mut state = initial.clone();
+        let order = with_reads(&placed, &reads, &mut |one| explains(&mut state, one))?;
+        // Reads were tried on the state itself. That proves nothing if a service calls a write a read.
+        let mut written = initial.clone();
+        let is_sound = reads.is_empty()
+            || placed.iter().all(|(one, _)| explains(&mut written, *one)) && written == state;
+        is_sound.then_some(order)
     }
 
     /// The operations of the order, and the reads that it lacks. None if it lacks a required write or contradicts real
@@ -125,31 +123,38 @@ impl Bounds {
     }
 }
 
+/// Goes through the order once. `explains` executes an operation, and says whether it gives the recorded reply.
 fn with_reads(
     placed: &[Numbered],
     reads: &[Numbered],
-    explains: &dyn Fn(usize, usize) -> bool,
+    explains: &mut dyn FnMut(usize) -> bool,
 ) -> Option<Vec<usize>> {
-    // Reads get even ranks, between the odd ones of the other operations.
-    let mut ranked: Vec<(u64, usize)> =
-        (1..).step_by(2).zip(placed.iter().map(|one| one.0)).collect();
-    let bounds = Bounds::of(placed);
-    let mut open: BinaryHeap<Reverse<(u64, usize)>> = BinaryHeap::new();
-    let mut reached = 0;
-    for (one, read) in reads {
-        // Reads that returned before this one was called come before it.
-        while let Some(Reverse((ret, place))) = open.peek().copied() {
-            if ret > read.call {
-                break;
+    let (bounds, mut order) = (Bounds::of(placed), Vec::new());
+    let mut take = |one| {
+        let fits = explains(one);
+        order.extend(fits.then_some(one));
+        fits
+    };
+    let (mut reads, mut open) = (reads.iter().peekable(), Vec::<Numbered>::new());
+    for place in 0..=placed.len() {
+        open.retain(|(one, _)| !take(*one));
+        // A read comes after those that returned before its call.
+        let mut first_return = open.iter().map(|(_, read)| read.ret).min().unwrap_or(u64::MAX);
+        while let Some(&(one, read)) = reads
+            .next_if(|(_, read)| read.call < first_return && bounds.earliest(read.call) <= place)
+        {
+            if bounds.latest(read.ret) < place {
+                return None;
             }
-            open.pop();
-            reached = place.max(reached);
+            if !take(one) {
+                open.push((one, read));
+                first_return = first_return.min(read.ret);
+            }
         }
-        let mut places = bounds.earliest(read.call).max(reached)..=bounds.latest(read.ret);
-        let place = places.find(|place| explains(*one, *place))?;
-        ranked.push((2 * place as u64, *one));
-        open.push(Reverse((read.ret, place)));
+        let is_late = !open.is_empty() && bounds.latest(first_return) <= place;
+        if is_late || placed.get(place).is_some_and(|(one, _)| !take(*one)) {
+            return None;
+        }
     }
-    ranked.sort_unstable();
-    Some(ranked.into_iter().map(|(_, one)| one).collect())
+    Some(order)
 }
