@@ -17,6 +17,9 @@ const QUICK_STORY: u64 = 50_000;
 /// A typical run is simulated again. For a program, that is worth the wait only up to this many operations.
 const QUICK_PROGRAM: u64 = 1_500;
 
+/// A story needs all steps in memory. A typical run with more than these gets one only with `--verbose`.
+const MOST_STEPS: u64 = 600_000;
+
 /// Prints a summary, and writes the stories of its failures to files. The result has the commands that replay them.
 pub fn print(app: &App, store: &FailureStore<'_>, mut summary: Summary) -> Summary {
     let runner = store.runner;
@@ -70,6 +73,11 @@ fn typical(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Option<Str
     let case = runner.case(seed);
     if is_huge(&case) {
         return None;
+    }
+    if store.steps_of(seed)? > MOST_STEPS && !app.manner.verbose {
+        return Some(
+            "The runs are long. Add --verbose to see what happened in a typical one.\n".to_owned(),
+        );
     }
     let ran = runner.entry().run_outlined(&case.job(Extras::default()), &|_| !app.is_stopped());
     if app.is_stopped() {

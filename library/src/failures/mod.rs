@@ -51,8 +51,8 @@ pub struct FailureStore<'a> {
     /// Whether the seed alone determines a run.
     pub by_seed: bool,
     kept: Mutex<Kept>,
-    /// The runs from which the typical one is chosen, by seed.
-    candidates: Mutex<BTreeMap<u64, Candidate>>,
+    /// The runs from which the typical one is chosen, by seed, with their numbers of steps.
+    candidates: Mutex<BTreeMap<u64, (Candidate, u64)>>,
 }
 
 #[derive(Default)]
@@ -113,7 +113,8 @@ impl<'a> FailureStore<'a> {
     pub fn see(&self, case: &Case<'_>, outcome: &Outcome) {
         let expect = &self.runner.scenario.expect;
         if let Ok(mut candidates) = self.candidates.lock() {
-            candidates.insert(outcome.seed, Candidate::of(outcome, &expect.breaks));
+            candidates
+                .insert(outcome.seed, (Candidate::of(outcome, &expect.breaks), outcome.steps));
             if candidates.len() > MOST_CANDIDATES {
                 candidates.pop_last();
             }
@@ -222,7 +223,12 @@ impl<'a> FailureStore<'a> {
 
     /// The seed of a typical run. None if there were no runs.
     pub fn typical_seed(&self) -> Option<u64> {
-        typical::choose(&self.candidates.lock().ok()?.values().copied().collect::<Vec<_>>())
+        typical::choose(&self.candidates.lock().ok()?.values().map(|it| it.0).collect::<Vec<_>>())
+    }
+
+    /// The number of steps of the typical run, or of another candidate.
+    pub fn steps_of(&self, seed: u64) -> Option<u64> {
+        Some(self.candidates.lock().ok()?.get(&seed)?.1)
     }
 
     /// The story of a failure, for files and for other formats.
