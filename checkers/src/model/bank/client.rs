@@ -3,7 +3,10 @@
 use crate::client::{Paced, Sends, Workload};
 use crate::model::bank::{Bank, BankLoad, BankOp, Step};
 use serde::Serialize;
-use sim_core::{ClientContext, Rng};
+use sim_core::{ClientContext, Rng, Span};
+
+/// A read returns a whole list. So clients move to new lists after this time.
+const GENERATION: Span = Span::secs(64);
 
 /// A client of a bank.
 pub type BankClient = Paced<BankWorkload>;
@@ -31,7 +34,8 @@ impl Workload for BankWorkload {
     }
 
     fn next(&mut self, ctx: &mut ClientContext<Bank>) -> BankOp {
-        self.draw(ctx.rng())
+        let generation = (ctx.now().0 / GENERATION.0) as u32;
+        self.draw(generation, ctx.rng())
     }
 
     fn sends(&self, _: &BankOp) -> Sends {
@@ -40,7 +44,7 @@ impl Workload for BankWorkload {
 }
 
 impl BankWorkload {
-    fn draw(&mut self, rng: &mut Rng) -> BankOp {
+    fn draw(&mut self, generation: u32, rng: &mut Rng) -> BankOp {
         let BankLoad { transfers, audits, lists, accounts, amount, .. } = self.load;
         let [transfers, audits, lists] = [transfers, audits, lists].map(u64::from);
         let drawn = rng.below((transfers + audits + lists).max(1));
@@ -56,17 +60,27 @@ impl BankWorkload {
             return BankOp::Audit { accounts: accounts.max(1) };
         }
         let steps = 1 + rng.below(self.load.steps.max(1).into());
-        BankOp::Lists((0..steps).map(|_| self.draw_list_step(rng)).collect())
+        BankOp::Lists((0..steps).map(|_| self.draw_list_step(generation, rng)).collect())
     }
 
-    fn draw_list_step(&mut self, rng: &mut Rng) -> Step {
-        let key = self.pick(self.load.keys, rng);
+    fn draw_list_step(&mut self, generation: u32, rng: &mut Rng) -> Step {
+        let (first, keys) = (self.pick(self.load.keys, rng), self.load.keys.max(1));
+        let key = |generation: u32| {
+            generation
+                .checked_mul(keys)
+                .and_then(|skipped| skipped.checked_add(first))
+                .unwrap_or(first)
+        };
         if rng.below(2) == 0 {
-            return Step::Read { key };
+            // A fault can still destroy an earlier list.
+            let looks_back = generation > 0 && rng.below(8) == 0;
+            return Step::Read {
+                key: key(if looks_back { rng.below(generation.into()) as u32 } else { generation }),
+            };
         }
         let value = self.appended * u64::from(self.count.max(1)) + u64::from(self.index) + 1;
         self.appended += 1;
-        Step::Append { key, value }
+        Step::Append { key: key(generation), value }
     }
 
     /// A random number from 1 to `count`. If the load has a hot item, the first one is more likely.
@@ -95,7 +109,7 @@ mod tests {
             let mut client = client(BankLoad::default(), index);
             let mut rng = Rng::named(7, index.into());
             for _ in 0..4_000 {
-                match client.draw(&mut rng) {
+                match client.draw(0, &mut rng) {
                     BankOp::Transfer { from, to, amount } => {
                         kinds[0] += 1;
                         assert!(from != to && (1..=8).contains(&from) && (1..=8).contains(&to));
@@ -128,8 +142,23 @@ mod tests {
         let mut client = client(BankLoad { transfers: 1, audits: 0, lists: 0, ..hot }, 0);
         let mut rng = Rng::named(1, 1);
         let first = (0..1_000)
-            .filter(|_| matches!(client.draw(&mut rng), BankOp::Transfer { from: 1, .. }))
+            .filter(|_| matches!(client.draw(0, &mut rng), BankOp::Transfer { from: 1, .. }))
             .count();
         assert!((500..620).contains(&first), "{first} of 1000");
+    }
+
+    #[test]
+    fn earlier_lists_are_only_read() {
+        let (mut client, mut rng) = (BankWorkload::new(&BankLoad::default(), 0, 1), Rng::at(1));
+        let steps = Vec::from_iter((0..5_000).map(|_| client.draw_list_step(2, &mut rng)));
+        let used = |writes| {
+            steps
+                .iter()
+                .filter(|step| step.writes() == writes)
+                .map(Step::item)
+                .collect::<sim_core::VecSet<_>>()
+        };
+        assert!(used(true).into_iter().eq((13..=18).map(super::super::Item::List)));
+        assert_eq!(used(false).len(), 18);
     }
 }

@@ -125,13 +125,43 @@ pub struct Orders {
     free: [i64; EACH],
     reserved: [i64; EACH],
     shipped: [i64; EACH],
+    #[serde(skip)]
+    totals: Totals,
+}
+
+/// Sums over all orders, so that a check need not read them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+struct Totals {
+    pending: i64,
+    /// The pieces of each article in confirmed orders.
+    confirmed: [i64; EACH],
+}
+
+impl Totals {
+    fn add(&mut self, (status, order): (Status, Order), times: i64) {
+        match status {
+            Status::Pending => self.pending += times,
+            Status::Confirmed => {
+                self.confirmed[order.article as usize] += times * i64::from(order.pieces)
+            }
+            Status::Cancelled => {}
+        }
+    }
 }
 
 impl Default for Orders {
     fn default() -> Self {
         let none = [0; EACH];
         let (money, free) = (stocked(MONEY), stocked(PIECES));
-        Orders { orders: BTreeMap::new(), money, till: 0, free, reserved: none, shipped: none }
+        Orders {
+            orders: BTreeMap::new(),
+            money,
+            till: 0,
+            free,
+            reserved: none,
+            shipped: none,
+            totals: Totals::default(),
+        }
     }
 }
 
@@ -177,7 +207,10 @@ impl Orders {
     }
 
     fn note(&mut self, order: &Order, status: Status) {
-        self.orders.insert(order.order, (status, *order));
+        if let Some(before) = self.orders.insert(order.order, (status, *order)) {
+            self.totals.add(before, -1);
+        }
+        self.totals.add((status, *order), 1);
     }
 
     fn pay(&mut self, order: &Order, price: i64) {
@@ -229,12 +262,14 @@ impl Orders {
     /// A sentence about amounts that do not add up while no order is in progress, if there are any. The arguments are
     /// the data of each service.
     pub fn imbalance([orders, payments, stock, shipping]: [&Orders; 4]) -> Option<String> {
-        let all = orders.orders.values();
-        if let Some((_, open)) = all.clone().find(|(status, _)| *status == Status::Pending) {
+        let Totals { pending, confirmed } = orders.totals;
+        if pending > 0
+            && let Some((_, open)) =
+                orders.orders.values().find(|(status, _)| *status == Status::Pending)
+        {
             return Some(format!("order {} is neither confirmed nor cancelled", open.order));
         }
-        let confirmed = || all.clone().filter(|(status, _)| *status == Status::Confirmed);
-        let due: i64 = confirmed().map(|(_, order)| order.price()).sum();
+        let due = confirmed.iter().sum::<i64>() * PRICE;
         if payments.till != due {
             return Some(format!("customers paid {} for orders that cost {due}", payments.till));
         }
@@ -247,9 +282,8 @@ impl Orders {
         (0..EACH).find_map(|article| {
             let (free, reserved) = (stock.free[article], stock.reserved[article]);
             let (had, shipped) = (stocked(PIECES)[article], shipping.shipped[article]);
-            let ordered = confirmed().filter(|(_, order)| order.article as usize == article);
-            let ordered: i64 = ordered.map(|(_, order)| i64::from(order.pieces)).sum();
-            let adds_up = free + reserved == had && reserved == shipped && shipped == ordered;
+            let ordered = confirmed[article];
+let adds_up = free + reserved == had && reserved == shipped && shipped == ordered;
             (!adds_up).then(|| {
                 format!(
                     "article {article}: {had} pieces, {free} free, {reserved} reserved, {shipped} shipped, \

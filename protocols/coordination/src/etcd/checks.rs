@@ -12,6 +12,7 @@ use checkers::model::{ClientAct, ClientCheck, TimedViolation};
 use sim_core::{
     Answer, ClientCause, ClientEffect, Ending, Evidence, NodeId, RequestId, VecMap, VecSet,
 };
+use std::collections::BTreeMap;
 
 /// A change of a key: its revision and the key.
 type Place = (u64, String);
@@ -30,7 +31,7 @@ struct WatchAnswer {
 #[derive(Clone, Debug, Default)]
 pub struct Watches {
     calls: VecMap<RequestId, StoreOp>,
-    opened: VecMap<RequestId, Keys>,
+    opened: BTreeMap<RequestId, Keys>,
     changes: VecSet<Place>,
     /// By their last revision and their number.
     answers: VecMap<(u64, usize), WatchAnswer>,

@@ -8,11 +8,13 @@
 //! The store has no clock. The leader of the log measures the time of leases, and proposes their end
 //! ([`StoreOp::Expire`]). This deletes the keys of a lease in one revision.
 
+mod index;
 mod view;
 
 use super::bugs::{Bug, Bugs};
+use index::Index;
 use serde::Serialize;
-use sim_core::{CompactSort, Span, VecMap};
+use sim_core::{CompactSort, Span, VecMap, VecSet};
 use std::collections::BTreeMap;
 
 /// The replicated state.
@@ -26,6 +28,8 @@ pub struct Store {
     /// The revision of the last compaction.
     compacted: Option<u64>,
     bugs: Bugs,
+    #[serde(skip)]
+    index: Index,
 }
 
 impl Default for Store {
@@ -38,6 +42,7 @@ impl Default for Store {
             granted: 0,
             compacted: None,
             bugs: Bugs::default(),
+            index: Index::default(),
         }
     }
 }
@@ -310,9 +315,9 @@ impl Store {
             return reply(StoreResult::Compacted(compacted));
         }
         let seen = *checked + u64::from(self.bugs.on(Bug::WatchSkipsRevision));
-        let changes = self.versions(keys);
+        let changes = self.versions(self.index.changed_after(seen, keys).collect());
         let changes = changes.flat_map(|(key, versions)| {
-            let new = versions.iter().filter(move |version| version.revision > seen);
+            let new = versions.iter().rev().take_while(move |version| version.revision > seen);
             new.map(move |version| (key, version))
         });
         let mut changes: Vec<(&String, &Version)> = changes.collect();
@@ -335,9 +340,11 @@ impl Store {
     }
 
     /// These keys with their versions.
-    fn versions(&self, keys: &Keys) -> impl Iterator<Item = (&String, &Vec<Version>)> {
-        let (Keys::One(first) | Keys::Prefix(first)) = keys;
-        self.keys.range::<String, _>(first..).take_while(|(key, _)| keys.contains(key))
+    fn versions<'a>(
+        &'a self,
+        keys: VecSet<&'a String>,
+    ) -> impl Iterator<Item = (&'a String, &'a Vec<Version>)> {
+        keys.into_iter().filter_map(|key| self.keys.get_key_value(key))
     }
 
     fn get(&self, key: &str) -> Option<&Entry> {
@@ -355,7 +362,9 @@ impl Store {
         if let Some(compacted) = self.compacted.filter(|compacted| at < *compacted) {
             return StoreResult::Compacted(compacted);
         }
-        let found = self.versions(keys);
+        let found = self.versions(
+            self.index.existing(keys).chain(self.index.changed_after(at, keys)).collect(),
+        );
         let found = found.filter_map(|(key, versions)| {
             let version = versions.iter().rfind(|version| version.revision <= at)?;
             Some((key.clone(), version.entry.clone()?))
@@ -409,6 +418,7 @@ impl Store {
                 Edit::Delete(_) if old.is_none() => continue,
                 Edit::Delete(_) => None,
             };
+            self.index.note(revision, edit.key(), entry.is_some());
             let version = Version { revision, place, entry };
             self.keys.entry(edit.key().clone()).or_default().push(version);
             self.revision = revision;
@@ -421,8 +431,9 @@ impl Store {
             return false;
         }
         let attached = |key: &&String| self.get(key).is_some_and(|entry| entry.lease == lease);
+        let all = Keys::Prefix(String::new());
         let edits: Vec<Edit> =
-            self.keys.keys().filter(attached).cloned().map(Edit::Delete).collect();
+            self.index.existing(&all).filter(attached).cloned().map(Edit::Delete).collect();
         self.change(&edits);
         true
     }
@@ -435,6 +446,7 @@ impl Store {
             return StoreResult::Compacted(compacted);
         }
         self.compacted = Some(revision);
+        self.index.forget_before(revision);
         // A watch can start at this revision, so it needs the deletions of this revision.
         let first_kept = revision + u64::from(self.bugs.on(Bug::CompactionDropsDeletion));
         self.keys.retain(|_, versions| {

@@ -16,6 +16,7 @@ use sim_core::{
     Answer, Cause, ClientCause, ClientEffect, ClientStep, Evidence, FaultStep, Highlight,
     Invariant, NodeId, Nodes, Request, RequestId, Span, Step, Time, VecMap, Violation,
 };
+use std::collections::BTreeMap;
 
 /// A call to an instance has failed if it takes longer than this.
 const CALL_TIMEOUT: Span = Span::secs(1);
@@ -38,7 +39,7 @@ pub struct Health {
     faults: Vec<(FaultId, Time, Vec<NodeId>)>,
     deregistrations: Vec<u64>,
     /// The calls to instances: when each was sent, and whether it was served in time.
-    calls: VecMap<RequestId, (Time, bool)>,
+    calls: BTreeMap<RequestId, (Time, bool)>,
     outages: Outages,
     passed: u64,
     /// The instances that the catalog stopped listing, each with its node if that was the reason.

@@ -3,11 +3,17 @@
 
 use crate::saga::{Saga, Sagas, Steps, number, steps};
 use sim_core::fact::Number;
-use sim_core::{Cause, Fact, NodeId, Nodes, Step, Time, VecSet};
+use sim_core::{Cause, Fact, NodeId, Nodes, Step, Time};
 use std::collections::BTreeMap;
 
-/// A local transaction: its node, and its number there.
-pub type Transaction = (NodeId, u64);
+/// What a node has done for a saga. Steps are numbered from 1.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Act {
+    Coordinates,
+    Does(u16),
+    Undoes(u16),
+    Declines(u16),
+}
 
 /// The history of one saga.
 #[derive(Clone, Debug)]
@@ -20,43 +26,35 @@ pub struct SagaHistory {
     pub point: u32,
     /// Start time.
     pub begun: Time,
-    /// By step, from 1: the transactions that did it, undid it, and declined it.
-    done: Vec<Option<Transaction>>,
-    undone: Vec<Option<Transaction>>,
-    declined: Vec<Option<Transaction>>,
-    /// The nodes that have coordinated it.
-    charge: VecSet<NodeId>,
+    /// Each act with its node, and the number of its local transaction there.
+    acts: Vec<(Act, NodeId, u64)>,
     /// Whether it completed, and when it ended, as reported by a node that coordinated it.
     pub ended: Option<(bool, Time)>,
 }
 
 impl SagaHistory {
     pub(super) fn new(saga: u64, steps: &Steps, begun: Time) -> SagaHistory {
-        let none = vec![None; steps.len() + 1];
         SagaHistory {
             saga,
             steps: steps.len() as u32,
             point: steps::point_of_no_return(steps),
             begun,
-            done: none.clone(),
-            undone: none.clone(),
-            declined: none,
-            charge: VecSet::new(),
+            acts: Vec::with_capacity(steps.len() + 1),
             ended: None,
         }
     }
 
     /// Whether a step was done, even if it was undone later.
     pub fn was_done(&self, step: u32) -> bool {
-        self.done.get(step as usize).is_some_and(Option::is_some)
+        self.has(Act::Does(step as u16))
     }
     /// Whether a step was undone.
     pub fn was_undone(&self, step: u32) -> bool {
-        self.undone.get(step as usize).is_some_and(Option::is_some)
+        self.has(Act::Undoes(step as u16))
     }
     /// Whether a step was declined.
     pub fn was_declined(&self, step: u32) -> bool {
-        self.declined.get(step as usize).is_some_and(Option::is_some)
+        self.has(Act::Declines(step as u16))
     }
     /// Whether a step is done and was not undone.
     pub fn is_effective(&self, step: u32) -> bool {
@@ -71,37 +69,45 @@ impl SagaHistory {
         Number(self.saga)
     }
 
+    fn has(&self, act: Act) -> bool {
+        self.acts.iter().any(|known| known.0 == act)
+    }
+
+    fn is_coordinated_by(&self, node: NodeId) -> bool {
+        self.acts.contains(&(Act::Coordinates, node, 0))
+    }
+
+    /// The act and the local transaction of a fact about one of the steps.
+    fn act_of(&self, fact: &Fact) -> Option<(Act, u64)> {
+        let (step, act, local) = match *fact {
+            Fact::Does { step, local, .. } => (step, Act::Does(step as u16), local),
+            Fact::Undoes { step, local, .. } => (step, Act::Undoes(step as u16), local),
+            Fact::Declines { step, local, .. } => (step, Act::Declines(step as u16), local),
+            _ => return None,
+        };
+        (step <= self.steps).then_some((act, local))
+    }
+
     /// Whether a fact is already known.
     fn knows(&self, node: NodeId, fact: &Fact) -> bool {
-        let has = |list: &[Option<Transaction>], step: u32, local| {
-            list.get(step as usize).is_none_or(|known| *known == Some((node, local)))
-        };
         match *fact {
-            Fact::Does { step, local, .. } => has(&self.done, step, local),
-            Fact::Undoes { step, local, .. } => has(&self.undone, step, local),
-            Fact::Declines { step, local, .. } => has(&self.declined, step, local),
             // A service reports only the end of its own part, not the end of the saga.
             Fact::Concludes { commits, .. } => {
-                !self.charge.contains(&node) || self.ended.is_some_and(|(how, _)| how == commits)
+                !self.is_coordinated_by(node) || self.ended.is_some_and(|(how, _)| how == commits)
             }
-            _ => true,
+            _ => {
+                self.act_of(fact).is_none_or(|(act, local)| self.acts.contains(&(act, node, local)))
+            }
         }
     }
 
     pub(super) fn take(&mut self, node: NodeId, fact: &Fact, at: Time) {
-        let note = |list: &mut Vec<Option<Transaction>>, step: u32, local| {
-            if let Some(place) = list.get_mut(step as usize) {
-                place.get_or_insert((node, local));
-            }
-        };
-        match *fact {
-            Fact::Does { step, local, .. } => note(&mut self.done, step, local),
-            Fact::Undoes { step, local, .. } => note(&mut self.undone, step, local),
-            Fact::Declines { step, local, .. } => note(&mut self.declined, step, local),
-            Fact::Concludes { commits, .. } => {
-                self.ended.get_or_insert((commits, at));
-            }
-            _ => {}
+        if let Fact::Concludes { commits, .. } = *fact {
+            self.ended.get_or_insert((commits, at));
+        } else if let Some((act, local)) = self.act_of(fact)
+            && !self.has(act)
+        {
+            self.acts.push((act, node, local));
         }
     }
 }
@@ -162,7 +168,9 @@ impl<S: Sagas> SagaHistories<S> {
             *open += 1;
             SagaHistory::new(saga, &S::steps(op, process.layout().services), step.at)
         });
-        history.charge.insert(step.node);
+        if !history.is_coordinated_by(step.node) {
+            history.acts.push((Act::Coordinates, step.node, 0));
+        }
     }
 
     /// The client's request with this number.

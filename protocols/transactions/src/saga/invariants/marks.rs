@@ -4,7 +4,8 @@ use super::history::SagaHistories;
 use crate::saga::promises::MARKS_EXCLUDE;
 use crate::saga::{Locks, Saga, Sagas};
 use sim_core::fact::Number;
-use sim_core::{Fact, Invariant, Nodes, Step, VecMap, Violation};
+use sim_core::{Fact, Invariant, Nodes, Step, Violation};
+use std::collections::BTreeMap;
 
 /// A row: its service, and its key there.
 type Place = (u32, u64);
@@ -14,7 +15,7 @@ type Place = (u32, u64);
 pub struct MarksExclude<S: Sagas> {
     histories: SagaHistories<S>,
     /// By row: the sagas that changed it and may still be open, each with the step that did so.
-    changed: VecMap<Place, Vec<(u64, u32)>>,
+    changed: BTreeMap<Place, Vec<(u64, u32)>>,
 }
 
 impl<S: Sagas> MarksExclude<S> {

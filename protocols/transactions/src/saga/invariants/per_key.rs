@@ -4,7 +4,7 @@
 use crate::saga::promises::ORDER_PER_KEY;
 use crate::saga::{Event, Message, Saga, Sagas};
 use sim_core::context::Target;
-use sim_core::{Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, VecMap, Violation};
+use sim_core::{Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, Violation};
 use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 
@@ -18,7 +18,7 @@ pub struct OrderPerKey<S: Sagas> {
     acknowledged: BTreeSet<Place>,
     dead: BTreeSet<Place>,
     /// By sender, receiver and item: the newest acknowledged event.
-    newest: VecMap<(NodeId, NodeId, u64), u64>,
+    newest: BTreeMap<(NodeId, NodeId, u64), u64>,
 }
 
 impl<S: Sagas> OrderPerKey<S> {
