@@ -15,7 +15,8 @@ pub struct Config {
     pub first: First,
     /// Time that a node waits for a decision before it starts a ballot of its own, and then for answers.
     pub retry: Span,
-    /// Longest first wait of a proposer that was overtaken. It doubles with each failure, up to 16 times this value.
+    /// Longest first wait of a proposer that was overtaken. It doubles with each failure, up to 16 times this value
+    /// for every 7 nodes.
     pub pause: Span,
     /// Time after which a node asks another one for decisions that it missed, and after which an acceptor asks what
     /// became of its vote. Each wait is drawn at random from this range.

@@ -15,7 +15,8 @@ pub struct Config {
     /// What a proposer does after another one has overtaken it. `random`: it waits for a random time, which grows
     /// with each failure. `none`: it tries again at once; two such proposers may never decide.
     pub back_off: BackOff,
-    /// Longest first wait with `back-off = "random"`. It doubles with each failure, up to 16 times this value.
+    /// Longest first wait with `back-off = "random"`. It doubles with each failure, up to 16 times this value
+    /// for every 7 nodes.
     pub pause: Span,
     /// Who receives the votes of the acceptors. `all`: every node. `distinguished`: only the proposer of the ballot,
     /// which reports the decision to the others.

@@ -1,7 +1,7 @@
 //! Competing proposers: which ballots overtake each other, and how long the loser waits ("Paxos Made Simple",
 //! sections 2.3 and 2.4).
 
-use super::pace::LONGEST;
+use super::pace::longest;
 use common::ballot::Ballot;
 use serde::Serialize;
 use sim_core::{NodeId, Rng, Span, SpanRange};
@@ -35,8 +35,8 @@ impl Duel {
 
     /// The wait after the proposer was overtaken. It is random, so that one of the proposers soon runs alone. It is at
     /// most `pause` at first, and this limit doubles with each failure.
-    pub fn back_off(&mut self, pause: Span, rng: &mut Rng) -> Span {
-        let widest = pause * (1 << self.lost.min(6)).min(LONGEST);
+    pub fn back_off(&mut self, pause: Span, nodes: u32, rng: &mut Rng) -> Span {
+        let widest = pause * (1 << self.lost.min(16)).min(longest(nodes));
         self.lost += 1;
         SpanRange { from: Span::ZERO, to: widest }.draw(rng)
     }

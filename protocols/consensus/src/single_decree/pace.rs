@@ -17,6 +17,11 @@ pub struct Pace {
 /// The longest wait of a proposer that was overtaken, as a multiple of its longest first wait.
 pub const LONGEST: u64 = 16;
 
+/// The same for a cluster of any size. More proposers need more room, or none of them ever runs alone.
+pub(super) fn longest(nodes: u32) -> u64 {
+    LONGEST * u64::from(nodes.div_ceil(7).max(1))
+}
+
 impl Pace {
     /// Why a cluster cannot run with these options, if it cannot. Unwise values are allowed.
     pub fn complaint(&self) -> Option<String> {
@@ -49,6 +54,7 @@ impl Pace {
 
     /// The [`recovery`](Self::recovery) time with the network and the disks of a scenario.
     pub fn recovery_time(&self, settings: &Settings) -> Span {
-        self.recovery(crate::longest_trip(settings), settings.costs.sync.to).in_tenths()
+        let pace = Pace { pause: self.pause * (longest(settings.nodes) / LONGEST), ..*self };
+        pace.recovery(crate::longest_trip(settings), settings.costs.sync.to).in_tenths()
     }
 }

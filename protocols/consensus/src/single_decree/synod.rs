@@ -141,7 +141,7 @@ pub trait Synod<R: Copy + Ord + Default + Debug>:
             return self.run_ballot(key, ctx);
         }
         proposal.phase = Phase::Waiting;
-        let wait = proposal.duel.back_off(node.pace.pause, ctx.rng());
+        let wait = proposal.duel.back_off(node.pace.pause, node.nodes, ctx.rng());
         ctx.set_timer(Timer::Retry(key), wait);
     }
 

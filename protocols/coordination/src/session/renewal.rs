@@ -37,6 +37,7 @@ impl<S: Service, L: Clone> Session<S, L> {
         let Some((_, op)) = self.renewal.take() else { return SessionEvent::Nothing };
         ctx.cancel_timer(RESEND);
         if reply.is_none() && S::session(&op) == self.id {
+            self.asked = ctx.now();
             self.call(op, ctx);
             return SessionEvent::Nothing;
         }

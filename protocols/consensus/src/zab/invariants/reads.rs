@@ -76,7 +76,10 @@ impl<S: Service> Invariant<Zab<S>> for ReadConfirmation {
     #[inline]
     fn check(&mut self, nodes: &Nodes<Zab<S>>, step: &Step<'_, Zab<S>>) -> Result<(), Violation> {
         let Some(zab) = nodes.process(step.machine) else { return Ok(()) };
-        if zab.config.reads == crate::zab::config::Reads::LeaderSync {
+        // An answer counts when the leader gives it. A slow disk can hold it back until another epoch.
+        if zab.config.reads == crate::zab::config::Reads::LeaderSync
+            || matches!(step.cause, Cause::Synced)
+        {
             return Ok(());
         }
         let leading = self.0.of(nodes, step.machine);
@@ -85,7 +88,7 @@ impl<S: Service> Invariant<Zab<S>> for ReadConfirmation {
         }
         leading.hear(&step.cause);
         let (mut asks_the_leader, mut wrong) = (false, None);
-        for effect in step.effects {
+        for effect in step.effects.iter().chain(nodes.held_back(step)) {
             let arrived = match effect {
                 Effect::Claim(claim) => {
                     asks_the_leader = claim.fact == (Fact::Reads { by: ReadPath::ReadIndex });
