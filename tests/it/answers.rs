@@ -228,7 +228,7 @@ fn runs_without_a_promise_say_so_and_why() {
     }
     let room = room(
         "protocol = 'bully'\nnodes = 3\nduration = '1s'\nseeds = 1
-         [variants.fast]\n[variants.slow]\nnetwork.delay = '30ms'",
+         [variants.fast]\n[variants.slow]\nnetwork.delay = '1ms..13ms'",
     );
     let said = flat(&room.run("compare s.toml").ended(0).out);
     assert!(said.contains("slow: nothing is promised, because"), "{said}");

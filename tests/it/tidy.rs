@@ -197,7 +197,8 @@ impl Source {
         let is_part = ["/invariants/", "/checks/", "/properties/"]
             .iter()
             .any(|folder| self.name.contains(folder));
-        (is_part || has(" Invariant<") || has(" ClientCheck<")) && !has(" Process for ")
+        (is_part || has(" Invariant<") || has(" ClientCheck<") || has(" Check<"))
+            && !has(" Process for ")
     }
 }
 

@@ -289,7 +289,7 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     let mut findings = Findings { job, rules, sim, list: Vec::new(), evidence: Vec::new() };
     findings.safety();
     findings.panic(panicked);
-    if ended.at_limit && flood::is_flooded(sim, job.settings.nodes) {
+    if ended.at_limit && flood::is_flooded(sim, job, rules) {
         findings.flood();
     }
     // A caller that wants the trace of a stopped run also wants the verdict on it.

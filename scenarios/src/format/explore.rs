@@ -17,7 +17,7 @@ pub struct Explore {
     /// How many timers expire. Default: `1`.
     #[schemars(range(max = 15))]
     pub timeouts: Option<u8>,
-    /// How often a node crashes and restarts. Default: `1` if the protocol promises to tolerate crashes.
+    /// How often a node crashes and restarts. Default: one, if the protocol promises to tolerate crashes.
     #[schemars(range(max = 15))]
     pub crashes: Option<u8>,
     /// How many messages or requests arrive once more. Default: `0`.
@@ -26,9 +26,9 @@ pub struct Explore {
     /// How many wrong messages the Byzantine nodes send. Default: `0`.
     #[schemars(range(max = 15))]
     pub lies: Option<u8>,
-    /// The Byzantine nodes. Default: `["n1"]` if `lies` is above 0.
+    /// The Byzantine nodes. Default: n1, if `lies` is above 0.
     pub liars: Option<Vec<String>>,
     /// The protocol's own invariants see each new step of a node, and this many of the first states within each set of
-    /// bounds. `0` turns both off. Default: `500`, and 10 000 for your own protocol.
+    /// bounds. `0` turns both off. Default: 500, and 10 000 for your own protocol.
     pub samples: Option<u64>,
 }

@@ -61,7 +61,15 @@ pub fn write(
     }
     if let Ok(serde_json::Value::Object(keys)) = serde_json::to_value(&scenario.keys.explore) {
         let mut block = Block::section("explore");
-        block.options(&keys.into_iter().filter(|(_, value)| !value.is_null()).collect());
+        let is_default = |key: &str, value| {
+            matches!((key, value), ("timeouts", Some(1)) | ("duplicates" | "lies", Some(0)))
+        };
+        block.options(
+            &keys
+                .into_iter()
+                .filter(|(key, value)| !value.is_null() && !is_default(key, value.as_u64()))
+                .collect(),
+        );
         block.end(&mut out);
     }
     swarm(&scenario.swarm, &mut out);

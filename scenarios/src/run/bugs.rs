@@ -6,7 +6,7 @@ use super::{Case, Extras, Runner};
 use crate::format::with_section;
 use common::{Entry, Options};
 use sim_core::Fact;
-use sim_core::outcome::Outcome;
+use sim_core::outcome::{Finding, Outcome};
 use sim_core::trace::{TraceEffect, TraceStep};
 use std::collections::BTreeSet;
 use std::sync::Mutex;
@@ -53,9 +53,12 @@ impl Runner<'_> {
         let sound = Case { options: without(self.entry, &case.options, bug)?, ..case.clone() };
         let other = self.run_unless(&sound, Extras::default(), is_stopped)?.outcome;
         let course = |one: &Outcome| (one.steps, one.lasted);
-        let verdicts = |one: &Outcome| Vec::from_iter(one.findings.iter().map(|it| it.verdict));
+        // Some properties are not checked while a bug is planted.
+        let is_same = |it: &Finding| {
+            other.finding(&it.property).is_some_and(|same| same.verdict == it.verdict)
+        };
         if course(outcome) != course(&other)
-            || verdicts(outcome) != verdicts(&other)
+            || !outcome.findings.iter().all(is_same)
             || (&outcome.counts, &outcome.samples) != (&other.counts, &other.samples)
         {
             return Some(false);

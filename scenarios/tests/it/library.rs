@@ -215,15 +215,16 @@ fn no_promise_holds_with_too_many_byzantine_nodes() {
 /// answers.
 #[test]
 fn requests_after_the_last_fault_get_an_answer() {
-    // The seed needs the default size of the log.
     let shipped = named("pbft/swarm").expect("it ships");
-    let text = shipped.text.replace("pbft.log-size", "# ").leak();
+    let text = "title = 't'\nprotocol = 'pbft'\nnodes = 4\nduration = '1s'
+                pbft = { timeout = '12s', longest-timeout = '12s' }
+                faults = [{ at = '900ms', crash = 'n1', for = 'forever' }]";
     let scenario = scenario(&Shipped { text, ..*shipped });
     let runner = Runner::new(crate::all(), "", &scenario, &scenario.subjects[0], &[]);
-    let outcome = runner.expect("no bugs").run(1_000_692, Extras::default()).outcome;
+    let outcome = runner.expect("no bugs").run(0, Extras::default()).outcome;
     assert_eq!(outcome.finding("live-again").expect("it is checked").verdict, Verdict::Holds);
     let recovery = outcome.samples["recovery"].0[0];
-    assert!(recovery > Span::secs(10).0, "the seed is no good any more: {recovery} ns");
+    assert!(recovery > Span::secs(10).0, "{recovery} ns");
 }
 
 /// The only client asks before all faults have healed, and its request fails long after that.

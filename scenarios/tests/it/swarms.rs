@@ -2,7 +2,8 @@
 
 use scenarios::format;
 use scenarios::library::{LIBRARY, swarms};
-use scenarios::run::Runner;
+use scenarios::run::{Extras, Runner};
+use sim_core::outcome::Verdict;
 use std::collections::BTreeSet;
 
 /// Options that no swarm test changes, by protocol.
@@ -28,9 +29,13 @@ fn each_option_is_changed_by_a_swarm_test() {
             let runner =
                 Runner::new(catalogue, shipped.name, &scenario, &scenario.subjects[0], &[])
                     .unwrap();
-            for seed in 0..100 {
-                entry
-                    .write_options(&runner.case(seed).options)
+            for seed in 0..200 {
+                let options = runner.case(seed).options;
+                entry.write_options(&options).keys().for_each(|key| _ = left.remove(key));
+                let of_product = entry.product(&options).map_or("", |product| product.options);
+                of_product
+                    .parse::<toml::Table>()
+                    .unwrap()
                     .keys()
                     .for_each(|key| _ = left.remove(key));
             }
@@ -40,4 +45,25 @@ fn each_option_is_changed_by_a_swarm_test() {
         }
     }
     assert_eq!(Vec::from_iter(never.iter().map(|(name, keys)| (*name, keys.as_str()))), FIXED);
+}
+
+fn assert_holds(protocol: &str, property: &str, seeds: &[u64]) {
+    let (catalogue, shipped) = (protocols::all(), swarms(protocol).next().unwrap());
+    let scenario = format::read(shipped.text.as_bytes(), shipped.name, &catalogue).unwrap();
+    let runner =
+        Runner::new(catalogue, shipped.name, &scenario, &scenario.subjects[0], &[]).unwrap();
+    for seed in seeds {
+        let outcome = runner.run(*seed, Extras::default()).outcome;
+        assert_eq!(outcome.finding(property).unwrap().verdict, Verdict::Holds, "seed {seed}");
+    }
+}
+
+#[test]
+fn many_proposers_back_off_far_enough() {
+    assert_holds("fast-paxos", "live-again", &[647, 3_301]);
+}
+
+#[test]
+fn a_read_that_waits_for_the_disk_until_the_next_epoch_is_confirmed() {
+    assert_holds("zab", "read-confirmation", &[2_835, 5_285]);
 }

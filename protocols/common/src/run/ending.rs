@@ -48,7 +48,7 @@ pub(super) fn until_recovered(
             if sim.advance(until, events) != Stopped::AtLimit {
                 return true;
             }
-            left = if flood::is_flooded(sim, job.settings.nodes) { 0 } else { left - events };
+            left = if flood::is_flooded(sim, job, rules) { 0 } else { left - events };
         }
         false
     };

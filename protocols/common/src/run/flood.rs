@@ -1,8 +1,8 @@
 //! Notices a run in which messages cause more and more messages. It would take hours, and use up the memory.
 
 use super::findings::Findings;
-use super::simulation::Simulation;
-use super::{causes, highlights};
+use super::simulation::{Rules, Simulation};
+use super::{Job, causes, highlights};
 use sim_core::Span;
 use sim_core::drive::timed::most_pending;
 use sim_core::outcome::Verdict;
@@ -14,11 +14,17 @@ const PER_SOURCE: u64 = 16;
 /// One more may wait for each such time, because a paused or slow node collects heartbeats.
 const PERIOD: Span = Span::millis(1);
 
-pub(super) fn is_flooded(sim: &dyn Simulation, nodes: u32) -> bool {
+pub(super) fn is_flooded(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> bool {
+    let nodes = job.settings.nodes;
     let (env, measures) = (sim.environment(), &sim.observers().measures);
     let sources = u64::from(nodes) + measures.calls() + measures.retries();
     let most = BACKLOG + PER_SOURCE * sources + env.now().0 / PERIOD.0;
-    sim.count_pending() > most_pending(nodes as usize)
+    // If timeouts expire before any answer can arrive, the messages pile up in the network instead.
+    let is_too_slow =
+        || rules.delay_bound.is_some_and(|(bound, _)| job.settings.network.longest_delay() > bound);
+    let is_congested = sim.count_pending() as u64 > most / 4 + PER_SOURCE * u64::from(nodes).pow(2);
+    is_congested && is_too_slow()
+        || sim.count_pending() > most_pending(nodes as usize)
         || env.worst_backlog().is_some_and(|worst| worst.events > most)
 }
 
