@@ -1,7 +1,7 @@
 //! Calls each handler once for each state and input, or many times if it draws random numbers.
 
 use common::run::does_panic;
-use rustc_hash::FxHashMap;
+use rustc_hash::{FxHashMap, FxHashSet};
 use sim_core::drive::handlers::{Call, Handlers, Input, Output, Sort};
 use sim_core::drive::order::Forgery;
 use sim_core::{NodeId, Rng, Span};
@@ -10,7 +10,7 @@ use std::rc::Rc;
 
 /// How many sequences of random numbers a lie gets.
 const DRAWS: u64 = 8;
-/// A step with more results than this draws from a large range, as for an identifier.
+/// A step draws from a large range, as for an identifier, if it has more results than this, and fewer of them recur.
 const FEW: usize = 16;
 
 /// One result of a call.
@@ -66,15 +66,15 @@ impl Calls {
             return known.clone();
         }
         // All states get the same numbers, so that their timers are equal.
-        let mut all = self.sample(call, Rng::at(0));
-        if all.len() > FEW {
+        let (mut all, recurring) = self.sample(call, Rng::at(0));
+        if all.len() > FEW && recurring < FEW {
             // But a node must not draw the same identifier twice.
             let name = match call.input {
                 Input::Boot { .. } => call.process.into(),
                 _ => self.handlers.hash(Sort::Process, call.process),
             };
             all.clear();
-            for one in self.sample(call, Rng::named(name, call.node.0.into())) {
+            for one in self.sample(call, Rng::named(name, call.node.0.into())).0 {
                 if !all.iter().any(|known| known.has_shape_of(&one)) {
                     all.push(one);
                 }
@@ -83,13 +83,15 @@ impl Calls {
         self.known.entry(call.clone()).or_insert(all.into()).clone()
     }
 
-    /// The different results with these random numbers, until there are more than a few.
-    fn sample(&mut self, call: &Call, mut positions: Rng) -> Vec<Called> {
+    /// The different results with these random numbers, and how many of them occur several times.
+    fn sample(&mut self, call: &Call, mut positions: Rng) -> (Vec<Called>, usize) {
+        let mut recurring = FxHashSet::default();
         let mut all: Vec<Called> = Vec::new();
         for _ in 0..self.draws {
             let (one, has_drawn) = self.once(call, positions.bits());
             match all.iter_mut().find(|known| known.is_like(&one)) {
                 Some(known) => {
+                    recurring.insert(known.number);
                     for ([least, most], [time, _]) in known.times.iter_mut().zip(one.times) {
                         (*least, *most) = (time.min(*least), time.max(*most));
                     }
@@ -99,12 +101,12 @@ impl Calls {
                     all.push(one);
                 }
             }
-            if !has_drawn || all.len() > FEW {
+            if !has_drawn {
                 break;
             }
             self.has_drawn = true;
         }
-        all
+        (all, recurring.len())
     }
 
     fn once(&mut self, call: &Call, draws: u64) -> (Called, bool) {

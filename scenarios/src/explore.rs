@@ -106,6 +106,9 @@ pub fn explore(
         result
             .assumptions
             .push(format!("A step that draws random numbers was tried up to {draws} times."));
+        result.assumptions.push(
+            "Of thousands of possible results, only one of each kind was followed.".to_owned(),
+        );
     }
     result.orders = watch.orders;
     for name in judge.wanted.iter().cloned() {

@@ -185,7 +185,7 @@ fn an_own_invariant_sees_every_combination_of_node_states() {
 
 /// Panics if its die shows the face of its bet, and its random timer then overtakes a fixed one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-struct Gambler(bool);
+struct Gambler(u64);
 
 impl Process for Gambler {
     type Message = ();
@@ -197,10 +197,10 @@ impl Process for Gambler {
         let random = Span::millis(150 + ctx.rng().below(150));
         ctx.set_timer(false, Span::millis(bet.fixed));
         ctx.set_timer(true, random);
-        Gambler(ctx.rng().below(10) == bet.face)
+        Gambler(ctx.rng().below(30) ^ bet.face)
     }
     fn on_timer(&mut self, is_random: bool, _: &mut Context<Self>) {
-        assert!(!(self.0 && is_random));
+        assert!(!(self.0 == 0 && is_random));
     }
     fn on_message(&mut self, _: NodeId, (): &(), _: &mut Context<Self>) {}
 }
@@ -225,6 +225,6 @@ impl Protocol for Gambler {
 fn each_face_of_a_die_and_each_possible_order_of_random_timers_is_tried() {
     let fails =
         |face, fixed| explore::<Gambler>().nodes(1).config(Bet { face, fixed }).find().is_some();
-    assert!((0..10).all(|face| fails(face, 200)));
-    assert!(!fails(10, 200) && !fails(0, 150));
+    assert!((0..30).all(|face| fails(face, 200)));
+    assert!(!fails(30, 200) && !fails(0, 150));
 }

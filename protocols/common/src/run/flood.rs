@@ -33,7 +33,7 @@ impl Findings<'_> {
     pub fn flood(&mut self) {
         let mut why = vec![format!(
             "the run was stopped at {}, because its messages multiply",
-            self.sim.environment().now()
+            Span(self.sim.environment().now().0).short()
         )];
         why.extend(highlights::overload(self.sim).map(|one| one.text));
         let delay = self.job.settings.network.longest_delay();
