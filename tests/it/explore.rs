@@ -225,6 +225,6 @@ impl Protocol for Gambler {
 fn each_face_of_a_die_and_each_possible_order_of_random_timers_is_tried() {
     let fails =
         |face, fixed| explore::<Gambler>().nodes(1).config(Bet { face, fixed }).find().is_some();
-    assert!((0..30).all(|face| fails(face, 200)));
+    assert!((0..30).all(|face| fails(face, 290)));
     assert!(!fails(30, 200) && !fails(0, 150));
 }

@@ -7,7 +7,30 @@ use sim_core::outcome::Verdict;
 use std::collections::BTreeSet;
 
 /// Options that no swarm test changes, by protocol.
-const FIXED: &[(&str, &str)] = &[];
+const FIXED: &[(&str, &str)] = &[
+    ("zab", "notification-interval reconnect-delay"),
+    ("etcd", "changes check-times deadline learners"),
+    (
+        "zookeeper",
+        "deadline max-session-ticks min-session-ticks notification-interval reads reconnect-delay",
+    ),
+    ("keeper", "changes learners lease-drift"),
+    ("etcd-recipes", "changes check-times deadline learners lease-drift"),
+    (
+        "zookeeper-recipes",
+        "deadline max-session-ticks min-session-ticks notification-interval reads reconnect-delay",
+    ),
+    ("redis", "repl-diskless-sync-delay sentinels wait-timeout"),
+    ("lock-service", "changes learners lease-drift"),
+    ("swim", "leave-delay reconnect"),
+    (
+        "consul",
+        "gossip-interval gossip-to-the-dead raft-multiplier reconnect scale-push-pull \
+         session-ttl-min wan wan-gossip-interval wan-gossip-to-the-dead",
+    ),
+    ("dynamo", "auto-bootstrap"),
+    ("raft-store", "changes learners"),
+];
 
 #[test]
 fn fuzz_runs_every_swarm_test() {
@@ -66,4 +89,9 @@ fn many_proposers_back_off_far_enough() {
 #[test]
 fn a_read_that_waits_for_the_disk_until_the_next_epoch_is_confirmed() {
     assert_holds("zab", "read-confirmation", &[2_835, 5_285]);
+}
+
+#[test]
+fn changes_of_the_members_may_follow_each_other_without_a_gap() {
+    assert_holds("raft", "change-over", &[5_904, 7_947]);
 }

@@ -69,7 +69,7 @@ pub(super) fn until_recovered(
     }
     let end = at + *settle;
     // New membership changes may start all the time, but each of them must end.
-    let mut open_change = sim.open_change();
+    let (mut open_change, mut at_half_time) = (sim.open_change(), None);
     let every = rules.check_every.unwrap_or(POLL_INTERVAL).clamp(Span::millis(1), POLL_INTERVAL);
     let (mut recovered, mut goes_on) = (false, true);
     while at < end {
@@ -83,6 +83,14 @@ pub(super) fn until_recovered(
         let caught_up =
             || !catch_up.has_goal() || catch_up.lagging_among(&sim.live(false).members()).is_none();
         open_change = open_change.and_then(|_| sim.open_change());
+        // With many clients, one change can follow the other without a gap.
+        if open_change.is_some() && (end - at) * 2 <= *settle {
+            let done = measures.claimed("reconfigures");
+            let (old, before) = at_half_time.get_or_insert((open_change.clone(), done));
+            if *old != open_change && *before < done {
+                open_change = None;
+            }
+        }
         let lingers = || !sim.unfinished(job.plan.heal).is_empty();
         let all_ended = || all_end.as_ref().is_none_or(|end| end.open().is_none());
         if served && caught_up() && open_change.is_none() && all_ended() && !lingers() {

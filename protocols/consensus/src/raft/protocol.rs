@@ -181,12 +181,14 @@ fn can_make_progress<S: Model>(nodes: &Nodes<Raft<S>>) -> bool {
 fn open_change<S: Model>(nodes: &Nodes<Raft<S>>) -> Option<String> {
     let members = members(nodes)?;
     let servers = nodes.live().map(|(machine, raft)| (nodes.identity(machine), raft));
-    let mut members = servers.filter(|(server, _)| members.contains(*server));
+    let members = servers.filter(|(server, _)| members.contains(*server));
     let is_open = |raft: &Raft<S>| {
         let (index, newest) = raft.members().newest();
         newest.is_joint() || index > raft.commit_index()
     };
-    let (server, raft) = members.find(|(_, raft)| is_open(raft))?;
+    let (server, raft) = members
+        .filter(|(_, raft)| is_open(raft))
+        .min_by_key(|(_, raft)| raft.members().newest().0)?;
     let newest = raft.members().newest().1;
     Some(format!("{server}'s change to the voters {newest} was neither committed nor dropped"))
 }
