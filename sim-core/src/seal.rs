@@ -84,6 +84,8 @@ fn changed_places(length: usize, draw: u64) -> Vec<usize> {
         4 => places.truncate(one),
         5 => places.swap(one, other),
         6 => places.reverse(),
+        // Several lies at the same time must not multiply the length without end.
+        _ if length > 64 => places.push(one),
         _ => places = places.repeat(2 + rng.index(4)),
     }
     places

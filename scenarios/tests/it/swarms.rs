@@ -95,3 +95,8 @@ fn a_read_that_waits_for_the_disk_until_the_next_epoch_is_confirmed() {
 fn changes_of_the_members_may_follow_each_other_without_a_gap() {
     assert_holds("raft", "change-over", &[5_904, 7_947]);
 }
+
+#[test]
+fn a_run_with_many_changes_of_one_list_ends() {
+    assert_holds("generals", "no-panic", &[2_192]);
+}

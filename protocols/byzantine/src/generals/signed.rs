@@ -88,12 +88,15 @@ impl Signed {
     /// The order with a changed chain, in which the traitor's own signatures are valid.
     pub(super) fn rearranged(&self, liar: &mut Liar<'_>) -> Signed {
         let mut chain = SmallVec::<[Seal; 4]>::new();
-        for seal in Liar::change_list(&self.chain, liar.rng().bits()) {
+        // Each signature covers all before it, so a long chain is slow.
+        let longest = 2 * liar.nodes() as usize;
+        for seal in Liar::change_list(&self.chain, liar.rng().bits()).into_iter().take(longest) {
             let own = liar.seal(&(self.battle, self.order, chain.as_slice()));
             chain.push(if seal.author() == liar.id() { own } else { seal });
         }
         Signed { chain, ..*self }
     }
+
     /// The opposite order with the signatures of the other generals, which are then invalid, and a valid
     /// signature of the traitor at the end.
     pub(super) fn altered(&self, liar: &Liar<'_>) -> Signed {
