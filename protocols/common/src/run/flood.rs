@@ -1,4 +1,4 @@
-//! Notices a run in which messages cause more and more messages. It would take hours, and use up the memory.
+//! Notices a run in which messages cause more and more messages. Such a run can use up the memory.
 
 use super::findings::Findings;
 use super::simulation::{Rules, Simulation};
@@ -7,11 +7,11 @@ use sim_core::Span;
 use sim_core::drive::timed::most_pending;
 use sim_core::outcome::Verdict;
 
-/// So many events may always wait at a node.
+/// The number of events that may always wait at a node.
 const BACKLOG: u64 = 30_000;
-/// So many more may wait for each node and each request, because an overload by clients is no flood.
+/// Each node and each request adds this many, because an overload by clients is no flood.
 const PER_SOURCE: u64 = 16;
-/// One more may wait for each such time, because a paused or slow node collects heartbeats.
+/// The limit grows by one in each period, because a paused or slow node collects heartbeats.
 const PERIOD: Span = Span::millis(1);
 
 pub(super) fn is_flooded(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> bool {

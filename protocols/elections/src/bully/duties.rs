@@ -1,5 +1,4 @@
-//! What a node must do when a message or a timer arrives. It decides by a timeout only after it has asked all whom it
-//! must ask, and has waited for the full time.
+//! What a node must do when a message or a timer arrives. A node must ask the others before a timeout may decide.
 
 use super::{Ask, Bully, Message, Standing, Timer, Variant};
 use common::conduct::{self, Due, must};
