@@ -135,28 +135,28 @@ impl<S: Sagas> SagaHistories<S> {
     }
 
     /// Handles a fact that a node reports. If it is new, `judge` checks it against the history so far. Then
-    /// the fact is added to the history.
-    pub fn see<E>(
+    /// the fact is added to the history. Returns whether it was new.
+    pub fn see(
         &mut self,
         nodes: &Nodes<Saga<S>>,
         step: &Step<'_, Saga<S>>,
         fact: &Fact,
-        judge: impl FnOnce(&SagaHistory) -> Result<(), E>,
-    ) -> Result<bool, E> {
-        let Some(saga) = saga_of(fact) else { return Ok(false) };
+        judge: impl FnOnce(&SagaHistory),
+    ) -> bool {
+        let Some(saga) = saga_of(fact) else { return false };
         if let Fact::Begins { .. } = fact {
             self.begin(nodes, step, saga);
-            return Ok(false);
+            return false;
         }
-        let Some(history) = self.by.get_mut(&saga) else { return Ok(false) };
+        let Some(history) = self.by.get_mut(&saga) else { return false };
         if history.knows(step.node, fact) {
-            return Ok(false);
+            return false;
         }
-        let judged = judge(history);
+        judge(history);
         let was_open = history.ended.is_none();
         history.take(step.node, fact, step.at);
         self.open -= u64::from(was_open && history.ended.is_some());
-        judged.map(|()| true)
+        true
     }
 
     fn begin(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>, saga: u64) {

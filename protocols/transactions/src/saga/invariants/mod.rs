@@ -13,31 +13,137 @@ mod rows;
 mod rules;
 mod truthful;
 
-use super::{Saga, Sagas};
-use crate::saga::promises::{LOCKS_RELEASED, OUTBOX_DRAINS, SAGAS_END};
+use super::{Saga, Sagas, number};
+use crate::saga::promises::*;
+use history::SagaHistories;
 use marks::MarksExclude;
 use messages::MessageIffState;
 use per_key::OrderPerKey;
 use rows::{Conservation, NeverNegative};
-use rules::{Atomicity, Judged, NoReturn, ReverseOrder, StepsOnce, UndoWhatWasDone};
-use sim_core::{Nodes, Time};
+use sim_core::context::Target;
+use sim_core::fault::FaultKind;
+use sim_core::outcome::Outcome;
+use sim_core::{
+    Answer, Claim, ClientStep, Effect, Evidence, FaultStep, Highlight, Invariant, Nodes, Property,
+    Safety, Step, Time, Violation,
+};
 use truthful::TruthfulOutcomes;
 
-/// All checks of sagas.
-pub type Invariants<S> = (
-    Judged<S, Atomicity>,
-    Judged<S, StepsOnce>,
-    Judged<S, UndoWhatWasDone>,
-    Judged<S, ReverseOrder>,
-    Judged<S, NoReturn>,
-    MessageIffState<S>,
-    OrderPerKey<S>,
-    TruthfulOutcomes<S>,
-    Conservation<S>,
-    NeverNegative,
-    MarksExclude<S>,
-    <S as Sagas>::Views,
-);
+/// All checks of sagas. They share one history, which is most of their time and memory.
+#[derive(Clone, Debug, Default)]
+pub struct Invariants<S: Sagas, V = <S as Sagas>::Views> {
+    histories: SagaHistories<S>,
+    messages: MessageIffState,
+    outcomes: TruthfulOutcomes,
+    conservation: Conservation,
+    marks: MarksExclude,
+    /// Those that need no history.
+    others: (OrderPerKey, NeverNegative, V),
+}
+
+impl<S: Sagas> Invariants<S> {
+    fn see(
+        &mut self,
+        nodes: &Nodes<Saga<S>>,
+        step: &Step<'_, Saga<S>>,
+        effect: &Effect<Saga<S>>,
+        report: &mut dyn FnMut(Violation),
+    ) {
+        let (histories, node) = (&mut self.histories, step.node);
+        let is_new = match effect {
+            Effect::Claim(Claim { fact, .. }) => histories
+                .see(nodes, step, fact, |history| rules::judge(history, node, fact, report)),
+            _ => false,
+        };
+        let mut judge = |property: Property, result: Result<(), String>| {
+            if let Err(why) = result {
+                report(property.violation(why));
+            }
+        };
+        match effect {
+            Effect::Claim(Claim { fact, .. }) => {
+                self.messages.claim(nodes, step, fact, is_new);
+                if let Some(process) = nodes.process(step.machine).filter(|_| is_new) {
+                    judge(TRUTHFUL_OUTCOMES, self.outcomes.change(fact));
+                    judge(MARKS_EXCLUDE, self.marks.see(histories, process, node, fact));
+                }
+            }
+            Effect::Reply { id, answer: Answer::Done(reply) } => {
+                if let Some(completed) = S::tells(reply) {
+                    judge(
+                        TRUTHFUL_OUTCOMES,
+                        self.outcomes.report(histories, number(*id), completed),
+                    );
+                }
+            }
+            Effect::Send { to: Target::One(to), message }
+                if !self.messages.is_true(histories, *to, message) =>
+            {
+                let why = format!(
+                    "{node} sent {to} the message \"{message:?}\", but the transaction that it \
+                     reports is not on disk"
+                );
+                judge(MESSAGE_IFF_STATE, Err(why));
+            }
+            _ => {}
+        }
+    }
+}
+
+impl<S: Sagas> Safety<Saga<S>> for Invariants<S> {
+    fn properties() -> Vec<&'static str> {
+        let own = [
+            SAGA_ATOMICITY,
+            STEPS_ONCE,
+            UNDO_WHAT_WAS_DONE,
+            REVERSE_ORDER,
+            NO_RETURN_PAST_PIVOT,
+            MESSAGE_IFF_STATE,
+            ORDER_PER_KEY,
+            TRUTHFUL_OUTCOMES,
+            CONSERVATION,
+            NEVER_NEGATIVE,
+            MARKS_EXCLUDE,
+        ];
+        [&own.map(|property| property.name), S::Views::PROPERTIES].concat()
+    }
+
+    fn check(
+        &mut self,
+        nodes: &Nodes<Saga<S>>,
+        step: &Step<'_, Saga<S>>,
+        report: &mut impl FnMut(Violation),
+    ) {
+        self.histories.hear(step);
+        self.messages.hear(step);
+        for effect in step.effects {
+            self.see(nodes, step, effect, report);
+        }
+        if let Err(violation) = self.conservation.check(&self.histories, nodes, step) {
+            report(violation);
+        }
+        self.others.check(nodes, step, report);
+    }
+
+    fn fault(&mut self, nodes: &Nodes<Saga<S>>, step: &FaultStep<'_>) {
+        self.others.fault(nodes, step);
+    }
+    fn check_client(&mut self, step: &ClientStep<'_, Saga<S>>, report: &mut impl FnMut(Violation)) {
+        self.others.check_client(step, report);
+    }
+    fn add_measures(&self, nodes: &Nodes<Saga<S>>, end: Time, outcome: &mut Outcome) {
+        self.others.add_measures(nodes, end, outcome);
+    }
+    fn evidence(&self, property: &str) -> Option<Evidence> {
+        Safety::<Saga<S>>::evidence(&self.others, property)
+    }
+    fn excuses(&self, property: &str, kind: FaultKind) -> bool {
+        Safety::<Saga<S>>::excuses(&self.others, property, kind)
+    }
+    fn highlights(&self) -> Vec<Highlight> {
+        Safety::<Saga<S>>::highlights(&self.others)
+    }
+}
 
 /// Everything that started before this time and should have ended: sagas (L1), events without acknowledgement
 /// (L2), and semantic locks of sagas that have ended (L4).
@@ -46,13 +152,13 @@ pub fn unfinished<S: Sagas>(
     nodes: &Nodes<Saga<S>>,
     before: Time,
 ) -> Vec<(&'static str, String)> {
-    let histories = &safety.0.courses;
+    let histories = &safety.histories;
     let saga =
         histories.unended(before).map(|history| format!("saga {} had not ended", history.name()));
-    let event = safety.5.open(before);
+    let event = safety.messages.open(before);
     let mark = nodes.live().find_map(|(machine, process)| {
         let is_over = |saga: &super::SagaId| {
-            let history = histories.get(super::number(*saga));
+            let history = histories.get(number(*saga));
             history.and_then(|history| history.ended).is_some_and(|(_, at)| at < before)
         };
         let saga = process.marks().find(is_over)?;

@@ -2,7 +2,7 @@
 //! are sent again later are exempt.
 
 use crate::saga::promises::ORDER_PER_KEY;
-use crate::saga::{Event, Message, Saga, Sagas};
+use crate::saga::{Message, Saga, Sagas};
 use sim_core::context::Target;
 use sim_core::{Cause, Claim, Effect, Fact, Invariant, NodeId, Nodes, Step, Violation};
 use std::collections::BTreeMap;
@@ -13,22 +13,21 @@ type Place = (NodeId, u64);
 
 /// Checks the order of acknowledgements.
 #[derive(Clone, Debug, Default)]
-pub struct OrderPerKey<S: Sagas> {
-    events: BTreeMap<Place, Event<S>>,
-    acknowledged: BTreeSet<Place>,
+pub struct OrderPerKey {
+    /// The item of each received event, until it is acknowledged.
+    items: BTreeMap<Place, Option<u64>>,
     dead: BTreeSet<Place>,
     /// By sender, receiver and item: the newest acknowledged event.
     newest: BTreeMap<(NodeId, NodeId, u64), u64>,
 }
 
-impl<S: Sagas> OrderPerKey<S> {
+impl OrderPerKey {
     fn acknowledge(&mut self, node: NodeId, from: NodeId, number: u64) -> Result<(), String> {
         let place = (from, number);
-        let Some(event) = self.events.get(&place) else { return Ok(()) };
-        if !self.acknowledged.insert(place) || self.dead.contains(&place) {
+        let Some(key) = self.items.get_mut(&place).and_then(Option::take) else { return Ok(()) };
+        if self.dead.contains(&place) {
             return Ok(());
         }
-        let key = S::aggregate(&event.op, event.step);
         let newest = self.newest.entry((from, node, key)).or_default();
         if *newest > number {
             return Err(format!(
@@ -41,12 +40,14 @@ impl<S: Sagas> OrderPerKey<S> {
     }
 }
 
-impl<S: Sagas> Invariant<Saga<S>> for OrderPerKey<S> {
+impl<S: Sagas> Invariant<Saga<S>> for OrderPerKey {
     const PROPERTIES: &'static [&'static str] = &[ORDER_PER_KEY.name];
 
     fn check(&mut self, _: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
         if let Cause::Message { from, message: Message::Event(event) } = &step.cause {
-            self.events.entry((*from, event.number)).or_insert_with(|| event.clone());
+            self.items
+                .entry((*from, event.number))
+                .or_insert_with(|| Some(S::aggregate(&event.op, event.step)));
         }
         let mut result = Ok(());
         for effect in step.effects {

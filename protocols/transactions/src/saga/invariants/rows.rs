@@ -9,15 +9,18 @@ use sim_core::{Fact, Invariant, NodeId, Nodes, Step, VecMap, Violation};
 
 /// S9: when no saga is open, all amounts add up.
 #[derive(Clone, Debug, Default)]
-pub struct Conservation<S: Sagas> {
-    histories: SagaHistories<S>,
+pub struct Conservation {
     /// The last transaction on the disk of each node. The state in memory may be newer.
     claimed: VecMap<NodeId, u64>,
 }
 
-impl<S: Sagas> Conservation<S> {
+impl Conservation {
     /// The data of all services, if all are up and none has transactions that are not on disk yet.
-    fn services<'a>(&self, nodes: &'a Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Vec<&'a S> {
+    fn services<'a, S: Sagas>(
+        &self,
+        nodes: &'a Nodes<Saga<S>>,
+        step: &Step<'_, Saga<S>>,
+    ) -> Vec<&'a S> {
         let Some(layout) = nodes.process(step.machine).map(Saga::layout) else {
             return Vec::new();
         };
@@ -29,17 +32,17 @@ impl<S: Sagas> Conservation<S> {
         };
         (0..layout.services).map(host).collect::<Option<Vec<&S>>>().unwrap_or_default()
     }
-}
 
-impl<S: Sagas> Invariant<Saga<S>> for Conservation<S> {
-    const PROPERTIES: &'static [&'static str] = &[CONSERVATION.name];
-
-    fn check(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
-        self.histories.hear(step);
+    /// Checks a step that the histories already contain.
+    pub fn check<S: Sagas>(
+        &mut self,
+        histories: &SagaHistories<S>,
+        nodes: &Nodes<Saga<S>>,
+        step: &Step<'_, Saga<S>>,
+    ) -> Result<(), Violation> {
         let mut ends = false;
         for fact in step.facts() {
             ends |= matches!(fact, Fact::Concludes { .. });
-            let _ = self.histories.see::<()>(nodes, step, fact, |_| Ok(()));
             if let Fact::Does { local, .. }
             | Fact::Undoes { local, .. }
             | Fact::Declines { local, .. } = *fact
@@ -48,7 +51,7 @@ impl<S: Sagas> Invariant<Saga<S>> for Conservation<S> {
                 *claimed = local.max(*claimed);
             }
         }
-        if !ends || !self.histories.is_at_rest() {
+        if !ends || !histories.is_at_rest() {
             return Ok(());
         }
         let services = self.services(nodes, step);

@@ -1,16 +1,13 @@
 //! The rules for a single saga, checked against its history.
 
-use super::history::{SagaHistories, SagaHistory};
+use super::history::SagaHistory;
 use crate::saga::promises::{
     NO_RETURN_PAST_PIVOT, REVERSE_ORDER, SAGA_ATOMICITY, STEPS_ONCE, UNDO_WHAT_WAS_DONE,
 };
-use crate::saga::{Saga, Sagas};
-use sim_core::context::Kinds;
-use sim_core::{Fact, Invariant, NodeId, Nodes, Property, Step, Violation};
-use std::marker::PhantomData;
+use sim_core::{Fact, NodeId, Property, Violation};
 
 /// A property of a single saga.
-pub trait Rule: Default + 'static {
+trait Rule {
     /// The property that the rule checks.
     const PROPERTY: Property;
 
@@ -18,40 +15,24 @@ pub trait Rule: Default + 'static {
     fn judge(history: &SagaHistory, node: NodeId, fact: &Fact) -> Result<(), String>;
 }
 
-/// Checks a property for every saga.
-#[derive(Clone, Debug)]
-pub struct Judged<S: Sagas, R> {
-    /// The histories of all sagas of the run.
-    pub courses: SagaHistories<S>,
-    rule: PhantomData<R>,
-}
-
-impl<S: Sagas, R> Default for Judged<S, R> {
-    fn default() -> Self {
-        Judged { courses: SagaHistories::default(), rule: PhantomData }
+/// Checks a new fact by all rules.
+pub fn judge(history: &SagaHistory, node: NodeId, fact: &Fact, report: &mut dyn FnMut(Violation)) {
+    fn by<R: Rule>(history: &SagaHistory, node: NodeId, fact: &Fact) -> Option<Violation> {
+        R::judge(history, node, fact).err().map(|why| R::PROPERTY.violation(why))
     }
-}
-
-impl<S: Sagas, R: Rule> Invariant<Saga<S>> for Judged<S, R> {
-    const PROPERTIES: &'static [&'static str] = &[R::PROPERTY.name];
-    const CONCERNS: Option<Kinds> = None;
-
-    fn check(&mut self, nodes: &Nodes<Saga<S>>, step: &Step<'_, Saga<S>>) -> Result<(), Violation> {
-        self.courses.hear(step);
-        let mut result = Ok(());
-        for fact in step.facts() {
-            let judged =
-                self.courses.see(nodes, step, fact, |history| R::judge(history, step.node, fact));
-            result = result.and(judged.map(|_| ()));
-        }
-        result.map_err(|why| R::PROPERTY.violation(why))
-    }
+    let rules = [
+        by::<Atomicity>,
+        by::<StepsOnce>,
+        by::<UndoWhatWasDone>,
+        by::<ReverseOrder>,
+        by::<NoReturn>,
+    ];
+    rules.iter().filter_map(|rule| rule(history, node, fact)).for_each(report);
 }
 
 /// S1: a saga ends either with all steps done or with every completed step undone. Nothing changes after its
 /// end.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Atomicity;
+struct Atomicity;
 
 impl Rule for Atomicity {
     const PROPERTY: Property = SAGA_ATOMICITY;
@@ -87,8 +68,7 @@ impl Rule for Atomicity {
 }
 
 /// S2: each step and each compensation takes effect at most once.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct StepsOnce;
+struct StepsOnce;
 
 impl Rule for StepsOnce {
     const PROPERTY: Property = STEPS_ONCE;
@@ -108,8 +88,7 @@ impl Rule for StepsOnce {
 }
 
 /// S3: only completed steps are undone, and a step that was undone or declined is not done again.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct UndoWhatWasDone;
+struct UndoWhatWasDone;
 
 impl Rule for UndoWhatWasDone {
     const PROPERTY: Property = UNDO_WHAT_WAS_DONE;
@@ -132,8 +111,7 @@ impl Rule for UndoWhatWasDone {
 }
 
 /// S4: steps run one after another and are undone in reverse order.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct ReverseOrder;
+struct ReverseOrder;
 
 impl Rule for ReverseOrder {
     const PROPERTY: Property = REVERSE_ORDER;
@@ -171,8 +149,7 @@ impl Rule for ReverseOrder {
 }
 
 /// S5: no step is undone after the pivot is done, and the pivot is not done after a step was undone.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct NoReturn;
+struct NoReturn;
 
 impl Rule for NoReturn {
     const PROPERTY: Property = NO_RETURN_PAST_PIVOT;
