@@ -2,7 +2,7 @@
 
 use super::objects::Objects;
 use super::service::{DataType, Op, Value};
-use super::specification::History;
+use super::specification::View;
 use crate::checks::{Inspect, Marks};
 use common::vector_clock::{Dot, VectorClock};
 use sim_core::NodeId;
@@ -37,7 +37,7 @@ impl Inspect for Objects {
     fn due_reply(&self, op: &Op) -> Value {
         match self.0.get(&op.object()) {
             Some(object) => object.value(),
-            None => History::default().value(op.object(), &VectorClock::default()),
+            None => View::default().value(op.object()),
         }
     }
 }

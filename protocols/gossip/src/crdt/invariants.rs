@@ -3,7 +3,7 @@
 use super::inspect::dots;
 use super::objects::{Object, Objects};
 use super::service::{DataType, Value};
-use super::specification::History;
+use super::specification::{History, View};
 use crate::checks::{Inspect, brought, check_stored};
 use crate::node::Gossip;
 use crate::properties::{NO_LOST_UPDATE, STRONG_CONVERGENCE};
@@ -29,7 +29,7 @@ fn touched<'a>(
 pub struct NoLostUpdate {
     histories: VecMap<DataType, History>,
     /// The updates that have reached each node, and the value that they give.
-    reached: VecMap<(Machine, DataType), (VectorClock, Option<Value>)>,
+    reached: VecMap<(Machine, DataType), (View, Option<Value>)>,
     compared: u64,
 }
 
@@ -42,29 +42,28 @@ impl Invariant<Node> for NoLostUpdate {
         }
         for (name, arrived, object) in touched(nodes, step) {
             let history = self.histories.entry(name).or_default();
-            let (seen, due) = self.reached.entry((step.machine, name)).or_default();
+            let (view, due) = self.reached.entry((step.machine, name)).or_default();
             if let Cause::Request(request) = step.cause {
-                history.record(step.node, seen, request.op);
-                seen.set(step.node, seen.get(step.node) + 1);
+                history.record(step.node, view, request.op);
                 *due = None;
             } else {
-                for (node, count) in dots(arrived) {
-                    if count > seen.get(node) {
-                        seen.set(node, count);
-                        *due = None;
-                        check_stored(step)?;
-                    }
+                let new: Vec<_> =
+                    dots(arrived).filter(|(node, count)| *count > view.seen.get(*node)).collect();
+                if !new.is_empty() {
+                    history.deliver(view, &new);
+                    *due = None;
+                    check_stored(step)?;
                 }
             }
             self.compared += 1;
-            let (has, due) = (object.value(), due.get_or_insert_with(|| history.value(name, seen)));
+            let (has, due) = (object.value(), due.get_or_insert_with(|| view.value(name)));
             if has != *due {
                 let node = step.node;
                 let why =
                     format!("the {name:?} of {node} is `{has:?}`, but its updates give `{due:?}`");
                 return Err(NO_LOST_UPDATE.violation(why));
             }
-            if !dots(seen).eq(dots(&object.seen)) {
+            if !dots(&view.seen).eq(dots(&object.seen)) {
                 let why = format!(
                     "the {name:?} of {} miscounts the updates that have reached it",
                     step.node
@@ -91,7 +90,28 @@ impl Invariant<Node> for NoLostUpdate {
 #[derive(Default)]
 pub struct StrongConvergence {
     first: BTreeMap<(DataType, VectorClock), (NodeId, Value)>,
+    /// The number of updates that each node had in each object when it last showed that object.
+    counts: VecMap<(DataType, Machine), u64>,
+    /// The length of `first` after the last removal of old values.
+    kept: usize,
     compared: u64,
+}
+
+/// A value stays until all nodes are this many updates ahead of it, because a crash can take a node back.
+const MARGIN: u64 = 500;
+
+impl StrongConvergence {
+    fn forget_old_values(&mut self, nodes: usize) {
+        if self.first.len() < 2 * self.kept + 1_000 {
+            return;
+        }
+        let count = |name, machine| self.counts.get(&(name, machine)).copied().unwrap_or(0);
+        self.first.retain(|(name, seen), _| {
+            let last = seen.sum() + MARGIN;
+            (0..nodes as Machine).any(|machine| count(*name, machine) <= last)
+        });
+        self.kept = self.first.len();
+    }
 }
 
 impl Invariant<Node> for StrongConvergence {
@@ -106,7 +126,9 @@ impl Invariant<Node> for StrongConvergence {
                 *first != step.node || seen.get(me) <= kept(name)
             });
         }
+        self.forget_old_values(nodes.len());
         for (name, _, object) in touched(nodes, step) {
+            self.counts.insert((name, step.machine), object.seen.sum());
             let (node, has) = (step.node, object.value());
             let known = self.first.entry((name, object.seen.clone()));
             let (first, had) = known.or_insert_with(|| (node, has.clone()));

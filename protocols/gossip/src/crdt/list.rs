@@ -1,8 +1,10 @@
 //! A list (replicated growable array, RGA). Each element follows the one after which it was inserted. Of several that
 //! follow the same one, the newest comes first. A deleted element stays as a tombstone, because others can follow it.
+//! Only a `clear` removes tombstones: it starts a new epoch, and a merge keeps the elements of the highest epoch.
 
 use super::{Bug, Bugs};
 use serde::Serialize;
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 
 /// A logical time that is higher than those of all elements that the node had, and the index of the node.
@@ -16,15 +18,18 @@ struct Element {
     value: Option<i32>,
 }
 
-/// The elements in their order.
 #[derive(Clone, Default, PartialEq, Eq, Hash, Serialize)]
-pub(super) struct List(Vec<Element>);
+pub(super) struct List {
+    epoch: u32,
+    /// In the order of the list.
+    elements: Vec<Element>,
+}
 
 impl List {
     /// Inserts at an index, or at the end if the list is shorter.
     pub fn insert(&mut self, id: Id, index: usize, value: i32, bugs: Bugs) {
         let after = match bugs.on(Bug::IndexCountsTombstones) {
-            true => self.0.iter().take(index).next_back().map(|element| element.id),
+            true => self.elements.iter().take(index).next_back().map(|element| element.id),
             false => self.visible().take(index).last().map(|(id, _)| id),
         };
         self.integrate(Element { id, after, value: Some(value) }, bugs);
@@ -32,14 +37,25 @@ impl List {
 
     /// Deletes the element at an index, if there is one.
     pub fn delete(&mut self, index: usize) {
-        if let Some(element) = self.0.iter_mut().filter(|one| one.value.is_some()).nth(index) {
+        if let Some(element) = self.elements.iter_mut().filter(|one| one.value.is_some()).nth(index)
+        {
             element.value = None;
         }
     }
 
+    pub fn clear(&mut self) {
+        *self = List { epoch: self.epoch + 1, elements: Vec::new() };
+    }
+
     pub fn merge(&mut self, other: &List, bugs: Bugs) {
-        let mut new: BTreeMap<Id, &Element> = other.0.iter().map(|one| (one.id, one)).collect();
-        for own in &mut self.0 {
+        match self.epoch.cmp(&other.epoch) {
+            Ordering::Less => return self.clone_from(other),
+            Ordering::Greater => return,
+            Ordering::Equal => {}
+        }
+        let mut new: BTreeMap<Id, &Element> =
+            other.elements.iter().map(|one| (one.id, one)).collect();
+        for own in &mut self.elements {
             if let Some(same) = new.remove(&own.id) {
                 own.value = own.value.and(same.value);
             }
@@ -49,17 +65,19 @@ impl List {
     }
 
     fn integrate(&mut self, new: Element, bugs: Bugs) {
-        let start = self.0.iter().position(|one| Some(one.id) == new.after).map_or(0, |at| at + 1);
+        let start =
+            self.elements.iter().position(|one| Some(one.id) == new.after).map_or(0, |at| at + 1);
         let goes_first = |one: &&Element| one.id > new.id && !bugs.on(Bug::ListOrderedByArrival);
-        self.0.insert(start + self.0[start..].iter().take_while(goes_first).count(), new);
+        self.elements
+            .insert(start + self.elements[start..].iter().take_while(goes_first).count(), new);
     }
 
     pub fn visible(&self) -> impl Iterator<Item = (Id, i32)> {
-        self.0.iter().filter_map(|element| Some((element.id, element.value?)))
+        self.elements.iter().filter_map(|element| Some((element.id, element.value?)))
     }
 
     /// The number of elements, with tombstones.
     pub fn len(&self) -> usize {
-        self.0.len()
+        self.elements.len()
     }
 }

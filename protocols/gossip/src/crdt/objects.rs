@@ -57,6 +57,7 @@ impl Object {
                 list.insert((self.seen.sum(), node.index()), index.into(), value, bugs);
             }
             (State::List(list), Op::Delete { index }) => list.delete(index.into()),
+            (State::List(list), Op::Clear) => list.clear(),
             _ => unreachable!("an operation names its object"),
         }
     }
@@ -152,6 +153,11 @@ impl Replica for Objects {
 
     fn size(&self) -> usize {
         self.0.values().map(|object| object.size()).sum()
+    }
+
+    /// Each record has whole objects.
+    fn compacts_log(&self) -> bool {
+        self.0.values().any(|object| object.seen.sum().is_multiple_of(128))
     }
 
     fn digest_size(digest: &Self::Digest) -> usize {

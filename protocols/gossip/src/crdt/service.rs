@@ -49,6 +49,7 @@ pub enum Op {
     Write(i32),
     Insert { index: u16, value: i32 },
     Delete { index: u16 },
+    Clear,
 }
 
 impl Op {
@@ -58,7 +59,7 @@ impl Op {
             Op::Count(_) => DataType::Counter,
             Op::Add(_) | Op::Remove(_) => DataType::Set,
             Op::Write(_) => DataType::Register,
-            Op::Insert { .. } | Op::Delete { .. } => DataType::List,
+            Op::Insert { .. } | Op::Delete { .. } | Op::Clear => DataType::List,
         }
     }
 }
@@ -104,6 +105,7 @@ impl Service for Objects {
             Op::Write(value) => format!("write {value}"),
             Op::Insert { index, value } => format!("insert {value} at {index}"),
             Op::Delete { index } => format!("delete at {index}"),
+            Op::Clear => "clear list".to_owned(),
         }
     }
 
@@ -118,6 +120,7 @@ impl Service for Objects {
                 Op::Insert { index: index.parse().ok()?, value: value.parse().ok()? }
             }
             ["delete", "at", index] => Op::Delete { index: index.parse().ok()? },
+            ["clear", "list"] => Op::Clear,
             _ => return None,
         })
     }
@@ -170,6 +173,8 @@ impl Workload for Collaborator {
             DataType::Set => Op::Remove(small),
             DataType::Register => Op::Write(value),
             DataType::List if grows => Op::Insert { index, value },
+            // Otherwise the list would grow without end.
+            DataType::List if value < 3 => Op::Clear,
             DataType::List => Op::Delete { index },
         }
     }

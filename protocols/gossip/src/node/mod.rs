@@ -151,6 +151,9 @@ impl<R: Replica> Gossip<R> {
     /// Merges updates of another node, and returns what was new.
     fn learn(&mut self, updates: &R, ctx: &mut Context<Self>) -> Option<R> {
         let news = self.replica.merge(updates, &self.site(ctx))?;
+        if news.compacts_log() {
+            ctx.rewrite(vec![Record::Learned(self.replica.clone())]);
+        }
         self.store(Record::Learned(news.clone()), ctx);
         if R::DURABLE {
             ctx.send(ctx.id(), Message::Stored);

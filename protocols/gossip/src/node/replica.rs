@@ -58,6 +58,12 @@ pub trait Replica: Data + Default {
     /// The size on the network, in bytes.
     fn size(&self) -> usize;
 
+    /// Whether a node that learns these updates replaces its log with its state.
+    #[inline]
+    fn compacts_log(&self) -> bool {
+        false
+    }
+
     /// The size of a digest on the network, in bytes.
     fn digest_size(digest: &Self::Digest) -> usize;
 }
