@@ -13,6 +13,8 @@ use std::num::NonZeroU16;
 
 /// A client reads a key after this many puts. Each put without a read adds a sibling.
 const BLIND_PUTS: u32 = 8;
+/// Each message has a whole cart. A client that reads this many articles takes a new cart.
+const FULL_CART: usize = 50;
 const LARGEST_WITHDRAWAL: u64 = 100;
 
 /// What clients use the store for.
@@ -40,7 +42,7 @@ common::with_defaults! {
 pub struct StoreLoad {
     /// What clients use the store for. Default: the name of the load.
     business: Business = Business::Objects,
-    /// The number of objects or carts.
+    /// The number of objects or carts. A new cart replaces each one that has reached 50 articles.
     keys: NonZeroU16 = NonZeroU16::new(3).expect("not zero"),
     /// The probability that an operation is a write. A client always reads a key after 8 puts.
     writes: Chance = Chance::percent(50),
@@ -110,6 +112,8 @@ pub struct Customer {
     clients: u32,
     nearest: NodeId,
     sessions: VecMap<Key, Session>,
+    /// The carts that have replaced the first ones.
+    carts: VecMap<Key, Key>,
 }
 
 impl Customer {
@@ -121,7 +125,7 @@ impl Customer {
         match business {
             Business::Objects if rng.chance(load.deletes) => Op::new(key, Action::Put(None)),
             Business::Objects => Op::new(key, Action::Put(Some(item))),
-            Business::Carts => add(key, item, None),
+            Business::Carts => add(*self.carts.get(&key).unwrap_or(&key), item, None),
             Business::Withdrawals => {
                 let amount = 1 + rng.below(LARGEST_WITHDRAWAL) as u32;
                 add(Key::ACCOUNT, Item { amount, ..item }, Some(load.balance))
@@ -159,6 +163,7 @@ impl Workload for Customer {
             clients,
             nearest: NodeId(0),
             sessions: VecMap::new(),
+            carts: VecMap::new(),
         }
     }
 
@@ -167,6 +172,10 @@ impl Workload for Customer {
         let session = self.sessions.entry(write.key).or_default();
         if session.puts_since >= BLIND_PUTS || !ctx.rng().chance(self.load.writes) {
             session.puts_since = 0;
+            // A fault can still destroy an earlier cart.
+            if !self.carts.is_empty() && ctx.rng().below(8) == 0 {
+                return Op::new(Key(ctx.rng().below(write.key.0.into()) as u32), Action::Get);
+            }
             return Op::new(write.key, Action::Get);
         }
         session.puts_since += u32::from(matches!(write.action, Action::Put(_)));
@@ -190,7 +199,15 @@ impl Workload for Customer {
     fn learn(&mut self, ended: Ended<Store>) {
         let session = self.sessions.entry(ended.op.key).or_default();
         match ended.ending {
-            Ending::Ok(Reply::Values(_, context)) => {
+            Ending::Ok(Reply::Values(values, context)) => {
+                if self.load.business == Business::Carts
+                    && values.iter().any(|cart| cart.items().len() >= FULL_CART)
+                {
+                    let (Key(full), carts) = (ended.op.key, u32::from(self.load.keys.get()));
+                    let next = Key(full.saturating_add(carts));
+                    let current = self.carts.entry(Key(full % carts)).or_insert(next);
+                    *current = next.max(*current);
+                }
                 session.seen.merge(&context.clock);
                 session.last_read = context;
             }
