@@ -86,8 +86,11 @@ pub(crate) fn headline(summary: &Summary) -> String {
         Verdict::Unknown if has_not_started(summary) => {
             return format!("in {}, a server, command or client did not work", runs(seeds.unknown));
         }
-        Verdict::Unknown => {
+        Verdict::Unknown if summary.undecided.iter().all(|one| one.property != "no-panic") => {
             parts.insert(0, format!("in {}, a checker reached its limit", runs(seeds.unknown)))
+        }
+        Verdict::Unknown => {
+            parts.insert(0, format!("in {}, messages flooded the cluster", runs(seeds.unknown)))
         }
         _ if !meant.is_empty() => {
             let names: Vec<String> = meant.iter().map(|one| one.text.clone()).collect();

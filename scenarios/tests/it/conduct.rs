@@ -106,6 +106,15 @@ fn pbft_passes_with_the_smallest_window() {
 }
 
 #[test]
+fn a_storm_of_retries_is_a_flood() {
+    let text = "protocol = 'raft'\nnodes = 3\nduration = '2s'\ncosts.message = '1ms'";
+    let outcome = &outcomes(&format!("{text}\nclients = {{ count = 20, rate = 1000 }}"), 1)[0];
+    let finding = outcome.finding("no-panic").unwrap();
+    assert!(finding.verdict == Verdict::Unknown && finding.why.contains("retries"), "{finding:?}");
+    assert!(outcome.steps < 1_000_000);
+}
+
+#[test]
 fn a_flood_is_undecided_and_names_its_cause() {
     let outcome = &outcomes("protocol = 'ring'\nnodes = 5\nnetwork.delay = '30ms'", 1)[0];
     let finding = outcome.finding("no-panic").unwrap();

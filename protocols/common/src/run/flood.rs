@@ -14,6 +14,9 @@ const PER_SOURCE: u64 = 16;
 /// The limit grows by one in each period, because a paused or slow node collects heartbeats.
 const PERIOD: Span = Span::millis(1);
 
+/// Retries of clients are a flood too, once a node has this many events and needs this long after the faults for them.
+const HOPELESS: (u64, Span) = (100_000, Span::secs(60));
+
 pub(super) fn is_flooded(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> bool {
     let nodes = job.settings.nodes;
     let (env, measures) = (sim.environment(), &sim.observers().measures);
@@ -25,7 +28,11 @@ pub(super) fn is_flooded(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> 
     let is_congested = sim.count_pending() as u64 > most / 4 + PER_SOURCE * u64::from(nodes).pow(2);
     is_congested && is_too_slow()
         || sim.count_pending() > most_pending(nodes as usize)
-        || env.worst_backlog().is_some_and(|worst| worst.events > most)
+        || env.worst_backlog().is_some_and(|worst| {
+            let is_hopeless =
+                worst.events > HOPELESS.0 && worst.at + worst.work > job.plan.heal + HOPELESS.1;
+            worst.events > most || is_hopeless && measures.retries() > measures.calls()
+        })
 }
 
 impl Findings<'_> {
