@@ -31,7 +31,9 @@ impl Clock {
         if self.ppm == 0 {
             return Time(self.local.0 + passed);
         }
-        Time(self.local.0 + (u128::from(passed) * self.speed() / 1_000_000) as u64)
+        // Nodes and checks read the clock in every step, and a division of 128 bits is slow.
+        let (millions, rest, speed) = (passed / 1_000_000, passed % 1_000_000, self.speed() as u64);
+        Time(self.local.0 + millions.wrapping_mul(speed).wrapping_add(rest * speed / 1_000_000))
     }
 
     /// The time of the wall clock when the monotonic clock shows `now`.
@@ -46,7 +48,10 @@ impl Clock {
         if self.ppm == 0 {
             return span;
         }
-        Span((u128::from(span.0) * 1_000_000).div_ceil(self.speed()) as u64)
+        Span(match span.0.checked_mul(1_000_000) {
+            Some(product) => product.div_ceil(self.speed() as u64),
+            None => (u128::from(span.0) * 1_000_000).div_ceil(self.speed()) as u64,
+        })
     }
 
     /// How far the monotonic clock advances during this true time, rounded up.

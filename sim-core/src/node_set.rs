@@ -17,8 +17,11 @@ impl NodeSet {
         (0..count.min(NodeSet::ROOM)).map(NodeId).collect()
     }
     /// The set with one node.
+    #[inline]
     pub fn of(node: NodeId) -> NodeSet {
-        [node].into_iter().collect()
+        let mut set = NodeSet::default();
+        set.insert(node);
+        set
     }
     /// Adds a node. Returns false if the set already contains it or cannot contain it.
     #[inline]
@@ -38,7 +41,7 @@ impl NodeSet {
     /// The number of nodes in the set.
     #[inline]
     pub fn len(&self) -> usize {
-        self.0.iter().map(|word| word.count_ones() as usize).sum()
+        (self.0[0].count_ones() + if self.0[1] == 0 { 0 } else { self.0[1].count_ones() }) as usize
     }
     /// Whether the set is empty.
     #[inline]
@@ -46,6 +49,7 @@ impl NodeSet {
         self.0 == [0; 2]
     }
     /// The nodes, in order.
+    #[inline]
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
         let mut left = u128::from(self.0[1]) << 64 | u128::from(self.0[0]);
         std::iter::from_fn(move || {

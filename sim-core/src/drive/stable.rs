@@ -92,19 +92,24 @@ impl<'f> Serializer for Words<'f> {
         self.0.write(value);
         Ok(())
     }
+    #[inline]
     fn serialize_none(self) -> Result<(), Refused> {
         self.serialize_u64(0)
     }
+    #[inline]
     fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Result<(), Refused> {
         self.0.write_u64(1);
         value.serialize(self)
     }
+    #[inline]
     fn serialize_unit(self) -> Result<(), Refused> {
         Ok(())
     }
+    #[inline]
     fn serialize_unit_struct(self, _: &'static str) -> Result<(), Refused> {
         Ok(())
     }
+    #[inline]
     fn serialize_unit_variant(
         self,
         _: &'static str,
@@ -113,6 +118,7 @@ impl<'f> Serializer for Words<'f> {
     ) -> Result<(), Refused> {
         self.serialize_u32(variant)
     }
+    #[inline]
     fn serialize_newtype_struct<T: Serialize + ?Sized>(
         self,
         _: &'static str,
@@ -120,6 +126,7 @@ impl<'f> Serializer for Words<'f> {
     ) -> Result<(), Refused> {
         value.serialize(self)
     }
+    #[inline]
     fn serialize_newtype_variant<T: Serialize + ?Sized>(
         self,
         _: &'static str,
@@ -130,16 +137,20 @@ impl<'f> Serializer for Words<'f> {
         self.0.write_u64(u64::from(variant));
         value.serialize(self)
     }
+    #[inline]
     fn serialize_seq(self, length: Option<usize>) -> Result<Self, Refused> {
         self.0.write_u64(length.map_or(u64::MAX, |length| length as u64));
         Ok(self)
     }
+    #[inline]
     fn serialize_tuple(self, _: usize) -> Result<Self, Refused> {
         Ok(self)
     }
+    #[inline]
     fn serialize_tuple_struct(self, _: &'static str, _: usize) -> Result<Self, Refused> {
         Ok(self)
     }
+    #[inline]
     fn serialize_tuple_variant(
         self,
         _: &'static str,
@@ -150,12 +161,15 @@ impl<'f> Serializer for Words<'f> {
         self.0.write_u64(u64::from(variant));
         Ok(self)
     }
+    #[inline]
     fn serialize_map(self, length: Option<usize>) -> Result<Self, Refused> {
         self.serialize_seq(length)
     }
+    #[inline]
     fn serialize_struct(self, _: &'static str, _: usize) -> Result<Self, Refused> {
         Ok(self)
     }
+    #[inline]
     fn serialize_struct_variant(
         self,
         name: &'static str,
@@ -166,6 +180,7 @@ impl<'f> Serializer for Words<'f> {
         self.serialize_tuple_variant(name, variant, own, length)
     }
     /// Times are written as numbers.
+    #[inline]
     fn is_human_readable(&self) -> bool {
         false
     }
@@ -176,9 +191,11 @@ macro_rules! lists {
         impl ser::$kind for Words<'_> {
             type Ok = ();
             type Error = Refused;
+            #[inline]
             fn $method<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Refused> {
                 value.serialize(Words(&mut *self.0))
             }
+            #[inline]
             fn end(self) -> Result<(), Refused> {
                 Ok(())
             }
@@ -195,6 +212,7 @@ macro_rules! structures {
         impl ser::$kind for Words<'_> {
             type Ok = ();
             type Error = Refused;
+            #[inline]
             fn serialize_field<T: Serialize + ?Sized>(
                 &mut self,
                 _: &'static str,
@@ -202,6 +220,7 @@ macro_rules! structures {
             ) -> Result<(), Refused> {
                 value.serialize(Words(&mut *self.0))
             }
+            #[inline]
             fn end(self) -> Result<(), Refused> {
                 Ok(())
             }
@@ -213,12 +232,15 @@ structures! { SerializeStruct, SerializeStructVariant }
 impl ser::SerializeMap for Words<'_> {
     type Ok = ();
     type Error = Refused;
+    #[inline]
     fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), Refused> {
         key.serialize(Words(&mut *self.0))
     }
+    #[inline]
     fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Refused> {
         value.serialize(Words(&mut *self.0))
     }
+    #[inline]
     fn end(self) -> Result<(), Refused> {
         Ok(())
     }

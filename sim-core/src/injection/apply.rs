@@ -1,7 +1,7 @@
 //! How a fault starts and heals.
 
 use super::no_effect::{TOO_LATE, UNFELT, changes_nothing};
-use super::schedule::{Active, Trigger};
+use super::schedule::Active;
 use super::targets::{Miss, kinds_named};
 use super::{Cluster, Hardware, Hit};
 use crate::CompactSort;
@@ -21,7 +21,7 @@ impl dyn Cluster + '_ {
     pub fn start_or_wait(&mut self, index: u32) {
         let faults = &mut self.env().faults;
         if faults.get(index).on.is_some() && !faults.over {
-            return faults.waiting.push(Trigger { fault: index, events_seen: 0 });
+            return faults.wait(index);
         }
         self.start_fault(index);
     }

@@ -41,6 +41,18 @@ impl Pattern {
         }
     }
 
+    /// Its bit in a filter. Several patterns can have the same one.
+    #[inline]
+    fn bit(self) -> u64 {
+        1 << match self {
+            Pattern::Sends(kind) => kind % 20,
+            Pattern::Receives(kind) => 20 + kind % 20,
+            Pattern::Fact(event) => 40 + event % 22,
+            Pattern::Syncs => 62,
+            Pattern::Boots => 63,
+        }
+    }
+
     /// How often the event occurs in a step.
     pub fn count<P: Process>(self, cause: &Cause<'_, P>, effects: &[Effect<P>]) -> u32 {
         let mut count = u32::from(match cause {
@@ -80,9 +92,9 @@ pub(super) struct Active {
 
 /// A fault that waits for an event.
 #[derive(Clone, Debug)]
-pub(super) struct Trigger {
-    pub fault: u32,
-    pub events_seen: u32,
+struct Trigger {
+    fault: u32,
+    events_seen: u32,
 }
 
 /// The state of each fault of the plan. Its index in the plan identifies a fault.
@@ -92,7 +104,9 @@ pub(crate) struct Schedule {
     pub(super) key: u64,
     patterns: Vec<Option<Pattern>>,
     pub(super) topology: Option<&'static Topology>,
-    pub(super) waiting: Vec<Trigger>,
+    waiting: Vec<Trigger>,
+    /// The bits of their patterns.
+    awaited: u64,
     /// Faults that found no target and wait for one.
     pub(super) untargeted: Vec<u32>,
     pub(super) active: Vec<Active>,
@@ -131,6 +145,45 @@ impl Schedule {
     pub fn is_waiting(&self) -> bool {
         !self.waiting.is_empty() || !self.untargeted.is_empty()
     }
+    /// Lets a fault wait for its event.
+    pub(super) fn wait(&mut self, fault: u32) {
+        self.waiting.push(Trigger { fault, events_seen: 0 });
+        self.awaited |= self.bit_of(fault);
+    }
+
+    fn bit_of(&self, fault: u32) -> u64 {
+        self.patterns[fault as usize].map_or(0, Pattern::bit)
+    }
+
+    /// False if no fault waits for this event.
+    #[inline]
+    pub fn may_await(&self, pattern: Pattern) -> bool {
+        self.awaited & pattern.bit() != 0
+    }
+
+    /// False if no fault waits for an event of this step. Dozens may wait, and most steps concern none of them.
+    #[inline(never)]
+    pub fn may_trigger<P: Process>(&self, cause: &Cause<'_, P>, effects: &[Effect<P>]) -> bool {
+        // Foreign code has further events, and its kinds of message are costly to find.
+        if const { is_foreign::<P>() } {
+            return true;
+        }
+        let mut bits = match cause {
+            Cause::Message { message, .. } => Pattern::Receives(kind_of::<P>(message)).bit(),
+            Cause::Boot => Pattern::Boots.bit(),
+            _ => 0,
+        };
+        for effect in effects {
+            bits |= match effect {
+                Effect::Claim(claim) => Pattern::Fact(claim.fact.event()).bit(),
+                Effect::Send { message, .. } => Pattern::Sends(kind_of::<P>(message)).bit(),
+                Effect::Sync => Pattern::Syncs.bit(),
+                _ => 0,
+            };
+        }
+        self.awaited & bits != 0
+    }
+
     pub(super) fn had_no_effect(&mut self, index: u32, why: &'static str) {
         self.idle.push(self.get(index).id);
         self.reasons.push((self.get(index).fault.kind(), why));
@@ -198,6 +251,9 @@ impl Schedule {
                 self.trigger_nodes.insert(fault, node());
                 due.push((fault, on.after));
             }
+        }
+        if !due.is_empty() {
+            self.awaited = self.waiting.iter().fold(0, |bits, one| bits | self.bit_of(one.fault));
         }
         due
     }

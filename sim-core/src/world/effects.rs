@@ -57,7 +57,9 @@ impl<P: Process> World<P> {
             Pattern::Receives(_) => 0,
             _ => pattern.count(&cause, effects),
         };
-        if self.env.faults.is_waiting()
+        let may_trigger =
+            self.env.faults.is_waiting() && self.env.faults.may_trigger(&cause, effects);
+        if may_trigger
             && self.start_faults_before(machine, &count, observer)
             && self.nodes.process(machine).is_none()
         {
@@ -80,7 +82,7 @@ impl<P: Process> World<P> {
             kinds,
         };
         observer.observe(&self.nodes, &step);
-        if self.env.faults.is_waiting() {
+        if (may_trigger || self.env.faults.roles_changed) && self.env.faults.is_waiting() {
             let count = |pattern: Pattern| pattern.count(&step.cause, effects);
             let due = self.env.faults.triggered_by_node(&self.nodes, machine, false, &count);
             self.schedule_faults(due);
@@ -144,7 +146,6 @@ impl<P: Process> World<P> {
     /// Separates effects that happen now from those that wait for a sync. Writes and timers never wait, because
     /// they stay inside the node. Everything that leaves the node waits.
     fn hold(&mut self, machine: Machine, effects: &mut Vec<Effect<P>>) {
-        let mut now = std::mem::take(&mut self.spare);
         let node = &mut self.nodes.list[machine as usize];
         let (process, extras) = (&node.process, node.extras.get_or_insert_with(NodeExtras::new));
         extras.newly_held = extras.held.len();
@@ -152,8 +153,10 @@ impl<P: Process> World<P> {
         let goes_ahead = |message: &P::Message| {
             process.as_ref().is_some_and(|process| process.goes_ahead_of_disk(message))
         };
-        for effect in effects.drain(..) {
-            let may_wait = match &effect {
+        // Most effects stay where they are, because they are large.
+        let mut kept = 0;
+        for place in 0..effects.len() {
+            let may_wait = match &effects[place] {
                 Effect::Sync => {
                     if written > extras.disk.acknowledged() {
                         extras.barriers.push(Barrier { first: extras.held.len(), written });
@@ -170,11 +173,16 @@ impl<P: Process> World<P> {
                 Effect::Send { message, .. } => !goes_ahead(message),
                 Effect::Reply { .. } | Effect::Claim(_) => true,
             };
-            let waits = may_wait && !extras.barriers.is_empty();
-            let list = if waits { &mut extras.held } else { &mut now };
-            list.push(effect);
+            if may_wait && !extras.barriers.is_empty() {
+                extras.held.push(std::mem::replace(&mut effects[place], Effect::Sync));
+                continue;
+            }
+            if kept < place {
+                effects.swap(kept, place);
+            }
+            kept += 1;
         }
-        self.spare = std::mem::replace(effects, now);
+        effects.truncate(kept);
     }
 
     #[inline(never)]

@@ -464,9 +464,9 @@ where
 }
 
 fn events(kinds: &[&str]) -> Vec<String> {
-    let facts = Fact::EVENTS.iter().map(ToString::to_string);
-    let sends = kinds.iter().map(|kind| format!("sends {kind}"));
-    let receives = kinds.iter().map(|kind| format!("receives {kind}"));
+    let facts = Fact::EVENTS.iter().map(|&event| event.to_owned());
+    let sends = kinds.iter().map(|kind| ["sends ", kind].concat());
+    let receives = kinds.iter().map(|kind| ["receives ", kind].concat());
     let own = ["syncs", "boots"].map(str::to_owned);
     facts.chain(own).chain(sends).chain(receives).collect()
 }

@@ -150,6 +150,10 @@ impl<S: Service> Raft<S> {
         known: u64,
         reached: impl Fn(&Progress<S>) -> u64 + Copy,
     ) -> Option<u64> {
+        // Most answers arrive after a majority has agreed.
+        if self.progress.iter().all(|progress| reached(progress) <= known) {
+            return None;
+        }
         let by = |group: NodeSet| {
             let counted = self.bugs.counted(group, self.peers);
             let value = |(server, progress)| {

@@ -8,6 +8,7 @@ use checkers::model::decisions::Decisions;
 use common::ballot::Ballot;
 use serde::Serialize;
 use sim_core::{Context, Fact, NodeId, Process, VecMap};
+use std::collections::BTreeMap;
 use std::fmt::Debug;
 
 /// A proposer, an acceptor and a learner. `R` is the type of the rounds in which acceptors vote.
@@ -17,7 +18,7 @@ pub struct Node<R> {
     pub nodes: u32,
     pub pace: Pace,
     /// On disk before a message that depends on it is sent.
-    pub(crate) acceptors: VecMap<Key, Acceptor<R>>,
+    pub(crate) acceptors: BTreeMap<Key, Acceptor<R>>,
     pub proposals: VecMap<Key, Proposal<R>>,
     pub learner: Learner<R>,
 }
@@ -72,7 +73,7 @@ impl<R: Copy + Ord + Default + Debug> Node<R> {
             id: ctx.id(),
             nodes: ctx.nodes(),
             pace,
-            acceptors: VecMap::new(),
+            acceptors: BTreeMap::new(),
             proposals: VecMap::new(),
             learner: Learner::default(),
         };

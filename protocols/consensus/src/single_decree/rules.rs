@@ -16,6 +16,7 @@ use sim_core::{
     Cause, Effect, Fact, Invariant, NodeId, NodeSet, Nodes, Process, Step, VecMap, Violation,
 };
 use smallvec::SmallVec;
+use std::collections::BTreeMap;
 use std::fmt::Display;
 
 /// The meaning of a message, in the terms of the papers.
@@ -82,7 +83,7 @@ pub trait Decides: Process<Service = Decisions> {
 /// | `integrity` | a node decides once |
 #[derive(Clone, Debug)]
 pub struct Rules<R> {
-    places: VecMap<Key, Place<R>>,
+    places: BTreeMap<Key, Place<R>>,
     /// The highest forgotten key. Messages about keys up to this one are not checked.
     forgotten: Key,
     /// Number of starts of each node.
@@ -94,7 +95,7 @@ const DECISIONS: usize = 1 << 14;
 
 impl<R> Default for Rules<R> {
     fn default() -> Self {
-        Rules { places: VecMap::new(), forgotten: 0, lives: Vec::new() }
+        Rules { places: BTreeMap::new(), forgotten: 0, lives: Vec::new() }
     }
 }
 

@@ -446,18 +446,20 @@ impl Store {
             return StoreResult::Compacted(compacted);
         }
         self.compacted = Some(revision);
-        self.index.forget_before(revision);
         // A watch can start at this revision, so it needs the deletions of this revision.
         let first_kept = revision + u64::from(self.bugs.on(Bug::CompactionDropsDeletion));
-        self.keys.retain(|_, versions| {
+        for key in self.index.forget_before(revision) {
+            let Some(versions) = self.keys.get_mut(&key) else { continue };
             // The newest version up to this revision is still the content of the key at this revision.
-            let old = versions.iter().filter(|version| version.revision <= revision).count();
+            let old = versions.partition_point(|version| version.revision <= revision);
             versions.drain(..old.saturating_sub(1));
             if versions[0].entry.is_none() && versions[0].revision < first_kept {
                 versions.remove(0);
             }
-            !versions.is_empty()
-        });
+            if versions.is_empty() {
+                self.keys.remove(&key);
+            }
+        }
         StoreResult::Done
     }
 }

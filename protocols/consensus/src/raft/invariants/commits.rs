@@ -132,6 +132,7 @@ impl Commits {
     }
 
     /// Leader completeness: a new leader has everything that was committed before its term.
+    #[cold]
     fn elect<S: Service>(&self, raft: &Raft<S>, step: &Step<'_, Raft<S>>) -> Result<(), Violation> {
         let earlier = self.committed.iter().filter(|(term, ..)| *term < raft.term());
         let Some((term, index, chain)) = earlier.max_by_key(|(_, index, _)| *index) else {

@@ -206,6 +206,7 @@ fn timers<S: Service>(turn: &Turn<'_, S>, restarts: bool) -> Due {
     )
 }
 
+#[cold]
 fn ask_for_votes<S: Service>(turn: &Turn<'_, S>) -> Due {
     let raft = turn.node;
     let is_transfer =

@@ -25,6 +25,7 @@ pub struct ElectionSafety {
 const CANDIDACIES: usize = 128;
 
 impl ElectionSafety {
+    #[cold]
     fn vote(&mut self, term: Term, candidate: NodeId, voter: NodeId) {
         self.votes.entry((term, candidate)).or_default().insert(voter);
         if self.votes.len() > CANDIDACIES {
@@ -33,6 +34,7 @@ impl ElectionSafety {
     }
 
     /// Why a leader was not properly elected.
+    #[cold]
     fn elect<S: Service>(&self, raft: &Raft<S>, newest: Index, me: NodeId) -> Option<String> {
         let (first, _) = self.votes.first_key_value()?;
         let candidacy = (raft.term(), me);

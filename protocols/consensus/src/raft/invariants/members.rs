@@ -70,6 +70,7 @@ impl ConfigurationSafety {
     }
 
     /// Why a leader appended its newest configuration too early.
+    #[cold]
     fn too_early<S: Service>(
         raft: &Raft<S>,
         before: Option<(Index, Membership)>,

@@ -53,6 +53,7 @@ impl Known {
     }
 
     /// What the server wrongly did with a message of a candidate, if it hears from a leader.
+    #[cold]
     fn lets_in<S: Service>(&self, raft: &Raft<S>, step: &Step<'_, Raft<S>>) -> Option<String> {
         let Cause::Message { from, message } = &step.cause else { return None };
         match message {
@@ -74,6 +75,7 @@ impl Known {
     }
 
     /// Why a server should not have started an election.
+    #[cold]
     fn starts_early<S: Service>(&self, raft: &Raft<S>, step: &Step<'_, Raft<S>>) -> Option<String> {
         if let Cause::Message { message: Message::TimeoutNow { term }, .. } = &step.cause
             && *term == self.term
@@ -92,6 +94,7 @@ impl Known {
     }
 
     /// Why a leader should not have given up its term.
+    #[cold]
     fn gives_up<S: Service>(&self, raft: &Raft<S>, me: NodeId, now: Time) -> Option<String> {
         let members = raft.members().newest().1;
         let patience = raft.config().election_timeout.to;
@@ -145,6 +148,10 @@ impl LeaderStickiness {
     ) -> Option<String> {
         let known = self.servers.of(nodes, step.machine);
         let now = nodes.clock(step.machine, step.at);
+        let is_asked = matches!(
+            step.cause,
+            Cause::Message { message: Message::PreVote(_) | Message::RequestVote(_), .. }
+        );
         let (term, leads) = (raft.term(), raft.role() == Role::Leader);
         if matches!(step.cause, Cause::Boot) {
             *known = Known { term, voted_for: raft.voted_for(), ..Known::default() };
@@ -171,7 +178,7 @@ impl LeaderStickiness {
         } else if known.leads && !leads && term == known.term && !hears_leader_of(term, &step.cause)
         {
             known.gives_up(raft, step.node, now)
-        } else if known.has_leader(now, raft.config().election_timeout.from) {
+        } else if is_asked && known.has_leader(now, raft.config().election_timeout.from) {
             let leader = if known.leads { "leads" } else { "hears from a leader" };
             known.lets_in(raft, step).map(|why| format!("{why}, although it {leader}"))
         } else {

@@ -54,6 +54,7 @@ fn has_limit<S: Service>(raft: &Raft<S>, step: &Step<'_, Raft<S>>) -> bool {
 }
 
 /// Why a server acted wrongly after its election timeout.
+#[cold]
 fn wrong_candidacy<S: Service>(raft: &Raft<S>, me: NodeId) -> Option<String> {
     let mut possible = raft.members().since(raft.commit_index());
     let is_needed = possible.any(|(_, members)| members.everybody().contains(me));

@@ -55,6 +55,7 @@ impl Known {
     }
 
     /// Why the state of a restarted server contradicts messages that it sent before.
+    #[cold]
     fn across_restarts<S: Service>(&self, raft: &Raft<S>) -> Option<String> {
         let (term, said) = (raft.term(), self.said_term);
         if term < said {
@@ -145,6 +146,7 @@ impl Known {
     }
 
     /// What the server wrongly did with a message of an old term.
+    #[cold]
     fn of_old_term<S: Service>(
         &self,
         nodes: &Nodes<Raft<S>>,
@@ -152,7 +154,7 @@ impl Known {
         follower: Option<(Index, Index)>,
     ) -> Option<&'static str> {
         let Cause::Message { from, message } = &step.cause else { return None };
-        if message.term() >= self.term || !is_of_its_term(message) {
+        if !is_of_its_term(message) {
             return None;
         }
         if follower.is_some_and(|(before, now)| before != now) {
@@ -245,7 +247,9 @@ impl<S: Service> Invariant<Raft<S>> for Monotonicity {
             }
             Cause::Message { from, message } => {
                 let follower = known.of_follower(raft, *from, nodes.len());
-                stale = known.of_old_term(nodes, step, follower).map(|what| (message, what));
+                if message.term() < known.term {
+                    stale = known.of_old_term(nodes, step, follower).map(|what| (message, what));
+                }
                 let goes_back = |(before, now)| {
                     format!("went back from match index {before} to {now} for {from}")
                 };

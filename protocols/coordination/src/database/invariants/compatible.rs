@@ -2,7 +2,7 @@
 
 use super::{Nodes, Step};
 use crate::database::Database;
-use crate::database::table::Mode;
+use crate::database::table::{Mode, Resource};
 use crate::properties::{COMPATIBLE_LOCKS, FAIR_LOCKS};
 use sim_core::outcome::Outcome;
 use sim_core::{Cause, Evidence, Invariant, Time, Violation};
@@ -28,11 +28,16 @@ impl Invariant<Database> for CompatibleLocks {
             return Ok(());
         }
         let held: Vec<_> = database.locks.held().filter(|(.., mode)| *mode >= Mode::S).collect();
+        // The locks are sorted, and those of rows come last.
+        let larger = held.partition_point(|(its, ..)| !matches!(its, Resource::Row(_)));
         for &(resource, writer, _) in held.iter().filter(|(.., mode)| *mode == Mode::X) {
             let rows = resource.rows();
-            let mut others = held.iter().filter(|(_, other, _)| *other != writer);
-            let overlap =
-                others.find(|(its, ..)| its.rows().start < rows.end && rows.start < its.rows().end);
+            let inside =
+                &held[held.partition_point(|(its, ..)| *its < Resource::Row(rows.start))..];
+            let inside = inside.iter().take_while(|(its, ..)| *its < Resource::Row(rows.end));
+            let overlap = held[..larger].iter().chain(inside).find(|(its, other, _)| {
+                *other != writer && its.rows().start < rows.end && rows.start < its.rows().end
+            });
             if let Some(&(its, other, _)) = overlap {
                 let [writer, other] = [writer, other].map(|age| database.name(age));
                 let why = format!(

@@ -142,6 +142,9 @@ impl Invariant<Database> for Cycles {
 
     fn check(&mut self, nodes: &Nodes, step: &Step<'_>) -> Result<(), Violation> {
         let Some(database) = nodes.process(step.machine) else { return Ok(()) };
+        if matches!(step.cause, Cause::Synced) {
+            return Ok(());
+        }
         let has_detected = matches!(step.cause, Cause::Timer(Timer::Detect));
         let wrong = if has_detected { self.after_detector(database, step.at) } else { None };
         wrong.or(self.new_waits(database, step.at)).map_or(Ok(()), Err)

@@ -70,7 +70,7 @@ impl Queues {
             return Some((upgrade, "waited behind a new request to upgrade its lock on"));
         }
         Some((
-            overtaker(self.0.get(&resource)?, lock)?,
+            overtaker(self.0.get(&resource).filter(|before| *before != lock)?, lock)?,
             "overtook another transaction in the queue for",
         ))
     }
@@ -87,8 +87,10 @@ impl Invariant<Database> for Queues {
             let (age, what) = self.mistake(database, *resource, lock)?;
             Some(FAIR_LOCKS.violation(format!("{} {what} {resource}", database.name(age))))
         });
-        let queued = locks().filter(|(_, lock)| !lock.queue.is_empty());
-        self.0 = queued.map(|(resource, lock)| (*resource, lock.clone())).collect();
+        self.0.retain(|resource, known| database.locks.locks.get(resource) == Some(known));
+        for (resource, lock) in locks().filter(|(_, lock)| !lock.queue.is_empty()) {
+            self.0.entry(*resource).or_insert_with(|| lock.clone());
+        }
         wrong.map_or(Ok(()), Err)
     }
 }

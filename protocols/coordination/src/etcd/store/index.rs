@@ -20,8 +20,14 @@ impl Index {
         }
     }
 
-    pub fn forget_before(&mut self, revision: u64) {
-        self.changes.retain(|(at, _)| *at >= revision);
+    /// Returns the keys that have changed up to this revision, since the last call.
+    pub fn forget_before(&mut self, revision: u64) -> Vec<String> {
+        let old = self.changes.partition_point(|(at, _)| *at < revision);
+        let mut keys: Vec<String> = self.changes.drain(..old).map(|(_, key)| key).collect();
+        keys.extend(
+            self.changes.iter().take_while(|(at, _)| *at == revision).map(|(_, key)| key.clone()),
+        );
+        keys
     }
 
     pub fn existing(&self, keys: &Keys) -> impl Iterator<Item = &String> {
