@@ -3,6 +3,7 @@
 mod conduct;
 mod delays;
 mod errors;
+mod growth;
 mod hostile;
 mod library;
 mod options;
