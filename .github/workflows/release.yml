@@ -8,11 +8,12 @@ jobs:
   package:
     runs-on: ubuntu-latest
     container: rust:1.95-bookworm
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
       - run: |
           apt-get update && apt-get install -y help2man jq
+          rustup component add llvm-tools
           git config --global --add safe.directory "$PWD"
       - run: scripts/package
       - name: The tag names the version
