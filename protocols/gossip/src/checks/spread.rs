@@ -18,8 +18,10 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Default)]
 pub struct Spread<R: Inspect> {
     updates: Vec<Update<R>>,
-    /// For each machine: all updates before this place have reached it.
-    complete: BTreeMap<Machine, usize>,
+    /// For each machine: the number of updates at its last arrival, and the first one of each chain that it lacked.
+    lacking: BTreeMap<Machine, (usize, Vec<usize>)>,
+    /// By origin and key: the last update.
+    latest: BTreeMap<(Machine, Option<u32>), usize>,
     /// The updates whose clients have no answer yet: origin, request and place.
     unanswered: Vec<(Machine, RequestId, usize)>,
     requests: BTreeSet<RequestId>,
@@ -35,6 +37,9 @@ pub struct Spread<R: Inspect> {
 struct Update<R: Inspect> {
     data: R,
     origin: Machine,
+    /// Its neighbours in a chain. Each update replaces the previous one, so a node that lacks one lacks the rest.
+    previous: Option<usize>,
+    next: Option<usize>,
     made: Time,
     is_acknowledged: bool,
     /// Its origin crashed before it was on disk, so it never left this node.
@@ -172,6 +177,23 @@ impl<R: Inspect> Invariant<Gossip<R>> for Spread<R> {
     }
 }
 
+impl<R: Inspect> Update<R> {
+    fn is_open(&self, machine: Machine) -> bool {
+        !self.is_void && !self.reached.has(machine)
+    }
+
+    /// Records its arrival, if the node has it now. Returns whether the node still lacks it.
+    fn stays_open(&mut self, replica: &R, step: &Step<'_, R>) -> bool {
+        if self.is_open(step.machine) && replica.has(&self.data) {
+            self.reached.set(step.machine, true);
+            self.arrivals += 1;
+            self.longest = (step.at - self.made).0;
+            self.delays += u128::from(self.longest);
+        }
+        self.is_open(step.machine)
+    }
+}
+
 /// A quotient, rounded to thousandths.
 fn ratio(part: u64, whole: u64) -> u64 {
     ((u128::from(part) * 1_000 + u128::from(whole / 2)) / u128::from(whole)) as u64
@@ -203,8 +225,17 @@ impl<R: Inspect> Spread<R> {
     }
 
     fn add(&mut self, data: R, step: &Step<'_, R>) {
+        let (place, key) =
+            (self.updates.len(), data.marks().into_iter().next().map(|(key, _)| key));
+        let previous = self.latest.insert((step.machine, key), place);
+        let previous = previous.filter(|previous| data.has(&self.updates[*previous].data));
+        if let Some(previous) = previous {
+            self.updates[previous].next = Some(place);
+        }
         self.updates.push(Update {
             data,
+            previous,
+            next: None,
             origin: step.machine,
             made: step.at,
             is_acknowledged: false,
@@ -218,20 +249,23 @@ impl<R: Inspect> Spread<R> {
 
     fn note_arrivals(&mut self, replica: &R, step: &Step<'_, R>) {
         // With a single update there is nothing to skip, and a large cluster needs no entry for each node.
-        let complete = if self.updates.len() > 1 {
-            self.complete.entry(step.machine).or_default()
-        } else {
-            &mut 0
-        };
-        let is_open = |update: &Update<R>| !update.is_void && !update.reached.has(step.machine);
-        let rest = &mut self.updates[*complete..];
-        for update in rest.iter_mut().filter(|one| is_open(one) && replica.has(&one.data)) {
-            update.reached.set(step.machine, true);
-            update.arrivals += 1;
-            update.longest = (step.at - update.made).0;
-            update.delays += u128::from(update.longest);
+        if let [only] = &mut self.updates[..] {
+            only.stays_open(replica, step);
+            return;
         }
-        *complete += rest.iter().take_while(|update| !is_open(update)).count();
+        let (updates, (known, first)) =
+            (&mut self.updates, self.lacking.entry(step.machine).or_default());
+        let new = std::mem::replace(known, updates.len())..updates.len();
+        first.extend(new.filter(|place| {
+            updates[*place].previous.is_none_or(|previous| !updates[previous].is_open(step.machine))
+        }));
+        first.retain_mut(|place| {
+            while !updates[*place].stays_open(replica, step) {
+                let Some(next) = updates[*place].next else { return false };
+                *place = next;
+            }
+            true
+        });
     }
 
     fn acknowledge(&mut self, machine: Machine, id: RequestId) {
