@@ -17,7 +17,8 @@ pub fn trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
     if is_huge(&case) {
         return Trace::default();
     }
-    let extras = Extras { trace: true, show: true, ..Extras::default() };
+    // A story shows no states. Their texts can grow with the run, and each step would need one.
+    let extras = Extras { trace: true, ..Extras::default() };
     runner.run_case(&case, extras).trace.unwrap_or_default()
 }
 

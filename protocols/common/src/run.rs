@@ -336,6 +336,9 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         own_measures: rules.measures.clone(),
         ..Outcome::default()
     };
+    if let Some(note) = causes::early_retries(sim, job) {
+        outcome.notes.add(&note, []);
+    }
     let written = job.write_out.then(|| WrittenOut {
         messages: env.disturbances().to_vec(),
         operations: sim.invoked().to_vec(),
@@ -346,7 +349,9 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     if let Some(trace) = &mut trace {
         trace.highlights = highlights.unwrap_or_default();
     }
-    if let Some(trace) = trace.as_mut().filter(|_| job.show) {
+    let needs_history =
+        |trace: &&mut Trace| job.show || judged.blame.is_some() && !trace.is_outline();
+    if let Some(trace) = trace.as_mut().filter(needs_history) {
         trace.operations = sim.show_history();
         trace.blame = judged.blame;
     }

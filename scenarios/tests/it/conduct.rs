@@ -107,11 +107,21 @@ fn pbft_passes_with_the_smallest_window() {
 
 #[test]
 fn a_storm_of_retries_is_a_flood() {
-    let text = "protocol = 'raft'\nnodes = 3\nduration = '2s'\ncosts.message = '1ms'";
+    let text = "protocol = 'raft'\nnodes = 3\ncosts.message = '1ms'";
     let outcome = &outcomes(&format!("{text}\nclients = {{ count = 20, rate = 1000 }}"), 1)[0];
     let finding = outcome.finding("no-panic").unwrap();
     assert!(finding.verdict == Verdict::Unknown && finding.why.contains("retries"), "{finding:?}");
     assert!(outcome.steps < 1_000_000);
+}
+
+#[test]
+fn a_timeout_of_clients_below_the_round_trip_is_named() {
+    let notes = |timeout| {
+        let text = "protocol = 'raft'\nnodes = 3\nnetwork.delay = '30ms'\nclients.timeout";
+        outcomes(&format!("{text} = '{timeout}'"), 1)[0].notes.sentences().concat()
+    };
+    assert!(notes("10ms").contains("(10ms) is shorter than a round trip of about 60ms"));
+    assert_eq!(notes("70ms"), "");
 }
 
 #[test]

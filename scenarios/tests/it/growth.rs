@@ -12,8 +12,10 @@ fn work(protocol: &str, load: Option<&str>, seconds: u32, clients: u32) -> (u64,
     // The clients of a bank move to new lists only every 64 s.
     let pace = if protocol == "two-phase-commit" { 16 } else { 1 };
     let nodes = if protocol == "db-locks" { 1 } else { 5 };
-    let mut text =
-        format!("protocol = '{protocol}'\nnodes = {nodes}\nduration = '{}s'", seconds * pace);
+    let mut text = format!(
+        "title = 't'\nprotocol = '{protocol}'\nnodes = {nodes}\nduration = '{}s'",
+        seconds * pace
+    );
     if let Some(load) = load {
         text += &format!(
             "\nclients = {{ count = {clients}, load = '{load}', think = '{}ms' }}",

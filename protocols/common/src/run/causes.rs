@@ -3,8 +3,9 @@
 use super::Job;
 use super::simulation::Simulation;
 use sim_core::environment::Holdup;
+use sim_core::foreign::Delays;
 use sim_core::settings::Delay;
-use sim_core::{Highlight, Span, SpanRange};
+use sim_core::{Highlight, Rng, Span, SpanRange};
 
 /// The shortest timeout of a run, with its key.
 struct Timeout {
@@ -54,9 +55,29 @@ pub(super) fn holdups(sim: &dyn Simulation, job: &Job<'_>, after_faults: bool) -
     sim.environment().holdups(after_faults).into_iter().filter_map(describe).collect()
 }
 
+/// Says so if clients repeat their requests before an answer can arrive.
+pub(super) fn early_retries(sim: &dyn Simulation, job: &Job<'_>) -> Option<String> {
+    let measures = &sim.observers().measures;
+    let timeout =
+        job.clients.as_ref().filter(|_| 2 * measures.retries() > measures.calls())?.timeout;
+    // Not every distribution has a formula for its median.
+    let (delays, mut rng) = (Delays::of(&job.settings.network), Rng::at(0));
+    let mut trips = [0; 101].map(|_| (delays.draw(&mut rng) + delays.draw(&mut rng)).0);
+    trips.sort_unstable();
+    let trip = Span(trips[trips.len() / 2]) + job.settings.costs.message;
+    (timeout < trip).then(|| {
+        let trip = trip.short();
+        format!(
+            "`clients.timeout` ({timeout}) is shorter than a round trip of about {trip}, so \
+             clients repeat most requests"
+        )
+    })
+}
+
 /// Why the cluster may not have recovered after all faults had healed.
 pub(super) fn of_standstill(sim: &dyn Simulation, job: &Job<'_>) -> Vec<String> {
     let mut all: Vec<String> = holdups(sim, job, true).into_iter().map(|one| one.text).collect();
+    all.extend(early_retries(sim, job));
     let network = &job.settings.network;
     // The longest delay of other distributions is too rare to explain anything.
     if network.topology.is_some() || matches!(network.delay, Delay::Uniform(_)) {
