@@ -7,7 +7,9 @@ permissions:
 jobs:
   package:
     runs-on: ubuntu-latest
-    container: rust:1.95-bookworm
+    container:
+      image: rust:1.95-bookworm
+      options: --security-opt seccomp=unconfined # for real servers
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
