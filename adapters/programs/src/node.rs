@@ -107,7 +107,10 @@ impl Running {
         if let Some(end) = &turn.end {
             let after = match input {
                 Input::Line(line) => format!(" after it read {}", quoted(line)),
-                _ if self.delivered == 0 => " at its start".to_owned(),
+                // If its thread was held back, `init` is already waiting.
+                _ if self.delivered == 0 || self.delivered == 1 && !self.greetings.is_empty() => {
+                    " at its start".to_owned()
+                }
                 _ => String::new(),
             };
             return Err(guest::describe(end, &after));
