@@ -52,12 +52,26 @@ fn a_step_costs_the_same_in_a_longer_run() {
 }
 
 #[test]
-fn a_step_costs_the_same_with_more_clients() {
+fn the_work_follows_the_number_of_clients() {
     let mut faster = Vec::new();
     for entry in protocols::all().0 {
         let Some(&load) = entry.loads().first() else { continue };
-        let [few, many] = [4, 40].map(|clients| work(entry.name(), Some(load), 3, clients).1);
-        faster.extend((many > 2 * few).then(|| format!("{}: {few}, then {many}", entry.name())));
+        let [few, many] = [4, 40].map(|clients| work(entry.name(), Some(load), 3, clients));
+        let factor = match entry.name() {
+            // Each step looks at all open transactions, and the wait-for graph has their square.
+            "db-locks" => 7,
+            // Each client can add a sibling to each message.
+            "dynamo" => 3,
+            // Each client reads the whole queue of the lock.
+            "etcd-recipes" | "zookeeper-recipes" => 4,
+            _ => 2,
+        };
+        // Clients that wait for a lock take few steps.
+        let allowed = factor * few.1 * many.0.max(10 * few.0);
+        faster.extend(
+            (many.0 * many.1 > allowed)
+                .then(|| format!("{}: {few:?}, then {many:?}", entry.name())),
+        );
     }
     assert!(faster.is_empty(), "{faster:#?}");
 }

@@ -11,6 +11,8 @@ use sim_core::{Answer, ClientSettings, NodeId, VecMap};
 const PATHS: [&str; 5] = ["/a", "/b", "/a/x", "/a/y", "/b/x"];
 /// The tree refuses to create or to delete these.
 const ODD_PATHS: [&str; 4] = ["/", "/a/", "a", "a/x"];
+/// Sequential nodes would pile up. A client that finds more children than this deletes one.
+const MOST_CHILDREN: usize = 12;
 
 /// A client without a plan.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -20,6 +22,8 @@ pub struct Editor {
     versions: VecMap<String, u32>,
     /// The highest zxid that it has seen.
     seen: u64,
+    /// The node that it deletes next.
+    surplus: Option<String>,
 }
 
 impl Editor {
@@ -29,6 +33,7 @@ impl Editor {
             session: Session::new(settings, TIMERS, settings.load.expiry),
             versions: VecMap::new(),
             seen: 0,
+            surplus: None,
         }
     }
 
@@ -104,7 +109,10 @@ impl Editor {
         );
     }
 
-    fn draw(&self, ctx: &mut Context) -> Ask {
+    fn draw(&mut self, ctx: &mut Context) -> Ask {
+        if let Some(path) = self.surplus.take() {
+            return Ask::Edit(vec![Edit::Delete { path, version: None }]);
+        }
         match ctx.rng().below(20) {
             0..=2 => Ask::Get(path(ctx)),
             3..=5 => Ask::Children(["/", "/a", "/b"][ctx.rng().below(3) as usize].to_owned()),
@@ -138,6 +146,13 @@ impl Editor {
             (_, TreeResult::Connected(session)) => self.session.id = Some(session),
             (_, TreeResult::SessionExpired) | (TreeOp::Ask { what: Ask::Close, .. }, _) => {
                 self.session.id = None;
+            }
+            (TreeOp::Ask { what: Ask::Children(path), .. }, TreeResult::Children(names))
+                if names.len() > MOST_CHILDREN =>
+            {
+                let sequential = names.iter().max_by_key(|name| name.len());
+                self.surplus =
+                    sequential.map(|name| format!("{}/{name}", path.trim_end_matches('/')));
             }
             (TreeOp::Ask { what: Ask::Get(path), .. }, TreeResult::Node(Some(node))) => {
                 let Node { version, .. } = node;
