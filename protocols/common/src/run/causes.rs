@@ -77,7 +77,6 @@ pub(super) fn early_retries(sim: &dyn Simulation, job: &Job<'_>) -> Option<Strin
 /// Why the cluster may not have recovered after all faults had healed.
 pub(super) fn of_standstill(sim: &dyn Simulation, job: &Job<'_>) -> Vec<String> {
     let mut all: Vec<String> = holdups(sim, job, true).into_iter().map(|one| one.text).collect();
-    all.extend(early_retries(sim, job));
     let network = &job.settings.network;
     // The longest delay of other distributions is too rare to explain anything.
     if network.topology.is_some() || matches!(network.delay, Delay::Uniform(_)) {
@@ -87,6 +86,7 @@ pub(super) fn of_standstill(sim: &dyn Simulation, job: &Job<'_>) -> Vec<String> 
             takes.map(|takes| format!("the network is slow: a round trip takes up to {takes}")),
         );
     }
+    all.extend(early_retries(sim, job));
     all.extend(sim.observers().measures.in_doubt());
     all
 }
