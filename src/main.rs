@@ -1,10 +1,8 @@
 //! The program `splitbrain`. Its code is in `cli/`.
+//!
+//! It uses the allocator of the system. mimalloc saves little time, and doubles the memory of a million nodes.
 
 use std::process::ExitCode;
-
-#[cfg(feature = "mimalloc")]
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     splitbrain::main(splitbrain::all())
