@@ -192,7 +192,11 @@ fn a_program_of_another_name_calls_itself_so() {
     let room = Room::new();
     room.write("small.toml", SMALL);
     let program = room.path(if cfg!(windows) { "own.exe" } else { "own" });
-    std::fs::copy(SPLITBRAIN, &program).expect("a copy");
+    // The child of another test could inherit our open file, and Linux does not start a file that is open for writing.
+    let copied = std::process::Command::new("cp").arg(SPLITBRAIN).arg(&program).status();
+    if !copied.is_ok_and(|status| status.success()) {
+        std::fs::copy(SPLITBRAIN, &program).expect("a copy");
+    }
     let said = room.run_with(&program, &["replay", "small.toml"], &[]).refused();
     assert!(said.err.contains("own replay small.toml --seed 0"), "{}", said.err);
     let help = room.run_with(&program, &["run", "--help"], &[]).ended(0).out;
