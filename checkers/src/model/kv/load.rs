@@ -11,7 +11,7 @@ use sim_core::{Chance, SettingWarning};
 pub struct KvLoad {
     /// What clients do.
     pub recipe: Recipe,
-    /// The number of keys. With `puts = 0`, a new key replaces each one that has reached 100 values.
+    /// The number of keys.
     pub keys: u32,
     /// The weight of reads, relative to the other weights.
     pub gets: u32,
