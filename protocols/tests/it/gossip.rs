@@ -95,9 +95,16 @@ fn a_delete_lasts_only_with_a_certificate() {
 #[test]
 fn each_planted_bug_is_caught_where_the_correct_protocol_passes() {
     for entry in protocols::gossip::all().iter() {
-        let run =
-            |options: &Options, seed| entry.run(&partitioned(entry, options, seed, None)).outcome;
         for bug in entry.bugs() {
+            let run = |options: &Options, seed| {
+                let mut job = partitioned(entry, options, seed, None);
+                // A log is compacted after many updates, while its node hears from others.
+                if bug.id == "compaction-keeps-only-news" {
+                    job.plan.strikes.remove(0);
+                    job.clients.as_mut().unwrap().think = SpanRange::millis(10, 60);
+                }
+                entry.run(&job).outcome
+            };
             // With push alone, a node that is never called stays behind.
             let options = entry.read_options(section(match bug.id {
                 "counter-not-reset" | "known-at-once" => {

@@ -1,6 +1,6 @@
 //! Planted bugs of the data types, which test the checkers.
 
-use crate::properties::{NO_LOST_UPDATE, STRONG_CONVERGENCE};
+use crate::properties::{DURABILITY, NO_LOST_UPDATE, STRONG_CONVERGENCE};
 
 common::planted_bugs! {
     CounterSharesSum "counter-shares-sum" [NO_LOST_UPDATE] []
@@ -24,4 +24,10 @@ common::planted_bugs! {
     IndexCountsTombstones "index-counts-tombstones" [NO_LOST_UPDATE] []
         "The index of an insert counts deleted elements, so the element lands too far left.",
         "confuses the stored list with the visible one";
+    ClearKeepsEpoch "clear-keeps-epoch" [NO_LOST_UPDATE] []
+        "Clearing a list only drops its elements, so a merge with a concurrent update brings them back.",
+        "a removal that leaves no trace";
+    CompactionKeepsOnlyNews "compaction-keeps-only-news" [DURABILITY] []
+        "A compacted log has only the objects that have just changed.",
+        "confuses the latest update with the whole state";
 }

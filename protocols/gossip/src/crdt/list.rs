@@ -43,8 +43,9 @@ impl List {
         }
     }
 
-    pub fn clear(&mut self) {
-        *self = List { epoch: self.epoch + 1, elements: Vec::new() };
+    pub fn clear(&mut self, bugs: Bugs) {
+        self.epoch += u32::from(!bugs.on(Bug::ClearKeepsEpoch));
+        self.elements.clear();
     }
 
     pub fn merge(&mut self, other: &List, bugs: Bugs) {

@@ -57,7 +57,7 @@ impl Object {
                 list.insert((self.seen.sum(), node.index()), index.into(), value, bugs);
             }
             (State::List(list), Op::Delete { index }) => list.delete(index.into()),
-            (State::List(list), Op::Clear) => list.clear(),
+            (State::List(list), Op::Clear) => list.clear(bugs),
             _ => unreachable!("an operation names its object"),
         }
     }
@@ -108,7 +108,8 @@ impl Replica for Objects {
     type Policy = Bugs;
 
     fn rules(config: &CrdtOptions) -> (Rules, Bugs) {
-        (config.rules(), Bugs::of(&config.bugs))
+        let bugs = Bugs::of(&config.bugs);
+        (Rules { compacts_to_news: bugs.on(Bug::CompactionKeepsOnlyNews), ..config.rules() }, bugs)
     }
 
     fn execute(&self, op: &Op, site: &Site<Bugs>) -> (Value, Option<Objects>) {
@@ -157,7 +158,7 @@ impl Replica for Objects {
 
     /// Each record has whole objects.
     fn compacts_log(&self) -> bool {
-        self.0.values().any(|object| object.seen.sum().is_multiple_of(128))
+        self.0.values().any(|object| object.seen.sum().is_multiple_of(32))
     }
 
     fn digest_size(digest: &Self::Digest) -> usize {

@@ -58,6 +58,7 @@ pub struct Rules {
     /// Planted bugs.
     pub(crate) same_peer: bool,
     pub(crate) skips_sync: bool,
+    pub(crate) compacts_to_news: bool,
     pub(crate) never_resets: bool,
     pub(crate) knows_at_once: bool,
 }
@@ -211,6 +212,7 @@ macro_rules! options {
                     known_at_round_start: false,
                     same_peer: false,
                     skips_sync: false,
+                    compacts_to_news: false,
                     never_resets: false,
                     knows_at_once: false,
                 }
