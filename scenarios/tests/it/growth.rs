@@ -4,8 +4,8 @@
 use scenarios::format;
 use scenarios::run::{Extras, Runner};
 
-/// Their lists and sets only grow, and each read returns a whole one.
-const EVER_LARGER: [&str; 3] = ["appends", "likes", "shop"];
+/// One set has all likes, and each reply contains it.
+const EVER_LARGER: [&str; 2] = ["likes", "shop"];
 
 /// The steps of one run, and the bytes that it allocates for each.
 fn work(protocol: &str, load: Option<&str>, seconds: u32, clients: u32) -> (u64, u64) {

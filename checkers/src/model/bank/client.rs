@@ -1,6 +1,6 @@
 //! The client of a bank. It runs one transaction after another, chosen at random by the weights of its load.
 
-use crate::client::{Paced, Sends, Workload};
+use crate::client::{AnyKey, Paced, Sends, Workload};
 use crate::model::bank::{Bank, BankLoad, BankOp, Step};
 use serde::Serialize;
 use sim_core::{ClientContext, Rng, Span};
@@ -34,7 +34,8 @@ impl Workload for BankWorkload {
     }
 
     fn next(&mut self, ctx: &mut ClientContext<Bank>) -> BankOp {
-        let generation = (ctx.now().0 / GENERATION.0) as u32;
+        let generation =
+            ctx.added().find::<AnyKey>().map_or(0, |_| (ctx.now().0 / GENERATION.0) as u32);
         self.draw(generation, ctx.rng())
     }
 
@@ -145,6 +146,17 @@ mod tests {
             .filter(|_| matches!(client.draw(0, &mut rng), BankOp::Transfer { from: 1, .. }))
             .count();
         assert!((500..620).contains(&first), "{first} of 1000");
+    }
+
+    #[test]
+    fn clients_stay_within_their_keys_by_default() {
+        let (mut client, late) = (client(BankLoad::default(), 0), sim_core::Time(3 * GENERATION.0));
+        let mut ctx = ClientContext::new(sim_core::NodeId::client(0), 3, late, Rng::at(1));
+        let steps = (0..200).flat_map(|_| match client.next(&mut ctx) {
+            BankOp::Lists(steps) => steps.to_vec(),
+            _ => Vec::new(),
+        });
+        assert_eq!(steps.map(|step| step.item()).max(), Some(super::super::Item::List(6)));
     }
 
     #[test]

@@ -18,7 +18,8 @@ pub struct BankLoad {
     pub accounts: u32,
     /// The highest amount of a transfer.
     pub amount: u64,
-    /// The number of lists. Clients move to new ones every 64 s; one read in eight goes to an earlier list.
+    /// The number of lists. Clients of `two-phase-commit` move to new ones every 64 s; one read in eight goes to an
+    /// earlier list.
     pub keys: u32,
     /// The highest number of reads and appends in a transaction on lists.
     pub steps: u32,

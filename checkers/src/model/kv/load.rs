@@ -11,7 +11,7 @@ use sim_core::{Chance, SettingWarning};
 pub struct KvLoad {
     /// What clients do.
     pub recipe: Recipe,
-    /// The number of keys.
+    /// The number of keys. With `puts = 0` and a built-in protocol, a new key replaces each one that has 100 values.
     pub keys: u32,
     /// The weight of reads, relative to the other weights.
     pub gets: u32,

@@ -1,11 +1,11 @@
 //! The client of a key-value store: which operations it starts, and when. The [`Caller`] sends the requests.
 
-use crate::client::{Agenda, Caller, Ended, Patience, Sends};
+use crate::client::{Agenda, AnyKey, Caller, Ended, Patience, Sends};
 use crate::model::kv::{Kv, KvLoad, KvOp, KvReply, MEMBERS, Recipe};
 use serde::Serialize;
 use sim_core::{
     Answer, Chance, Client, ClientContext, ClientSettings, Ending, Fact, NodeId, NodeSet,
-    RequestId, Span, SpanRange, Time,
+    RequestId, Span, SpanRange, Time, VecMap,
 };
 use std::collections::BTreeMap;
 
@@ -19,6 +19,8 @@ pub struct KvClient {
     invoked: u32,
     /// The last known value of each key, if it was one number. Compare-and-swap operations expect this value.
     known: BTreeMap<u32, u64>,
+    /// By first key: how many full lists the client has left behind.
+    full: VecMap<u32, u32>,
     debit: Debit,
     /// A fixed list of operations, which replaces random ones.
     agenda: Option<Agenda<Kv>>,
@@ -39,6 +41,9 @@ enum Debit {
 
 /// The timer for the next operation. Lower numbers belong to the caller.
 const NEXT: u32 = u32::MAX;
+
+/// A read returns a whole list. If no put shortens it, a client that reads this many values moves to a new key.
+const FULL_LIST: usize = 100;
 
 impl Client for KvClient {
     type Service = Kv;
@@ -64,6 +69,7 @@ impl Client for KvClient {
             caller: Caller::new(patience),
             invoked: 0,
             known: BTreeMap::new(),
+            full: VecMap::new(),
             debit: Debit::Look,
             agenda: Agenda::of(settings, index),
         }
@@ -209,7 +215,13 @@ impl KvClient {
         if load.reconfigure != Chance::NEVER && ctx.rng().chance(load.reconfigure) {
             return draw_members(load.members, ctx);
         }
-        let key = ctx.rng().below(load.keys.max(1).into()) as u32;
+        let first = ctx.rng().below(load.keys.max(1).into()) as u32;
+        let full = self
+            .full
+            .get(&first)
+            .filter(|_| ctx.added().find::<AnyKey>().is_some())
+            .map_or(0, |full| *full);
+        let key = first + full * load.keys.max(1);
         let number = u64::from(self.invoked) * u64::from(self.count.max(1));
         let value = number + u64::from(self.index) + 1;
         let shares = [load.gets, load.puts, load.appends, load.cas].map(u64::from);
@@ -223,11 +235,23 @@ impl KvClient {
             Some(1) => KvOp::Put { key, value },
             Some(2) => KvOp::Append { key, value },
             Some(3) => KvOp::Cas { key, expect: self.known.get(&key).copied(), new: value },
+            // A fault can still destroy an earlier list.
+            _ if full > 0 && ctx.rng().below(8) == 0 => {
+                KvOp::Get { key: first + ctx.rng().below(full.into()) as u32 * load.keys.max(1) }
+            }
             _ => KvOp::Get { key },
         }
     }
 
     fn learn(&mut self, ended: &Ended<Kv>) {
+        let (key, keys) = (ended.op.key(), self.settings.load.keys.max(1));
+        if matches!(&ended.ending, Ending::Ok(KvReply::Value(list)) if list.len() >= FULL_LIST)
+            && self.settings.load.puts == 0
+            && key.saturating_add(keys) < MEMBERS
+        {
+            let full = self.full.entry(key % keys).or_default();
+            *full = (key / keys + 1).max(*full);
+        }
         let held = match (&ended.ending, ended.op) {
             (Ending::Ok(KvReply::Value(value)), _) => match value.as_slice() {
                 [one] => Some(*one),

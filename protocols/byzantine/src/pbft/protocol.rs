@@ -40,6 +40,7 @@ impl<S: Model> Protocol for Pbft<S> {
         let config = options.config;
         let under = [CRASH_RECOVERY, BYZANTINE_FAULTS].concat();
         Description::<Self>::new()
+            .stores_any_key()
             .promise(&under, &[AGREEMENT, PREPARED_UNIQUENESS, VIEW_CHANGE_PRESERVATION])
             .promise(&under, &[EXECUTION_ORDER, STABLE_CHECKPOINTS, EXACTLY_ONCE, VALIDITY])
             .promise(&under, &[WATER_MARKS, ONE_VOTE, CERTIFICATES, LINEARIZABLE, LIVE_AGAIN])

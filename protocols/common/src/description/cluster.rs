@@ -71,6 +71,13 @@ impl<'a, P: Protocol> Description<'a, P> {
         self
     }
 
+    /// Clients may leave a long list for a new key, also beyond `clients.keys`.
+    #[doc(hidden)]
+    pub fn stores_any_key(mut self) -> Self {
+        self.fixed.stores_any_key = true;
+        self
+    }
+
     /// The last kinds of message, which only added options cause. Random faults do not single them out.
     #[doc(hidden)]
     pub fn added_kinds(mut self, kinds: &'static [&'static str]) -> Self {

@@ -31,6 +31,7 @@ pub(crate) struct Fixed {
     pub closed_forms: &'static [ClosedForm],
     pub added_kinds: &'static [&'static str],
     pub decides_in_order: bool,
+    pub stores_any_key: bool,
     pub bugs: Vec<BugAbout>,
     pub adapter: Adapter,
     /// The older hook, which knows properties by their names.
@@ -52,6 +53,7 @@ impl Fixed {
             closed_forms: &[],
             added_kinds: &[],
             decides_in_order: true,
+            stores_any_key: false,
             bugs: Vec::new(),
             adapter: Adapter::default(),
             causes_by_name: |_| &[],

@@ -4,7 +4,7 @@ use super::Job;
 use crate::catalogue::additions;
 use crate::description::with_default;
 use crate::protocol::Protocol;
-use checkers::client::Backoff;
+use checkers::client::{AnyKey, Backoff};
 use checkers::model::ClientsOf;
 use sim_core::{Added, Client, ClientSettings, Matching, Service, SettingWarning, Span};
 
@@ -18,7 +18,12 @@ pub(super) fn settings<P: Protocol>(
     type Load<P> = <ClientOf<P> as Client>::Load;
     let settings = job.clients.as_ref()?;
     let mut load = additions::base::<Load<P>>(&settings.load).clone();
-    if let Some(bugs) = with_default::<P, _>(|it| it.planting.of_service(config)) {
+    let (bugs, stores_any_key) =
+        with_default::<P, _>(|it| (it.planting.of_service(config), it.fixed.stores_any_key));
+    if stores_any_key {
+        *added = added.with(AnyKey::default());
+    }
+    if let Some(bugs) = bugs {
         <ClientOf<P> as Client>::plant(&mut load, bugs);
     }
     *warnings = <ClientOf<P> as Client>::limit(&mut load, added);

@@ -41,6 +41,7 @@ impl<S: Model> Protocol for MultiPaxos<S> {
         let needs_no_clock = !matches!(config.reads, Reads::Lease | Reads::Local);
         let drift = has_leases.then_some(config.lease_drift);
         Description::<Self>::new()
+            .stores_any_key()
             .promise(CRASH_RECOVERY, &[VALIDITY, AGREEMENT, LEARNER_CONSISTENCY, BALLOT_UNIQUENESS])
             .promise(CRASH_RECOVERY, &[PROPOSAL_RULE, PROMISE_INTEGRITY, PREFIX_EXECUTION])
             .promise(CRASH_RECOVERY, &[STATE_EQUALITY, EXACTLY_ONCE, RECONFIGURATION_WINDOW])

@@ -56,6 +56,7 @@ impl<S: Model> Protocol for Raft<S> {
         let needs_no_clock = !matches!(config.reads, Reads::Lease | Reads::Local);
         let drift = has_leases.then_some(config.lease_drift);
         Description::<Self>::new()
+            .stores_any_key()
             .promise(CRASH_RECOVERY, &[ELECTION_SAFETY, LEADER_APPEND_ONLY, LOG_MATCHING])
             .promise(CRASH_RECOVERY, &[LEADER_COMPLETENESS, STATE_MACHINE_SAFETY, MONOTONICITY])
             .promise(CRASH_RECOVERY, &[STALE_REJECTION, EXACTLY_ONCE, PRE_VOTE_FREE])

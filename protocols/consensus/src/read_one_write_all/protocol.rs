@@ -29,6 +29,7 @@ impl<S: Model> Protocol for ReadOneWriteAll<S> {
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         let config = options.config;
         Description::<Self>::new()
+            .stores_any_key()
             .durable("its log", |a, b| a.log == b.log)
             .promise(CRASH_RECOVERY, &[AGREEMENT, EXACTLY_ONCE, LINEARIZABLE, LIVE_AGAIN, CATCH_UP])
             .implied_by(LINEARIZABLE, &[AGREEMENT, EXACTLY_ONCE])

@@ -120,6 +120,7 @@ impl<S: Model> Protocol for Unreplicated<S> {
 
     fn describe(_: Configured<'_, Self>) -> Description<'_, Self> {
         Description::<Self>::new()
+            .stores_any_key()
             .durable("its data", |a, b| a.service == b.service)
             .promise(CRASH_RECOVERY, &[LIVE_AGAIN])
             .only_when(|setup| setup.settings.nodes == 1, &[CATCH_UP])

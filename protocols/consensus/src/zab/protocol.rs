@@ -48,6 +48,7 @@ impl<S: Model> Protocol for Zab<S> {
         let config = options.config;
         let has_fresh_reads = !matches!(config.reads, Reads::LeaderSync | Reads::Local);
         Description::<Self>::new()
+            .stores_any_key()
             .durable("its epochs", |a, b| {
                 (a.accepted_epoch, a.current_epoch) == (b.accepted_epoch, b.current_epoch)
             })

@@ -32,6 +32,7 @@ impl Protocol for TwoPhaseCommit {
         let config = options.config;
         let isolation = [OUTCOMES_AGREE, IN_DOUBT_LOCKS, COMMIT_NEEDS_EVERY_YES, RUNS_ONCE];
         Description::<Self>::new()
+            .stores_any_key()
             .promise(CRASH_RECOVERY, &[OUTCOMES_AGREE, OUTCOME_STANDS, COMMIT_NEEDS_EVERY_YES])
             .promise(CRASH_RECOVERY, &[YES_OF_ALL_COMMITS, IN_DOUBT_LOCKS, WRITE_AHEAD])
             .promise(CRASH_RECOVERY, &[FORGOTTEN_WHEN_ALL_KNOW, PRESUMPTION, TOLD_THE_TRUTH])
