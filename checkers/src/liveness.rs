@@ -165,7 +165,10 @@ impl<P: Process> Observer<P> for CatchUp {
             self.reboot(step.machine);
         }
         for fact in step.facts() {
-            if let Fact::Decides { slot, .. } | Fact::Installs { slot, .. } = fact {
+            if let Fact::Decides { slot, .. }
+            | Fact::Installs { slot, .. }
+            | Fact::Recovers { slot } = fact
+            {
                 self.reach(step.machine, *slot, step.at);
             }
         }

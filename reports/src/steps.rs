@@ -149,7 +149,7 @@ pub(crate) fn show(effect: &TraceEffect) -> String {
 
 /// A fact: the name of its event, and its epoch or slot: `leads 4`, `commits 7`.
 pub(crate) fn claim(fact: &Fact) -> String {
-    let event = Fact::EVENTS[fact.event()];
+    let event = fact.name();
     match fact {
         Fact::Campaigns { epoch } | Fact::Leads { epoch } | Fact::Follows { epoch } => {
             format!("{event} {epoch}")
@@ -158,6 +158,7 @@ pub(crate) fn claim(fact: &Fact) -> String {
         | Fact::Installs { slot, .. }
         | Fact::Truncates { slot }
         | Fact::Compacts { slot }
+        | Fact::Recovers { slot }
         | Fact::Executes { slot, .. } => format!("{event} {slot}"),
         _ => event.to_owned(),
     }

@@ -133,7 +133,7 @@ fn effect(effect: &TraceEffect) -> Value {
 fn claim(fact: &Fact) -> Value {
     let mut map = Map::new();
     map.insert("is".into(), "claim".into());
-    map.insert("fact".into(), Fact::EVENTS[fact.event()].into());
+    map.insert("fact".into(), fact.name().into());
     let fields = serde_json::to_value(fact).unwrap_or_default();
     if let Some(Value::Object(fields)) = fields.as_object().and_then(|fact| fact.values().next()) {
         for (name, value) in fields {

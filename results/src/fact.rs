@@ -221,6 +221,11 @@ pub enum Fact {
         /// The fencing token.
         token: u64,
     },
+    /// It has restarted from its own snapshot. For faults that wait for an event, this counts as `decides`.
+    Recovers {
+        /// The last slot that the snapshot includes.
+        slot: u64,
+    },
 }
 
 /// How a read was served. The cheapest way is last.
@@ -276,6 +281,16 @@ impl Fact {
         "rejects",
     ];
 
+    /// Its name in traces.
+    #[doc(hidden)]
+    pub fn name(&self) -> &'static str {
+        match self {
+            // Stored results number the events, so `EVENTS` cannot grow.
+            Fact::Recovers { .. } => "recovers",
+            _ => Fact::EVENTS[self.event()],
+        }
+    }
+
     /// The index of this fact in [`EVENTS`](Fact::EVENTS).
     #[inline]
     pub fn event(&self) -> usize {
@@ -283,7 +298,7 @@ impl Fact {
             Fact::Campaigns { .. } => 0,
             Fact::Leads { .. } => 1,
             Fact::Follows { .. } => 2,
-            Fact::Decides { .. } => 3,
+            Fact::Decides { .. } | Fact::Recovers { .. } => 3,
             Fact::Installs { .. } => 4,
             Fact::Truncates { .. } => 5,
             Fact::Compacts { .. } => 6,
@@ -318,13 +333,13 @@ impl Fact {
 impl fmt::Display for Fact {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let request = |client: u32, number| RequestId { client: NodeId::client(client), number };
-        f.write_str(Fact::EVENTS[self.event()])?;
+        f.write_str(self.name())?;
         match *self {
             Fact::Campaigns { epoch } | Fact::Leads { epoch } | Fact::Follows { epoch } => {
                 write!(f, " in epoch {epoch}")
             }
             Fact::Decides { slot, epoch, .. } => write!(f, " slot {slot} of epoch {epoch}"),
-            Fact::Installs { slot, .. } | Fact::Compacts { slot } => {
+            Fact::Installs { slot, .. } | Fact::Compacts { slot } | Fact::Recovers { slot } => {
                 write!(f, " up to slot {slot}")
             }
             Fact::Truncates { slot } => write!(f, " from slot {slot}"),

@@ -11,6 +11,7 @@ mod plans;
 mod reads;
 mod reference;
 mod renamed;
+mod restarts;
 mod schema;
 mod shipped;
 mod shrunk;

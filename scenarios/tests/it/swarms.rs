@@ -100,3 +100,8 @@ fn changes_of_the_members_may_follow_each_other_without_a_gap() {
 fn a_run_with_many_changes_of_one_list_ends() {
     assert_holds("generals", "no-panic", &[2_192]);
 }
+
+#[test]
+fn a_server_that_restarts_from_its_snapshot_in_an_idle_cluster_has_caught_up() {
+    assert_holds("keeper", "catch-up", &[5_118]);
+}

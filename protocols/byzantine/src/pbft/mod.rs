@@ -156,6 +156,9 @@ impl<S: Service> Process for Pbft<S> {
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
         let mut replica = Pbft::new(config, ctx);
         replica.recover(disk);
+        if replica.executed > 0 {
+            ctx.claim(Fact::Recovers { slot: replica.executed });
+        }
         if replica.active {
             replica.claim_role(ctx);
         }

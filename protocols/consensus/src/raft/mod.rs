@@ -150,6 +150,9 @@ impl<S: Service> Process for Raft<S> {
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
         let mut raft = Raft::new(config, ctx);
         raft.recover(disk);
+        if raft.last_applied > 0 {
+            ctx.claim(Fact::Recovers { slot: raft.last_applied });
+        }
         raft.await_leader(ctx);
         if let Some(period) = raft.config.transfer_every {
             ctx.set_timer(Timer::Rebalance, period);
