@@ -70,8 +70,9 @@ fn each_option_is_changed_by_a_swarm_test() {
     assert_eq!(Vec::from_iter(never.iter().map(|(name, keys)| (*name, keys.as_str()))), FIXED);
 }
 
-fn assert_holds(protocol: &str, property: &str, seeds: &[u64]) {
-    let (catalogue, shipped) = (protocols::all(), swarms(protocol).next().unwrap());
+fn assert_holds(name: &str, property: &str, seeds: &[u64]) {
+    let (catalogue, shipped) =
+        (protocols::all(), LIBRARY.iter().find(|it| it.name == name).unwrap());
     let scenario = format::read(shipped.text.as_bytes(), shipped.name, &catalogue).unwrap();
     let runner =
         Runner::new(catalogue, shipped.name, &scenario, &scenario.subjects[0], &[]).unwrap();
@@ -83,25 +84,30 @@ fn assert_holds(protocol: &str, property: &str, seeds: &[u64]) {
 
 #[test]
 fn many_proposers_back_off_far_enough() {
-    assert_holds("fast-paxos", "live-again", &[647, 3_301]);
+    assert_holds("fast-paxos/swarm", "live-again", &[647, 3_301]);
 }
 
 #[test]
 fn a_read_that_waits_for_the_disk_until_the_next_epoch_is_confirmed() {
-    assert_holds("zab", "read-confirmation", &[2_835, 5_285]);
+    assert_holds("zab/swarm", "read-confirmation", &[2_835, 5_285]);
 }
 
 #[test]
 fn changes_of_the_members_may_follow_each_other_without_a_gap() {
-    assert_holds("raft", "change-over", &[5_904, 7_947]);
+    assert_holds("raft/swarm", "change-over", &[5_904, 7_947]);
 }
 
 #[test]
 fn a_run_with_many_changes_of_one_list_ends() {
-    assert_holds("generals", "no-panic", &[2_192]);
+    assert_holds("generals/swarm", "no-panic", &[2_192]);
 }
 
 #[test]
 fn a_server_that_restarts_from_its_snapshot_in_an_idle_cluster_has_caught_up() {
-    assert_holds("keeper", "catch-up", &[5_118]);
+    assert_holds("keeper/swarm", "catch-up", &[5_118]);
+}
+
+#[test]
+fn an_old_primary_executes_a_committed_batch_that_it_has_just_proposed() {
+    assert_holds("pbft/power-cuts", "duties", &[139]);
 }

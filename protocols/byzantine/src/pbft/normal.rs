@@ -173,6 +173,8 @@ impl<S: Service> Pbft<S> {
             self.save_pre_prepared(Vote { view, seq, digest }, batch.clone(), ctx);
             ctx.broadcast(Message::PrePrepare(PrePrepare { view, seq, digest, batch }));
             self.prepare_if_agreed(seq, ctx);
+            // A later view may have committed the same batch, of which this replica knew only the digest.
+            self.execute_committed(ctx);
         }
     }
 
@@ -214,6 +216,8 @@ impl<S: Service> Pbft<S> {
         let is_proven = is_choice || batch.iter().all(|sealed| self.is_authentic(sealed));
         if is_proven {
             self.accept(*seq, *digest, batch.clone(), ctx);
+            // The commits may have overtaken the batch.
+            self.execute_committed(ctx);
         } else {
             let slot = self.log.entry(*seq).or_default();
             slot.unproven.get_or_insert_with(|| proposal.clone());
@@ -244,6 +248,7 @@ impl<S: Service> Pbft<S> {
         {
             let PrePrepare { digest, batch, .. } = proposal.clone();
             self.accept(seq, digest, batch, ctx);
+            self.execute_committed(ctx);
         }
     }
 
