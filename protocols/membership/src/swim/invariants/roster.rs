@@ -199,7 +199,10 @@ impl Invariant<Swim> for Roster {
     }
 
     fn add_measures(&self, nodes: &Nodes<Swim>, end: Time, outcome: &mut Outcome) {
-        let Some(churn) = nodes.added().find::<Churn>() else { return };
+        let Some(churn) = nodes.added().find::<Churn>().filter(|it| **it != Churn::default())
+        else {
+            return;
+        };
         outcome.distribution("join-time", &self.join_times);
         outcome.distribution("leave-time", &self.leave_times);
         for (node, since) in &self.spreading {
