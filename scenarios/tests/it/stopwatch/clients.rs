@@ -7,7 +7,7 @@ use sim_core::{Fact, NodeId};
 use std::collections::BTreeMap;
 
 /// The first words of the operations that change nothing.
-const READS: [&str; 5] = ["get", "read", "who", "status", "stock"];
+const READS: [&str; 5] = ["get", "read", "leader", "status", "stock"];
 
 struct Operation<'a> {
     text: &'a str,
