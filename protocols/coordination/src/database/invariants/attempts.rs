@@ -25,7 +25,8 @@ struct Open {
 /// The attempts of all transactions.
 #[derive(Default)]
 pub struct Attempts {
-    open: VecMap<Age, Open>,
+    /// The oldest first.
+    open: Vec<(Age, Open)>,
     /// The committed transactions without an answer, and the number of values that they have read.
     unanswered: VecMap<RequestId, usize>,
     writers: u64,
@@ -42,7 +43,7 @@ impl Attempts {
         now: Time,
         config: &Config,
     ) -> bool {
-        let has_older = self.open.keys().next().is_some_and(|oldest| *oldest < age);
+        let has_older = self.open.first().is_some_and(|(oldest, _)| *oldest < age);
         match config.deadlocks {
             _ if config.optimistic => self.writers > before.writers,
             Deadlocks::Ordering | Deadlocks::Ignore => false,
@@ -123,9 +124,15 @@ impl Invariant<Database> for Attempts {
         let (now, writers) = (nodes.clock(step.machine, step.at), self.writers);
         let (committed, has_detected) =
             (self.effects(step, now), matches!(step.cause, Cause::Timer(Timer::Detect)));
-        let (mut all, mut wrong) = (VecMap::new(), None);
+        let (mut all, mut wrong) = (Vec::with_capacity(database.open.len()), None);
+        let (mut earlier, mut gone) = (self.open.iter().peekable(), Vec::new());
         for (&age, open) in database.open.iter() {
-            let (id, before) = (open.request.id, self.open.get(&age).copied());
+            while let Some((_, older)) = earlier.next_if(|(other, _)| *other < age) {
+                gone.push(older.id);
+            }
+            let id = open.request.id;
+            let before = earlier.next_if(|(other, _)| *other == age).map(|(_, before)| *before);
+            gone.extend(before.map(|before| before.id).filter(|other| *other != id));
             let Transaction { attempt, aborts, .. } = *open;
             let mut known =
                 before.unwrap_or(Open { id, attempt, aborts, writers, waits_since: None });
@@ -135,14 +142,12 @@ impl Invariant<Database> for Attempts {
             if before.is_none_or(|before| before.attempt != attempt) {
                 (known.writers, self.count) = (writers, self.count + 1);
             }
-            all.insert(age, known);
+            all.push((age, known));
         }
-        for (age, Open { id, .. }) in std::mem::replace(&mut self.open, all) {
-            if database.open.get(&age).is_none_or(|open| open.request.id != id)
-                && !committed.contains(&id)
-            {
-                wrong = Some((id, "lost its place without a commit"));
-            }
+        gone.extend(earlier.map(|(_, younger)| younger.id));
+        self.open = all;
+        if let Some(id) = gone.into_iter().rfind(|id| !committed.contains(id)) {
+            wrong = Some((id, "lost its place without a commit"));
         }
         if !nodes.waits_for_disk(step.machine) {
             wrong = wrong.or(self

@@ -18,18 +18,17 @@ struct Graph {
 }
 
 impl Graph {
-    fn of(database: &Database) -> Graph {
-        let mut graph = Graph::default();
+    fn read(&mut self, database: &Database) {
+        self.waiters.clear();
+        self.edges.clear();
         for lock in database.locks.locks.values() {
             for (place, &(age, mode)) in lock.queue.iter().enumerate() {
                 let ahead = lock.queue.iter().take(place).map(|(other, _)| *other);
-                graph
-                    .edges
+                self.edges
                     .extend(ahead.chain(in_the_way(lock, age, mode)).map(|other| (age, other)));
-                graph.waiters.insert(age, database.open.get(&age).map_or(0, |open| open.attempt));
+                self.waiters.insert(age, database.open.get(&age).map_or(0, |open| open.attempt));
             }
         }
-        graph
     }
 
     /// Those that wait for themselves, without these aborted ones. Each waiter is one bit: there are at most 100.
@@ -57,8 +56,10 @@ impl Graph {
 #[derive(Default)]
 pub struct Cycles {
     graph: Graph,
-    /// Since when there is a deadlock.
-    since: Option<Time>,
+    /// The graph before the last step.
+    before: Graph,
+    /// Since when there is a deadlock, and how it began.
+    since: Option<(Time, Violation)>,
     times: Vec<u64>,
     waits: u64,
     victims: u64,
@@ -115,25 +116,25 @@ impl Cycles {
     }
 
     fn new_waits(&mut self, database: &Database, at: Time) -> Option<Violation> {
-        let graph = Graph::of(database);
-        if graph == self.graph {
+        std::mem::swap(&mut self.graph, &mut self.before);
+        self.graph.read(database);
+        if self.graph == self.before {
             return None;
         }
-        self.waits +=
-            graph.waiters.keys().filter(|age| !self.graph.waiters.contains_key(*age)).count()
-                as u64;
-        self.graph = graph;
+        let is_new = |age: &&Age| !self.before.waiters.contains_key(*age);
+        self.waits += self.graph.waiters.keys().filter(is_new).count() as u64;
         let stuck = self.graph.stuck(&[]);
         if stuck.is_empty() {
-            self.times.extend(self.since.take().map(|since| (at - since).0));
+            self.times.extend(self.since.take().map(|(since, _)| (at - since).0));
             return self.forbidden_wait(database);
         }
         if self.since.is_none() {
-            self.since = Some(at);
             self.show(database, at, &stuck);
+            let names: Vec<String> = stuck.into_iter().map(|age| database.name(age)).collect();
+            let why = format!("{} waited for each other's locks", join(&names));
+            self.since = Some((at, NO_DEADLOCK.violation(why)));
         }
-        let names: Vec<String> = stuck.into_iter().map(|age| database.name(age)).collect();
-        Some(NO_DEADLOCK.violation(format!("{} waited for each other's locks", join(&names))))
+        self.since.as_ref().map(|(_, violation)| violation.clone())
     }
 }
 
@@ -152,7 +153,7 @@ impl Invariant<Database> for Cycles {
 
     fn add_measures(&self, _: &Nodes, end: Time, outcome: &mut Outcome) {
         outcome.samples.insert("deadlock-time".to_owned(), Samples(self.times.clone()));
-        if let Some(since) = self.since {
+        if let Some((since, _)) = self.since {
             outcome.add_open_wait("deadlock-time", end - since);
         }
     }
