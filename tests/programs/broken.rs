@@ -13,7 +13,8 @@ pub fn all() -> Vec<Test> {
         Python other_text_and_malformed_replies_are_explained,
         Python a_program_that_does_not_flush_is_reported,
         Python a_program_that_never_waits_is_stopped,
-        Python slow_a_flood_names_its_type_of_message,
+        Python a_flood_names_its_type_of_message,
+        Python slow_messages_that_multiply_exceed_the_default_limit,
         Python a_program_that_grows_is_stopped,
         Python a_program_whose_runs_differ_is_reported,
     ]
@@ -149,9 +150,18 @@ fn a_program_that_never_waits_is_stopped() {
     has(&report(&node("while True: pass")), &["never waits after it read", "working"]);
 }
 
-fn slow_a_flood_names_its_type_of_message() {
-    let action = "send('n1' if m['dest'] == 'n0' else 'n0', type='ping')";
-    has(&report(&node(action)), &["floods the network", "of the type `ping`", "--max-messages"]);
+const PING: &str = "send('n1' if m['dest'] == 'n0' else 'n0', type='ping')";
+
+fn a_flood_names_its_type_of_message() {
+    let room = Room::new();
+    room.write("node.py", node(PING));
+    // The delay of the network keeps two such exchanges below the default limit.
+    let report = room.run(&format!("{TEST} node.py --max-messages 300")).ended(1).out;
+    has(&report, &["no-panic", "floods the network", "of the type `ping`", "--max-messages"]);
+}
+
+fn slow_messages_that_multiply_exceed_the_default_limit() {
+    has(&report(&node(&format!("{PING}; {PING}"))), &["floods the network with more than 10000"]);
 }
 
 fn a_program_that_grows_is_stopped() {
