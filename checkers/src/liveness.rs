@@ -167,7 +167,7 @@ impl<P: Process> Observer<P> for CatchUp {
         for fact in step.facts() {
             if let Fact::Decides { slot, .. }
             | Fact::Installs { slot, .. }
-            | Fact::Recovers { slot } = fact
+            | Fact::Recovers { slot, .. } = fact
             {
                 self.reach(step.machine, *slot, step.at);
             }

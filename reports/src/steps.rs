@@ -158,7 +158,7 @@ pub(crate) fn claim(fact: &Fact) -> String {
         | Fact::Installs { slot, .. }
         | Fact::Truncates { slot }
         | Fact::Compacts { slot }
-        | Fact::Recovers { slot }
+        | Fact::Recovers { slot, .. }
         | Fact::Executes { slot, .. } => format!("{event} {slot}"),
         _ => event.to_owned(),
     }

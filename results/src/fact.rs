@@ -225,6 +225,8 @@ pub enum Fact {
     Recovers {
         /// The last slot that the snapshot includes.
         slot: u64,
+        /// The hash of the state; 0 if it is not reported.
+        state: u64,
     },
 }
 
@@ -339,7 +341,7 @@ impl fmt::Display for Fact {
                 write!(f, " in epoch {epoch}")
             }
             Fact::Decides { slot, epoch, .. } => write!(f, " slot {slot} of epoch {epoch}"),
-            Fact::Installs { slot, .. } | Fact::Compacts { slot } | Fact::Recovers { slot } => {
+            Fact::Installs { slot, .. } | Fact::Compacts { slot } | Fact::Recovers { slot, .. } => {
                 write!(f, " up to slot {slot}")
             }
             Fact::Truncates { slot } => write!(f, " from slot {slot}"),

@@ -223,7 +223,7 @@ impl Measures {
                 self.counts.installed += 1;
                 self.catch_up.reach(me, *slot, at);
             }
-            Fact::Recovers { slot } => self.catch_up.reach(me, *slot, at),
+            Fact::Recovers { slot, .. } => self.catch_up.reach(me, *slot, at),
             Fact::Truncates { .. } => self.counts.truncated += 1,
             Fact::Compacts { .. } => self.counts.compactions += 1,
             Fact::Transfers { .. } => self.counts.transfers += 1,

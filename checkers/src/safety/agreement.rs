@@ -74,7 +74,7 @@ impl Agreement {
                         self.reach(step.node, slot, state)?;
                     }
                 }
-                Fact::Installs { slot, state } if state != 0 => {
+                Fact::Installs { slot, state } | Fact::Recovers { slot, state } if state != 0 => {
                     self.reach(step.node, slot, state)?;
                 }
                 _ => {}

@@ -79,7 +79,10 @@ impl Runner<'_> {
 fn plain(mut step: TraceStep) -> String {
     for effect in &mut step.effects {
         if let TraceEffect::Claim {
-            fact: Fact::Decides { state, .. } | Fact::Installs { state, .. },
+            fact:
+                Fact::Decides { state, .. }
+                | Fact::Installs { state, .. }
+                | Fact::Recovers { state, .. },
         } = effect
         {
             *state = 0;

@@ -157,7 +157,8 @@ impl<S: Service> Process for Pbft<S> {
         let mut replica = Pbft::new(config, ctx);
         replica.recover(disk);
         if replica.executed > 0 {
-            ctx.claim(Fact::Recovers { slot: replica.executed });
+            let state = checkpoint::digest_of(&replica.service, &replica.sessions);
+            ctx.claim(Fact::Recovers { slot: replica.executed, state });
         }
         if replica.active {
             replica.claim_role(ctx);

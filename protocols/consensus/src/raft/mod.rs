@@ -151,7 +151,7 @@ impl<S: Service> Process for Raft<S> {
         let mut raft = Raft::new(config, ctx);
         raft.recover(disk);
         if raft.last_applied > 0 {
-            ctx.claim(Fact::Recovers { slot: raft.last_applied });
+            ctx.claim(Fact::Recovers { slot: raft.last_applied, state: raft.digest() });
         }
         raft.await_leader(ctx);
         if let Some(period) = raft.config.transfer_every {

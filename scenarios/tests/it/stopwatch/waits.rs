@@ -15,7 +15,9 @@ pub fn catch_up(log: &Log, open: &[u64]) -> Times {
     let changes_members = log.claims(0).any(|(.., fact)| matches!(fact, Fact::Reconfigures { .. }));
     for &node in &log.nodes {
         let slots = log.claims(0).filter_map(|(place, who, fact)| match fact {
-            Fact::Decides { slot, .. } | Fact::Installs { slot, .. } | Fact::Recovers { slot }
+            Fact::Decides { slot, .. }
+            | Fact::Installs { slot, .. }
+            | Fact::Recovers { slot, .. }
                 if who == node =>
             {
                 Some((place, slot))

@@ -41,7 +41,7 @@ impl<S: Service> Invariant<Pbft<S>> for ExecutionOrder {
                     };
                     gap.or(differs)
                 }
-                Fact::Installs { slot, state } => {
+                Fact::Installs { slot, state } | Fact::Recovers { slot, state } => {
                     *executed = slot;
                     self.reach(step.node, slot, state)
                 }
