@@ -201,12 +201,11 @@ fn case(
         }
         Verdict::Unknown => {
             let first = summary.undecided.iter().find(|one| one.property == tally.property);
-            let seed = first.map_or(String::new(), |one| format!(", first in seed {}", one.seed));
-            let _ = writeln!(
-                out,
-                "><skipped message=\"undecided in {}: a checker reached its limit{seed}\"/></testcase>",
-                of_runs(runs.unknown, runs.all)
-            );
+            let why = first
+                .map_or(String::new(), |one| format!(", first in seed {}: {}", one.seed, one.why));
+            let message =
+                escaped(&format!("undecided in {}{why}", of_runs(runs.unknown, runs.all)));
+            let _ = writeln!(out, "><skipped message=\"{message}\"/></testcase>");
         }
         Verdict::Broken => {
             let ours = stories.iter().filter(|(breach, _)| breach.property == tally.property);

@@ -25,7 +25,7 @@ fn sign(state: State) -> (&'static str, &'static str) {
             "▮",
             "safe, but clients were not served for more than half of the time, or not at the end",
         ),
-        State::Undecided => ("?", "undecided: a checker reached its limit"),
+        State::Undecided => ("?", "undecided: a checker reached its limit, or a run flooded"),
         State::Unsafe => ("✗", "unsafe: a safety property failed"),
     }
 }

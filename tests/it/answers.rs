@@ -206,6 +206,13 @@ fn two_phase_commit_has_its_short_name_everywhere() {
 }
 
 #[test]
+fn junit_names_the_cause_of_a_flood() {
+    let room = room("protocol = 'ring'\nnodes = 5\nduration = '10s'\nnetwork.delay = '30ms'");
+    room.run("run s.toml --seeds 1 --junit all.xml").ended(3);
+    assert!(room.read("all.xml").contains("`answer` is too short for a round trip"));
+}
+
+#[test]
 fn runs_without_a_promise_say_so_and_why() {
     for (protocol, option) in [("bully", "answer"), ("ring", "answer"), ("generals", "round")] {
         let room = room(&format!(
