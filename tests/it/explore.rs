@@ -74,11 +74,17 @@ fn each_reduction_reaches_all_that_the_plain_search_reaches() {
 }
 
 #[test]
-fn the_shipped_scenarios_hold_and_threads_change_nothing() {
+#[ignore = "`.ci/run` runs it"]
+fn long_the_shipped_scenarios_hold() {
     let room = Room::new();
     for protocol in ["paxos", "raft", "pbft"] {
         assert!(room.run(&format!("explore {protocol}")).ended(0).out.starts_with("HOLDS"));
     }
+}
+
+#[test]
+fn threads_change_nothing() {
+    let room = Room::new();
     for (words, code) in [("2pc", 0), ("paxos --bug acceptor-forgets-vote", 1)] {
         let [one, three] = [1, 3].map(|jobs| {
             room.run(&format!("explore {words} --format json -j {jobs}")).ended(code).out

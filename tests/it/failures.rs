@@ -181,7 +181,8 @@ fn what_cannot_be_replayed_is_refused_by_name() {
 
 /// An edited plan can contain faults that no scenario allows. They must neither panic nor run forever.
 #[test]
-fn an_absurd_plan_is_refused_or_departs() {
+#[ignore = "`.ci/run` runs it"]
+fn long_an_absurd_plan_is_refused_or_departs() {
     let (room, _, _, failure) = failed();
     let edits: [&dyn Fn(&mut Value); 6] = [
         &|f| f["plan"]["strikes"][0]["fault"] = serde_json::json!({ "crash": "everything" }),

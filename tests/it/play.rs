@@ -268,7 +268,8 @@ fn past(answer: &Value, until: u64) -> Vec<(u64, i64, Value)> {
 }
 
 #[test]
-fn a_hundred_sessions_are_saved_as_they_were_shown_and_never_change_the_past() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_hundred_sessions_are_saved_as_they_were_shown_and_never_change_the_past() {
     let room = Room::new();
     let protocols = [
         ("raft", "put x 1"),

@@ -7,7 +7,7 @@ pub fn all() -> Vec<Test> {
     tests![
         Python the_exercises_of_gossip_glomers_become_scenarios,
         Python options_that_cannot_apply_are_named,
-        Python a_failure_replays_shrinks_and_is_known_to_be_fixed,
+        Python long_a_failure_replays_shrinks_and_is_known_to_be_fixed,
         Python a_stored_failure_and_a_stored_test_of_a_released_version_still_fail,
         Python slow_a_saved_test_runs_fuzzes_and_compares,
         Python latency_and_rate_are_those_of_the_command_line,
@@ -72,7 +72,7 @@ fn options_that_cannot_apply_are_named() {
     );
 }
 
-fn a_failure_replays_shrinks_and_is_known_to_be_fixed() {
+fn long_a_failure_replays_shrinks_and_is_known_to_be_fixed() {
     let room = examples();
     let failed = room.run(&format!("{LOSSY} --seeds 2")).ended(1);
     has(&failed.err, &["Seed 0 violates eventual"]);

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 pub fn all() -> Vec<Test> {
     tests![
         Python partitions_come_early_last_long_and_have_all_shapes,
-        Python the_shares_of_overlap_and_of_faults_agree_with_the_trace,
+        Python long_the_shares_of_overlap_and_of_faults_agree_with_the_trace,
         Python messages_take_a_short_time_unless_the_scenario_says_otherwise,
         Python a_message_to_the_node_itself_takes_the_latency,
         Python a_named_fault_that_never_occurs_is_in_the_headline_and_fails_strict,
@@ -81,7 +81,7 @@ fn shares(trace: &str, limit: u64) -> [u64; 2] {
         .map(|share| share as u64)
 }
 
-fn the_shares_of_overlap_and_of_faults_agree_with_the_trace() {
+fn long_the_shares_of_overlap_and_of_faults_agree_with_the_trace() {
     let room = nodes();
     let test = "test --bin lin_kv.py --node-count 3 --time-limit 6 --rate 50 --nemesis-interval 1";
     room.run(&format!("{test} --nemesis partition,pause,kill --save s.toml --dry-run")).ended(0);

@@ -113,7 +113,8 @@ fn main() -> ExitCode {
             test();
             Ok(())
         };
-        let is_ignored = name.starts_with("slow_") || !are_required && !are_met[needs as usize];
+        let takes_long = name.starts_with("long_") || name.starts_with("slow_");
+        let is_ignored = takes_long || !are_required && !are_met[needs as usize];
         Trial::test(name, test).with_ignored_flag(is_ignored)
     };
     let tests = [

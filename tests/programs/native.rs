@@ -9,7 +9,7 @@ use std::sync::OnceLock;
 
 pub fn all() -> Vec<Test> {
     tests![
-        Native a_race_between_threads_is_found_replayed_and_shrunk,
+        Native long_a_race_between_threads_is_found_replayed_and_shrunk,
         Native runs_are_the_same_with_any_number_of_jobs_and_in_another_terminal,
         Native a_missing_sync_is_found_also_in_a_mapped_file,
         Native an_answer_before_the_end_of_its_sync_is_found,
@@ -26,7 +26,7 @@ pub fn all() -> Vec<Test> {
         Native a_system_that_forbids_fixed_addresses_gets_advice_and_real_time,
         Native no_guest_outlives_the_command,
         Native a_cargo_package_is_built,
-        Native the_bugs_of_the_example_on_tokio_are_found,
+        Native long_the_bugs_of_the_example_on_tokio_are_found,
         Native slow_the_example_on_tokio_holds,
         Python a_missing_sync_is_found_in_python,
         Go a_go_package_runs_natively_or_as_webassembly,
@@ -72,7 +72,7 @@ fn with_env(room: &Room, words: &str, env: &[(&str, &str)]) -> crate::room::Said
     room.run_with(SPLITBRAIN.as_ref(), &Vec::from_iter(words.split_whitespace()), env)
 }
 
-fn a_race_between_threads_is_found_replayed_and_shrunk() {
+fn long_a_race_between_threads_is_found_replayed_and_shrunk() {
     let room = room();
     has(&room.run(&format!("{IDS} --seeds 3 --twice --strict")).ended(0).out, &["HOLDS"]);
     has(
@@ -273,7 +273,7 @@ fn register(room: &Room, more: &str) -> crate::room::Said {
     room.run_words(&Vec::from_iter(words))
 }
 
-fn the_bugs_of_the_example_on_tokio_are_found() {
+fn long_the_bugs_of_the_example_on_tokio_are_found() {
     let room = Room::new();
     register(&room, "--nemesis partition,kill,pause --seeds 3 --strict").ended(0);
     for bug in ["--no-sync", "--local-reads"] {

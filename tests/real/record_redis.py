@@ -1,6 +1,6 @@
 """Sends seeded random lock operations to a real Redis server, and records its answers.
 
-protocols/coordination/tests/recorded_redis.rs replays the file on the model.
+protocols/tests/it/recorded_redis.rs replays the file on the model.
 """
 
 import argparse

@@ -15,6 +15,7 @@ mod paxos;
 mod pbft;
 mod quorums;
 mod raft;
+mod recorded_redis;
 mod rules;
 mod saga;
 mod scripts;

@@ -155,13 +155,14 @@ fn no_two_scenarios_have_one_title_and_each_expects_something() {
 }
 
 #[test]
-fn every_scenario_holds_on_its_first_seed() {
+#[ignore = "`.ci/run` runs it"]
+fn long_every_scenario_holds_on_its_first_seed() {
     hold_and_repeat(1, 5);
 }
 
 #[test]
 #[ignore = "takes a minute"]
-fn slow_every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
+fn slow_long_every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
     hold_and_repeat(2, 1);
 }
 

@@ -42,7 +42,8 @@ fn fuzz_runs_every_swarm_test() {
 }
 
 #[test]
-fn each_option_is_changed_by_a_swarm_test() {
+#[ignore = "`.ci/run` runs it"]
+fn long_each_option_is_changed_by_a_swarm_test() {
     let (catalogue, mut never) = (protocols::all(), Vec::new());
     for entry in catalogue.iter().filter(|entry| swarms(entry.name()).next().is_some()) {
         let mut left = BTreeSet::from_iter(entry.defaults().into_iter().map(|(key, _)| key));

@@ -1,7 +1,7 @@
 //! Replays the answers of a real Redis server on the key of the simulations. `tests/real/record_redis.py` records them.
 
-use coordination::locks::Reply;
-use coordination::locks::key::{Command, KeyOptions, TimedKey};
+use protocols::coordination::locks::Reply;
+use protocols::coordination::locks::key::{Command, KeyOptions, TimedKey};
 use serde_json::{Value, json};
 use sim_core::{NodeId, Span, Time};
 use std::collections::BTreeSet;
@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 /// The operations of each recording, without its first line.
 fn recordings() -> Vec<(PathBuf, Vec<Value>)> {
-    let committed = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/real/recorded");
+    let committed = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/real/recorded");
     let folder = std::env::var_os("SPLITBRAIN_RECORDINGS").map_or(committed, PathBuf::from);
     let mut all = Vec::new();
     for path in folder.read_dir().unwrap().map(|entry| entry.unwrap().path()) {
@@ -27,7 +27,7 @@ fn recordings() -> Vec<(PathBuf, Vec<Value>)> {
 
 /// The options of the key that a protocol uses with `like = "redis-8"`.
 fn like_redis(protocol: &str) -> KeyOptions {
-    let entry = coordination::all().get(protocol).unwrap();
+    let entry = crate::setup::entry(protocol);
     let product = entry.products().iter().find(|product| product.name == "redis-8").unwrap();
     let mut options = serde_json::to_value(KeyOptions::default()).unwrap();
     for line in product.options.lines() {
