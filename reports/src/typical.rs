@@ -200,13 +200,10 @@ fn in_all(outcome: &Outcome, events: &[Event]) -> String {
         .iter()
         .filter_map(|event| event.subject)
         .for_each(|kind| *subjects.entry(kind).or_default() += 1);
+    // A check keeps only its first events of a long run, and its kinds of events share that limit.
+    let bound = if subjects.values().sum::<u64>() < 1_000 { "" } else { "at least " };
     for (kind, times) in subjects.into_iter().filter(|(_, times)| *times > 1) {
-        // Checks keep only the first events of a long run.
-        parts.push(if times < 1_000 {
-            format!("{times} {kind}")
-        } else {
-            format!("at least 1 000 {kind}")
-        });
+        parts.push(format!("{bound}{} {kind}", count(times)));
     }
     format!("In the whole run: {}.", parts.join(", "))
 }
