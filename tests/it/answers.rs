@@ -206,6 +206,35 @@ fn two_phase_commit_has_its_short_name_everywhere() {
 }
 
 #[test]
+fn a_bug_is_planted_or_named_as_foreign() {
+    let room = room("protocol = 'etcd'\nnodes = 3\nduration = '1s'\nseeds = 1");
+    let of_its_log = room.run("run s.toml --bug snapshot-omits-sessions --format json").json();
+    assert_eq!(of_its_log["planted"][0], "snapshot-omits-sessions");
+    assert!(room.run("run s.toml --bug unlocks-early").ended(0).err.contains("has no effect"));
+    room.run("run s.toml --bug unlocks-early --strict").ended(2);
+}
+
+#[test]
+fn a_timeout_below_each_round_trip_is_named_before_the_runs() {
+    for (timeout, warns) in [("39ms", true), ("41ms", false)] {
+        let room = room(&format!(
+            "protocol = 'raft'\nnodes = 3\nduration = '1s'\nnetwork.delay = '20ms'\nclients.timeout = '{timeout}'"
+        ));
+        assert_eq!(
+            room.run("run s.toml --seeds 1").err.contains("shortest round trip (40ms)"),
+            warns
+        );
+    }
+}
+
+#[test]
+fn counts_from_a_full_list_of_events_are_lower_bounds() {
+    let room = room("protocol = 'db-locks'\nnodes = 1\nduration = '20s'\nclients.count = 40");
+    let text = flat(&room.run("run s.toml --seed 0").ended(0).out);
+    assert!(text.contains("deadlocks, at least"), "{text}");
+}
+
+#[test]
 fn junit_names_the_cause_of_a_flood() {
     let room = room("protocol = 'ring'\nnodes = 5\nduration = '10s'\nnetwork.delay = '30ms'");
     room.run("run s.toml --seeds 1 --junit all.xml").ended(3);

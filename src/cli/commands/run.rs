@@ -6,7 +6,6 @@ use crate::cli::campaign::{self, Suite};
 use crate::cli::dry_run::dry_run;
 use crate::cli::files::write_whole;
 use crate::cli::measures::Measures;
-use crate::cli::names;
 use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
 use crate::cli::report::{self, One, Wanted, layout};
@@ -16,11 +15,12 @@ use crate::failures::FailureStore;
 use reports::known::Known;
 use reports::{json, text};
 use scenarios::between::Side;
-use scenarios::format::Variant;
+use scenarios::format::{Subject, Variant};
 use scenarios::run::{Case, Extras, Runner};
 use sim_core::Time;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Outcome, Verdict};
+use sim_core::settings::Delay;
 use sim_core::summary::{Expectation, Summary};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -42,6 +42,16 @@ pub fn run(app: &App, args: &Run) -> Exit {
             app.complain(problem);
         }
         return Exit::Misused;
+    }
+    let members = || sources.iter().flat_map(|source| source.scenario.members());
+    for bug in args.bug.iter().filter(|bug| !members().any(|(_, it)| fits(app, it, bug))) {
+        let why = format!(
+            "--bug {bug} has no effect, because it belongs to another protocol; see `list bugs`"
+        );
+        if args.strict {
+            return app.complain(why);
+        }
+        app.warn(&why);
     }
     let mut measures = match args.measures.as_deref().map(Measures::to).transpose() {
         Ok(measures) => measures,
@@ -78,7 +88,8 @@ pub(super) fn run_all(
                 exit = exit.max(Exit::Interrupted);
                 break 'all;
             }
-            let bugs = names::bugs_of(app.catalogue, &subject.protocol, &args.bug);
+            let bugs: Vec<_> =
+                args.bug.iter().filter(|bug| fits(app, subject, bug)).cloned().collect();
             let done = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs).and_then(
                 |runner| {
                     let done =
@@ -106,6 +117,31 @@ pub(super) fn run_all(
     }
     let junit = args.junit.as_ref().map(|path| campaign::write_junit(path, &known, &suites));
     campaign::complain(app, exit, [junit, None], [])
+}
+
+/// Whether a bug can be planted in a protocol, or in the log below its service.
+fn fits(app: &App, subject: &Subject, bug: &str) -> bool {
+    let entry = app.catalogue.get(&subject.protocol);
+    entry.is_some_and(|entry| entry.plant(&subject.options, bug).is_some())
+}
+
+/// A storm of retries can take minutes, so the note in its report would come too late.
+fn warn_of_retries(app: &App, runner: &Runner<'_>, seed: u64) {
+    let case = runner.case(seed);
+    let job = case.job(Extras::default());
+    let network = &job.settings.network;
+    if let (Some(clients), None, Delay::Uniform(delay)) =
+        (&job.clients, &network.topology, network.delay.of_others())
+        && job.settings.clients > 0
+        && runner.external().is_none()
+        && clients.timeout < delay.from * 2
+    {
+        let (timeout, trip) = (clients.timeout, delay.from * 2);
+        app.warn(&format!(
+            "`clients.timeout` ({timeout}) is shorter than the shortest round trip ({trip}). \
+             Retries can make the runs very slow; raise the timeout"
+        ));
+    }
 }
 
 /// Runs the known failures of the regressions folder first, unless only one run is requested.
@@ -184,6 +220,7 @@ fn run_one(
     if args.trace.is_some() || args.report.is_some() || !args.export.is_empty() {
         report::warn_if_huge(app, &runner.case(seeds.start));
     }
+    warn_of_retries(app, runner, seeds.start);
     let count = seeds.end - seeds.start;
     let store =
         FailureStore::new(runner, &source.text, &args.failures).replayed_by(program::stored());
