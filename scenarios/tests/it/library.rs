@@ -162,7 +162,7 @@ fn long_every_scenario_holds_on_its_first_seed() {
 
 #[test]
 #[ignore = "takes a minute"]
-fn slow_long_every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
+fn slow_every_scenario_holds_on_its_first_seeds_and_runs_alike_twice() {
     hold_and_repeat(2, 1);
 }
 

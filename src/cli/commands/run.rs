@@ -46,7 +46,7 @@ pub fn run(app: &App, args: &Run) -> Exit {
     let members = || sources.iter().flat_map(|source| source.scenario.members());
     for bug in args.bug.iter().filter(|bug| !members().any(|(_, it)| fits(app, it, bug))) {
         let why = format!(
-            "--bug {bug} has no effect, because it belongs to another protocol; see `list bugs`"
+            "--bug {bug} has no effect, because no protocol of this command has it; see `list bugs`"
         );
         if args.strict {
             return app.complain(why);
