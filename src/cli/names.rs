@@ -6,6 +6,7 @@
 use crate::cli::args::Command;
 use crate::cli::program;
 use protocols::{Catalogue, Entry};
+use scenarios::format::Subject;
 use scenarios::near;
 
 /// Corrects the names in the arguments of a command.
@@ -130,10 +131,10 @@ fn correct_bug(catalogue: Catalogue, text: &str) -> Result<Bug, String> {
     })
 }
 
-/// Those of the bugs that a protocol has.
-pub fn bugs_of(catalogue: Catalogue, protocol: &str, bugs: &[String]) -> Vec<String> {
-    let known = catalogue.get(protocol).map(|entry| entry.plantable_bugs()).unwrap_or_default();
-    bugs.iter().filter(|id| known.iter().any(|bug| bug.id == **id)).cloned().collect()
+/// Those of the bugs that can be planted in a protocol, or in the log below its service.
+pub fn bugs_of(catalogue: Catalogue, subject: &Subject, bugs: &[String]) -> Vec<String> {
+    let Some(entry) = catalogue.get(&subject.protocol) else { return Vec::new() };
+    bugs.iter().filter(|bug| entry.plant(&subject.options, bug).is_some()).cloned().collect()
 }
 
 /// The protocols in which all of these bugs can be planted; each of them under one name, if possible.

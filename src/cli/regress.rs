@@ -71,7 +71,7 @@ impl Regressions<'_> {
                 ));
                 continue;
             }
-            let bugs = names::bugs_of(app.catalogue, &subject.protocol, self.bugs);
+            let bugs = names::bugs_of(app.catalogue, subject, self.bugs);
             let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
             let seeds = scenario.own_seeds();
             let run = || runner.run_all(seeds.clone(), &app.stop, &|_, _| ());

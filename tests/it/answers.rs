@@ -206,12 +206,15 @@ fn two_phase_commit_has_its_short_name_everywhere() {
 }
 
 #[test]
-fn a_bug_is_planted_or_named_as_foreign() {
+fn a_bug_is_planted_or_gets_a_warning() {
     let room = room("protocol = 'etcd'\nnodes = 3\nduration = '1s'\nseeds = 1");
     let of_its_log = room.run("run s.toml --bug snapshot-omits-sessions --format json").json();
     assert_eq!(of_its_log["planted"][0], "snapshot-omits-sessions");
     assert!(room.run("run s.toml --bug unlocks-early").ended(0).err.contains("has no effect"));
-    room.run("run s.toml --bug unlocks-early --strict").ended(2);
+    room.run("run raft/minority-leader --seeds 2 --strict").ended(0);
+    room.run("run raft/minority-leader --seeds 2 --strict --bug unlocks-early").ended(1);
+    let compared = room.run("compare etcd keeper --seeds 1 --bug vote-ignores-log --format json");
+    assert!(compared.out.contains("vote-ignores-log"), "{}", compared.err);
 }
 
 #[test]

@@ -159,7 +159,7 @@ fn runners<'a>(
             if !args.protocol.is_empty() && !args.protocol.contains(&subject.protocol) {
                 continue;
             }
-            let bugs = bugs_of(app.catalogue, &subject.protocol, &args.bug);
+            let bugs = bugs_of(app.catalogue, subject, &args.bug);
             let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
             let name = match sources.len() {
                 1 => own,

@@ -40,7 +40,7 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, Error> {
     let mut runners: Vec<Runner<'_>> = Vec::new();
     for (scenario, subject) in source.scenario.members() {
         if args.protocol.is_empty() || args.protocol.contains(&subject.protocol) {
-            let bugs = bugs_of(app.catalogue, &subject.protocol, &args.bug);
+            let bugs = bugs_of(app.catalogue, subject, &args.bug);
             runners.push(Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?);
         }
     }

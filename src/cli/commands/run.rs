@@ -6,6 +6,7 @@ use crate::cli::campaign::{self, Suite};
 use crate::cli::dry_run::dry_run;
 use crate::cli::files::write_whole;
 use crate::cli::measures::Measures;
+use crate::cli::names;
 use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
 use crate::cli::report::{self, One, Wanted, layout};
@@ -15,7 +16,7 @@ use crate::failures::FailureStore;
 use reports::known::Known;
 use reports::{json, text};
 use scenarios::between::Side;
-use scenarios::format::{Subject, Variant};
+use scenarios::format::Variant;
 use scenarios::run::{Case, Extras, Runner};
 use sim_core::Time;
 use sim_core::fault::FaultKind;
@@ -43,21 +44,12 @@ pub fn run(app: &App, args: &Run) -> Exit {
         }
         return Exit::Misused;
     }
-    let members = || sources.iter().flat_map(|source| source.scenario.members());
-    for bug in args.bug.iter().filter(|bug| !members().any(|(_, it)| fits(app, it, bug))) {
-        let why = format!(
-            "--bug {bug} has no effect, because no protocol of this command has it; see `list bugs`"
-        );
-        if args.strict {
-            return app.complain(why);
-        }
-        app.warn(&why);
-    }
     let mut measures = match args.measures.as_deref().map(Measures::to).transpose() {
         Ok(measures) => measures,
         Err(why) => return app.complain(why),
     };
-    let exit = run_all(app, args, &sources, measures.as_mut(), &|_, _| ());
+    let exit = unused_bugs(app, args, &sources);
+    let exit = exit.max(run_all(app, args, &sources, measures.as_mut(), &|_, _| ()));
     // After an interruption, the file contains what was measured until then.
     match measures.map(|measures| measures.write()) {
         Some(Err(why)) => exit.and(app.complain(why)),
@@ -88,8 +80,7 @@ pub(super) fn run_all(
                 exit = exit.max(Exit::Interrupted);
                 break 'all;
             }
-            let bugs: Vec<_> =
-                args.bug.iter().filter(|bug| fits(app, subject, bug)).cloned().collect();
+            let bugs = names::bugs_of(app.catalogue, subject, &args.bug);
             let done = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs).and_then(
                 |runner| {
                     let done =
@@ -119,10 +110,18 @@ pub(super) fn run_all(
     campaign::complain(app, exit, [junit, None], [])
 }
 
-/// Whether a bug can be planted in a protocol, or in the log below its service.
-fn fits(app: &App, subject: &Subject, bug: &str) -> bool {
-    let entry = app.catalogue.get(&subject.protocol);
-    entry.is_some_and(|entry| entry.plant(&subject.options, bug).is_some())
+/// Warns about each bug that fits no protocol of the scenarios. Such a bug fails `--strict`.
+fn unused_bugs(app: &App, args: &Run, sources: &[Source]) -> Exit {
+    let members = sources.iter().flat_map(|source| source.scenario.members());
+    let used: Vec<_> =
+        members.flat_map(|(_, it)| names::bugs_of(app.catalogue, it, &args.bug)).collect();
+    let unused: Vec<_> = args.bug.iter().filter(|bug| !used.contains(bug)).collect();
+    for bug in &unused {
+        app.warn(&format!(
+            "--bug {bug} has no effect, because no protocol of this command has it; see `list bugs`"
+        ));
+    }
+    if args.strict && !unused.is_empty() { Exit::Broken } else { Exit::Held }
 }
 
 /// A storm of retries can take minutes, so the note in its report would come too late.
