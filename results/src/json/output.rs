@@ -7,6 +7,7 @@ use super::measures::Measures;
 use super::mutants::Mutants;
 use super::outcome::Outcome;
 use super::{Between, Known, Run};
+use crate::explored::Exploration;
 use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;
@@ -37,6 +38,7 @@ pub enum Output {
     Mutants(Mutants),
     Measures(Measures),
     Checked(Box<Checked>),
+    Explored(Box<Exploration>),
 }
 
 impl<'de> Deserialize<'de> for Output {
@@ -56,6 +58,7 @@ impl<'de> Deserialize<'de> for Output {
             "splitbrain.mutants/1" => Output::Mutants(read(value)?),
             "splitbrain.measures/1" => Output::Measures(read(value)?),
             "splitbrain.check/1" => Output::Checked(read(value)?),
+            "splitbrain.explore/1" => Output::Explored(read(value)?),
             "" => return Err(D::Error::missing_field("schema")),
             _ => return Err(D::Error::custom(format!("the format `{schema}` is not known"))),
         })

@@ -9,7 +9,11 @@ macro_rules! exists {
     };
 }
 
+#[cfg(all(feature = "sans-io", feature = "tokio"))]
+mod adapters;
 mod first;
+#[cfg(feature = "programs")]
+mod fourth;
 mod second;
 #[cfg(feature = "programs")]
 mod third;
