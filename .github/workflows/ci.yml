@@ -8,8 +8,11 @@ permissions:
 jobs:
   run:
     runs-on: ubuntu-latest
-    container: rust:1.95-bookworm
-    timeout-minutes: 60
+    container:
+      image: rust:1.95-bookworm
+      # Executables and servers need fixed addresses, which Docker forbids by default. --init collects ended processes.
+      options: --init --security-opt seccomp=unconfined
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v6
@@ -20,3 +23,5 @@ jobs:
           rustup component add clippy rustfmt
           git config --global --add safe.directory "$PWD"
       - run: .ci/run
+      - uses: actions/upload-artifact@v7
+        with: { name: book, path: target/book/ }

@@ -14,7 +14,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: |
-          apt-get update && apt-get install -y help2man jq
+          apt-get update && apt-get install -y help2man jq python3
+          cargo install --locked --version 0.5.2 mdbook
           rustup component add llvm-tools
           git config --global --add safe.directory "$PWD"
       - run: scripts/package

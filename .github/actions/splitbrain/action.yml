@@ -14,7 +14,9 @@ inputs:
     default: ""
 outputs:
   verdict:
-    description: "`held`, `broken`, `misused`, `undecided`, `unsteady` (a seed did not give the same run) or `interrupted`"
+    description: >-
+      `held`, `broken`, `misused`, `undecided`, `unsteady` (a seed did not give the same run), `interrupted`, or `crashed`
+      (any other exit code)
     value: ${{ steps.run.outputs.verdict }}
 runs:
   using: composite
@@ -47,18 +49,25 @@ runs:
         if [[ $COMMAND =~ ^(fuzz|run|merge|test|check)$ && ! " $ARGUMENTS " =~ [[:space:]]--(junit|dry-run)[[:space:]=] ]]; then
           junit=(--junit splitbrain.xml)
         fi
-        code=0
+        code=0 errors=$(mktemp)
         # Several arguments in one input: they must be split into words.
         # shellcheck disable=SC2086
-        NO_COLOR=1 "$PROGRAM" "$COMMAND" "${junit[@]}" $ARGUMENTS | tee splitbrain.txt || code=${PIPESTATUS[0]}
+        { NO_COLOR=1 "$PROGRAM" "$COMMAND" "${junit[@]}" $ARGUMENTS 2>&1 >&3 | tee "$errors" >&2; } 3>&1 |
+          tee splitbrain.txt || code=${PIPESTATUS[0]}
         case "$code" in
           0) verdict=held ;;
           1) verdict=broken ;;
+          2) verdict=misused ;;
           3) verdict=undecided ;;
           4) verdict=unsteady ;;
           130) verdict=interrupted ;;
-          *) verdict=misused ;;
+          *)
+            verdict=crashed
+            echo "The program crashed or was killed, with exit code $code." | tee -a "$errors"
+            ;;
         esac
         echo "verdict=$verdict" >> "$GITHUB_OUTPUT"
-        { echo '```'; head -c 60000 splitbrain.txt; echo '```'; } >> "$GITHUB_STEP_SUMMARY"
+        # Indented text is a code block that no line of the output can end.
+        { head -c 60000 splitbrain.txt; echo; tail -c 10000 "$errors"; } | tr '\r' '\n' | sed 's/^/    /' >> "$GITHUB_STEP_SUMMARY"
+        rm "$errors"
         exit "$code"
