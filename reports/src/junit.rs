@@ -39,14 +39,15 @@ pub fn histories(all: &[Checked], unread: &[(String, String)]) -> String {
         "{START}  <testsuite name=\"check\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\">\n",
         all.len() + unread.len(),
         with(Verdict::Broken),
-        unread.len(),
-        with(Verdict::Unknown) + with(Verdict::NotJudged),
+        unread.len() + with(Verdict::Unknown),
+        with(Verdict::NotJudged),
     );
     let judged = all.iter().map(|one| {
         let why = escaped(&format!("{}: {}", checked::word(one.verdict), one.why));
         let result = match one.verdict {
             Verdict::Holds => String::new(),
-            Verdict::Unknown | Verdict::NotJudged => format!("<skipped message=\"{why}\"/>"),
+            Verdict::Unknown => error(&why),
+            Verdict::NotJudged => format!("<skipped message=\"{why}\"/>"),
             Verdict::Broken => {
                 let story = escaped(&checked::text(one, Colour::Never, WIDTH));
                 format!("<failure type=\"{}\" message=\"{why}\">{story}</failure>", one.level)
@@ -54,8 +55,7 @@ pub fn histories(all: &[Checked], unread: &[(String, String)]) -> String {
         };
         (&one.file, result)
     });
-    let unread =
-        unread.iter().map(|(file, why)| (file, format!("<error message=\"{}\"/>", escaped(why))));
+    let unread = unread.iter().map(|(file, why)| (file, error(&escaped(why))));
     for (file, result) in judged.chain(unread) {
         let file = escaped(file);
         let _ =
@@ -64,16 +64,20 @@ pub fn histories(all: &[Checked], unread: &[(String, String)]) -> String {
     out + "  </testsuite>\n</testsuites>\n"
 }
 
+/// A case that could not run. Some services show only the message, and others only the body.
+fn error(escaped: &str) -> String {
+    format!("<error message=\"{escaped}\">{escaped}</error>")
+}
+
 /// The suite of known failures.
 fn regressions(out: &mut String, known: &[Known]) {
     let all = |fate| known.iter().filter(|one| one.fate == fate).count();
     let _ = writeln!(
         out,
-        "  <testsuite name=\"regressions\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\">",
+        "  <testsuite name=\"regressions\" tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"0\">",
         known.len(),
         all(Fate::Broken),
-        all(Fate::Unplayable),
-        all(Fate::Unknown),
+        all(Fate::Unplayable) + all(Fate::Unknown),
     );
     for one in known {
         let Known { file, fate, property, why, replay, .. } = one;
@@ -82,11 +86,11 @@ fn regressions(out: &mut String, known: &[Known]) {
         let _ = write!(out, "    <testcase classname=\"regressions\" name=\"{file}\"");
         let _ = match fate {
             Fate::Holds => writeln!(out, "/>"),
-            Fate::Unknown => writeln!(out, "><skipped message=\"{why}\"/></testcase>"),
-            Fate::Unplayable => writeln!(out, "><error message=\"{why}\"/></testcase>"),
+            Fate::Unknown | Fate::Unplayable => writeln!(out, ">{}</testcase>", error(&why)),
             Fate::Broken => writeln!(
                 out,
-                ">\n      <failure type=\"{0}\" message=\"{0}: {why}\">Replay it:  {1}</failure>\n    </testcase>",
+                ">\n      <failure type=\"{0}\" message=\"{0}: {why}\">{0}: {why}\n\
+                 Replay it:  {1}</failure>\n    </testcase>",
                 escaped(property),
                 escaped(replay),
             ),
@@ -109,10 +113,9 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
     let is_empty = nothing.is_some();
     let tests = cases.len() + missed.len() + usize::from(is_empty);
     let count = tests.max(1) as u64;
-    let is_open = |tally: &&&PropertyTally| {
-        matches!(verdict(summary, tally), Verdict::Unknown | Verdict::NotJudged)
-    };
-    let skipped = cases.iter().filter(is_open).count()
+    let with = |wanted| cases.iter().filter(|tally| verdict(summary, tally) == wanted).count();
+    let errors = with(Verdict::Unknown);
+    let skipped = with(Verdict::NotJudged)
         + missed.iter().filter(|expectation| expectation.met.is_none()).count()
         + usize::from(is_empty);
     let share = seconds(Span(summary.virtual_time.0 / count));
@@ -121,7 +124,7 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
     let name = escaped(&format!("{} {}", summary.protocol, summary.scenario));
     let _ = writeln!(
         out,
-        "  <testsuite name=\"{name}\" tests=\"{tests}\" failures=\"{failures}\" errors=\"0\" \
+        "  <testsuite name=\"{name}\" tests=\"{tests}\" failures=\"{failures}\" errors=\"{errors}\" \
          skipped=\"{skipped}\" time=\"{}\">",
         seconds(summary.virtual_time),
     );
@@ -205,7 +208,7 @@ fn case(
                 .map_or(String::new(), |one| format!(", first in seed {}: {}", one.seed, one.why));
             let message =
                 escaped(&format!("undecided in {}{why}", of_runs(runs.unknown, runs.all)));
-            let _ = writeln!(out, "><skipped message=\"{message}\"/></testcase>");
+            let _ = writeln!(out, ">{}</testcase>", error(&message));
         }
         Verdict::Broken => {
             let ours = stories.iter().filter(|(breach, _)| breach.property == tally.property);

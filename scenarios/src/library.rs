@@ -33,3 +33,12 @@ pub fn swarms(protocol: &str) -> impl Iterator<Item = &'static Shipped> {
         move |one: &&Shipped| one.name.starts_with(&folder) && one.name.ends_with("-swarm");
     first.into_iter().chain(LIBRARY.iter().filter(is_further))
 }
+
+/// Advice for a protocol that is missing from a catalogue, if splitbrain ships it.
+pub(crate) fn left_out(protocol: &str) -> Option<String> {
+    let quoted = format!("\"{protocol}\"");
+    let mut lines = LIBRARY.iter().flat_map(|shipped| shipped.text.lines());
+    lines.any(|line| line.starts_with("protocol") && line.contains(&quoted)).then(|| {
+        format!("this build leaves `{protocol}` out; splitbrain has it with its default features")
+    })
+}

@@ -4,6 +4,7 @@ use crate::room::{Room, SPLITBRAIN, Said, reads};
 use ruzstd::encoding::{CompressionLevel, compress_to_vec};
 use std::io::Write as _;
 use std::process::{Child, Command, Stdio};
+use support::Peer;
 
 const STALE: &str = r#"{"client":0,"op":"write","key":"x","value":1,"start":10,"end":20}
 {"client":1,"op":"write","key":"x","value":2,"start":30,"end":40}
@@ -248,10 +249,9 @@ fn machines_get_json_with_a_schema_and_junit() {
         room.run("check good stale.jsonl open <none> --format json --junit out.xml").ended(1);
     reads::<results::json::Output>(&said.out);
     for (name, lines) in [("check", said.out.as_str()), ("history", STALE)] {
-        let schema =
-            jsonschema::validator_for(&room.run(&format!("schema {name}")).json()).unwrap();
-        assert!(lines.lines().all(|line| schema.is_valid(&line.parse().unwrap())));
-        assert!(!schema.is_valid(&serde_json::json!({})));
+        let mut schema = Peer::schema(&room.run(&format!("schema {name}")).json());
+        lines.lines().for_each(|line| schema.accepts(&line.parse().unwrap()));
+        schema.refuses(&serde_json::json!({}));
     }
     let xml = room.read("out.xml");
     let xml = roxmltree::Document::parse(&xml).unwrap();

@@ -189,7 +189,8 @@ fn protocols_are_compared_in_the_forms_that_fit() {
 }
 
 #[test]
-fn two_phase_commit_has_its_short_name_everywhere() {
+#[ignore = "`.ci/run` runs it"]
+fn long_two_phase_commit_has_its_short_name_everywhere() {
     let room = room(
         "protocols = ['2pc', 'saga-transfer']\nnodes = 3\nduration = '1s'\nseeds = 1\n[2pc]
          [variants.a]\n2pc.bugs = []\n[expect.between]\ndirty-reads = '2pc <= saga-transfer'",
@@ -206,7 +207,8 @@ fn two_phase_commit_has_its_short_name_everywhere() {
 }
 
 #[test]
-fn a_bug_is_planted_or_gets_a_warning() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_bug_is_planted_or_gets_a_warning() {
     let room = room("protocol = 'etcd'\nnodes = 3\nduration = '1s'\nseeds = 1");
     let of_its_log = room.run("run s.toml --bug snapshot-omits-sessions --format json").json();
     assert_eq!(of_its_log["planted"][0], "snapshot-omits-sessions");
@@ -231,7 +233,8 @@ fn a_timeout_below_each_round_trip_is_named_before_the_runs() {
 }
 
 #[test]
-fn counts_from_a_full_list_of_events_are_lower_bounds() {
+#[ignore = "`.ci/run` runs it"]
+fn long_counts_from_a_full_list_of_events_are_lower_bounds() {
     let room = room("protocol = 'db-locks'\nnodes = 1\nduration = '20s'\nclients.count = 40");
     let text = flat(&room.run("run s.toml --seed 0").ended(0).out);
     assert!(text.contains("deadlocks, at least"), "{text}");

@@ -6,6 +6,7 @@ use results::json::trace::Line;
 use results::json::{Output, Run};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
+use support::Peer;
 
 #[test]
 fn help_is_a_table_of_contents() {
@@ -85,13 +86,13 @@ fn everything_that_is_listed_can_be_explained() {
     };
     for kind in ["protocols", "scenarios", "faults", "measures", "topologies"] {
         // Every name must be found.
-        for row in list(&room, kind) {
+        for row in support::one_in(15, list(&room, kind)) {
             let name = row["name"].as_str().expect("a name");
             assert!(explained(name).contains(name));
         }
     }
     for kind in ["bugs", "properties"] {
-        for row in list(&room, kind).iter().step_by(7) {
+        for row in list(&room, kind).iter().step_by(support::sized(70, 7)) {
             let name = row["id"].as_str().or(row["name"].as_str()).expect("a name");
             let protocol = row["protocol"].as_str().expect("a protocol");
             let text = explained(&format!("{protocol}/{name}"));
@@ -109,6 +110,7 @@ fn everything_that_is_listed_can_be_explained() {
 
 #[test]
 fn what_new_writes_runs_and_is_never_written_over() {
+    let seeds = support::sized(1, 2);
     let room = Room::new();
     for row in list(&room, "protocols") {
         let name = row["name"].as_str().expect("a name");
@@ -118,7 +120,7 @@ fn what_new_writes_runs_and_is_never_written_over() {
             format!("Wrote {file}, a scenario for {name}\nRun it:  splitbrain run {file}\n");
         assert_eq!(said.out, wrote);
         assert_eq!(room.run(&format!("new --protocol {name}")).ended(0).out, room.read(&file));
-        let said = room.run(&format!("run {file} --seeds 2 --format json")).ended(0);
+        let said = room.run(&format!("run {file} --seeds {seeds} --format json")).ended(0);
         assert_eq!(said.json()["idle"].as_array().map(Vec::len), Some(0), "every fault occurs");
     }
     room.run("new raft.toml").refused();
@@ -127,19 +129,8 @@ fn what_new_writes_runs_and_is_never_written_over() {
     assert!(said.err.starts_with("error: there is no protocol `spanner`; there are raft"));
 }
 
-pub fn validator(room: &Room, what: &str) -> jsonschema::Validator {
-    let schema = room.run(&format!("schema {what}")).ended(0).json();
-    jsonschema::validator_for(&schema).expect("a sound schema")
-}
-
-#[track_caller]
-pub fn fits(schema: &jsonschema::Validator, value: &Value) {
-    let problems: Vec<String> = schema
-        .iter_errors(value)
-        .take(5)
-        .map(|e| format!("{e} at {}", e.instance_path()))
-        .collect();
-    assert!(problems.is_empty(), "{problems:#?}");
+pub fn validator(room: &Room, what: &str) -> Peer {
+    Peer::schema(&room.run(&format!("schema {what}")).ended(0).json())
 }
 
 fn json_of(toml: &str) -> Value {
@@ -149,15 +140,15 @@ fn json_of(toml: &str) -> Value {
 #[test]
 fn the_scenario_schema_takes_what_the_command_takes() {
     let room = Room::new();
-    let schema = validator(&room, "scenario");
+    let mut schema = validator(&room, "scenario");
     assert_eq!(room.run("schema").out, room.run("schema scenario").out);
-    for shipped in splitbrain::scenarios::library::LIBRARY {
-        fits(&schema, &json_of(shipped.text));
+    for shipped in support::one_in(30, splitbrain::scenarios::library::LIBRARY) {
+        schema.accepts(&json_of(shipped.text));
         let text = room.run_words(&["explain", shipped.name]).ended(0).out;
         assert!(text.contains(shipped.text.trim_end()), "{}: {text}", shipped.name);
     }
-    fits(&schema, &json_of(&room.run("new").out));
-    fits(&schema, &json_of(SMALL));
+    schema.accepts(&json_of(&room.run("new").out));
+    schema.accepts(&json_of(SMALL));
     for (right, wrong) in [
         ("nodes    = 3", "nodes    = \"three\""),
         ("nodes    = 3", "nodez    = 3"),
@@ -165,7 +156,7 @@ fn the_scenario_schema_takes_what_the_command_takes() {
         ("think = \"20ms..60ms\"", "think = true"),
     ] {
         assert!(SMALL.contains(right));
-        assert!(!schema.is_valid(&json_of(&SMALL.replace(right, wrong))), "{wrong} is taken");
+        schema.refuses(&json_of(&SMALL.replace(right, wrong)));
     }
 }
 
@@ -177,7 +168,7 @@ fn what_is_printed_for_machines_fits_its_schema() {
     let runs = run.json_lines();
     assert_eq!(runs.len(), 2);
     for (line, scenario) in runs.iter().zip(["small.toml", "raft/minority-leader"]) {
-        fits(&validator(&room, "run"), line);
+        validator(&room, "run").accepts(line);
         assert_eq!(line["schema"], "splitbrain.run/1");
         assert_eq!(line["scenario"], scenario);
         assert_eq!(line["seeds"]["run"], 2);
@@ -185,17 +176,17 @@ fn what_is_printed_for_machines_fits_its_schema() {
     }
     let replay = room.run("replay small.toml --seed 1 --format json --trace t.jsonl").ended(0);
     assert_eq!(replay.json()["schema"], "splitbrain.outcome/1");
-    fits(&validator(&room, "outcome"), &replay.json());
+    validator(&room, "outcome").accepts(&replay.json());
     let mutants = "mutants --bug follower-read-own-commit --seeds 20 --format json";
     let mutants = room.run(mutants).ended(0).json();
     assert_eq!(mutants["bugs"][0]["caught"], true);
-    fits(&validator(&room, "mutants"), &mutants);
-    let trace = validator(&room, "trace");
+    validator(&room, "mutants").accepts(&mutants);
+    let mut trace = validator(&room, "trace");
     let lines = room.read("t.jsonl");
     reads::<Line>(&lines);
     assert!(lines.lines().count() > 100);
     for line in lines.lines() {
-        fits(&trace, &serde_json::from_str(line).expect("a line of JSON"));
+        trace.accepts(&serde_json::from_str(line).expect("a line of JSON"));
     }
 }
 
@@ -205,7 +196,7 @@ fn every_line_for_machines_fits_the_schema_that_it_names() {
     let mut both = SMALL.replace("protocol = \"raft\"", "protocols = [\"raft\", \"multi-paxos\"]");
     both += "\n[expect.between]\nmessages-per-op = \"multi-paxos > 9 x raft\"\n";
     room.write("both.toml", both);
-    let mut schemas: BTreeMap<String, jsonschema::Validator> = BTreeMap::new();
+    let mut schemas: BTreeMap<String, Peer> = BTreeMap::new();
     for (words, named) in [
         ("run both.toml", vec!["run", "run", "between"]),
         ("compare both.toml --seeds 6", vec!["compared", "between"]),
@@ -220,7 +211,7 @@ fn every_line_for_machines_fits_the_schema_that_it_names() {
             let name = line["schema"].as_str().and_then(|name| name.strip_prefix("splitbrain."));
             let name = name.and_then(|name| name.strip_suffix("/1")).expect("a schema's name");
             found.push(name.to_owned());
-            fits(schemas.entry(name.into()).or_insert_with(|| validator(&room, name)), &line);
+            schemas.entry(name.into()).or_insert_with(|| validator(&room, name)).accepts(&line);
         }
         assert_eq!(found, named, "{words}: {}", said.err);
     }
@@ -289,11 +280,11 @@ fn what_differs_in_one_cost_shows_just_that_and_the_same_shows_nothing() {
     let room = Room::new();
     room.write("fast.toml", store("1ms"));
     room.write("slow.toml", store("3ms"));
-    let validator = validator(&room, "compared");
-    let differences = |scenarios: &str| {
+    let mut validator = validator(&room, "compared");
+    let mut differences = |scenarios: &str| {
         let said = room.run(&format!("compare {scenarios} --format json")).ended(0);
         let compared = said.json_lines().remove(0);
-        fits(&validator, &compared);
+        validator.accepts(&compared);
         compared["differences"].as_array().expect("differences").clone()
     };
     for one in differences("fast.toml fast.toml") {

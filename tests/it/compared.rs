@@ -1,6 +1,6 @@
 //! Variants, sweeps and the survival matrix, from the command line.
 
-use crate::cli::{fits, validator};
+use crate::cli::validator;
 use crate::room::{Room, reads};
 use crate::verdicts::flat;
 use results::json::Output;
@@ -77,7 +77,7 @@ fn what_was_swept_grows_as_it_should() {
     let said = room.run(&format!("{run} -j 1 -o all.html")).ended(0);
     assert_eq!(said.out, room.run(&format!("{run} -j 2")).ended(0).out);
     let compared = said.json_lines().remove(0);
-    fits(&validator(&room, "compared"), &compared);
+    validator(&room, "compared").accepts(&compared);
     reads::<Output>(&said.out);
     let growth = compared["growth"].as_array().expect("a list");
     let growth = growth.iter().find(|one| one["measure"] == "messages-per-op");
@@ -99,7 +99,8 @@ fn a_family_is_compared_by_its_name() {
 }
 
 #[test]
-fn protocols_with_the_same_service_are_compared_by_their_names() {
+#[ignore = "`.ci/run` runs it"]
+fn long_protocols_with_the_same_service_are_compared_by_their_names() {
     let room = Room::new();
     let said = flat(&room.run("compare raft PBFT multi-paxos --seeds 6").ended(0).out);
     assert!(said.starts_with("PBFT ") && said.contains("sends 5."), "{said}");
@@ -162,13 +163,14 @@ fn the_answer_names_failures_before_costs() {
 }
 
 #[test]
-fn the_matrix_tells_what_survives_what() {
+#[ignore = "`.ci/run` runs it"]
+fn long_the_matrix_tells_what_survives_what() {
     let room = Room::new();
     let run = "compare --matrix --protocol raft,unreplicated --seeds 2";
     let said = room.run(&format!("{run} --format json -j 1 -o m.html")).ended(0);
     assert_eq!(said.out, room.run(&format!("{run} --format json -j 2")).ended(0).out);
     let matrix = said.json_lines().remove(0);
-    fits(&validator(&room, "matrix"), &matrix);
+    validator(&room, "matrix").accepts(&matrix);
     reads::<Output>(&said.out);
     let state = |protocol: &str, class: &str| {
         let place = |list: &Value, key: &str, name: &str| {
@@ -251,4 +253,13 @@ fn marks_show_only_differences_that_are_known() {
     let mut rankings = all["rankings"].as_array().expect("a list").iter();
     let holders = rankings.find(|one| one["measure"] == "double-holders").expect("a ranking");
     assert!(!holders["best"].as_array().expect("a list").contains(&0.into()), "{holders}");
+}
+
+#[test]
+fn the_matrix_has_a_cell_for_each_class_of_faults() {
+    let said = Room::new().run("compare --matrix --protocol raft --seeds 1 --format json").ended(0);
+    let matrix = said.json_lines().remove(0);
+    let cells = matrix["rows"][0]["cells"].as_array().expect("a list");
+    assert_eq!(Some(cells.len()), matrix["faults"].as_array().map(Vec::len));
+    assert!(["live", "blocked"].iter().all(|state| cells.iter().any(|one| one["state"] == *state)));
 }

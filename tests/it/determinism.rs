@@ -32,7 +32,8 @@ fn output_is_the_same_with_any_number_of_threads_and_every_time() {
 }
 
 #[test]
-fn what_broke_is_the_same_with_any_number_of_threads() {
+#[ignore = "`.ci/run` runs it"]
+fn long_what_broke_is_the_same_with_any_number_of_threads() {
     let room = room();
     let run = |jobs: u32| {
         let words = "run raft/minority-leader --bug follower-read-own-commit --seeds 6 -v";

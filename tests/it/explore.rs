@@ -83,7 +83,8 @@ fn long_the_shipped_scenarios_hold() {
 }
 
 #[test]
-fn threads_change_nothing() {
+#[ignore = "`.ci/run` runs it"]
+fn long_threads_change_nothing() {
     let room = Room::new();
     for (words, code) in [("2pc", 0), ("paxos --bug acceptor-forgets-vote", 1)] {
         let [one, three] = [1, 3].map(|jobs| {
@@ -114,7 +115,7 @@ fn a_failure_has_the_smallest_bounds_and_replays() {
 fn a_limit_gives_no_verdict() {
     let out = Room::new().run("explore raft --timeouts 9 --max-time 200ms").ended(3).out;
     assert!(out.starts_with("UNDECIDED") && out.contains("Only up to"), "{out}");
-    if cfg!(target_os = "linux") {
+    if cfg!(target_os = "linux") && support::is_full() {
         assert!(
             Room::new()
                 .run("explore paxos --nodes 7 --max-memory 80MB")

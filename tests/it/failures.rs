@@ -4,6 +4,7 @@ use crate::room::{ENDLESS, Room, Said};
 use serde_json::Value;
 use sim_core::Rng;
 use std::time::Duration;
+use support::Peer;
 
 const PLANTED: &str = "run raft/minority-leader --bug follower-read-own-commit --seeds 2";
 
@@ -31,8 +32,8 @@ fn text(value: &Value) -> &str {
 fn a_failure_is_kept_whole_and_told() {
     let (room, said, name, failure) = failed();
     let schema = room.run("schema failure").ended(0).json();
-    let schema = jsonschema::validator_for(&schema).expect("a sound schema");
-    assert!(schema.is_valid(&failure), "{:?}", schema.iter_errors(&failure).next());
+    let mut schema = Peer::schema(&schema);
+    schema.accepts(&failure);
     assert_eq!(failure["schema"], "splitbrain.failure/1");
     assert_eq!(failure["protocol"], "raft");
     assert_eq!(failure["overrides"]["bugs"][0], "follower-read-own-commit");
@@ -120,7 +121,8 @@ fn edited(room: &Room, failure: &Value, edit: impl FnOnce(&mut Value)) -> Said {
 }
 
 #[test]
-fn an_edited_failure_departs_from_what_was_recorded() {
+#[ignore = "`.ci/run` runs it"]
+fn long_an_edited_failure_departs_from_what_was_recorded() {
     let (room, _, _, failure) = failed();
     let departs = |edit: &dyn Fn(&mut Value), why: &str| {
         let said = edited(&room, &failure, edit).ended(4);
@@ -213,13 +215,13 @@ fn long_an_absurd_plan_is_refused_or_departs() {
 fn a_damaged_failure_is_refused_or_replays_and_never_panics() {
     let (room, _, name, _) = failed();
     let whole = room.read(&name).into_bytes();
-    for cut in (0..whole.len() - 2).step_by(whole.len() / 60) {
+    for cut in (0..whole.len() - 2).step_by(whole.len() / support::sized(10, 60)) {
         room.write("damaged.json", &whole[..cut]);
         let said = room.run("replay damaged.json").refused();
         assert!(said.err.contains("damaged.json is not a failure file"), "{}", said.err);
     }
     let mut rng = Rng::named(5, 8);
-    for _ in 0..120 {
+    for _ in 0..support::sized(20, 120) {
         let mut bytes = whole.clone();
         for _ in 0..=rng.below(2) {
             let at = rng.index(bytes.len());

@@ -4,6 +4,7 @@ use crate::room::{Room, SPLITBRAIN, reads};
 use results::json::Output;
 use serde_json::Value;
 use std::process::{Child, Command, Stdio};
+use support::Peer;
 
 /// A small swarm test that passes, and fails with a planted bug.
 pub const SWARM: &str = r#"title    = "A small swarm"
@@ -47,7 +48,8 @@ fn failures(room: &Room, folder: &str) -> Vec<(String, Value)> {
 }
 
 #[test]
-fn the_same_arguments_say_the_same_with_any_number_of_jobs() {
+#[ignore = "`.ci/run` runs it"]
+fn long_the_same_arguments_say_the_same_with_any_number_of_jobs() {
     for search in ["uniform", "guided"] {
         let said = |jobs: u32| {
             let room = with_swarm();
@@ -69,7 +71,8 @@ pub fn contents(room: &Room, folder: &str) -> Vec<(String, String)> {
 
 /// Two scenarios with the same name in two directories. Their runs fail in the same ways.
 #[test]
-fn shares_merge_into_what_one_machine_reports_and_leave_its_files() {
+#[ignore = "`.ci/run` runs it"]
+fn long_shares_merge_into_what_one_machine_reports_and_leave_its_files() {
     let other = SWARM.replace("20ms..60ms", "20ms..50ms");
     let (alone, room) = (with_swarm(), with_swarm());
     for room in [&alone, &room] {
@@ -132,7 +135,8 @@ fn known_failures_come_first_and_what_is_mended_says_so() {
 
 /// A failure file from an earlier search.
 #[test]
-fn a_file_of_an_earlier_campaign_yields_to_a_smaller_failure_or_when_it_replays_no_more() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_file_of_an_earlier_campaign_yields_to_a_smaller_failure_or_when_it_replays_no_more() {
     let room = with_swarm();
     let strikes = |failure: &Value| failure["plan"]["strikes"].as_array().map_or(0, Vec::len);
     room.run("fuzz swarm.toml --bug ack-client-before-commit --seeds 60").ended(1);
@@ -214,18 +218,22 @@ fn finds_go_where_the_next_campaign_plays_them_first() {
     let words = "fuzz swarm.toml --seeds 20 --corpus corpus --junit report.xml --format json";
     let lines = room.run(words).ended(1).json_lines();
     let schema = room.run("schema known").ended(0).json();
-    let schema = jsonschema::validator_for(&schema).expect("a sound schema");
+    let mut schema = Peer::schema(&schema);
     let known: Vec<&Value> =
         lines.iter().filter(|line| line["schema"] == "splitbrain.known/1").collect();
     assert_eq!(known.len(), found.len());
     for line in known {
-        assert!(schema.is_valid(line), "{line}");
+        schema.accepts(line);
         assert_eq!(line["fate"], "broken", "{line}");
     }
     let report = room.read("report.xml");
     let suite =
         format!("<testsuite name=\"regressions\" tests=\"{0}\" failures=\"{0}\"", found.len());
     assert!(report.contains(&suite), "{report}");
+    let report = roxmltree::Document::parse(&report).expect("XML");
+    let failure =
+        report.descendants().find(|node| node.has_tag_name("failure")).expect("a failure");
+    assert_eq!(failure.text().and_then(|body| body.lines().next()), failure.attribute("message"));
 }
 
 #[test]
@@ -411,7 +419,8 @@ fn what_a_scenario_plants_a_bug_to_break_is_no_failure_in_a_report() {
 }
 
 #[test]
-fn shares_that_began_with_another_corpus_are_joined_with_a_warning() {
+#[ignore = "`.ci/run` runs it"]
+fn long_shares_that_began_with_another_corpus_are_joined_with_a_warning() {
     let room = with_swarm();
     let words = BUGGY.replace("0..60", "480..520 --search guided");
     room.run(&format!("{words} --corpus kept")).ended(1);

@@ -67,7 +67,8 @@ fn interrupted(room: &Room, words: &str) -> crate::room::Said {
 
 #[cfg(unix)]
 #[test]
-fn an_interrupted_command_reports_only_what_ran() {
+#[ignore = "`.ci/run` runs it"]
+fn long_an_interrupted_command_reports_only_what_ran() {
     let room = Room::new();
     room.write("s.toml", LONG);
     let said = interrupted(&room, "compare s.toml@long s.toml@long -j1").out;

@@ -19,7 +19,8 @@ fn a_paused_holder_writes_late_and_only_the_token_stops_it() {
 }
 
 #[test]
-fn bugs_of_the_service_are_listed_and_caught() {
+#[ignore = "`.ci/run` runs it"]
+fn long_bugs_of_the_service_are_listed_and_caught() {
     let room = Room::new();
     let out = lines(&room, "list bugs --protocol etcd");
     assert!(out.contains("token-not-checked"), "{out}");
@@ -72,7 +73,8 @@ fn impossible_options_of_clients_are_refused() {
 }
 
 #[test]
-fn scenarios_are_listed_under_their_questions() {
+#[ignore = "`.ci/run` runs it"]
+fn long_scenarios_are_listed_under_their_questions() {
     let out = lines(&Room::new(), "list scenarios --by-topic");
     let section =
         out.split("\n\n").find(|part| part.starts_with("Which distributed lock is safe?"));

@@ -7,6 +7,7 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 #[cfg(unix)]
 use std::process::{Command, Stdio};
+use support::Peer;
 
 /// A store on one node, which has few measurements.
 const STORE: &str = "title = \"A store\"\nprotocol = \"unreplicated\"\nnodes = 1\nduration = \"1s\"\n\
@@ -95,8 +96,8 @@ fn the_machine_form_says_the_same_as_the_table_with_any_number_of_jobs() {
     reads::<Output>(&room.read("1.json"));
     let read: Value = serde_json::from_str(&room.read("1.json")).expect("JSON");
     let schema = room.run("schema measures").ended(0).json();
-    let schema = jsonschema::validator_for(&schema).expect("a sound schema");
-    assert!(schema.is_valid(&read));
+    let mut schema = Peer::schema(&schema);
+    schema.accepts(&read);
     assert_eq!(read["schema"], "splitbrain.measures/1");
     let mut rows = table(&room.read("1.csv")).into_iter();
     for runs in read["scenarios"].as_array().expect("a list") {

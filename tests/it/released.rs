@@ -1,13 +1,13 @@
 //! Files that users stored with a released version still open, and mean the same.
 //!
-//! `tests/released` has one of each kind, written by the first version. The folders `764ff8a` and `6966a68e` in it
-//! are those of the second and the third. A replay may report a changed run, because a corrected protocol can change
-//! what a seed does; the failure must still be recognised. `.ci/released` checks the programs.
+//! `tests/released` has one of each kind, written by the first version. Its folders with the name of a commit are
+//! those of later versions. A replay may report a changed run, because a corrected protocol can change what a seed
+//! does; the failure must still be recognised. `.ci/released` checks the programs.
 
 use crate::room::Room;
-use results::json::Run;
 use results::json::check::Checked;
 use results::json::compared::Compared;
+use results::json::{Output, Run};
 use serde_json::Value;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -81,6 +81,13 @@ fn failures_of_the_third_version_fail_again() {
 }
 
 #[test]
+fn a_stored_order_of_events_fails_again() {
+    let file = "432139ae/failures/raft-explore-monotonicity-65edc3.json";
+    let replayed = room_with(&[file]).run(&format!("replay {file}")).ended(1);
+    assert!(replayed.out.contains("lost its vote for n1"), "{}", replayed.out);
+}
+
+#[test]
 fn regressions_keep_their_verdict() {
     for (folder, property) in [
         ("regressions", "monotonicity"),
@@ -127,9 +134,11 @@ fn every_scenario_that_shipped_is_still_valid() {
     gather(&released().join("scenarios"), &mut files);
     gather(&released().join("764ff8a/scenarios"), &mut files);
     gather(&released().join("6966a68e/scenarios"), &mut files);
+    gather(&released().join("432139ae/scenarios"), &mut files);
     assert!(files.len() > 300, "{}", files.len());
     let room = Room::new();
-    for file in files {
+    files.sort();
+    for file in support::one_in(15, files) {
         let file = file.to_string_lossy();
         let said = room.run_words(&["run", &file, "--dry-run"]);
         assert_eq!(said.code, Some(0), "{file}: {}", said.err);
@@ -137,7 +146,8 @@ fn every_scenario_that_shipped_is_still_valid() {
 }
 
 #[test]
-fn results_in_json_have_all_fields_that_they_had() {
+#[ignore = "`.ci/run` runs it"]
+fn long_results_in_json_have_all_fields_that_they_had() {
     fn missing(old: &Value, new: &Value, at: &str, found: &mut Vec<String>) {
         match (old, new) {
             (Value::Object(old), Value::Object(new)) => {
@@ -169,12 +179,15 @@ fn results_in_json_have_all_fields_that_they_had() {
         ("764ff8a/stale.check.json", "check 764ff8a/stale.jsonl", 1),
         ("6966a68e/minority-leader-3.json", "run raft/minority-leader --seeds 3", 0),
         ("6966a68e/compare.json", "compare raft pbft --seeds 0..6", 0),
+        ("432139ae/minority-leader-3.json", "run raft/minority-leader --seeds 3", 0),
+        ("432139ae/explore.json", "explore raft --bug vote-not-persisted", 1),
     ] {
         let old = fs::read_to_string(released().join(file)).expect("a file");
         let old = old.lines().next().expect("a line");
         match command.split(' ').next() {
             Some("run") => drop(serde_json::from_str::<Run>(old).expect(file)),
             Some("compare") => drop(serde_json::from_str::<Compared>(old).expect(file)),
+            Some("explore") => drop(serde_json::from_str::<Output>(old).expect(file)),
             _ => drop(serde_json::from_str::<Checked>(old).expect(file)),
         }
         let old: Value = serde_json::from_str(old).expect("JSON");

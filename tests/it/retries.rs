@@ -10,7 +10,9 @@ fn run(room: &Room, lines: &str, flags: &str) -> Said {
 #[test]
 fn the_clients_of_every_protocol_back_off() {
     let room = Room::new();
-    for entry in protocols::all().iter().filter(|entry| !entry.loads().is_empty()) {
+    for entry in
+        support::one_in(5, protocols::all().iter().filter(|entry| !entry.loads().is_empty()))
+    {
         let (name, nodes) = (entry.name(), 4.clamp(*entry.sizes().start(), *entry.sizes().end()));
         let summary = |clients: &str| {
             let lines = format!(
@@ -35,7 +37,8 @@ fn a_long_backoff_is_no_failure_to_recover() {
 }
 
 #[test]
-fn a_killed_leader_shows_a_blind_retry() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_killed_leader_shows_a_blind_retry() {
     let room = Room::new();
     for (protocol, like) in [
         ("zookeeper", "zookeeper-3.8"),

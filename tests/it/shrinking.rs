@@ -39,7 +39,8 @@ fn a_failure_becomes_a_scenario_to_keep() {
 }
 
 #[test]
-fn the_same_failure_gives_the_same_bytes() {
+#[ignore = "`.ci/run` runs it"]
+fn long_the_same_failure_gives_the_same_bytes() {
     let (room, stem) = failed();
     let words = format!("shrink failures/{stem}.json --runs 80");
     let first = room.run(&words).ended(0);

@@ -21,7 +21,8 @@ fn names_are_found_in_any_spelling() {
 }
 
 #[test]
-fn a_bug_can_be_named_as_the_list_prints_it() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_bug_can_be_named_as_the_list_prints_it() {
     let room = Room::new();
     let run = "run raft/minority-leader --seed 0 --bug";
     let plain = room.run(&format!("{run} {BUG}")).ended(1).out;

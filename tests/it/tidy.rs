@@ -11,7 +11,7 @@ const FAMILY: &[&str] = &["sim-core", "checkers", "common"];
 const ON_CONSENSUS: &[&str] = &["sim-core", "checkers", "common", "consensus"];
 
 /// The folder of each crate, with the crates of the workspace on which it may depend.
-const MAY_USE: [(&str, &[&str]); 31] = [
+const MAY_USE: [(&str, &[&str]); 33] = [
     ("results", &[]),
     ("sim-core", &["results"]),
     ("checkers", &["sim-core"]),
@@ -88,6 +88,8 @@ const MAY_USE: [(&str, &[&str]); 31] = [
     ),
     ("examples/failover", &["splitbrain"]),
     ("examples/tikv-raft", &["splitbrain"]),
+    ("tests/peers", &["sim-core", "checkers", "protocols", "scenarios"]),
+    ("tests/support", &[]),
 ];
 
 /// Dependencies that only tests may have, so that a change to a protocol does not rebuild these crates.
@@ -138,6 +140,8 @@ pub fn files() -> Vec<PathBuf> {
         "src",
         "tests/it",
         "tests/check",
+        "tests/peers",
+        "tests/support",
         "examples",
     ] {
         gather(&root().join(folder), &mut found);
@@ -259,7 +263,8 @@ fn dependencies_run_one_way() {
             let table = manifest.get(section).and_then(toml::Value::as_table);
             for dependency in table.into_iter().flat_map(toml::Table::keys) {
                 let is_for_tests = section == "dev-dependencies"
-                    && TESTS_MAY_USE.contains(&(name, dependency.as_str()));
+                    && (dependency == "support"
+                        || TESTS_MAY_USE.contains(&(name, dependency.as_str())));
                 let wrong = crates.contains(dependency.as_str())
                     && !allowed.contains(&dependency.as_str())
                     && !is_for_tests

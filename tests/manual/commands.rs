@@ -1,9 +1,20 @@
 //! Runs the commands of the README, the guides and some other pages, and compares what they print.
 
 use crate::page::{self, Block, Page};
-use crate::shell::{Shell, lacks};
+use crate::shell::{Shell, lacks, lacks_redis};
 use crate::{root, trial};
 use libtest_mimic::Trial;
+
+/// Only the full tests run these pages.
+const LONG: [&str; 7] = [
+    "README.md",
+    "/ci.md",
+    "/cluster.md",
+    "/explore.md",
+    "/first-scenario.md",
+    "/programs.md",
+    "/reports.md",
+];
 
 pub fn all() -> Vec<Trial> {
     let mut names = page::below("docs/guides");
@@ -15,15 +26,17 @@ pub fn all() -> Vec<Trial> {
         let page = Page::read(&name);
         let has = |word: &str| page.blocks.iter().any(|block| block.text.contains(word));
         let needs = [(".py", "python3"), (".mjs", "node")].into_iter().filter(|(end, _)| has(end));
-        let is_skipped = lacks(&Vec::from_iter(needs.map(|(_, program)| program)));
+        let is_skipped = lacks(&Vec::from_iter(needs.map(|(_, program)| program)))
+            || name == "README.md" && lacks_redis();
         if page.blocks.iter().any(|block| block.tag == "slow") {
             let page = Page::read(&name);
             trials.push(
                 trial(format!("slow::{name}"), move || run(&page, true)).with_ignored_flag(true),
             );
         }
+        let is_long = !support::is_full() && LONG.iter().any(|end| name.ends_with(end));
         let quick = trial(format!("commands::{name}"), move || run(&page, false));
-        trials.push(quick.with_ignored_flag(is_skipped));
+        trials.push(quick.with_ignored_flag(is_skipped || is_long));
     }
     trials
 }

@@ -1,4 +1,4 @@
-//! The links of all pages, and the index in the README.
+//! The links of all pages, and the contents of the book.
 
 use crate::page::{self, Page};
 use crate::{root, trial};
@@ -7,7 +7,7 @@ use libtest_mimic::Trial;
 pub fn all() -> Vec<Trial> {
     vec![
         trial("links::each_leads_to_a_file_and_a_heading".into(), each_leads_somewhere),
-        trial("links::the_readme_lists_each_page".into(), the_readme_lists_each_page),
+        trial("links::the_book_lists_each_page".into(), the_book_lists_each_page),
     ]
 }
 
@@ -27,9 +27,10 @@ fn each_leads_somewhere() {
     assert!(dead.is_empty(), "these links lead nowhere:\n{}", dead.join("\n"));
 }
 
-fn the_readme_lists_each_page() {
-    let links = Page::read("README.md").links;
+fn the_book_lists_each_page() {
+    let links = Page::read("docs/SUMMARY.md").links;
+    let is_listed = |name: &str| name == "SUMMARY.md" || links.iter().any(|link| link == name);
     let mut missing = page::below("docs");
-    missing.retain(|name| !links.contains(name));
-    assert!(missing.is_empty(), "README.md has no link to {missing:?}");
+    missing.retain(|name| !is_listed(name.trim_start_matches("docs/")));
+    assert!(missing.is_empty(), "docs/SUMMARY.md has no link to {missing:?}");
 }

@@ -1,14 +1,15 @@
 //! Runs the recipes of `docs/guides/ci.md` in a user's repository. Each service is imitated as far as a recipe uses it:
 //! jobs, conditions, caches and artifacts. A step that is not known fails the test.
 //!
-//! Two things differ from a real build: `cargo build` only puts the program under test in its place, and there are
-//! fewer seeds.
+//! These things differ from a real build: there are fewer seeds, `apt-get` installs nothing, and [`cargo`] puts the
+//! program under test in the place of the compiled one.
 
+mod cargo;
 mod github;
 mod gitlab;
 
 use crate::page::Page;
-use crate::shell::{SPLITBRAIN, Shell, lacks};
+use crate::shell::{SPLITBRAIN, Shell, lacks, lacks_redis};
 use crate::{root, trial};
 use libtest_mimic::Trial;
 use serde_json::Value;
@@ -26,20 +27,28 @@ nemesis  = { kinds = ["crash", "cut"], every = "100ms..300ms", for = "100ms..500
 type Service = fn(&mut Build<'_>, &str) -> bool;
 
 pub fn all() -> Vec<Trial> {
-    let recipes: [(&str, Service); 5] = [
+    let recipes: [(&str, Service); 6] = [
         (".github/workflows/fuzz.yml", github::run),
         (".github/workflows/test.yml", github::run),
+        (".github/workflows/server.yml", github::run),
         (".gitlab-ci.yml", gitlab::run),
         ("Jenkinsfile", jenkins),
         ("fuzz.sh", script),
     ];
     let trials = recipes.map(|(file, service)| {
-        let needs: &[&str] = if file.ends_with("test.yml") { &["python3"] } else { &[] };
+        let is_skipped = match file.rsplit('/').next() {
+            Some("test.yml") => !support::is_full() || lacks(&["python3"]),
+            Some("server.yml") => lacks_redis(),
+            _ => lacks(&[]),
+        };
         trial(format!("recipes::{file}"), move || check(file, service))
-            .with_ignored_flag(lacks(needs))
+            .with_ignored_flag(is_skipped)
     });
-    let action = trial("recipes::action".into(), github::the_action_writes_one_junit_report);
-    trials.into_iter().chain([action.with_ignored_flag(lacks(&[]))]).collect()
+    let action = [
+        trial("recipes::action::junit".into(), github::the_action_writes_one_junit_report),
+        trial("recipes::action::errors".into(), github::the_action_reports_errors_and_crashes),
+    ];
+    trials.into_iter().chain(action.map(|one| one.with_ignored_flag(lacks(&[])))).collect()
 }
 
 fn check(file: &str, service: Service) {
@@ -65,7 +74,10 @@ fn check(file: &str, service: Service) {
 fn seed_of_a_failure_that_replays(build: &Build<'_>) -> u64 {
     let failures = build.kept.expect(0, "find \"$PWD\" -path '*/failures/*.json'");
     let file = failures.lines().next().expect("an artifact with a failure");
-    build.checkout().expect(1, &format!("splitbrain --allow node.py replay '{file}'"));
+    build.checkout().expect(
+        1,
+        &format!("splitbrain --allow={{node.py,redis-server,client.py}} replay '{file}'"),
+    );
     let failure: Value = serde_json::from_slice(&fs::read(file).expect("a file")).expect("JSON");
     failure["seed"].as_u64().expect("a seed")
 }
@@ -97,10 +109,12 @@ impl Build<'_> {
         let node = example(if self.has_bug { "lossy.py" } else { "fixed.py" }).expect("an example");
         shell.write("node.py", node.replace("from node import", "from library import"));
         shell.write("library.py", example("node.py").expect("an example"));
-        let cargo = format!(
-            "() {{ mkdir -p target/release; ln -sf '{SPLITBRAIN}' target/release/my-protocol; }}"
-        );
-        shell.env.push(("BASH_FUNC_cargo%%".into(), cargo));
+        let guide = Page::read("docs/guides/servers.md");
+        let sync = if self.has_bug { r#""yes"]"# } else { r#""yes", "--appendfsync", "always"]"# };
+        shell.write("redis.toml", guide.file("redis.toml").replace(r#""yes"]"#, sync));
+        shell.write("client.py", guide.file("client.py"));
+        shell.env.push(("BASH_FUNC_apt-get%%".into(), "() { :; }".into()));
+        cargo::add_project(&mut shell);
         let archive = format!(
             "mkdir -p tools top/bin && ln -s '{SPLITBRAIN}' top/bin && tar -czf tools/splitbrain-0.tar.gz top"
         );

@@ -73,3 +73,8 @@ pub fn lacks(programs: &[&str]) -> bool {
     std::env::var_os("SPLITBRAIN_ALL_PROGRAMS").is_none()
         && !(cfg!(unix) && starts(&"bash") && programs.iter().all(starts))
 }
+
+/// Whether a test with a real Redis is skipped. It runs only with `SPLITBRAIN_ALL_PROGRAMS`.
+pub fn lacks_redis() -> bool {
+    std::env::var_os("SPLITBRAIN_ALL_PROGRAMS").is_none()
+}

@@ -10,12 +10,12 @@ pub fn all() -> Vec<Test> {
         Shell an_unknown_interpreter_is_refused,
         Python a_program_that_does_not_start_shows_its_error,
         Python a_program_that_exits_shows_the_line_that_it_read,
-        Python other_text_and_malformed_replies_are_explained,
+        Python long_other_text_and_malformed_replies_are_explained,
         Python a_program_that_does_not_flush_is_reported,
-        Python a_program_that_never_waits_is_stopped,
-        Python a_flood_names_its_type_of_message,
+        Python long_a_program_that_never_waits_is_stopped,
+        Python long_a_flood_names_its_type_of_message,
         Python slow_messages_that_multiply_exceed_the_default_limit,
-        Python a_program_that_grows_is_stopped,
+        Python long_a_program_that_grows_is_stopped,
         Python a_program_whose_runs_differ_is_reported,
     ]
 }
@@ -119,7 +119,7 @@ fn a_program_that_exits_shows_the_line_that_it_read() {
     );
 }
 
-fn other_text_and_malformed_replies_are_explained() {
+fn long_other_text_and_malformed_replies_are_explained() {
     for (action, why) in [
         ("print('got it', flush=True)", "not a JSON object: `got it`"),
         ("print('x' * (17 << 20), end='', flush=True)", "a line of more than 16 MiB"),
@@ -146,13 +146,13 @@ fn a_program_that_does_not_flush_is_reported() {
     );
 }
 
-fn a_program_that_never_waits_is_stopped() {
+fn long_a_program_that_never_waits_is_stopped() {
     has(&report(&node("while True: pass")), &["never waits after it read", "working"]);
 }
 
 const PING: &str = "send('n1' if m['dest'] == 'n0' else 'n0', type='ping')";
 
-fn a_flood_names_its_type_of_message() {
+fn long_a_flood_names_its_type_of_message() {
     let room = Room::new();
     room.write("node.py", node(PING));
     // The delay of the network keeps two such exchanges below the default limit.
@@ -164,7 +164,7 @@ fn slow_messages_that_multiply_exceed_the_default_limit() {
     has(&report(&node(&format!("{PING}; {PING}"))), &["floods the network with more than 10000"]);
 }
 
-fn a_program_that_grows_is_stopped() {
+fn long_a_program_that_grows_is_stopped() {
     if cfg!(target_os = "linux") {
         has(
             &report(&node("kept = [b'x' * (1 << 20) for _ in range(4000)]")),

@@ -8,12 +8,12 @@ pub fn all() -> Vec<Test> {
         Python the_exercises_of_gossip_glomers_become_scenarios,
         Python options_that_cannot_apply_are_named,
         Python long_a_failure_replays_shrinks_and_is_known_to_be_fixed,
-        Python a_stored_failure_and_a_stored_test_of_a_released_version_still_fail,
+        Python long_a_stored_failure_and_a_stored_test_of_a_released_version_still_fail,
         Python slow_a_saved_test_runs_fuzzes_and_compares,
-        Python latency_and_rate_are_those_of_the_command_line,
-        Python backoff_delays_the_next_operation_after_a_failure,
-        Python logs_show_errors_and_messages_with_the_names_of_the_program,
-        Python the_headline_has_the_result_of_running_twice,
+        Python long_latency_and_rate_are_those_of_the_command_line,
+        Python long_backoff_delays_the_next_operation_after_a_failure,
+        Python long_logs_show_errors_and_messages_with_the_names_of_the_program,
+        Python long_the_headline_has_the_result_of_running_twice,
         Python a_program_in_real_time_says_so_and_refuses_what_needs_repetition,
     ]
 }
@@ -92,7 +92,7 @@ fn long_a_failure_replays_shrinks_and_is_known_to_be_fixed() {
     has(&room.run(&format!("{LOSSY} --seeds 1")).ended(0).out, &["REGRESSIONS 1 of 1 pass"]);
 }
 
-fn a_stored_failure_and_a_stored_test_of_a_released_version_still_fail() {
+fn long_a_stored_failure_and_a_stored_test_of_a_released_version_still_fail() {
     let room = room_with("tests/released/6966a68e");
     let failure = "tests/released/6966a68e/failures/program-lossy-py-eventual-ee96be.json";
     room.write("failure.json", std::fs::read(crate::root().join(failure)).expect("a file"));
@@ -132,7 +132,7 @@ fn slow_a_saved_test_runs_fuzzes_and_compares() {
     );
 }
 
-fn latency_and_rate_are_those_of_the_command_line() {
+fn long_latency_and_rate_are_those_of_the_command_line() {
     let test = "test -w broadcast --bin fixed.py --node-count 3 --topology line --time-limit 10 --rate 100";
     let result =
         examples().run(&format!("{test} --latency 100 --seeds 1 --format json")).ended(0).json();
@@ -144,7 +144,7 @@ fn latency_and_rate_are_those_of_the_command_line() {
     assert_eq!(measure("availability"), 1_000);
 }
 
-fn backoff_delays_the_next_operation_after_a_failure() {
+fn long_backoff_delays_the_next_operation_after_a_failure() {
     let room = examples();
     let unanswered = |backoff: &str| {
         let file = "title = 't'\nprotocol = 'program'\nnodes = 3\nduration = '6s'\nseeds = 1\n\
@@ -158,7 +158,7 @@ fn backoff_delays_the_next_operation_after_a_failure() {
     assert_eq!((unanswered(""), unanswered("backoff = '500ms..4s'")), (80, 16));
 }
 
-fn logs_show_errors_and_messages_with_the_names_of_the_program() {
+fn long_logs_show_errors_and_messages_with_the_names_of_the_program() {
     let room = examples();
     room.write(
         "loud.py",
@@ -176,7 +176,7 @@ fn logs_show_errors_and_messages_with_the_names_of_the_program() {
     has(&room.read("run.html"), &["<html"]);
 }
 
-fn the_headline_has_the_result_of_running_twice() {
+fn long_the_headline_has_the_result_of_running_twice() {
     let room = room_with("tests/programs/nodes");
     // The first seed is checked before the others. Runs differ only after the sixth start.
     let node = "import json, os, sys

@@ -8,12 +8,12 @@ use std::collections::BTreeMap;
 
 pub fn all() -> Vec<Test> {
     tests![
-        Python partitions_come_early_last_long_and_have_all_shapes,
+        Python long_partitions_come_early_last_long_and_have_all_shapes,
         Python long_the_shares_of_overlap_and_of_faults_agree_with_the_trace,
-        Python messages_take_a_short_time_unless_the_scenario_says_otherwise,
+        Python long_messages_take_a_short_time_unless_the_scenario_says_otherwise,
         Python a_message_to_the_node_itself_takes_the_latency,
         Python a_named_fault_that_never_occurs_is_in_the_headline_and_fails_strict,
-        Python a_partition_for_the_whole_run_excuses_failed_requests,
+        Python long_a_partition_for_the_whole_run_excuses_failed_requests,
     ]
 }
 
@@ -21,7 +21,7 @@ fn nodes() -> Room {
     room_with("tests/programs/nodes")
 }
 
-fn partitions_come_early_last_long_and_have_all_shapes() {
+fn long_partitions_come_early_last_long_and_have_all_shapes() {
     const LIMIT: f64 = 20.0;
     let room = nodes();
     let test = "test -w broadcast --bin broadcast.py --time-limit 20 --nemesis partition --dry-run";
@@ -104,7 +104,7 @@ fn long_the_shares_of_overlap_and_of_faults_agree_with_the_trace() {
     );
 }
 
-fn messages_take_a_short_time_unless_the_scenario_says_otherwise() {
+fn long_messages_take_a_short_time_unless_the_scenario_says_otherwise() {
     let room = nodes();
     let test = "test --bin lin_kv.py --node-count 3 --time-limit 2 --rate 100 --seeds 1";
     let measure = |command: &str, name: &str, figure: &str| {
@@ -146,7 +146,7 @@ fn a_named_fault_that_never_occurs_is_in_the_headline_and_fails_strict() {
     has(&room.run(&format!("{test} --strict")).ended(1).out, &["never occurred: cut"]);
 }
 
-fn a_partition_for_the_whole_run_excuses_failed_requests() {
+fn long_a_partition_for_the_whole_run_excuses_failed_requests() {
     let room = nodes();
     // A counter that adds only while it reaches the other node.
     let node = "import node

@@ -1,6 +1,6 @@
 //! Tests of `splitbrain test`, and of the other commands with a program. A test is skipped if its interpreter or
 //! compiler is missing. With `SPLITBRAIN_ALL_PROGRAMS` set, it fails then. Tests that start with `slow_` run
-//! only with `--ignored`.
+//! only with `--ignored`, and those with `long_` in the full tests.
 //!
 //! | module | tests |
 //! |---|---|
@@ -45,6 +45,8 @@ enum Needs {
     Go,
     /// Linux on x86-64, where tracing is allowed.
     Native,
+    /// The same, with Redis and its library for the Python of the system.
+    Redis,
 }
 
 const GOPATH: &str = "/usr/share/gocode";
@@ -59,6 +61,11 @@ impl Needs {
             Needs::Nothing => true,
             Needs::Shell => cfg!(target_os = "linux"),
             Needs::Native => programs::runs_natively(),
+            Needs::Redis => {
+                Needs::Native.is_met()
+                    && runs(&["redis-server", "--version"])
+                    && runs(&["/usr/bin/python3", "-c", "import redis"])
+            }
             Needs::Python => {
                 runs(&["python3", "-B", "adapters/programs/launchers/lockstep.py", "--check"])
             }
@@ -105,15 +112,23 @@ fn has(text: &str, parts: &[&str]) {
 
 fn main() -> ExitCode {
     let are_required = std::env::var_os("SPLITBRAIN_ALL_PROGRAMS").is_some();
-    let are_met =
-        [Needs::Nothing, Needs::Shell, Needs::Python, Needs::Node, Needs::Go, Needs::Native]
-            .map(Needs::is_met);
+    let are_met = [
+        Needs::Nothing,
+        Needs::Shell,
+        Needs::Python,
+        Needs::Node,
+        Needs::Go,
+        Needs::Native,
+        Needs::Redis,
+    ]
+    .map(Needs::is_met);
     let trial = |(name, needs, test): Test| {
         let test = move || {
             test();
             Ok(())
         };
-        let takes_long = name.starts_with("long_") || name.starts_with("slow_");
+        let takes_long =
+            name.starts_with("long_") && !support::is_full() || name.starts_with("slow_");
         let is_ignored = takes_long || !are_required && !are_met[needs as usize];
         Trial::test(name, test).with_ignored_flag(is_ignored)
     };

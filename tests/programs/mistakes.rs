@@ -7,7 +7,7 @@
 use crate::{Needs, Test, has, room_with, root};
 use std::path::Path;
 
-/// The quick tests take the programs whose run has at most this many operations.
+/// `.ci/run` takes the programs whose run has at most this many operations, and the quick tests those of `lin-kv`.
 const QUICK_OPERATIONS: f64 = 200.0;
 
 #[derive(Clone)]
@@ -65,7 +65,11 @@ pub fn all() -> Vec<Test> {
             let name = format!("mistake_{workload}_{name}").replace('-', "_");
             if mistake.operations() <= QUICK_OPERATIONS {
                 let mistake = mistake.clone();
-                tests.push((name.clone(), Needs::Python, Box::new(move || mistake.try_with(2))));
+                tests.push((
+                    format!("{}{name}", if workload == "lin-kv" { "" } else { "long_" }),
+                    Needs::Python,
+                    Box::new(move || mistake.try_with(2)),
+                ));
             }
             tests.push((
                 format!("slow_{name}"),

@@ -10,25 +10,25 @@ use std::sync::OnceLock;
 pub fn all() -> Vec<Test> {
     tests![
         Native long_a_race_between_threads_is_found_replayed_and_shrunk,
-        Native runs_are_the_same_with_any_number_of_jobs_and_in_another_terminal,
+        Native long_runs_are_the_same_with_any_number_of_jobs_and_in_another_terminal,
         Native a_missing_sync_is_found_also_in_a_mapped_file,
         Native an_answer_before_the_end_of_its_sync_is_found,
         Native a_file_that_is_overwritten_in_place_can_be_lost,
         Native a_node_that_stops_answering_is_found,
-        Native a_killed_program_keeps_what_it_wrote_to_a_mapping,
+        Native long_a_killed_program_keeps_what_it_wrote_to_a_mapping,
         Native the_journal_saves_a_name_whose_directory_was_not_synced,
-        Native a_clock_that_jumps_reaches_the_program,
+        Native long_a_clock_that_jumps_reaches_the_program,
         Native a_refused_call_and_a_crash_are_reported,
-        Native a_program_that_computes_for_ever_is_stopped,
+        Native long_a_program_that_computes_for_ever_is_stopped,
         Native slow_a_program_that_calls_for_ever_is_stopped,
-        Native a_script_starts_its_programs_in_virtual_time,
+        Native long_a_script_starts_its_programs_in_virtual_time,
         Native a_failure_records_what_its_run_depends_on_and_keeps_its_engine,
         Native a_system_that_forbids_fixed_addresses_gets_advice_and_real_time,
         Native no_guest_outlives_the_command,
-        Native a_cargo_package_is_built,
+        Native long_a_cargo_package_is_built,
         Native long_the_bugs_of_the_example_on_tokio_are_found,
         Native slow_the_example_on_tokio_holds,
-        Python a_missing_sync_is_found_in_python,
+        Python long_a_missing_sync_is_found_in_python,
         Go a_go_package_runs_natively_or_as_webassembly,
     ]
 }
@@ -86,7 +86,7 @@ fn long_a_race_between_threads_is_found_replayed_and_shrunk() {
     has(&room.run("--allow node run small.toml").ended(1).out, &["no-duplicates"]);
 }
 
-fn runs_are_the_same_with_any_number_of_jobs_and_in_another_terminal() {
+fn long_runs_are_the_same_with_any_number_of_jobs_and_in_another_terminal() {
     let room = room();
     let test = format!("{IDS} --seeds 4 --nemesis kill,pause --format json");
     let first = with_env(&room, &format!("{test} -j 1"), &[("TERM", "dumb")]).ended(0).out;
@@ -119,7 +119,7 @@ fn a_node_that_stops_answering_is_found() {
     has(&room().run(test).ended(1).out, &["n1 stopped answering"]);
 }
 
-fn a_killed_program_keeps_what_it_wrote_to_a_mapping() {
+fn long_a_killed_program_keeps_what_it_wrote_to_a_mapping() {
     let room = room();
     room.run(&format!(
         "{} --save s.toml --dry-run mapped-no-sync",
@@ -145,7 +145,7 @@ fn the_journal_saves_a_name_whose_directory_was_not_synced() {
     has(&room.read("s.toml"), &["journal = true"]);
 }
 
-fn a_clock_that_jumps_reaches_the_program() {
+fn long_a_clock_that_jumps_reaches_the_program() {
     let room = room();
     room.run(&format!("{IDS} --seeds 2 trusts-clock")).ended(0);
     has(
@@ -176,7 +176,7 @@ fn a_refused_call_and_a_crash_are_reported() {
     has(&room.run("test --bin node --engine wasi").refused().err, &["cannot run with this engine"]);
 }
 
-fn a_program_that_computes_for_ever_is_stopped() {
+fn long_a_program_that_computes_for_ever_is_stopped() {
     has(&room().run(&format!("{SET} -j 1 counts")).ended(1).out, &["n0 never waits after it read"]);
 }
 
@@ -185,7 +185,7 @@ fn slow_a_program_that_calls_for_ever_is_stopped() {
     has(&room().run(&format!("{SET} -j 1 polls")).ended(1).out, &["n0 never waits"]);
 }
 
-fn a_script_starts_its_programs_in_virtual_time() {
+fn long_a_script_starts_its_programs_in_virtual_time() {
     let room = room();
     script(
         &room,
@@ -247,7 +247,7 @@ fn no_guest_outlives_the_command() {
     wait_until(|| has_ended(&guest));
 }
 
-fn a_cargo_package_is_built() {
+fn long_a_cargo_package_is_built() {
     let room = Room::new();
     let source = std::fs::read(root().join("tests/programs/nodes/native.rs")).expect("readable");
     let manifest = "[package]\nname = 'nodes'\nedition = '2024'\n[workspace]\n[profile.release]\nopt-level = 0";
@@ -289,7 +289,7 @@ fn slow_the_example_on_tokio_holds() {
         .ended(0);
 }
 
-fn a_missing_sync_is_found_in_python() {
+fn long_a_missing_sync_is_found_in_python() {
     let room = Room::new();
     let node = r#"import json, os, sys
 log = open("set", "a+")

@@ -10,9 +10,9 @@ pub fn all() -> Vec<Test> {
         Python an_error_without_a_code_leaves_the_result_unknown,
         Python a_reply_of_a_wrong_form_is_named_and_the_run_goes_on,
         Python a_reply_with_other_steps_fails,
-        Python each_kind_of_request_of_kafka_must_succeed,
-        Python a_service_has_its_own_name_and_its_old_answers_are_marked,
-        Python a_lost_value_is_followed_to_the_fault_that_dropped_it,
+        Python long_each_kind_of_request_of_kafka_must_succeed,
+        Python long_a_service_has_its_own_name_and_its_old_answers_are_marked,
+        Python long_a_lost_value_is_followed_to_the_fault_that_dropped_it,
     ]
 }
 
@@ -59,7 +59,7 @@ fn mistake(path: &str) -> Room {
     room
 }
 
-fn each_kind_of_request_of_kafka_must_succeed() {
+fn long_each_kind_of_request_of_kafka_must_succeed() {
     let test =
         "test -w kafka --bin mistake.py --node-count 1 --time-limit 10 --rate 20 --seeds 1 wrong";
     for (path, kind) in [
@@ -71,7 +71,7 @@ fn each_kind_of_request_of_kafka_must_succeed() {
     }
 }
 
-fn a_service_has_its_own_name_and_its_old_answers_are_marked() {
+fn long_a_service_has_its_own_name_and_its_old_answers_are_marked() {
     let room = room_with("tests/programs/nodes");
     let test = "test --bin lin_kv.py --node-count 3 --time-limit 2 --rate 20 --seeds 1 seq-kv";
     let said = room.run(&format!("{test} --log-net-send --report page.html")).ended(1);
@@ -89,7 +89,7 @@ fn a_service_has_its_own_name_and_its_old_answers_are_marked() {
     assert!(!said.err.contains("n0   ► n0"), "{}", said.err);
 }
 
-fn a_lost_value_is_followed_to_the_fault_that_dropped_it() {
+fn long_a_lost_value_is_followed_to_the_fault_that_dropped_it() {
     let test = "test -w broadcast --bin mistake.py --node-count 2 --time-limit 20 --rate 2 --seeds 1 wrong";
     let room = mistake("broadcast/retries_give_up.py");
     let report = room.run(&format!("{test} --nemesis partition")).ended(1).out;

@@ -2,24 +2,26 @@
 
 use crate::native::{compile, node, room_for};
 use crate::room::{Room, SPLITBRAIN, Said};
-use crate::{Test, has, tests};
+use crate::{Test, has, room_with, root, tests};
 use std::path::PathBuf;
 use std::sync::OnceLock;
 
 pub fn all() -> Vec<Test> {
     tests![
-        Native a_right_server_holds_under_random_faults_with_any_number_of_jobs,
-        Native a_lost_write_is_explained_dumped_and_shrunk,
-        Native the_loss_of_a_key_that_is_no_longer_in_use_is_found,
-        Native a_run_that_tests_too_little_does_not_hold,
+        Native long_a_right_server_holds_under_random_faults_with_any_number_of_jobs,
+        Native long_a_lost_write_is_explained_dumped_and_shrunk,
+        Native long_the_loss_of_a_key_that_is_no_longer_in_use_is_found,
+        Native long_a_run_that_tests_too_little_does_not_hold,
         Native a_lock_needs_one_holder_and_rising_tokens,
         Native setups_groups_daemons_and_commands_run_in_their_order,
         Native a_scenario_that_cannot_run_has_no_verdict,
-        Native a_later_exit_is_a_violation_unless_it_is_expected,
+        Native long_a_later_exit_is_a_violation_unless_it_is_expected,
         Native random_faults_wait_for_no_leader_that_no_log_line_reports,
         Native mistakes_in_the_section_are_named_once,
         Native servers_start_only_if_allowed_and_never_in_real_time,
-        Python the_module_for_python_tells_a_failure_from_an_unknown_result,
+        Native released_scenarios_of_servers_are_still_valid,
+        Redis long_a_released_failure_and_its_regression_still_fail,
+        Python long_the_module_for_python_tells_a_failure_from_an_unknown_result,
     ]
 }
 
@@ -58,7 +60,7 @@ fn run(room: &Room, mistake: &str, changes: &[&str]) -> Said {
     room.run(&format!("{ALLOW} run s.toml"))
 }
 
-fn a_right_server_holds_under_random_faults_with_any_number_of_jobs() {
+fn long_a_right_server_holds_under_random_faults_with_any_number_of_jobs() {
     let room = room();
     run(&room, "", &["nemesis = { swarm = true, every = '200ms..1s' }"]).ended(0);
     let json = |more| {
@@ -67,7 +69,7 @@ fn a_right_server_holds_under_random_faults_with_any_number_of_jobs() {
     assert_eq!(json("-j 1"), json("-j 3 --twice"));
 }
 
-fn a_lost_write_is_explained_dumped_and_shrunk() {
+fn long_a_lost_write_is_explained_dumped_and_shrunk() {
     let (room, fault) = (room(), POWER_CUT.replace("n1", "leader"));
     let changes = ["clients.load = 'g-set'", "server.leads = '^leads in term {epoch}'", &fault];
     run(&room, "", &changes).ended(0);
@@ -100,12 +102,12 @@ fn a_lost_write_is_explained_dumped_and_shrunk() {
     has(&room.run(&format!("{ALLOW} run small.toml")).ended(1).out, &["lost-element"]);
 }
 
-fn the_loss_of_a_key_that_is_no_longer_in_use_is_found() {
+fn long_the_loss_of_a_key_that_is_no_longer_in_use_is_found() {
     let changes = ["clients = { key-count = 1, max-writes-per-key = 8 }", POWER_CUT];
     has(&run(&room(), "forgets-first-key", &changes).ended(1).out, &["linearizable failed"]);
 }
 
-fn a_run_that_tests_too_little_does_not_hold() {
+fn long_a_run_that_tests_too_little_does_not_hold() {
     let room = room();
     has(
         &run(&room, "never-swaps", &["duration = '15s'"]).ended(1).out,
@@ -161,9 +163,14 @@ fn a_scenario_that_cannot_run_has_no_verdict() {
     ] {
         has(&run(&room, "", &[change]).ended(3).out, &["UNDECIDED", "in the only run", why]);
     }
+    room.run(&format!("{ALLOW} run s.toml --junit report.xml")).ended(3);
+    has(
+        &room.read("report.xml"),
+        &["errors=\"1\"", "<error message=\"undecided in", "the client c"],
+    );
 }
 
-fn a_later_exit_is_a_violation_unless_it_is_expected() {
+fn long_a_later_exit_is_a_violation_unless_it_is_expected() {
     let room = room();
     let down = run(&room, "panics", &["server.on-exit = 'stay-down'\nsettle = '2s'", POWER_CUT]);
     has(&down.ended(1).out, &["and stayed down", "live-again"]);
@@ -243,7 +250,7 @@ class Client:
 splitbrain.run(Client, definite=PermissionError)
 "#;
 
-fn the_module_for_python_tells_a_failure_from_an_unknown_result() {
+fn long_the_module_for_python_tells_a_failure_from_an_unknown_result() {
     if !programs::runs_natively() {
         return;
     }
@@ -260,5 +267,35 @@ fn the_module_for_python_tells_a_failure_from_an_unknown_result() {
         let changes =
             ["server.client = 'client.py'", "clients = { load = 'g-set', count = 1 }", expects];
         has(&run(&room, "", &changes).ended(code).out, &[shown]);
+    }
+}
+
+const RELEASED: &str = "tests/released/432139ae";
+
+fn released_scenarios_of_servers_are_still_valid() {
+    for server in ["etcd", "postgres", "redis", "zookeeper"] {
+        let room = room_with(&format!("{RELEASED}/servers/{server}"));
+        for file in room.files("").iter().filter(|file| file.ends_with(".toml")) {
+            // The programs need not be installed: splitbrain looks for them after it has read the file.
+            let error = room.run(&format!("run {file} --dry-run")).refused().err;
+            assert!(
+                error.contains("cannot find the program") || error.contains("--allow"),
+                "{error}"
+            );
+        }
+    }
+}
+
+fn long_a_released_failure_and_its_regression_still_fail() {
+    let room = room_with(RELEASED);
+    for (command, file) in [
+        ("replay", "failures/server-redis-73f9-eventual-ee96be.json"),
+        ("run", "redis.toml"),
+        ("run", "regressions/server-redis-73f9-eventual-ee96be.toml"),
+    ] {
+        room.write(file, std::fs::read(root().join(RELEASED).join(file)).expect("a file"));
+        let said = room.run(&format!("--allow redis-server --allow client.py {command} {file}"));
+        assert!(matches!(said.code, Some(1 | 4)), "{file}: {}", said.err);
+        has(&said.out, &["eventual failed", "lost-element"]);
     }
 }

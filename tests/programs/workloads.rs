@@ -21,20 +21,24 @@ const WORKLOADS: [(&str, &str, [&str; 2]); 10] = [
     ),
 ];
 
+/// The quick tests leave these out. The crate `histories` tests their checkers.
+const LONG: [&str; 5] = ["g-set", "g-counter", "lin-kv", "kafka", "txn-rw-register"];
+
 pub fn all() -> Vec<Test> {
     let of_workload =
         |(workload, options, reason): (&'static str, &'static str, [&'static str; 2])| -> Test {
-            let name =
-                format!("a_right_node_passes_{workload}_and_a_wrong_one_fails").replace('-', "_");
+            let long = if LONG.contains(&workload) { "long_" } else { "" };
+            let name = format!("{long}a_right_node_passes_{workload}_and_a_wrong_one_fails")
+                .replace('-', "_");
             (name, Needs::Python, Box::new(move || right_and_wrong(workload, options, reason)))
         };
     let others = tests![
-        Python the_weak_services_return_old_values,
+        Python long_the_weak_services_return_old_values,
         Python a_node_that_stops_answering_fails_the_final_reads,
         Python a_kind_of_operation_that_never_succeeds_fails,
         Python nodes_without_a_client_get_final_reads_too,
-        Python missing_answers_without_a_fault_are_reported,
-        Python committed_offsets_must_not_skip_messages,
+        Python long_missing_answers_without_a_fault_are_reported,
+        Python long_committed_offsets_must_not_skip_messages,
         Python ids_of_more_than_64_bits_stay_exact,
         Node the_counter_example_tolerates_partitions_and_repeats_its_runs,
         Go slow_the_raft_example_holds_and_its_planted_bugs_are_found,
@@ -47,17 +51,19 @@ fn right_and_wrong(workload: &str, options: &str, [property, reason]: [&str; 2])
     let test = format!(
         "test -w {workload} --bin {file}.py --node-count 3 --time-limit 5 --rate 20 {options}"
     );
-    let right =
-        room.run(&format!("{test} --nemesis partition --latency 5 --seeds 2 --strict")).ended(0);
+    let seeds = support::sized(1, 2);
+    let right = room
+        .run(&format!("{test} --nemesis partition --latency 5 --seeds {seeds} --strict"))
+        .ended(0);
     has(&right.out, &["HOLDS", property]);
-    let wrong = room.run(&format!("{test} --seeds 2 --format json wrong")).ended(1).json();
+    let wrong = room.run(&format!("{test} --seeds {seeds} --format json wrong")).ended(1).json();
     let broken = wrong["broken"].as_array().expect("a list");
     let found = broken.iter().find(|one| one["property"] == property);
     has(found.and_then(|one| one["why"].as_str()).unwrap_or(&wrong.to_string()), &[reason]);
     assert!(found.is_some(), "{wrong}");
 }
 
-fn the_weak_services_return_old_values() {
+fn long_the_weak_services_return_old_values() {
     let room = room_with("tests/programs/nodes");
     for service in ["seq-kv", "lww-kv"] {
         let test = format!(
@@ -120,7 +126,7 @@ fn answering(workload: &str, skips: &str) -> Said {
     room.run(&format!("test -w {workload} --bin node.py --node-count 2 --time-limit 5 --seeds 1"))
 }
 
-fn missing_answers_without_a_fault_are_reported() {
+fn long_missing_answers_without_a_fault_are_reported() {
     let (silent, one) = ("kind != 'init' and m['dest'] == 'n1'", "m['body']['msg_id'] == 3");
     has(&answering("unique-ids", silent).ended(1).out, &["n1 answered no operation"]);
     has(
@@ -134,7 +140,7 @@ fn ids_of_more_than_64_bits_stay_exact() {
     answering("unique-ids", "False").ended(0);
 }
 
-fn committed_offsets_must_not_skip_messages() {
+fn long_committed_offsets_must_not_skip_messages() {
     let room = room_with("tests/programs/nodes");
     let ahead = r#"
 import json, runpy

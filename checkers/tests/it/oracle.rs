@@ -12,7 +12,11 @@ use sim_core::{Ending, NodeId, RequestId, Rng, Time};
 
 /// How many random histories are checked for each model. `SPLITBRAIN_THOROUGH` asks for a million, which takes minutes.
 pub fn histories() -> u64 {
-    if std::env::var_os("SPLITBRAIN_THOROUGH").is_some() { 1_000_000 } else { 30_000 }
+    if std::env::var_os("SPLITBRAIN_THOROUGH").is_some() {
+        1_000_000
+    } else {
+        support::sized(5_000, 30_000)
+    }
 }
 
 /// Tries every order, and for operations with an unknown end both possibilities.

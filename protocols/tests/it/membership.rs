@@ -98,7 +98,8 @@ fn each_bug_of_swim_is_caught() {
 }
 
 #[test]
-fn each_bug_of_consul_is_caught() {
+#[ignore = "`.ci/run` runs it"]
+fn long_each_bug_of_consul_is_caught() {
     let with = |checks| format!("session-checks = '{checks}'{CONSUL}[swim]{SWIM}");
     let services = format!("services = 2\n{}", with("node"));
     let setups = [

@@ -9,6 +9,7 @@ use results::trace::{Trace, TraceCause, TraceEffect, TraceOperation};
 use results::{Fact, NodeId, RequestId, Time};
 use serde_json::Value;
 use std::collections::BTreeMap;
+use support::Peer;
 
 const EVIL: &str = "</script>\"'\\ \u{202e}]]>--> %% ; # <b>&amp; \u{0}\u{7}\n\t}{)(";
 
@@ -100,9 +101,7 @@ fn a_history_in_edn_is_read_by_another_reader() {
     for (trace, breach) in runs() {
         let text = written("jepsen-edn", "t", &trace, &breach);
         for line in text.lines() {
-            let read = edn_format::parse_str(line).unwrap_or_else(|why| panic!("{line}: {why}"));
-            let edn_format::Value::Map(map) = read else { panic!("{line} is no map") };
-            assert_eq!(map.len(), 6, "{line}");
+            Peer::named("edn-event").accepts(&line.into());
         }
     }
     let (trace, breach) = evil();
@@ -145,8 +144,7 @@ fn a_graph_is_read_by_another_reader() {
     for (trace, breach) in runs() {
         for title in ["A run", EVIL] {
             let text = written("graphviz", title, &trace, &breach);
-            let read = dot_parser::ast::Graph::try_from(text.as_str());
-            assert!(read.is_ok(), "{:?}\n{text}", read.err());
+            Peer::named("dot").accepts(&text.into());
         }
     }
     let (trace, breach) = forgotten_vote();

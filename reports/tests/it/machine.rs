@@ -5,7 +5,7 @@ use reports::json::{self, SCHEMAS};
 use reports::mutants::MutantRow;
 use reports::trace;
 use results::json::trace::Line;
-use results::json::{Output, Run};
+use results::json::{Between, Run};
 use results::outcome::Outcome;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -53,8 +53,8 @@ fn reads<T: Serialize + DeserializeOwned>(line: &str) {
 fn programs_can_read_the_output() {
     let summary = flaky_voter();
     reads::<Run>(&json::run(&summary));
-    reads::<Output>(&json::between("s", &["raft".into()], &summary.expectations));
-    reads::<Output>(&json::outcome(&Outcome::default()));
+    reads::<Between>(&json::between("s", &["raft".into()], &summary.expectations));
+    reads::<results::json::outcome::Outcome>(&json::outcome(&Outcome::default()));
     trace::lines(&forgotten_vote().0).lines().for_each(reads::<Line>);
 }
 

@@ -217,7 +217,9 @@ impl<'t> File<'t> {
             } else {
                 let known: Vec<&str> = catalogue.iter().map(|p| p.name()).collect();
                 let wrong = format!("unknown protocol `{}`", clip(written, 60));
-                found.say(Draft::at(at, wrong).help(suggestion(word, &known)));
+                let help =
+                    crate::library::left_out(word).unwrap_or_else(|| suggestion(word, &known));
+                found.say(Draft::at(at, wrong).help(help));
             }
         }
         (protocols, places)

@@ -101,7 +101,7 @@ fn one_leader_is_not_promised_with_slow_processors() {
 fn pbft_passes_with_the_smallest_window() {
     let keys = "protocol = 'pbft'\nnodes = 4\nnemesis = { swarm = true, kinds = 'promised' }\n\
                 pbft = { checkpoint-every = 1, log-size = 2 }";
-    let mut all = outcomes(keys, 150).into_iter().flat_map(|it| it.findings);
+    let mut all = outcomes(keys, support::sized(20, 150)).into_iter().flat_map(|it| it.findings);
     assert_eq!(all.find(|it| it.promised && it.verdict == Verdict::Broken), None);
 }
 

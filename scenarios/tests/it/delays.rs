@@ -4,6 +4,7 @@ use super::all;
 use scenarios::format::{Scenario, read, schema, write};
 use sim_core::foreign::Delays;
 use sim_core::{Rng, Span};
+use support::Peer;
 
 const TABLE: &str = r#"{ p50 = "2ms", p99 = "20ms", "p99.9" = "200ms", max = "1s" }"#;
 /// The writes of LinkedIn's Voldemort on disks, as Bailis et al. fitted them.
@@ -96,7 +97,7 @@ fn the_longest_delay_covers_all_parts_and_kinds() {
 
 #[test]
 fn each_form_fits_the_schema_and_is_written_back() {
-    let schema = jsonschema::validator_for(&schema(&all())).expect("a sound schema");
+    let mut schema = Peer::schema(&schema(&all()));
     let others = [r#"{ min = "235us", shape = 10 }"#, r#"{ mean = "3ms" }"#, r#""1ms..2ms""#];
     for delay in [TABLE, DISK].into_iter().chain(others) {
         for network in [
@@ -108,7 +109,7 @@ fn each_form_fits_the_schema_and_is_written_back() {
             let written = write(&first, &all(), &[]).expect("it was read");
             assert_eq!(reads(&written).network, first.network, "{written}");
             for text in [text(&network), written] {
-                assert!(schema.is_valid(&toml::from_str(&text).expect("it was read")), "{text}");
+                schema.accepts(&toml::from_str(&text).expect("it was read"));
             }
         }
     }

@@ -41,7 +41,7 @@ fn grows_faster(protocol: &str, load: Option<&str>) -> Option<String> {
 #[test]
 fn a_step_costs_the_same_in_a_longer_run() {
     let mut faster = Vec::new();
-    for entry in protocols::all().0 {
+    for entry in support::one_in(12, protocols::all().0) {
         let loads = entry.loads();
         let bounded =
             loads.iter().filter(|load| !EVER_LARGER.contains(load)).map(|load| Some(*load));
@@ -54,7 +54,7 @@ fn a_step_costs_the_same_in_a_longer_run() {
 #[test]
 fn the_work_follows_the_number_of_clients() {
     let mut faster = Vec::new();
-    for entry in protocols::all().0 {
+    for entry in support::one_in(8, protocols::all().0) {
         let Some(&load) = entry.loads().first() else { continue };
         let [few, many] = [4, 40].map(|clients| work(entry.name(), Some(load), 3, clients));
         let factor = match entry.name() {

@@ -75,7 +75,8 @@ fn mutated(rng: &mut Rng) -> Vec<u8> {
 fn no_mutant_of_a_file_panics() {
     let mut rng = Rng::named(2, 3);
     let (mut read_well, mut wrong) = (0, 0);
-    for _ in 0..20_000 {
+    let files = support::sized(2_000, 20_000);
+    for _ in 0..files {
         match read(&mutated(&mut rng), "mutant.toml", &CATALOGUE) {
             Ok(_) => read_well += 1,
             Err(problems) => {
@@ -87,7 +88,7 @@ fn no_mutant_of_a_file_panics() {
         }
     }
     // Most files must be damaged, but not all.
-    assert!(read_well > 500 && wrong > 5_000, "{read_well} read, {wrong} wrong");
+    assert!(read_well > files / 40 && wrong > files / 4, "{read_well} read, {wrong} wrong");
 }
 
 #[test]

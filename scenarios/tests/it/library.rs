@@ -132,7 +132,8 @@ fn every_file_of_the_library_is_carried_under_its_name() {
 }
 
 #[test]
-fn every_claim_is_shown() {
+#[ignore = "`.ci/run` runs it"]
+fn long_every_claim_is_shown() {
     let shown: BTreeSet<String> =
         LIBRARY.iter().filter_map(|shipped| scenario(shipped).claim).collect();
     let missing: Vec<&str> = CLAIMS.into_iter().filter(|claim| !shown.contains(*claim)).collect();
@@ -140,7 +141,8 @@ fn every_claim_is_shown() {
 }
 
 #[test]
-fn no_two_scenarios_have_one_title_and_each_expects_something() {
+#[ignore = "`.ci/run` runs it"]
+fn long_no_two_scenarios_have_one_title_and_each_expects_something() {
     let mut titles = BTreeSet::new();
     for shipped in LIBRARY {
         let scenario = scenario(shipped);

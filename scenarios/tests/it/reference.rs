@@ -14,6 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::sync::LazyLock;
 use std::sync::atomic::AtomicBool;
+use support::Peer;
 
 static PAGE: LazyLock<String> = LazyLock::new(|| {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/reference/scenarios.md");
@@ -344,7 +345,7 @@ fn the_defaults_of_the_page_are_those_of_the_reader() {
 #[test]
 fn the_examples_of_the_tables_fit_the_schema() {
     let (schema, rows) = (schema(&all()), rows());
-    let schema = jsonschema::validator_for(&schema).expect("a sound schema");
+    let mut schema = Peer::schema(&schema);
     let tables = ["Forms of", "Fault", "Varies"];
     for row in rows.iter().filter(|row| tables.contains(&row.table.as_str())) {
         for example in codes(row.cells.last().expect("an example")) {
@@ -357,9 +358,7 @@ fn the_examples_of_the_tables_fit_the_schema() {
                 let text = around(section, None, example);
                 let file: Value =
                     toml::from_str(&text).unwrap_or_else(|error| panic!("{error}\n{text}"));
-                let wrong: Vec<String> =
-                    schema.iter_errors(&file).map(|error| error.to_string()).collect();
-                assert!(wrong.is_empty(), "{wrong:?}\n{text}");
+                schema.accepts(&file);
             }
         }
     }

@@ -67,7 +67,7 @@ fn the_result_has_the_same_violation_and_needs_every_part() {
         ("two-phase-commit/soak-presumed-abort", "timeout-abort-when-prepared", "never-alone"),
         ("paxos/soak", "acceptor-forgets-promise", "promise-integrity"),
     ];
-    for (name, bug, property) in failures {
+    for (name, bug, property) in support::one_in(3, failures) {
         let shrunk = shrinks(name, bug, property, BUDGET);
         assert!(shrunk.end == End::Minimal, "{name}: {} runs", shrunk.runs);
         let text = text(&shrunk.scenario);
@@ -85,7 +85,8 @@ fn the_result_has_the_same_violation_and_needs_every_part() {
 
 /// For each protocol, a bug that its swarm scenario detects. Together they violate properties of every kind.
 #[test]
-fn failures_of_swarm_scenarios_become_small() {
+#[ignore = "`.ci/run` runs it"]
+fn long_failures_of_swarm_scenarios_become_small() {
     let failures = [
         ("raft/swarm", "quorum-half", "commitment"),
         ("raft/swarm", "follower-read-own-commit", "linearizable"),
@@ -123,7 +124,8 @@ fn failures_of_swarm_scenarios_become_small() {
 
 /// If thousands of lost messages each matter a little, a list of them explains nothing, so the random loss stays.
 #[test]
-fn constant_loss_of_messages_stays_random() {
+#[ignore = "`.ci/run` runs it"]
+fn long_constant_loss_of_messages_stays_random() {
     let written = "title = \"Timers that never grow\"\nprotocol = \"pbft\"\nnodes = 7\nduration = \"1s\"\n\
                 settle = \"5s\"\npbft = { timeout = \"50ms\" }\nclients = { count = 2 }\n\
                 network = { delay = { median = \"4ms\", p99 = \"40ms\" }, loss = \"18%\" }\n\

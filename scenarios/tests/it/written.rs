@@ -9,6 +9,7 @@ use scenarios::run::{Case, Extras, Runner};
 use sim_core::Chance;
 use sim_core::outcome::Outcome;
 use sim_core::settings::NetworkSettings;
+use support::Peer;
 
 fn reads(text: &str, name: &str) -> Scenario {
     let read = read(text.as_bytes(), name, &all());
@@ -44,7 +45,7 @@ fn every_shipped_scenario_is_read_again_as_the_same() {
             (shipped, one)
         })
     };
-    for (shipped, first) in LIBRARY.iter().flat_map(alone) {
+    for (shipped, first) in support::one_in(10, LIBRARY).flat_map(alone) {
         let text = writes(&first, &["Written by a test".to_owned(), String::new()]);
         let again = reads(&text, shipped.name);
         assert_eq!(format!("{first:?}"), format!("{again:?}"), "{text}");
@@ -74,7 +75,7 @@ fn digest(scenario: &Scenario) -> u64 {
 
 #[test]
 fn a_run_that_is_written_out_is_the_same_run() {
-    written_runs_are_the_same(7);
+    written_runs_are_the_same(support::sized(49, 7));
 }
 
 #[test]
@@ -130,12 +131,8 @@ fn plays_back(mut told: Scenario, ran: &RunOutput, name: &str) {
 #[test]
 fn what_is_written_fits_the_schema() {
     let schema = schema(&all());
-    let schema = jsonschema::validator_for(&schema).expect("a sound schema");
-    let fits = |text: &str, name: &str| {
-        let file: serde_json::Value = toml::from_str(text).expect("it is TOML");
-        let wrong: Vec<String> = schema.iter_errors(&file).map(|wrong| wrong.to_string()).collect();
-        assert!(wrong.is_empty(), "{name}: {wrong:#?}\n{text}");
-    };
+    let mut schema = Peer::schema(&schema);
+    let mut fits = |text: &str, name: &str| schema.accepts(&toml::from_str(text).expect(name));
     let happens = [
         "lose = true",
         "damage = true",
@@ -155,7 +152,7 @@ fn what_is_written_fits_the_schema() {
         let again = reads(&writes(&scenario, &[]), what);
         assert_eq!((scenario.messages.len(), &scenario.messages), (1, &again.messages), "{what}");
     }
-    for (place, shipped) in LIBRARY.iter().enumerate() {
+    for (place, shipped) in support::one_in(50, LIBRARY).enumerate() {
         fits(shipped.text, shipped.name);
         let scenario = reads(shipped.text, shipped.name);
         let subject = &scenario.subjects[place % scenario.subjects.len()];

@@ -9,12 +9,15 @@ use yaml_rust2::{Yaml, YamlLoader};
 pub fn run(build: &mut Build<'_>, recipe: &str) -> bool {
     let number = build.number.to_string();
     let recipe = recipe.replace("${{ github.run_number }}", &number);
-    let recipe = recipe.replace("${{ github.run_id }}", &number);
+    // For the caches, each build is another attempt of one run.
+    let recipe = recipe.replace("${{ github.run_id }}", "1");
+    let recipe = recipe.replace("${{ github.run_attempt }}", &number);
     let mut passed = true;
     for (name, job) in parse(&recipe)["jobs"].as_hash().expect("jobs") {
         if !passed && !job["needs"].is_badvalue() && !is_always(job) {
             continue;
         }
+        assert!(allows_fixed_addresses(job), "{job:?}");
         let shares = job["strategy"]["matrix"]["share"].as_vec().cloned();
         for share in shares.unwrap_or(vec![Yaml::Integer(1)]) {
             let share = share.as_i64().expect("a number").to_string();
@@ -34,6 +37,11 @@ fn text(value: &Yaml) -> &str {
     value.as_str().unwrap_or_default()
 }
 
+fn allows_fixed_addresses(job: &Yaml) -> bool {
+    let container = &job["container"];
+    container.is_badvalue() || text(&container["options"]).contains("seccomp=unconfined")
+}
+
 fn is_always(job_or_step: &Yaml) -> bool {
     text(&job_or_step["if"]) == "always()"
 }
@@ -50,6 +58,9 @@ fn steps(build: &mut Build<'_>, steps: &Yaml) -> bool {
             "" => passed &= build.step(&shell, text(&step["run"])),
             "actions/checkout" => shell = build.checkout(),
             "./.github/actions/splitbrain" => passed &= action(build, &mut shell, &step["with"]),
+            "Swatinem/rust-cache" => {}
+            // A cache cannot change.
+            "actions/cache/save" if build.server.path(with("key")).exists() => {}
             "actions/cache/save" => copy(&shell, ".", &paths, build.server, with("key")),
             "actions/cache/restore" => {
                 let all =
@@ -58,7 +69,16 @@ fn steps(build: &mut Build<'_>, steps: &Yaml) -> bool {
                     copy(build.server, newest, &paths, &shell, ".");
                 }
             }
+            // A single file loses its folder and its permissions.
+            "actions/upload-artifact" if shell.path(&paths).is_file() => {
+                let name = paths.rsplit('/').next().unwrap_or_default();
+                let bytes = fs::read(shell.path(&paths)).expect("a file");
+                build.kept.write(&format!("{}/{name}", with("name")), bytes);
+            }
             "actions/upload-artifact" => copy(&shell, ".", &paths, &build.kept, with("name")),
+            "actions/download-artifact" if with("pattern").is_empty() => {
+                copy(&build.kept, with("name"), "*", &shell, &paths)
+            }
             "actions/download-artifact" => {
                 assert_eq!(step["with"]["merge-multiple"], Yaml::Boolean(true));
                 for name in build.kept.expect(0, &format!("ls -d {}", with("pattern"))).lines() {
@@ -105,5 +125,21 @@ pub fn the_action_writes_one_junit_report() {
             assert_eq!(written, format!("{report}\nverdict={verdict}\n"));
             assert_eq!(shell.expect(0, "cat *.xml").contains("<failure"), has_bug);
         }
+    }
+}
+
+pub fn the_action_reports_errors_and_crashes() {
+    let server = Shell::new();
+    for (with, verdict, summary) in [
+        ("{ program: splitbrain, arguments: missing.toml }", "misused", "\n    error: "),
+        ("{ program: bash, command: killed.sh }", "crashed", "exit code 137"),
+        ("{ program: bash, command: killed.sh }", "crashed", "    ```\n    # text\n"),
+    ] {
+        let (mut build, mut shell) = (Build::new(&server, 1, false), Shell::new());
+        shell.write("killed.sh", "echo '```'; echo '# text'; exit 137");
+        assert!(!action(&mut build, &mut shell, &parse(with)));
+        assert_eq!(shell.expect(0, "cat GITHUB_OUTPUT"), format!("verdict={verdict}\n"));
+        let written = shell.expect(0, "cat GITHUB_STEP_SUMMARY");
+        assert!(written.contains(summary), "{written}");
     }
 }

@@ -243,7 +243,7 @@ listed!(TESTS:
     }
 
     fn wild_arguments_cause_no_panic() {
-        for seed in 0..10 {
+        for seed in 0..support::sized(1, 10) {
             let run = run("wild_arguments", seed);
             assert_eq!(run.end, Some(End::Exited(0)), "seed {seed}: {}", run.stderr);
         }

@@ -140,7 +140,7 @@ listed!(TESTS:
     }
 
     fn wild_arguments_on_sockets_cause_no_panic() {
-        for seed in 0..10 {
+        for seed in 0..support::sized(1, 10) {
             let run = run("wild_sockets", seed);
             assert_eq!(run.end, Some(End::Exited(0)), "seed {seed}: {}", run.stderr);
         }

@@ -84,7 +84,8 @@ async fn client(client: Client<Self>) -> Result {
 });
 
 #[test]
-fn a_client_library_executes_the_load_and_its_own_retries_are_checked() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_client_library_executes_the_load_and_its_own_retries_are_checked() {
     assert_eq!(failures::<Library>(), 0);
     app!(Retries, |node| { listen(node.id).await? }
     async fn client(client: Client<Self>) -> Result {
@@ -136,7 +137,7 @@ fn a_client_library_is_cut_off_with_its_client() {
 fn no_kind_of_fault_stops_the_simulator() {
     let lines = "nodes = 4\nclients.count = 2\nnetwork.transport = 'stream'\n\
                  nemesis = { kinds = 'all', beyond = true, swarm = true, every = '100ms..300ms' }";
-    for seed in 0..40 {
+    for seed in 0..support::sized(6, 40) {
         let outcome = run::<Library>(lines, seed).0.outcome;
         let finding = outcome.finding("no-panic").unwrap();
         assert_eq!((finding.verdict, &*finding.why), (Verdict::Holds, ""), "seed {seed}");

@@ -32,7 +32,8 @@ fn an_error_of_main_fails_the_run() {
 }
 
 #[test]
-fn a_task_that_only_yields_fails_the_run() {
+#[ignore = "`.ci/run` runs it"]
+fn long_a_task_that_only_yields_fails_the_run() {
     app!(Spins, |_| {
         loop {
             tokio::task::yield_now().await;

@@ -17,7 +17,7 @@ use sim_core::Rng;
 /// The number of histories for each model and level.
 #[allow(clippy::disallowed_methods)] // tests may look at their environment
 fn seeds() -> u64 {
-    if std::env::var("SPLITBRAIN_THOROUGH").is_ok() { 100_000 } else { 4_000 }
+    if std::env::var("SPLITBRAIN_THOROUGH").is_ok() { 100_000 } else { support::sized(500, 4_000) }
 }
 
 /// A history, and whether the oracle accepts it.

@@ -98,7 +98,7 @@ fn swarms_agree(seeds: Range<u64>) {
 
 #[test]
 fn the_oracle_agrees_on_the_first_seeds_of_each_swarm() {
-    swarms_agree(0..2);
+    swarms_agree(0..support::sized(1, 2));
 }
 
 /// Swarms draw neither the settings of products nor long pauses between requests.
