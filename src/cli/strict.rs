@@ -8,7 +8,9 @@ use std::collections::BTreeMap;
 
 /// Adds what `--strict` requires to the expectations of a summary, so that every format shows it.
 pub fn require(summary: &mut Summary) {
-    if summary.seeds.run == 0 {
+    // Runs that never started are undecided. What they lack would only hide that.
+    let unstarted = summary.undecided.iter().any(|one| one.property == "started");
+    if summary.seeds.run == 0 || unstarted && summary.seeds.unknown == summary.seeds.run {
         return;
     }
     let found =

@@ -47,6 +47,7 @@ fn submits_once(option: &str, array: &str) {
     assert!(printed.contains("all 2 runs"), "{printed}");
     assert_eq!(printed.contains("is ignored"), option == "-a5-9", "{printed}");
     shell.expect(0, &format!("{script} resume night"));
+    shell.expect(2, &format!("rm night/campaign\n{start}"));
     let submitted = shell.expect(0, "cat submitted");
     let arrays = submitted.split(' ').filter(|word| word.trim_start_matches('-').starts_with('a'));
     assert_eq!(Vec::from_iter(arrays), [array]);

@@ -163,7 +163,7 @@ fn a_scenario_that_cannot_run_has_no_verdict() {
     ] {
         has(&run(&room, "", &[change]).ended(3).out, &["UNDECIDED", "in the only run", why]);
     }
-    room.run(&format!("{ALLOW} run s.toml --junit report.xml")).ended(3);
+    room.run(&format!("{ALLOW} run s.toml --strict --junit report.xml")).ended(3);
     has(
         &room.read("report.xml"),
         &["errors=\"1\"", "<error message=\"undecided in", "the client c"],

@@ -42,6 +42,7 @@ runs:
       run: |
         if ! command -v "$PROGRAM" > /dev/null; then
           echo "::error::There is no program at '$PROGRAM'. Build it before this step, and check the input 'program'."
+          echo "The program is missing. Check the input 'program'." >> "$GITHUB_STEP_SUMMARY"
           echo "verdict=misused" >> "$GITHUB_OUTPUT"
           exit 2
         fi
