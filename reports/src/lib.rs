@@ -53,10 +53,8 @@ mod diagram;
 mod explain;
 mod faults;
 mod lives;
-mod meanings;
 mod measured;
 mod past;
-mod plain;
 mod senders;
 mod xml;
 

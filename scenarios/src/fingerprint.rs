@@ -47,7 +47,7 @@ pub fn fingerprint(property: &str, why: &str) -> String {
 
 /// Likely causes and lasting faults differ between runs that show the same failure.
 fn without_circumstances(property: &str, why: &str) -> String {
-    let why = why.split(sim_core::outcome::LIKELY_CAUSE).next().unwrap_or(why);
+    let why = why.split("; likely cause: ").next().unwrap_or(why);
     match (why.split_once(", while fault "), property) {
         (Some((what, _)), "leaders-agree") => {
             format!("{what}, long after the last fault or restart")

@@ -444,11 +444,7 @@ impl<'a> Runner<'a> {
 
     /// Runs a case: the inputs that a seed drew, or replacements for them.
     pub fn run_case(&self, case: &Case<'_>, extras: Extras) -> RunOutput {
-        let mut output = self.entry.run(&case.job(extras));
-        if let Some(trace) = &mut output.trace {
-            trace.details.breaks.clone_from(&case.scenario.expect.breaks);
-        }
-        output
+        self.entry.run(&case.job(extras))
     }
 
     /// Runs a case, but gives it up as soon as `is_stopped` returns true.

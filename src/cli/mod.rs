@@ -26,4 +26,3 @@ pub mod strict;
 pub mod summary;
 pub mod terminal;
 pub mod twice;
-pub mod warnings;

@@ -3,12 +3,11 @@
 use super::Part;
 use super::texts::Texts;
 use crate::lives::{Life, Lives as Alive};
-use crate::plain::plain;
 use crate::senders::Senders;
 use crate::steps::claim;
 use results::fact::Fact;
 use results::fault::{FaultKind, Role};
-use results::trace::{Trace, TraceCause, TraceEffect, TraceLost, TraceOperation};
+use results::trace::{Trace, TraceCause, TraceEffect, TraceLost, TraceOperation, TraceStep};
 use results::{NodeId, RequestId, Time};
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -75,8 +74,6 @@ struct Struck {
     kind: &'static str,
     words: String,
     hit: Vec<usize>,
-    /// The sides of a cut.
-    sides: Vec<Vec<usize>>,
     from: u64,
     until: Option<u64>,
 }
@@ -100,15 +97,11 @@ impl Faults {
                 open.insert(id, faults.list.len());
             }
             faults.of.insert(place, faults.list.len());
-            let sides = trace.details.sides.get(&place).into_iter().flatten();
             faults.list.push(Struck {
                 id: id.clone(),
                 kind,
                 words: text.clone(),
                 hit: hit.iter().map(|node| lanes.of(*node)).collect(),
-                sides: sides
-                    .map(|side| side.iter().map(|node| lanes.of(*node)).collect())
-                    .collect(),
                 from: at,
                 until: lasts.then_some(end),
             });
@@ -237,7 +230,7 @@ impl Columns {
             let by = senders.maker(place).filter(|by| shown.contains(by));
             columns.steps.by.push(by.map_or(0, |by| place - by));
             let fault = faults.of.get(&place).copied();
-            columns.step((trace, place), lanes, fault, part.words.contains(&place));
+            columns.step(step, lanes, fault, part.words.contains(&place));
         }
         for lost in &trace.lost {
             columns.lose(trace, lanes, shown, lost);
@@ -246,14 +239,7 @@ impl Columns {
         columns
     }
 
-    fn step(
-        &mut self,
-        (trace, place): (&Trace, usize),
-        lanes: &Lanes,
-        fault: Option<usize>,
-        in_words: bool,
-    ) {
-        let (step, mut timers) = (&trace.steps[place], trace.details.timers_of(place).iter());
+    fn step(&mut self, step: &TraceStep, lanes: &Lanes, fault: Option<usize>, in_words: bool) {
         let (cause, what, says) = match &step.cause {
             TraceCause::Boot => (0, 0, ""),
             TraceCause::Message { kind, text, .. } => (1, self.kind(kind), text.as_str()),
@@ -267,12 +253,7 @@ impl Columns {
             TraceCause::Fault { phase: "heals", .. } => (8, fault.unwrap_or_default(), ""),
             TraceCause::Fault { .. } => (9, fault.unwrap_or_default(), ""),
         };
-        let is_debug = matches!(step.cause, TraceCause::Message { .. } | TraceCause::Timer { .. });
-        let says = match in_words {
-            true if is_debug => self.text(&plain(says)),
-            true => self.text(says),
-            false => 0,
-        };
+        let says = if in_words { self.text(says) } else { 0 };
         let mut count = 0;
         for effect in &step.effects {
             // Disk writes are kept for all steps, so that the page can always show how much is on disk.
@@ -280,13 +261,7 @@ impl Columns {
                 continue;
             }
             count += 1;
-            let (is, to, mut says) = told(effect);
-            // The page shows the length of a timer when it expires.
-            if let TraceEffect::Timer { .. } = effect
-                && let Some((_, name, Some(_))) = timers.next()
-            {
-                says = plain(name).into_owned();
-            }
+            let (is, to, says) = told(effect);
             let says = if in_words { self.text(&says) } else { 0 };
             let effects = &mut self.steps.effects;
             effects.is.push(is);
@@ -294,7 +269,6 @@ impl Columns {
             effects.says.push(says);
         }
         let state = match &step.state {
-            Some(state) if in_words && state.contains(" { ") => self.text(&plain(state)),
             Some(state) if in_words => self.text(state),
             _ => 0,
         };
@@ -385,15 +359,16 @@ impl Columns {
 /// The number of an effect, its receiver and its text.
 fn told(effect: &TraceEffect) -> (u8, Option<NodeId>, String) {
     match effect {
-        TraceEffect::Send { to, text, .. } => (0, *to, plain(text).into()),
+        TraceEffect::Send { to, text, .. } => (0, *to, text.clone()),
         TraceEffect::Reply { client, text } => (1, Some(*client), text.clone()),
+        // The live page reads from these texts who holds which lock.
         TraceEffect::Claim { fact: fact @ (Fact::Enters { .. } | Fact::Leaves { .. }) } => {
             (2, None, fact.to_string())
         }
         TraceEffect::Claim { fact } => (2, None, claim(fact)),
-        TraceEffect::Write { text } => (3, None, plain(text).into()),
+        TraceEffect::Write { text } => (3, None, text.clone()),
         TraceEffect::Sync => (4, None, String::new()),
-        TraceEffect::Timer { text } => (5, None, plain(text).into()),
+        TraceEffect::Timer { text } => (5, None, without_length(text)),
         TraceEffect::Invoke { text } => (6, None, text.clone()),
         TraceEffect::Ask { to, text } => (7, Some(*to), text.clone()),
         TraceEffect::Return { text, .. } => (8, None, text.clone()),
@@ -405,6 +380,11 @@ fn told(effect: &TraceEffect) -> (u8, Option<NodeId>, String) {
 /// Rounds a time to microseconds. More digits carry no information, and would be a third of the page.
 pub(super) fn rounded(at: Time) -> u64 {
     at.0 / 1_000 * 1_000
+}
+
+/// The name of a timer without its duration, which the page shows when it expires.
+fn without_length(timer: &str) -> String {
+    timer.rsplit_once(" in ").map_or(timer, |(name, _)| name).to_owned()
 }
 
 #[cfg(test)]

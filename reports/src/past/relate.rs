@@ -13,21 +13,6 @@ pub(crate) fn facts(step: &TraceStep) -> impl Iterator<Item = &Fact> {
     })
 }
 
-/// The transaction that a fact decides something about.
-pub(super) fn transaction_of(fact: &Fact) -> Option<u64> {
-    match *fact {
-        Fact::Begins { transaction }
-        | Fact::Ends { transaction }
-        | Fact::Votes { transaction, .. }
-        | Fact::Concludes { transaction, .. }
-        | Fact::Does { transaction, .. }
-        | Fact::Undoes { transaction, .. }
-        | Fact::Declines { transaction, .. }
-        | Fact::DeadLetters { transaction, .. } => Some(transaction),
-        _ => None,
-    }
-}
-
 /// Whether a text starts with the name of this request: `c1#5 put x 1`.
 pub(super) fn is_of(text: &str, request: &str) -> bool {
     text.strip_prefix(request).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))

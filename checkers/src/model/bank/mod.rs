@@ -306,10 +306,6 @@ impl Service for Bank {
         op.steps().iter().all(|step| !step.writes())
     }
 
-    fn is_declined(reply: &BankReply) -> bool {
-        *reply == BankReply::Declined
-    }
-
     fn is_failure(reply: &BankReply) -> bool {
         *reply == BankReply::Aborted
     }

@@ -325,10 +325,6 @@ impl Service for Orders {
         }
     }
 
-    fn is_declined(reply: &OrderReply) -> bool {
-        matches!(reply, OrderReply::Rejected { .. })
-    }
-
     fn show_reply(reply: &OrderReply) -> String {
         match reply {
             OrderReply::Completed => "completed".into(),

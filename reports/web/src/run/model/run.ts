@@ -54,8 +54,14 @@ export function decode(page: Page): Run {
     clients: which("client"),
     end,
     violation: firstViolation(page, steps),
-    expected: new Set(page.head.breaks),
+    expected: expectedToFail(page.head.settings),
   };
+}
+
+/** The properties that the settings, a scenario in TOML, list as `breaks = ["linearizable"]`. */
+export function expectedToFail(settings: string[]): ReadonlySet<string> {
+  const list = /^breaks\s*=\s*\[([^\]]*)\]/m.exec(settings.join("\n"))?.[1] ?? "";
+  return new Set([...list.matchAll(/"([^"\\]*)"/g)].map(([, name]) => name!));
 }
 
 function firstViolation(page: Page, steps: Steps): Violation | null {
