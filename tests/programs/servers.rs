@@ -277,7 +277,7 @@ fn released_scenarios_of_servers_are_still_valid() {
         let room = room_with(&format!("{RELEASED}/servers/{server}"));
         for file in room.files("").iter().filter(|file| file.ends_with(".toml")) {
             // The programs need not be installed: splitbrain looks for them after it has read the file.
-            let error = room.run(&format!("run {file} --dry-run")).refused().err;
+            let error = room.run(&format!("run {file} --dry-run")).ended(2).err;
             assert!(
                 error.contains("cannot find the program") || error.contains("--allow"),
                 "{error}"
