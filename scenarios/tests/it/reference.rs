@@ -343,7 +343,8 @@ fn the_defaults_of_the_page_are_those_of_the_reader() {
 }
 
 #[test]
-fn the_examples_of_the_tables_fit_the_schema() {
+#[ignore = "`.ci/run` runs it"]
+fn long_the_examples_of_the_tables_fit_the_schema() {
     let (schema, rows) = (schema(&all()), rows());
     let mut schema = Peer::schema(&schema);
     let tables = ["Forms of", "Fault", "Varies"];

@@ -7,7 +7,7 @@ use crate::shell::{SPLITBRAIN, Shell};
 use std::fs;
 use std::sync::LazyLock;
 
-/// Has the repository, and a home for Cargo that keeps its clones out of the user's.
+/// Holds the repository and a separate `CARGO_HOME`, so that Cargo leaves no clones in the user's home.
 const FOLDER: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/recipes");
 
 static COMMIT: LazyLock<String> = LazyLock::new(|| {
