@@ -69,7 +69,7 @@ fn a_run_as_a_line() {
 #[test]
 fn the_other_forms_have_what_their_schemas_say() {
     let rows = [MutantRow { protocol: "raft".into(), id: "x".into(), ..MutantRow::default() }];
-    reads::<Output>(&json::mutants(&rows));
+    reads::<results::json::mutants::Mutants>(&json::mutants(&rows));
     let value = read(&json::mutants(&rows));
     fits(&value, "mutants");
     assert_eq!(value["bugs"][0]["caught"], false);
