@@ -1,5 +1,6 @@
 //! Judges a history with its model, and reports the result with the lines of the operations.
 
+use crate::Value;
 use crate::history::{History, NEVER, Status, Verb};
 use crate::models::{self, Finding, Progress, Task};
 use crate::{Checked, Cited, Error, Level, Model, Options, initial};
@@ -71,6 +72,7 @@ fn judge_at(
     }
     note_stored_level(&task);
     note_stored_end(&task);
+    note_doubtful_keys(&task);
     let with = |test: fn(Status) -> bool| all.iter().filter(|one| test(one.status)).count() as u64;
     let cite = |indices: &[usize]| indices.iter().map(|at| cited(history, *at)).collect();
     Ok(Checked {
@@ -174,6 +176,34 @@ fn note_stored_level(task: &Task<'_>) {
         ),
     };
     task.notes.borrow_mut().add(&format!("{what}; --level sets another level"), 0);
+}
+
+/// Each key is judged alone, so a slip in a key can hide a violation.
+fn note_doubtful_keys(task: &Task<'_>) {
+    let (history, mut notes) = (task.history, task.notes.borrow_mut());
+    let plain = |key: &Value| match key {
+        Value::Text(text) | Value::Word(text) => Some(text.trim().to_owned()),
+        Value::Int(number) => Some(number.to_string()),
+        _ => None,
+    };
+    let mut seen = rustc_hash::FxHashSet::default();
+    let doubt = |key: &Value| match plain(key) {
+        None if *key == Value::Nil && history.keys.values.len() > 1 => {
+            Some("an operation has no key, but others have one; it is judged apart from them")
+        }
+        plain => (!seen.insert(plain?)).then_some(
+            "a key differs from another only by blanks or quotes; they are judged apart",
+        ),
+    };
+    let doubts = Vec::from_iter(history.keys.values.iter().map(doubt));
+    for one in history.operations.iter().filter(|one| one.status != Status::Fail) {
+        use Verb::{Add, Append, Cas, Delete, Read, Remove, Write};
+        if let (Some(Some(doubt)), Add | Append | Cas | Delete | Read | Remove | Write) =
+            (doubts.get(one.key as usize), one.verb)
+        {
+            notes.add(doubt, one.line);
+        }
+    }
 }
 
 fn note_stored_end(task: &Task<'_>) {

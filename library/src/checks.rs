@@ -22,7 +22,7 @@ pub use sim_core::drive::replay::hash_of;
 #[doc(inline)]
 pub use sim_core::history::{History, Operation};
 #[doc(inline)]
-pub use sim_core::measure::{Better, Headline, OwnMeasure};
+pub use sim_core::measure::{Better, Headline, OwnMeasure, Stake};
 #[doc(inline)]
 pub use sim_core::observe::{ClientCause, FaultPhase};
 #[doc(inline)]

@@ -21,5 +21,5 @@ pub use sim_core::context::Target;
 pub use sim_core::{
     Abilities, Added, Authentication, Byzantine, Chance, Claim, Config, Context, Data, Fact, Liar,
     NoOptions, NodeId, NodeSet, Op, Process, ReadPath, Reply, Reporting, Rng, Seal, Span,
-    SpanRange, Status, Time,
+    SpanRange, Status, Time, Wording,
 };

@@ -7,7 +7,7 @@ use crate::past::{RelevantSteps, Row, facts};
 use crate::words::{count, cut, width, wrap};
 use anstyle::{AnsiColor, Style};
 use results::fault::Role;
-use results::trace::{Trace, TraceCause, TraceStep};
+use results::trace::{Trace, TraceCause, TraceStep, Wording};
 use results::{CompactSort, Fact, NodeId, Time};
 use std::fmt::Write;
 
@@ -57,7 +57,7 @@ pub(crate) fn draw(
             lives.advance(step);
         }
         if told.contains(&number) {
-            let words = format!("… {} similar steps", count(row.elided as u64));
+            let words = format!("… {} other events", count(row.elided as u64));
             diagram.line(None, diagram.lifelines(&lives), &words, true);
         }
         let step = &trace.steps[row.step];
@@ -69,7 +69,7 @@ pub(crate) fn draw(
         diagram.line((last != Some(step.at)).then_some(step.at), canvas, &words, false);
         last = Some(step.at);
     }
-    diagram.legend();
+    diagram.legend(&trace.details.wording);
     diagram.out
 }
 
@@ -167,23 +167,13 @@ impl<'a> Diagram<'a> {
         }
         let Some(place) = step.node.and_then(|node| self.column(node)) else { return canvas };
         let life = after.of(self.columns[place]);
-        let (symbol, label) = mark(step, life);
+        let symbol = mark(step, life);
         canvas[self.x(place)] = symbol;
         let to = row.arrow.as_ref().and_then(|(to, kind)| Some((self.column(*to)?, kind)));
-        match to {
-            Some((to, kind)) if to != place && symbol != CANDIDATE => {
-                self.arrow(&mut canvas, place, to, kind);
-            }
-            _ => self.label(&mut canvas, place, &label),
+        if let Some((to, kind)) = to.filter(|(to, _)| *to != place && symbol != CANDIDATE) {
+            self.arrow(&mut canvas, place, to, kind);
         }
         canvas
-    }
-
-    /// Words beside a symbol, if there is room. The last column has none, because the explanation follows there.
-    fn label(&self, canvas: &mut [char], place: usize, label: &str) {
-        if place + 1 < self.columns.len() && width(label) + 3 <= self.apart {
-            write_at(canvas, self.x(place) + 2, label);
-        }
     }
 
     fn arrow(&self, canvas: &mut [char], from: usize, to: usize, kind: &str) {
@@ -232,9 +222,15 @@ impl<'a> Diagram<'a> {
             .collect()
     }
 
-    fn legend(&mut self) {
+    fn legend(&mut self, wording: &Wording) {
+        let own = |symbol, word| match symbol {
+            CANDIDATE => wording.candidate,
+            LEADER => wording.leader,
+            _ => word,
+        };
         let used = LEGEND.iter().filter(|(symbol, _)| self.used.contains(symbol));
-        let legend: Vec<String> = used.map(|(symbol, word)| format!("{symbol} {word}")).collect();
+        let legend: Vec<String> =
+            used.map(|(symbol, word)| format!("{symbol} {}", own(*symbol, *word))).collect();
         if !legend.is_empty() {
             for line in wrap(&legend.join("   "), self.words_at + self.words - LEFT) {
                 let line = format!("{}{line}", " ".repeat(LEFT));
@@ -268,18 +264,18 @@ fn still(symbol: char) -> char {
     }
 }
 
-/// The symbol of a node at a step, and a word or two beside it.
-fn mark(step: &TraceStep, life: Life) -> (char, String) {
+/// The symbol of a node at a step.
+fn mark(step: &TraceStep, life: Life) -> char {
     for fact in facts(step) {
         match fact {
-            Fact::Leads { epoch } => return (LEADER, format!("leads {epoch}")),
-            Fact::Campaigns { .. } => return (CANDIDATE, "candidate".to_owned()),
+            Fact::Leads { .. } => return LEADER,
+            Fact::Campaigns { .. } => return CANDIDATE,
             _ => {}
         }
     }
     match step.cause {
-        TraceCause::Boot => (BOOT, "restarts".to_owned()),
-        _ => (lifeline(life), String::new()),
+        TraceCause::Boot => BOOT,
+        _ => lifeline(life),
     }
 }
 

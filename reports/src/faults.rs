@@ -2,45 +2,66 @@
 
 use crate::lives::is_crash;
 use crate::words::{count, join};
-use results::fault::FaultKind;
+use results::fault::{Disturbs, FaultKind};
+use results::trace::{Trace, TraceCause};
 use results::{CompactSort, NodeId};
+use std::collections::BTreeSet;
 
-/// What happens when a fault occurs. `text` is the description in the trace, such as `cut n1 n2 | n3`.
-pub(crate) fn occurs(kind: &str, hit: &[NodeId], text: &str) -> String {
-    if is(kind, FaultKind::Pause) && !hit.is_empty() {
-        let verb = if hit.len() == 1 { "is" } else { "are" };
-        return format!("{} {verb} paused", nodes(hit));
-    }
-    if is_crash(kind) && !hit.is_empty() {
-        return crashes(kind, hit, text);
-    }
-    let sides = text.strip_prefix("cut ").unwrap_or_default();
-    if let Some((from, to)) = sides.split_once(" > ").filter(|_| is(kind, FaultKind::OneWayCut)) {
-        return format!("messages from {} no longer reach {}", listed(from), listed(to));
-    }
-    let groups: Vec<&str> = sides.split(" | ").collect();
-    match groups.as_slice() {
-        [one, other] if is(kind, FaultKind::Cut) => {
-            format!("a network partition separates {} from {}", listed(one), listed(other))
+/// What happens in the step at this place, in which a fault occurs.
+pub(crate) fn occurs(trace: &Trace, place: usize) -> String {
+    let TraceCause::Fault { id, kind, hit, text, .. } = &trace.steps[place].cause else {
+        return String::new();
+    };
+    match trace.details.sides.get(&place) {
+        Some(sides) => separates(sides, is(kind, FaultKind::OneWayCut)),
+        None if hit.is_empty() => text.clone(),
+        None if is(kind, FaultKind::Pause) => {
+            format!("{} {} paused", nodes(hit), if hit.len() == 1 { "is" } else { "are" })
         }
-        [_, _, ..] if is(kind, FaultKind::Cut) => {
-            let names = Vec::from_iter(sides.split([' ', '|']).filter(|name| !name.is_empty()));
-            let overlap = (1..names.len()).any(|place| names[..place].contains(&names[place]));
+        None if is_crash(kind) => crashes(kind, hit, trace.details.kills.contains(id)),
+        None => text.clone(),
+    }
+}
+
+/// Whether a fault stops a process, a link or a disk, and does not only change a speed, a clock or single messages.
+pub(crate) fn is_major(kind: &str) -> bool {
+    use FaultKind::{ClockDrift, ClockJump, SlowDisk, SlowNode};
+    !FaultKind::named(kind).is_some_and(|it| {
+        it.disturbs() == Disturbs::Messages
+            || [ClockDrift, ClockJump, SlowDisk, SlowNode].contains(&it)
+    })
+}
+
+fn separates(sides: &[Vec<NodeId>], is_one_way: bool) -> String {
+    match sides {
+        [from, to @ ..] if is_one_way => {
+            format!("messages from {} no longer reach {}", nodes(from), nodes(&to.concat()))
+        }
+        [one, other] => {
+            format!("a network partition separates {} from {}", nodes(one), nodes(other))
+        }
+        _ => {
+            let all = sides.concat();
+            let overlap = BTreeSet::from_iter(&all).len() < all.len();
             let does = if overlap { "leaves only the links within" } else { "separates" };
-            format!("a network partition {does} the groups {sides}")
+            let group =
+                |side: &Vec<NodeId>| Vec::from_iter(side.iter().map(NodeId::to_string)).join(" ");
+            format!(
+                "a network partition {does} the groups {}",
+                Vec::from_iter(sides.iter().map(group)).join(" | ")
+            )
         }
-        _ => text.to_owned(),
     }
 }
 
 /// That nodes crash, and what their disks keep.
-fn crashes(kind: &str, hit: &[NodeId], text: &str) -> String {
+fn crashes(kind: &str, hit: &[NodeId], keeps_all: bool) -> String {
     let is_one = hit.len() == 1;
-    let how = match text {
-        _ if is(kind, FaultKind::TornCrash) => " in the middle of a write",
+    let how = match keeps_all {
+        _ if is(kind, FaultKind::TornCrash) => ", which can tear unsynced writes",
         _ if is(kind, FaultKind::WipedCrash) && is_one => " and loses its disk",
         _ if is(kind, FaultKind::WipedCrash) => " and lose their disks",
-        text if !text.contains("keep") => "",
+        false => "",
         _ if is_one => " and keeps all writes",
         _ => " and keep all writes",
     };
@@ -78,11 +99,6 @@ fn nodes(hit: &[NodeId]) -> String {
     briefly(&hit.iter().map(NodeId::to_string).collect::<Vec<_>>())
 }
 
-/// `n1 n2 n3` as `n1, n2 and n3`.
-fn listed(side: &str) -> String {
-    briefly(&side.split(' ').map(str::to_owned).collect::<Vec<_>>())
-}
-
 /// All names, or the first few of a long list.
 fn briefly(names: &[String]) -> String {
     match names.len() {
@@ -101,22 +117,22 @@ mod tests {
 
     #[test]
     fn partitions_are_described() {
-        let told = [
-            ("cut", "cut n1 n2 | n3", "a network partition separates n1 and n2 from n3"),
-            ("cut", "cut n1 | n2 | n3", "a network partition separates the groups n1 | n2 | n3"),
-            ("one-way-cut", "cut n1 > n2 n3", "messages from n1 no longer reach n2 and n3"),
-            ("crash", "crash n1", "crash n1"),
-            ("cut", "something new", "something new"),
-        ];
-        for (kind, text, want) in told {
-            assert_eq!(occurs(kind, &[], text), want);
-        }
-        assert_eq!(occurs("pause", &[NodeId(3), NodeId(0)], ""), "n1 and n4 are paused");
-        let many: Vec<NodeId> = (0..50).map(NodeId).collect();
-        assert_eq!(occurs("pause", &many, ""), "n1, n2, n3 and 47 others are paused");
-        let kept = "crash n1, whose disk keeps everything";
-        assert_eq!(occurs("crash", &[NodeId(0)], kept), "n1 crashes and keeps all writes");
-        assert_eq!(occurs("crash", &[NodeId(0), NodeId(1)], "crash n1 n2"), "n1 and n2 crash");
+        let [n1, n2, n3] = [0, 1, 2].map(NodeId);
+        assert_eq!(
+            separates(&[vec![n1, n2], vec![n3]], false),
+            "a network partition separates n1 and n2 from n3"
+        );
+        assert_eq!(
+            separates(&[vec![n1], vec![n2], vec![n3]], false),
+            "a network partition separates the groups n1 | n2 | n3"
+        );
+        assert_eq!(
+            separates(&[vec![n1], vec![n3, n2]], true),
+            "messages from n1 no longer reach n2 and n3"
+        );
+        assert_eq!(nodes(&Vec::from_iter((0..50).map(NodeId))), "n1, n2, n3 and 47 others");
+        assert_eq!(crashes("crash", &[n1], true), "n1 crashes and keeps all writes");
+        assert_eq!(crashes("crash", &[n1, n2], false), "n1 and n2 crash");
     }
 
     #[test]

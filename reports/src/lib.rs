@@ -53,8 +53,10 @@ mod diagram;
 mod explain;
 mod faults;
 mod lives;
+mod meanings;
 mod measured;
 mod past;
+mod plain;
 mod senders;
 mod xml;
 

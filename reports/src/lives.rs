@@ -29,6 +29,11 @@ impl Lives {
         self.0.contains_key(&node)
     }
 
+    /// Whether some node believes that it leads.
+    pub(crate) fn has_leader(&self) -> bool {
+        self.0.values().any(|life| life.role == Role::Leader)
+    }
+
     /// Applies a step.
     pub(crate) fn advance(&mut self, step: &TraceStep) {
         if let TraceCause::Fault { kind, phase, hit, .. } = &step.cause {

@@ -2,22 +2,11 @@
 
 use crate::colour::{DIM, NAME, WARN};
 use crate::layout::Layout;
+use crate::meanings;
 use crate::words::{self, brief, count, cut, join, pad, width, wrap};
-use results::measure::Measure;
+use results::measure::{OwnMeasure, Stake};
 use results::summary::{MeasureSummary, OpenWaits, Summary};
 use results::{CompactSort, Span};
-
-/// The measures that every report shows, and what they mean in a few words.
-const SHOWN: [(&str, &str); 8] = [
-    ("failover", "from a lost leader to the next commit"),
-    ("election-time", "from a lost leader to the next leader"),
-    ("latency", "from a request to its answer"),
-    ("unavailable", "longest time without any answer in a run"),
-    ("recovery", "from the last fault's end to an answer"),
-    ("start-up", "from the first request to an answer"),
-    ("in-doubt", "from a yes vote to the known outcome"),
-    ("lock-wait", "waiting for locks of other transactions"),
-];
 
 /// The measures that are shown in percent.
 const SHARES: [&str; 3] = ["overlap", "under-fault", "availability"];
@@ -33,21 +22,9 @@ const NARROW: usize = 44;
 /// How long things took, and the cost of an operation; with `verbose`, every measure. Empty when nothing was measured.
 pub(crate) fn table(summary: &Summary, verbose: bool, layout: Layout) -> String {
     let mut lines = Vec::new();
-    let own = summary.own_measures.iter().filter_map(|one| Some((one.measure.name, one.label?)));
-    let labels: Vec<_> = own.chain(SHOWN).collect();
-    let place = |name: &str| labels.iter().position(|(shown, _)| *shown == name);
-    let is_shown = |measure: &&MeasureSummary| {
-        let is_wanted = verbose || place(&measure.name).is_some();
-        let needs_clients = measure.name == "unavailable" && measure.max == 0;
-        let needs_faults = measure.name == "recovery" && summary.fired.is_empty() && !verbose;
-        measure.samples > 0
-            && !needs_clients
-            && !needs_faults
-            && is_wanted
-            && is_distribution(measure, summary)
-    };
-    let mut shown: Vec<&MeasureSummary> = summary.measures.iter().filter(is_shown).collect();
-    shown.compact_sort_by_key(|measure| place(&measure.name).unwrap_or(labels.len()));
+    let (shown, of_runs): (Vec<_>, Vec<_>) = wanted(summary, verbose)
+        .into_iter()
+        .partition(|(_, meaning)| meaning.is_none_or(|it| it.measure.distribution));
     let numbers = 4 * NUMBER;
     let room = layout.width - numbers;
     if !shown.is_empty() {
@@ -56,10 +33,10 @@ pub(crate) fn table(summary: &Summary, verbose: bool, layout: Layout) -> String 
         let title = layout.colour.paint(NAME, &pad(&cut("Measured in all runs", room - 1), room));
         lines.push(format!("{title}{}", layout.colour.paint(DIM, &heads)));
     }
-    for measure in shown {
+    for (measure, meaning) in shown {
         let MeasureSummary { name, p50, p90, p99, max, .. } = measure;
         let values = [p50, p90, p99, max].map(|value| aligned(&bound(measure, *value)));
-        let about = place(name).map_or("", |place| labels[place].1);
+        let about = meaning.and_then(|it| it.label).unwrap_or_default();
         lines.extend(labelled(name, about, layout, &values.concat()));
         if let Some(OpenWaits { count: waits, max, .. }) = measure.never_ended {
             let (longest, waits) = (
@@ -74,11 +51,17 @@ pub(crate) fn table(summary: &Summary, verbose: bool, layout: Layout) -> String 
         }
     }
     let per_operation = per_operation(summary);
-    if !per_operation.is_empty() {
+    if !per_operation.is_empty() && summary.chosen.is_empty() {
         let text = format!("Cost of each successful operation: {per_operation}.");
         lines.extend(wrap(&text, layout.width - 2).iter().map(|line| format!("  {line}")));
     }
-    let numbers = numbers_of_runs(summary, verbose, layout);
+    let mut numbers = numbers_of_runs(&of_runs, layout);
+    let is_harm = |(measure, meaning): &Shown<'_>| {
+        measure.max > 0 && meaning.is_some_and(|it| meanings::stake(it) <= Stake::Harm)
+    };
+    if of_runs.iter().any(is_harm) {
+        std::mem::swap(&mut lines, &mut numbers);
+    }
     if !lines.is_empty() && !numbers.is_empty() {
         lines.push(String::new());
     }
@@ -101,9 +84,37 @@ fn labelled(name: &str, about: &str, layout: Layout, numbers: &str) -> Vec<Strin
     }
 }
 
-/// Whether a run yields many samples of it. This is assumed of measures that are not in the catalogue.
-fn is_distribution(measure: &MeasureSummary, summary: &Summary) -> bool {
-    Measure::find(&measure.name, &summary.own_measures).is_none_or(|known| known.distribution)
+/// A measure, and its declaration if it has one.
+type Shown<'a> = (&'a MeasureSummary, Option<&'a OwnMeasure>);
+
+/// Each harm that occurred, and the measures with a label. The most important ones are first.
+fn wanted(summary: &Summary, verbose: bool) -> Vec<Shown<'_>> {
+    let declared = meanings::all(&summary.own_measures);
+    let place =
+        |measure: &MeasureSummary| declared.iter().position(|one| one.measure.name == measure.name);
+    let is_wanted = |(measure, meaning): &Shown<'_>| {
+        if !summary.chosen.is_empty() {
+            return summary.chosen.iter().any(|one| one.split('.').next() == Some(&measure.name));
+        }
+        let Some(meaning) = meaning else { return verbose };
+        let is_listed = verbose || meaning.label.is_some();
+        match measure.max {
+            _ if measure.name == "recovery" && summary.fired.is_empty() => verbose,
+            // A common measure that is always 0 is about something that the protocol does not do.
+            0 => is_listed && summary.own_measures.contains(meaning),
+            _ => {
+                is_listed
+                    || meaning.is_first
+                    || meanings::stake(meaning) <= Stake::Harm && meaning.follows.is_empty()
+            }
+        }
+    };
+    let measured = summary.measures.iter().filter(|one| one.samples > 0);
+    let mut all = Vec::from_iter(
+        measured.map(|one| (one, place(one).map(|at| declared[at]))).filter(is_wanted),
+    );
+    all.compact_sort_by_key(|(one, _)| place(one).unwrap_or(usize::MAX));
+    all
 }
 
 /// Messages, syncs and bytes for each operation that succeeded.
@@ -132,21 +143,10 @@ fn per_operation(summary: &Summary) -> String {
 }
 
 /// What has one number in each run: the smallest, the median and the largest of all runs.
-fn numbers_of_runs(summary: &Summary, verbose: bool, layout: Layout) -> Vec<String> {
-    let own = |measure: &MeasureSummary| {
-        summary.own_measures.iter().find(|one| one.measure.name == measure.name)
-    };
-    // A common measure that is 0 in every run is about something that the protocol does not do.
-    let is_number = |measure: &&MeasureSummary| {
-        let is_wanted = match own(measure) {
-            Some(own) => verbose || own.label.is_some() || own.is_first && measure.max > 0,
-            None => verbose && measure.max > 0,
-        };
-        is_wanted && !is_distribution(measure, summary) && measure.samples > 0
-    };
+fn numbers_of_runs(shown: &[Shown<'_>], layout: Layout) -> Vec<String> {
     let room = layout.width - 3 * NUMBER;
     let mut lines: Vec<String> = Vec::new();
-    for measure in summary.measures.iter().filter(is_number) {
+    for (measure, meaning) in shown {
         if lines.is_empty() {
             let head = ["smallest", "median", "largest"].map(|head| format!("{head:>NUMBER$}"));
             let title =
@@ -154,7 +154,7 @@ fn numbers_of_runs(summary: &Summary, verbose: bool, layout: Layout) -> Vec<Stri
             lines.push(format!("{title}{}", layout.colour.paint(DIM, &head.concat())));
         }
         let values = [measure.min, measure.p50, measure.max];
-        let label = own(measure).and_then(|own| own.label).unwrap_or_default();
+        let label = meaning.and_then(|own| own.label).unwrap_or_default();
         let values = values.map(|value| match SHARES.contains(&measure.name.as_str()) {
             true => aligned(&percent(value)),
             false => aligned(&quantity(&measure.unit, value)),

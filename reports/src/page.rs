@@ -26,7 +26,7 @@ use crate::senders::Senders;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use results::outcome::{Finding, Outcome, Verdict};
-use results::trace::Trace;
+use results::trace::{Trace, Wording};
 use results::{CompactSort, Time};
 use serde::Serialize;
 use std::ops::Range;
@@ -60,7 +60,7 @@ pub struct About<'a> {
     pub heal: Time,
     /// The command that repeats the run.
     pub reproduce: &'a str,
-    /// The scenario in TOML, line by line. The page reads from `breaks` which properties are expected to fail.
+    /// The scenario in TOML, line by line.
     pub settings: &'a [String],
     /// The explanation of the failure; empty if nothing failed.
     pub story: &'a str,
@@ -74,7 +74,7 @@ pub fn page(about: &About<'_>, outcome: &Outcome, trace: &Trace) -> String {
     let around = around(outcome, trace);
     let senders = Senders::of(trace, trace.steps.len());
     let lanes = Lanes::new(outcome.nodes, about.clients, trace);
-    let moments = Moments::of(trace, outcome, &lanes, about.property);
+    let moments = Moments::of(trace, outcome, &lanes);
     let packed = |steps: usize, words: usize| {
         let part = Part::around(around, trace.steps.len(), steps, words);
         let run = Run::of(about, outcome, &senders, &part);
@@ -158,10 +158,13 @@ struct Run<'a> {
     schema: &'static str,
     head: Head<'a>,
     story: &'a str,
+    wording: Wording,
     findings: Vec<ShownFinding<'a>>,
     faults: Faults,
     lanes: Lanes,
     lives: Lives,
+    /// Only the live page shows them.
+    holds: Vec<live::Hold>,
     #[serde(skip_serializing_if = "Option::is_none")]
     replicas: Option<Replicas<'a>>,
     #[serde(flatten)]
@@ -185,6 +188,7 @@ struct Head<'a> {
     steps: u64,
     reproduce: &'a str,
     settings: &'a [String],
+    breaks: &'a [String],
 }
 
 #[derive(Serialize)]
@@ -236,9 +240,12 @@ impl<'a> Run<'a> {
                 steps: outcome.steps,
                 reproduce: about.reproduce,
                 settings: about.settings,
+                breaks: &trace.details.breaks,
             },
             story: about.story,
+            wording: trace.details.wording,
             findings: findings(outcome, about.property),
+            holds: Vec::new(),
             lives: Lives::of(trace, &lanes),
             replicas: Replicas::of(trace, &lanes),
             faults,

@@ -5,28 +5,31 @@
 //! contains all steps up to a certain one. One number for each node is therefore enough.
 
 mod relate;
+mod suspects;
 
 pub(crate) use relate::{facts, involved, sends};
 
 use crate::senders::Senders;
 use crate::{body, words};
-use relate::{contradict, is_of};
+use relate::{contradict, is_of, is_repeat};
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Time};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// The maximum number of steps in a story.
+/// The maximum number of steps in a story, without the ends of its faults.
 const MAX_ROWS: usize = 14;
 /// The maximum number of nodes and clients in a diagram.
 const MAX_COLUMNS: usize = 7;
 /// How many messages are followed back from an important step.
 const MAX_HOPS: usize = 6;
+/// How many crashes, cuts and similar faults are more important than messages.
+const MAX_MAJOR: usize = 2;
 /// How many faults are more important than elections.
-const MAX_FAULTS: usize = 6;
+const MAX_FAULTS: usize = 4;
 /// How many restarts are more important than elections.
-const MAX_BOOTS: usize = 4;
+const MAX_BOOTS: usize = 2;
 /// How many restarts with lost files are more important than messages.
 const MAX_LOSSES: usize = 2;
 
@@ -51,6 +54,8 @@ pub(crate) struct Row {
     pub(crate) arrow: Option<(NodeId, String)>,
     /// How many less important steps are left out before it.
     pub(crate) elided: usize,
+    /// Whether the story also says what it received, wrote and sent.
+    pub(crate) is_detailed: bool,
 }
 
 /// Why a step is important. The most important reasons come first.
@@ -58,6 +63,7 @@ pub(crate) struct Row {
 enum Weight {
     Violation,
     Loss,
+    Subject,
     Chain,
     Struck,
     Role,
@@ -77,11 +83,24 @@ pub(crate) fn relevant_steps(trace: &Trace, breach: &SeedViolation) -> RelevantS
     past.violation(end, breach.step.is_some());
     past.forgotten(end, &named, &breach.why);
     past.operations(&involved(trace, breach));
+    past.transactions(&breach.why);
+    past.last_acts(&named);
+    past.last_news(&named);
+    if !is_own_step(breach, &trace.steps[end]) && involved(trace, breach).is_empty() {
+        past.last_attempt();
+    }
     past.roles(&named);
     past.faults();
     past.losses();
     past.forget_early_roles();
     past.pick(&named)
+}
+
+/// Whether this step, the last of a story, is the violation. A deadline can pass in the step of any node.
+pub(crate) fn is_own_step(breach: &SeedViolation, step: &TraceStep) -> bool {
+    let named = words::named(&breach.why);
+    let is_named = named.is_empty() || step.node.is_none_or(|node| named.contains(&node));
+    breach.step.is_some() && (is_named || facts(step).next().is_some())
 }
 
 /// The step of the violation. If it is not known: the last step before the violation, if possible of a node or client
@@ -109,6 +128,8 @@ struct Past<'a> {
     arrows: BTreeMap<usize, (NodeId, String)>,
     /// The nodes that the story is about, in the order in which they were found.
     about: Vec<NodeId>,
+    /// The steps that may be the wrong one.
+    detailed: Vec<usize>,
 }
 
 impl<'a> Past<'a> {
@@ -121,6 +142,7 @@ impl<'a> Past<'a> {
             weights: BTreeMap::new(),
             arrows: BTreeMap::new(),
             about: Vec::new(),
+            detailed: Vec::new(),
         }
     }
 
@@ -193,13 +215,15 @@ impl<'a> Past<'a> {
     /// Follows messages back from an important step.
     fn chain(&mut self, place: usize, weight: Weight) {
         self.weigh(place, weight);
+        self.detailed.push(place);
         let mut place = place;
-        for _ in 0..MAX_HOPS {
+        for hop in 0..MAX_HOPS {
             let Some((sender, kind)) = self.sender(self.origin(place)) else { return };
             if let Some(to) = self.step(place).node {
                 self.arrows.entry(sender).or_insert_with(|| (to, kind.to_owned()));
             }
             self.weigh(sender, Weight::Chain);
+            self.detailed.extend((hop == 0).then_some(sender));
             place = sender;
         }
     }
@@ -263,32 +287,6 @@ impl<'a> Past<'a> {
         }
     }
 
-    /// The messages that made a node the leader: the votes of the others.
-    fn votes(&mut self, place: usize) {
-        let Some(node) = self.step(place).node else { return };
-        let leads = facts(self.step(place)).any(|fact| matches!(fact, Fact::Leads { .. }));
-        let TraceCause::Message { kind, .. } = &self.step(self.origin(place)).cause else { return };
-        if !leads {
-            return;
-        }
-        let mut votes = Vec::new();
-        let earlier: Vec<usize> = self.before(node, place).collect();
-        for earlier in earlier {
-            let step = self.step(earlier);
-            if matches!(&step.cause, TraceCause::Message { kind: other, .. } if other == kind) {
-                votes.extend(self.sender(earlier).map(|(sender, kind)| (sender, kind.to_owned())));
-            }
-            if facts(step).any(|fact| matches!(fact, Fact::Campaigns { .. })) {
-                self.weigh(earlier, Weight::Chain);
-                break;
-            }
-        }
-        for (vote, kind) in votes {
-            self.arrows.entry(vote).or_insert((node, kind));
-            self.weigh(vote, Weight::Request);
-        }
-    }
-
     /// The operations that the violation names: when they started and ended, and which nodes answered them.
     fn operations(&mut self, requests: &[String]) {
         if requests.is_empty() {
@@ -317,6 +315,8 @@ impl<'a> Past<'a> {
             if client_acts {
                 self.weigh(place, Weight::Chain);
                 self.reply_to_library(place);
+            } else if replies && self.trace.details.refusals.contains(&place) {
+                self.weigh(place, Weight::Besides);
             } else if replies {
                 self.weigh(place, Weight::Request);
                 self.message_to_program(place);
@@ -391,14 +391,18 @@ impl<'a> Past<'a> {
 
     /// Faults that hit the nodes of the story, the restarts after them, and the ends of the faults.
     fn faults(&mut self) {
-        let (mut struck, mut booted) = (0, 0);
+        let (mut struck, mut major, mut booted) = (0, 0, 0);
         for place in (0..=self.end).rev() {
             let step = self.step(place);
             match &step.cause {
-                TraceCause::Fault { phase, hit, .. } => {
+                TraceCause::Fault { kind, phase, hit, .. } => {
                     let everywhere = hit.is_empty() && *phase != "idle";
                     if !everywhere && !hit.iter().any(|node| self.about.contains(node)) {
                         continue;
+                    }
+                    if *phase == "strikes" && crate::faults::is_major(kind) && major < MAX_MAJOR {
+                        major += 1;
+                        self.weigh(place, Weight::Loss);
                     }
                     struck += usize::from(*phase == "strikes");
                     let counts = *phase == "strikes" && struck <= MAX_FAULTS;
@@ -415,6 +419,16 @@ impl<'a> Past<'a> {
                 _ => {}
             }
         }
+    }
+
+    /// Where the major fault at this place heals. The diagram itself shows the end of a crash.
+    fn end_of_fault(&self, place: usize) -> Option<usize> {
+        let TraceCause::Fault { id, kind, phase: "strikes", .. } = &self.step(place).cause else {
+            return None;
+        };
+        let heals = |later: &usize| matches!(&self.step(*later).cause, TraceCause::Fault { id: other, phase: "heals", .. } if other == id);
+        let is_shown = crate::faults::is_major(kind) && !crate::lives::is_crash(kind);
+        (place..=self.end).find(heals).filter(|_| is_shown)
     }
 
     /// Leaves out the elections before the first fault. The line of the fault says which node was the leader.
@@ -436,9 +450,19 @@ impl<'a> Past<'a> {
             |place: usize| self.step(place).node.is_none_or(|node| columns.contains(&node));
         ranked.retain(|(_, Reverse(place))| has_column(*place));
         let shown = |(weight, _): &&(Weight, Reverse<usize>)| *weight < Weight::Besides;
-        let mut chosen: Vec<usize> =
-            ranked.iter().filter(shown).take(MAX_ROWS).map(|(_, Reverse(place))| *place).collect();
+        let mut chosen: Vec<usize> = Vec::new();
+        for (weight, Reverse(place)) in ranked.iter().filter(shown) {
+            let repeats = |known: &usize| is_repeat(self.step(*known), self.step(*place));
+            if chosen.len() < MAX_ROWS
+                && (*weight <= Weight::Subject || !chosen.iter().any(repeats))
+            {
+                chosen.push(*place);
+            }
+        }
+        // Without its end, a cut would seem to last until the violation.
+        chosen.extend(Vec::from_iter(chosen.iter().filter_map(|place| self.end_of_fault(*place))));
         chosen.compact_sort_by(Ord::cmp);
+        chosen.dedup();
         let left_out: Vec<usize> =
             self.weights.keys().copied().filter(|p| has_column(*p)).collect();
         let mut rows = Vec::new();
@@ -446,7 +470,14 @@ impl<'a> Past<'a> {
         for place in chosen {
             let between = left_out.iter().filter(|p| (last..place).contains(*p)).count();
             let arrow = self.arrows.get(&place).filter(|(to, _)| columns.contains(to)).cloned();
-            rows.push(Row { step: place, origin: self.origin(place), arrow, elided: between });
+            let is_detailed = self.detailed.contains(&place);
+            rows.push(Row {
+                step: place,
+                origin: self.origin(place),
+                arrow,
+                elided: between,
+                is_detailed,
+            });
             last = place + 1;
         }
         RelevantSteps { rows, columns, end: Some(self.end) }

@@ -2,10 +2,12 @@
 
 use crate::colour::{BAD, DIM, NAME};
 use crate::layout::Layout;
+use crate::plain::{message, plain};
 use crate::words::{count, width, wrap};
 use anstyle::Style;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
-use results::{Fact, NodeId, Time};
+use results::{Fact, NodeId, Span, Time};
+use std::collections::BTreeMap;
 use std::fmt::Write;
 
 /// Where the text of a step starts, behind the time, the number and the node.
@@ -19,14 +21,19 @@ pub fn steps(trace: &Trace, from: Time, until: Time, layout: impl Into<Layout>) 
     let after = trace.steps.partition_point(|step| step.at <= until).max(first);
     let mut lost = trace.lost.iter().filter(|lost| lost.at >= from && lost.at <= until).peekable();
     let mut out = String::new();
-    for step in &trace.steps[first..after] {
+    for (place, step) in (first..).zip(&trace.steps[first..after]) {
         while let Some(lost) = lost.next_if(|lost| lost.at < step.at) {
             out.push_str(&gone(lost, layout));
         }
         let who = step.node.as_ref().map_or("fault".to_owned(), NodeId::to_string);
         let style = if step.node.is_none() { BAD } else { NAME };
         let before = format!("{:>13} {:>7}  ", clock(step.at), step.number);
-        out.push_str(&line(&before, (&who, style), &told(step), layout));
+        out.push_str(&line(
+            &before,
+            (&who, style),
+            &told(step, trace.details.timers_of(place)),
+            layout,
+        ));
     }
     for lost in lost {
         out.push_str(&gone(lost, layout));
@@ -92,11 +99,23 @@ fn line(before: &str, (who, style): (&str, Style), text: &str, layout: Layout) -
 }
 
 /// The cause of a step, and what the node did.
-pub(crate) fn told(step: &TraceStep) -> String {
+pub(crate) fn told(step: &TraceStep, timers: &[(usize, String, Option<Span>)]) -> String {
     let mut told = caused(&step.cause);
-    for effect in &step.effects {
+    let is_listed =
+        |effect: &&TraceEffect| timers.is_empty() || !matches!(effect, TraceEffect::Timer { .. });
+    for effect in step.effects.iter().filter(is_listed) {
         let gap = if matches!(effect, TraceEffect::Log { .. }) { "\n" } else { "  " };
         let _ = write!(told, "{gap}{}", show(effect));
+    }
+    // Only the last change of each timer counts.
+    let last = BTreeMap::from_iter(timers.iter().map(|(_, name, length)| (plain(name), length)));
+    let cancelled =
+        Vec::from_iter(last.iter().filter(|one| one.1.is_none()).map(|one| one.0.to_string()));
+    if !cancelled.is_empty() {
+        let _ = write!(told, "  cancels timer {}", cancelled.join(", "));
+    }
+    for (name, length) in last.iter().filter_map(|(name, length)| Some((name, (**length)?))) {
+        let _ = write!(told, "  sets timer {name} to {}", length.short());
     }
     told
 }
@@ -118,10 +137,10 @@ fn clock(at: Time) -> String {
 pub(crate) fn caused(cause: &TraceCause) -> String {
     match cause {
         TraceCause::Boot => "starts".to_owned(),
-        TraceCause::Message { from, kind, text } => format!("◄ {from} {kind} {text}"),
+        TraceCause::Message { from, kind, text } => format!("◄ {from} {}", message(kind, text)),
         TraceCause::Request { text, .. } => format!("◄ request {text}"),
         TraceCause::Answer { from, text } => format!("◄ {from} answers {text}"),
-        TraceCause::Timer { text } => format!("timer {text}"),
+        TraceCause::Timer { text } => format!("timer {}", plain(text)),
         TraceCause::Synced => "synced".to_owned(),
         TraceCause::Killed => "is killed".to_owned(),
         TraceCause::Client => "acts".to_owned(),
@@ -132,15 +151,15 @@ pub(crate) fn caused(cause: &TraceCause) -> String {
 
 pub(crate) fn show(effect: &TraceEffect) -> String {
     match effect {
-        TraceEffect::Send { to: Some(to), kind, text } => format!("► {to} {kind} {text}"),
-        TraceEffect::Send { to: None, kind, text } => format!("► all {kind} {text}"),
+        TraceEffect::Send { to: Some(to), kind, text } => format!("► {to} {}", message(kind, text)),
+        TraceEffect::Send { to: None, kind, text } => format!("► all {}", message(kind, text)),
         TraceEffect::Reply { client, text } => format!("► {client} {text}"),
         TraceEffect::Claim { fact } => format!("[{}]", claim(fact)),
-        TraceEffect::Write { text } => format!("writes {text}"),
+        TraceEffect::Write { text } => format!("writes {}", plain(text)),
         TraceEffect::Sync => "syncs".to_owned(),
         TraceEffect::File { text, .. } => text.clone(),
         TraceEffect::Log { text } => format!("logs {text}"),
-        TraceEffect::Timer { text } => format!("sets {text}"),
+        TraceEffect::Timer { text } => format!("sets {}", plain(text)),
         TraceEffect::Invoke { text } => format!("starts {text}"),
         TraceEffect::Ask { to, text } => format!("► {to} {text}"),
         TraceEffect::Return { text, .. } => format!("result {text}"),

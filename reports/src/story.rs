@@ -1,6 +1,6 @@
 //! How a violation happened: the property, the reason, the operations involved, and the steps that led to it.
 
-mod timeline;
+pub(crate) mod timeline;
 
 use crate::colour::{BAD, DIM, NAME};
 use crate::diagram::draw;
@@ -65,10 +65,13 @@ pub fn tale(
         count(shown),
         counted(steps, "step")
     );
-    let explainer = Explainer::new(trace, &format!("{about_property} {}", breach.why));
+    let explainer = Explainer::new(trace);
     let explain = |row: &crate::past::Row, lives: &crate::lives::Lives| {
         let words = explainer.row(row, lives);
         match row.step == end && breach.step.is_some() {
+            true if !crate::past::is_own_step(breach, &trace.steps[end]) => {
+                format!("{words}\n{} fails at this time", breach.property)
+            }
             true => format!("{words}\nthis violates {}", breach.property),
             false => words,
         }

@@ -109,6 +109,20 @@ pub fn warnings(summary: &Summary, all: bool) -> Vec<String> {
     summary.warnings.iter().filter(|one| all || one.strict).map(text).collect()
 }
 
+/// The settings, planted bugs and written faults of one run that did not act as they are written.
+#[doc(hidden)]
+pub fn without_effect(summary: &Summary) -> Vec<String> {
+    let faults = summary.no_effect.iter().filter_map(|one| {
+        Some(format!("fault {} ({}) had no effect: {}", one.fault?, one.kind, one.why))
+    });
+    warnings(summary, has_bugs(summary)).into_iter().chain(faults).collect()
+}
+
+/// A planted bug can change defaults, which the user would not expect.
+fn has_bugs(summary: &Summary) -> bool {
+    !summary.planted.is_empty()
+}
+
 /// For runs of a protocol that could have had the settings of a product.
 pub fn unlike_product(summary: &Summary) -> Option<String> {
     let product = summary.product.as_ref().filter(|product| product.like.is_none())?;
@@ -148,7 +162,7 @@ impl Report<'_> {
 
     /// The settings that the runs did not use as they are written.
     fn warnings(&mut self) {
-        let all = warnings(self.summary, self.details.verbose);
+        let all = warnings(self.summary, self.details.verbose || has_bugs(self.summary));
         let mut notes = self.summary.notes.sentences();
         notes.extend(unlike_product(self.summary));
         if !all.is_empty() || !notes.is_empty() {

@@ -78,7 +78,7 @@ pub fn text(
     let layout: Layout = layout.into();
     let colour = layout.colour;
     let events = events(trace, outcome, false);
-    let in_all = in_all(outcome, &events);
+    let in_all = in_all(outcome, &events, trace.details.wording.leader);
     let (shown, left_out) = pick(events);
     let seed = outcome.seed;
     let mut heading = match runs {
@@ -170,13 +170,16 @@ fn around(events: Vec<Event>, centre: Time, most: usize) -> Vec<Event> {
 }
 
 /// The run in numbers.
-fn in_all(outcome: &Outcome, events: &[Event]) -> String {
+fn in_all(outcome: &Outcome, events: &[Event], leader: &str) -> String {
     let number = |name: &str| outcome.counts.get(name).copied().unwrap_or_default();
     let mut parts = vec![counted(number("faults-struck"), "fault")];
     let (elections, campaigns) = (number("elections"), number("campaigns"));
     let (operations, ok) = (number("operations"), number("ok"));
     if elections > 0 {
-        parts.push(counted(elections, "leader"));
+        parts.push(match leader.strip_suffix('y').filter(|_| elections > 1) {
+            Some(stem) => format!("{} {stem}ies", count(elections)),
+            None => counted(elections, leader),
+        });
     } else if campaigns > 0 && ok == 0 {
         // Some protocols serve clients without a leader.
         parts.push(format!("no leader after {}", counted(campaigns, "attempt")));

@@ -51,7 +51,7 @@ mod common;
 mod own;
 mod released;
 
-pub use own::{Better, Headline, OwnMeasure};
+pub use own::{Better, Headline, OwnMeasure, Stake};
 
 /// The measures that all protocols share, and those of the protocols of version 0.3. See also [`with_own`].
 pub const MEASURES: &[Measure] = &{

@@ -38,6 +38,10 @@ pub enum Verdict {
     Broken,
 }
 
+/// Stands between the reason of a violation and its likely causes. Failure files store both as one text.
+#[doc(hidden)]
+pub const LIKELY_CAUSE: &str = "; likely cause: ";
+
 /// The result for one property in one run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Finding {
@@ -174,6 +178,10 @@ pub struct Outcome {
     pub no_effect: Vec<NoEffect>,
     /// Measures with one number, by name.
     pub counts: BTreeMap<String, u64>,
+    /// Those of them that depend on the length of a run, with their values at the end of `duration`.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub within_duration: Vec<(&'static str, u64)>,
     /// Measures with many samples, by name. Times are in nanoseconds.
     pub samples: BTreeMap<String, Samples>,
     /// By measure: those of its samples that are waits which had not ended when the run did.

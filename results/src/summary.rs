@@ -24,6 +24,14 @@ pub struct Summary {
     /// The planted bugs that acted in no run, by id.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub idle_bugs: Vec<String>,
+    /// The measures that depend on the length of a run: the sums of their values at the end of `duration`.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub within_duration: std::collections::BTreeMap<&'static str, u64>,
+    /// The only measures that a report should show. Empty if the report chooses.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub chosen: Vec<String>,
     /// The cluster sizes that were drawn, smallest first.
     pub nodes: Vec<u32>,
     /// How long faults could occur.

@@ -1,9 +1,12 @@
 //! The record of a run, for stories, diagrams and replays. It is plain data without the types of a protocol.
 
+mod details;
 mod shown;
 mod status;
+mod wording;
 
 pub use self::status::{Row, Status, StatusChange};
+pub use self::wording::Wording;
 
 use self::shown::Shown;
 use crate::fact::Fact;
@@ -34,6 +37,10 @@ pub struct Trace {
     #[serde(skip)]
     #[doc(hidden)]
     pub is_of_servers: bool,
+    /// Votes, cuts, timers and the words of the protocol.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub details: details::Details,
     /// The latest state of each machine. None if the trace should not show states.
     #[serde(skip)]
     shown: Option<Shown>,

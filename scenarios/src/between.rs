@@ -94,7 +94,9 @@ fn judge_one(comparison: &Comparison, left: &Summary, right: &Summary) -> Expect
 /// The measured value over all seeds: the sum, or the mean for ratios.
 fn value(summary: &Summary, measure: &str, statistic: Option<Statistic>) -> Option<u64> {
     let values = summary.measure(measure)?;
-    let mean = || values.total.checked_div(values.samples);
+    // Runs end at different times after `duration`.
+    let total = summary.within_duration.get(measure).copied().unwrap_or(values.total);
+    let mean = || total.checked_div(values.samples);
     match statistic {
         Some(Statistic::Min) => Some(values.min),
         Some(Statistic::P50) => Some(values.p50),
@@ -105,7 +107,7 @@ fn value(summary: &Summary, measure: &str, statistic: Option<Statistic>) -> Opti
         Some(Statistic::Count) => Some(values.samples),
         Some(Statistic::Mean) => mean(),
         None if unit(measure, &summary.own_measures) == Unit::Ratio => mean(),
-        None => Some(values.total),
+        None => Some(total),
     }
 }
 

@@ -47,12 +47,16 @@ pub fn fingerprint(property: &str, why: &str) -> String {
 
 /// Likely causes and lasting faults differ between runs that show the same failure.
 fn without_circumstances(property: &str, why: &str) -> String {
-    let why = why.split("; likely cause: ").next().unwrap_or(why);
+    let why = why.split(sim_core::outcome::LIKELY_CAUSE).next().unwrap_or(why);
     match (why.split_once(", while fault "), property) {
         (Some((what, _)), "leaders-agree") => {
             format!("{what}, long after the last fault or restart")
         }
         (Some((what, _)), "highest-leads") => what.to_owned(),
+        // Stored fingerprints have one word for the epochs of all protocols.
+        _ if why.contains(" had decided ") => ["term", "ballot", "view", "round"]
+            .iter()
+            .fold(why.to_owned(), |why, word| why.replace(&format!(" in {word} "), " in epoch ")),
         _ => why.to_owned(),
     }
 }

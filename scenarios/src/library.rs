@@ -42,3 +42,12 @@ pub(crate) fn left_out(protocol: &str) -> Option<String> {
         format!("this build leaves `{protocol}` out; splitbrain has it with its default features")
     })
 }
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn only_a_shipped_protocol_can_be_left_out() {
+        assert!(["pbft", "saga", "ring"].iter().all(|name| super::left_out(name).is_some()));
+        assert_eq!(super::left_out("pbtf"), None);
+    }
+}

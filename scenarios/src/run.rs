@@ -444,7 +444,11 @@ impl<'a> Runner<'a> {
 
     /// Runs a case: the inputs that a seed drew, or replacements for them.
     pub fn run_case(&self, case: &Case<'_>, extras: Extras) -> RunOutput {
-        self.entry.run(&case.job(extras))
+        let mut output = self.entry.run(&case.job(extras));
+        if let Some(trace) = &mut output.trace {
+            trace.details.breaks.clone_from(&case.scenario.expect.breaks);
+        }
+        output
     }
 
     /// Runs a case, but gives it up as soon as `is_stopped` returns true.

@@ -54,6 +54,9 @@ pub struct Collector {
     each: Vec<Kept>,
     held: BTreeMap<String, Kept>,
     measures: BTreeMap<String, Values>,
+    /// Only `[expect.between]` needs these sums, and shares do not judge it.
+    #[serde(skip)]
+    within_duration: BTreeMap<&'static str, u64>,
     fired: BTreeMap<FaultKind, (u64, u64)>,
     /// For each fault, the number of seeds in which it had no effect.
     idle: BTreeMap<String, u64>,
@@ -145,6 +148,7 @@ impl Collector {
             OpenWaits::of(waits).into_iter().for_each(|waits| self.add_open_waits(name, waits));
         }
         no_effect::add(&mut self.no_effect, outcome.no_effect);
+        self.add_totals(outcome.within_duration);
         for (name, count) in &outcome.counts {
             self.measures.entry(name.clone()).or_default().add(*count);
         }
@@ -186,6 +190,13 @@ impl Collector {
             Verdict::Holds | Verdict::NotJudged => self.tally.held += 1,
             Verdict::Unknown => self.tally.unknown += 1,
             Verdict::Broken => self.tally.broken += 1,
+        }
+    }
+
+    fn add_totals(&mut self, totals: impl IntoIterator<Item = (&'static str, u64)>) {
+        for (name, value) in totals {
+            let sum = self.within_duration.entry(name).or_default();
+            *sum = sum.saturating_add(value);
         }
     }
 
@@ -294,6 +305,7 @@ impl Collector {
         for (property, theirs) in other.held {
             self.held.entry(property).or_default().merge(theirs);
         }
+        self.add_totals(other.within_duration);
         for (name, theirs) in other.measures {
             self.measures.entry(name).and_modify(|mine| mine.merge(&theirs)).or_insert(theirs);
         }
@@ -371,6 +383,8 @@ impl Collector {
             planted: runner.planted.clone(),
             own_bugs: runner.own_bugs(),
             idle_bugs: self.idle_bugs.iter().cloned().collect(),
+            within_duration: self.within_duration.clone(),
+            chosen: Vec::new(),
             is_real_time: runner.is_real_time(),
             notes: self.notes.clone(),
             product: warnings::product(runner),

@@ -65,7 +65,7 @@ pub use process::{
 pub use property::Property;
 pub use random::Rng;
 pub use results::outcome::{Evidence, SettingWarning};
-pub use results::trace::{Highlight, Status};
+pub use results::trace::{Highlight, Status, Wording};
 pub use results::{CompactSort, own_measure};
 pub use seal::{Authentication, Liar, Seal};
 #[doc(hidden)]

@@ -3,6 +3,8 @@
 
 mod catch_up;
 mod clients;
+mod disks;
+mod elections;
 mod faults;
 mod handled;
 mod histogram;
@@ -15,10 +17,12 @@ mod slots;
 mod transactions;
 
 pub use histogram::Histogram;
-pub use results::measure::{Better, Headline, MEASURES, Measure, OwnMeasure, Unit, with_own};
+pub use results::measure::{
+    Better, Headline, MEASURES, Measure, OwnMeasure, Stake, Unit, with_own,
+};
 
 use crate::VecSet;
-use crate::context::{Effect, Target};
+use crate::context::{Effect, Kinds, Target};
 use crate::fact::{Claim, Fact, ReadPath};
 use crate::files::Change;
 use crate::foreign::{ForeignEffect, is_foreign};
@@ -33,6 +37,8 @@ use crate::time::{Span, Time};
 use crate::trace::Highlight;
 use catch_up::CatchUp;
 use clients::ClientSide;
+use disks::UnusedDisks;
+use elections::Elections;
 use faults::{Faults, is_cut_off};
 use handled::Handled;
 use leaders::{Cluster, Leaders};
@@ -50,15 +56,14 @@ pub struct Measures {
     healed: Time,
     /// The number of nodes.
     nodes: usize,
-    /// The highest epochs that had a leader and a candidate, and the epochs with a candidate since that leader.
-    last_elected: Option<u64>,
-    last_campaign: u64,
-    campaigns_since: u64,
-    rounds: Vec<u64>,
+    elections: Elections,
     faults: Faults,
+    disks: UnusedDisks,
     leaders: Leaders,
     catch_up: CatchUp,
     outages: Outages,
+    /// The same stopwatch, for writes alone.
+    write_outages: Outages,
     clients: ClientSide,
     payments: Payments,
     slots: Slots,
@@ -71,8 +76,6 @@ pub struct Measures {
 struct Counts {
     struck: u64,
     conflicts: u64,
-    elections: u64,
-    campaigns: u64,
     commits_after_heal: u64,
     commits_by_deposed: u64,
     truncated: u64,
@@ -84,7 +87,6 @@ struct Counts {
     reads: [u64; 5],
     deduplicated: u64,
     messages: u64,
-    election_messages: u64,
     handled: Handled,
     bytes: u64,
     syncs: u64,
@@ -99,14 +101,13 @@ impl Measures {
             counts: Counts::default(),
             healed,
             nodes: 0,
-            last_elected: None,
-            last_campaign: 0,
-            campaigns_since: 0,
-            rounds: Vec::new(),
+            elections: Elections::default(),
             faults: Faults::default(),
+            disks: UnusedDisks::default(),
             leaders: Leaders::default(),
             catch_up: CatchUp::default(),
             outages: Outages::default(),
+            write_outages: Outages::default(),
             clients: ClientSide { healed, ..ClientSide::default() },
             payments: Payments::default(),
             slots: Slots::default(),
@@ -193,11 +194,7 @@ impl Measures {
         self.counts.facts[fact.event()] += 1;
         match fact {
             Fact::Campaigns { epoch } => {
-                self.counts.campaigns += 1;
-                if *epoch > self.last_campaign {
-                    self.last_campaign = *epoch;
-                    self.campaigns_since += 1;
-                }
+                self.elections.campaigns(*epoch);
                 let cluster = &Cluster {
                     faults: &self.faults,
                     outages: &self.outages,
@@ -207,6 +204,7 @@ impl Measures {
             }
             Fact::Leads { epoch } => self.leads(me, at, *epoch),
             Fact::Follows { epoch } => {
+                self.elections.follows(me);
                 let cluster = &Cluster {
                     faults: &self.faults,
                     outages: &self.outages,
@@ -260,8 +258,10 @@ impl Measures {
         }
         self.locks.fault(step, &changes, self.healed);
         self.outages.see_faults(&self.faults, &changes, at);
+        self.write_outages.see_faults(&self.faults, &changes, at);
+        self.elections.see_fault();
         // Large clusters have neither leaders nor a log.
-        if self.last_elected.is_some() || self.catch_up.decided > 0 {
+        if self.elections.has_any() || self.catch_up.decided > 0 {
             let servers = &self.slots.servers(self.nodes);
             self.leaders.see_faults((&self.faults, &changes), servers, at);
             let cluster = (&servers[..], self.leaders.leader());
@@ -278,11 +278,7 @@ impl Measures {
         };
         self.leaders.leads((me, epoch), at, (cluster, servers));
         self.outages.elects(&self.faults);
-        if self.last_elected < Some(epoch) {
-            self.last_elected = Some(epoch);
-            self.counts.elections += 1;
-            self.rounds.push(std::mem::take(&mut self.campaigns_since).max(1));
-        }
+        self.elections.leads(me, epoch);
     }
 
     fn decides(&mut self, me: NodeId, at: Time, slot: u64) {
@@ -297,20 +293,32 @@ impl Measures {
     fn invokes(&mut self, id: RequestId, at: Time, is_read: bool) {
         self.clients.invokes(id, at, is_read);
         self.outages.invokes(id, at);
+        if !is_read {
+            self.write_outages.invokes(id, at);
+        }
     }
 
     fn asks(&mut self, id: RequestId, at: Time, has_session: bool, is_redirected: bool) {
         self.clients.asks(id);
         self.outages.asks(id, (has_session, is_redirected), at);
+        self.write_outages.asks(id, (false, is_redirected), at);
     }
 
-    fn returns(&mut self, id: RequestId, at: Time, ending: Ending<()>) {
-        let Some(is_read) = self.clients.returns(id, at, &ending) else { return };
-        if ending != Ending::Ok(()) {
-            return self.outages.fails(id, at);
+    fn is_useless<S: Service>(&self, reply: &S::Reply) -> bool {
+        S::is_declined(reply)
+            || S::named_leader(reply).is_some_and(|node| !self.faults.is_running(node))
+    }
+
+    fn returns(&mut self, id: RequestId, at: Time, ending: Ending<()>, is_useless: bool) {
+        let Some(is_read) = self.clients.returns(id, at, &ending, is_useless) else { return };
+        let all = [&mut self.outages, &mut self.write_outages];
+        if ending != Ending::Ok(()) || is_useless {
+            return all.into_iter().for_each(|outages| outages.fails(id, at));
         }
         self.beats.success(at);
-        self.outages.succeeds((id, is_read), at, (&self.faults, self.healed));
+        for outages in all {
+            outages.succeeds((id, is_read), at, (&self.faults, self.healed));
+        }
     }
 
     /// A node has answered a request, and has not refused it.
@@ -323,31 +331,14 @@ impl Measures {
         }
     }
 
-    /// Writes the measures into an outcome. `end` is the end of the run.
-    pub fn finish(mut self, end: Time, outcome: &mut Outcome) {
-        // A short wait proves nothing: the last written operation may be a transaction that aborts.
-        let is_unserved =
-            !self.recovered() && self.wanting(end) > Span(end.since(self.healed).0 / 2);
-        let unanswered = self.clients.unanswered(end);
-        self.clients.longest_idle = self.clients.longest_idle.max(end - self.clients.last_ok);
-        let most = self.counts.handled.most();
+    /// The measures that depend on the length of a run, with their values so far.
+    #[doc(hidden)]
+    pub fn totals(&self, now: Time) -> Vec<(&'static str, u64)> {
         let (counts, clients) = (&self.counts, &self.clients);
-        let per_election =
-            (counts.election_messages * 1_000).checked_div(counts.elections).unwrap_or(0);
         let per_op = |n: u64| (n * 1_000).checked_div(clients.ok).unwrap_or(0);
-        let busiest = (most * 1_000).checked_div(counts.messages).unwrap_or(0);
-        let numbers = [
-            ("elections", counts.elections),
-            ("campaigns", counts.campaigns),
+        let own = [
             ("commits", self.catch_up.decided),
-            ("commits-after-heal", counts.commits_after_heal),
-            ("commits-by-deposed", counts.commits_by_deposed),
-            ("conflicts", counts.conflicts),
-            ("truncated", counts.truncated),
-            ("snapshots-installed", counts.installed),
             ("compactions", counts.compactions),
-            ("transfers", counts.transfers),
-            ("reconfigurations", counts.reconfigured.len() as u64),
             ("overtakes", counts.overtakes),
             ("log-reads", counts.reads[ReadPath::Log as usize]),
             ("read-index-reads", counts.reads[ReadPath::ReadIndex as usize]),
@@ -363,26 +354,51 @@ impl Measures {
             ("unknown", clients.unknown),
             ("retries", clients.retries),
             ("refused", clients.refused),
-            ("longest-idle", clients.longest_idle.0),
             ("messages", counts.messages),
             ("bytes", counts.bytes),
             ("syncs", counts.syncs),
-            ("messages-per-election", per_election),
             ("messages-per-op", per_op(counts.messages)),
             ("bytes-per-op", per_op(counts.bytes)),
             ("syncs-per-op", per_op(counts.syncs)),
-            ("throughput", rate(clients.ok, end)),
+            ("throughput", rate(clients.ok, now)),
+        ];
+        [&own[..], &self.leaders.totals(now), &self.transactions.totals()].concat()
+    }
+
+    /// Writes the measures into an outcome. `end` is the end of the run.
+    pub fn finish(mut self, end: Time, outcome: &mut Outcome) {
+        // A short wait proves nothing: the last written operation may be a transaction that aborts.
+        let is_unserved =
+            !self.recovered() && self.wanting(end) > Span(end.since(self.healed).0 / 2);
+        let unanswered = self.clients.unanswered(end);
+        self.clients.longest_idle = self.clients.longest_idle.max(end - self.clients.last_ok);
+        let most = self.counts.handled.most();
+        let (counts, clients) = (&self.counts, &self.clients);
+        let busiest = (most * 1_000).checked_div(counts.messages).unwrap_or(0);
+        let numbers = [
+            ("commits-after-heal", counts.commits_after_heal),
+            ("commits-by-deposed", counts.commits_by_deposed),
+            ("conflicts", counts.conflicts),
+            ("truncated", counts.truncated),
+            ("snapshots-installed", counts.installed),
+            ("transfers", counts.transfers),
+            ("reconfigurations", counts.reconfigured.len() as u64),
+            ("longest-idle", clients.longest_idle.0),
             ("faults-struck", counts.struck),
             ("busiest-share", busiest),
         ];
-        outcome.counts.extend(numbers.map(|(name, n)| (name.to_owned(), n)));
+        outcome.counts.extend(
+            numbers.into_iter().chain(self.totals(end)).map(|(name, n)| (name.to_owned(), n)),
+        );
         outcome.samples.insert("latency".to_owned(), Samples(self.clients.latency));
         outcome.add_overdue_waits("latency", &unanswered);
-        outcome.samples.insert("rounds".to_owned(), Samples(self.rounds));
+        self.elections.finish(outcome);
+        self.write_outages.add_longest("write-outage", end, &self.faults, outcome);
         self.leaders.finish((end, &self.outages), self.catch_up.decided > 0, outcome);
         self.outages.finish((end, is_unserved), (&self.faults, self.healed), outcome);
         self.catch_up.finish(end, outcome);
         self.transactions.finish(end, outcome);
+        self.disks.finish(outcome);
         self.payments.finish(outcome);
         self.locks.finish(end, outcome);
         outcome.rhythm = self.beats.finish(end);
@@ -406,6 +422,12 @@ impl<P: Process> Observer<P> for Measures {
             Cause::Message { from, .. } if from != step.node => self.leaders.hears(from, step.at),
             _ => {}
         }
+        if self.disks.has_any()
+            && (step.kinds.any_of(Kinds::WRITES.and(Kinds::SYNCS))
+                || matches!(step.cause, Cause::Synced))
+        {
+            self.disks.uses(step.node);
+        }
         for effect in step.effects {
             match effect {
                 // As for other protocols, what clients get does not count as a message.
@@ -421,7 +443,13 @@ impl<P: Process> Observer<P> for Measures {
                         Target::Peers => nodes.len() as u64 - 1,
                     };
                     self.counts.messages += copies;
-                    self.counts.election_messages += copies * u64::from(P::elects(message));
+                    if P::elects(message) {
+                        self.elections.sends(
+                            step.node,
+                            copies,
+                            matches!(step.cause, Cause::Timer(_)),
+                        );
+                    }
                     self.counts.handled.carry(step.node, *to, nodes.len());
                     self.counts.bytes += copies * u64::from(P::size(message));
                 }
@@ -456,12 +484,14 @@ impl<P: Process> Observer<P> for Measures {
                     self.asks(request.id, step.at, has_session, step.answered.is_some());
                 }
                 ClientEffect::Return { id, ending } => {
+                    let is_useless =
+                        matches!(ending, Ending::Ok(reply) if self.is_useless::<P::Service>(reply));
                     let ending = match ending {
                         Ending::Ok(_) => Ending::Ok(()),
                         Ending::Fail => Ending::Fail,
                         Ending::Unknown => Ending::Unknown,
                     };
-                    self.returns(*id, step.at, ending);
+                    self.returns(*id, step.at, ending, is_useless);
                 }
                 ClientEffect::Claim(fact) => {
                     self.payments.note(fact);
@@ -473,6 +503,10 @@ impl<P: Process> Observer<P> for Measures {
     }
 
     fn fault(&mut self, _: &Nodes<P>, step: &FaultStep<'_>) {
+        // A write of foreign code that fails leaves no effect.
+        if const { !is_foreign::<P>() } {
+            self.disks.fault(step);
+        }
         self.note_fault(step);
     }
 

@@ -168,6 +168,9 @@ pub struct Run {
     /// Write the measurements of each run (.csv or .json), or a summary of all runs (.md)
     #[arg(long, value_name = "FILE", conflicts_with = "dry_run")]
     pub measures: Option<PathBuf>,
+    /// Show only these measures, such as `committed,latency.p99`; `splitbrain list measures` shows all
+    #[arg(long, value_name = "MEASURE", value_delimiter = ',')]
+    pub show: Vec<String>,
     /// Write a JUnit report for continuous integration (CI)
     #[arg(long, value_name = "FILE", conflicts_with = "dry_run")]
     pub junit: Option<PathBuf>,
@@ -516,6 +519,9 @@ pub struct Compare {
     /// Seeds to run: `100` (0 to 99), `5..10` (5 to 9), `5..=10` (5 to 10) or `5..+3` (3 seeds from 5)
     #[arg(long, value_name = "SEEDS", env = "SPLITBRAIN_SEEDS")]
     pub seeds: Option<Seeds>,
+    /// Show only these measures, such as `committed,latency.p99`; `splitbrain list measures` shows all
+    #[arg(long, value_name = "MEASURE", value_delimiter = ',', conflicts_with = "matrix")]
+    pub show: Vec<String>,
     /// Also write the comparison to a file: HTML (.html), Markdown (.md), JSON (.json), or all numbers (.csv)
     #[arg(short, long, value_name = "FILE")]
     pub output: Option<PathBuf>,

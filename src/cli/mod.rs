@@ -26,3 +26,4 @@ pub mod strict;
 pub mod summary;
 pub mod terminal;
 pub mod twice;
+pub mod warnings;

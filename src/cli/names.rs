@@ -6,8 +6,9 @@
 use crate::cli::args::Command;
 use crate::cli::program;
 use protocols::{Catalogue, Entry};
-use scenarios::format::Subject;
+use scenarios::format::{Statistic, Subject};
 use scenarios::near;
+use sim_core::measure::with_own;
 
 /// Corrects the names in the arguments of a command.
 ///
@@ -16,12 +17,15 @@ use scenarios::near;
 /// If there is no such protocol or bug.
 pub fn correct(catalogue: Catalogue, command: &mut Command) -> Result<(), String> {
     match command {
-        Command::Run(args) => plain_bugs(catalogue, &mut args.bug),
-        Command::Explore(args) => plain_bugs(catalogue, &mut args.bug),
+        Command::Run(args) => {
+            correct_measures(catalogue, &mut args.show)?;
+            full_bugs(catalogue, &mut args.bug)
+        }
+        Command::Explore(args) => full_bugs(catalogue, &mut args.bug),
         Command::Shrink(args) => plain_bugs(catalogue, &mut args.bug),
         Command::Replay(args) => {
             correct_protocols(catalogue, args.protocol.iter_mut())?;
-            plain_bugs(catalogue, &mut args.bug)
+            full_bugs(catalogue, &mut args.bug)
         }
         Command::Play(args) => {
             correct_protocols(catalogue, args.protocol.iter_mut())?;
@@ -29,7 +33,8 @@ pub fn correct(catalogue: Catalogue, command: &mut Command) -> Result<(), String
         }
         Command::Compare(args) => {
             correct_protocols(catalogue, args.protocol.iter_mut())?;
-            plain_bugs(catalogue, &mut args.bug)
+            correct_measures(catalogue, &mut args.show)?;
+            full_bugs(catalogue, &mut args.bug)
         }
         Command::Fuzz(args) => {
             correct_protocols(catalogue, args.protocol.iter_mut())?;
@@ -37,13 +42,12 @@ pub fn correct(catalogue: Catalogue, command: &mut Command) -> Result<(), String
             if args.scenarios.is_empty() && args.protocol.is_empty() && !bugs.is_empty() {
                 args.protocol = with_bugs(catalogue, &bugs);
             }
-            args.bug = bugs.into_iter().map(|bug| bug.id.to_owned()).collect();
+            args.bug = bugs.iter().map(Bug::full).collect();
             Ok(())
         }
         Command::Mutants(args) => {
             correct_protocols(catalogue, args.protocol.iter_mut())?;
-            args.bug = correct_bugs(catalogue, &args.bug)?.iter().map(Bug::full).collect();
-            Ok(())
+            full_bugs(catalogue, &mut args.bug)
         }
         Command::New(args) => correct_protocols(catalogue, args.protocol.iter_mut()),
         Command::List(args) => correct_protocols(catalogue, args.protocol.iter_mut()),
@@ -105,6 +109,41 @@ fn plain_bugs(catalogue: Catalogue, bugs: &mut Vec<String>) -> Result<(), String
     Ok(())
 }
 
+fn full_bugs(catalogue: Catalogue, bugs: &mut Vec<String>) -> Result<(), String> {
+    *bugs = correct_bugs(catalogue, bugs)?.iter().map(Bug::full).collect();
+    Ok(())
+}
+
+fn correct_measures(catalogue: Catalogue, measures: &mut [String]) -> Result<(), String> {
+    for text in measures {
+        *text = text.trim().to_lowercase();
+        let all =
+            with_own(&Vec::from_iter(catalogue.iter().flat_map(|entry| entry.own_measures())));
+        let (name, statistic) =
+            text.split_once('.').map_or((&**text, None), |(name, rest)| (name, Some(rest)));
+        let Some(measure) = all.iter().find(|one| one.name == name) else {
+            let help = near::did_you_mean(name, all.iter().map(|one| one.name));
+            let help =
+                help.unwrap_or_else(|| format!("`{} list measures` shows all", program::typed()));
+            return Err(format!("there is no measure `{name}`; {help}"));
+        };
+        let known = Statistic::ALL.map(Statistic::name);
+        match statistic {
+            Some(_) if !measure.distribution => {
+                return Err(format!("`{name}` is one number in each run; write `{name}`"));
+            }
+            Some(one) if !known.contains(&one) => {
+                return Err(format!(
+                    "there is no statistic `{one}`; there are {}",
+                    known.join(", ")
+                ));
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
 fn correct_bugs(catalogue: Catalogue, bugs: &[String]) -> Result<Vec<Bug>, String> {
     bugs.iter().map(|bug| correct_bug(catalogue, bug.trim())).collect()
 }
@@ -131,10 +170,44 @@ fn correct_bug(catalogue: Catalogue, text: &str) -> Result<Bug, String> {
     })
 }
 
-/// Those of the bugs that can be planted in a protocol, or in the log below its service.
+/// The id of a bug, without its protocol.
+pub fn id(bug: &str) -> String {
+    bug.rsplit('/').next().unwrap_or(bug).to_owned()
+}
+
+/// Whether a bug can be planted in a protocol, or in the log below its service.
+pub fn fits(catalogue: Catalogue, subject: &Subject, bug: &str) -> bool {
+    let Some(entry) = catalogue.get(&subject.protocol) else { return false };
+    let takes = |id: &str| entry.plant(&subject.options, id).is_some();
+    let owner = bug.split_once('/').and_then(|(name, _)| catalogue.get(name));
+    // Protocols can have a bug of the same name. One that runs the code of another takes most of its bugs.
+    let shares_code = |owner: &dyn Entry| {
+        let all = owner.plantable_bugs();
+        owner.name() == entry.name()
+            || 4 * all.iter().filter(|one| takes(one.id)).count() >= 3 * all.len()
+    };
+    takes(&id(bug)) && owner.is_none_or(shares_code)
+}
+
+/// The ids of those bugs that fit.
 pub fn bugs_of(catalogue: Catalogue, subject: &Subject, bugs: &[String]) -> Vec<String> {
-    let Some(entry) = catalogue.get(&subject.protocol) else { return Vec::new() };
-    bugs.iter().filter(|bug| entry.plant(&subject.options, bug).is_some()).cloned().collect()
+    bugs.iter().filter(|bug| fits(catalogue, subject, bug)).map(|bug| id(bug)).collect()
+}
+
+/// The ids of the bugs.
+///
+/// # Errors
+///
+/// If one of them does not fit.
+pub fn all_bugs_of(
+    catalogue: Catalogue,
+    subject: &Subject,
+    bugs: &[String],
+) -> Result<Vec<String>, String> {
+    match bugs.iter().find(|bug| !fits(catalogue, subject, bug)) {
+        Some(bug) => Err(format!("{} has no bug `{bug}`", subject.protocol)),
+        None => Ok(bugs.iter().map(|bug| id(bug)).collect()),
+    }
 }
 
 /// The protocols in which all of these bugs can be planted; each of them under one name, if possible.

@@ -114,7 +114,7 @@ impl One<'_> {
             title: &runner.scenario.title,
             protocol: runner.entry().name(),
             planted: &runner.bugs(),
-            clients: case.scenario.clients.count,
+            clients: case.scenario.clients.count.min(outcome.clients),
             heal: case.plan.heal,
             reproduce,
             settings: &settings,
@@ -170,6 +170,9 @@ pub fn same_comparison(args: &Compare, seeds: &Range<u64>) -> String {
     }
     if !args.bug.is_empty() {
         words.push(format!("--bug {}", args.bug.join(",")));
+    }
+    if !args.show.is_empty() {
+        words.push(format!("--show {}", args.show.join(",")));
     }
     words.push(format!("--seeds {}..{}", seeds.start, seeds.end));
     words.join(" ")

@@ -11,7 +11,7 @@ fn room(lines: &str) -> Room {
     room
 }
 
-fn answer(compared: &Value) -> String {
+pub fn answer(compared: &Value) -> String {
     let phrases = compared["answer"].as_array().expect("a list");
     phrases.iter().filter_map(|phrase| phrase["text"].as_str()).collect()
 }

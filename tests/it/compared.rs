@@ -146,7 +146,7 @@ fn the_answer_names_failures_before_costs() {
         "title = 'T'\nprotocol = 'raft'\nnodes = 3\nduration = '1s'\nseeds = 6",
     );
     for (command, code, answer) in [
-        ("sizes.toml", 0, "5 nodes send 2 times as many messages as 3 nodes"),
+        ("sizes.toml", 0, "5 nodes send 2 times as many messages per operation as 3 nodes"),
         ("sizes.toml --seeds 5", 0, "5 seeds are too few to compare the measures; run at least 6."),
         ("sizes.toml@nodes-3 sizes.toml@nodes-3", 0, "for both."),
         ("plain.toml plain.toml", 0, "do not differ clearly."),

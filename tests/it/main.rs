@@ -4,6 +4,8 @@
 //! |---|---|
 //! | [`cli`] | every command: text and JSON output, and exit codes |
 //! | [`answers`] | what the first lines of a comparison and of a run say |
+//! | [`laws`] | what every comparison must conclude: ties, orders, crippled contenders |
+//! | [`conclusions`] | measures, stories and warnings that once misled |
 //! | [`determinism`] | the same output with any number of threads, and from every build |
 //! | [`explore`] | the search of all orders of events: its reductions, its failures and its limits |
 //! | [`exports`] | exported histories, judged by checkers that are not ours |
@@ -39,6 +41,7 @@ mod bad_input;
 mod causes;
 mod cli;
 mod compared;
+mod conclusions;
 mod determinism;
 mod explore;
 mod exports;
@@ -48,6 +51,7 @@ mod fuzz;
 mod in_tests;
 mod interrupts;
 mod keeper;
+mod laws;
 mod library_example;
 mod locks;
 mod measures;

@@ -134,7 +134,14 @@ fn a_comparison_has_the_runs_of_each() {
         let mut row = one.clone();
         row.remove("contender");
         assert_eq!(row["value"], other["value"], "the same scenario on the same seeds");
-        assert!(alone.contains(&row), "{row:?}");
+        let same = alone
+            .iter()
+            .find(|it| row.iter().all(|(key, value)| key == "value" || it[key] == *value));
+        // In a comparison, totals end with the duration.
+        let totals =
+            sim_core::measure::Measures::new(sim_core::Time::ZERO).totals(sim_core::Time::ZERO);
+        let is_total = totals.iter().any(|(name, _)| *name == row["measure"]);
+        assert!(same.is_some_and(|same| is_total || *same == row), "{row:?}");
     }
 }
 

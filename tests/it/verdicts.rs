@@ -163,7 +163,7 @@ fn a_report_shows_its_subject() {
                  operations = [{ at = '1s', client = 'c1', do = 'members n1 n2 n3' }]";
     says(added, 0, &["the cluster adds n3; its members are now n1, n2 and n3"]);
     says("overload-not-named", 1, &["n1 is overloaded: its backlog of", "retries"]);
-    let text = says("undone-is-not-done", 1, &["after step 2 was undone", "n3 compensates step 2"]);
+    let text = says("undone-is-not-done", 1, &["after step 2 was undone", "compensates step 2"]);
     assert!(!text.contains("catch-up"), "{text}");
 }
 

@@ -172,7 +172,7 @@ fn a_refused_call_and_a_crash_are_reported() {
     );
     script(&room, "node.rb", "");
     room.write("node.rb", "#!/usr/bin/no-such-interpreter\n");
-    has(&room.run("test --bin node.rb").refused().err, &["the interpreter in the first line"]);
+    has(&room.run("test --bin node.rb").refused().err, &["which is not installed"]);
     has(&room.run("test --bin node --engine wasi").refused().err, &["cannot run with this engine"]);
 }
 

@@ -29,7 +29,10 @@ fn answering(fields: &str, options: &str) -> Said {
 fn an_error_is_shown_with_its_code_and_text() {
     let fields = "{'id': n} if n < 9 else {'type': 'error', 'code': 11, 'text': 'full'}";
     let report = answering(fields, "-w unique-ids").ended(1).out;
-    has(&report, &["live-again failed", "likely cause: c1#", "error, code 11, text \"full\""]);
+    has(
+        &report.replace('│', ""),
+        &["live-again failed", "likely cause: c1#", "error, code 11, text \"full\""],
+    );
     assert!(!report.contains("Done("), "{report}");
 }
 

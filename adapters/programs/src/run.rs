@@ -116,8 +116,8 @@ fn explain(findings: &mut Vec<Finding>, run: &Run) {
         match (finding.property.as_str(), &run.last_output, &run.clients.last_error) {
             ("no-panic", Some(output), _) => finding.why += output,
             ("live-again" | FINAL_READS, _, Some(error)) => {
-                let has_cause = finding.why.contains("; likely cause: ");
-                finding.why += if has_cause { "; " } else { "; likely cause: " };
+                let has_cause = finding.why.contains(sim_core::outcome::LIKELY_CAUSE);
+                finding.why += if has_cause { "; " } else { sim_core::outcome::LIKELY_CAUSE };
                 finding.why += error;
             }
             _ => {}

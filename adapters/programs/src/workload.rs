@@ -27,7 +27,7 @@ use checkers::model::{ClientCheck, ClientsOf, Judged, Model, ServicePromise};
 use checkers::safety::locks::{FENCED, MUTUAL_EXCLUSION};
 use serde::Serialize;
 use sim_core::fault::FaultKind;
-use sim_core::measure::{Better, OwnMeasure};
+use sim_core::measure::{Better, OwnMeasure, Stake};
 use sim_core::{Service, SettingWarning, Settings, own_measure};
 
 const AVAILABLE: &str = "available";
@@ -159,18 +159,22 @@ impl Model for Requests {
                 Ratio,
                 "share of the operations that overlapped another one, until all faults healed"
             )
+            .means(Stake::Neutral)
             .labelled("share of the operations that overlapped another"),
             own_measure!(
                 "under-fault",
                 Ratio,
                 "share of the time in which a fault was active, until all faults healed"
             )
+            .means(Stake::Neutral)
             .labelled("share of the time under a fault"),
             own_measure!(
                 "availability",
                 Ratio,
                 "share of the operations that succeeded, until all faults healed"
             )
+            .means(Stake::Work)
+            .follows(&["ok"])
             .labelled("share of the operations that succeeded")
             .asks("Which share of the operations succeeds?", Better::More),
             own_measure!(
@@ -178,21 +182,27 @@ impl Model for Requests {
                 Count,
                 "acknowledged values that the final reads of a set or log lack"
             )
+            .means(Stake::Loss)
+            .worded("lose acknowledged writes")
+            .forbidden_by("no-lost-write")
             .first()
             .labelled("acknowledged writes that were lost")
             .asks("How many acknowledged writes are lost?", Better::Less),
-            own_measure!("unanswered", Count, "operations that got no answer before their timeout"),
+            own_measure!("unanswered", Count, "operations that got no answer before their timeout")
+                .means(Stake::Effort),
             own_measure!(
                 "service-calls",
                 Ratio,
                 "requests to services such as lin-kv, per successful operation"
             )
+            .means(Stake::Cost)
             .labelled("requests to services, per operation"),
             own_measure!(
                 "stable-median",
                 Time,
                 "median time until all later reads contain a new value"
             )
+            .means(Stake::Cost)
             .labelled("stable latency: until all reads have a new value")
             .asks("How soon do all reads contain a new value?", Better::Less),
             own_measure!(
@@ -200,6 +210,8 @@ impl Model for Requests {
                 Time,
                 "longest time until all later reads contain a new value"
             )
+            .means(Stake::Cost)
+            .follows(&["stable-median"])
             .labelled("the longest stable latency"),
         ]
     }

@@ -51,6 +51,10 @@ impl Service for Election {
         *reply == Belief::Nobody
     }
 
+    fn named_leader(reply: &Belief) -> Option<NodeId> {
+        if let Belief::Leads { node, .. } = reply { Some(*node) } else { None }
+    }
+
     fn is_read(_: &WhoLeads) -> bool {
         true
     }

@@ -3,7 +3,7 @@
 use super::Ring;
 use crate::properties::AGREEMENT;
 use sim_core::context::Kinds;
-use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation};
+use sim_core::{Evidence, Fact, Invariant, NodeId, Nodes, Process, Step, Violation, Wording};
 
 /// How many slots are remembered. A conflict in an older slot is not detected.
 const SLOTS: usize = 1 << 14;
@@ -22,6 +22,11 @@ pub struct Agreement {
     checked: u64,
 }
 
+#[cold]
+fn name_of(epoch: u64, wording: &Wording) -> String {
+    wording.of_epoch(epoch).unwrap_or_else(|| format!("epoch {epoch}"))
+}
+
 impl Agreement {
     /// A node decides a value, proposed in an epoch, for a slot. Returns an error if a different value was decided
     /// before. The epochs may differ: a later leader can propose a value again.
@@ -33,14 +38,26 @@ impl Agreement {
         epoch: u64,
         value: u64,
     ) -> Result<(), String> {
+        self.decide_in(&Wording::DEFAULT, node, (slot, epoch), value)
+    }
+
+    #[inline]
+    fn decide_in(
+        &mut self,
+        wording: &Wording,
+        node: NodeId,
+        (slot, epoch): (u64, u64),
+        value: u64,
+    ) -> Result<(), String> {
         self.checked += 1;
         let Some(known) = self.slots.at(slot) else { return Ok(()) };
         match known.value {
             None => known.value = Some((node, epoch, value)),
             Some((first, before, other)) if other != value => {
+                let (epoch, before) = (name_of(epoch, wording), name_of(before, wording));
                 return Err(format!(
-                    "{node} decided {value:016x} for slot {slot} in epoch {epoch}, \
-                     but {first} had decided {other:016x} in epoch {before}"
+                    "{node} decided {value:016x} for slot {slot} in {epoch}, \
+                     but {first} had decided {other:016x} in {before}"
                 ));
             }
             Some(_) => {}
@@ -69,7 +86,12 @@ impl Agreement {
         for fact in step.facts() {
             match *fact {
                 Fact::Decides { slot, epoch, value, state } => {
-                    self.decide(step.node, slot, epoch, value)?;
+                    self.decide_in(
+                        &const { P::REPORTING.wording },
+                        step.node,
+                        (slot, epoch),
+                        value,
+                    )?;
                     if state != 0 {
                         self.reach(step.node, slot, state)?;
                     }

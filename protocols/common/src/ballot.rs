@@ -17,6 +17,14 @@ pub struct Ballot {
     pub proposer: NodeId,
 }
 
+/// The words of Paxos, for stories.
+#[doc(hidden)]
+pub const WORDING: sim_core::Wording = sim_core::Wording::DEFAULT
+    .ballots()
+    .candidate("proposer")
+    .campaign("asks for promises for")
+    .votes("promises");
+
 /// Maximum number of proposers that [`Ballot::epoch`] can distinguish.
 const PROPOSERS: u64 = 1_000;
 

@@ -44,7 +44,7 @@ use ending::{Ended, until_recovered};
 use findings::Findings;
 use liveness::NO_CLIENTS;
 use sim_core::drive::replay::Recording;
-use sim_core::fault::{Disturbance, Plan};
+use sim_core::fault::{DiskLoss, Disturbance, Fault, Plan};
 use sim_core::foreign::is_foreign;
 use sim_core::measure::OwnMeasure;
 use sim_core::outcome::{Outcome, Verdict};
@@ -277,11 +277,12 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     });
     let (mut ended, order, mut is_complete) =
         (Ended::default(), ordered::order_of(job.options), true);
+    let mut within_duration = Vec::new();
     let panicked = panics::catch(&mut || match &order {
         Some(order) => is_complete = sim.follow(order),
         None => {
             sim.start();
-            ended = until_recovered(sim, (job, rules), go_on, &mut settle);
+            ended = until_recovered(sim, (job, rules), go_on, (&mut settle, &mut within_duration));
         }
     });
     ended.panicked = panicked.is_some();
@@ -333,6 +334,7 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
         operations: judged.operations,
         keys: judged.keys,
         settle,
+        within_duration,
         own_measures: rules.measures.clone(),
         ..Outcome::default()
     };
@@ -348,6 +350,11 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     outcome.reached = reach.as_ref().map(Reach::reached);
     if let Some(trace) = &mut trace {
         trace.highlights = highlights.unwrap_or_default();
+        for planned in &job.plan.strikes {
+            if let Fault::Crash { disk: DiskLoss::Kept, .. } = planned.fault {
+                trace.details.kills.insert(planned.id.to_string());
+            }
+        }
     }
     let needs_history =
         |trace: &&mut Trace| job.show || judged.blame.is_some() && !trace.is_outline();

@@ -1,6 +1,6 @@
 //! The measures that the protocols of this crate declare.
 
-use sim_core::measure::OwnMeasure;
+use sim_core::measure::{OwnMeasure, Stake};
 use sim_core::own_measure;
 
 /// The measures of workers. Runs have the first two only with `acquire-timeout` or `backoff`.
@@ -8,13 +8,20 @@ use sim_core::own_measure;
 pub(crate) fn waits() -> Vec<OwnMeasure> {
     vec![
         own_measure!("acquire-time", Time samples, "time from the first request of a worker until it gets the lock")
+            .means(Stake::Cost)
             .labelled("wait for the lock"),
         own_measure!("abandoned-waits", Count, "times that a worker gave up after `acquire-timeout` and asked again")
+            .means(Stake::Cost)
+            .total()
             .first()
             .labelled("waits for the lock given up"),
         own_measure!("overlap-time", Time, "time during which two clients believed that they held the lock")
+            .means(Stake::Harm)
+            .follows(&["double-holders"])
             .labelled("time with two holders"),
         own_measure!("longest-vacancy", Time, "the longest time without a holder, after the first one")
+            .means(Stake::Harm)
+            .worded("leave the lock unused {n} times as long")
             .first()
             .labelled("longest time without a holder")
             .asks("How long does the lock stay unused?", sim_core::measure::Better::Less),
@@ -26,40 +33,61 @@ pub(crate) fn zookeeper() -> Vec<OwnMeasure> {
     vec![
         own_measure!("read-lag", Time samples,
             "for a read at a replica: how long a newer state had been known to a client")
+            .means(Stake::Harm)
             .labelled("age of a read at a replica"),
-        own_measure!("wake-ups", Count samples, "clients that woke up because another client left the queue of a lock"),
+        own_measure!("wake-ups", Count samples, "clients that woke up because another client left the queue of a lock")
+            .means(Stake::Effort),
     ]
 }
 
 #[rustfmt::skip]
 pub(crate) fn recipes() -> Vec<OwnMeasure> {
     vec![
-        own_measure!("wake-ups", Count samples, "clients that woke up because another client left the queue of a lock"),
+        own_measure!("wake-ups", Count samples, "clients that woke up because another client left the queue of a lock")
+            .means(Stake::Effort),
         own_measure!("completed", Count,
             "pieces of work that clients of a recipe completed, such as turns, tasks or items")
+            .means(Stake::Work)
+            .total()
+            .worded("complete {n} times as many pieces of work")
             .first()
             .labelled("pieces of work completed"),
-        own_measure!("last-completion", Time, "time from the start of the run until the last such piece of work"),
+        own_measure!("last-completion", Time, "time from the start of the run until the last such piece of work")
+            .means(Stake::Neutral),
         own_measure!("done-twice", Count, "tasks, orders or items that were done a second time")
+            .means(Stake::Loss)
+            .worded("do work twice")
+            .forbidden_by("each-once")
             .labelled("pieces of work done twice"),
         own_measure!("most-holders", Count, "the most clients that held a shared lock or a semaphore at the same time")
+            .means(Stake::Neutral)
             .labelled("most holders at a time"),
         own_measure!("throttled", Count, "requests that a rate limit refused")
+            .means(Stake::Neutral)
+            .total()
             .labelled("requests refused by the limit"),
         own_measure!("rollout-time", Time samples,
             "time from the request to publish a configuration until a client uses it")
+            .means(Stake::Cost)
             .labelled("from a release to its use"),
         own_measure!("versions-together", Count,
-            "the most versions of a configuration that were in use at the same time"),
+            "the most versions of a configuration that were in use at the same time")
+            .means(Stake::Neutral),
         own_measure!("harmed-clients", Count, "times that a client started to use a harmful configuration")
+            .means(Stake::Harm)
             .labelled("uses of a harmful version"),
         own_measure!("removal-time", Time samples,
             "time from the pause of a service's instance until discovery no longer lists it")
+            .means(Stake::Harm)
             .labelled("until a stopped instance is removed"),
-        own_measure!("call-time", Time samples, "time that a call to a discovered instance took"),
+        own_measure!("call-time", Time samples, "time that a call to a discovered instance took")
+            .means(Stake::Cost),
         own_measure!("failed-calls", Count, "calls to a discovered instance that got no answer")
+            .means(Stake::Harm)
+            .total()
             .labelled("calls without an answer"),
         own_measure!("view-changes", Count, "changes of a group's membership that its members delivered")
+            .means(Stake::Effort)
             .labelled("changes of the view"),
     ]
 }
@@ -69,8 +97,10 @@ pub(crate) fn database() -> Vec<OwnMeasure> {
     vec![
         own_measure!("deadlock-time", Time samples,
             "time from the start of a deadlock in a database until no deadlock is left")
+            .means(Stake::Harm)
             .first(),
         own_measure!("locks-per-commit", Ratio, "locks that a database granted per committed transaction")
+            .means(Stake::Cost)
             .first(),
     ]
 }

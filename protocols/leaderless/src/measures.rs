@@ -1,39 +1,62 @@
 //! The measures that the protocols of this crate declare.
 
-use sim_core::measure::{Better, Headline, OwnMeasure};
+use sim_core::measure::{Better, Headline, OwnMeasure, Stake};
 use sim_core::own_measure;
 
 #[rustfmt::skip]
 pub(crate) fn dynamo() -> Vec<OwnMeasure> {
     vec![
         own_measure!("stale-gets", Count, "reads that missed a write which was acknowledged before they started")
+            .means(Stake::Harm)
+            .total()
+            .worded("return {n} times as many stale reads")
             .labelled("reads that missed a write"),
-        own_measure!("stale-share", Ratio, "share of stale reads among the reads of keys with an acknowledged write"),
+        own_measure!("stale-share", Ratio, "share of stale reads among the reads of keys with an acknowledged write")
+            .means(Stake::Harm)
+            .follows(&["stale-gets"]),
         own_measure!("stale-under-10ms", Ratio,
-            "share of stale reads less than 10 ms after the last write of their key"),
-        own_measure!("stale-10-to-100ms", Ratio, "share of stale reads 10 to 100 ms after the last write of their key"),
+            "share of stale reads less than 10 ms after the last write of their key")
+            .means(Stake::Effort),
+        own_measure!("stale-10-to-100ms", Ratio, "share of stale reads 10 to 100 ms after the last write of their key")
+            .means(Stake::Effort),
         own_measure!("stale-over-100ms", Ratio,
-            "share of stale reads 100 ms or more after the last write of their key"),
+            "share of stale reads 100 ms or more after the last write of their key")
+            .means(Stake::Effort),
         own_measure!("missed-write-age", Time samples,
-            "time from the acknowledgement of a write to a read that missed it"),
+            "time from the acknowledgement of a write to a read that missed it")
+            .means(Stake::Harm)
+            .follows(&["stale-gets"]),
         own_measure!("lost-writes", Count,
             "acknowledged writes that are gone although no remaining write had seen them")
+            .means(Stake::Loss)
+            .worded("lose acknowledged writes")
+            .forbidden_by("no-lost-write")
             .labelled("acknowledged writes that are gone"),
         own_measure!("siblings", Count samples, "concurrent versions that a read returned")
+            .means(Stake::Cost)
             .labelled("versions that a read returned"),
-        own_measure!("divergent-keys", Count, "keys of which a replica lacked a version when the last fault healed"),
+        own_measure!("divergent-keys", Count, "keys of which a replica lacked a version when the last fault healed")
+            .means(Stake::Effort),
         own_measure!("repair-time", Time samples,
             "time from the end of the last fault until all replicas have all earlier versions")
+            .means(Stake::Cost)
             .labelled("from the last fault to repaired replicas"),
-        own_measure!("handoffs", Count, "hints that substitutes removed after a handoff"),
-        own_measure!("hints-replayed", Count, "hints that coordinators removed after their replica had them"),
-        own_measure!("purges", Count, "copies that replicas removed because they had only tombstones"),
+        own_measure!("handoffs", Count, "hints that substitutes removed after a handoff")
+            .means(Stake::Neutral),
+        own_measure!("hints-replayed", Count, "hints that coordinators removed after their replica had them")
+            .means(Stake::Neutral),
+        own_measure!("purges", Count, "copies that replicas removed because they had only tombstones")
+            .means(Stake::Neutral),
         own_measure!("resurrected-gets", Count, "reads that returned a deleted value after its tombstone was removed")
+            .means(Stake::Loss)
+            .worded("bring deleted values back")
+            .forbidden_by("no-resurrection")
             .first()
             .labelled("reads of a deleted value")
             .in_headline(Headline::Harm { noun: "deleted values".into(), property: "no-resurrection".into() }),
         own_measure!("ring-change-time", Time samples,
-            "time from the planned start of a join or leave until all nodes use only the new ring"),
+            "time from the planned start of a join or leave until all nodes use only the new ring")
+            .means(Stake::Cost),
     ]
 }
 
@@ -41,19 +64,27 @@ pub(crate) fn dynamo() -> Vec<OwnMeasure> {
 pub(crate) fn store() -> Vec<OwnMeasure> {
     vec![
         own_measure!("unserved", Count, "operations that were refused, or that their client gave up")
+            .means(Stake::Harm)
+            .total()
             .first()
             .asks("How many requests are not served?", Better::Less)
             .in_headline(Headline::TradeOff),
         own_measure!("overdraft", Count, "money in confirmed withdrawals beyond the balance of the account")
+            .means(Stake::Loss)
+            .worded("pay out money beyond the balance")
             .labelled("money paid beyond the balance")
             .first()
             .asks("How much money is paid out beyond the balance?", Better::Less),
         own_measure!("oversold-seats", Count, "confirmed tickets beyond the number of seats")
+            .means(Stake::Loss)
+            .worded("sell more tickets than seats")
             .labelled("tickets beyond the seats")
             .first()
             .asks("How many seats are oversold?", Better::Less),
         own_measure!("lost-likes", Count,
             "likes that the last read lacks although they were confirmed at least 2 s earlier")
+            .means(Stake::Loss)
+            .worded("lose confirmed likes")
             .labelled("confirmed likes that are gone")
             .first()
             .asks("How many likes are lost?", Better::Less),
@@ -64,10 +95,13 @@ pub(crate) fn store() -> Vec<OwnMeasure> {
 pub(crate) fn clocks() -> Vec<OwnMeasure> {
     vec![
         own_measure!("ordered-pairs", Count, "compared pairs of events of which one happened before the other")
+            .means(Stake::Neutral)
             .labelled("pairs of ordered events"),
         own_measure!("concurrent-pairs", Count, "compared pairs of events of which neither happened before the other")
+            .means(Stake::Neutral)
             .labelled("pairs of concurrent events"),
-        own_measure!("lamport-only-pairs", Count, "pairs of concurrent events with different Lamport times"),
+        own_measure!("lamport-only-pairs", Count, "pairs of concurrent events with different Lamport times")
+            .means(Stake::Neutral),
     ]
 }
 
@@ -76,11 +110,16 @@ pub(crate) fn snapshots() -> Vec<OwnMeasure> {
     vec![
         own_measure!("snapshot-time", Time samples,
             "time from the start of a global snapshot until its initiator has all parts")
+            .means(Stake::Cost)
             .labelled("from the start of a snapshot to its end"),
-        own_measure!("markers-per-snapshot", Ratio, "markers per complete global snapshot, without retransmissions"),
-        own_measure!("money-counted", Count samples, "money at the nodes and in the channels of a global snapshot"),
-        own_measure!("money-in-flight", Count samples, "money in the channels of a global snapshot"),
+        own_measure!("markers-per-snapshot", Ratio, "markers per complete global snapshot, without retransmissions")
+            .means(Stake::Cost),
+        own_measure!("money-counted", Count samples, "money at the nodes and in the channels of a global snapshot")
+            .means(Stake::Neutral),
+        own_measure!("money-in-flight", Count samples, "money in the channels of a global snapshot")
+            .means(Stake::Neutral),
         own_measure!("deadlocked-nodes", Count, "nodes that a global snapshot showed in a cycle of waiting nodes")
+            .means(Stake::Neutral)
             .labelled("nodes in a reported deadlock"),
     ]
 }

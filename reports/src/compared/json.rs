@@ -55,7 +55,16 @@ pub(super) fn whole(compared: &Compared) -> output::Compared {
         expected: expected(&compared.expected),
         growth: compared.growth.iter().map(|growth| grown(compared, growth)).collect(),
         declared: own.iter().map(declared).collect(),
+        meanings: shown.iter().map(|measure| meaning(compared, measure)).collect(),
     }
+}
+
+fn meaning(compared: &Compared, measure: &str) -> output::Meaning {
+    let mut meaning = output::Meaning::default();
+    meaning.measure = measure.to_owned();
+    meaning.stake = super::meaning(compared, measure).map(crate::meanings::stake);
+    meaning.better = ranking::better(compared, measure);
+    meaning
 }
 
 fn contender(one: &Contender) -> output::Contender {

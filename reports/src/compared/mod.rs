@@ -27,42 +27,56 @@ pub(crate) use page::TEMPLATE;
 pub use page::page;
 pub use text::text;
 
-use crate::measured;
 use crate::words::{count, counted, join};
+use crate::{meanings, measured};
 use results::CompactSort;
-use results::compared::{Between, Closed, Compared, Difference, Growth, Line, Point, own_measures};
+use results::compared::{
+    Between, Closed, Compared, Contender, Difference, Growth, Line, Point, own_measures,
+};
 use results::json::compared::{Standing, State};
-use results::measure::{Measure, OwnMeasure, Unit};
+use results::measure::{OwnMeasure, Stake, Unit};
 
-/// The common measures that a short report shows, in this order.
-const SHOWN: [&str; 13] = [
-    "unavailable.p50",
-    "latency.p50",
-    "latency.p99",
-    "ok",
-    "messages-per-op",
-    "bytes-per-op",
-    "syncs-per-op",
-    "elections",
-    "messages-per-election",
-    "election-time.p50",
-    "failover.p50",
-    "recovery.p50",
-    "in-doubt.p50",
-];
+/// The measures that the user has asked for. Empty if the report chooses.
+fn chosen(compared: &Compared) -> Vec<String> {
+    let all = compared.contenders.iter().take(1).flat_map(|one| &one.summary.chosen);
+    let with_statistic = |name: &String| match meaning(compared, name) {
+        Some(one) if !name.contains('.') => main_value(one),
+        _ => name.clone(),
+    };
+    all.map(with_statistic).collect()
+}
 
-/// The start of a cluster happens once, so a difference in it decides least.
-const MINOR: &str = "start-up";
+/// What a measure means.
+fn meaning<'a>(compared: &'a Compared, measure: &str) -> Option<&'a OwnMeasure> {
+    meanings::of(compared.contenders.iter().flat_map(|one| &one.summary.own_measures), measure)
+}
 
-/// The measures of a short report: those that the scenario is about, those that the protocols put first, and the common
-/// ones.
+/// The measures up to this stake, the most important first, and those that the protocols put first.
+fn down_to(compared: &Compared, least: Stake) -> Vec<String> {
+    let own = own_measures(&compared.contenders);
+    let mut all = Vec::new();
+    for one in meanings::all(&own) {
+        if meanings::stake(one) <= least || one.is_first {
+            all.push(main_value(one));
+            // Only where a run has many values does its tail say something else than its median.
+            let has_tail = |it: &Contender| {
+                let samples = it.summary.measure(one.measure.name).map_or(0, |all| all.samples);
+                samples > 20 * it.summary.seeds.run
+            };
+            if one.measure.distribution && compared.contenders.iter().any(has_tail) {
+                all.push(format!("{}.p99", one.measure.name));
+            }
+        }
+    }
+    all
+}
+
+/// The measures of a short report: those that the scenario is about, and then all harms, useful work and costs.
 fn shown(compared: &Compared) -> Vec<String> {
-    let mut all = subject::measures(compared);
-    all.extend(
-        own_measures(&compared.contenders).iter().filter(|one| one.is_first).map(main_value),
-    );
-    all.extend(SHOWN.map(String::from));
-    all.extend(Measure::named(MINOR).map(|measure| main_value(&OwnMeasure::new(measure))));
+    let mut all = chosen(compared);
+    if all.is_empty() {
+        all = [subject::measures(compared), down_to(compared, Stake::Cost)].concat();
+    }
     subject::once(all.iter().map(String::as_str))
 }
 
@@ -79,7 +93,14 @@ fn setting(compared: &Compared) -> String {
         _ => String::new(),
     };
     let runs = counted(completed(compared), "run");
-    format!("{runs} of each, with the same seeds, in {}{title}.", join(&scenarios))
+    let mut durations = compared.contenders.iter().map(|one| one.summary.duration);
+    let totals = match durations.next().filter(|first| durations.all(|other| other == *first)) {
+        Some(duration) => {
+            format!("Totals such as `ok` cover the first {} of each run.", duration.short())
+        }
+        None => "The durations differ, so totals such as `ok` are left out.".to_owned(),
+    };
+    format!("{runs} of each, with the same seeds, in {}{title}. {totals}", join(&scenarios))
 }
 
 /// The name of a measure's value in each run, or of its median there.
@@ -124,17 +145,12 @@ fn sentence(one: &Difference, first: &str, other: &str) -> String {
     let (less, equal, more) = one.split;
     let (word, on) = if one.more.median < 0 { ("lower", less) } else { ("higher", more) };
     let on = format!("{word} in {} of {} seeds", count(on), count(less + equal + more));
-    match one.times {
-        Some(times) if times.median >= 2_000 || (1..=500).contains(&times.median) => {
-            let [median, from, to] = [times.median, times.from, times.to].map(factor);
-            format!("{both}: {median} times as much (95 % interval: {from} to {to}), {on}")
-        }
-        _ => {
-            let [median, from, to] =
-                [one.more.median, one.more.from, one.more.to].map(|n| signed(one.unit, n));
-            format!("{both}: difference {median} (95 % interval: {from} to {to}), {on}")
-        }
-    }
+    let times = one.medians.1.saturating_mul(1_000).checked_div(one.medians.0);
+    let times = times.filter(|times| *times >= 2_000 || (1..=500).contains(times));
+    let times = times.map_or(String::new(), |times| format!("{} times as much; ", factor(times)));
+    let [median, from, to] =
+        [one.more.median, one.more.from, one.more.to].map(|n| signed(one.unit, n));
+    format!("{both}: {times}difference {median} (95 % interval: {from} to {to}), {on}")
 }
 
 fn quantity(unit: Unit, value: u64) -> String {
@@ -229,15 +245,6 @@ fn percent(thousandths: i64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn what_is_shown_is_measured() {
-        for shown in SHOWN {
-            let (name, statistic) = shown.split_once('.').unwrap_or((shown, ""));
-            let measure = Measure::named(name).unwrap_or_else(|| panic!("there is no {name}"));
-            assert_eq!(measure.distribution, !statistic.is_empty(), "{shown}");
-        }
-    }
 
     #[test]
     fn factors_have_two_digits_that_matter() {

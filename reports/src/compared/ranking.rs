@@ -4,16 +4,14 @@ use crate::measured::bound;
 use crate::words::count;
 use results::CompactSort;
 use results::compared::median::{FEWEST, between};
-use results::compared::{Compared, Contender, own_measures};
+use results::compared::{Compared, Contender};
 use results::json::compared::{Gap, Ranking};
-use results::measure::Better;
+use results::measure::{Better, Stake};
 
 /// A difference of at most a tenth is not worth a sentence.
 const TENTH: f64 = 1.1;
-/// Common measures of which neither less nor more is better.
-const NEUTRAL: [&str; 6] =
-    ["operations", "commits", "commits-after-heal", "overtakes", "transactions", "committed"];
-const MILLION: u128 = 1_000_000;
+/// Nor is a cost that concerns at most this share of the operations.
+const SMALLEST_SHARE: f64 = 0.02;
 
 /// The name of a measure without its statistic.
 pub(super) fn name(measure: &str) -> &str {
@@ -22,17 +20,9 @@ pub(super) fn name(measure: &str) -> &str {
 
 /// Which values are better. None if the protocol that declares the measure does not say it.
 pub(super) fn better(compared: &Compared, measure: &str) -> Option<Better> {
-    match own_measures(&compared.contenders).iter().find(|one| one.measure.name == name(measure)) {
-        _ if measure.ends_with(".count") => None,
-        Some(own) => own.question.map(|(_, better)| better),
-        None if ["ok", "reads", "writes", "throughput"].contains(&measure) => Some(Better::More),
-        None if NEUTRAL.contains(&measure)
-            || measure.ends_with("-reads") && measure != "dirty-reads" =>
-        {
-            None
-        }
-        None => Some(Better::Less),
-    }
+    super::meaning(compared, measure)
+        .filter(|_| !measure.ends_with(".count"))
+        .and_then(crate::meanings::better)
 }
 
 /// The value of a run. A cost per operation or election is 0 if there was none, which must not count as the best.
@@ -44,6 +34,8 @@ pub(super) fn value(contender: &Contender, seed: u64, measure: &str) -> Option<u
         "syncs-per-op" => "ok",
         "unavailable.p50" | "unavailable.p99" | "ok" => "operations",
         "messages-per-election" | "elections" => measure,
+        "committed" | "aborted" => "transactions",
+        "recovery.p50" | "recovery.p99" => "faults-struck",
         _ => "",
     };
     run.get(measure).copied().filter(|_| run.get(basis) != Some(&0))
@@ -79,7 +71,10 @@ pub(super) fn of(compared: &Compared, measure: &str, places: &[usize]) -> Rankin
         .filter_map(|place| Some((median(&compared.contenders[*place], measure)?, *place)));
     let mut sorted: Vec<(u64, usize)> = medians.collect();
     sorted.compact_sort_by_key(|(median, place)| {
-        (if is_more { u64::MAX - median } else { *median }, *place)
+        (
+            if is_more { u64::MAX - median } else { *median },
+            compared.contenders[*place].name.clone(),
+        )
     });
     let none = Ranking { measure: measure.to_owned(), among: sorted.len(), ..Ranking::default() };
     let (Some(&(_, first)), Some(&(_, last))) = (sorted.first(), sorted.last()) else {
@@ -99,10 +94,7 @@ pub(super) fn of(compared: &Compared, measure: &str, places: &[usize]) -> Rankin
     let (mut best, mut worst) = (like(first), like(last));
     best.retain(|place| *place == first || ahead.contains(place) && gap(*place, last).is_some());
     worst.retain(|place| is_behind(compared, measure, &best, *place));
-    // The first contender is the one that users compare with.
-    let [from, to] =
-        [(&best, first), (&worst, last)].map(|(all, end)| if all.contains(&0) { 0 } else { end });
-    Ranking { best, worst, apart: Some(gap(from, to).unwrap_or(widest)), ..none }
+    Ranking { best, worst, apart: Some(widest), ..none }
 }
 
 /// Whether a contender differs clearly from each of the best.
@@ -122,6 +114,22 @@ pub(super) fn is_open(measure: &str, both: [&Contender; 2]) -> bool {
     })
 }
 
+/// A contender that does more work also has more aborts. Such a total is worse only if its share is worse, too.
+fn differs_per_operation(compared: &Compared, measure: &str, both: [(&Contender, u64); 2]) -> bool {
+    let Some(total) = super::meaning(compared, measure).filter(|one| one.is_total) else {
+        return true;
+    };
+    let least = match crate::meanings::stake(total) {
+        Stake::Loss | Stake::Harm => 0.0,
+        Stake::Cost | Stake::Effort => SMALLEST_SHARE,
+        _ => return true,
+    };
+    let [one, two] =
+        both.map(|(it, value)| value as f64 / median(it, "operations").unwrap_or(0).max(1) as f64);
+    let (low, high) = if both[0].1 < both[1].1 { (one, two) } else { (two, one) };
+    high > low * TENTH && high - low > least
+}
+
 /// The difference between two contenders, if it is clear.
 fn clear_gap(compared: &Compared, measure: &str, from: usize, to: usize) -> Option<Gap> {
     let [first, other] = [from, to].map(|place| &compared.contenders[place]);
@@ -135,13 +143,12 @@ fn clear_gap(compared: &Compared, measure: &str, from: usize, to: usize) -> Opti
         pairs.iter().map(|(one, two)| u64::from(two > one) + u64::from(two >= one)).collect();
     let [less, greater] = [0, 2].map(|wanted| signs.iter().filter(|sign| **sign == wanted).count());
     let signs = between(signs);
-    let factor = |(one, two): &(u64, u64)| {
-        u64::try_from((u128::from(*two) * MILLION).checked_div((*one).into())?).ok()
-    };
-    let factors: Option<Vec<u64>> = pairs.iter().map(factor).collect();
-    let times =
-        factors.map(|all| between(all).median as f64 / MILLION as f64).filter(|times| *times > 0.0);
-    let is_large = times.is_none_or(|times| !(1.0 / TENTH..=TENTH).contains(&times));
+    // A reader divides the medians of the table.
+    let [one, two] = [median(first, measure)?, median(other, measure)?];
+    let times = (one > 0 && two > 0).then(|| two as f64 / one as f64);
+    let is_large = one.max(two) as f64 > one.min(two) as f64 * TENTH;
+    let is_large =
+        is_large && differs_per_operation(compared, measure, [(first, one), (other, two)]);
     ((signs.from == 2 || signs.to == 0) && is_large).then_some(Gap {
         from,
         to,

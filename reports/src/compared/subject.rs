@@ -11,6 +11,7 @@ const ACTIVITY: [&str; 6] =
 /// The measures, the most important first: those that miss their bound, those that the scenario compares, those of
 /// which it expects different values, and those that it bounds for all contenders.
 pub(super) fn measures(compared: &Compared) -> Vec<String> {
+    let chosen = super::chosen(compared);
     let of_contenders = || compared.contenders.iter().flat_map(|one| &one.summary.expectations);
     let bounds = || of_contenders().filter(|one| one.scope == "each" || one.scope == "all");
     let is_shared = |bound: &&Expectation| {
@@ -22,6 +23,9 @@ pub(super) fn measures(compared: &Compared) -> Vec<String> {
     let missed = bounds().filter(|one| one.met == Some(false));
     let mut all =
         once(missed.chain(&compared.expected).chain(different).chain(shared).map(measure));
+    if !chosen.is_empty() {
+        all = chosen;
+    }
     all.retain(|measure| {
         compared.contenders.iter().any(|one| ranking::median(one, measure).is_some())
     });

@@ -19,6 +19,8 @@ pub(super) struct Column {
     /// Whether the answer names the measure.
     is_named: bool,
     is_clear: bool,
+    /// Whether it usually shows the same as another measure.
+    follows: bool,
 }
 
 impl Column {
@@ -31,7 +33,10 @@ impl Column {
 
 /// All columns. Those of the answer are first.
 pub(super) fn columns(compared: &Compared) -> Vec<Column> {
-    let (named, shown) = (answer::measures(compared), shown(compared));
+    let (mut named, shown) = (super::chosen(compared), shown(compared));
+    if named.is_empty() {
+        named = answer::measures(compared);
+    }
     let measures = subject::once(named.iter().chain(&shown).map(String::as_str));
     measures.iter().filter_map(|one| column(compared, one, named.contains(one))).collect()
 }
@@ -75,7 +80,10 @@ pub(super) fn text(compared: &Compared, all: bool, layout: Layout) -> String {
     }
     let mut notes = legend(&columns);
     if !left_out.is_empty() {
-        notes += &format!("\nLeft out: {}. --verbose shows all columns.", join(&left_out));
+        notes += &format!(
+            "\nLeft out: {}. --verbose shows all columns, and --show the named ones.",
+            join(&left_out)
+        );
     }
     for line in wrap(&notes, layout.width - 2) {
         out += &format!("  {}\n", paint(DIM, &line));
@@ -96,7 +104,9 @@ fn check(contender: &results::compared::Contender) -> (&'static str, Style) {
 /// The columns of the answer and the others that fit, and the names of the rest. Clear differences have priority.
 fn fit(columns: Vec<Column>, mut room: usize) -> (Vec<Column>, Vec<String>) {
     let mut order: Vec<usize> = (0..columns.len()).collect();
-    order.compact_sort_by_key(|place| (!columns[*place].is_named, !columns[*place].is_clear));
+    order.compact_sort_by_key(|place| {
+        (!columns[*place].is_named, columns[*place].follows, !columns[*place].is_clear)
+    });
     order.retain(|place| {
         let column = &columns[*place];
         let stays = column.is_named || column.width() <= room;
@@ -147,6 +157,14 @@ fn column(compared: &Compared, measure: &str, is_named: bool) -> Option<Column> 
         };
         (format!("{value}{mark}"), style)
     });
+    let follows = super::meaning(compared, measure)
+        .is_some_and(|one| !one.follows.is_empty() && one.label.is_none());
     let is_clear = ranked.apart.is_some();
-    Some(Column { measure: measure.to_owned(), cells: cells.collect(), is_named, is_clear })
+    Some(Column {
+        measure: measure.to_owned(),
+        cells: cells.collect(),
+        is_named,
+        is_clear,
+        follows,
+    })
 }

@@ -53,7 +53,7 @@ fn tick(clock: &mut Clock, node: NodeId) {
 
 fn event(out: &mut String, node: NodeId, clock: &Clock, step: &TraceStep) {
     let clock: Vec<String> = clock.iter().map(|(of, n)| format!("\"{of}\":{n}")).collect();
-    let says = format!("{} {}", step.at.short(), steps::told(step).replace('\n', "  "));
+    let says = format!("{} {}", step.at.short(), steps::told(step, &[]).replace('\n', "  "));
     let says: String = says.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
     let _ = writeln!(out, "{node} {{{}}}\n{says}", clock.join(","));
 }

@@ -33,7 +33,7 @@ impl Tale {
     pub fn of(shown: &Shown<'_>) -> Tale {
         let Shown { trace, breach, .. } = shown;
         let RelevantSteps { rows, columns, .. } = relevant_steps(trace, breach);
-        let explainer = Explainer::new(trace, &breach.why);
+        let explainer = Explainer::new(trace);
         let (mut lives, mut next) = (Lives::default(), 0);
         let told = rows.into_iter().map(|row| {
             for step in &trace.steps[next..row.step] {

@@ -3,11 +3,12 @@
 use super::Part;
 use super::texts::Texts;
 use crate::lives::{Life, Lives as Alive};
+use crate::plain::plain;
 use crate::senders::Senders;
 use crate::steps::claim;
 use results::fact::Fact;
 use results::fault::{FaultKind, Role};
-use results::trace::{Trace, TraceCause, TraceEffect, TraceLost, TraceOperation, TraceStep};
+use results::trace::{Trace, TraceCause, TraceEffect, TraceLost, TraceOperation};
 use results::{NodeId, RequestId, Time};
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -74,6 +75,8 @@ struct Struck {
     kind: &'static str,
     words: String,
     hit: Vec<usize>,
+    /// The sides of a cut.
+    sides: Vec<Vec<usize>>,
     from: u64,
     until: Option<u64>,
 }
@@ -97,11 +100,15 @@ impl Faults {
                 open.insert(id, faults.list.len());
             }
             faults.of.insert(place, faults.list.len());
+            let sides = trace.details.sides.get(&place).into_iter().flatten();
             faults.list.push(Struck {
                 id: id.clone(),
                 kind,
                 words: text.clone(),
                 hit: hit.iter().map(|node| lanes.of(*node)).collect(),
+                sides: sides
+                    .map(|side| side.iter().map(|node| lanes.of(*node)).collect())
+                    .collect(),
                 from: at,
                 until: lasts.then_some(end),
             });
@@ -230,7 +237,7 @@ impl Columns {
             let by = senders.maker(place).filter(|by| shown.contains(by));
             columns.steps.by.push(by.map_or(0, |by| place - by));
             let fault = faults.of.get(&place).copied();
-            columns.step(step, lanes, fault, part.words.contains(&place));
+            columns.step((trace, place), lanes, fault, part.words.contains(&place));
         }
         for lost in &trace.lost {
             columns.lose(trace, lanes, shown, lost);
@@ -239,7 +246,14 @@ impl Columns {
         columns
     }
 
-    fn step(&mut self, step: &TraceStep, lanes: &Lanes, fault: Option<usize>, in_words: bool) {
+    fn step(
+        &mut self,
+        (trace, place): (&Trace, usize),
+        lanes: &Lanes,
+        fault: Option<usize>,
+        in_words: bool,
+    ) {
+        let (step, mut timers) = (&trace.steps[place], trace.details.timers_of(place).iter());
         let (cause, what, says) = match &step.cause {
             TraceCause::Boot => (0, 0, ""),
             TraceCause::Message { kind, text, .. } => (1, self.kind(kind), text.as_str()),
@@ -253,7 +267,12 @@ impl Columns {
             TraceCause::Fault { phase: "heals", .. } => (8, fault.unwrap_or_default(), ""),
             TraceCause::Fault { .. } => (9, fault.unwrap_or_default(), ""),
         };
-        let says = if in_words { self.text(says) } else { 0 };
+        let is_debug = matches!(step.cause, TraceCause::Message { .. } | TraceCause::Timer { .. });
+        let says = match in_words {
+            true if is_debug => self.text(&plain(says)),
+            true => self.text(says),
+            false => 0,
+        };
         let mut count = 0;
         for effect in &step.effects {
             // Disk writes are kept for all steps, so that the page can always show how much is on disk.
@@ -261,7 +280,13 @@ impl Columns {
                 continue;
             }
             count += 1;
-            let (is, to, says) = told(effect);
+            let (is, to, mut says) = told(effect);
+            // The page shows the length of a timer when it expires.
+            if let TraceEffect::Timer { .. } = effect
+                && let Some((_, name, Some(_))) = timers.next()
+            {
+                says = plain(name).into_owned();
+            }
             let says = if in_words { self.text(&says) } else { 0 };
             let effects = &mut self.steps.effects;
             effects.is.push(is);
@@ -269,6 +294,7 @@ impl Columns {
             effects.says.push(says);
         }
         let state = match &step.state {
+            Some(state) if in_words && state.contains(" { ") => self.text(&plain(state)),
             Some(state) if in_words => self.text(state),
             _ => 0,
         };
@@ -359,16 +385,15 @@ impl Columns {
 /// The number of an effect, its receiver and its text.
 fn told(effect: &TraceEffect) -> (u8, Option<NodeId>, String) {
     match effect {
-        TraceEffect::Send { to, text, .. } => (0, *to, text.clone()),
+        TraceEffect::Send { to, text, .. } => (0, *to, plain(text).into()),
         TraceEffect::Reply { client, text } => (1, Some(*client), text.clone()),
-        // The live page reads from these texts who holds which lock.
         TraceEffect::Claim { fact: fact @ (Fact::Enters { .. } | Fact::Leaves { .. }) } => {
             (2, None, fact.to_string())
         }
         TraceEffect::Claim { fact } => (2, None, claim(fact)),
-        TraceEffect::Write { text } => (3, None, text.clone()),
+        TraceEffect::Write { text } => (3, None, plain(text).into()),
         TraceEffect::Sync => (4, None, String::new()),
-        TraceEffect::Timer { text } => (5, None, without_length(text)),
+        TraceEffect::Timer { text } => (5, None, plain(text).into()),
         TraceEffect::Invoke { text } => (6, None, text.clone()),
         TraceEffect::Ask { to, text } => (7, Some(*to), text.clone()),
         TraceEffect::Return { text, .. } => (8, None, text.clone()),
@@ -380,11 +405,6 @@ fn told(effect: &TraceEffect) -> (u8, Option<NodeId>, String) {
 /// Rounds a time to microseconds. More digits carry no information, and would be a third of the page.
 pub(super) fn rounded(at: Time) -> u64 {
     at.0 / 1_000 * 1_000
-}
-
-/// The name of a timer without its duration, which the page shows when it expires.
-fn without_length(timer: &str) -> String {
-    timer.rsplit_once(" in ").map_or(timer, |(name, _)| name).to_owned()
 }
 
 #[cfg(test)]

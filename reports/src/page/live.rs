@@ -6,12 +6,11 @@
 use super::columns::Lanes;
 use super::statuses::Statuses;
 use super::{About, Part, Run, filled};
-use crate::explain::Explainer;
 use crate::senders::Senders;
 use crate::typical::{self, Sentence};
-use results::Span;
+use results::Fact;
 use results::outcome::Outcome;
-use results::trace::{Trace, TraceCause, TraceEffect};
+use results::trace::{Trace, TraceCause};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -75,15 +74,39 @@ pub fn run(
 ) -> Vec<u8> {
     let (all, senders) = (trace.steps.len(), Senders::of(trace, trace.steps.len()));
     let part = Part { steps: 0..all, words: 0..all };
+    let run = Run::of(about, outcome, &senders, &part);
     let answer = Answer {
         beside,
-        epoch: Explainer::new(trace, "").epoch(),
+        epoch: trace.details.wording.epoch.unwrap_or("epoch"),
         sentences: typical::sentences(trace, outcome, true),
         timers: timers(trace).iter().map(Timer::packed).collect(),
-        statuses: Statuses::of(trace, &Lanes::new(outcome.nodes, about.clients, trace)),
-        run: Run::of(about, outcome, &senders, &part),
+        statuses: Statuses::of(trace, &run.lanes),
+        run: Run { holds: holds(trace, &run.lanes), ..run },
     };
     serde_json::to_vec(&answer).unwrap_or_default()
+}
+
+/// A client takes or leaves a lock: the place of the step, the lane, whether it takes it, the lock and the token.
+pub(super) type Hold = (usize, usize, bool, String, String);
+
+fn holds(trace: &Trace, lanes: &Lanes) -> Vec<Hold> {
+    let mut all = Vec::new();
+    for (place, step) in trace.steps.iter().enumerate() {
+        for fact in crate::past::facts(step) {
+            if let (Fact::Enters { lock, token } | Fact::Leaves { lock, token }, Some(node)) =
+                (fact, step.node)
+            {
+                all.push((
+                    place,
+                    lanes.of(node),
+                    matches!(fact, Fact::Enters { .. }),
+                    lock.to_string(),
+                    token.to_string(),
+                ));
+            }
+        }
+    }
+    all
 }
 
 /// The time for which a node waits, in nanoseconds.
@@ -107,19 +130,15 @@ impl Timer {
 fn timers(trace: &Trace) -> Vec<Timer> {
     let mut found: Vec<Timer> = Vec::new();
     let mut pending = BTreeMap::new();
-    for step in &trace.steps {
+    for (place, step) in trace.steps.iter().enumerate() {
         let Some(node) = step.node.filter(|node| !node.is_client()) else { continue };
         let (lane, at) = (node.index(), step.at.0);
         let mut stop = |timer: usize| found[timer].end = found[timer].end.min(at);
         if step.cause == TraceCause::Boot {
             pending.range((lane, "")..(lane + 1, "")).for_each(|(_, timer)| stop(*timer));
         }
-        for effect in &step.effects {
-            let TraceEffect::Timer { text } = effect else { continue };
-            let (name, lasts) = match text.rsplit_once(" in ") {
-                Some((name, lasts)) => (name, lasts.parse::<Span>().ok()),
-                None => (text.trim_end_matches(" cancelled"), None),
-            };
+        for (_, name, lasts) in trace.details.timers_of(place) {
+            let name = name.as_str();
             if let Some(timer) = pending.remove(&(lane, name)) {
                 let timer: &mut Timer = &mut found[timer];
                 timer.end = timer.end.min(at);

@@ -4,10 +4,12 @@ use super::columns::Lanes;
 use crate::explain::Explainer;
 use crate::lives::Lives;
 use crate::past::{Row, relevant_steps};
+use crate::story::timeline;
 use crate::typical::{self, Sentence};
+use results::Time;
 use results::outcome::{Finding, Outcome, Verdict};
 use results::summary::SeedViolation;
-use results::trace::Trace;
+use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use serde::Serialize;
 
 /// What happened, in sentences.
@@ -34,32 +36,21 @@ struct Cause {
     words: String,
     /// The lane to which the step sent a message that matters.
     to: Option<usize>,
+    /// Whether it is a crash, a cut, a loss of files or a similar fault. A short form of the story keeps these.
+    major: bool,
 }
 
 impl Moments {
-    /// `about` describes a property.
-    pub fn of(
-        trace: &Trace,
-        outcome: &Outcome,
-        lanes: &Lanes,
-        about: &dyn Fn(&str) -> String,
-    ) -> Self {
+    pub fn of(trace: &Trace, outcome: &Outcome, lanes: &Lanes) -> Self {
         let broken = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
         let first = broken.min_by_key(|finding| (!finding.promised, finding.at, finding.step));
-        let mut explainer = Explainer::new(trace, "");
-        if let Some(finding) = first
-            && explainer.epoch() == "epoch"
-        {
-            // The messages of the protocol have no word for an epoch, but the violation may have one.
-            let hint = about(&finding.property) + " " + &finding.why;
-            explainer = Explainer::new(trace, &hint);
-        }
+        let explainer = Explainer::new(trace);
         let causes =
             first.map_or_else(Vec::new, |finding| causes(trace, finding, lanes, &explainer));
         let mut events = typical::sentences(trace, outcome, false);
         let more = events.len().saturating_sub(MAX_EVENTS);
         events.truncate(MAX_EVENTS);
-        Moments { epoch: explainer.epoch(), causes, events, more }
+        Moments { epoch: trace.details.wording.epoch.unwrap_or("epoch"), causes, events, more }
     }
 }
 
@@ -76,6 +67,15 @@ fn causes(
         step: finding.step,
         ..SeedViolation::default()
     };
+    if trace.is_of_servers {
+        let cause = |(at, words): (Time, String)| {
+            let then = &trace.steps[trace.steps.partition_point(|step| step.at < at)..];
+            let major = then.iter().take_while(|step| step.at == at).find(|step| is_major(step));
+            let step = major.or(then.first()).map_or(0, |step| step.number);
+            Cause { step, at: at.0, words, to: None, major: major.is_some() }
+        };
+        return timeline::moments(&breach, trace).into_iter().map(cause).collect();
+    }
     let (mut lives, mut next) = (Lives::default(), 0);
     let cause = |row: &Row| {
         for step in &trace.steps[next..row.step] {
@@ -88,7 +88,13 @@ fn causes(
             at: step.at.0,
             words: explainer.row(row, &lives),
             to: row.arrow.as_ref().map(|(to, _)| lanes.of(*to)),
+            major: is_major(step),
         }
     };
     relevant_steps(trace, &breach).rows.iter().map(cause).collect()
+}
+
+fn is_major(step: &TraceStep) -> bool {
+    matches!(step.cause, TraceCause::Fault { kind, phase: "strikes", .. } if crate::faults::is_major(kind))
+        || step.effects.iter().any(|one| matches!(one, TraceEffect::File { lost: true, .. }))
 }

@@ -13,6 +13,21 @@ pub(crate) fn facts(step: &TraceStep) -> impl Iterator<Item = &Fact> {
     })
 }
 
+/// The transaction that a fact decides something about.
+pub(super) fn transaction_of(fact: &Fact) -> Option<u64> {
+    match *fact {
+        Fact::Begins { transaction }
+        | Fact::Ends { transaction }
+        | Fact::Votes { transaction, .. }
+        | Fact::Concludes { transaction, .. }
+        | Fact::Does { transaction, .. }
+        | Fact::Undoes { transaction, .. }
+        | Fact::Declines { transaction, .. }
+        | Fact::DeadLetters { transaction, .. } => Some(transaction),
+        _ => None,
+    }
+}
+
 /// Whether a text starts with the name of this request: `c1#5 put x 1`.
 pub(super) fn is_of(text: &str, request: &str) -> bool {
     text.strip_prefix(request).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
@@ -33,6 +48,18 @@ pub(crate) fn sends(step: &TraceStep, caused: &TraceStep) -> bool {
         }
         _ => false,
     })
+}
+
+/// Whether a node does the same after two timeouts, as with heartbeats and retries.
+pub(super) fn is_repeat(one: &TraceStep, other: &TraceStep) -> bool {
+    let sends_alike = |effect: &TraceEffect| match effect {
+        TraceEffect::Send { .. } => one.effects.contains(effect),
+        _ => true,
+    };
+    matches!((&one.cause, &other.cause), (TraceCause::Timer { .. }, TraceCause::Timer { .. }))
+        && one.node == other.node
+        && facts(one).eq(facts(other))
+        && (facts(one).next().is_some() || other.effects.iter().all(sends_alike))
 }
 
 /// Whether two facts contradict each other. `by_two` says whether two different nodes claim them.

@@ -9,7 +9,6 @@ use crate::past::involved;
 use crate::typical::line;
 use crate::words::{self, count, cut};
 use Weight::{Minor, Named, Usual};
-use results::fault::{Disturbs, FaultKind};
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Time};
@@ -42,11 +41,23 @@ enum Weight {
     Minor,
 }
 
-pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+/// The events of the story, without log lines.
+pub(crate) fn moments(breach: &SeedViolation, trace: &Trace) -> Vec<(Time, String)> {
+    chosen(breach, trace).0.into_iter().map(|row| (row.at, row.text)).collect()
+}
+
+/// How far a time is from the likely cause.
+fn distance(focus: Time, at: Time) -> u64 {
+    if at < focus { (focus.0 - at.0).saturating_mul(4) } else { at.0 - focus.0 }
+}
+
+/// The events that are shown, the number of all, and the time of the likely cause.
+fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     let end = breach.at.unwrap_or(Time::NEVER);
     let steps = &trace.steps[..trace.steps.partition_point(|step| step.at <= end)];
     let requests = involved(trace, breach);
-    let mut rows = Vec::from_iter(steps.iter().flat_map(|step| events(step, &requests)));
+    let mut rows =
+        Vec::from_iter((0..steps.len()).flat_map(|place| events(trace, place, &requests)));
     rows.extend(
         words::named(&breach.why).into_iter().filter_map(|client| last_grant(steps, client)),
     );
@@ -55,13 +66,17 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
     // The cause is most likely soon after the first operation involved, or else soon before the end.
     let focus =
         rows.iter().filter(|row| row.weight == Named).map(|row| row.at).fold(end, Time::min);
-    let distance =
-        |at: Time| if at < focus { (focus.0 - at.0).saturating_mul(4) } else { at.0 - focus.0 };
     let all_events = rows.len();
-    rows.compact_sort_by_key(|row| (row.weight, distance(row.at), !row.at.0));
+    rows.compact_sort_by_key(|row| (row.weight, distance(focus, row.at), !row.at.0));
     rows.truncate(MAX_EVENTS);
     rows.compact_sort_by_key(|row| row.at);
-    let (mut log, all_lines) = log_lines(steps, &rows, &distance);
+    (rows, all_events, focus)
+}
+
+pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+    let (mut rows, all_events, focus) = chosen(breach, trace);
+    let until = trace.steps.partition_point(|step| step.at <= breach.at.unwrap_or(Time::NEVER));
+    let (mut log, all_lines) = log_lines(&trace.steps[..until], &rows, &|at| distance(focus, at));
     let heading = format!(
         "\n{} {} of {} events, and {} of {} log lines\n",
         layout.colour.paint(NAME, "How it happened:"),
@@ -76,17 +91,18 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
     heading + &lines + "  `replay` with --report FILE or --dump DIR gives all log lines.\n"
 }
 
-fn events(step: &TraceStep, requests: &[String]) -> Vec<Row> {
+fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
+    let step = &trace.steps[place];
     let row = |text, weight| Row { at: step.at, text, weight };
     if let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause {
         let text = match *phase {
-            "strikes" => faults::occurs(kind, hit, text),
+            "strikes" => faults::occurs(trace, place),
             "heals" if !is_crash(kind) => faults::ends(kind, hit, text),
             _ => return Vec::new(),
         };
         return vec![row(
             if id == "0" { text } else { format!("fault {id}: {text}") },
-            if is_minor(kind) { Minor } else { Usual },
+            if faults::is_major(kind) { Usual } else { Minor },
         )];
     }
     let Some(node) = step.node else { return Vec::new() };
@@ -107,13 +123,6 @@ fn events(step: &TraceStep, requests: &[String]) -> Vec<Row> {
     let restarts = step.cause == TraceCause::Boot && step.at > Time::ZERO;
     let restart = restarts.then(|| row(format!("{node} restarts"), Usual));
     restart.into_iter().chain(step.effects.iter().filter_map(event)).collect()
-}
-
-fn is_minor(kind: &str) -> bool {
-    use FaultKind::{ClockDrift, SlowDisk, SlowNode};
-    FaultKind::named(kind).is_some_and(|it| {
-        it.disturbs() == Disturbs::Messages || [ClockDrift, SlowDisk, SlowNode].contains(&it)
-    })
 }
 
 fn last_grant(steps: &[TraceStep], client: NodeId) -> Option<Row> {

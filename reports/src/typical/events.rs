@@ -4,7 +4,6 @@ use crate::explain::{Explainer, transaction};
 use crate::faults;
 use crate::lives::{Lives, is_crash};
 use crate::past::facts;
-use crate::senders::Senders;
 use crate::words::{brief, join};
 use results::fault::Role;
 use results::outcome::{Outcome, Verdict};
@@ -56,6 +55,8 @@ const LOCK: &str = "grants and releases of the lock";
 
 /// Decisions are events only where there are at most this many: in a protocol that decides once.
 const FEW_DECISIONS: usize = 7;
+/// A node that campaigns for this long is an event.
+const LONG_CAMPAIGN: Span = Span::secs(1);
 /// The shortest outage that is an event.
 const OUTAGE_FROM: Span = Span::millis(100);
 /// An outage is also this many times as long as the median latency.
@@ -66,8 +67,9 @@ const OUTAGE_FACTOR: u64 = 5;
 pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Event> {
     let mut teller = Teller {
         trace,
-        explainer: Explainer::new(trace, ""),
-        senders: Senders::of(trace, trace.steps.len()),
+        explainer: Explainer::new(trace),
+        announced: None,
+        candidates: BTreeMap::new(),
         lives: Lives::default(),
         events: Vec::new(),
         changed: BTreeSet::new(),
@@ -79,6 +81,11 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
     };
     for place in 0..trace.steps.len() {
         teller.step(place);
+    }
+    for node in
+        Vec::from_iter(teller.candidates.keys().copied().filter(|it| !teller.lives.of(*it).is_down))
+    {
+        teller.end_candidacy(node, trace.steps.last().map_or(Time::ZERO, |step| step.at));
     }
     trace.highlights.iter().for_each(|one| teller.add_subject(one.at, one.kind, one.text.clone()));
     teller.outages(outcome);
@@ -93,7 +100,10 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
 struct Teller<'a> {
     trace: &'a Trace,
     explainer: Explainer<'a>,
-    senders: Senders<'a>,
+    /// The last node that became the leader, until it steps down or a fault occurs.
+    announced: Option<NodeId>,
+    /// The candidates, each with the start and the epoch of its first attempt.
+    candidates: BTreeMap<NodeId, (Time, u64)>,
     lives: Lives,
     events: Vec<Event>,
     /// Slots from which on the members changed.
@@ -131,7 +141,8 @@ impl Teller<'_> {
         let trace = self.trace;
         let step = &trace.steps[place];
         if let TraceCause::Fault { .. } = &step.cause {
-            self.fault(step);
+            self.announced = None;
+            self.fault(place, step);
         }
         if let Some(node) = step.node {
             if !node.is_client() {
@@ -142,18 +153,20 @@ impl Teller<'_> {
         self.lives.advance(step);
     }
 
-    fn fault(&mut self, step: &TraceStep) {
+    fn fault(&mut self, place: usize, step: &TraceStep) {
         let TraceCause::Fault { id, kind, phase, hit, text } = &step.cause else { return };
         match *phase {
             "strikes" => {
-                let mut words = format!("fault {id}: {}", faults::occurs(kind, hit, text));
+                let mut words = format!("fault {id}: {}", faults::occurs(self.trace, place));
                 let leads = |node: &&NodeId| self.lives.of(**node).role == Role::Leader;
                 let leaders: Vec<String> =
                     hit.iter().filter(leads).map(NodeId::to_string).collect();
                 if !leaders.is_empty() && leaders.len() < hit.len().max(2) {
                     let verb = if is_crash(kind) { "was" } else { "is" };
                     words += &match leaders.as_slice() {
-                        [one] => format!("; {one} {verb} the leader"),
+                        [one] => {
+                            format!("; {one} {verb} the {}", self.trace.details.wording.leader)
+                        }
                         _ => format!("; {} lead", join(&leaders)),
                     };
                 }
@@ -194,7 +207,10 @@ impl Teller<'_> {
                 Fact::Rejects { token, .. } => {
                     ("refused writes", format!("refuses a write with the old token {token}"))
                 }
-                Fact::Undoes { .. } => ("undone steps", transaction(fact).unwrap_or_default()),
+                Fact::Undoes { .. } => (
+                    "undone steps",
+                    transaction(fact, &self.trace.details.wording).unwrap_or_default(),
+                ),
                 _ => continue,
             };
             if !self.reported.contains(kind) {
@@ -204,7 +220,8 @@ impl Teller<'_> {
     }
 
     fn node(&mut self, node: NodeId, place: usize, step: &TraceStep) {
-        let before = self.lives.of(node);
+        let (before, wording) = (self.lives.of(node), self.trace.details.wording);
+        self.candidacy(node, step);
         let mut says: Vec<(u8, String)> = Vec::new();
         if let TraceCause::Message { from, .. } = &step.cause
             && self.lives.of(*from).role == Role::Leader
@@ -217,10 +234,9 @@ impl Teller<'_> {
         for fact in facts(step) {
             says.extend(match fact {
                 Fact::Leads { epoch } if (before.role, before.epoch) != (Role::Leader, *epoch) => {
-                    let words = self.explainer.leads(*epoch, self.senders.origin(place));
-                    // Other messages than votes say little without the rest of the protocol.
-                    let words = words.split(", after `").next().unwrap_or_default().to_owned();
-                    Some((LEADER, words))
+                    let is_new =
+                        self.announced.replace(node) != Some(node) || wording.epoch.is_some();
+                    is_new.then(|| (LEADER, self.explainer.leads(*epoch, place)))
                 }
                 Fact::Campaigns { epoch } if self.details => {
                     Some((DETAIL, self.campaign(node, *epoch, step)))
@@ -233,22 +249,25 @@ impl Teller<'_> {
                 | Fact::Ends { .. }
                     if self.details =>
                 {
-                    transaction(fact).map(|words| (DETAIL, words))
+                    transaction(fact, &self.trace.details.wording).map(|words| (DETAIL, words))
                 }
                 Fact::Follows { .. } if before.role == Role::Leader => {
-                    Some((CONSEQUENCE, "is no longer the leader".to_owned()))
+                    self.announced.take_if(|leader| *leader == node);
+                    Some((CONSEQUENCE, format!("is no longer the {}", wording.leader)))
                 }
                 Fact::Truncates { slot } => {
                     let log = format!(
-                        "removes its log from slot {slot} on: it differs from the leader's"
+                        "removes its log from {} {slot} on: it differs from the leader's",
+                        wording.slot
                     );
                     Some((CONSEQUENCE, log))
                 }
                 Fact::Transfers { to, .. } => {
                     Some((CONSEQUENCE, format!("transfers its leadership to {}", NodeId(*to))))
                 }
-                Fact::Installs { slot, .. } => {
-                    Some((DETAIL, format!("installs a snapshot of slots up to {slot}")))
+                // A node that stays out of the epoch of the others does this all the time.
+                Fact::Installs { slot, .. } if before.role != Role::Candidate => {
+                    Some((DETAIL, format!("installs a snapshot up to {} {slot}", wording.slot)))
                 }
                 Fact::Reconfigures { slot, members }
                     if !self.reported.contains("changes of the members")
@@ -266,9 +285,39 @@ impl Teller<'_> {
         }
     }
 
+    /// Follows for how long a node campaigns while another one leads.
+    fn candidacy(&mut self, node: NodeId, step: &TraceStep) {
+        if step.cause == TraceCause::Boot {
+            self.candidates.remove(&node);
+        }
+        for fact in facts(step) {
+            match *fact {
+                Fact::Campaigns { epoch } if self.lives.has_leader() && !self.details => {
+                    self.candidates.entry(node).or_insert((step.at, epoch));
+                }
+                Fact::Leads { .. } | Fact::Follows { .. } => self.end_candidacy(node, step.at),
+                _ => {}
+            }
+        }
+    }
+
+    fn end_candidacy(&mut self, node: NodeId, at: Time) {
+        if let Some((since, epoch)) =
+            self.candidates.remove(&node).filter(|(since, _)| at - *since >= LONG_CAMPAIGN)
+        {
+            let (campaigns, leader) =
+                (self.explainer.campaigns(epoch), self.trace.details.wording.leader);
+            self.add(
+                since,
+                LEADER,
+                format!("{node} {campaigns}, and follows no {leader} for {}", brief(at - since)),
+            );
+        }
+    }
+
     /// Why a node wants to be the leader.
     fn campaign(&self, node: NodeId, epoch: u64, step: &TraceStep) -> String {
-        let words = format!("starts an election for {} {epoch}", self.explainer.epoch());
+        let words = self.explainer.campaigns(epoch);
         match self.heard.get(&node) {
             // The leader asked for it.
             Some(last) if *last == step.at => words,
@@ -297,6 +346,16 @@ impl Teller<'_> {
             let weight = if outage.is_some() { CONSEQUENCE } else { OUTAGE };
             self.add(at, weight, format!("clients receive their first answer, after {waited}"));
         }
+        // Reads can go on while no write succeeds.
+        let of_writes = unusual("write-outage")
+            .filter(|(waited, _)| outage.is_none_or(|(any, _)| any * 2 < *waited));
+        if let Some((waited, ended)) = of_writes.filter(|_| !self.faults_of_nodes.is_empty()) {
+            let words = match ended {
+                Some(_) => format!("writes succeed again, after {} without any", brief(waited)),
+                None => format!("the run ends; no write has succeeded for {}", brief(waited)),
+            };
+            self.add(ended.unwrap_or(end), OUTAGE, words);
+        }
         let Some((waited, ended)) = outage else { return };
         let start = ended.unwrap_or(end).0.saturating_sub(waited.0);
         let distance = |place: &&usize| self.events[**place].at.0.abs_diff(start);
@@ -305,6 +364,9 @@ impl Teller<'_> {
         }
         let waited = brief(waited);
         let words = match ended {
+            None if outcome.counts.get("aborted") > Some(&0) => {
+                format!("the run ends; clients have asked for {waited} without any success")
+            }
             None => format!("the run ends; clients have asked for {waited} without any answer"),
             Some(_) if ended == outcome.waits_ended.get("start-up").copied() => {
                 format!("this ends an outage of {waited}, counted from the first fault")

@@ -128,6 +128,8 @@ pub fn forgotten_vote() -> (Trace, SeedViolation) {
     story.heartbeats(ms(200), 40, N1, N2);
     story.heartbeats(ms(300), 40, N1, N3);
     story.fault(ms(5_000), ("1", FaultKind::Crash, "strikes"), &[N1], "crash n1");
+    story.trace.details.wording = results::trace::Wording::DEFAULT.epoch("term");
+    story.trace.details.sides.insert(story.trace.steps.len(), vec![vec![N1], vec![N2]]);
     story.fault(ms(5_000), ("2", FaultKind::Cut, "strikes"), &[N1, N2], "cut n1 | n2");
     let ask = "Ask { term: 4 }";
     let vote = "Vote { term: 4, granted: true }";
@@ -147,6 +149,7 @@ pub fn forgotten_vote() -> (Trace, SeedViolation) {
         "crash n3",
     );
     let leads = || vec![claim(Fact::Leads { epoch: 4 })];
+    story.trace.details.voters.insert(story.trace.steps.len(), vec![N3]);
     story.gets(ms(5_193), N2, (voted, N3, "vote", vote), leads());
     story.fault(ms(5_200), ("1", FaultKind::Crash, "heals"), &[N1], "crash n1 is over");
     story.boot(ms(5_200), N1);
@@ -155,6 +158,7 @@ pub fn forgotten_vote() -> (Trace, SeedViolation) {
     story.boot(ms(5_390), N3);
     let voted =
         story.gets(ms(5_391), N3, (asked + 1, N1, "ask", ask), vec![send(N1, "vote", vote)]);
+    story.trace.details.voters.insert(story.trace.steps.len(), vec![N3]);
     story.gets(ms(5_393), N1, (voted, N3, "vote", vote), leads());
     let step = story.trace.steps.len() as u64;
     story.trace.lost.push(TraceLost {

@@ -36,7 +36,7 @@ fn the_story_of_a_restart_shows_the_forgotten_vote() {
     let why = "n3 restarted and lost its vote for n2 in term 4".into();
     let breach = SeedViolation { step: Some(boot.number), at: Some(boot.at), why, ..breach };
     let told = story::story(&breach, "", &trace, Colour::Never);
-    assert!(told.contains("n3 sends vote to n2: term 4, granted"), "{told}");
+    assert!(told.contains("(term 4) and sends vote to n2"), "{told}");
     assert!(told.contains("this violates election-safety"), "{told}");
 }
 
@@ -45,9 +45,7 @@ fn heartbeats_do_not_crowd_out_what_matters() {
     let (trace, breach) = forgotten_vote();
     let told = story::story(&breach, "", &trace, Colour::Never);
     assert!(!told.contains("append"), "{told}");
-    for needed in
-        ["fault 1", "fault 3", "sends vote to n2", "sends vote to n1", "restarts from its disk"]
-    {
+    for needed in ["fault 1", "fault 3", "sends vote to n2", "sends vote to n1", "n3 restarts"] {
         assert!(told.contains(needed), "{needed} is missing:\n{told}");
     }
 }

@@ -55,14 +55,6 @@ describe("a run", () => {
     assert.equal(run.violation.place, data.findings[0].step - 1);
   });
 
-  test("failures that the scenario expects are read from its settings", async () => {
-    const { expectedToFail } = await load("run/model/run.ts");
-    const settings = ['title = "x"', "", "[expect]", 'breaks = ["linearizable", "live-again"]', "", "[expect.each]", "ok = 0"];
-    assert.deepEqual([...expectedToFail(settings)], ["linearizable", "live-again"]);
-    assert.deepEqual([...expectedToFail(['holds = ["linearizable"]'])], []);
-    assert.deepEqual([...expectedToFail([])], []);
-  });
-
   test("the causal past holds what led to a step and nothing after it", async () => {
     const { decode } = await load("run/model/run.ts");
     const { causalPast } = await load("run/model/past.ts");
@@ -107,11 +99,11 @@ describe("a run", () => {
   test("cuts are read in one direction or in both", async () => {
     const { cutWays } = await load("run/model/cuts.ts");
     const page = { lanes: ["n1", "n2", "n3"].map((name) => ({ name })), faults: [] };
-    const ways = (words, time = 5) => [...cutWays({ page: { ...page, faults: [{ words, from: 2, until: 8 }] }, end: 9 }, time)].sort();
-    assert.deepEqual(ways("cut n1 > n2 n3"), ["0>1", "0>2"]);
-    assert.deepEqual(ways("cut n1 n2 | n3"), ["0>2", "1>2", "2>0", "2>1"]);
-    assert.deepEqual(ways("cut n1 n2 | n2 n3"), ["0>2", "2>0"], "n2 is on both sides");
-    assert.deepEqual([ways("cut n1 | n2", 1), ways("cut n1 | n2", 8), ways("lose 5%")], [[], [], []]);
+    const ways = (sides, time = 5, kind = "cut") => [...cutWays({ page: { ...page, faults: [{ kind, sides, from: 2, until: 8 }] }, end: 9 }, time)].sort();
+    assert.deepEqual(ways([[0], [1, 2]], 5, "one-way-cut"), ["0>1", "0>2"]);
+    assert.deepEqual(ways([[0, 1], [2]]), ["0>2", "1>2", "2>0", "2>1"]);
+    assert.deepEqual(ways([[0, 1], [1, 2]]), ["0>2", "2>0"], "n2 is on both sides");
+    assert.deepEqual([ways([[0], [1]], 1), ways([[0], [1]], 8), ways([], 5, "loss")], [[], [], []]);
   });
 
   test("at most six moments explain a run, in the order of time", async () => {

@@ -352,7 +352,7 @@ test("a run that holds begins at its beginning", () => {
 test("a failure that the scenario expects is shown as expected", () => {
   const data = sample();
   const failed = data.findings.filter(({ verdict }) => verdict === "broken").map(({ property }) => property);
-  data.head.settings = ["[expect]", `breaks = ${JSON.stringify(failed)}`];
+  data.head.breaks = failed;
   return look(html(data), async (page) => {
     assert.match(await page.textContent("header .verdict"), /✓ Fails as expected/);
     assert.equal(await page.textContent("h1"), data.head.title);

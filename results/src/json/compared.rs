@@ -47,6 +47,9 @@ pub struct Compared {
     /// How the protocols describe their own measures.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub declared: Vec<Declared>,
+    /// The measures of the short report, the most important first.
+    #[serde(default)]
+    pub meanings: Vec<Meaning>,
 }
 
 /// A part of the answer. The texts of all parts together are its sentences.
@@ -115,8 +118,20 @@ pub struct Gap {
     pub pairs: usize,
     pub less: usize,
     pub greater: usize,
-    /// The median of the factors. Null if it is 0, or if `from` has 0 in some seed.
+    /// The median of `to` divided by that of `from`. Null if one of them is 0.
     pub times: Option<f64>,
+}
+
+/// What a measure means for users.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct Meaning {
+    /// Its name, with a statistic if a run has many values.
+    pub measure: String,
+    /// Null if its protocol does not say it.
+    pub stake: Option<crate::measure::Stake>,
+    /// Which values are better; null if none are.
+    pub better: Option<Better>,
 }
 
 /// A measure that a protocol declares.

@@ -7,6 +7,7 @@ measures! {
     "rounds" Count true "epochs with a candidate, per election that was won";
     "unavailable" Time true
         "the longest outage of a run: time from the first request that goes unanswered to the next answer";
+    "write-outage" Time true "the longest time in a run from a write that goes unanswered to the next successful write";
     "start-up" Time true "time from the first request of a run to the first answer";
     "step-down" Time true "time until a leader that lost its majority through a cut steps down";
     "recovery" Time true "time from the end of the last fault to the next answer";

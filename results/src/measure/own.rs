@@ -27,6 +27,36 @@ pub struct OwnMeasure {
     pub label: Option<&'static str>,
     pub question: Option<(&'static str, Better)>,
     pub headline: Option<Headline>,
+    pub stake: Option<Stake>,
+    #[doc(hidden)]
+    pub words: &'static str,
+    #[doc(hidden)]
+    pub forbidden_by: &'static str,
+    #[doc(hidden)]
+    pub follows: &'static [&'static str],
+    #[doc(hidden)]
+    pub is_total: bool,
+}
+
+/// What a measure means for the users of a system, the most important first.
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Stake {
+    /// The worst harm: data is lost or wrong. Any value above 0 counts.
+    Loss,
+    /// Harm that passes, such as an outage. Less is better.
+    Harm,
+    /// Useful work. More is better.
+    Work,
+    /// Time or resources that the work takes. Less is better.
+    Cost,
+    /// A cost that users notice only through other measures, such as retries. Less is better.
+    Effort,
+    /// It describes the run. Neither less nor more is better.
+    Neutral,
 }
 
 /// Declares an [`OwnMeasure`](crate::measure::OwnMeasure) with its name, unit and description. Write `samples` after
@@ -48,7 +78,40 @@ macro_rules! own_measure {
 impl OwnMeasure {
     /// A measure that only detailed reports show.
     pub fn new(measure: &'static Measure) -> Self {
-        OwnMeasure { measure, is_first: false, label: None, question: None, headline: None }
+        OwnMeasure {
+            measure,
+            is_first: false,
+            label: None,
+            question: None,
+            headline: None,
+            stake: None,
+            words: "",
+            forbidden_by: "",
+            follows: &[],
+            is_total: false,
+        }
+    }
+    /// What it means for users. Reports show harm first, then useful work, then costs.
+    pub fn means(self, stake: Stake) -> Self {
+        OwnMeasure { stake: Some(stake), ..self }
+    }
+    /// What protocols do that have more of it, with the verb first and in the plural: `drop {n} times as many jobs`.
+    /// A [loss](Stake::Loss) has no factor: `lose jobs`.
+    pub fn worded(self, words: &'static str) -> Self {
+        OwnMeasure { words, ..self }
+    }
+    /// It is no loss where this property holds.
+    pub fn forbidden_by(self, property: &'static str) -> Self {
+        OwnMeasure { forbidden_by: property, ..self }
+    }
+    /// It usually shows the same as these measures. An answer that can name one of them leaves it out.
+    pub fn follows(self, measures: &'static [&'static str]) -> Self {
+        OwnMeasure { follows: measures, ..self }
+    }
+    /// It grows as long as a run lasts. Comparisons take its value at the end of `duration`, because runs end at
+    /// different times after that.
+    pub fn total(self) -> Self {
+        OwnMeasure { is_total: true, ..self }
     }
     /// Comparisons show it before the common measures.
     pub fn first(self) -> Self {

@@ -51,11 +51,28 @@ pub fn compare(
     stop: &AtomicBool,
     seen: &(impl Fn(&Outcome) + Sync),
 ) -> Compared {
-    let (mut contenders, wanted) = (Vec::new(), expected_statistics(runners));
+    compare_showing(runners, seeds, &[], stop, seen)
+}
+
+/// The same for a report that shows these measures, such as `latency.max`.
+#[doc(hidden)]
+pub fn compare_showing(
+    runners: &[(String, Runner<'_>)],
+    seeds: Range<u64>,
+    chosen: &[String],
+    stop: &AtomicBool,
+    seen: &(impl Fn(&Outcome) + Sync),
+) -> Compared {
+    let (mut contenders, mut wanted) = (Vec::new(), expected_statistics(runners));
+    for (name, statistic) in chosen.iter().filter_map(|one| one.split_once('.')) {
+        let statistic = Statistic::ALL.into_iter().find(|known| known.name() == statistic);
+        wanted.extend(statistic.map(|statistic| (name.to_owned(), statistic)));
+    }
     for ((name, runner), (collected, each)) in
         runners.iter().zip(in_turns(runners, &seeds, &wanted, stop, seen))
     {
-        let summary = collected.sum_up(runner, seeds.start);
+        let mut summary = collected.sum_up(runner, seeds.start);
+        summary.chosen = chosen.to_vec();
         let each = each.into_inner().unwrap_or_default();
         let rhythms = together(each.values().map(|run| &run.rhythm));
         let predictions: Vec<_> = each.values().map(|run| &run.predictions[..]).collect();
@@ -102,6 +119,8 @@ fn in_turns(
 ) -> Vec<Runs> {
     let mut all: Vec<Runs> = runners.iter().map(|_| Runs::default()).collect();
     let (mut from, mut count) = (seeds.start, FIRST_TURN * rayon::current_num_threads() as u64);
+    let last_alike =
+        runners.windows(2).all(|two| two[0].1.scenario.duration == two[1].1.scenario.duration);
     while from < seeds.end {
         let to = from.saturating_add(count).min(seeds.end);
         for ((_, runner), (collected, each)) in runners.iter().zip(&mut all) {
@@ -109,7 +128,8 @@ fn in_turns(
             let more = runner.collect(from..to, stop, &|_, outcome| {
                 seen(outcome);
                 let (rhythm, predictions) = (outcome.rhythm.clone(), outcome.predictions.clone());
-                let kept = Kept { measured: of_one(outcome, wanted), rhythm, predictions };
+                let mut kept = Kept { measured: of_one(outcome, wanted), rhythm, predictions };
+                cover_the_same_time(&mut kept.measured, outcome, last_alike);
                 if let Ok(mut each) = each.lock() {
                     each.insert(outcome.seed, kept);
                 }
@@ -195,6 +215,20 @@ fn of_one(outcome: &Outcome, wanted: &[(String, Statistic)]) -> Measured {
         all.extend(mean.map(|mean| (format!("{name}.mean"), mean as u64)));
     }
     all
+}
+
+/// Each contender ends its runs at another time after `duration`. If even the durations differ, only ratios compare.
+fn cover_the_same_time(measured: &mut Measured, outcome: &Outcome, last_alike: bool) {
+    for &(name, value) in &outcome.within_duration {
+        let is_ratio = || {
+            Measure::find(name, &outcome.own_measures).is_some_and(|one| one.unit == Unit::Ratio)
+        };
+        if last_alike || is_ratio() {
+            measured.insert(name.to_owned(), value);
+        } else {
+            measured.remove(name);
+        }
+    }
 }
 
 /// The difference of two contenders in one measure; none if too few seeds have it for both.

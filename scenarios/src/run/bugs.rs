@@ -31,6 +31,15 @@ fn without(entry: &dyn Entry, options: &Options, bug: &str) -> Option<Options> {
 }
 
 impl Runner<'_> {
+    /// The summary of one run, with the warnings that a report of many runs has.
+    #[doc(hidden)]
+    pub fn sum_up_one(&self, case: &Case<'_>, outcome: &Outcome) -> sim_core::summary::Summary {
+        let mut collector = crate::tally::Collector::default();
+        let idle_bugs = self.idle_bugs((case, outcome), &|| false);
+        collector.add_run(outcome.clone(), idle_bugs, &self.expect(outcome.nodes));
+        collector.sum_up(self, case.seed)
+    }
+
     /// The planted bugs that have acted neither in this run nor in an earlier one.
     pub(crate) fn idle_bugs(
         &self,

@@ -65,7 +65,7 @@ impl Warnings {
             add(&full_key(&warning.key, runner), *seeds, warning);
         }
         for warning in
-            for_bugs(runner).iter().filter(|one| runs > 0 && keys.set.contains_key(&one.key))
+            for_bugs(runner).iter().filter(|one| runs > 0 && !keys.drawn.contains(&one.key))
         {
             add(&warning.key, runs, warning);
         }

@@ -77,8 +77,15 @@ impl ClientSide {
         }
     }
 
-    /// Returns whether the operation only reads. None if it was not open.
-    pub fn returns(&mut self, id: RequestId, at: Time, ending: &Ending<()>) -> Option<bool> {
+    /// Returns whether the operation only reads. None if it was not open. An answer that `is_useless` shows that the
+    /// cluster is alive, but is no success.
+    pub fn returns(
+        &mut self,
+        id: RequestId,
+        at: Time,
+        ending: &Ending<()>,
+        is_useless: bool,
+    ) -> Option<bool> {
         let (since, _, is_read) = self.open.remove(&id)?;
         // The client waited from the healing on, and in vain.
         let in_vain = since <= self.healed && at > self.healed && *ending != Ending::Ok(());
@@ -95,15 +102,18 @@ impl ClientSide {
         if !is_answered && at > self.healed {
             kind.in_vain = Some((kind.in_vain.map_or(since, |(first, _)| first.min(since)), at));
         }
+        if *ending == Ending::Ok(()) {
+            self.waiting_since = Some(at);
+            self.is_served_again |= since > self.healed;
+        }
         match ending {
+            Ending::Ok(()) if is_useless => self.failed += 1,
             Ending::Ok(()) => {
                 self.ok += 1;
                 self.reads += u64::from(is_read);
                 self.longest_idle = self.longest_idle.max(at - self.last_ok);
                 self.last_ok = at;
-                self.waiting_since = Some(at);
                 self.latency.push((at - since).0);
-                self.is_served_again |= since > self.healed;
             }
             Ending::Fail => self.failed += 1,
             Ending::Unknown => self.unknown += 1,

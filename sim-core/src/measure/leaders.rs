@@ -273,6 +273,15 @@ impl Leaders {
         }
     }
 
+    /// The times so far with several leaders, and with none.
+    pub fn totals(&self, now: Time) -> [(&'static str, u64); 2] {
+        let passed = |counts: bool| now.since(self.changed).0 * u64::from(counts);
+        [
+            ("leaders-overlap", self.overlap.0 + passed(self.believers.len() > 1)),
+            ("leaderless", self.leaderless.0 + passed(self.believers.is_empty())),
+        ]
+    }
+
     /// Some protocols have leaders and decide nothing. They have no failover.
     pub fn finish(
         mut self,
@@ -280,7 +289,6 @@ impl Leaders {
         has_decided: bool,
         outcome: &mut Outcome,
     ) {
-        self.count_until(end);
         let leader = self.leader();
         let replaced =
             self.believers.iter().filter(|(node, _)| leader.is_some_and(|it| it != **node));
@@ -289,8 +297,6 @@ impl Leaders {
             self.lose(since);
         }
         let idle = self.leader.map_or(Span::ZERO, |leader| leader.idle(end, outages));
-        outcome.counts.insert("leaders-overlap".to_owned(), self.overlap.0);
-        outcome.counts.insert("leaderless".to_owned(), self.leaderless.0);
         for (name, samples, open_since) in [
             ("election-time", self.election_times, self.vacant_since),
             (

@@ -1,4 +1,4 @@
-//! The times in which clients get no answer: `start-up`, `unavailable` and `recovery`.
+//! The times in which clients get no answer: `start-up`, `unavailable`, `write-outage` and `recovery`.
 //!
 //! One stopwatch serves all clients. A request starts it, and the next answer to any client stops it. An error, an
 //! abort or a timeout is no answer.
@@ -13,8 +13,8 @@ use rustc_hash::FxHashMap;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Outages {
-    /// When each open operation was last sent.
-    open: FxHashMap<RequestId, Time>,
+    /// When each open operation was called, and when it was last sent.
+    open: FxHashMap<RequestId, (Time, Time)>,
     /// The number of each client's latest renewal that bypasses the log.
     renewals: VecMap<NodeId, u32>,
     stopwatch: Option<Stopwatch>,
@@ -28,7 +28,18 @@ pub(super) struct Outages {
     /// The longest outage, and its end.
     longest: (Span, Time),
     /// The first answer after the last fault.
-    recovered: Option<Time>,
+    recovered: Option<(Time, Proof)>,
+}
+
+/// How well an answer shows that the cluster works after a fault.
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Proof {
+    /// Its operation was called after the fault began.
+    Certain,
+    /// Its operation was only sent again, and may have been executed before the fault.
+    Likely,
+    /// The same, and a request has failed since. The next answer replaces it.
+    Doubtful,
 }
 
 #[derive(Clone, Debug)]
@@ -81,7 +92,7 @@ impl Outages {
     }
 
     pub fn invokes(&mut self, id: RequestId, at: Time) {
-        self.open.insert(id, at);
+        self.open.insert(id, (at, at));
         self.attempt(at);
     }
 
@@ -89,19 +100,29 @@ impl Outages {
     /// an answer has caused this.
     pub fn asks(&mut self, id: RequestId, (has_session, is_redirected): (bool, bool), at: Time) {
         let is_again = match self.open.get_mut(&id) {
-            Some(sent) => std::mem::replace(sent, at) < at,
+            Some((_, sent)) => std::mem::replace(sent, at) < at,
             None if has_session => self.renewals.insert(id.client, id.number) == Some(id.number),
             None => return,
         };
-        self.attempt(at).has_failed |= is_again && !is_redirected;
+        self.attempt(at);
+        if is_again && !is_redirected {
+            self.failed_attempt(at);
+        }
+    }
+
+    fn failed_attempt(&mut self, at: Time) -> &mut Stopwatch {
+        if let Some((_, proof @ Proof::Likely)) = &mut self.recovered {
+            *proof = Proof::Doubtful;
+        }
+        let stopwatch = self.attempt(at);
+        stopwatch.has_failed = true;
+        stopwatch
     }
 
     /// An operation ends without success.
     pub fn fails(&mut self, id: RequestId, at: Time) {
         if self.open.remove(&id).is_some() {
-            let stopwatch = self.attempt(at);
-            stopwatch.has_failed = true;
-            stopwatch.gave_up.insert(id.client);
+            self.failed_attempt(at).gave_up.insert(id.client);
         }
     }
 
@@ -112,10 +133,15 @@ impl Outages {
         at: Time,
         (faults, healed): (&Faults, Time),
     ) {
-        let Some(sent) = self.open.remove(&id) else { return };
+        let Some((called, sent)) = self.open.remove(&id) else { return };
         // An answer to an earlier request may have been on its way when the fault started.
-        if sent > faults.last_start.unwrap_or(healed) {
-            self.recovered.get_or_insert(at);
+        let fault = faults.last_start.unwrap_or(healed);
+        if sent > fault {
+            self.recovered.take_if(|(_, proof)| *proof == Proof::Doubtful);
+            let (_, proof) = self.recovered.get_or_insert((at, Proof::Likely));
+            if called > fault {
+                *proof = Proof::Certain;
+            }
         }
         self.is_established |= !is_read;
         self.answer(at, faults);
@@ -180,6 +206,25 @@ impl Outages {
         }
     }
 
+    /// The stopwatch that still runs, and until when. Nothing is known about the time after the clients stopped asking.
+    fn running(&self, end: Time, faults: &Faults) -> Option<(&Stopwatch, Time)> {
+        let is_waiting = self.is_waiting(faults);
+        let open = self.stopwatch.as_ref().filter(|stopwatch| is_waiting || stopwatch.has_failed);
+        open.map(|it| (it, if is_waiting { end } else { it.last_attempt }))
+    }
+
+    /// Adds the longest outage to an outcome, under this name.
+    pub fn add_longest(&self, name: &str, end: Time, faults: &Faults, outcome: &mut Outcome) {
+        let (lasted, ended) = self.longest;
+        let longest =
+            match self.running(end, faults).map(|(open, until)| open.read(Time::ZERO, until)) {
+                _ if self.first_request.is_none() => None,
+                Some(open) if open > lasted => Some((open, None)),
+                _ => Some((lasted, Some(ended))),
+            };
+        add_wait(name, longest, outcome);
+    }
+
     /// With `is_unserved`, the cluster did not serve its clients at the end of the run.
     pub fn finish(
         self,
@@ -187,39 +232,31 @@ impl Outages {
         (faults, healed): (&Faults, Time),
         outcome: &mut Outcome,
     ) {
-        // Nothing is known about the time after the clients stopped asking.
-        let is_waiting = self.is_waiting(faults);
-        let open = self.stopwatch.as_ref().filter(|stopwatch| is_waiting || stopwatch.has_failed);
-        let open = open.map(|it| (it, if is_waiting { end } else { it.last_attempt }));
         let first_request = self.first_request.unwrap_or_default();
         let last_fault = faults.last_change.unwrap_or(healed);
-        let (lasted, ended) = self.longest;
-        let unavailable = match open {
-            _ if self.first_request.is_none() => None,
-            Some((open, until)) if open.read(Time::ZERO, until) > lasted => {
-                Some((open.read(Time::ZERO, until), None))
-            }
-            _ => Some((lasted, Some(ended))),
-        };
         let start_up = match self.started {
             Some(at) => Some((at - first_request, Some(at))),
-            None => open.map(|(_, until)| (until - first_request, None)),
+            None => self.running(end, faults).map(|(_, until)| (until - first_request, None)),
         };
         let recovery = match is_unserved {
             true => Some((end.since(last_fault), None)),
-            false => self.recovered.map(|at| (at - last_fault, Some(at))),
+            false => self.recovered.map(|(at, _)| (at - last_fault, Some(at))),
         };
-        let all = [("unavailable", unavailable), ("start-up", start_up), ("recovery", recovery)];
-        for (name, wait) in all {
-            let Samples(samples) = outcome.samples.entry(name.to_owned()).or_default();
-            match wait {
-                Some((lasted, Some(ended))) => {
-                    samples.push(lasted.0);
-                    outcome.waits_ended.insert(name.to_owned(), ended);
-                }
-                Some((lasted, None)) => outcome.add_open_wait(name, lasted),
-                None => {}
-            }
+        self.add_longest("unavailable", end, faults, outcome);
+        add_wait("start-up", start_up, outcome);
+        add_wait("recovery", recovery, outcome);
+    }
+}
+
+/// A wait has its length, and its end if it has one.
+fn add_wait(name: &str, wait: Option<(Span, Option<Time>)>, outcome: &mut Outcome) {
+    let Samples(samples) = outcome.samples.entry(name.to_owned()).or_default();
+    match wait {
+        Some((lasted, Some(ended))) => {
+            samples.push(lasted.0);
+            outcome.waits_ended.insert(name.to_owned(), ended);
         }
+        Some((lasted, None)) => outcome.add_open_wait(name, lasted),
+        None => {}
     }
 }

@@ -143,22 +143,25 @@ impl Transactions {
         camps.collect::<Vec<_>>().join(", ")
     }
 
-    /// Writes the measures into an outcome. A wait or a doubt that has not ended counts if it is the longest.
+    /// The numbers so far.
+    pub fn totals(&self) -> [(&'static str, u64); 4] {
+        let ended = |how| self.seen.values().filter(|ended| **ended == Some(how)).count() as u64;
+        [
+            ("transactions", self.seen.len() as u64),
+            ("committed", ended(true)),
+            ("aborted", ended(false)),
+            ("dirty-reads", self.dirty_reads),
+        ]
+    }
+
+    /// Writes the other measures into an outcome. A wait or a doubt that has not ended counts if it is the longest.
     pub fn finish(self, end: Time, outcome: &mut Outcome) {
         let open = |parts: FxHashMap<Part, Time>| {
             let mut open: Vec<u64> = parts.into_values().map(|since| (end - since).0).collect();
             open.compact_sort_by(Ord::cmp);
             open
         };
-        let ended = |how| self.seen.values().filter(|ended| **ended == Some(how)).count() as u64;
-        let numbers = [
-            ("transactions", self.seen.len() as u64),
-            ("committed", ended(true)),
-            ("aborted", ended(false)),
-            ("dirty-reads", self.dirty_reads),
-            ("dead-letters", self.dead_letters.len() as u64),
-        ];
-        outcome.counts.extend(numbers.map(|(name, n)| (name.to_owned(), n)));
+        outcome.counts.insert("dead-letters".to_owned(), self.dead_letters.len() as u64);
         let waits =
             [("in-doubt", self.in_doubt, self.doubts), ("lock-wait", self.lock_wait, self.waits)];
         for (name, samples, parts) in waits {
@@ -191,9 +194,9 @@ mod tests {
         transactions.note(NodeId(1), at(5), &Fact::Concludes { transaction: 7, commits: true });
         transactions.note(NodeId(2), at(6), &yes);
         let mut outcome = Outcome::default();
+        assert_eq!(transactions.totals()[1..3], [("committed", 1), ("aborted", 0)]);
         transactions.finish(at(11), &mut outcome);
         assert_eq!(samples(&outcome, "in-doubt"), [4, 5]);
-        assert_eq!((outcome.counts["committed"], outcome.counts["aborted"]), (1, 0));
     }
 
     #[test]
@@ -208,8 +211,8 @@ mod tests {
         transactions.crash(&[NodeId(2)], at(7));
         transactions.crash(&[NodeId(1)], at(8));
         let mut outcome = Outcome::default();
+        assert_eq!(transactions.totals()[0], ("transactions", 1), "the others never started");
         transactions.finish(at(9), &mut outcome);
         assert_eq!(samples(&outcome, "lock-wait"), [4, 3, 3, 4]);
-        assert_eq!(outcome.counts["transactions"], 1, "the others never started");
     }
 }

@@ -16,8 +16,7 @@ pub(super) struct Standing {
 
 impl Network {
     pub fn add_fault(&mut self, number: u64, about: Traffic, fault: LinkFault) {
-        let is_cut = matches!(fault, LinkFault::Cut);
-        self.faults.push(Standing { number, about, fault, is_felt: Cell::new(is_cut) });
+        self.faults.push(Standing { number, about, fault, is_felt: Cell::new(false) });
         self.recount();
     }
 
@@ -26,7 +25,7 @@ impl Network {
         self.recount();
     }
 
-    /// Whether a fault on links has not affected any message. A cut counts as felt at once.
+    /// Whether a fault on links has not affected any message.
     pub fn is_unfelt(&self, number: u64) -> bool {
         self.faults.iter().any(|fault| fault.number == number && !fault.is_felt.get())
     }
@@ -62,7 +61,7 @@ impl Network {
         self.stops_in_flight
     }
 
-    /// Whether the link from one address to another is cut.
+    /// Whether a cut stops a message from one address to another.
     #[inline]
     pub fn is_cut(&self, from: usize, to: usize) -> bool {
         self.cuts > 0 && from != to && self.cut_between(from, to)
@@ -70,8 +69,9 @@ impl Network {
 
     #[cold]
     fn cut_between(&self, from: usize, to: usize) -> bool {
-        let mut cuts = self.faults.iter().filter(|f| matches!(f.fault, LinkFault::Cut));
-        cuts.any(|cut| cut.about.links.has(from, to))
+        let cuts = self.faults.iter().filter(|f| matches!(f.fault, LinkFault::Cut));
+        let here = cuts.filter(|cut| cut.about.links.has(from, to));
+        here.inspect(|cut| cut.is_felt.set(true)).count() > 0
     }
 
     /// Whether a cut loses a message that was already on its way.

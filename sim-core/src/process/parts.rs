@@ -4,6 +4,7 @@ use super::{NodeId, Process};
 use crate::Status;
 use crate::seal::Liar;
 use crate::time::Span;
+use crate::{NodeSet, Wording};
 
 /// The messages that a Byzantine node sends to a node instead of a message: none, the message itself, or others in the
 /// node's own name. The first argument is the name of the lie. None if this lie does not apply to the message.
@@ -70,11 +71,30 @@ pub struct Reporting<P: Process> {
     pub(super) status: fn(&P) -> Option<Status>,
     pub(super) revision: fn(&P) -> Option<u64>,
     pub(super) elects: fn(&P::Message) -> bool,
+    #[doc(hidden)]
+    pub wording: Wording,
+    pub(crate) voters: fn(&P, u64) -> Option<NodeSet>,
 }
 
 impl<P: Process> Reporting<P> {
     /// They show only [`Process::state_summary`].
-    pub const DEFAULT: Self = Reporting { status: |_| None, revision: |_| None, elects: |_| false };
+    pub const DEFAULT: Self = Reporting {
+        status: |_| None,
+        revision: |_| None,
+        elects: |_| false,
+        wording: Wording::DEFAULT,
+        voters: |_, _| None,
+    };
+
+    /// The protocol's words for its roles and rounds.
+    pub const fn wording(self, wording: Wording) -> Self {
+        Reporting { wording, ..self }
+    }
+
+    /// The nodes whose votes made this one the leader of an epoch. Without this, stories name no voters.
+    pub const fn voters(self, voters: fn(&P, u64) -> Option<NodeSet>) -> Self {
+        Reporting { voters, ..self }
+    }
 
     /// The state as keys and values, for the live page. With None, it shows the summary of the state.
     pub const fn status(self, status: fn(&P) -> Option<Status>) -> Self {

@@ -12,7 +12,7 @@ use crate::cli::progress::Progress;
 use crate::cli::report;
 use crate::cli::sources::{self, Source};
 use reports::{compared, measures};
-use scenarios::compare::compare;
+use scenarios::compare::compare_showing;
 use scenarios::library::{self, LIBRARY};
 use scenarios::run::Runner;
 use sim_core::compared::{Compared, Contender};
@@ -44,7 +44,8 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
         progress.step(outcome.verdict() != Verdict::Holds);
     };
     let reproduce = report::same_comparison(args, &seeds);
-    let mut compared = on_cores(args.jobs, |_| compare(&runners, seeds, &app.stop, &seen))?;
+    let mut compared =
+        on_cores(args.jobs, |_| compare_showing(&runners, seeds, &args.show, &app.stop, &seen))?;
     progress.clear();
     let title = |source: &Source| (source.name.clone(), source.scenario.title.clone());
     compared.scenarios = sources.iter().map(title).collect();
@@ -179,7 +180,11 @@ fn runners<'a>(
             program::typed()
         )),
         _ => {
-            match args.bug.iter().find(|bug| !found.iter().any(|(_, c)| c.planted.contains(bug))) {
+            match args
+                .bug
+                .iter()
+                .find(|bug| !found.iter().any(|(_, c)| names::fits(app.catalogue, c.subject, bug)))
+            {
                 Some(bug) => Err(format!("none of the compared protocols has the bug `{bug}`")),
                 None => Ok(found),
             }

@@ -3,6 +3,7 @@
 use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::Explore;
 use crate::cli::error::Error;
+use crate::cli::names;
 use crate::cli::program;
 use crate::cli::progress::Counter;
 use crate::cli::report::{One, Wanted, layout};
@@ -55,7 +56,8 @@ fn each(app: &App, args: &Explore, source: &Source) -> Result<Exit, String> {
         app.is_stopped().then(|| "the search was interrupted".to_owned()).or_else(&limit)
     };
     for (scenario, subject) in source.scenario.members() {
-        let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &args.bug)?;
+        let bugs = names::all_bugs_of(app.catalogue, subject, &args.bug)?;
+        let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
         let setup = Setup::new(&runner, &keys(args, &runner), args.nodes)
             .map_err(|why| format!("{}: {why}", runner.name))?;
         let (mut result, failure) = explore(&runner, setup, &source.text, &mut stops);

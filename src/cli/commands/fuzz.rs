@@ -5,10 +5,12 @@ use crate::cli::args::{Fuzz, Searches, Shard};
 use crate::cli::campaign::{self, possible_faults};
 use crate::cli::corpus::Corpus;
 use crate::cli::error::Error;
+use crate::cli::names;
 use crate::cli::program;
 use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
 use crate::cli::sources::Source;
+use crate::cli::warnings;
 use crate::failures::FailureStore;
 use reports::known::Known;
 use scenarios::campaign::share::{Hunted, Share};
@@ -118,7 +120,9 @@ fn stage<'a>(app: &App, args: &Fuzz, sources: &'a [Source]) -> Result<Stage<'a>,
             if !wanted(&subject.protocol) {
                 continue;
             }
-            let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &args.bug)?;
+            let bugs = names::all_bugs_of(app.catalogue, subject, &args.bug)?;
+            let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
+            warnings::of_retries(app, &runner, &runner.case(portion(args, source).seeds.start));
             let read = |folder: &PathBuf| Corpus::read(folder, &runner, &source.text);
             let corpus = args.corpus.as_ref().map(read).unwrap_or_default();
             let known = corpus.known().to_vec();
@@ -147,7 +151,7 @@ fn hunted(
         name: runner.name.to_owned(),
         scenario: store.text.to_owned(),
         protocol: runner.entry().name().to_owned(),
-        bugs: args.bug.clone(),
+        bugs: runner.planted.clone(),
         search: args.search.into(),
         seeds: (portion.seeds.start, portion.seeds.end),
         shards: vec![portion.shard],

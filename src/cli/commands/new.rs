@@ -89,14 +89,24 @@ fn scenario(entry: &dyn Entry) -> String {
     let load = entry.loads().first().copied().unwrap_or_default();
     let product = entry.products().first().map_or("", |product| product.name);
     // The values are padded, so that the comments behind them stay in one column.
-    text.replace("SIDES", if most == 1 { "\"all | clients\"  " } else { "\"minority | rest\"" })
-        .replace("NAME", &format!("{:<24}", format!("{:?}", entry.name())))
-        .replace("PRODUCT", &format!("{:<24}", format!("{product:?}")))
-        .replace("LOAD", &format!("{:<27}", format!("{load:?}")))
-        .replace("SIZE", &format!("{:<24}", 5.clamp(least, most)))
-        .replace("SECTION", &format!("{:<35}", format!("[{}]", entry.name())))
-        .replace("PROTOCOL", entry.name())
-        .replace("`splitbrain ", &format!("`{} ", program::name()))
+    text.replace(
+        "SIDES",
+        if most == 1 {
+            "\"all | clients\"  "
+        } else if has_clients && entry.kinds().len() <= 1 {
+            // Its nodes may talk only to clients.
+            "\"n1 c1 | rest\"   "
+        } else {
+            "\"minority | rest\""
+        },
+    )
+    .replace("NAME", &format!("{:<24}", format!("{:?}", entry.name())))
+    .replace("PRODUCT", &format!("{:<24}", format!("{product:?}")))
+    .replace("LOAD", &format!("{:<27}", format!("{load:?}")))
+    .replace("SIZE", &format!("{:<24}", 5.clamp(least, most)))
+    .replace("SECTION", &format!("{:<35}", format!("[{}]", entry.name())))
+    .replace("PROTOCOL", entry.name())
+    .replace("`splitbrain ", &format!("`{} ", program::name()))
 }
 
 const HEAD: &str = r#"# A scenario: what runs, which faults occur, and what is expected.

@@ -6,9 +6,11 @@ use crate::cli::dump;
 use crate::cli::error::Error;
 use crate::cli::failure_file::{Kept, failure_file, why_it_departs};
 use crate::cli::files::write_whole;
+use crate::cli::names;
 use crate::cli::program;
 use crate::cli::report::{self, One, Wanted};
 use crate::cli::sources;
+use crate::cli::warnings;
 use crate::failures::story::about_property;
 use protocols::RunOutput;
 use reports::{json, steps, story};
@@ -56,14 +58,16 @@ fn replay_seed(app: &App, args: &Replay) -> Result<Exit, Error> {
         if !is_wanted(&subject.protocol) {
             continue;
         }
-        let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &args.bug)?;
+        let bugs = names::all_bugs_of(app.catalogue, subject, &args.bug)?;
+        let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
         exit = exit.max(show(app, args, &runner, &runner.case(seed), None)?);
     }
     Ok(exit)
 }
 
 fn replay_failure(app: &App, args: &Replay, path: PathBuf) -> Result<Exit, Error> {
-    let kept = Kept::read_for(app, path, args.seed, &args.bug)?;
+    let bugs = Vec::from_iter(args.bug.iter().map(|bug| names::id(bug)));
+    let kept = Kept::read_for(app, path, args.seed, &bugs)?;
     let runner = kept.runner(app)?;
     Ok(show(app, args, &runner, &kept.case(&runner)?, Some(&kept))?)
 }
@@ -78,6 +82,7 @@ fn show(
 ) -> Result<Exit, String> {
     args.dump.iter().try_for_each(|folder| dump::check(folder, runner))?;
     report::warn_if_huge(app, case);
+    warnings::of_retries(app, runner, case);
     let wanted = Wanted { page: args.report.as_deref(), exports: &args.export };
     let RunOutput { outcome, trace, .. } = runner.run_case(case, wanted.extras());
     let trace = trace.unwrap_or_default();
@@ -99,10 +104,12 @@ fn show(
     if let Some((from, until)) = window(args, &trace)? {
         app.say(&steps::steps(&trace, from, until, crate::cli::report::layout(app)));
     }
+    let unused = reports::text::without_effect(&runner.sum_up_one(case, &outcome));
     if app.is_json() {
+        unused.iter().for_each(|text| app.warn(text));
         app.say(&json::outcome(&outcome));
     } else {
-        app.say(&findings(app, runner, &outcome, &trace, kept));
+        app.say(&findings(app, runner, &outcome, &trace, kept, &unused));
     }
     Ok(report::as_required(runner, &outcome).verdict().into())
 }
@@ -164,6 +171,7 @@ fn findings(
     outcome: &Outcome,
     trace: &Trace,
     kept: Option<&Kept>,
+    unused: &[String],
 ) -> String {
     let mut text = String::new();
     let (open, judged): (Vec<_>, Vec<_>) =
@@ -189,12 +197,15 @@ fn findings(
     for note in outcome.notes.sentences() {
         let _ = writeln!(text, "Note: {note}.");
     }
+    for warning in unused {
+        let _ = writeln!(text, "Warning: {warning}.");
+    }
     if broken.is_empty() {
         let (operations, other) =
             (outcome.operations, if caveats.is_empty() { "" } else { " other" });
         let _ = writeln!(
             text,
-            "all{other} checks passed: {passed} properties, {operations} operations"
+            "all{other} checks passed: {passed} properties, {operations} operations in the checked history"
         );
     }
     for finding in open.iter().filter(|finding| finding.promised) {

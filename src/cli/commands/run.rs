@@ -11,6 +11,7 @@ use crate::cli::progress::Progress;
 use crate::cli::regress::{self, Regressions};
 use crate::cli::report::{self, One, Wanted, layout};
 use crate::cli::sources::{self, Source};
+use crate::cli::warnings;
 use crate::cli::{program, strict, summary, terminal, twice};
 use crate::failures::FailureStore;
 use reports::known::Known;
@@ -21,7 +22,6 @@ use scenarios::run::{Case, Extras, Runner};
 use sim_core::Time;
 use sim_core::fault::FaultKind;
 use sim_core::outcome::{Outcome, Verdict};
-use sim_core::settings::Delay;
 use sim_core::summary::{Expectation, Summary};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -49,6 +49,9 @@ pub fn run(app: &App, args: &Run) -> Exit {
         Err(why) => return app.complain(why),
     };
     let exit = unused_bugs(app, args, &sources);
+    if exit == Exit::Misused {
+        return exit;
+    }
     let exit = exit.max(run_all(app, args, &sources, measures.as_mut(), &|_, _| ()));
     // After an interruption, the file contains what was measured until then.
     match measures.map(|measures| measures.write()) {
@@ -112,35 +115,24 @@ pub(super) fn run_all(
 
 /// Warns about each bug that fits no protocol of the scenarios. Such a bug fails `--strict`.
 fn unused_bugs(app: &App, args: &Run, sources: &[Source]) -> Exit {
-    let members = sources.iter().flat_map(|source| source.scenario.members());
-    let used: Vec<_> =
-        members.flat_map(|(_, it)| names::bugs_of(app.catalogue, it, &args.bug)).collect();
-    let unused: Vec<_> = args.bug.iter().filter(|bug| !used.contains(bug)).collect();
+    let is_used = |bug: &str| {
+        let mut members = sources.iter().flat_map(|source| source.scenario.members());
+        members.any(|(_, subject)| names::fits(app.catalogue, subject, bug))
+    };
+    let unused: Vec<_> = args.bug.iter().filter(|bug| !is_used(bug)).collect();
+    if let Some((bug, id)) =
+        unused.iter().map(|bug| (bug, names::id(bug))).find(|(_, id)| is_used(id))
+    {
+        return app.complain(format!(
+            "`{bug}` is a bug of another protocol; for the bug of the same name, write `--bug {id}`"
+        ));
+    }
     for bug in &unused {
         app.warn(&format!(
             "--bug {bug} has no effect, because no protocol of this command has it; see `list bugs`"
         ));
     }
     if args.strict && !unused.is_empty() { Exit::Broken } else { Exit::Held }
-}
-
-/// A storm of retries can take minutes, so the note in its report would come too late.
-fn warn_of_retries(app: &App, runner: &Runner<'_>, seed: u64) {
-    let case = runner.case(seed);
-    let job = case.job(Extras::default());
-    let network = &job.settings.network;
-    if let (Some(clients), None, Delay::Uniform(delay)) =
-        (&job.clients, &network.topology, network.delay.of_others())
-        && job.settings.clients > 0
-        && runner.external().is_none()
-        && clients.timeout < delay.from * 2
-    {
-        let (timeout, trip) = (clients.timeout, delay.from * 2);
-        app.warn(&format!(
-            "`clients.timeout` ({timeout}) is shorter than the shortest round trip ({trip}). \
-             Retries can make the runs very slow; raise the timeout"
-        ));
-    }
 }
 
 /// Runs the known failures of the regressions folder first, unless only one run is requested.
@@ -219,7 +211,7 @@ fn run_one(
     if args.trace.is_some() || args.report.is_some() || !args.export.is_empty() {
         report::warn_if_huge(app, &runner.case(seeds.start));
     }
-    warn_of_retries(app, runner, seeds.start);
+    warnings::of_retries(app, runner, &runner.case(seeds.start));
     let count = seeds.end - seeds.start;
     let store =
         FailureStore::new(runner, &source.text, &args.failures).replayed_by(program::stored());
@@ -259,6 +251,7 @@ fn run_one(
     if args.strict {
         strict::require(&mut summary);
     }
+    summary.chosen.clone_from(&args.show);
     let summary = summary::print(app, &store, summary);
     if args.junit.is_some() {
         suites.push(campaign::suite(&summary, &store));

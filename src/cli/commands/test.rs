@@ -67,6 +67,7 @@ fn test(app: &App, args: &Test) -> Result<Exit, Error> {
     }
     let Test { seed, twice, strict, dry_run, jobs, .. } = *args;
     let as_run = Run {
+        show: Vec::new(),
         scenarios: vec![name],
         seeds: args.seeds.clone(),
         report: args.report.clone(),

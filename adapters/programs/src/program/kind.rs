@@ -71,7 +71,13 @@ impl Kind {
                     "the lines of {name} end with CRLF, so it cannot start; save it with LF"
                 )),
                 None if is_executable(&data) && is_foreign(&start) => Ok(Kind::Foreign),
-                None if is_executable(&data) => Ok(Kind::Executable),
+                None if is_executable(&data) => match missing_interpreter(first_line) {
+                    Some(missing) => Err(format!(
+                        "the first line of {name} names the interpreter {missing:?}, which is not \
+                         installed; install it, or correct this line"
+                    )),
+                    None => Ok(Kind::Executable),
+                },
                 None => Err(format!(
                     "{name} is not executable; compile it, or run `chmod +x` if it is a script"
                 )),
@@ -104,6 +110,17 @@ impl Kind {
             std::path::absolute(&path).ok().filter(|_| has_directory).unwrap_or(path),
         )
     }
+}
+
+/// The interpreter of a script, if it is not installed. Options of `env` can change where it looks.
+fn missing_interpreter(first_line: &[u8]) -> Option<&str> {
+    let mut words = str::from_utf8(first_line).ok()?.strip_prefix("#!")?.split_whitespace();
+    let name = match words.next()? {
+        env if env.ends_with("/env") => words.find(|word| *word != "-S")?,
+        path => path,
+    };
+    (!name.starts_with('-') && !name.contains('=') && !is_installed(Path::new(name)))
+        .then_some(name)
 }
 
 /// See elf(5): the class of 64 bits, and the machine.

@@ -306,6 +306,10 @@ impl Service for Bank {
         op.steps().iter().all(|step| !step.writes())
     }
 
+    fn is_declined(reply: &BankReply) -> bool {
+        *reply == BankReply::Declined
+    }
+
     fn is_failure(reply: &BankReply) -> bool {
         *reply == BankReply::Aborted
     }

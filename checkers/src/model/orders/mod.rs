@@ -325,6 +325,10 @@ impl Service for Orders {
         }
     }
 
+    fn is_declined(reply: &OrderReply) -> bool {
+        matches!(reply, OrderReply::Rejected { .. })
+    }
+
     fn show_reply(reply: &OrderReply) -> String {
         match reply {
             OrderReply::Completed => "completed".into(),

@@ -80,7 +80,9 @@ use message::{
 use normal::{Slot, Waiting};
 use quorums::Quorums;
 use serde::Serialize;
-use sim_core::{Byzantine, Context, Fact, NodeId, Process, Request, Service, VecMap};
+use sim_core::{
+    Byzantine, Context, Fact, NodeId, Process, Reporting, Request, Service, VecMap, Wording,
+};
 use std::sync::Arc;
 
 /// A replica. The one-letter names in the comments are those of the papers.
@@ -147,6 +149,14 @@ impl<S: Service> Process for Pbft<S> {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Message::<S>::KINDS;
+    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT.wording(
+        Wording::DEFAULT
+            .roles("primary", "backup")
+            .candidate("changing views")
+            .epoch("view")
+            .campaign("leaves its view and asks for")
+            .slot("sequence number"),
+    );
     const BYZANTINE: Byzantine<Self> = Byzantine::<Self>::DEFAULT
         .lies(lies::LIES, lies::lie)
         .mixed_lies(1, |_, message, earlier, to, _| exchange::with_earlier(message, earlier, to))

@@ -6,6 +6,7 @@ use super::simulation::{Rules, Simulation};
 use super::{Job, clients, flood};
 use sim_core::drive::timed::Stopped;
 use sim_core::fault::FaultKind;
+use sim_core::outcome::Outcome;
 use sim_core::{Span, Time};
 
 /// How often a run checks whether the cluster has recovered, and whether its caller still wants it.
@@ -34,12 +35,13 @@ pub(super) struct Ended {
 }
 
 /// Runs the world until the cluster has recovered after the faults, or until the limit of time or steps is reached.
-/// If the scenario sets no recovery time, nodes that lack many slots get more time to catch up.
+/// If the scenario sets no recovery time, nodes that lack many slots get more time to catch up. `totals` gets the
+/// values at the end of the faults.
 pub(super) fn until_recovered(
     sim: &mut dyn Simulation,
     (job, rules): (&Job<'_>, &Rules),
     go_on: &dyn Fn(Time) -> bool,
-    settle: &mut Span,
+    (settle, totals): (&mut Span, &mut Vec<(&'static str, u64)>),
 ) -> Ended {
     let advance = |sim: &mut dyn Simulation, until: Time| {
         let mut left = job.limit.saturating_sub(sim.environment().steps());
@@ -63,6 +65,7 @@ pub(super) fn until_recovered(
             break;
         }
     }
+    *totals = totals_at(at, sim, rules);
     if job.settle.is_none() {
         let slots = sim.observers().catch_up.backlog_among(&sim.live(false).members());
         *settle += sim.catch_up_time(slots);
@@ -141,4 +144,16 @@ pub(super) fn until_recovered(
         unfinished: Some(unfinished),
         owed,
     }
+}
+
+/// The measures that depend on the length of a run.
+fn totals_at(now: Time, sim: &dyn Simulation, rules: &Rules) -> Vec<(&'static str, u64)> {
+    let mut all = sim.observers().measures.totals(now);
+    let own = || rules.measures.iter().filter(|one| one.is_total).map(|one| one.measure.name);
+    if own().next().is_some() {
+        let mut so_far = Outcome::default();
+        sim.add_own_measures(&mut so_far);
+        all.extend(own().filter_map(|name| Some((name, so_far.counts.remove(name)?))));
+    }
+    all
 }

@@ -17,6 +17,19 @@ const PERIOD: Span = Span::millis(1);
 /// Retries of clients are a flood too, once a node has this many events and needs this long after the faults for them.
 const HOPELESS: (u64, Span) = (100_000, Span::secs(60));
 
+/// So are retries at this rate per second, if they would add up to this number before the faults end.
+const STORM: (u64, u64) = (100_000, 5_000_000);
+
+/// Whether clients retry so often that the run would take minutes, because no answer can arrive before their timeout.
+fn is_storm(sim: &dyn Simulation, job: &Job<'_>) -> bool {
+    let (retries, now) = (sim.observers().measures.retries(), sim.environment().now());
+    let within = |nanos: u64| u128::from(retries) * u128::from(nanos) / u128::from(now.0.max(1));
+    retries > STORM.1 / 10
+        && within(Span::secs(1).0) > STORM.0.into()
+        && within(job.plan.heal.max(now).0) > STORM.1.into()
+        && causes::early_retries(sim, job).is_some()
+}
+
 pub(super) fn is_flooded(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> bool {
     let nodes = job.settings.nodes;
     let (env, measures) = (sim.environment(), &sim.observers().measures);
@@ -27,6 +40,7 @@ pub(super) fn is_flooded(sim: &dyn Simulation, job: &Job<'_>, rules: &Rules) -> 
         || rules.delay_bound.is_some_and(|(bound, _)| job.settings.network.longest_delay() > bound);
     let is_congested = sim.count_pending() as u64 > most / 4 + PER_SOURCE * u64::from(nodes).pow(2);
     is_congested && is_too_slow()
+        || is_storm(sim, job)
         || sim.count_pending() > most_pending(nodes as usize)
         || env.worst_backlog().is_some_and(|worst| {
             let is_hopeless =

@@ -157,7 +157,7 @@ impl Findings<'_> {
             }
             let causes = at.map_or(Vec::new(), |_| causes::of_standstill(sim, self.job));
             if !causes.is_empty() {
-                why = format!("{why}; likely cause: {}", causes.join("; "));
+                why = format!("{why}{}{}", sim_core::outcome::LIKELY_CAUSE, causes.join("; "));
             }
             self.add(property, verdict, why, at, None);
         }

@@ -13,7 +13,7 @@ use sim_core::foreign::describes_later;
 use sim_core::history::History;
 use sim_core::measure::Measures;
 use sim_core::observe::{ClientState, Lost, Partition};
-use sim_core::outcome::{Outcome, Samples};
+use sim_core::outcome::Outcome;
 use sim_core::reach::Reach;
 use sim_core::trace::{Trace, Undescribed};
 use sim_core::{
@@ -48,8 +48,6 @@ pub(super) struct General {
     pub records: Option<(Option<Trace>, Option<Recording>, Option<Reach>)>,
 }
 
-type Named<T> = Vec<(&'static str, T)>;
-
 impl General {
     fn new(
         job: &Job<'_>,
@@ -83,20 +81,12 @@ impl General {
         }
     }
 
-    /// Adds the digest and the measures to the outcome, also those of the check of the clients.
-    pub fn finish(
-        &mut self,
-        end: Time,
-        of_clients: Option<(Named<Vec<u64>>, Named<u64>)>,
-        outcome: &mut Outcome,
-    ) {
+    /// Adds the digest and the common measures to the outcome.
+    pub fn finish(&mut self, end: Time, outcome: &mut Outcome) {
         if let Some(digest) = &self.digest {
             (outcome.digest, outcome.waypoints) = (digest.value(), digest.waypoints().to_vec());
         }
         std::mem::replace(&mut self.measures, Measures::new(end)).finish(end, outcome);
-        let (samples, counts) = of_clients.unwrap_or_default();
-        outcome.samples.extend(samples.into_iter().map(|(name, all)| (name.into(), Samples(all))));
-        outcome.counts.extend(counts.into_iter().map(|(name, count)| (name.into(), count)));
     }
 }
 
@@ -188,6 +178,7 @@ impl<P: Protocol> Observer<P> for Observers<P> {
 
     fn partition(&mut self, cut: &Partition<'_>) {
         Observer::<P>::partition(&mut self.general.measures, cut);
+        Observer::<P>::partition(&mut self.general.records, cut);
     }
 
     fn lost(&mut self, lost: &Lost) {

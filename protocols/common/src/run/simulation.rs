@@ -15,7 +15,7 @@ use sim_core::environment::Environment;
 use sim_core::fault::FaultKind;
 use sim_core::foreign::describes_later;
 use sim_core::measure::OwnMeasure;
-use sim_core::outcome::Outcome;
+use sim_core::outcome::{Outcome, Samples};
 use sim_core::trace::{Trace, TraceOperation};
 use sim_core::{
     Added, Client, Evidence, Highlight, NodeId, NodeSet, Observer, Safety, ScriptedOperation,
@@ -94,6 +94,8 @@ pub(super) trait Simulation {
     fn warnings(&self) -> Vec<SettingWarning>;
     fn judge_history(&self, budget: u64, go_on: &dyn Fn() -> bool) -> HistoryVerdict;
     fn show_history(&self) -> Vec<TraceOperation>;
+    /// Adds the values that the measures of the protocol and its service have so far.
+    fn add_own_measures(&self, outcome: &mut Outcome);
     /// Adds the measures to the outcome, and gives access to the records of the run.
     fn finish(&mut self, outcome: &mut Outcome) -> &mut General;
 }
@@ -302,19 +304,27 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
     fn show_history(&self) -> Vec<TraceOperation> {
         judged::shown(&self.observers.history)
     }
+    fn add_own_measures(&self, outcome: &mut Outcome) {
+        if let Some(check) = &self.observers.client_check {
+            add_named(check.samples(), check.counts(), outcome);
+            check.add_measures(self.world.now(), outcome);
+        }
+        self.observers.safety.add_measures(self.world.nodes(), self.world.now(), outcome);
+    }
     fn finish(&mut self, outcome: &mut Outcome) -> &mut General {
-        let Observers { general, safety, client_check, undescribed, .. } = &mut self.observers;
+        let Observers { general, undescribed, .. } = &mut self.observers;
         if const { describes_later::<P>() }
             && let Some((Some(trace), ..)) = &mut general.records
         {
             undescribed.describe(trace);
         }
-        let of_clients = client_check.as_ref().map(|check| (check.samples(), check.counts()));
-        general.finish(self.world.now(), of_clients, outcome);
-        if let Some(check) = client_check {
-            check.add_measures(self.world.now(), outcome);
-        }
-        safety.add_measures(self.world.nodes(), self.world.now(), outcome);
-        general
+        general.finish(self.world.now(), outcome);
+        self.add_own_measures(outcome);
+        &mut self.observers.general
     }
+}
+
+fn add_named(samples: Vec<(&str, Vec<u64>)>, counts: Vec<(&str, u64)>, outcome: &mut Outcome) {
+    outcome.samples.extend(samples.into_iter().map(|(name, all)| (name.into(), Samples(all))));
+    outcome.counts.extend(counts.into_iter().map(|(name, count)| (name.into(), count)));
 }

@@ -57,7 +57,7 @@ use config::First;
 use message::{Message, Record, Timer};
 use round::Round;
 use serde::Serialize;
-use sim_core::{Context, NodeId, Process, Request, VecMap};
+use sim_core::{Context, NodeId, Process, Reporting, Request, VecMap};
 use std::sync::Arc;
 
 /// A node.
@@ -77,6 +77,9 @@ impl Process for FastPaxos {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Message::KINDS;
+    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT.wording(
+        common::ballot::WORDING.roles("leader", "node without a proposal").slot("decision"),
+    );
 
     fn boot(config: &Config, disk: &[Record], ctx: &mut Context<Self>) -> Self {
         FastPaxos {

@@ -63,7 +63,9 @@ use members::Memberships;
 use message::{Message, Record, Timer};
 use proposer::{Open, Promises};
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Process, Request, RequestId, Service, Time, VecMap};
+use sim_core::{
+    Context, Fact, NodeId, Process, Reporting, Request, RequestId, Service, Time, VecMap,
+};
 use snapshot::{Incoming, Snapshot};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -146,6 +148,8 @@ impl<S: Service> Process for MultiPaxos<S> {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Message::<S>::KINDS;
+    const REPORTING: Reporting<Self> =
+        Reporting::<Self>::DEFAULT.wording(common::ballot::WORDING).voters(Self::electors);
 
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
         let mut server = MultiPaxos::new(config, ctx);

@@ -153,6 +153,11 @@ impl<S: Service> MultiPaxos<S> {
         acceptors.and(reported).len() >= self.bugs.quorum(acceptors.len())
     }
 
+    /// The acceptors that have promised to this leader of a ballot.
+    pub(super) fn electors(&self, epoch: u64) -> Option<NodeSet> {
+        (self.role == Role::Leader && self.ballot.epoch() == epoch).then_some(self.promises.from)
+    }
+
     /// Ends phase 1 for all slots and starts to lead.
     fn lead(&mut self, ctx: &mut Context<Self>) {
         self.role = Role::Leader;

@@ -54,7 +54,7 @@ pub use config::Config;
 use learner::Learner;
 use message::{Message, Record, Timer};
 use serde::Serialize;
-use sim_core::{Context, NodeId, Process, Request};
+use sim_core::{Context, NodeId, Process, Reporting, Request};
 use std::sync::Arc;
 
 #[doc(hidden)]
@@ -76,6 +76,9 @@ impl Process for Paxos {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Message::KINDS;
+    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT.wording(
+        common::ballot::WORDING.roles("leader", "node without a proposal").slot("decision"),
+    );
 
     fn boot(config: &Config, disk: &[Record], ctx: &mut Context<Self>) -> Self {
         Paxos {

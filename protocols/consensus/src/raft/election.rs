@@ -70,6 +70,12 @@ impl<S: Service> Raft<S> {
         self.ask_voters(Message::RequestVote(candidacy), ctx);
     }
 
+    /// The servers that voted for this leader of a term. One planted bug invents voters.
+    pub(super) fn electors(&self, term: Term) -> Option<NodeSet> {
+        let leads = self.role == Role::Leader && self.term == term;
+        (leads && !self.bugs.on(Bug::DuplicateVoteCounted)).then_some(self.votes)
+    }
+
     fn candidacy(&self, term: Term, transfer: bool) -> Candidacy {
         let (last_term, last_index) = self.position();
         Candidacy { term, last_term, last_index, transfer }

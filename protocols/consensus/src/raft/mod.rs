@@ -69,7 +69,7 @@ use replication::Progress;
 use serde::Serialize;
 use sim_core::drive::replay::stable_hash;
 use sim_core::{
-    Abilities, Context, Fact, NodeId, NodeSet, Process, Reporting, Request, Service, Time,
+    Abilities, Context, Fact, NodeId, NodeSet, Process, Reporting, Request, Service, Time, Wording,
 };
 use snapshot::{Incoming, Snapshot};
 use std::sync::Arc;
@@ -138,6 +138,8 @@ impl<S: Service> Process for Raft<S> {
 
     const KINDS: &'static [&'static str] = Message::<S>::KINDS;
     const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
+        .wording(Wording::DEFAULT.epoch("term").slot("entry"))
+        .voters(Self::electors)
         .status(show::status)
         .revision(|raft| Some(show::revision(raft)))
         .election_messages(elects);

@@ -110,7 +110,7 @@ impl<S: Service> Raft<S> {
             };
         }
         if self.bugs.on(Bug::FollowerReadOwnCommit) {
-            return self.serve(request, ReadPath::FollowerReadIndex, ctx);
+            return self.serve(request, ReadPath::Local, ctx);
         }
         if reads == config::Reads::Lease {
             return ctx.refuse(request.id, self.leader);

@@ -68,7 +68,7 @@ use message::{Frame, Message, Packet, Record, Timer};
 use serde::Serialize;
 use sim_core::{
     Abilities, Context, Fact, NodeId, NodeSet, Process, Reporting, Request, RequestId, Service,
-    Time, VecSet,
+    Time, VecSet, Wording,
 };
 use snapshot::Snapshot;
 use std::collections::BTreeSet;
@@ -171,8 +171,10 @@ impl<S: Service> Process for Zab<S> {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Message::<S>::KINDS;
-    const REPORTING: Reporting<Self> =
-        Reporting::<Self>::DEFAULT.status(show::status).election_messages(elects);
+    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
+        .wording(Wording::DEFAULT.epoch("epoch"))
+        .status(show::status)
+        .election_messages(elects);
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
         .has_connections()
         .resets(resets)

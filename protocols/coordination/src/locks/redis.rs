@@ -43,7 +43,7 @@ use serde::{Deserialize, Serialize};
 use sim_core::fault::{FaultKind, Role, Target};
 use sim_core::{
     Abilities, Added, Answer, Context, Fact, NodeId, Nodes, Process, Reporting, Request,
-    SettingWarning, Span, Time, VecMap,
+    SettingWarning, Span, Time, VecMap, Wording,
 };
 
 /// One server is the primary.
@@ -111,8 +111,9 @@ impl Process for Redis {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = &["replicate", "is-down", "vote", "promote"];
-    const REPORTING: Reporting<Self> =
-        Reporting::<Self>::DEFAULT.status(|redis| Some(redis.status()));
+    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
+        .wording(Wording::DEFAULT.roles("primary", "replica"))
+        .status(|redis| Some(redis.status()));
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT
         .has_connections()
         .resets(|redis| redis.server().map(server::Server::resets).unwrap_or_default());

@@ -81,7 +81,7 @@ impl fmt::Debug for Message {
             Message::Ask { number, .. } => write!(f, " {number}"),
             Message::Answer { what, number, yes } => {
                 let to = Message::Ask { what: *what, number: *number };
-                write!(f, "{} to {to:?}", if *yes { "" } else { " no" })
+                write!(f, "{} to {to:?}", if *yes { " yes" } else { " no" })
             }
         }
     }

@@ -74,7 +74,9 @@ use orchestrator::Orchestrator;
 use outbox::Outbox;
 use questions::Question;
 use serde::Serialize;
-use sim_core::{Context, Fact, NodeId, Process, Request, RequestId, VecMap, VecSet};
+use sim_core::{
+    Context, Fact, NodeId, Process, Reporting, Request, RequestId, VecMap, VecSet, Wording,
+};
 
 /// The timers of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -124,6 +126,9 @@ impl<S: Sagas> Process for Saga<S> {
     type Service = S;
     type Config = Config;
     const KINDS: &'static [&'static str] = Message::<S>::KINDS;
+    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT.wording(
+        Wording::DEFAULT.roles("orchestrator", "service").transaction("saga", S::STEP_NAMES),
+    );
 
     fn boot(config: &Config, disk: &[Record<S>], ctx: &mut Context<Self>) -> Self {
         let id = ctx.id();

@@ -59,6 +59,13 @@ impl Invariant<Saga<Orders>> for Hosts {
 /// order only has to be confirmed.
 impl Sagas for Orders {
     const SERVICES: Option<u32> = Some(orders::SERVICES as u32);
+    const STEP_NAMES: &'static [&'static str] = &[
+        "create the order",
+        "charge the payment",
+        "reserve the stock",
+        "ship",
+        "confirm the order",
+    ];
     type Views = Hosts;
 
     fn steps(op: &OrderOp, _: u32) -> Steps {

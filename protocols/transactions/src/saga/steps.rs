@@ -52,6 +52,9 @@ pub trait Sagas: Model {
     /// Number of services; `None` if every node that hosts services is one service.
     const SERVICES: Option<u32>;
 
+    /// What stories call its steps.
+    const STEP_NAMES: &'static [&'static str] = &[];
+
     /// Checks of what clients see, whether it is promised or not.
     type Views: Invariant<Saga<Self>>;
 

@@ -28,6 +28,7 @@ fn name(item: Item) -> u64 {
 
 impl Sagas for Bank {
     const SERVICES: Option<u32> = None;
+    const STEP_NAMES: &'static [&'static str] = &["debit", "credit"];
     type Views = AuditsAddUp;
 
     fn steps(op: &BankOp, services: u32) -> Steps {

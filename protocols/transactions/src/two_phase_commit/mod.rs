@@ -73,7 +73,7 @@ pub use participant::Participant;
 
 use checkers::model::bank::Bank;
 use serde::Serialize;
-use sim_core::{Context, NodeId, Process, Request, Span, Time};
+use sim_core::{Context, NodeId, Process, Reporting, Request, Span, Time, Wording};
 use std::sync::Arc;
 
 /// The coordinator's node.
@@ -152,6 +152,8 @@ impl Process for TwoPhaseCommit {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Message::KINDS;
+    const REPORTING: Reporting<Self> =
+        Reporting::<Self>::DEFAULT.wording(Wording::DEFAULT.roles("coordinator", "participant"));
 
     fn boot(config: &Config, disk: &[Record], ctx: &mut Ctx) -> Self {
         let options = Options::new(config);

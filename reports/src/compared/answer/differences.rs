@@ -1,23 +1,18 @@
-//! The part of the answer about measures: those that the scenario is about, and then the largest differences.
+//! The part of the answer about measures: a clear difference, and the measures that the scenario is about.
 
-use super::sentence::{Sentence, separator};
+use super::failures;
+use super::sentence::Sentence;
 use super::values::{self, VALUES, values};
-use super::wording::{self, ALIKE, RESTATING, SIDE_EFFECTS, multiple};
-use super::{failures, outage};
-use crate::compared::{main_value, ranking, subject};
-use results::CompactSort;
+use super::wording::{self, RESTATING, multiple};
+use crate::compared::{meaning, ranking, subject};
 use results::compared::{Compared, own_measures};
-use results::json::compared::{Gap, Ranking, State};
+use results::json::compared::{Gap, Ranking};
 use results::measure::{Better, Measure, Unit};
 
-/// A sentence has at most this many differences.
-const DIFFERENCES: usize = 2;
 /// At most this many measures of the scenario are named if none differs.
 const WITH_EQUAL: usize = 2;
 /// A difference from 0 has no factor. It counts like one of this factor, in thousandths.
 const FROM_ZERO: u64 = 2_000;
-/// Two factors read as the same if they differ by at most this share.
-const SAME_FACTOR: f64 = 0.1;
 
 /// The measures that the scenario is about, in at most `room` sentences, and what theory says. Those that differ
 /// are first.
@@ -30,13 +25,14 @@ pub(super) fn subjects<'a>(
     let is_answered =
         !subject::properties(compared).is_empty() && failures::kept(compared).is_none();
     let mut measures = subject::measures(compared);
-    measures
-        .retain(|one| !(is_said(said, one) || is_answered && RESTATING.contains(&one.as_str())));
+    measures.retain(|one| {
+        !(is_said(compared, said, one) || is_answered && RESTATING.contains(&one.as_str()))
+    });
     let (different, equal): (Vec<&String>, Vec<&String>) =
         measures.iter().partition(|measure| differs(compared, measure));
     let mut named: Vec<&String> = Vec::new();
     for measure in different {
-        if named.len() < room && !named.iter().any(|known| is_like(measure, known)) {
+        if named.len() < room && !named.iter().any(|known| is_like(compared, measure, known)) {
             named.push(measure);
         }
     }
@@ -46,7 +42,8 @@ pub(super) fn subjects<'a>(
         let unit = Measure::find(ranking::name(measure), &own).map(|one| one.unit);
         unit == Some(Unit::Time) && !measure.ends_with(".count")
     };
-    let mut equal = equal.into_iter().filter(|one| !named.iter().any(|known| is_like(one, known)));
+    let mut equal =
+        equal.into_iter().filter(|one| !named.iter().any(|known| is_like(compared, one, known)));
     let equal: Vec<&String> = match named.len() {
         _ if is_answered => Vec::new(),
         0 => equal.take(room.min(WITH_EQUAL)).collect(),
@@ -57,7 +54,7 @@ pub(super) fn subjects<'a>(
     let sentence = |measure: &&String| {
         values::swept(compared, measure).unwrap_or_else(|| {
             match Difference::of(compared, measure) {
-                Some(one) if one.words.is_some() && one.is_of_all() => together(compared, &[one]),
+                Some(one) if one.words.is_some() && one.is_of_all() => one.sentence(compared),
                 _ => values(compared, measure),
             }
         })
@@ -79,82 +76,47 @@ fn differs(compared: &Compared, measure: &str) -> bool {
         || medians().count() < compared.contenders.len() && subject::is_compared(compared, measure)
 }
 
-/// The largest of the other differences, in at most `room` sentences.
-pub(super) fn others<'a>(
-    compared: &'a Compared,
-    said: &[Sentence<'_>],
-    room: usize,
-) -> Vec<Sentence<'a>> {
-    let own = own_measures(&compared.contenders);
-    let own = own.iter().filter(|one| one.is_first).map(main_value);
-    let measures: Vec<String> = own.chain(wording::measures(compared)).collect();
-    let measures = subject::once(measures.iter().map(String::as_str));
-    let fresh = measures.iter().filter(|measure| !is_said(said, measure));
-    let mut all: Vec<Difference> =
-        fresh.filter_map(|measure| Difference::of(compared, measure)).collect();
-    for (lesser, main) in ALIKE {
-        if all.iter().any(|one| one.measure == main) {
-            all.retain(|one| one.measure != lesser);
-        }
-    }
-    // The advantages of a contender that does not work do not matter.
-    let broken = [State::Broken, State::Missed, State::Unserved];
-    let broken = broken.map(|state| failures::with(compared, state)).concat();
-    all.retain(|one| !one.best.iter().all(|place| broken.contains(place)));
-    all.compact_sort_by_key(|one| {
-        (SIDE_EFFECTS.contains(&one.measure.as_str()), u64::MAX - one.size)
-    });
-    let mut sentences: Vec<Vec<Difference>> = Vec::new();
-    for one in all.into_iter().take(room + 1) {
-        let fits = |known: &&mut Vec<Difference>| {
-            known.len() < DIFFERENCES
-                && known[0].words.is_some()
-                && one.words.is_some()
-                && (&known[0].who, &known[0].than) == (&one.who, &one.than)
-        };
-        match sentences.iter_mut().find(fits) {
-            Some(same) => same.push(one),
-            None => sentences.push(vec![one]),
-        }
-    }
-    let sentence = |same: &Vec<Difference>| match same[0].words {
-        Some(_) => together(compared, same),
-        None => values(compared, &same[0].measure),
-    };
-    sentences.iter().take(room).map(sentence).collect()
-}
-
-fn is_said(said: &[Sentence<'_>], measure: &str) -> bool {
-    said.iter().flat_map(Sentence::bases).any(|basis| is_like(measure, basis))
+pub(super) fn is_said(compared: &Compared, said: &[Sentence<'_>], measure: &str) -> bool {
+    said.iter().flat_map(Sentence::bases).any(|basis| is_like(compared, measure, basis))
 }
 
 /// Whether a measure shows nearly the same as one that the answer has already.
-fn is_like(measure: &str, said: &str) -> bool {
-    let follows_outage = said == outage::MEASURE && ["ok", "longest-idle"].contains(&measure);
+fn is_like(compared: &Compared, measure: &str, said: &str) -> bool {
     let is_count = |measure: &str| measure.ends_with(".count");
+    let best = |measure| ranking::of_all(compared, measure).best;
     ranking::name(measure) == ranking::name(said) && is_count(measure) == is_count(said)
-        || ALIKE.contains(&(measure, said))
-        || follows_outage
+        || (follows(compared, measure, said)
+            || measure.ends_with(".p99") && follows(compared, said, ranking::name(measure)))
+            && best(measure) == best(said)
+}
+
+/// Whether the first measure usually shows the same as the second.
+pub(super) fn follows(compared: &Compared, measure: &str, main: &str) -> bool {
+    let is_tail = measure.strip_suffix(".p99").is_some_and(|name| main == format!("{name}.p50"));
+    is_tail
+        || !main.ends_with(".p99")
+            && meaning(compared, measure)
+                .is_some_and(|one| one.follows.contains(&ranking::name(main)))
 }
 
 /// A clear difference in a measure.
-struct Difference {
-    measure: String,
+pub(super) struct Difference {
+    pub measure: String,
     /// The contenders with the highest values, and those with the lowest. The gap is between one of each.
     who: Vec<usize>,
     than: Vec<usize>,
-    gap: Gap,
-    best: Vec<usize>,
+    pub gap: Gap,
+    pub best: Vec<usize>,
     /// The number of contenders that have a value.
     among: usize,
     /// The factor in thousandths.
-    size: u64,
-    /// `send 5.5 times as many messages`. None without a factor, or if there are no words for the measure.
+    pub size: u64,
+    /// `send 5.5 times as many messages`. None if there are no words for the measure.
     words: Option<String>,
 }
 
 impl Difference {
-    fn of(compared: &Compared, measure: &str) -> Option<Difference> {
+    pub fn of(compared: &Compared, measure: &str) -> Option<Difference> {
         let all = ranking::of_all(compared, measure);
         // Of many sizes, the ends show the most.
         let ends = wording::sizes(compared)
@@ -167,8 +129,11 @@ impl Difference {
             gap = Gap { from: gap.to, to: gap.from, times: gap.times.map(f64::recip), ..gap };
             (who, than) = (than, who);
         }
-        let words = wording::times(compared, measure).zip(gap.times);
-        let words = words.map(|(words, times)| words.replace("{n}", &multiple(times)));
+        let most = if who.len() + than.len() > 2 { "up to " } else { "" };
+        let words = wording::times(compared, measure).and_then(|words| match gap.times {
+            Some(times) => Some(words.replace("{n}", &format!("{most}{}", multiple(times)))),
+            None => wording::without_factor(&words),
+        });
         let size = gap.times.map_or(FROM_ZERO, |times| (times * 1_000.0) as u64);
         let words = words.filter(|_| !who.is_empty() && !than.is_empty());
         Some(Difference { measure: measure.to_owned(), who, than, gap, best, among, size, words })
@@ -178,30 +143,21 @@ impl Difference {
     fn is_of_all(&self) -> bool {
         self.who.len() + self.than.len() == self.among || self.among > VALUES
     }
-}
 
-/// `PBFT sends 5.5 times as many messages as Raft (44 and 8)`, for differences between the same contenders.
-fn together<'a>(compared: &'a Compared, same: &[Difference]) -> Sentence<'a> {
-    let Difference { who, than, gap, measure, .. } = &same[0];
-    let mut sentence = Sentence::new(compared).names(who).text(" ");
-    for (position, one) in same.iter().enumerate() {
-        let words = one.words.as_deref().unwrap_or_default();
-        sentence = sentence.text(separator(position, same.len())).does(who, words, &one.measure);
-    }
-    let sentence = sentence.text(" as ").names(than);
-    // The factor compares the same seeds. Medians that give another factor would seem to contradict it.
-    let medians =
-        [gap.to, gap.from].map(|place| ranking::median(&compared.contenders[place], measure));
-    let fits = match (medians, gap.times) {
-        ([Some(high), Some(low)], Some(times)) => {
-            (high as f64 - low as f64 * times).abs() <= high as f64 * SAME_FACTOR
-        }
-        _ => false,
-    };
-    match [gap.to, gap.from].map(|place| ranking::shown(&compared.contenders[place], measure)) {
-        [Some(high), Some(low)] if same.len() == 1 && fits => {
-            sentence.text(&format!(" ({high} vs {low})"))
-        }
-        _ => sentence,
+    /// `PBFT sends 5.5 times as many messages as Raft (44 vs 8)`.
+    pub fn sentence<'a>(&self, compared: &'a Compared) -> Sentence<'a> {
+        let Difference { who, than, gap, measure, words, .. } = self;
+        let figures =
+            [gap.to, gap.from].map(|place| ranking::shown(&compared.contenders[place], measure));
+        let (Some(words), [Some(high), Some(low)]) = (words, figures) else {
+            return values(compared, measure);
+        };
+        let tail = if measure.ends_with(".p99") { "In the worst 1 % of cases, " } else { "" };
+        let sentence =
+            Sentence::new(compared).text(tail).names(who).text(" ").does(who, words, measure);
+        sentence
+            .text(if gap.times.is_some() { " as " } else { " than " })
+            .names(than)
+            .text(&format!(" ({high} vs {low})"))
     }
 }

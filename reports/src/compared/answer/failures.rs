@@ -84,7 +84,9 @@ fn losses(compared: &Compared) -> Vec<(Vec<usize>, Vec<Damage>)> {
         // Where the property holds, the service allows what the measure counts.
         let keepers = checked(compared, &damage.property).keepers;
         let causes = |place: &usize| {
-            let measure = compared.contenders[*place].summary.measure(&damage.measure);
+            let measure = compared.contenders[*place]
+                .summary
+                .measure(crate::compared::ranking::name(&damage.measure));
             measure.is_some_and(|measure| measure.max > 0) && !keepers.contains(place)
         };
         let who: Vec<usize> = (0..compared.contenders.len()).filter(causes).collect();

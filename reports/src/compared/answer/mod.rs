@@ -2,11 +2,14 @@
 //!
 //! 1. `failures`: broken promises, lost data and other failed checks,
 //! 2. `outage`: a long time without service,
-//! 3. `differences`: the measures that the scenario is about, and then the others by the size of their difference.
+//! 3. `priority`: the largest other harm,
+//! 4. `differences`: the measures that the scenario is about,
+//! 5. `priority` again: further harm, useful work and costs.
 
 mod differences;
 mod failures;
 mod outage;
+mod priority;
 mod sentence;
 mod values;
 mod wording;
@@ -16,11 +19,11 @@ use crate::words::{count, counted};
 use results::compared::Compared;
 use results::compared::median::FEWEST;
 use results::json::compared::Phrase;
+use results::measure::Stake;
 use sentence::Sentence;
 
-/// The measures of the scenario fill the answer up to this number of sentences, and other measures up to that one.
-const WITH_SUBJECTS: usize = 3;
-const WITH_OTHERS: usize = 2;
+/// Measures fill the answer up to this number of sentences.
+const SENTENCES: usize = 3;
 
 /// The answer as plain text.
 pub(super) fn text(compared: &Compared) -> String {
@@ -57,16 +60,31 @@ pub(super) fn phrases(compared: &Compared) -> Vec<Phrase> {
 fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     let mut all = failures::sentences(compared);
     all.extend(outage::sentences(compared));
+    let (ranked, about) = (priority::ranked(compared), subject::measures(compared));
+    if let Some((Stake::Harm, worst)) = ranked.first().filter(|_| all.is_empty())
+        && about.first().is_none_or(|one| ranking::name(one) != ranking::name(&worst.measure))
+    {
+        all.push(worst.sentence(compared));
+    }
     let kept = failures::kept(compared);
-    let room = WITH_SUBJECTS.saturating_sub(all.len()).max(1);
+    let room = SENTENCES.saturating_sub(all.len()).max(1);
     let subjects = differences::subjects(compared, &all, room);
     let is_about_checks = subjects.is_empty();
     all.extend(kept);
     all.extend(subjects);
-    let room = WITH_OTHERS.saturating_sub(all.len());
-    let others = differences::others(compared, &all, room);
-    let is_alike = all.is_empty() && others.is_empty();
-    all.extend(others);
+    for (stake, one) in &ranked {
+        let has_room = all.len() < if *stake == Stake::Effort { 1 } else { SENTENCES };
+        if has_room && !differences::is_said(compared, &all, &one.measure) {
+            all.push(one.sentence(compared));
+        }
+    }
+    for measure in super::chosen(compared).iter().filter(|one| !about.contains(one)) {
+        all.push(
+            Sentence::new(compared)
+                .text(&format!("These runs have no value of {measure} to compare")),
+        );
+    }
+    let is_alike = all.is_empty();
     all.extend(failures::background(compared));
     all.extend(failures::open(compared));
     let seeds = completed(compared);
@@ -83,7 +101,7 @@ fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     all
 }
 
-/// For contenders that differ in none of the measures for which there are words.
+/// For contenders that have no difference that the other sentences can name.
 fn alike(compared: &Compared) -> Sentence<'_> {
     let mut measures = shown(compared).into_iter();
     match measures.find(|measure| ranking::of_all(compared, measure).apart.is_some()) {

@@ -8,8 +8,10 @@ use crate::words::brief;
 use results::Span;
 use results::compared::{Compared, Contender};
 
-/// The longest outage of a run.
-pub(super) const MEASURE: &str = "unavailable.p50";
+/// The longest outage of a run, and what a sentence calls it.
+type Kind = (&'static str, &'static str);
+const OF_ALL: Kind = ("unavailable.p50", "an outage of");
+const OF_WRITES: Kind = ("write-outage.p50", "an outage of writes of");
 
 /// A shorter wait is a matter of latency.
 const SHORTEST: u64 = Span::secs(1).0;
@@ -24,15 +26,26 @@ pub(super) fn sentences(compared: &Compared) -> Vec<Sentence<'_>> {
     let dead: Vec<usize> = (0..compared.contenders.len()).filter(is_dead).collect();
     let words = "fail to serve again after the faults";
     let dead = (!dead.is_empty()).then(|| Sentence::new(compared).clause(&dead, words, "checks"));
-    let all: Vec<Outages> =
-        compared.contenders.iter().enumerate().filter_map(Outages::of).collect();
-    let long =
-        usual(compared, &all).or_else(|| rare(compared, &all)).or_else(|| common(compared, &all));
+    // Without faults, requests that fail are a matter of useful work, unless nothing works at all.
+    let has_faults = compared.contenders.iter().any(|one| !one.summary.fired.is_empty());
+    let [mut all, mut writes] = [OF_ALL, OF_WRITES].map(|kind| {
+        Vec::from_iter(
+            compared.contenders.iter().enumerate().filter_map(|one| Outages::of(kind, one)),
+        )
+    });
+    writes.retain(|_| has_faults);
+    for one in all.iter_mut().filter(|_| !has_faults) {
+        one.least = one.least.max(compared.contenders[one.place].summary.duration.0 / 2);
+    }
+    let long = [usual, rare, common]
+        .into_iter()
+        .find_map(|way| way(compared, &all).or_else(|| way(compared, &writes)));
     dead.into_iter().chain(long).collect()
 }
 
 /// The longest outage of each run of a contender.
 struct Outages {
+    kind: Kind,
     place: usize,
     each: Vec<u64>,
     median: u64,
@@ -41,14 +54,26 @@ struct Outages {
 }
 
 impl Outages {
-    fn of((place, one): (usize, &Contender)) -> Option<Outages> {
-        let each = one.measured.keys().filter_map(|seed| ranking::value(one, *seed, MEASURE));
+    fn of(kind: Kind, (place, one): (usize, &Contender)) -> Option<Outages> {
+        let each = one.measured.keys().filter_map(|seed| ranking::value(one, *seed, kind.0));
         // A latency that never ended is the outage itself.
         let latency = ranking::median(one, "latency.p50").filter(|median| {
             one.summary.measure("latency").is_some_and(|all| !all.is_open(*median))
         });
         let least = latency.unwrap_or(0).saturating_mul(ANSWERS).max(SHORTEST);
-        Some(Outages { place, each: each.collect(), median: ranking::median(one, MEASURE)?, least })
+        Some(Outages {
+            kind,
+            place,
+            each: each.collect(),
+            median: ranking::median(one, kind.0)?,
+            least,
+        })
+    }
+
+    /// An outage that never ended is only as long as its run, so it cannot be the shorter one.
+    fn has_ended(&self, compared: &Compared, length: u64) -> bool {
+        let all = compared.contenders[self.place].summary.measure(ranking::name(self.kind.0));
+        all.is_none_or(|all| !all.is_open(length))
     }
 
     fn longest(&self) -> u64 {
@@ -58,9 +83,12 @@ impl Outages {
 
 /// `a and b have an outage of 20s, compared with 1.1s for c`.
 fn usual<'a>(compared: &'a Compared, all: &[Outages]) -> Option<Sentence<'a>> {
-    let best = all.iter().min_by_key(|one| (one.median, one.longest()))?;
+    let best = all
+        .iter()
+        .min_by_key(|one| (one.median, one.longest()))
+        .filter(|one| one.has_ended(compared, one.median))?;
     let is_long = |one: &&Outages| {
-        let is_clear = ranking::is_behind(compared, MEASURE, &[best.place], one.place)
+        let is_clear = ranking::is_behind(compared, best.kind.0, &[best.place], one.place)
             || one.median > best.longest().saturating_mul(RARE);
         is_clear && one.median >= one.least && one.median / 3 > best.median / 2
     };
@@ -69,13 +97,16 @@ fn usual<'a>(compared: &'a Compared, all: &[Outages]) -> Option<Sentence<'a>> {
     let worst = long.iter().map(|one| one.median).max()?;
     long.retain(|one| one.median >= worst / RARE);
     let sentence = of_median(compared, &long).text(", compared with ");
-    let shortest = ranking::shown(&compared.contenders[best.place], MEASURE)?;
+    let shortest = ranking::shown(&compared.contenders[best.place], best.kind.0)?;
     Some(sentence.text(&format!("{shortest} for ")).names(&[best.place]))
 }
 
 /// A median hides what happens in a minority of the runs.
 fn rare<'a>(compared: &'a Compared, all: &[Outages]) -> Option<Sentence<'a>> {
-    let best = all.iter().min_by_key(|one| one.longest())?;
+    let best = all
+        .iter()
+        .min_by_key(|one| one.longest())
+        .filter(|one| one.has_ended(compared, one.longest()))?;
     let limit = |one: &Outages| one.least.max(best.longest().saturating_mul(RARE));
     let long: Vec<&Outages> = all.iter().filter(|one| one.longest() > limit(one)).collect();
     let longest = brief(Span(long.iter().map(|one| one.longest()).max()?));
@@ -87,10 +118,13 @@ fn rare<'a>(compared: &'a Compared, all: &[Outages]) -> Option<Sentence<'a>> {
         _ => "some runs".to_owned(),
     };
     let who: Vec<usize> = long.iter().map(|one| one.place).collect();
-    let words = format!("have an outage of up to {longest} in {runs}");
+    let words = format!("have {} up to {longest} in {runs}", best.kind.1);
     let best_case = format!(", compared with at most {} for ", brief(Span(best.longest())));
     Some(
-        Sentence::new(compared).clause(&who, &words, MEASURE).text(&best_case).names(&[best.place]),
+        Sentence::new(compared)
+            .clause(&who, &words, best.kind.0)
+            .text(&best_case)
+            .names(&[best.place]),
     )
 }
 
@@ -104,11 +138,15 @@ fn common<'a>(compared: &'a Compared, all: &[Outages]) -> Option<Sentence<'a>> {
 
 fn of_median<'a>(compared: &'a Compared, long: &[&Outages]) -> Sentence<'a> {
     let shown = |one: Option<&&Outages>| {
-        one.and_then(|one| ranking::shown(&compared.contenders[one.place], MEASURE))
+        one.and_then(|one| ranking::shown(&compared.contenders[one.place], one.kind.0))
     };
     let from = shown(long.iter().min_by_key(|one| one.median)).unwrap_or_default();
     let to = shown(long.iter().max_by_key(|one| one.median)).unwrap_or_default();
     let length = if from == to { from } else { format!("{from} to {to}") };
     let who: Vec<usize> = long.iter().map(|one| one.place).collect();
-    Sentence::new(compared).clause(&who, &format!("have an outage of {length}"), MEASURE)
+    Sentence::new(compared).clause(
+        &who,
+        &format!("have {} {length}", long[0].kind.1),
+        long[0].kind.0,
+    )
 }

@@ -1,56 +1,14 @@
 //! How the answer names measures and contenders.
 
-use crate::compared::{main_value, ranking, subject};
+use crate::compared::{main_value, meaning, ranking, subject};
+use crate::meanings;
 use crate::words::{count, counted, whole};
 use results::CompactSort;
 use results::compared::{Compared, own_measures};
-use results::measure::{Headline, Measure};
-
-/// What contenders do that have `{n}` times as much of a measure, with the verb first and in the plural.
-const TIMES: [(&str, &str); 14] = [
-    ("longest-vacancy", "leave the lock unused {n} times as long"),
-    ("latency.p50", "take {n} times as long to answer"),
-    ("messages-per-op", "send {n} times as many messages"),
-    ("unavailable.p50", "leave clients without any answer {n} times as long"),
-    ("failover.p50", "take {n} times as long to replace a lost leader"),
-    ("latency.p99", "take {n} times as long for the slowest answers"),
-    ("syncs-per-op", "need {n} times as many disk syncs"),
-    ("recovery.p50", "take {n} times as long to recover"),
-    ("in-doubt.p50", "leave transactions in doubt {n} times as long"),
-    ("bytes-per-op", "send {n} times as many bytes"),
-    ("ok", "complete {n} times as many operations"),
-    ("election-time.p50", "take {n} times as long to elect a leader"),
-    ("messages-per-election", "need {n} times as many messages to elect a leader"),
-    ("elections", "hold {n} times as many elections"),
-];
-
-/// Measures that show nearly the same as a more important one. The answer does not name both.
-pub(super) const ALIKE: [(&str, &str); 5] = [
-    ("bytes-per-op", "messages-per-op"),
-    ("election-time.p50", "failover.p50"),
-    ("latency.p99", "latency.p50"),
-    ("unavailable.p50", "latency.p50"),
-    ("ok", "latency.p50"),
-];
-
-/// Elections and syncs are means. They come after what clients notice, unless the scenario is about them.
-pub(super) const SIDE_EFFECTS: [&str; 3] = ["elections", "messages-per-election", "syncs-per-op"];
+use results::measure::{Headline, Measure, OwnMeasure, Stake};
 
 /// Measures that only count the failures of a property, which the answer has named by then.
 pub(super) const RESTATING: [&str; 1] = ["double-holders"];
-
-/// The measures that count lost or wrong data: the name, what contenders do, and the property that forbids it.
-const DAMAGES: [(&str, &str, &str); 9] = [
-    ("lost-writes", "lose acknowledged writes", "no-lost-write"),
-    ("lost-updates", "lose updates", "no-lost-update"),
-    ("overdraft", "pay out money beyond the balance", ""),
-    ("paid-out", "pay out money beyond the balances", ""),
-    ("oversold-seats", "sell more tickets than seats", ""),
-    ("lost-likes", "lose confirmed likes", ""),
-    ("resurrections", "bring deleted values back", "no-resurrection"),
-    ("resurrected-gets", "bring deleted values back", "no-resurrection"),
-    ("done-twice", "do work twice", "each-once"),
-];
 
 /// A measure of which any value above 0 is a loss.
 pub(super) struct Damage {
@@ -62,44 +20,48 @@ pub(super) struct Damage {
 
 /// The harms that the protocols declare, and the common ones. Those that the scenario is about are first.
 pub(super) fn damages(compared: &Compared) -> Vec<Damage> {
-    let mut all = Vec::new();
-    for own in own_measures(&compared.contenders) {
-        if let Some(Headline::Harm { noun, property }) = &own.headline
-            && DAMAGES.iter().all(|(known, ..)| *known != own.measure.name)
-        {
-            let (words, property) = (format!("let {noun} through"), property.to_string());
-            all.push(Damage { measure: main_value(&own), words, property });
-        }
-    }
-    for damage in DAMAGES {
-        let [measure, words, property] = <[&str; 3]>::from(damage).map(str::to_owned);
-        all.push(Damage { measure, words, property });
-    }
+    let own = own_measures(&compared.contenders);
+    let losses = meanings::all(&own).into_iter().filter(|one| meanings::stake(one) == Stake::Loss);
+    let damage = |one: &OwnMeasure| {
+        let (words, property) = match (one.words, &one.headline) {
+            ("", Some(Headline::Harm { noun, property })) => {
+                (format!("let {noun} through"), &**property)
+            }
+            ("", _) => (format!("have {}", one.measure.name), one.forbidden_by),
+            (words, _) => (words.to_owned(), one.forbidden_by),
+        };
+        Damage { measure: main_value(one), words, property: property.to_owned() }
+    };
+    let mut all = Vec::from_iter(losses.map(damage));
     let subjects = subject::measures(compared);
     all.compact_sort_by_key(|one| !subjects.contains(&one.measure));
     all
 }
 
-/// The measures for which [`times`] has words.
-pub(super) fn measures(compared: &Compared) -> Vec<String> {
-    let own = own_measures(&compared.contenders);
-    let costs = own.iter().filter(|one| matches!(one.headline, Some(Headline::Cost { .. })));
-    costs.map(main_value).chain(TIMES.map(|(measure, _)| measure.to_owned())).collect()
-}
-
 /// What contenders do that have `{n}` times as much of a measure.
 pub(super) fn times(compared: &Compared, measure: &str) -> Option<String> {
-    let own = own_measures(&compared.contenders);
-    match own.iter().find(|one| main_value(one) == measure).and_then(|one| one.headline.as_ref()) {
-        Some(Headline::Cost { noun }) => Some(format!("need {{n}} times as many {noun}")),
-        _ => TIMES.iter().find(|(known, _)| *known == measure).map(|(_, words)| (*words).into()),
+    let one = meaning(compared, measure)?;
+    let words = match &one.headline {
+        _ if one.words.contains("{n}") => one.words.to_owned(),
+        Some(Headline::Cost { noun }) => format!("need {{n}} times as many {noun}"),
+        _ => return None,
+    };
+    match measure.split_once('.') {
+        None | Some((_, "p50" | "p99")) => Some(words),
+        Some(_) => None,
     }
+}
+
+/// The same words for a difference from 0.
+pub(super) fn without_factor(words: &str) -> Option<String> {
+    let words = words.replace("{n} times as long", "longer").replace("{n} times as many", "more");
+    (!words.contains("{n}")).then_some(words)
 }
 
 /// What a measure means: its label, or its description if that is short.
 pub(super) fn label(compared: &Compared, measure: &str) -> Option<&'static str> {
     let (own, name) = (own_measures(&compared.contenders), ranking::name(measure));
-    let label = own.iter().find(|one| one.measure.name == name).and_then(|one| one.label);
+    let label = meaning(compared, name).and_then(|one| one.label);
     let about = Measure::find(name, &own).map(|one| one.about);
     let about = about.map(|about| about.trim_end_matches(", or to the end of the run"));
     match measure.ends_with(".count") {
@@ -112,7 +74,9 @@ pub(super) fn label(compared: &Compared, measure: &str) -> Option<&'static str> 
 pub(super) fn singular(verb: &str) -> String {
     match verb {
         "have" => "has".to_owned(),
-        "pass" | "do" => format!("{verb}es"),
+        _ if ["s", "o", "sh", "ch", "x"].iter().any(|end| verb.ends_with(end)) => {
+            format!("{verb}es")
+        }
         _ => format!("{verb}s"),
     }
 }

@@ -39,7 +39,7 @@ export function comparison(data: Compared): void {
     .map(({ name }) => label(name))
     .slice(0, 4)
     .join(", ")} compared`;
-  addDeclared(data.declared ?? []);
+  addDeclared(data);
   const choice = new Choice(data);
   const names = new Names(data);
   const selection = select(data);

@@ -33,6 +33,8 @@ export interface Compared {
   growth: Growth[];
   /** How the protocols describe their own measures. */
   declared?: Declared[];
+  /** The measures of the short report: harm, then useful work, then costs. */
+  meanings?: { measure: string; better: "less" | "more" | null }[];
 }
 
 export interface Phrase {

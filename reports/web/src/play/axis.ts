@@ -1,5 +1,6 @@
 // The time axis: who led when, the faults, and the moment that is shown.
 
+import { epochNumber } from "../run/model/wording";
 import { draw } from "../page/svg";
 import { label, mark, moment } from "../page/words";
 import { laneName } from "../run/describe";
@@ -110,7 +111,7 @@ function leaders(run: Run, x: (time: number) => number): Rows {
     const [left, row] = [x(at), rowOf(lane)];
     const wide = Math.max(2, x(until) - left);
     const bar = draw("rect", { x: left, y: row * ROW + 2, width: wide, height: ROW - 4, rx: 2 });
-    const text = wide > 16 ? String(epoch) : "";
+    const text = wide > 16 ? epochNumber(run, epoch) : "";
     const group = draw("g", { class: "leads" }, bar, draw("text", { x: left + 4, y: row * ROW + 11 }, text));
     group.style.setProperty("--epoch", `var(--hue-${epoch % 5})`);
     drawn.push(group);

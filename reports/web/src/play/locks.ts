@@ -3,7 +3,6 @@
 import { make } from "../page/dom";
 import { counted, moment } from "../page/words";
 import { laneName } from "../run/describe";
-import { Effect } from "../run/format";
 import { lifeAt } from "../run/model/lives";
 import type { Run } from "../run/model/run";
 import type { View } from "./view";
@@ -19,24 +18,19 @@ export interface Hold {
   until: number;
 }
 
-/** All holds of each lock, from claims such as `enters lock 1 with token 7`. A crash ends a hold, too. */
-export function holdsOf({ steps, texts, lives }: Run): Map<string, Hold[]> {
+/** All holds of each lock. A crash ends a hold, too. */
+export function holdsOf({ page, steps, lives }: Run): Map<string, Hold[]> {
   const locks = new Map<string, Hold[]>();
   const open = new Map<string, Hold>();
-  for (let place = 0; place < steps.length; place++) {
-    for (let effect = steps.effects[place]!; effect < steps.effects[place + 1]!; effect++) {
-      if (steps.effect[effect] !== Effect.Claim) continue;
-      const [, verb, lock, token] = /^(enters|leaves) lock (\d+) with token (\d+)$/.exec(texts.get(steps.effectSays[effect]!)) ?? [];
-      if (lock === undefined) continue;
-      const hold: Hold = { lock, lane: steps.lane[place]!, token: token!, from: steps.at[place]!, until: Infinity };
-      const earlier = open.get(`${hold.lane} ${lock}`);
-      if (earlier !== undefined) earlier.until = Math.min(earlier.until, hold.from);
-      if (verb === "leaves") continue;
-      hold.until = lives.ofLane[hold.lane]!.find((life) => life.is === "down" && life.from >= hold.from)?.from ?? Infinity;
-      open.set(`${hold.lane} ${lock}`, hold);
-      if (!locks.has(lock)) locks.set(lock, []);
-      locks.get(lock)!.push(hold);
-    }
+  for (const [place, lane, takes, lock, token] of page.holds ?? []) {
+    const hold: Hold = { lock, lane, token, from: steps.at[place]!, until: Infinity };
+    const earlier = open.get(`${lane} ${lock}`);
+    if (earlier !== undefined) earlier.until = Math.min(earlier.until, hold.from);
+    if (!takes) continue;
+    hold.until = lives.ofLane[lane]!.find((life) => life.is === "down" && life.from >= hold.from)?.from ?? Infinity;
+    open.set(`${lane} ${lock}`, hold);
+    if (!locks.has(lock)) locks.set(lock, []);
+    locks.get(lock)!.push(hold);
   }
   return locks;
 }

@@ -1,5 +1,7 @@
 // The cluster: nodes with their roles and timers, the links between them, and the messages on their way.
 
+import { type Run } from "../run/model/run";
+import { epochName, wordingOf } from "../run/model/wording";
 import { draw } from "../page/svg";
 import { make } from "../page/dom";
 import { laneName } from "../run/describe";
@@ -33,13 +35,13 @@ const CLOCKS = 12;
 
 /** `scene` returns the run that is shown. Its nodes stay the same, but the user can add a client. */
 export function stage(scene: () => Scene, name: string): Stage {
-  const { run, epoch } = scene();
+  const { run } = scene();
   const places = isCrowd(run) ? [] : placesOf(run.nodes.length);
   const pairs = places.length <= RING ? places.flatMap((_, a) => places.slice(a + 1).map((_, i) => [a, a + 1 + i] as const)) : [];
   const links = new Map(pairs.map(([a, b]) => [link(a, b), line(places[a]!, places[b]!)]));
   const marks = draw("g");
   const flights = draw("g");
-  const nodes = places.map((place, i) => node(place, laneName(run, run.nodes[i]!), i, epoch));
+  const nodes = places.map((place, i) => node(place, laneName(run, run.nodes[i]!), i, run));
   const label = { role: "group", "aria-label": name };
   const cards = draw("g");
   const element = draw("svg", { class: "stage", ...label }, ...links.values(), marks, ...nodes.map((one) => one.element), cards, flights);
@@ -87,7 +89,7 @@ function line(a: Place, b: Place): SVGLineElement {
   return draw("line", { class: "link", x1: a.x, y1: a.y, x2: b.x, y2: b.y });
 }
 
-function node({ x, y, r }: Place, name: string, i: number, epochWord: string) {
+function node({ x, y, r }: Place, name: string, i: number, run: Run) {
   const around = 2 * Math.PI * (r + 6);
   const disc = draw("circle", { class: "disc", cx: x, cy: y, r });
   // A candidate fills up with votes: it is full when it has a majority.
@@ -109,9 +111,9 @@ function node({ x, y, r }: Place, name: string, i: number, epochWord: string) {
     votes.setAttribute("d", full > 0 ? filled(x, y, r, full) : "");
     const age = is === "down" ? 0 : epochIn(view.state(lane)) || (life?.epoch ?? 0);
     element.style.setProperty("--epoch", `var(--hue-${age % 5})`);
-    const words = is === "down" ? "crashed" : is === "paused" ? `paused${kind === "leader" ? " leader" : ""}` : kind === "follower" ? "" : kind;
+    const words = is === "down" ? "crashed" : is === "paused" ? `paused${kind === "leader" ? ` ${wordingOf(run).leader}` : ""}` : kind === "follower" ? "" : wordingOf(run)[life?.role ?? "follower"];
     role.textContent = r > 18 ? words : "";
-    const number = age > 0 ? `${epochWord} ${age}` : "";
+    const number = age > 0 ? epochName(run, age) : "";
     epoch.textContent = r > 22 ? number : "";
     const waits = is === "up" && kind !== "leader" ? view.timer(lane) : null;
     const left = waits === null ? 0 : Math.min(1, Math.max(0, (waits.until - view.time) / (waits.until - waits.from)));

@@ -9,6 +9,8 @@ export interface Page {
   head: Head;
   /** The explanation of the failure, as the command line prints it; empty if nothing failed. */
   story: string;
+  /** Without it, the page speaks of leaders and epochs. */
+  wording?: Wording;
   /** The checked properties, failures first. */
   findings: Finding[];
   faults: Fault[];
@@ -20,11 +22,24 @@ export interface Page {
   steps: Steps;
   lost: Lost;
   lives: Lives;
+  /** Where clients take and leave locks. Only the live page has them. */
+  holds?: [place: number, lane: number, takes: boolean, lock: string, token: string][];
   /** Left out if no node shows keys in its state. */
   replicas?: Replicas;
   operations: Operations;
   /** The operations that no order explains; null if there are none. */
   blame: Blame | null;
+}
+
+/** The words of a protocol for its roles and rounds. */
+export interface Wording {
+  leader: string;
+  follower: string;
+  candidate: string;
+  /** Null if the numbers of its epochs mean nothing to a reader. */
+  epoch: string | null;
+  /** Whether the epoch 2003 is the ballot `2.n3`. */
+  has_ballots: boolean;
 }
 
 /** The data of the report of one run. */
@@ -51,6 +66,8 @@ export interface CauseOfFailure {
   words: string;
   /** The lane to which the step sent a message that matters. */
   to: number | null;
+  /** Whether it is a crash, a cut, a loss of files or a similar fault. */
+  major?: boolean;
 }
 
 export interface Head {
@@ -76,6 +93,8 @@ export interface Head {
   reproduce: string;
   /** The scenario in TOML, line by line. */
   settings: string[];
+  /** The properties that the scenario expects to fail. */
+  breaks?: string[];
 }
 
 export interface Finding {
@@ -100,6 +119,8 @@ export interface Fault {
   words: string;
   /** The lanes that it affects; empty for faults of links. */
   hit: number[];
+  /** The lanes on each side of a cut. */
+  sides?: number[][];
   from: number;
   /** Null for a fault without a duration; the end of the run for one that never heals. */
   until: number | null;

@@ -5,7 +5,7 @@ import "./style.css";
 import { Cursor } from "./cursor";
 import type { Moments, Report } from "./format";
 import { listenToKeys, runHelp } from "./keys";
-import { momentsOf } from "./model/moments";
+import { type Moment, momentsOf } from "./model/moments";
 import { isCrowd } from "./model/replicas";
 import { decode, type Run } from "./model/run";
 import { about } from "./panes/about";
@@ -43,12 +43,21 @@ function begin(cursor: Cursor, { violation }: Run): void {
   else cursor.goTo(violation!.at);
 }
 
+/** A story that takes a small part of the run would be too narrow to read. */
+function frame(cursor: Cursor, chosen: Moment[]): void {
+  const { end } = cursor.run;
+  const [from, until] = [chosen[0]?.at ?? 0, Math.max(chosen.at(-1)?.at ?? 0, cursor.view.time)];
+  const margin = Math.round((until - from) / 10);
+  if (margin > 0 && until - from < end / 4) cursor.set({ from: Math.max(0, from - margin), until: Math.min(end, until + margin) });
+}
+
 function mount(cursor: Cursor, told: Moments): void {
   const { page: run } = cursor.run;
   document.title = `${label(run.head.scenario, 80)}, seed ${label(run.head.seed)}`;
   mountTip();
   const help = runHelp();
   const chosen = momentsOf(cursor.run, told);
+  frame(cursor, chosen);
   // A row or a circle for each node of a large cluster would show nothing.
   const isMap = isCrowd(cursor.run) && run.replicas !== undefined;
   const opening = header(cursor, isMap ? null : moments(cursor, chosen, told), ...about(cursor, told));

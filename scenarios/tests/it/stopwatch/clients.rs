@@ -226,6 +226,11 @@ pub fn outages(log: &Log) -> (Times, Times) {
     (unavailable, start_up)
 }
 
+/// `write-outage`, for the services whose reads the oracle knows.
+pub fn write_outage(log: Log) -> Times {
+    outages(&log.without_reads(|op| READS.iter().any(|word| op.starts_with(word)))).0
+}
+
 pub fn recovery(log: &Log, outcome: &Outcome) -> Times {
     let (clients, last_change) = (Clients::of(log), log.changes().pop());
     let from = last_change.map_or(log.heal, |place| log.at(place));
@@ -238,9 +243,17 @@ pub fn recovery(log: &Log, outcome: &Outcome) -> Times {
     if is_dead || may_be_unserved && outcome.open_waits.contains_key("recovery") {
         return Times { ended: vec![], open: vec![log.end - from] };
     }
-    let answer = (last_change.unwrap_or(0)..log.events.len()).find(|place| {
-        let is_new = |it: &Operation<'_>| it.sent.iter().any(|sent| log.at(*sent) > last_start);
-        clients.result(*place).is_some_and(|(_, operation, is_ok)| is_ok && is_new(operation))
-    });
+    // The answer to an older operation counts only if no request fails before a new operation succeeds.
+    let (mut answer, mut has_failed) = (None, true);
+    for place in last_change.unwrap_or(0)..log.events.len() {
+        has_failed |= clients.attempt(place) == Some(true);
+        let Some((_, operation, true)) = clients.result(place) else { continue };
+        if has_failed && operation.sent.iter().any(|sent| log.at(*sent) > last_start) {
+            (answer, has_failed) = (Some(place), false);
+        }
+        if log.at(operation.called) > last_start {
+            break;
+        }
+    }
     Times { ended: Vec::from_iter(answer.map(|place| log.at(place) - from)), open: vec![] }
 }

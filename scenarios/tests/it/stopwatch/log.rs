@@ -15,6 +15,8 @@ pub type Place = usize;
 
 #[derive(Debug, PartialEq)]
 pub enum Event {
+    /// An event that was taken out.
+    Nothing,
     /// A fault starts or ends.
     Fault,
     Claims(NodeId, Fact),
@@ -173,12 +175,36 @@ impl Log {
                     }
                     self.events.push((step.at.0, Event::Claims(node, *fact)));
                 }
-                TraceEffect::Reply { client, text } if text.contains(" Refused(") => {
+                TraceEffect::Reply { client, text }
+                    if text.split([' ', ',']).nth(1) == Some("refused") =>
+                {
                     refused.extend(number(text).map(|number| (node, *client, number)));
                 }
                 _ => {}
             }
         }
+    }
+
+    /// Whether a result declines its operation, or names a leader that does not run.
+    fn is_useless(&self, result: &str) -> bool {
+        match Vec::from_iter(result.split(' '))[1..] {
+            ["declined"] | ["rejected,", "cannot", ..] => true,
+            [leader, "in", _] => self
+                .nodes
+                .iter()
+                .any(|node| node.to_string() == leader && !self.runs(*node, self.events.len())),
+            _ => false,
+        }
+    }
+
+    /// The same run, as if clients had only written.
+    pub fn without_reads(mut self, is_read: fn(&str) -> bool) -> Log {
+        for (_, event) in &mut self.events {
+            if matches!(event, Event::Calls { op, .. } if is_read(op)) {
+                *event = Event::Nothing;
+            }
+        }
+        self
     }
 
     fn add_client(
@@ -187,6 +213,10 @@ impl Log {
         step: &TraceStep,
         refused: &BTreeSet<(NodeId, NodeId, u32)>,
     ) {
+        let useless = Vec::from_iter(step.effects.iter().filter_map(|effect| match effect {
+            TraceEffect::Return { text, .. } if self.is_useless(text) => Some(text),
+            _ => None,
+        }));
         let mut add = |event| self.events.push((step.at.0, event));
         if let TraceCause::Answer { from, text } = &step.cause
             && let Some(number @ FIRST_RENEWAL..) = number(text)
@@ -211,9 +241,11 @@ impl Log {
                     number @ FIRST_RENEWAL.. => Event::Renews { client, number },
                     number => Event::Sends { client, number },
                 },
-                TraceEffect::Return { text, ok } => {
-                    Event::Returns { client, number: id(text), is_ok: *ok }
-                }
+                TraceEffect::Return { text, ok } => Event::Returns {
+                    client,
+                    number: id(text),
+                    is_ok: *ok && !useless.contains(&text),
+                },
                 _ => continue,
             });
         }

@@ -63,7 +63,11 @@ fn compare(name: &str, scenario: &Scenario, seeds: Range<u64>) -> (Vec<String>, 
             let run = runner.run_case(&case, Extras { trace: true, ..Extras::default() });
             let trace = run.trace.expect("a trace");
             let log = Log::of(&trace, &run.outcome, case.plan.heal, runner.entry());
-            for (measure, times) in expected(&log, &run.outcome) {
+            let mut all = Vec::from(expected(&log, &run.outcome));
+            if ["raft", "multi-paxos", "pbft", "saga"].contains(&runner.entry().name()) {
+                all.push(("write-outage", clients::write_outage(log)));
+            }
+            for (measure, times) in all {
                 let (times, found) = (times.sorted(), Times::of(&run.outcome, measure));
                 seen.extend(times.ended.iter().any(|time| *time > 0).then_some(measure));
                 if times != found {
@@ -93,7 +97,7 @@ fn swarms_agree(seeds: Range<u64>) {
     let first: Vec<String> = wrong.iter().take(40).map(|line| format!("{line:.400}")).collect();
     assert!(wrong.is_empty(), "in {} swarms: {counts:?}\n{}", swarms.len(), first.join("\n"));
     let seen: BTreeSet<_> = found.iter().flat_map(|one| &one.1).collect();
-    assert_eq!(seen.len(), 8, "only {seen:?} had samples");
+    assert_eq!(seen.len(), 9, "only {seen:?} had samples");
 }
 
 #[test]

@@ -30,7 +30,7 @@ use consensus::raft::message::Record;
 use message::{Message, Pool, Rpc, Timer};
 use serde::Serialize;
 use server::Server;
-use sim_core::{Abilities, Reporting};
+use sim_core::{Abilities, Reporting, Wording};
 use sim_core::{Context, NodeId, Process, Request, Span, Time, VecSet};
 use waiting::Held;
 
@@ -82,8 +82,10 @@ impl Process for Agent {
     type Config = Config;
 
     const KINDS: &'static [&'static str] = Message::KINDS;
-    const REPORTING: Reporting<Self> =
-        Reporting::<Self>::DEFAULT.status(|agent| Some(agent.view())).election_messages(
+    const REPORTING: Reporting<Self> = Reporting::<Self>::DEFAULT
+        .wording(Wording::DEFAULT.epoch("term").slot("entry"))
+        .status(|agent| Some(agent.view()))
+        .election_messages(
             |message| matches!(message, Message::Raft(inner) if Raft::elects(inner)),
         );
     const ABILITIES: Abilities<Self> = Abilities::<Self>::DEFAULT

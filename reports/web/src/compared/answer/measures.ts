@@ -1,6 +1,6 @@
 // The main measures in words: the question that each of them answers, and how a difference is said.
 
-import type { Declared } from "../format";
+import type { Compared } from "../format";
 
 export interface Wording {
   /** The question that the measure answers. */
@@ -14,7 +14,7 @@ export interface Wording {
   times: [one: string, many: string, rest: string];
 }
 
-/** The main measures. The most important ones for a choice come first. */
+/** The words for common measures. */
 export const WORDINGS: Record<string, Wording> = {
   "latency.p50": {
     ask: "How soon is a client answered?",
@@ -94,6 +94,9 @@ type Better = Wording["better"] | null;
 /** Other measures that scenarios often compare. For some of them, neither less nor more is better. */
 const ASKED: Record<string, [ask: string, better: Better]> = {
   "leaders-overlap": ["How long do two nodes both believe that they lead?", "less"],
+  "write-outage": ["How long does no write succeed?", "less"],
+  committed: ["How many transactions take effect?", "more"],
+  aborted: ["How many transactions are aborted or undone?", "less"],
   leaderless: ["How long does no node believe that it leads?", "less"],
   "dirty-reads": ["How many reads return data of an open transaction?", "less"],
   "lock-wait": ["How long does a transaction wait for locks?", "less"],
@@ -104,8 +107,11 @@ const ASKED: Record<string, [ask: string, better: Better]> = {
   commits: ["How many slots are decided?", null],
 };
 
+const DIRECTIONS = new Map<string, Better>();
+
 /** Adds the words that the protocols of this page have for their own measures. */
-export function addDeclared(declared: Declared[]): void {
+export function addDeclared({ declared = [], meanings = [] }: Compared): void {
+  for (const { measure, better } of meanings) DIRECTIONS.set(measure, better);
   for (const { measure, question, headline } of declared) {
     if (question === null) continue;
     ASKED[measure.split(".")[0]!] = question;
@@ -135,5 +141,5 @@ export function question(measure: string): string | null {
 
 /** Whether less or more of it is better; null if neither is. */
 export function betterOf(measure: string): Better {
-  return wordingOf(measure)?.better ?? askedOf(measure)?.[1] ?? null;
+  return DIRECTIONS.get(measure) ?? wordingOf(measure)?.better ?? askedOf(measure)?.[1] ?? null;
 }

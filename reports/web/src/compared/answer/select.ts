@@ -21,7 +21,7 @@ export interface Selection {
 export function select(data: Compared): Selection {
   const results = new Results(data);
   const found = (names: Iterable<string>) => [...names].map((name) => results.of(name)).filter((one) => one !== null);
-  const main = found(Object.keys(WORDINGS));
+  const main = found(data.meanings?.map(({ measure }) => measure) ?? Object.keys(WORDINGS));
   const clear = main.filter(({ worst }) => worst.length > 0);
   const all = [...data.expected, ...data.contenders.flatMap((one) => one.expected)].filter(isMeasured);
   const missed = found(new Set(all.filter(({ met }) => met === false).map(measureOf)));

@@ -5,14 +5,12 @@ import type { Run } from "./run";
 /** From one lane to another: `0>3`. */
 export type Way = `${number}>${number}`;
 
-/** A cut is described as `cut n1 n2 | n3` or, in one direction, as `cut n1 > n2 n3`. A node can be on both sides. */
+/** A node can be on both sides. */
 export function cutWays({ page, end }: Run, time: number): Set<Way> {
   const cut = new Set<Way>();
-  const lanes = new Map(page.lanes.map(({ name }, lane) => [name, lane]));
-  for (const { words, from, until } of page.faults) {
-    if (!words.startsWith("cut ") || from > time || (until ?? end) <= time) continue;
-    const isOneWay = words.includes(" > ");
-    const sides = words.slice(4).split(isOneWay ? " > " : " | ").map((side) => side.split(" ").flatMap((name) => lanes.get(name) ?? []));
+  for (const { kind, sides = [], from, until } of page.faults) {
+    if (from > time || (until ?? end) <= time) continue;
+    const isOneWay = kind === "one-way-cut";
     sides.forEach((side, i) => {
       for (const a of side) {
         for (const b of sides.slice(i + 1).flat()) {

@@ -20,6 +20,8 @@ export interface Moment {
 }
 
 const MOST = 6;
+/** This many of them are kept for the last crashes, cuts and losses of files. */
+const FAULTS = 2;
 /** An event after the outage counts like one that is this many times as far before it. */
 const AFTER = 4;
 /** The precision of the times of steps, in nanoseconds. */
@@ -37,7 +39,8 @@ function decisive(run: Run, causes: CauseOfFailure[]): Moment[] {
     const place = step - run.steps.first;
     return momentOf(run, at, place < run.steps.length ? Math.max(place, -1) : -1, words, to, i === last);
   });
-  const weights = moments.map((moment, i) => (moment.isEnd ? Infinity : weigh(run, moment, why) + i / moments.length));
+  const faults = causes.flatMap(({ major }, i) => (major === true ? [i] : [])).slice(-FAULTS);
+  const weights = moments.map((moment, i) => (moment.isEnd ? Infinity : faults.includes(i) ? Number.MAX_VALUE : weigh(run, moment, why) + i / moments.length));
   return best(moments, weights);
 }
 

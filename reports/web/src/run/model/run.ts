@@ -54,14 +54,8 @@ export function decode(page: Page): Run {
     clients: which("client"),
     end,
     violation: firstViolation(page, steps),
-    expected: expectedToFail(page.head.settings),
+    expected: new Set(page.head.breaks),
   };
-}
-
-/** The properties that the settings, a scenario in TOML, list as `breaks = ["linearizable"]`. */
-export function expectedToFail(settings: string[]): ReadonlySet<string> {
-  const list = /^breaks\s*=\s*\[([^\]]*)\]/m.exec(settings.join("\n"))?.[1] ?? "";
-  return new Set([...list.matchAll(/"([^"\\]*)"/g)].map(([, name]) => name!));
 }
 
 function firstViolation(page: Page, steps: Steps): Violation | null {

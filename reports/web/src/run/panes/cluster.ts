@@ -1,5 +1,6 @@
 // A small still picture of the cluster: who is up, who leads, which links are cut, and the messages that matter.
 
+import { epochNumber, wordingOf } from "../model/wording";
 import { epochIn } from "../../play/moment";
 import { across, HEIGHT, type Place, placesOf, RING, WIDTH } from "../../play/places";
 import { draw, textWidth } from "../../page/svg";
@@ -23,7 +24,6 @@ const NAME = 24;
 const ROLE = 21;
 /** The word for an epoch if the protocol has none of its own. */
 const UNKNOWN_EPOCH = "epoch";
-const CANDIDATE = "candidate";
 
 /** A text in the picture, so that others can stand beside it. */
 interface Label {
@@ -43,13 +43,13 @@ export function clusters(run: Run, epoch: string, state: StateReader): (moment: 
     for (const lane of run.nodes) {
       const life = lifeAt(run.lives, lane, time);
       const isAside = moment.lanes.size > 0 && !moment.lanes.has(lane);
-      const role = roleOf(life, epoch);
+      const role = roleOf(run, life, epoch);
       const classes = [kindOf(life), isAside ? "aside" : "", blamed.has(lane) ? "blamed" : ""].join(" ");
       const place = places.get(lane)!;
       parts.push(node(place, laneName(run, lane), classes, hue(life, state(lane, moment.place))));
       if (role !== "") words.push(`${laneName(run, lane)} ${role}`);
       // Between rows there is no room for roles. A dashed circle is enough for a candidate that takes no part.
-      if (role !== "" && isRing && !(isAside && role === CANDIDATE)) parts.push(roleLabel(place, role, isAside, labels));
+      if (role !== "" && isRing && !(isAside && role === wordingOf(run).candidate)) parts.push(roleLabel(place, role, isAside, labels));
     }
     const client = run.clients.find((lane) => moment.lanes.has(lane));
     if (client !== undefined) parts.push(node(CLIENT, laneName(run, client), "client", "var(--client)"));
@@ -70,10 +70,11 @@ function kindOf(life: Life | null): string {
   return life.is === "paused" ? `${life.role} paused` : life.role;
 }
 
-function roleOf(life: Life | null, epoch: string): string {
+function roleOf(run: Run, life: Life | null, epoch: string): string {
   if (life === null || life.is === "down") return life === null ? "not started" : "crashed";
-  const role = { leader: epoch === UNKNOWN_EPOCH ? "leader" : `leads ${epoch} ${life.epoch}`, candidate: CANDIDATE, follower: "" }[life.role];
-  return life.is === "paused" ? (life.role === "leader" ? "paused leader" : "paused") : role;
+  const { leader, candidate } = wordingOf(run);
+  const role = { leader: epoch === UNKNOWN_EPOCH ? leader : `leads ${epoch} ${epochNumber(run, life.epoch)}`, candidate, follower: "" }[life.role];
+  return life.is === "paused" ? (life.role === "leader" ? `paused ${leader}` : "paused") : role;
 }
 
 function links(run: Run, places: Map<number, Place>, time: number): SVGElement[] {

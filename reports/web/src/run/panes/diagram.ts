@@ -1,5 +1,6 @@
 // The space-time diagram: one row per node, time from left to right, messages as arrows.
 
+import { epochName, wordingOf } from "../model/wording";
 import type { Cause } from "../format";
 import type { Cursor } from "../cursor";
 import { laneName, messageTip, stepNumber, stepTip } from "../describe";
@@ -100,8 +101,8 @@ class Diagram {
       const life = lifeAt(run.lives, lane, view.time);
       if (life === null || life.is === "down") return `${laneName(run, lane)} is down`;
       const paused = life.is === "paused" ? ", paused" : "";
-      const epoch = life.role === "follower" ? "" : ` in epoch ${life.epoch}`;
-      return `${laneName(run, lane)} is a ${life.role}${epoch}${paused}`;
+      const epoch = life.role === "follower" ? "" : epochName(run, life.epoch, " in ");
+      return `${laneName(run, lane)} is a ${wordingOf(run)[life.role]}${epoch}${paused}`;
     });
     this.plane.describe(
       `Space-time diagram from ${moment(view.from)} to ${moment(view.until)}. At the cursor, ${moment(view.time)}` +

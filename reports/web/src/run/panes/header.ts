@@ -40,6 +40,7 @@ export function header(cursor: Cursor, ...more: (HTMLElement | null)[]): HTMLEle
     make("h1", {}, title),
     before !== undefined && head.caveats ? make("p", { class: "lead" }, before, foreign(head.caveats, 300), ".") : null,
     rest === "" ? null : make("p", { class: "lead" }, rest),
+    head.planted.length === 0 ? null : make("p", { class: "quiet planted" }, "Planted in this run: ", foreign(head.planted.join(", "), 300), "."),
     command(head.reproduce, "repeats this run", "Repeat this run:"),
     ...more,
   );

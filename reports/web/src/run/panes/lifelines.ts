@@ -1,5 +1,6 @@
 // The line of a row: thick for a leader, dashed for a candidate, dotted while paused, missing while down.
 
+import { epochName, epochNumber, wordingOf } from "../model/wording";
 import type { Run } from "../model/run";
 import type { Life } from "../model/lives";
 import { upperBound } from "../model/search";
@@ -60,7 +61,7 @@ function drawReigns(plane: Plane, run: Run, lane: number, y: number): void {
     if (reign.lane !== lane || reign.until < plane.from || reign.at > plane.until) continue;
     const left = Math.max(plane.x(reign.at), 4);
     const room = Math.min(plane.x(reign.until), plane.width) - left;
-    const words = [`leads epoch ${reign.epoch}`, `leads ${reign.epoch}`, String(reign.epoch)];
+    const words = [wordingOf(run).leader + epochName(run, reign.epoch, " of "), epochName(run, reign.epoch), epochNumber(run, reign.epoch)];
     const name = words.find((text) => context.measureText(text).width < room);
     if (name === undefined) continue;
     context.lineWidth = 3;

@@ -1,5 +1,6 @@
 // The state of every node at the cursor.
 
+import { epochName, wordingOf } from "../model/wording";
 import type { Cursor } from "../cursor";
 import { laneName } from "../describe";
 import { diskAt } from "../model/disks";
@@ -48,8 +49,8 @@ function row(cursor: Cursor, lane: number): HTMLTableRowElement {
 function is(cursor: Cursor, lane: number): (Node | string)[] {
   const life = lifeAt(cursor.run.lives, lane, cursor.view.time);
   if (life === null || life.is === "down") return [make("span", { class: "tag down" }, "down")];
-  const epoch = life.role === "follower" ? [] : [make("span", { class: "quiet" }, ` epoch ${life.epoch}`)];
-  const tag = make("span", { class: `tag ${life.role}` }, life.role);
+  const epoch = life.role === "follower" ? [] : [make("span", { class: "quiet" }, epochName(cursor.run, life.epoch, " "))];
+  const tag = make("span", { class: `tag ${life.role}` }, wordingOf(cursor.run)[life.role]);
   const paused = life.is === "paused" ? [make("span", { class: "tag paused" }, "paused")] : [];
   return [tag, ...paused, ...epoch];
 }

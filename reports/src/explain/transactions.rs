@@ -1,0 +1,67 @@
+//! The facts of transactions and locks in sentences.
+
+use super::in_brackets;
+use results::Fact;
+use results::trace::Wording;
+
+/// What a node does to a transaction.
+pub(crate) fn transaction(fact: &Fact, wording: &Wording) -> Option<String> {
+    let name = |number: &u64| format!("{} {}", wording.transaction, results::fact::Number(*number));
+    let named = |step: &u32| {
+        let words = (*step as usize).checked_sub(1).and_then(|place| wording.steps.get(place));
+        format!("step {step}{}", in_brackets(words.unwrap_or(&"")))
+    };
+    Some(match fact {
+        Fact::Begins { transaction } => {
+            format!(
+                "{} {}",
+                if wording.steps.is_empty() { "coordinates" } else { "takes up" },
+                name(transaction)
+            )
+        }
+        Fact::Ends { transaction } => {
+            format!("has finished {}", name(transaction))
+        }
+        Fact::Votes { transaction, yes: true } => {
+            format!("votes yes on {} and waits for the result", name(transaction))
+        }
+        Fact::Votes { transaction, yes: false } => {
+            format!("votes no on {}", name(transaction))
+        }
+        Fact::Concludes { transaction, commits } => {
+            let does = if *commits { "commits" } else { "aborts" };
+            format!("{does} {}", name(transaction))
+        }
+        Fact::Waits { transaction } => {
+            format!("makes {} wait for locks", name(transaction))
+        }
+        Fact::Acquires { transaction } => {
+            format!("grants {} its locks", name(transaction))
+        }
+        Fact::Shows { transaction } => {
+            format!("returns data of {}, which may not have ended", name(transaction))
+        }
+        Fact::Does { transaction, step, .. } => {
+            format!("executes {} of {}", named(step), name(transaction))
+        }
+        Fact::Undoes { transaction, step, .. } => {
+            format!("compensates {} of {}", named(step), name(transaction))
+        }
+        Fact::Declines { transaction, step, .. } => {
+            format!("refuses {} of {} for good", named(step), name(transaction))
+        }
+        Fact::DeadLetters { transaction, .. } => {
+            format!("gives up an event of {} (dead letter)", name(transaction))
+        }
+        Fact::Enters { lock, token } => {
+            format!("believes that it holds lock {lock}, with token {token}")
+        }
+        Fact::Leaves { lock, .. } => format!("stops using lock {lock}"),
+        Fact::Writes { token, .. } => format!("accepts a write with token {token}"),
+        Fact::Rejects { token, .. } => format!("refuses a write with the old token {token}"),
+        Fact::Pays { account, amount, .. } => {
+            format!("receives {amount} from account {account}")
+        }
+        _ => return None,
+    })
+}

@@ -1,0 +1,34 @@
+//! What a trace knows beside the texts of its steps, so that reports need not parse these texts.
+
+use super::Wording;
+use crate::id::NodeId;
+use crate::time::Span;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The keys of the tables are places of steps.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Details {
+    /// The words of the protocol.
+    pub wording: Wording,
+    /// The other nodes whose votes made a leader, if the protocol says it.
+    pub voters: BTreeMap<usize, Vec<NodeId>>,
+    /// The sides of each cut.
+    pub sides: BTreeMap<usize, Vec<Vec<NodeId>>>,
+    /// The ids of the crashes in which disks keep all writes.
+    pub kills: BTreeSet<String>,
+    /// The properties that the scenario expects to fail.
+    pub breaks: Vec<String>,
+    /// The steps that refuse a request.
+    pub refusals: BTreeSet<usize>,
+    /// The changes of timers, in order: the step, the name, and the length unless the timer is cancelled.
+    pub timers: Vec<(usize, String, Option<Span>)>,
+}
+
+impl Details {
+    /// The changes of timers in one step.
+    pub fn timers_of(&self, step: usize) -> &[(usize, String, Option<Span>)] {
+        let from = |step| self.timers.partition_point(|timer| timer.0 < step);
+        &self.timers[from(step)..from(step + 1)]
+    }
+}

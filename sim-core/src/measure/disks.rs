@@ -1,0 +1,46 @@
+//! Faults of disks that no node used while they lasted.
+
+use crate::fault::FaultKind::{FullDisk, LyingSync, SlowDisk};
+use crate::observe::{FaultPhase, FaultStep};
+use crate::outcome::{NoEffect, Outcome};
+use crate::process::NodeId;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct UnusedDisks {
+    /// The faults that have had no effect so far, with their nodes.
+    active: Vec<(NoEffect, Vec<NodeId>)>,
+    healed: Vec<NoEffect>,
+}
+
+impl UnusedDisks {
+    pub fn fault(&mut self, step: &FaultStep<'_>) {
+        match (step.phase, step.kind) {
+            (FaultPhase::Strikes, kind @ (FullDisk | LyingSync | SlowDisk)) => {
+                let why = "its nodes did not use their disks".to_owned();
+                self.active.push((NoEffect { id: step.id, kind, why }, step.hit.to_vec()));
+            }
+            (FaultPhase::Heals, _) => {
+                self.healed.extend(
+                    self.active.extract_if(.., |(it, _)| it.id == step.id).map(|(it, _)| it),
+                );
+            }
+            _ => {}
+        }
+    }
+
+    #[inline]
+    pub fn has_any(&self) -> bool {
+        !self.active.is_empty()
+    }
+
+    pub fn uses(&mut self, node: NodeId) {
+        self.active.retain(|(_, nodes)| !nodes.contains(&node));
+    }
+
+    pub fn finish(self, outcome: &mut Outcome) {
+        for fault in self.healed.into_iter().chain(self.active.into_iter().map(|(it, _)| it)) {
+            outcome.idle.push(fault.id.to_string());
+            outcome.no_effect.push(fault);
+        }
+    }
+}

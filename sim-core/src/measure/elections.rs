@@ -1,0 +1,70 @@
+//! How many elections were won, and what they cost.
+
+use crate::outcome::{Outcome, Samples};
+use crate::process::NodeId;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Elections {
+    /// The highest epochs that had a leader and a candidate, and the epochs with a candidate since that leader.
+    last_elected: Option<u64>,
+    last_campaign: u64,
+    campaigns_since: u64,
+    campaigns: u64,
+    /// One number for each election that was won.
+    rounds: Vec<u64>,
+    /// The last winner, until it steps down or a fault occurs. Several initiators can announce it again.
+    winner: Option<NodeId>,
+    messages: u64,
+    /// The messages since a timeout started an attempt that has no winner yet.
+    attempt: Option<u64>,
+}
+
+impl Elections {
+    pub fn has_any(&self) -> bool {
+        self.last_elected.is_some()
+    }
+
+    pub fn campaigns(&mut self, epoch: u64) {
+        self.campaigns += 1;
+        if epoch > self.last_campaign {
+            self.last_campaign = epoch;
+            self.campaigns_since += 1;
+        }
+    }
+
+    pub fn leads(&mut self, node: NodeId, epoch: u64) {
+        self.messages += self.attempt.take().unwrap_or(0);
+        if self.last_elected < Some(epoch) {
+            self.last_elected = Some(epoch);
+            let rounds = std::mem::take(&mut self.campaigns_since).max(1);
+            if self.winner.replace(node) != Some(node) {
+                self.rounds.push(rounds);
+            }
+        }
+    }
+
+    pub fn follows(&mut self, node: NodeId) {
+        self.winner.take_if(|winner| *winner == node);
+    }
+
+    pub fn see_fault(&mut self) {
+        self.winner = None;
+    }
+
+    /// A node sends messages of an election. Those of the winner announce its result.
+    pub fn sends(&mut self, node: NodeId, copies: u64, is_after_timeout: bool) {
+        if is_after_timeout && self.winner != Some(node) {
+            self.attempt.get_or_insert(0);
+        }
+        *self.attempt.as_mut().unwrap_or(&mut self.messages) += copies;
+    }
+
+    pub fn finish(self, outcome: &mut Outcome) {
+        let won = self.rounds.len() as u64;
+        let each = (self.messages * 1_000).checked_div(won).unwrap_or(0);
+        let numbers =
+            [("elections", won), ("campaigns", self.campaigns), ("messages-per-election", each)];
+        outcome.counts.extend(numbers.map(|(name, n)| (name.to_owned(), n)));
+        outcome.samples.insert("rounds".to_owned(), Samples(self.rounds));
+    }
+}

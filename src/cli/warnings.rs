@@ -1,0 +1,23 @@
+//! The warnings that come before the runs, in `run`, `replay` and `fuzz`.
+
+use crate::cli::app::App;
+use scenarios::run::{Case, Extras, Runner};
+use sim_core::settings::Delay;
+
+/// A storm of retries can take minutes, so the note in its report would come too late.
+pub fn of_retries(app: &App, runner: &Runner<'_>, case: &Case<'_>) {
+    let job = case.job(Extras::default());
+    let network = &job.settings.network;
+    if let (Some(clients), None, Delay::Uniform(delay)) =
+        (&job.clients, &network.topology, network.delay.of_others())
+        && job.settings.clients > 0
+        && runner.external().is_none()
+        && clients.timeout < delay.from * 2
+    {
+        let (timeout, trip) = (clients.timeout, delay.from * 2);
+        app.warn(&format!(
+            "`clients.timeout` ({timeout}) is shorter than the shortest round trip ({trip}). \
+             Retries can make the runs very slow; raise the timeout"
+        ));
+    }
+}

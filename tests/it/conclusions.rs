@@ -1,0 +1,180 @@
+//! Measures, stories and warnings that once misled their readers. The inputs are in `conclusions/`.
+
+use crate::room::{Room, Said};
+use crate::verdicts::flat;
+
+fn run(command: &str) -> Said {
+    let room = Room::new();
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/it/conclusions");
+    for file in std::fs::read_dir(folder).expect("a folder").flatten() {
+        room.write(
+            &file.file_name().to_string_lossy(),
+            std::fs::read(file.path()).expect("a file"),
+        );
+    }
+    room.run(command)
+}
+
+/// Checks the exit code, and the parts that the output has. `^` marks its start, and `!` a part that it must not have.
+#[track_caller]
+fn says(command: &str, code: i32, parts: &[&str]) {
+    let said = run(command).ended(code);
+    // The columns of a diagram stand between the lines of a sentence.
+    let text = format!("^{}", flat(&(said.out + &said.err).replace(['│', '★'], "")));
+    for part in parts {
+        assert_eq!(
+            text.contains(part.trim_start_matches('!')),
+            !part.starts_with('!'),
+            "{part}: {text}"
+        );
+    }
+}
+
+#[test]
+fn totals_cover_the_same_time() {
+    says("compare no-faults.toml", 0, &["!as many operations", "cover the first 3s of each run"]);
+}
+
+#[test]
+fn an_undone_saga_is_no_success() {
+    says("compare saga-undone.toml", 0, &["^enough commits", "!too-short completes"]);
+    says("compare saga-retry.toml", 0, &["^retry commits"]);
+    says(
+        "run saga-one-order.toml",
+        0,
+        &["0 of 1 requests succeeded", "step 1 (create the order) of saga 1.1"],
+    );
+}
+
+#[test]
+fn harm_comes_first() {
+    says("compare two-leaders.toml", 0, &["^check-quorum-false has two leaders for"]);
+    says(
+        "run two-leaders.toml --seeds 1",
+        0,
+        &["largest leaders-overlap time with two leaders 7."],
+    );
+}
+
+#[test]
+fn stale_answers_hide_no_outage() {
+    says(
+        "run stale-outage.toml --seeds 1",
+        0,
+        &["without a successful write 8.", "writes succeed again, after 8."],
+    );
+    says("run bully-dead.toml --seeds 1", 0, &["without any answer in a run 5"]);
+}
+
+#[test]
+fn a_repeated_answer_is_no_recovery_and_a_lone_view_change_is_shown() {
+    let parts = [
+        "end to an answer 430ms",
+        "n4 leaves its view and asks for view 1",
+        "the primary of view 1",
+        "!installs",
+    ];
+    says("run pbft-lone-replica.toml --seed 2", 0, &parts);
+}
+
+#[test]
+fn a_factor_is_that_of_the_medians() {
+    let compared = run("compare raft pbft --seeds 6 --format json").ended(0).json();
+    let all = |key: &str| compared[key].as_array().expect("a list").iter();
+    let mut factors = 0;
+    for ranking in all("rankings") {
+        let Some(times) = ranking["apart"]["times"].as_f64() else { continue };
+        let one =
+            all("differences").find(|one| one["measure"] == ranking["measure"]).expect("medians");
+        let [from, to] = ["from", "to"].map(|end| {
+            let place = ranking["apart"][end].as_u64().expect("a place");
+            one["medians"][place as usize].as_f64().expect("a median")
+        });
+        assert_eq!(times, to / from, "{ranking}");
+        factors += 1;
+    }
+    assert!(factors > 5);
+}
+
+#[test]
+fn only_elections_with_a_new_winner_count() {
+    says(
+        "compare one-link-down.toml --show messages-per-election",
+        0,
+        &["(8.0 vs", "!leaders-overlap"],
+    );
+    says("compare eight-nodes.toml --show elections", 0, &["is 2 for both"]);
+    assert_eq!(run("run eight-nodes.toml").out.matches("becomes the leader").count(), 4);
+}
+
+#[test]
+fn measures_can_be_chosen() {
+    says("run votes.toml --seeds 1 --show retries", 0, &["largest retries", "!latency"]);
+    says("compare no-faults.toml --show latency.max", 0, &["checks latency.max bully"]);
+    says("compare no-faults.toml --show committed", 0, &["^These runs have no value of committed"]);
+    says("run votes.toml --show latncy", 2, &["did you mean `latency`"]);
+    says("run votes.toml --show ok.p99", 2, &["write `ok`"]);
+}
+
+#[test]
+fn stories_have_the_facts_and_the_words_of_their_protocol() {
+    says("run votes.toml --seed 8", 0, &["with votes from n3 and n5"]);
+    let read = "replay raft/minority-leader --seed 0 --bug follower-read-own-commit";
+    says(
+        read,
+        1,
+        &["a read from its own state alone", "!asking the leader", "!Done(", "!Refused("],
+    );
+    says(
+        "explore paxos --bug own-value-despite-promises",
+        1,
+        &["for ballot 2.n1", "sends accept", "!election"],
+    );
+    says(
+        "explore 2pc --bug decide-before-force",
+        1,
+        &["(its sync ends only later) and sends decision", "!leader"],
+    );
+    let steps = "replay eight-nodes.toml --protocol bully --seed 2 --show 1s..1.1s";
+    says(steps, 0, &["cancels timer", "!election election", "!Silence"]);
+}
+
+#[test]
+fn what_has_no_effect_is_named_by_each_command() {
+    for (command, seeds) in [("run", "--seeds 1"), ("fuzz", "--seeds 1"), ("replay", "--seed 0")] {
+        says(&format!("{command} idle-cut.toml {seeds}"), 0, &["it affected no message"]);
+        let with_bug = |bug| format!("{command} votes.toml {seeds} --bug {bug}");
+        says(&with_bug("raft/quorum-half"), 0, &["it never acted"]);
+        says(&with_bug("zab/quorum-half"), 2, &["`zab/quorum-half`"]);
+        says(&with_bug("vote-ignores-log"), 0, &["raft.pre-vote was changed to false"]);
+    }
+    says("run idle-disk.toml --strict", 1, &["did not use their disks"]);
+    says("run idle-cut.toml --strict", 1, &["had none"]);
+}
+
+#[test]
+fn doubtful_keys_are_noted() {
+    says("check key-missing.jsonl", 0, &["has no key, but others have one"]);
+    says("check key-with-blank.jsonl", 0, &["only by blanks or quotes"]);
+}
+
+#[test]
+#[cfg(all(unix, feature = "programs"))]
+fn a_missing_interpreter_is_no_violation() {
+    let room = Room::new();
+    for line in ["#!/no/such-ruby\n", "#!/usr/bin/env such-ruby\n"] {
+        room.write("node", line);
+        let executable = std::os::unix::fs::PermissionsExt::from_mode(0o755);
+        std::fs::set_permissions(room.path("node"), executable).expect("a file");
+        assert!(
+            flat(&room.run("test -w echo --bin node").refused().err)
+                .contains("ruby\", which is not installed")
+        );
+    }
+}
+
+#[test]
+#[ignore = "`.ci/run` runs it"]
+fn long_a_storm_of_retries_is_stopped() {
+    says("run storm.toml --seeds 1", 3, &["^UNDECIDED", "`clients.timeout` (1ms)"]);
+}
