@@ -203,7 +203,15 @@ impl AllEnd {
 
     /// A sentence about a transaction that should have ended, if there is one. The caller appends the time limit.
     pub fn open(&self) -> Option<String> {
-        let is_due = |(_, (since, told)): &(_, &(Time, bool))| *told && *since <= self.healed;
+        self.open_at(&|_| true)
+    }
+
+    /// [`open`](AllEnd::open) for some nodes.
+    #[doc(hidden)]
+    pub fn open_at(&self, counts: &dyn Fn(NodeId) -> bool) -> Option<String> {
+        let is_due = |((node, ..), (since, told)): &(&(NodeId, _, _), &(Time, bool))| {
+            *told && *since <= self.healed && counts(*node)
+        };
         let ((node, transaction, share), (since, _)) = self.open.iter().find(is_due)?;
         let number = Number(*transaction);
         let role = match share {

@@ -5,6 +5,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use sim_core::drive::handlers::{Call, Handlers, Input, Output, Sort};
 use sim_core::drive::order::Forgery;
 use sim_core::{NodeId, Rng, Span};
+use std::cmp::Reverse;
 use std::mem::discriminant;
 use std::rc::Rc;
 
@@ -45,7 +46,18 @@ impl Called {
     }
 }
 
+/// The numbers of the results in which a timer has its shortest or its longest time.
+fn extremes(all: &[Called]) -> Vec<u32> {
+    let of_timer = |place: usize| {
+        let times = || all.iter().filter_map(move |one| Some((*one.times.get(place)?, one.number)));
+        Some([times().min()?.1, times().min_by_key(|(time, _)| Reverse(*time))?.1])
+    };
+    (0..).map_while(of_timer).flatten().collect()
+}
+
 pub(crate) struct Calls {
+    /// Whether the times of timers decide which node acts first.
+    is_timely: bool,
     pub handlers: Box<dyn Handlers>,
     known: FxHashMap<Call, Rc<[Called]>>,
     count: u32,
@@ -56,8 +68,15 @@ pub(crate) struct Calls {
 }
 
 impl Calls {
-    pub fn new(handlers: Box<dyn Handlers>, draws: u64) -> Calls {
-        Calls { handlers, known: FxHashMap::default(), count: 0, draws, has_drawn: false }
+    pub fn new(handlers: Box<dyn Handlers>, draws: u64, is_timely: bool) -> Calls {
+        Calls {
+            is_timely,
+            handlers,
+            known: FxHashMap::default(),
+            count: 0,
+            draws,
+            has_drawn: false,
+        }
     }
 
     /// The different results of a call. At a start, `process` is the number of earlier starts.
@@ -74,8 +93,12 @@ impl Calls {
                 _ => self.handlers.hash(Sort::Process, call.process),
             };
             all.clear();
-            for one in self.sample(call, Rng::named(name, call.node.0.into())).0 {
-                if !all.iter().any(|known| known.has_shape_of(&one)) {
+            let drawn = self.sample(call, Rng::named(name, call.node.0.into())).0;
+            let extremes = if self.is_timely { extremes(&drawn) } else { Vec::new() };
+            for one in drawn {
+                if extremes.contains(&one.number)
+                    || !all.iter().any(|known| known.has_shape_of(&one))
+                {
                     all.push(one);
                 }
             }

@@ -2,13 +2,14 @@
 //!
 //! A state is a list of numbers: what is left of the bounds, what the checkers have seen, each node, and the messages
 //! in flight, sorted by link. A message can stay in flight for ever, which stands for its loss.
+//! In a timely search, no time passes while a message is in flight.
 
 use crate::Reduction;
 use crate::tables::{Event, Letter, Missing, Tables, link};
 use results::explored::Bounds;
-use sim_core::NodeId;
+use sim_core::{NodeId, Time};
 
-const LEFT: usize = 0;
+pub(crate) const LEFT: usize = 0;
 pub(crate) const SEEN: usize = 1;
 pub(crate) const NODES: usize = 2;
 
@@ -47,6 +48,17 @@ pub(crate) fn first(bounds: Bounds, nodes: u32) -> Vec<u32> {
     [left, 0].into_iter().chain(0..nodes).collect()
 }
 
+/// Whether a normal run can continue from this state, after the loss of its messages.
+pub(crate) fn can_continue(tables: &Tables, state: &[u32]) -> bool {
+    let Tables { model, scope, nodes: all, .. } = tables;
+    let (nodes, flight) = state[NODES..].split_at(model.nodes as usize);
+    let is_lossy = !model.has_streams && !scope.is_timely;
+    flight.iter().all(|letter| is_lossy && link(*letter).0 != link(*letter).1)
+        && nodes
+            .iter()
+            .all(|node| all[*node].process.is_some() || all[*node].is_down && scope.stays_down)
+}
+
 /// Finds the successors of one state.
 pub(crate) struct Successors<'a, F> {
     pub tables: &'a Tables,
@@ -71,7 +83,42 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
                 (0..model.nodes).try_for_each(|node| self.event(node, event, unit, None))?;
             }
         }
+        for node in 0..model.nodes {
+            if self.is_down(node) && !self.tables.scope.stays_down {
+                self.restart(node)?;
+            }
+        }
         Ok(())
+    }
+
+    /// The messages that were sent to a node just now arrive after its restart, or they are lost.
+    fn restart(&mut self, node: u32) -> Result<(), Missing> {
+        self.event(node, Event::Restart, 0, None)?;
+        let (nodes, flight) = self.state.split_at(NODES + self.tables.model.nodes as usize);
+        let others = flight.iter().filter(|letter| link(**letter).1 != node);
+        let state = &Vec::from_iter(nodes.iter().chain(others).copied());
+        let found: &mut dyn FnMut(&[u32], Edge) = &mut self.found;
+        Successors { tables: self.tables, state, next: self.next, found }.event(
+            node,
+            Event::Restart,
+            0,
+            None,
+        )
+    }
+
+    fn is_down(&self, node: u32) -> bool {
+        !self.tables.scope.restarts_at_once()
+            && self.tables.nodes[self.state[NODES + node as usize]].is_down
+    }
+
+    /// In a timely search: the latest time of the next timeout.
+    fn horizon(&self) -> Time {
+        let (nodes, flight) = self.state[NODES..].split_at(self.tables.model.nodes as usize);
+        let is_quiet = flight.iter().all(|letter| self.is_down(link(*letter).1));
+        let nodes = nodes.iter().map(|node| &self.tables.nodes[*node]);
+        nodes
+            .map(|node| if is_quiet { node.deadline() } else { node.clock })
+            .fold(Time::NEVER, Time::min)
     }
 
     fn messages(&mut self) -> Result<(), Missing> {
@@ -129,7 +176,8 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
     ) -> Result<(), Missing> {
         let (tables, state, at) = (self.tables, self.state, NODES + node as usize);
         let flight = NODES + tables.model.nodes as usize;
-        let frees_link = arrives.is_some_and(|place| self.is_ordered(state[place]));
+        let is_timely = tables.scope.is_timely;
+        let frees_link = arrives.is_some_and(|place| is_timely || self.is_ordered(state[place]));
         let stays = arrives.is_none() && matches!(event, Event::Message(_) | Event::Lie(_));
         for number in tables.moves_of(state[at], event)? {
             let step = &tables.moves[number as usize];
@@ -139,7 +187,10 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
                 && !frees_link
                 && !may_repeat
                 && tables.model.uses(Reduction::IdleEvents);
-            if is_useless || step.stops && !has(&[state[LEFT] - cost], CRASH) {
+            let is_early = is_timely
+                && event == Event::Timeout
+                && tables.nodes[step.next].clock > self.horizon();
+            if is_useless || is_early || step.stops && !has(&[state[LEFT] - cost], CRASH) {
                 continue;
             }
             self.next.clear();
@@ -149,33 +200,56 @@ impl<F: FnMut(&[u32], Edge)> Successors<'_, F> {
                 self.next.remove(place);
             }
             if event == Event::Crash {
+                self.lose_messages_of(node);
+            }
+            // Time passes only if all messages in flight are for nodes that are down.
+            if is_timely
+                && event == Event::Timeout
+                && tables.nodes[step.next].clock > tables.nodes[state[at]].clock
+            {
                 self.next.truncate(flight);
-                for &letter in &state[flight..] {
-                    if !self.is_ordered(letter) || link(letter).0 != node && link(letter).1 != node
-                    {
-                        self.next.push(letter);
-                    }
-                }
             }
             for &letter in &step.sent {
-                let rank = self.rank(letter);
-                let place = self.next[flight..].partition_point(|other| *other <= rank);
-                self.next.insert(flight + place, letter);
-            }
-            if matches!(cost, TIMEOUT | CRASH | START)
-                && !has(self.next, cost)
-                && tables.model.uses(Reduction::UnusedParts)
-            {
-                let unused = [TIMEOUT, CRASH].map(|unit| !has(self.next, unit));
-                for node in &mut self.next[NODES..flight] {
-                    *node = tables.reduced(*node, unused)?;
+                if !tables.scope.stays_down || !self.is_down(link(letter).1) {
+                    let rank = self.rank(letter);
+                    let place = self.next[flight..].partition_point(|other| *other <= rank);
+                    self.next.insert(flight + place, letter);
                 }
+            }
+            if matches!(event, Event::Timeout | Event::Crash | Event::Start | Event::Restart) {
+                self.update_nodes(tables.nodes[step.next].clock, cost)?;
             }
             // A client that may ask again can miss an answer.
             let may_lose = step.notes[0] != step.notes[1] && has(self.next, DUPLICATE);
             for loses in 0..1 + u32::from(may_lose) {
                 self.next[SEEN] = tables.seen_after(state[SEEN], step.notes[loses as usize])?;
                 (self.found)(self.next, Edge(number << 2 | loses << 1 | u32::from(stays)));
+            }
+        }
+        Ok(())
+    }
+
+    fn lose_messages_of(&mut self, crashed: u32) {
+        let flight = NODES + self.tables.model.nodes as usize;
+        self.next.truncate(flight);
+        for &letter in &self.state[flight..] {
+            let (from, to) = link(letter);
+            let is_lost = self.is_ordered(letter) && [from, to].contains(&crashed)
+                || to == crashed && !self.tables.scope.restarts_at_once();
+            self.next.extend((!is_lost).then_some(letter));
+        }
+    }
+
+    /// Lets the clocks of a timely search agree, and forgets what the remaining bounds cannot use.
+    fn update_nodes(&mut self, clock: Time, cost: u32) -> Result<(), Missing> {
+        let (tables, unused) = (self.tables, [TIMEOUT, CRASH].map(|unit| !has(self.next, unit)));
+        let reduces = !has(self.next, cost) && tables.model.uses(Reduction::UnusedParts);
+        for node in &mut self.next[NODES..][..tables.model.nodes as usize] {
+            if tables.scope.is_timely {
+                *node = tables.later(*node, clock)?;
+            }
+            if reduces {
+                *node = tables.reduced(*node, unused)?;
             }
         }
         Ok(())

@@ -8,6 +8,7 @@
 //!
 //! | module | contents |
 //! |---|---|
+//! | `scope` | assumptions about time and crashes, and further questions |
 //! | `calls` | calls of handlers, and their random numbers |
 //! | `node` | the state of a node with its timers and its disk |
 //! | `seen` | what the checkers have seen |
@@ -18,10 +19,13 @@
 mod calls;
 mod cluster;
 mod node;
+mod scope;
 mod search;
 mod seen;
 mod tables;
 
+#[doc(hidden)]
+pub use scope::{Scope, Sought};
 pub use search::{Ended, Search, Watch, stages};
 
 use sim_core::{Fact, NodeId};
@@ -68,6 +72,8 @@ pub enum Reduction {
     UnusedParts,
     /// Skips a crash during a sync if it equals one before or after the step.
     EqualCrashes,
+    /// Continues only one of the states that differ in their messages, disks, bounds and the ends of their timers.
+    EqualContinuations,
 }
 
 impl Model {

@@ -7,14 +7,27 @@ use sim_core::{NodeId, Span, Time};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Node {
     pub id: NodeId,
-    /// None if it waits for a sync that never ends, so that it can only crash.
+    /// None if it is down, or if it waits for a sync that never ends, so that it can only crash.
     pub process: Option<u32>,
+    pub is_down: bool,
+    pub timing: Timing,
     /// It stands still, and jumps to the end of each timer that expires.
     pub clock: Time,
     /// In the order in which they were set. None if no timer may expire any more: they then make no difference.
     pub timers: Option<Vec<Timer>>,
     /// None if no node may crash any more.
     pub disk: Option<Disk>,
+}
+
+/// What matters of the timers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(crate) enum Timing {
+    /// The order in which they were set, and their lengths.
+    Order,
+    /// Their ends. Each has its earliest one.
+    Ends,
+    /// Only which ones are set.
+    Names,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -43,20 +56,25 @@ impl Disk {
         }
     }
 
-    /// The records after a crash that keeps this many writes of the buffer.
-    pub fn crash(&mut self, keeps: usize) -> Vec<u32> {
+    /// A crash that keeps this many writes of the buffer.
+    pub fn crash(&mut self, keeps: usize) {
         self.buffer.truncate(keeps);
         self.store();
         self.crashes += 1;
+    }
+
+    pub fn records(&self) -> Vec<u32> {
         self.stored.iter().map(|(_, record)| *record).collect()
     }
 }
 
 impl Node {
-    pub fn new(id: NodeId) -> Node {
+    pub fn new(id: NodeId, timing: Timing) -> Node {
         Node {
             id,
             process: None,
+            is_down: false,
+            timing,
             clock: Time::ZERO,
             timers: Some(Vec::new()),
             disk: Some(Disk::default()),
@@ -66,10 +84,27 @@ impl Node {
     /// The timers that can expire next. One cannot overtake an earlier one that is no longer than itself.
     pub fn next_timers(&self) -> Vec<u32> {
         let all = self.timers.as_deref().unwrap_or_default();
-        let is_free = |place: &usize| {
-            all[..*place].iter().all(|earlier| earlier.times[1] > all[*place].times[0])
+        let is_free = |place: &usize| match self.timing {
+            Timing::Ends => all[*place].end <= self.deadline(),
+            _ => all[..*place].iter().all(|earlier| earlier.times[1] > all[*place].times[0]),
         };
         (0..all.len()).filter(is_free).map(|place| all[place].name).collect()
+    }
+
+    /// With [`Timing::Ends`]: the time by which a timer must expire.
+    pub fn deadline(&self) -> Time {
+        let latest = |timer: &Timer| timer.end + Span(timer.times[1].0 - timer.times[0].0);
+        self.timers.iter().flatten().map(latest).fold(Time::NEVER, Time::min).max(self.clock)
+    }
+
+    /// Forgets what does not matter of the timers.
+    pub fn time_by(&mut self, timing: Timing) {
+        self.timing = timing;
+        let Some(all) = self.timers.as_mut().filter(|_| timing != Timing::Order) else { return };
+        all.sort_by_key(|timer| timer.name);
+        for timer in all.iter_mut().filter(|_| timing == Timing::Names) {
+            (timer.times, timer.end) = ([Span::ZERO; 2], Time::ZERO);
+        }
     }
 
     pub fn expire(&mut self, name: u32) {
@@ -92,6 +127,7 @@ impl Node {
                 (&Output::SetTimer { timer: name, after }, _) => {
                     self.cancel(name);
                     let times = *times.next().expect("one for each timer");
+                    let after = if self.timing == Timing::Ends { times[0] } else { after };
                     self.timers
                         .iter_mut()
                         .for_each(|all| all.push(Timer { name, times, end: self.clock + after }));
@@ -119,6 +155,7 @@ impl Node {
             all.sort_by_key(|timer| is_new(timer).then_some(timer.times[0]));
             all.retain(|_| self.process.is_some());
         }
+        self.time_by(self.timing);
         leaving
     }
 }
@@ -129,9 +166,10 @@ mod tests {
 
     /// The timers that can expire first after these steps. Each timer is named after its milliseconds.
     fn first(steps: &[&[u32]]) -> Vec<u32> {
-        let (mut node, time) = (Node { process: Some(0), ..Node::new(NodeId(0)) }, |ms: &u32| {
-            Span::millis((*ms).into())
-        });
+        let (mut node, time) =
+            (Node { process: Some(0), ..Node::new(NodeId(0), Timing::Order) }, |ms: &u32| {
+                Span::millis((*ms).into())
+            });
         for step in steps {
             let outputs =
                 step.iter().map(|ms| Output::SetTimer { timer: *ms, after: time(ms) }).collect();

@@ -1,14 +1,15 @@
 //! The breadth-first search, and the order in which it raises the bounds.
 
-use crate::Model;
 use crate::calls::Calls;
-use crate::cluster::{self, Edge, NODES, SEEN, Successors};
+use crate::cluster::{self, Edge, LEFT, NODES, SEEN, Successors};
 use crate::tables::{Missing, Tables};
+use crate::{Model, Reduction, Scope};
 use rayon::prelude::*;
 use results::explored::{Bounds, Stage};
 use rustc_hash::FxHashSet;
 use sim_core::drive::handlers::{Handlers, Sort};
-use sim_core::drive::order::{Happening, Order};
+use sim_core::drive::order::{Happening, Order, Turn};
+use sim_core::{NodeId, Rng, Time};
 use std::collections::VecDeque;
 
 /// The states that one thread expands at a time, and the number of such chunks between two looks at the limits.
@@ -39,6 +40,9 @@ pub trait Watch {
     fn judge(&mut self, orders: &[Order]) -> Option<usize>;
     /// Called from time to time. Returns why the search must stop.
     fn stops(&mut self, stage: &Stage) -> Option<String>;
+    /// This order is the first that claims the sought fact at this place.
+    #[doc(hidden)]
+    fn reaches(&mut self, _place: usize, _order: Order) {}
     /// For tests: gets the hashes of the processes in each state, if all nodes are up.
     fn visitor(&mut self) -> Option<&mut dyn FnMut(Vec<u64>)> {
         None
@@ -68,6 +72,12 @@ struct Known {
     judged_seen: Marks,
     judged_calls: Marks,
     judged_combinations: FxHashSet<u64>,
+    /// Calls, each with a history.
+    judged_steps: FxHashSet<(u32, u32)>,
+    continued: FxHashSet<u64>,
+    /// The sought facts that were claimed, and the bits of the bounds that an event has changed.
+    reached: u32,
+    spent: u32,
 }
 
 #[derive(Default)]
@@ -111,6 +121,8 @@ type Origin = (u32, Edge);
 /// The tree of one stage, and the states of its next level with their numbers.
 #[derive(Default)]
 struct Tree {
+    /// The bounds in the first state.
+    left: u32,
     origins: Vec<Origin>,
     next: VecDeque<States<u32>>,
 }
@@ -144,6 +156,48 @@ impl Known {
         let step = &self.tables.moves[edge.number()];
         !self.judged_seen.has(state[SEEN])
             || (step.panics || self.tables.model.samples > 0) && !self.judged_calls.has(step.call)
+            || self.tables.scope.judges_steps
+                && !self.judged_steps.contains(&(step.call, state[SEEN]))
+            || step.reaches & !self.reached != 0
+    }
+
+    /// Notes what the checkers see in this order, which ends with this edge.
+    fn judged(&mut self, state: &[u32], order: Order, edge: Edge, watch: &mut dyn Watch) -> Order {
+        let (step, scope) = (&self.tables.moves[edge.number()], &self.tables.scope);
+        self.judged_seen.set(state[SEEN]);
+        self.judged_calls.set(step.call);
+        self.judged_steps.extend(scope.judges_steps.then_some((step.call, state[SEEN])));
+        for place in
+            (0..scope.sought.len()).filter(|place| (step.reaches & !self.reached) >> place & 1 == 1)
+        {
+            watch.reaches(place, order.clone());
+        }
+        self.reached |= step.reaches;
+        order
+    }
+
+    /// The turn with which a normal run continues from this state, unless one has done so from an equal state.
+    fn continuation(&mut self, state: &[u32], key: &mut Vec<u32>) -> Option<Turn> {
+        let tables = &mut self.tables;
+        if !tables.scope.continues || !cluster::can_continue(tables, state) {
+            return None;
+        }
+        let nodes = &state[NODES..][..tables.model.nodes as usize];
+        key.clear();
+        key.extend(nodes.iter().map(|node| tables.reduce(*node, [true; 2])).chain([state[SEEN]]));
+        (self.continued.insert(hash(key)) || !tables.model.uses(Reduction::EqualContinuations))
+            .then(|| {
+                let clock =
+                    nodes.iter().map(|node| tables.nodes[*node].clock).fold(Time::ZERO, Time::max);
+                Turn {
+                    node: NodeId(0),
+                    event: Happening::Continue,
+                    clock,
+                    draws: 0,
+                    syncs: false,
+                    returns: 0,
+                }
+            })
     }
 
     /// Whether the checkers must see these processes with this history, and have not yet.
@@ -198,18 +252,69 @@ impl Known {
 impl Search {
     /// Prepares the search of a cluster with this code.
     pub fn new(model: Model, handlers: Box<dyn Handlers>) -> Search {
-        let (visited, (judged_seen, judged_calls, judged_combinations)) =
-            (std::array::from_fn(|_| FxHashSet::default()), Default::default());
+        Search::within(Scope::default(), model, handlers)
+    }
+
+    /// The same with further assumptions and questions.
+    #[doc(hidden)]
+    pub fn within(scope: Scope, model: Model, handlers: Box<dyn Handlers>) -> Search {
         Search {
-            calls: Calls::new(handlers, model.draws.max(1)),
+            calls: Calls::new(handlers, model.draws.max(1), scope.is_timely),
             known: Known {
-                tables: Tables::new(model),
-                visited,
-                judged_seen,
-                judged_calls,
-                judged_combinations,
+                tables: Tables::new(model, scope),
+                visited: std::array::from_fn(|_| FxHashSet::default()),
+                judged_seen: Marks::default(),
+                judged_calls: Marks::default(),
+                judged_combinations: FxHashSet::default(),
+                judged_steps: FxHashSet::default(),
+                continued: FxHashSet::default(),
+                reached: 0,
+                spent: 0,
             },
         }
+    }
+
+    /// For each bound, whether an event of its kind has had an effect.
+    #[doc(hidden)]
+    pub fn has_used(&self) -> [bool; 5] {
+        std::array::from_fn(|place| self.known.spent >> (4 * place) & 15 != 0)
+    }
+
+    /// For tests: a random order of at most `length` events. A normal run continues it, if one can.
+    #[doc(hidden)]
+    pub fn random_order(&mut self, bounds: Bounds, length: u32, rng: &mut Rng) -> Order {
+        let Search { known, calls } = self;
+        let (mut tree, mut state) =
+            (Tree::default(), cluster::first(bounds, known.tables.model.nodes));
+        tree.add(&state, Origin::default());
+        while tree.origins.len() as u32 <= length + known.tables.model.nodes {
+            let mut all = Vec::new();
+            let found = |state: &[u32], edge| all.push((state.to_vec(), edge));
+            match (Successors {
+                tables: &known.tables,
+                state: &state,
+                next: &mut Vec::new(),
+                found,
+            })
+            .all()
+            {
+                Err(missing) => known.tables.add(missing, calls),
+                Ok(()) if all.is_empty() => break,
+                Ok(()) => {
+                    // Otherwise most orders would use up their bounds at once.
+                    let is_free = |(next, _): &(Vec<u32>, Edge)| next[LEFT] == state[LEFT];
+                    if rng.below(2) == 0 && all.iter().any(is_free) {
+                        all.retain(is_free);
+                    }
+                    let (next, edge) = all.swap_remove(rng.index(all.len()));
+                    tree.add(&next, (tree.origins.len() as u32 - 1, edge));
+                    state = next;
+                }
+            }
+        }
+        let mut order = known.order(&tree, tree.origins[tree.origins.len() - 1]);
+        order.turns.extend(known.continuation(&state, &mut Vec::new()));
+        order
     }
 
     /// Whether a node or a lie has used random numbers.
@@ -223,7 +328,9 @@ impl Search {
             (Stage::default(), Tree::default(), self.known.tables.model.nodes);
         stage.bounds = bounds;
         self.known.visited.fill_with(FxHashSet::default);
-        tree.add(&cluster::first(bounds, nodes), Origin::default());
+        let first = cluster::first(bounds, nodes);
+        tree.left = first[LEFT];
+        tree.add(&first, Origin::default());
         for depth in 0_u32.. {
             let mut level = std::mem::take(&mut tree.next);
             if level.is_empty() {
@@ -234,7 +341,7 @@ impl Search {
             while !level.is_empty() {
                 let batch = Vec::from_iter(level.drain(..level.len().min(BATCH)));
                 self.show(&batch, watch);
-                let orders = self.advance(&batch, &mut tree);
+                let orders = self.advance(&batch, &mut tree, watch);
                 stage.states = (tree.origins.len() as u64).saturating_sub(nodes.into());
                 if let Some(place) = watch.judge(&orders) {
                     return (stage, Some(Ended::Fails(orders[place].clone())));
@@ -251,7 +358,12 @@ impl Search {
     }
 
     /// Adds the successors of these states to the tree. Returns the orders that the checkers must see.
-    fn advance(&mut self, batch: &[States<u32>], tree: &mut Tree) -> Vec<Order> {
+    fn advance(
+        &mut self,
+        batch: &[States<u32>],
+        tree: &mut Tree,
+        watch: &mut dyn Watch,
+    ) -> Vec<Order> {
         let Search { known, calls } = self;
         let expanded = batch.par_iter().map(|chunk| {
             let (mut new, mut next) = (States::NONE, Vec::new());
@@ -271,14 +383,18 @@ impl Search {
                 let is_new = known.visited[hash as usize % SHARDS].insert(hash);
                 if is_new {
                     tree.add(state, origin);
+                    known.spent |= state[LEFT] ^ tree.left;
                 }
                 let is_early = tree.origins.len() as u64 <= known.tables.model.samples;
                 if is_new && (known.adds_combination(state) || is_early)
                     || known.is_unjudged(state, origin.1)
                 {
-                    known.judged_seen.set(state[SEEN]);
-                    known.judged_calls.set(known.tables.moves[origin.1.number()].call);
-                    orders.push(known.order(tree, origin));
+                    orders.push(known.judged(state, known.order(tree, origin), origin.1, watch));
+                }
+                if is_new && let Some(turn) = known.continuation(state, &mut next) {
+                    let mut order = known.order(tree, origin);
+                    order.turns.push(turn);
+                    orders.push(order);
                 }
             }
         }

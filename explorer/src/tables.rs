@@ -2,17 +2,20 @@
 //! added later, in the order of the states, so the numbers are the same for any number of threads.
 
 use crate::calls::{Called, Calls};
-use crate::node::Node;
+use crate::node::{Node, Timing};
 use crate::seen::{Note, Seen};
-use crate::{Model, Reduction};
+use crate::{Model, Reduction, Scope};
 use rustc_hash::FxHashMap;
-use sim_core::NodeId;
 use sim_core::context::Target;
 use sim_core::drive::handlers::{Call, Input, Output, Sort};
 use sim_core::drive::order::{Happening, Turn};
+use sim_core::{NodeId, Span, Time};
 use std::hash::Hash;
 use std::ops::{Index, Range};
 use std::sync::Arc;
+
+/// With true time, a restart takes this long. Elections number their rounds by the clock.
+const RESTART: Span = Span::millis(1);
 
 /// Values with numbers.
 pub(crate) struct Numbers<T>(Vec<Arc<T>>, FxHashMap<Arc<T>, u32>);
@@ -57,9 +60,11 @@ pub(crate) enum Event {
     /// Any timer that can expire next.
     Timeout,
     Crash,
+    Restart,
 }
 
 /// One way in which a node takes an event.
+#[derive(Default)]
 pub(crate) struct Move {
     pub next: u32,
     pub sent: Box<[Letter]>,
@@ -70,6 +75,8 @@ pub(crate) struct Move {
     /// Whether only a crash can follow.
     pub stops: bool,
     pub panics: bool,
+    /// The sought facts that it claims: one bit for each.
+    pub reaches: u32,
     /// See [`Called::number`].
     pub call: u32,
     pub turns: Box<[Turn]>,
@@ -81,6 +88,7 @@ pub(crate) enum Missing {
     Moves(u32, Event),
     Seen(u32, u32),
     Reduced(u32, Unused),
+    Later(u32, Time),
 }
 
 /// Whether the timers and the disks make no difference any more.
@@ -88,6 +96,7 @@ pub(crate) type Unused = [bool; 2];
 
 pub(crate) struct Tables {
     pub model: Model,
+    pub scope: Scope,
     /// The first ones have not started.
     pub nodes: Numbers<Node>,
     pub seen: Numbers<Seen>,
@@ -96,19 +105,23 @@ pub(crate) struct Tables {
     moves_of: FxHashMap<(u32, Event), Range<u32>>,
     seen_after: FxHashMap<(u32, u32), u32>,
     reduced: FxHashMap<(u32, Unused), u32>,
+    later: FxHashMap<(u32, Time), u32>,
 }
 
 impl Tables {
-    pub fn new(model: Model) -> Tables {
+    pub fn new(model: Model, scope: Scope) -> Tables {
+        let timing = if scope.is_timely { Timing::Ends } else { Timing::Order };
         Tables {
-            nodes: Numbers::starting_with((0..model.nodes).map(NodeId).map(Node::new)),
+            nodes: Numbers::starting_with((0..model.nodes).map(|id| Node::new(NodeId(id), timing))),
             seen: Numbers::starting_with([Seen::default()]),
             notes: Numbers::starting_with([Vec::new()]),
             moves: Vec::new(),
             moves_of: FxHashMap::default(),
             seen_after: FxHashMap::default(),
             reduced: FxHashMap::default(),
+            later: FxHashMap::default(),
             model,
+            scope,
         }
     }
 
@@ -129,6 +142,22 @@ impl Tables {
         self.reduced.get(&(node, unused)).copied().ok_or(Missing::Reduced(node, unused))
     }
 
+    /// A node whose clock shows this time.
+    pub fn later(&self, node: u32, clock: Time) -> Result<u32, Missing> {
+        self.later.get(&(node, clock)).copied().ok_or(Missing::Later(node, clock))
+    }
+
+    pub fn reduce(&mut self, number: u32, unused @ [timers, disk]: Unused) -> u32 {
+        *self.reduced.entry((number, unused)).or_insert_with(|| {
+            let mut node = self.nodes[number].clone();
+            // A dead end can be a timer that was not set.
+            node.timers.take_if(|_| timers && !self.scope.continues);
+            node.time_by(if timers { Timing::Names } else { node.timing });
+            node.disk.take_if(|_| disk && (!node.is_down || self.scope.stays_down));
+            self.nodes.of(node)
+        })
+    }
+
     pub fn add(&mut self, missing: Missing, calls: &mut Calls) {
         match missing {
             Missing::Moves(node, event) => {
@@ -141,16 +170,49 @@ impl Tables {
                 self.notes[notes].iter().for_each(|note| seen.add(*note, self.model.matching));
                 self.seen_after.insert((before, notes), self.seen.of(seen));
             }
-            Missing::Reduced(number, unused @ [timers, disk]) => {
-                let mut node = self.nodes[number].clone();
-                node.timers.take_if(|_| timers);
-                node.disk.take_if(|_| disk);
-                self.reduced.insert((number, unused), self.nodes.of(node));
+            Missing::Reduced(number, unused) => _ = self.reduce(number, unused),
+            Missing::Later(number, clock) => {
+                let node = Node { clock, ..self.nodes[number].clone() };
+                self.later.insert((number, clock), self.nodes.of(node));
             }
         }
     }
 
+    /// The ways in which a node can crash.
+    fn crashes(&self, node: &Node) -> Vec<(Node, Happening)> {
+        let writes = node.disk.as_ref().map_or(0, |disk| disk.buffer.len());
+        let crash = |keeps| {
+            let mut node = Node { process: None, is_down: true, ..node.clone() };
+            node.timers.iter_mut().for_each(Vec::clear);
+            node.disk.as_mut().expect("crashes are left").crash(keeps);
+            (node, Happening::Crash { keeps })
+        };
+        let can_crash = !node.is_down && !self.scope.spared.contains(&node.id);
+        (0..=writes)
+            .filter(|keeps| can_crash && (self.model.tears || [0, writes].contains(keeps)))
+            .map(crash)
+            .collect()
+    }
+
     fn add_moves(&mut self, number: u32, event: Event, calls: &mut Calls) {
+        if event == Event::Crash && !self.scope.restarts_at_once() {
+            for (node, event) in self.crashes(&self.nodes[number]) {
+                let turn = Turn {
+                    node: node.id,
+                    event,
+                    clock: node.clock,
+                    draws: 0,
+                    syncs: false,
+                    returns: 0,
+                };
+                self.moves.push(Move {
+                    next: self.nodes.of(node),
+                    turns: [turn].into(),
+                    ..Move::default()
+                });
+            }
+            return;
+        }
         for (node, input, events) in self.inputs(&self.nodes[number], event, calls) {
             let is_boot = matches!(input, Input::Boot { .. });
             let process =
@@ -182,24 +244,23 @@ impl Tables {
         calls: &mut Calls,
     ) -> Vec<(Node, Input, Vec<Happening>)> {
         let one = |input, happening| (node.clone(), input, vec![happening]);
+        let restart = |node: Node, crash: Option<Happening>| {
+            let records = node.disk.as_ref().expect("it stays while a node is down").records();
+            (
+                Node { is_down: false, ..node },
+                Input::Boot { records },
+                crash.into_iter().chain([Happening::Boot]).collect(),
+            )
+        };
         match event {
             Event::Start => vec![one(Input::Boot { records: Vec::new() }, Happening::Boot)],
-            Event::Crash => {
-                let writes = node.disk.as_ref().map_or(0, |disk| disk.buffer.len());
-                let crash = |keeps| {
-                    let mut node = node.clone();
-                    node.timers.iter_mut().for_each(Vec::clear);
-                    let records = node.disk.as_mut().expect("crashes are left").crash(keeps);
-                    (
-                        node,
-                        Input::Boot { records },
-                        vec![Happening::Crash { keeps }, Happening::Boot],
-                    )
-                };
-                (0..=writes)
-                    .filter(|keeps| self.model.tears || [0, writes].contains(keeps))
-                    .map(crash)
-                    .collect()
+            Event::Crash => self
+                .crashes(node)
+                .into_iter()
+                .map(|(node, crash)| restart(node, Some(crash)))
+                .collect(),
+            Event::Restart => {
+                vec![restart(Node { clock: node.clock + RESTART, ..node.clone() }, None)]
             }
             _ if node.process.is_none() => Vec::new(),
             Event::Request(client) => {
@@ -237,17 +298,27 @@ impl Tables {
         turns: Box<[Turn]>,
     ) {
         let (mut node, stops) = (Node { process: called.process, ..node.clone() }, !turns[0].syncs);
-        let (sent, mut notes) = self.sorted(node.id, node.apply(called, !stops));
+        let leaving = node.apply(called, !stops);
+        let claims = |sought: &crate::Sought| {
+            leaving.iter().any(|it| matches!(it, Output::Claim(fact) if sought.is(node.id, fact)))
+        };
+        let reaches =
+            self.scope.sought.iter().rfold(0, |bits, one| bits << 1 | u32::from(claims(one)));
+        let (sent, mut notes) = self.sorted(node.id, leaving);
         // Otherwise a crash during the sync is the same as one before or after the step, with lost messages.
         let is_different = !sent.is_empty()
             || stops && !self.sorted(node.id, called.outputs.iter().collect()).1.is_empty()
             || self.model.tears && node.disk.as_ref().is_some_and(|disk| disk.buffer.len() > 1)
             || !self.model.uses(Reduction::EqualCrashes);
-        if stops && (node.process == called.process || !is_different) {
+        if stops
+            && (node.process == called.process
+                || !is_different
+                || self.scope.spared.contains(&node.id))
+        {
             return;
         }
         let next = self.nodes.of(node);
-        let is_idle = next == before && sent.is_empty() && notes.is_empty();
+        let is_idle = next == before && sent.is_empty() && notes.is_empty() && reaches == 0;
         if let Event::Request(client) = event {
             notes.insert(0, Note::Call { client });
         }
@@ -255,7 +326,7 @@ impl Tables {
             notes.iter().copied().filter(|note| !matches!(note, Note::Reply { .. })).collect();
         let notes = [notes, unanswered].map(|notes| self.notes.of(notes));
         let (sent, panics, call) = (sent.into(), called.process.is_none(), called.number);
-        self.moves.push(Move { next, sent, notes, is_idle, stops, panics, call, turns });
+        self.moves.push(Move { next, sent, notes, is_idle, stops, panics, reaches, call, turns });
     }
 
     /// What leaves a node, as messages and as notes for the checkers.

@@ -24,18 +24,19 @@ macro_rules! shipped {
     };
 }
 
-/// The lessons about consensus, elections and transactions. [`all`] also has the others.
+/// The first lessons. [`all`] also has the others.
 pub static SHIPPED: [Shipped; 14] = shipped! {
     "elect" "kill-leader" "minority" "two-then-three" "split-votes" "random-timeouts" "log-repair" "add-server"
     "forgotten-vote" "pbft-liar" "two-phase-blocks" "saga-undo" "bully" "ring"
 };
 
 /// They stand apart because the length of `SHIPPED` is part of its type.
-static SYSTEMS: [Shipped; 3] = shipped! { "expired-lock" "stale-read" "false-suspicion" };
+static OTHERS: [Shipped; 5] =
+    shipped! { "rival-proposers" "chosen-stays" "expired-lock" "stale-read" "false-suspicion" };
 
 /// All lessons, in the order in which the page lists them.
 pub fn all() -> impl Iterator<Item = &'static Shipped> {
-    SHIPPED.iter().chain(&SYSTEMS)
+    SHIPPED.iter().chain(&OTHERS)
 }
 
 /// The text of a lesson.

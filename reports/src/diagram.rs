@@ -17,6 +17,8 @@ const LEFT: usize = 14;
 const GAP: usize = 5;
 /// The smallest width for the words. Where there is less room, the words stand alone, without columns.
 const FEWEST: usize = 28;
+/// The distance of columns whose arrows have no labels.
+const NARROW: usize = 5;
 /// The maximum number of gaps that say how much they leave out.
 const MAX_ELISIONS: usize = 3;
 /// A gap says how much it leaves out when it leaves out at least this many steps.
@@ -47,7 +49,8 @@ pub(crate) fn draw(
     if relevant.rows.is_empty() || relevant.columns.is_empty() {
         return String::new();
     }
-    let mut diagram = Diagram::new(&relevant.columns, layout);
+    let mut diagram =
+        Diagram::new(&relevant.columns, trace.details.ordered_until.is_some(), layout);
     diagram.head();
     let told = elisions(&relevant.rows);
     let (mut lives, mut next) = (Lives::default(), 0);
@@ -66,8 +69,12 @@ pub(crate) fn draw(
         lives.advance(step);
         next = row.step + 1;
         let canvas = diagram.row(step, row, &before, &lives);
-        diagram.line((last != Some(step.at)).then_some(step.at), canvas, &words, false);
-        last = Some(step.at);
+        let when = row
+            .event
+            .as_ref()
+            .map_or_else(|| (step.at, step.at.short()), |it| (Time::ZERO, it.label.clone()));
+        diagram.line((last.as_ref() != Some(&when)).then_some(&when.1), canvas, &words, false);
+        last = Some(when);
     }
     diagram.legend(&trace.details.wording);
     diagram.out
@@ -97,9 +104,10 @@ struct Diagram<'a> {
 }
 
 impl<'a> Diagram<'a> {
-    fn new(columns: &'a [NodeId], layout: Layout) -> Self {
+    fn new(columns: &'a [NodeId], has_many_words: bool, layout: Layout) -> Self {
         let Layout { colour, width } = layout;
         let widest = match columns.len() {
+            _ if has_many_words => NARROW,
             0..=3 => 14,
             4 => 13,
             5 => 11,
@@ -108,7 +116,7 @@ impl<'a> Diagram<'a> {
         };
         let gaps = columns.len() - 1;
         let room = width.saturating_sub(LEFT + GAP + FEWEST);
-        let has_columns = room >= gaps * 8;
+        let has_columns = room >= gaps * widest.min(8);
         let apart = room.checked_div(gaps).map_or(widest, |apart| apart.min(widest));
         let words_at = if has_columns { LEFT + gaps * apart + GAP } else { LEFT - 3 };
         let (words, used, out) = (width - words_at, Vec::new(), String::new());
@@ -173,6 +181,11 @@ impl<'a> Diagram<'a> {
         if let Some((to, kind)) = to.filter(|(to, _)| *to != place && symbol != CANDIDATE) {
             self.arrow(&mut canvas, place, to, kind);
         }
+        if let Some((from, kind)) = row.event.as_ref().and_then(|event| event.received)
+            && let Some(from) = self.column(from).filter(|from| *from != place)
+        {
+            self.arrow(&mut canvas, from, place, kind);
+        }
         canvas
     }
 
@@ -188,19 +201,22 @@ impl<'a> Diagram<'a> {
         }
         let head = if is_left { receiver + 1 } else { receiver - 1 };
         canvas[head] = if is_left { '◄' } else { '►' };
+        if self.apart == NARROW {
+            return;
+        }
         let kind = cut(kind, self.apart.saturating_sub(5));
         let segment = if is_left { receiver + 1 } else { receiver + 1 - self.apart };
         write_at(canvas, segment + (self.apart - 1 - width(&kind)) / 2, &kind);
     }
 
     /// One line: the time, the columns, and the words, which may continue on further lines.
-    fn line(&mut self, at: Option<Time>, canvas: Vec<char>, words: &str, is_aside: bool) {
+    fn line(&mut self, when: Option<&str>, canvas: Vec<char>, words: &str, is_aside: bool) {
         for (symbol, _) in LEGEND {
             if canvas.contains(&symbol) && !self.used.contains(&symbol) {
                 self.used.push(symbol);
             }
         }
-        let time = at.map(Time::short).unwrap_or_default();
+        let time = when.unwrap_or_default();
         let time = format!("{time:>9}");
         let rest: Vec<char> = canvas.iter().map(|c| still(*c)).collect();
         let style = if is_aside { DIM } else { Style::new() };

@@ -11,6 +11,7 @@ use crate::words::{WIDTH, join};
 use crate::xml::escaped;
 use crate::{Colour, checked};
 use results::Span;
+use results::explored::Exploration;
 use results::json::check::Checked;
 use results::outcome::Verdict;
 use results::summary::{Expectation, PropertyTally, SeedViolation, Summary};
@@ -26,10 +27,21 @@ pub fn report(known: &[Known], suites: &[(&Summary, Vec<(&SeedViolation, String)
         regressions(&mut out, known);
     }
     for (summary, stories) in suites {
-        suite(&mut out, summary, stories);
+        suite(&mut out, summary, stories, None);
     }
     out.push_str("</testsuites>\n");
     out
+}
+
+/// The report of `explore`. Each search has its story.
+#[doc(hidden)]
+pub fn explored(all: &[(Exploration, String)]) -> String {
+    let mut out = String::from(START);
+    for (result, story) in all {
+        let stories = Vec::from_iter(result.summary.broken.iter().map(|one| (one, story.clone())));
+        suite(&mut out, &result.summary, &stories, Some((result, story)));
+    }
+    out + "</testsuites>\n"
 }
 
 /// The report of `check`, with one case for each history. `unread` has the files that were refused, with the reason.
@@ -99,7 +111,12 @@ fn regressions(out: &mut String, known: &[Known]) {
     out.push_str("  </testsuite>\n");
 }
 
-fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String)]) {
+fn suite(
+    out: &mut String,
+    summary: &Summary,
+    stories: &[(&SeedViolation, String)],
+    search: Option<(&Exploration, &str)>,
+) {
     // Violations that the scenario is meant to show are cases of their own, among the expectations.
     let counts = |tally: &&PropertyTally| {
         (tally.promised || tally.unpromised > 0) && !is_meant(summary, &tally.property)
@@ -111,10 +128,11 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
         _ => crate::verdict::nothing_promised(summary).map(|why| ("promises", escaped(&why))),
     };
     let is_empty = nothing.is_some();
-    let tests = cases.len() + missed.len() + usize::from(is_empty);
+    let stopped = search.and_then(|(result, _)| result.stopped.as_deref());
+    let tests = usize::from(stopped.is_some()) + cases.len() + missed.len() + usize::from(is_empty);
     let count = tests.max(1) as u64;
     let with = |wanted| cases.iter().filter(|tally| verdict(summary, tally) == wanted).count();
-    let errors = with(Verdict::Unknown);
+    let errors = with(Verdict::Unknown) + usize::from(stopped.is_some());
     let skipped = with(Verdict::NotJudged)
         + missed.iter().filter(|expectation| expectation.met.is_none()).count()
         + usize::from(is_empty);
@@ -135,6 +153,10 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
              </skipped></testcase>"
         );
     }
+    if let Some(error) = stopped.map(|why| error(&escaped(why))) {
+        let _ =
+            writeln!(out, "    <testcase classname=\"{name}\" name=\"search\">{error}</testcase>");
+    }
     for tally in cases {
         case(out, summary, tally, stories, &share);
     }
@@ -150,12 +172,18 @@ fn suite(out: &mut String, summary: &Summary, stories: &[(&SeedViolation, String
                 );
             }
             Some(true) => out.push_str("/>\n"),
-            None => out.push_str("><skipped>not judged: too few runs</skipped></testcase>\n"),
+            None => {
+                let why = search.map_or("too few runs".into(), |_| escaped(&expectation.measured));
+                let _ = writeln!(out, "><skipped>not judged: {why}</skipped></testcase>");
+            }
         }
     }
     let warnings = warnings(summary, false).into_iter().map(|text| format!("\nWarning: {text}."));
     let notes = summary.notes.sentences().into_iter().map(|text| format!("\nNote: {text}."));
-    let text = crate::verdict::headline(summary) + &warnings.chain(notes).collect::<String>();
+    let text = match search {
+        Some((result, story)) => crate::explored::text(result, story, Colour::Never),
+        None => crate::verdict::headline(summary) + &warnings.chain(notes).collect::<String>(),
+    };
     let _ = writeln!(out, "    <system-out>{}</system-out>", escaped(&text));
     out.push_str("  </testsuite>\n");
 }

@@ -16,7 +16,7 @@ static COMMON: LazyLock<Vec<OwnMeasure>> = LazyLock::new(|| {
         is("late-writes", Loss).worded("let late writes through").forbidden_by("fenced"),
         is("unavailable", Harm).labelled("longest time without any answer in a run")
             .worded("leave clients without any answer {n} times as long").follows(&["latency", "committed"]),
-        is("write-outage", Harm).labelled("longest time without a successful write")
+        is("write-outage", Harm).labelled("longest wait for a successful write")
             .worded("complete no write for {n} times as long").follows(&["unavailable", "latency", "committed"]),
         is("leaders-overlap", Harm).labelled("time with two leaders")
             .worded("have two leaders for {n} times as long").follows(&["failover"]),

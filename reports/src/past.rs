@@ -4,6 +4,7 @@
 //! 1978): a step follows the previous step of its node, and the step that sent its message. For each node, the past
 //! contains all steps up to a certain one. One number for each node is therefore enough.
 
+mod ordered;
 mod relate;
 mod suspects;
 
@@ -48,7 +49,7 @@ pub(crate) struct RelevantSteps {
 pub(crate) struct Row {
     /// Its place in the steps of the trace.
     pub(crate) step: usize,
-    /// The place of the step whose work it continues after a disk sync, or else its own place.
+    /// The place of the step whose work it continues after a disk sync, unless that has its own row.
     pub(crate) origin: usize,
     /// The important message that it sent: the receiver and the kind.
     pub(crate) arrow: Option<(NodeId, String)>,
@@ -56,6 +57,8 @@ pub(crate) struct Row {
     pub(crate) elided: usize,
     /// Whether the story also says what it received, wrote and sent.
     pub(crate) is_detailed: bool,
+    /// Set in an exact order of events. The story then leaves nothing out.
+    pub(crate) event: Option<ordered::Event>,
 }
 
 /// Why a step is important. The most important reasons come first.
@@ -77,6 +80,9 @@ pub(crate) fn relevant_steps(trace: &Trace, breach: &SeedViolation) -> RelevantS
     let Some(end) = end_of(trace, breach) else {
         return RelevantSteps { rows: Vec::new(), columns: Vec::new(), end: None };
     };
+    if let Some(until) = trace.details.ordered_until {
+        return ordered::steps(trace, until, end);
+    }
     let named = words::named(&breach.why);
     let mut past = Past::new(trace, end);
     past.look_back(end, &named, breach.step.is_some());
@@ -426,7 +432,10 @@ impl<'a> Past<'a> {
         let TraceCause::Fault { id, kind, phase: "strikes", .. } = &self.step(place).cause else {
             return None;
         };
-        let heals = |later: &usize| matches!(&self.step(*later).cause, TraceCause::Fault { id: other, phase: "heals", .. } if other == id);
+        let heals = |later: &usize| match &self.step(*later).cause {
+            TraceCause::Fault { id: other, phase: "heals", .. } => other == id,
+            _ => false,
+        };
         let is_shown = crate::faults::is_major(kind) && !crate::lives::is_crash(kind);
         (place..=self.end).find(heals).filter(|_| is_shown)
     }
@@ -467,16 +476,19 @@ impl<'a> Past<'a> {
             self.weights.keys().copied().filter(|p| has_column(*p)).collect();
         let mut rows = Vec::new();
         let mut last = 0;
-        for place in chosen {
+        for &place in &chosen {
             let between = left_out.iter().filter(|p| (last..place).contains(*p)).count();
             let arrow = self.arrows.get(&place).filter(|(to, _)| columns.contains(to)).cloned();
             let is_detailed = self.detailed.contains(&place);
+            let is_shown =
+                |origin: &usize| chosen.contains(origin) && self.detailed.contains(origin);
             rows.push(Row {
                 step: place,
-                origin: self.origin(place),
+                origin: Some(self.origin(place)).filter(|it| !is_shown(it)).unwrap_or(place),
                 arrow,
                 elided: between,
                 is_detailed,
+                event: None,
             });
             last = place + 1;
         }

@@ -42,12 +42,22 @@ pub fn tale(
     layout: impl Into<Layout>,
 ) -> String {
     let layout = layout.into();
-    let mut out = head(breach, about_property, layout);
+    let mut out = head(breach, about_property, trace.details.ordered_until.is_some(), layout);
     let relevant = relevant_steps(trace, breach);
     let Some(end) = relevant.end else {
         out.push_str("\nNo steps were recorded.\n");
         return out;
     };
+    if let Some(until) = trace.details.ordered_until {
+        let heading = layout.colour.paint(NAME, "How it happened:");
+        let _ = write!(
+            out,
+            "\n{heading} every event, by its number\n{}",
+            events(breach, trace, layout)
+        );
+        out.extend((until != Time::NEVER).then(|| wrap(LATER, layout.width).join("\n") + "\n"));
+        return out;
+    }
     let operations = operations(breach, trace, layout);
     if !operations.is_empty() {
         let _ = writeln!(out, "\n{}", layout.colour.paint(NAME, "Operations involved"));
@@ -79,6 +89,30 @@ pub fn tale(
     out.push_str(&draw(trace, &relevant, explain, layout));
     out += &clues(breach, trace, layout);
     out + &highlights(breach, trace, layout) + &log(&trace.steps[..=end], &relevant.columns, layout)
+}
+
+const LATER: &str = "After the last event, the messages that have not arrived are lost, a node that is down stays \
+    down, and the others run without further faults. `later` marks their first different steps, if any.";
+
+/// An exact order of events in which a node claims this fact.
+#[doc(hidden)]
+pub fn reached(fact: &str, trace: &Trace, layout: Layout) -> String {
+    let heading = layout.colour.paint(NAME, &format!("How `{fact}` can happen:"));
+    format!(
+        "{heading} every event, by its number\n{}",
+        events(&SeedViolation::default(), trace, layout)
+    )
+}
+
+fn events(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
+    let explainer = Explainer::new(trace);
+    let explain = |row: &crate::past::Row, lives: &crate::lives::Lives| match breach.step
+        == Some(trace.steps[row.step].number)
+    {
+        true => format!("{}\nthis violates {}", explainer.row(row, lives), breach.property),
+        false => explainer.row(row, lives),
+    };
+    draw(trace, &relevant_steps(trace, breach), explain, layout)
 }
 
 /// The events that explain a wrong history, if the violation is about it.
@@ -128,13 +162,16 @@ fn highlights(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
 }
 
 /// The property that failed, where, why, and what the property means.
-fn head(breach: &SeedViolation, about: &str, layout: Layout) -> String {
+fn head(breach: &SeedViolation, about: &str, is_ordered: bool, layout: Layout) -> String {
     let mut place = format!(" failed in seed {}", breach.seed);
     if let Some(at) = breach.at {
         let _ = write!(place, " at {}", at.short());
     }
     if let Some(step) = breach.step {
         let _ = write!(place, ", in step {}", count(step));
+    }
+    if is_ordered {
+        place = " failed".to_owned();
     }
     let property = cut(&breach.property, layout.width / 2);
     let is_long = width(&property) + width(&place) > layout.width;

@@ -279,7 +279,7 @@ pub(crate) fn listed(names: &[String]) -> String {
     }
 }
 
-fn missed(summary: &Summary) -> String {
+pub(crate) fn missed(summary: &Summary) -> String {
     let mut missed = summary.expectations.iter().filter(|one| one.met == Some(false));
     let whose = if missed.all(|one| one.scope == "strict") { "--strict" } else { "the scenario" };
     format!("a requirement of {whose} was not met")

@@ -1,6 +1,7 @@
 //! The result of `explore`.
 
 use crate::outcome::Verdict;
+use crate::summary::Summary;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -22,6 +23,10 @@ pub struct Bounds {
 }
 
 impl Bounds {
+    /// The names of the fields.
+    #[doc(hidden)]
+    pub const NAMES: [&str; 5] = ["operations", "timeouts", "crashes", "duplicates", "lies"];
+
     /// The numbers in the order of the fields.
     #[doc(hidden)]
     pub fn all(self) -> [u8; 5] {
@@ -117,4 +122,106 @@ pub struct Exploration {
     pub violation: Option<(String, String)>,
     /// The command that replays this failure.
     pub replay: Option<String>,
+    /// A shortest order for each property that has failed, and for each fact of `reach` that has occurred.
+    #[serde(default)]
+    pub witnesses: Vec<Witness>,
+    /// The liveness properties that can be reached from every state.
+    #[serde(default)]
+    pub goals: Vec<String>,
+    /// The number of states from which a normal run continued, to find dead ends.
+    #[serde(default)]
+    pub continued: u64,
+    /// Those of them in which a goal was open, and only further timeouts or requests were needed.
+    #[serde(default)]
+    pub ran_out: u64,
+    /// The promises that failed only in such a run, beyond the bounds.
+    #[serde(default)]
+    pub fails_beyond: Vec<String>,
+    /// The bounds that had no effect.
+    #[serde(default)]
+    pub idle_bounds: Vec<String>,
+    /// The planted bugs that never acted.
+    #[serde(default)]
+    pub idle_bugs: Vec<String>,
+    /// The kinds of fault in the scenario that the search did not try.
+    #[serde(default)]
+    pub untried: Vec<String>,
+    /// Each requirement, such as `breaks linearizable`, and whether it was met; null if it was not checked.
+    #[serde(default)]
+    pub requirements: Vec<(String, Option<bool>)>,
+    /// The whole search as one run, from which the verdict follows.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub summary: Summary,
+    /// A smaller number of nodes that is worth a search.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub fewer_nodes: Option<u32>,
+}
+
+impl Exploration {
+    /// Whether nothing but `no-panic` could be checked, although more is promised.
+    #[doc(hidden)]
+    pub fn is_empty(&self) -> bool {
+        self.checked.len() + self.sampled.len() + self.goals.len() <= 1
+            && !self.unchecked.is_empty()
+            && self
+                .summary
+                .expectations
+                .iter()
+                .all(|one| one.met.is_none() || one.scope == "strict")
+    }
+
+    /// Takes the verdict and the requirements from the summary.
+    #[doc(hidden)]
+    pub fn conclude(&mut self) {
+        let all = &self.summary.expectations;
+        self.requirements =
+            all.iter().map(|one| (format!("{} {}", one.scope, one.text), one.met)).collect();
+        let is_open = all.iter().any(|one| one.scope == "holds" && one.met.is_none());
+        self.verdict = match self.summary.verdict() {
+            Verdict::Holds if self.stopped.is_some() => Verdict::Unknown,
+            Verdict::Holds if is_open || self.is_empty() => Verdict::NotJudged,
+            verdict => verdict,
+        };
+    }
+}
+
+/// A shortest order of events that shows something.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub struct Witness {
+    /// What it shows.
+    pub shows: Shows,
+    /// The property, or the fact.
+    pub name: String,
+    /// Why the property fails.
+    pub why: String,
+    /// The number of events.
+    pub events: u32,
+    /// The smallest bounds that allow them.
+    pub bounds: Bounds,
+    /// Whether no run that continued after these events reached the goal.
+    pub is_dead_end: bool,
+    /// The command that replays it, if it was stored.
+    pub replay: Option<String>,
+}
+
+/// What an order of events shows. The most important comes first.
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Shows {
+    /// A property fails that is promised or required.
+    #[default]
+    Violation,
+    /// A property of `breaks` fails.
+    Expected,
+    /// A fact of `reach` occurs.
+    Reached,
+    /// A property fails that is not promised.
+    Unpromised,
 }

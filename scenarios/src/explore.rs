@@ -1,82 +1,25 @@
 //! Tries every order of events of a scenario. The crate `explorer` finds the orders, and normal runs judge them.
 
+mod judge;
+mod properties;
 mod setup;
+mod verdict;
 
 pub use explorer;
-pub use results::explored::{Bounds, Exploration, Stage};
+pub use results::explored::{Bounds, Exploration, Shows, Stage, Witness};
 pub use setup::Setup;
 
 use crate::failure::Failure;
-use crate::run::{Case, Extras, Runner};
-use common::run::DETERMINISTIC;
-use common::run::ordered::with_order;
-use explorer::{Ended, Model, Search, Watch};
-use rayon::prelude::*;
+use crate::run::{Case, Runner};
+use explorer::{Ended, Model, Scope, Search};
+use judge::{ATTEMPTS, Found, Judge, Watching};
 use sim_core::NodeId;
 use sim_core::drive::order::Order;
-use sim_core::outcome::{Finding, Outcome, Verdict};
+use sim_core::outcome::Verdict;
 use sim_core::words::join;
-use std::collections::BTreeMap;
 
 /// Called from time to time. Returns why the search must stop.
 pub type Stops<'a> = &'a mut dyn FnMut(&Stage) -> Option<String>;
-
-/// Runs orders in the normal world.
-struct Judge<'a> {
-    runner: &'a Runner<'a>,
-    case: Case<'a>,
-    wanted: Vec<String>,
-}
-
-impl Judge<'_> {
-    fn run(&self, order: &Order) -> (Case<'_>, Outcome) {
-        self.runner.name_nodes();
-        let case =
-            Case { options: with_order(&self.case.options, order.clone()), ..self.case.clone() };
-        let outcome = self.runner.run_case(&case, Extras::default()).outcome;
-        (case, outcome)
-    }
-
-    /// The earliest finding that ends the search.
-    fn failure<'f>(&self, findings: &'f [Finding]) -> Option<&'f Finding> {
-        let counts =
-            |one: &&Finding| self.wanted.contains(&one.property) || one.property == DETERMINISTIC;
-        let failed =
-            findings.iter().filter(|one| matches!(one.verdict, Verdict::Broken | Verdict::Unknown));
-        failed
-            .filter(counts)
-            .min_by_key(|one| (one.verdict != Verdict::Broken, one.step.unwrap_or(u64::MAX)))
-    }
-}
-
-struct Watching<'a> {
-    judge: &'a Judge<'a>,
-    stops: Stops<'a>,
-    orders: u64,
-    /// Why a property was not judged so far. None after it has held.
-    doubts: BTreeMap<String, Option<String>>,
-}
-
-impl Watch for Watching<'_> {
-    fn judge(&mut self, orders: &[Order]) -> Option<usize> {
-        let judge = self.judge;
-        let all: Vec<_> = orders.par_iter().map(|order| judge.run(order).1.findings).collect();
-        self.orders += orders.len() as u64;
-        for one in all.iter().flatten() {
-            if self.doubts.get(&one.property) != Some(&None) {
-                self.doubts.insert(
-                    one.property.clone(),
-                    (one.verdict == Verdict::NotJudged).then(|| one.why.clone()),
-                );
-            }
-        }
-        all.iter().position(|findings| judge.failure(findings).is_some())
-    }
-
-    fn stops(&mut self, stage: &Stage) -> Option<String> {
-        (self.stops)(stage)
-    }
-}
 
 /// Searches within growing bounds, until a property fails. `text` is the scenario for the failure file.
 pub fn explore(
@@ -85,69 +28,108 @@ pub fn explore(
     text: &str,
     stops: Stops<'_>,
 ) -> (Exploration, Option<Failure>) {
-    let mut result = started(runner, &setup);
-    let Setup { case, model, handlers, bounds, wanted, .. } = setup;
-    let judge = Judge { runner, case, wanted };
-    let mut watch = Watching {
-        judge: &judge,
-        stops: &mut |stage| stops(stage),
-        orders: 0,
-        doubts: BTreeMap::new(),
-    };
-    let draws = model.draws;
-    let mut search = Search::new(model, handlers);
-    let ended = explorer::stages(bounds).into_iter().find_map(|bounds| {
-        let (stage, ended) = search.stage(bounds, &mut watch);
-        result.stages.push(stage);
-        ended
-    });
-    result.omits_draws = search.has_drawn();
-    if result.omits_draws {
-        result
-            .assumptions
-            .push(format!("A step that draws random numbers was tried up to {draws} times."));
-        result.assumptions.push(
-            "Of thousands of possible results, only one of each kind was followed.".to_owned(),
-        );
-    }
-    result.orders = watch.orders;
-    for name in judge.wanted.iter().cloned() {
-        match watch.doubts.remove(&name).unwrap_or(Some("it does not apply here".into())) {
-            Some(why) => result.unchecked.push((name, why)),
-            None if setup::facts_of(&name).is_some() => result.checked.push(name),
-            None => result.sampled.push(name),
-        }
-    }
-    let mut failure = None;
-    match ended {
-        None if result.checked.len() + result.sampled.len() > 1 || result.unchecked.is_empty() => {}
-        None => result.verdict = Verdict::NotJudged,
-        Some(Ended::Stopped(why)) => {
-            (result.verdict, result.stopped) = (Verdict::Unknown, Some(why))
-        }
-        Some(Ended::Fails(order)) => {
-            let (case, outcome) = judge.run(&order);
-            match judge.failure(&outcome.findings) {
-                Some(found) if found.verdict == Verdict::Broken => {
-                    (result.verdict, result.violation) =
-                        (Verdict::Broken, Some((found.property.clone(), found.why.clone())));
-                    failure = Some(Failure::of(runner, &case, text, &outcome, found));
-                }
-                other => {
-                    let why = other
-                        .filter(|one| one.property != DETERMINISTIC)
-                        .map(|one| one.why.clone());
-                    (result.verdict, result.stopped) =
-                        (Verdict::Unknown, why.or(Some(UNSTEADY.into())));
-                }
-            }
-        }
-    }
+    let (result, runs) = with_witnesses(runner, setup, text, stops);
+    let failure = runs
+        .into_iter()
+        .next()
+        .and_then(|(_, failure)| failure)
+        .filter(|_| result.violation.is_some());
     (result, failure)
 }
 
-const UNSTEADY: &str = "the same events gave another result in a normal run; a node must depend only on its state, \
-    and `Eq` must compare all of it";
+/// The same, with the run of each witness, and its failure if it shows one.
+#[doc(hidden)]
+pub fn with_witnesses<'a>(
+    runner: &'a Runner<'a>,
+    setup: Setup<'a>,
+    text: &str,
+    stops: Stops<'_>,
+) -> (Exploration, Vec<(Case<'a>, Option<Failure>)>) {
+    let mut result = started(runner, &setup);
+    let Setup { case, model, handlers, bounds, scope, reach, properties, .. } = setup;
+    let (judge, stops) = (Judge { runner, case, properties }, &mut |stage: &Stage| stops(stage));
+    let (draws, mut watch) = (model.draws, Watching::new(&judge, model.samples > 0, stops));
+    let mut search = Search::within(scope, model, handlers);
+    let ended = explorer::stages(bounds).into_iter().find_map(|bounds| {
+        watch.bounds = bounds;
+        let (stage, ended) = search.stage(bounds, &mut watch);
+        watch.earlier += stage.states;
+        result.stages.push(stage);
+        ended
+    });
+    if let Some(Ended::Stopped(why)) = ended {
+        result.stopped = Some(why);
+    }
+    result.omits_draws = search.has_drawn();
+    result.assumptions.extend(result.omits_draws.then(|| {
+        format!(
+            "A step that draws random numbers was tried up to {draws} times. Of thousands of \
+             possible results, only one of each kind was followed."
+        )
+    }));
+    let idle =
+        (0..Bounds::NAMES.len()).filter(|at| bounds.all()[*at] > 0 && !search.has_used()[*at]);
+    result.idle_bounds = idle.map(|at| Bounds::NAMES[at].to_owned()).collect();
+    let found = watch.found;
+    (result.orders, result.continued, result.ran_out) =
+        (found.orders, found.continued, found.ran_out);
+    result.fails_beyond = found.fails_beyond.iter().cloned().collect();
+    let mut runs = Vec::new();
+    for (witness, order) in witnesses(&judge, &found, &reach) {
+        let (case, outcome) = judge.run(order);
+        let finding = outcome.finding(&witness.name).filter(|_| witness.shows != Shows::Reached);
+        let failure = finding.map(|finding| Failure::of(runner, &case, text, &outcome, finding));
+        runs.push((case, failure));
+        result.witnesses.push(witness);
+    }
+    let violation = result.witnesses.first().filter(|one| one.shows == Shows::Violation);
+    result.violation = violation.map(|one| (one.name.clone(), one.why.clone()));
+    if result.witnesses.iter().any(|one| one.is_dead_end) {
+        result
+            .assumptions
+            .push(format!("From a dead end, none of {ATTEMPTS} runs reaches the goal."));
+    }
+    verdict::conclude(&mut result, &judge, &found, &reach);
+    (result, runs)
+}
+
+/// The most important one is first.
+fn witnesses<'f>(
+    judge: &Judge<'_>,
+    found: &'f Found,
+    reach: &[String],
+) -> Vec<(Witness, &'f Order)> {
+    let witness = |shows, name: &String, order: &Order, bounds: &Bounds| {
+        let mut one = Witness::default();
+        (one.shows, one.name, one.bounds) = (shows, name.clone(), *bounds);
+        (one.events, one.is_dead_end) =
+            (order.events(judge.case.nodes), judge.is_dead_end(order, name));
+        one
+    };
+    let mut broken =
+        Vec::from_iter(found.worst.values().filter(|(one, ..)| one.verdict == Verdict::Broken));
+    let listed = judge.runner.entry().properties();
+    broken.sort_by_key(|(one, order, _)| {
+        let place = listed.iter().position(|name| *name == one.property);
+        (order.continuation().is_some(), order.turns.len(), one.step.unwrap_or(u64::MAX), place)
+    });
+    let mut all = Vec::new();
+    for (finding, order, bounds) in broken {
+        let shows = match judge.properties.expect.breaks.contains(&finding.property) {
+            true => Shows::Expected,
+            false if judge.counts(finding) => Shows::Violation,
+            false => Shows::Unpromised,
+        };
+        let mut one = witness(shows, &finding.property, order, bounds);
+        one.why.clone_from(&finding.why);
+        all.push((one, order));
+    }
+    for (place, (order, bounds)) in &found.reached {
+        all.push((witness(Shows::Reached, &reach[*place], order, bounds), order));
+    }
+    all.sort_by_key(|(one, _)| one.shows);
+    all
+}
 
 fn started(runner: &Runner<'_>, setup: &Setup<'_>) -> Exploration {
     let mut result = Exploration::default();
@@ -155,34 +137,55 @@ fn started(runner: &Runner<'_>, setup: &Setup<'_>) -> Exploration {
     (result.scenario, result.title) = (runner.name.clone(), runner.scenario.title.clone());
     (result.protocol, result.bugs) = (runner.entry().name().into(), runner.bugs());
     (result.nodes, result.bounds) = (setup.model.nodes, setup.bounds);
-    (result.requests, result.unchecked) = (setup.requests.clone(), setup.unchecked.clone());
+    (result.requests, result.unchecked) =
+        (setup.requests.clone(), setup.properties.unchecked.clone());
+    result.fewer_nodes =
+        Some(smallest_cluster(runner.entry())).filter(|nodes| *nodes < result.nodes);
+    result.assumptions = assumptions(runner, setup);
+    result
+}
+
+/// The smallest number of nodes that is worth a search.
+#[doc(hidden)]
+pub fn smallest_cluster(entry: &dyn common::Entry) -> u32 {
+    let nodes =
+        Some(entry.tolerating(1)).filter(|nodes| *nodes <= explorer::MOST.into()).unwrap_or(3);
+    nodes.clamp(*entry.sizes().start(), *entry.sizes().end())
+}
+
+/// The first sentence is about the messages.
+fn assumptions(runner: &Runner<'_>, setup: &Setup<'_>) -> Vec<String> {
     let Model { has_streams, liars, judges_combinations, .. } = &setup.model;
-    let scenario = runner.scenario;
+    let (Scope { is_timely, stays_down, spared, .. }, scenario) = (&setup.scope, runner.scenario);
     let has_faults =
         !scenario.faults.is_empty() || !scenario.messages.is_empty() || scenario.nemesis.is_some();
+    let names = |nodes: &[NodeId]| join(&Vec::from_iter(nodes.iter().map(NodeId::to_string)));
     let sentences = [
         (
-            *has_streams,
-            "Each link delivers in order and without duplicates, and only a crash loses messages."
-                .to_owned(),
+            *is_timely,
+            "Every message arrives before the next timeout; `--set explore.timely=false` lifts this.",
         ),
-        (!has_streams, "Messages arrive in any order, or never.".to_owned()),
-        (true, "The clock of a node moves only when one of its timers expires.".to_owned()),
-        (true, "A mistake that needs a certain time on a clock can be missed.".to_owned()),
         (
-            !liars.is_empty(),
-            format!("Byzantine: {}.", join(&Vec::from_iter(liars.iter().map(NodeId::to_string)))),
+            *has_streams,
+            "Each link delivers in order and without duplicates, and only a crash loses messages.",
         ),
+        (!has_streams && !is_timely, "Messages arrive in any order, or never."),
+        (*is_timely, "Messages take no time, and all clocks agree."),
+        (!is_timely, "The clock of a node moves only when one of its timers expires."),
+        (true, "A mistake that needs a certain time on a clock can be missed."),
+        (*stays_down, "A node that crashes never restarts."),
+        (!spared.is_empty(), &format!("No crash hits {}.", names(spared))),
+        (!liars.is_empty(), &format!("Byzantine: {}.", names(liars))),
         (
             *judges_combinations,
-            "Own invariants see each combination of node states, along one order each.".to_owned(),
+            "Own invariants see each combination of node states, along one order each.",
         ),
-        (has_faults, "The bounds replace the faults of the scenario.".to_owned()),
-        (!scenario.swarm.draws.is_empty(), "[swarm] is not used.".to_owned()),
+        (has_faults, "The bounds replace the faults of the scenario."),
+        (!scenario.swarm.draws.is_empty(), "[swarm] is not used."),
     ];
-    result.assumptions = sentences
+    sentences
         .into_iter()
-        .filter_map(|(applies, sentence)| applies.then_some(sentence))
-        .collect();
-    result
+        .filter(|(applies, _)| *applies)
+        .map(|(_, sentence)| sentence.to_owned())
+        .collect()
 }

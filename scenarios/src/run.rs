@@ -3,7 +3,7 @@
 //! Each run is single-threaded, and the runs are independent. Their results are merged in a way that does not depend on
 //! the order in which they finish, so the summary is the same for any number of threads.
 
-mod bugs;
+pub(crate) mod bugs;
 
 use crate::campaign::corpus::Input;
 use crate::format::{self, Bound, Choices, Clients, Expect, FaultKinds, Scenario, Subject, Wanted};

@@ -161,8 +161,7 @@ impl Collector {
     fn add_findings(&mut self, outcome: &Outcome, expect: &Expect) {
         let mut worst = Verdict::Holds;
         for finding in &outcome.findings {
-            let counts = finding.promised || expect.holds.contains(&finding.property);
-            let counts = counts && !expect.breaks.contains(&finding.property);
+            let counts = counts(finding, expect);
             if counts && finding.verdict != Verdict::NotJudged {
                 worst = worst.max(finding.verdict);
             }
@@ -332,17 +331,26 @@ impl Collector {
 
     /// The summary of all runs.
     pub fn sum_up(&self, runner: &Runner<'_>, first_seed: u64) -> Summary {
-        runner.name_nodes();
         // If seeds draw different numbers of nodes, a formula has no single value.
         let expect = match self.nodes.iter().copied().collect::<Vec<u32>>()[..] {
             [nodes] => runner.expect(nodes),
             _ => Cow::Borrowed(&runner.scenario.expect),
         };
-        let expect = expect.as_ref();
+        self.sum_up_of(runner, first_seed, (&expect, runner.scenario.seeds))
+    }
+
+    /// The same with other expectations, which need this many runs.
+    pub(crate) fn sum_up_of(
+        &self,
+        runner: &Runner<'_>,
+        first_seed: u64,
+        (expect, needs): (&Expect, u64),
+    ) -> Summary {
+        runner.name_nodes();
         let run = self.tally.run;
         let written = runner.scenario.faults.iter().map(|line| line.id).collect();
         let own_measures = runner.entry().own_measures();
-        let expectations = self.expectations(expect, runner.entry(), runner.scenario.seeds);
+        let expectations = self.expectations(expect, runner.entry(), needs);
         let mut properties: Vec<PropertyTally> = self.properties.values().cloned().collect();
         let mut broken = self.broken.clone();
         trim(&mut broken);
@@ -439,6 +447,12 @@ impl Collector {
             ..Hunt::default()
         }
     }
+}
+
+/// Whether the verdict depends on this finding.
+pub(crate) fn counts(finding: &Finding, expect: &Expect) -> bool {
+    (finding.promised || expect.holds.contains(&finding.property))
+        && !expect.breaks.contains(&finding.property)
 }
 
 /// The maximum number of undecided checks that are listed.

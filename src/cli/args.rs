@@ -131,10 +131,18 @@ pub enum Command {
     },
 }
 
+/// Changes to a scenario.
+#[derive(Debug, Default, Args)]
+pub struct Settings {
+    /// Change a key of the scenario, such as `nodes=3`, `network.loss=5%` or `faults.1.at=2s`
+    #[arg(long, value_name = "KEY=VALUE")]
+    pub set: Vec<scenarios::format::Setting>,
+}
+
 /// Arguments of `run`.
 #[derive(Debug, Args)]
 pub struct Run {
-    /// Scenario files, or names of shipped scenarios such as `raft/minority-leader`; `-` reads standard input
+    /// Scenario files, shipped scenarios such as `raft/minority-leader`, or protocols; `-` reads standard input
     #[arg(required = true, value_name = "SCENARIO")]
     pub scenarios: Vec<String>,
     /// Run only this seed
@@ -147,6 +155,9 @@ pub struct Run {
     /// Plant these bugs, for example `vote-not-persisted`; `splitbrain list bugs` shows all
     #[arg(long, value_name = "ID", value_delimiter = ',', alias = "bugs")]
     pub bug: Vec<String>,
+    /// Changes to the scenario.
+    #[command(flatten)]
+    pub settings: Settings,
     /// Run every seed twice and fail if the two runs differ
     #[arg(long, alias = "check-determinism")]
     pub twice: bool,
@@ -188,7 +199,7 @@ pub struct Run {
 /// Arguments of `replay`.
 #[derive(Debug, Args)]
 pub struct Replay {
-    /// A failure file, a scenario together with `--seed`, or `last` for the newest failure
+    /// A failure file, a scenario together with `--seed`, or `last` for the latest failure
     #[arg(value_name = "FAILURE|SCENARIO|last", env = "SPLITBRAIN_REPLAY")]
     pub what: String,
     /// Seed to run, if you name a scenario
@@ -200,6 +211,9 @@ pub struct Replay {
     /// Plant these bugs, if you name a scenario
     #[arg(long, value_name = "ID", value_delimiter = ',', alias = "bugs")]
     pub bug: Vec<String>,
+    /// Changes to the scenario.
+    #[command(flatten)]
+    pub settings: Settings,
     /// List every step up to a time (`5.4s`) or a step number (`1207`)
     #[arg(long, value_name = "T|STEP", conflicts_with = "show")]
     pub until: Option<String>,
@@ -226,7 +240,7 @@ pub struct Replay {
 /// Arguments of `play`.
 #[derive(Debug, Args)]
 pub struct Play {
-    /// A scenario, a lesson such as `kill-leader`, a failure file, or `last` for the newest failure [default: a cluster
+    /// A scenario, a lesson such as `kill-leader`, a failure file, or `last` for the latest failure [default: a cluster
     /// without faults]
     #[arg(value_name = "SCENARIO|LESSON|FAILURE|last")]
     pub what: Option<String>,
@@ -239,6 +253,9 @@ pub struct Play {
     /// Plant these bugs, for example `vote-not-persisted`; `splitbrain list bugs` shows all
     #[arg(long, value_name = "ID", value_delimiter = ',', alias = "bugs")]
     pub bug: Vec<String>,
+    /// Changes to the scenario.
+    #[command(flatten)]
+    pub settings: Settings,
     /// Port of the page on this machine; 0 chooses a free one
     #[arg(long, value_name = "PORT", default_value_t = 0)]
     pub port: u16,
@@ -262,6 +279,9 @@ pub struct Fuzz {
     /// Plant these bugs, for example `vote-not-persisted`; `splitbrain list bugs` shows all
     #[arg(long, value_name = "ID", value_delimiter = ',', alias = "bugs")]
     pub bug: Vec<String>,
+    /// Changes to the scenario.
+    #[command(flatten)]
+    pub settings: Settings,
     /// Seeds to run, as for `run` [default: the seeds that each scenario sets]
     #[arg(long, value_name = "SEEDS", env = "SPLITBRAIN_SEEDS")]
     pub seeds: Option<Seeds>,
@@ -338,7 +358,7 @@ impl From<Searches> for Search {
 /// Arguments of `shrink`.
 #[derive(Debug, Args)]
 pub struct Shrink {
-    /// A failure file, or `last` for the newest failure
+    /// A failure file, or `last` for the latest failure
     #[arg(value_name = "FAILURE|last")]
     pub what: String,
     /// File or directory for the scenario, for example `regressions/` [default: print it]
@@ -516,6 +536,9 @@ pub struct Compare {
     /// Plant these bugs in the protocols that have them; `splitbrain list bugs` shows all
     #[arg(long, value_name = "ID", value_delimiter = ',', alias = "bugs")]
     pub bug: Vec<String>,
+    /// Changes to the scenario.
+    #[command(flatten)]
+    pub settings: Settings,
     /// Seeds to run: `100` (0 to 99), `5..10` (5 to 9), `5..=10` (5 to 10) or `5..+3` (3 seeds from 5)
     #[arg(long, value_name = "SEEDS", env = "SPLITBRAIN_SEEDS")]
     pub seeds: Option<Seeds>,

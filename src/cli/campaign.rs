@@ -5,6 +5,7 @@ use crate::cli::error::Error;
 use crate::cli::external;
 use crate::cli::files::write_whole;
 use crate::cli::names;
+use crate::cli::settings;
 use crate::cli::sources::{self, Source};
 use crate::cli::{strict, summary};
 use crate::failures::{FailureStore, shape_of};
@@ -35,7 +36,9 @@ pub fn sources(app: &App, named: &[String], protocols: &[String]) -> Result<Vec<
         }
     }
     if !named.is_empty() {
-        return named.iter().map(|what| sources::find(app.catalogue, what)).collect();
+        let all: Vec<_> =
+            named.iter().map(|what| of_argument(app, what)).collect::<Result<_, _>>()?;
+        return Ok(all.into_iter().flatten().collect());
     }
     let wanted = |name: &str| protocols.is_empty() || protocols.iter().any(|p| p == name);
     let entries =
@@ -53,11 +56,24 @@ pub fn sources(app: &App, named: &[String], protocols: &[String]) -> Result<Vec<
         }
         all.append(&mut own);
     }
-    all.into_iter().collect()
+    all.into_iter().map(|source| settings::apply(app.catalogue, source?)).collect()
+}
+
+/// A protocol stands for its swarm tests.
+fn of_argument(app: &App, what: &str) -> Result<Vec<Source>, Error> {
+    let Some(entry) = sources::only_protocol(app.catalogue, what) else {
+        return Ok(vec![sources::named(app.catalogue, what)?]);
+    };
+    let all = sources(app, &[], &[entry.name().to_owned()])?;
+    sources::say_choice(
+        entry,
+        &reports::words::join(&Vec::from_iter(all.iter().map(|one| one.name.clone()))),
+    );
+    Ok(all)
 }
 
 /// The swarm test for a protocol that ships without one.
-fn swarm_of(entry: &dyn protocols::Entry) -> String {
+pub fn swarm_of(entry: &dyn protocols::Entry) -> String {
     let name = entry.name();
     let sizes = entry.sizes();
     let sizes: Vec<u32> = [3, 4, 5, 7].into_iter().filter(|n| sizes.contains(n)).collect();

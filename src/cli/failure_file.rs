@@ -3,7 +3,7 @@
 use crate::cli::app::App;
 use crate::cli::error::Error;
 use crate::cli::sources::{self, Source};
-use crate::cli::{files, program};
+use crate::cli::{files, program, settings};
 use scenarios::failure::{Failure, LARGEST};
 use scenarios::format::Scenario;
 use scenarios::near;
@@ -113,6 +113,12 @@ impl Kept {
         if let Some(seed) = seed.filter(|seed| *seed != failure.seed) {
             return Err(other_seed(&kept, seed).into());
         }
+        if !settings::typed().is_empty() {
+            return Err(
+                "--set cannot change a failure file; replay its scenario with --seed instead"
+                    .into(),
+            );
+        }
         if bugs.iter().any(|bug| !failure.overrides.bugs.contains(bug)) {
             app.warn("--bug has no effect on a failure file, which names its own bugs");
         }
@@ -155,6 +161,15 @@ fn failure_files(folder: &Path) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();
     let paths = entries.map(|entry| entry.path());
     paths.filter(|path| path.extension().is_some_and(|ending| ending == "json")).collect()
+}
+
+/// Makes a file the one that `last` means. If this fails, `last` is the newest file.
+#[allow(clippy::disallowed_methods, clippy::disallowed_types)] // the times of files are real
+pub fn mark_as_last(path: &Path) {
+    let _ = std::fs::File::options()
+        .write(true)
+        .open(path)
+        .and_then(|file| file.set_modified(std::time::SystemTime::now()));
 }
 
 /// The newest failure file of a directory.

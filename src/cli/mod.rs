@@ -20,6 +20,7 @@ pub mod progress;
 pub mod regress;
 pub mod report;
 pub mod serve;
+pub mod settings;
 pub mod sites;
 pub mod sources;
 pub mod strict;

@@ -3,7 +3,7 @@
 use crate::cli::app::App;
 use crate::cli::args::{Compare, Export};
 use crate::cli::files::write_whole;
-use crate::cli::{program, terminal};
+use crate::cli::{program, settings, terminal};
 use crate::failures::story::{about_property, is_huge};
 use reports::export::{self, Shown};
 use reports::page::{About, page};
@@ -157,7 +157,7 @@ pub fn before_seed(runner: &Runner<'_>) -> String {
         _ => format!(" --protocol {}", runner.entry().name()),
     };
     let (program, name) = (program::typed(), program::quoted(&runner.name));
-    format!("{program} replay {name}{protocol} --seed ")
+    format!("{program} replay {name}{protocol}{} --seed ", settings::typed())
 }
 
 /// The command that gives the same comparison.
@@ -175,5 +175,5 @@ pub fn same_comparison(args: &Compare, seeds: &Range<u64>) -> String {
         words.push(format!("--show {}", args.show.join(",")));
     }
     words.push(format!("--seeds {}..{}", seeds.start, seeds.end));
-    words.join(" ")
+    words.join(" ") + &settings::typed()
 }

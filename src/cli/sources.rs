@@ -1,7 +1,7 @@
 //! Finds scenarios: files, shipped ones, and standard input.
 
 use crate::cli::error::Error;
-use crate::cli::{files, names, program, terminal};
+use crate::cli::{campaign, external, files, names, program, settings, terminal};
 use protocols::{Catalogue, Entry};
 use scenarios::format::{self, Scenario, limits};
 use scenarios::library::{self, LIBRARY, Shipped};
@@ -51,6 +51,41 @@ pub fn find(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
         return family(catalogue, &protocols);
     }
     Err(unknown(catalogue, what).into())
+}
+
+/// The scenario that an argument names, with the changes of `--set`.
+pub fn named(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
+    settings::apply(catalogue, find(catalogue, what)?)
+}
+
+/// The protocol with this name, unless a file or a shipped scenario has it.
+pub fn only_protocol(catalogue: Catalogue, what: &str) -> Option<&'static dyn Entry> {
+    let is_file = [what, &format!("{what}.toml")].iter().any(|path| Path::new(path).is_file());
+    let entry =
+        names::protocol(catalogue, what).ok().filter(|_| !is_file && shipped(what).is_none());
+    entry.filter(|entry| !external::needs_path(*entry))
+}
+
+/// Like [`named`]. A protocol stands for a scenario with random faults of the kinds that it tolerates.
+pub fn or_protocol(catalogue: Catalogue, what: &str) -> Result<Source, Error> {
+    let Some(entry) = only_protocol(catalogue, what) else { return named(catalogue, what) };
+    let name = format!("{}/soak", entry.name());
+    let soak = library::named(&name).or(LIBRARY.iter().find(|one| one.name.starts_with(&name)));
+    let source = match soak.or(library::swarms(entry.name()).next()).filter(|_| entry.is_shipped())
+    {
+        Some(one) => read(catalogue, one.name, one.text.as_bytes())?,
+        None => read(catalogue, entry.name(), campaign::swarm_of(entry).as_bytes())?,
+    };
+    say_choice(entry, if source.name == entry.name() { "a swarm test" } else { &source.name });
+    settings::apply(catalogue, source)
+}
+
+/// Says which scenarios stand for a protocol.
+pub fn say_choice(entry: &dyn Entry, chosen: &str) {
+    let (program, name) = (program::typed(), entry.name());
+    terminal::note(&format!(
+        "{name} is a protocol, so this runs {chosen}. For others: {program} list scenarios --protocol {name}"
+    ));
 }
 
 /// The scenario that compares these protocols, or the forms of them that have one service.

@@ -1,6 +1,7 @@
 //! `--strict`: what must have been tried and judged before a result counts as passed.
 
 use crate::cli::external;
+use scenarios::explore::Exploration;
 use sim_core::fault::FaultKind;
 use sim_core::summary::{Expectation, Summary};
 use sim_core::words::join;
@@ -32,6 +33,25 @@ pub fn require(summary: &mut Summary) {
         measured: missing,
         ..Expectation::default()
     }));
+}
+
+/// The same for `explore`, and that each bound has an effect. A search that has ended early cannot show this.
+pub fn require_of_search(result: &mut Exploration) {
+    if result.stopped.is_none() && result.violation.is_none() {
+        require(&mut result.summary);
+        let own = [
+            ("every bound has an effect", &result.idle_bounds),
+            ("nothing fails beyond the bounds", &result.fails_beyond),
+        ];
+        result.summary.expectations.extend(own.map(|(text, names)| Expectation {
+            scope: "strict".into(),
+            text: text.into(),
+            met: Some(names.is_empty()),
+            measured: join(names),
+            ..Expectation::default()
+        }));
+        result.conclude();
+    }
 }
 
 /// The faults of the scenario that had no effect in any run, and the kinds that never occurred.
@@ -70,7 +90,19 @@ fn open(summary: &Summary) -> String {
     let is_open = |held: u64, not: u64| held == 0 && not > 0;
     let promised = summary.properties.iter().filter(|tally| tally.promised);
     let open = promised.filter(|one| is_open(one.held + one.broken + one.unknown, one.not_judged));
-    let open: Vec<String> =
-        open.map(|tally| format!("{}: {}", tally.property, tally.why_not)).collect();
+    let is_absent = |one: &&Expectation| {
+        let is_promised =
+            summary.properties.iter().any(|it| it.promised && it.property == one.text);
+        one.scope == "holds" && one.met.is_none() && !is_promised
+    };
+    let required = summary
+        .expectations
+        .iter()
+        .filter(is_absent)
+        .map(|one| format!("{}: {}", one.text, one.measured));
+    let open: Vec<String> = open
+        .map(|tally| format!("{}: {}", tally.property, tally.why_not))
+        .chain(required)
+        .collect();
     open.join("; ")
 }

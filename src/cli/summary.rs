@@ -2,7 +2,7 @@
 
 use crate::cli::app::App;
 use crate::cli::report::{self, layout};
-use crate::cli::{program, sites};
+use crate::cli::{failure_file, program, sites};
 use crate::failures::file::replay_command;
 use crate::failures::story::{self, about_property, is_huge};
 use crate::failures::{FailureStore, shape_of};
@@ -26,6 +26,11 @@ pub fn print(app: &App, store: &FailureStore<'_>, mut summary: Summary) -> Summa
     runner.name_nodes();
     for breach in summary.broken.iter_mut().chain(&mut summary.undecided) {
         breach.replay = replay_line(store, breach);
+    }
+    if let Some(shown) =
+        summary.broken.iter().chain(&summary.undecided).find_map(|one| store.file_of(one))
+    {
+        failure_file::mark_as_last(&shown);
     }
     if app.is_json() {
         app.say(&json::run(&summary));

@@ -17,8 +17,12 @@ fn run(command: &str) -> Said {
 
 /// Checks the exit code, and the parts that the output has. `^` marks its start, and `!` a part that it must not have.
 #[track_caller]
-fn says(command: &str, code: i32, parts: &[&str]) {
-    let said = run(command).ended(code);
+pub fn says(command: &str, code: i32, parts: &[&str]) {
+    has(run(command).ended(code), parts);
+}
+
+#[track_caller]
+pub fn has(said: Said, parts: &[&str]) {
     // The columns of a diagram stand between the lines of a sentence.
     let text = format!("^{}", flat(&(said.out + &said.err).replace(['│', '★'], "")));
     for part in parts {
@@ -61,7 +65,7 @@ fn stale_answers_hide_no_outage() {
     says(
         "run stale-outage.toml --seeds 1",
         0,
-        &["without a successful write 8.", "writes succeed again, after 8."],
+        &["for a successful write 8.", "writes succeed again, after 8."],
     );
     says("run bully-dead.toml --seeds 1", 0, &["without any answer in a run 5"]);
 }
@@ -130,11 +134,7 @@ fn stories_have_the_facts_and_the_words_of_their_protocol() {
         1,
         &["for ballot 2.n1", "sends accept", "!election"],
     );
-    says(
-        "explore 2pc --bug decide-before-force",
-        1,
-        &["(its sync ends only later) and sends decision", "!leader"],
-    );
+    says("explore 2pc --bug decide-before-force", 1, &["sends decision", "!leader"]);
     let steps = "replay eight-nodes.toml --protocol bully --seed 2 --show 1s..1.1s";
     says(steps, 0, &["cancels timer", "!election election", "!Silence"]);
 }

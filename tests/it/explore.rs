@@ -1,5 +1,8 @@
 //! `explore`: its reductions lose nothing, its failures replay, and its limits are reported.
 
+mod oracles;
+mod verdicts;
+
 use crate::room::Room;
 use scenarios::explore::explorer::{Reduction, Search, Watch};
 use scenarios::explore::{Setup, Stage};
@@ -77,7 +80,7 @@ fn each_reduction_reaches_all_that_the_plain_search_reaches() {
 #[ignore = "`.ci/run` runs it"]
 fn long_the_shipped_scenarios_hold() {
     let room = Room::new();
-    for protocol in ["paxos", "raft", "pbft"] {
+    for protocol in ["paxos", "raft", "pbft", "bully", "ring", "raft-election", "saga"] {
         assert!(room.run(&format!("explore {protocol}")).ended(0).out.starts_with("HOLDS"));
     }
 }

@@ -8,6 +8,7 @@
 //! | [`conclusions`] | measures, stories and warnings that once misled |
 //! | [`determinism`] | the same output with any number of threads, and from every build |
 //! | [`explore`] | the search of all orders of events: its reductions, its failures and its limits |
+//! | [`first_steps`] | the commands of a newcomer, for each main algorithm; `--set` |
 //! | [`exports`] | exported histories, judged by checkers that are not ours |
 //! | [`fuzz`] | searches: uniform, guided, with a time limit, in parts, killed |
 //! | [`shares`] | searches on several machines |
@@ -47,6 +48,7 @@ mod explore;
 mod exports;
 mod failures;
 mod findings;
+mod first_steps;
 mod fuzz;
 mod in_tests;
 mod interrupts;

@@ -50,7 +50,6 @@ fn misspelt_names_get_suggestions() {
     for (words, suggestion) in [
         ("run raft/minority-laeder", "`raft/minority-leader`"),
         ("run smal.toml", "`small.toml`"),
-        ("run raft", "splitbrain run raft/"),
         ("run last", "splitbrain replay last"),
         ("fuzz --protocol rafd", "`raft`"),
         ("compare elections --protocol buly", "`bully`"),

@@ -17,8 +17,8 @@ pub fn trace(runner: &Runner<'_>, failure: &Failure) -> Trace {
     if is_huge(&case) {
         return Trace::default();
     }
-    // A story shows no states. Their texts can grow with the run, and each step would need one.
-    let extras = Extras { trace: true, ..Extras::default() };
+    // The story of a long run shows no states. Their texts can grow with the run, and each step would need one.
+    let extras = Extras { trace: true, show: failure.order.is_some(), ..Extras::default() };
     runner.run_case(&case, extras).trace.unwrap_or_default()
 }
 

@@ -109,6 +109,31 @@ where
         self.base.scenario.network.transport = Transport::Stream;
         self
     }
+    /// Sets whether every message arrives before the next timeout. Default: if the protocol has a maximum delay.
+    pub fn timely(mut self, is_timely: bool) -> Self {
+        self.keys.timely = Some(is_timely);
+        self
+    }
+    /// Sets the nodes that can crash. Default: all.
+    pub fn crashing(mut self, nodes: &[&str]) -> Self {
+        self.keys.crashing = Some(nodes.iter().map(ToString::to_string).collect());
+        self
+    }
+    /// Sets whether a node restarts after its crash. Default: yes.
+    pub fn restarts(mut self, restarts: bool) -> Self {
+        self.keys.restarts = Some(restarts);
+        self
+    }
+    /// Sets whether the search also finds states from which a liveness promise cannot be kept. Default: no.
+    pub fn dead_ends(mut self, finds: bool) -> Self {
+        self.keys.dead_ends = Some(finds);
+        self
+    }
+    /// Requires that these facts can occur, such as `commits` or `leads @ n2`.
+    pub fn reach(mut self, facts: &[&str]) -> Self {
+        self.keys.reach = Some(facts.iter().map(ToString::to_string).collect());
+        self
+    }
     /// Sets the real time after which the search gives up. Default: a minute.
     pub fn max_time(self, time: Span) -> Self {
         Explore { time, ..self }

@@ -10,7 +10,7 @@
 //! | `liveness` | the checks of the time after the faults |
 //! | `findings` | which properties hold, and which of them are promised under the faults that occurred |
 //! | `causes` | slow disks and links, which can explain why the cluster did not recover |
-//! | `ordered` | what `explore` needs |
+//! | `ordered` `goals` | what `explore` needs |
 //! | `panics` | where and why the code has panicked |
 //! | `again` | the second run that confirms a failure of foreign code |
 //! | `highlights` `warnings` | events for the story of the run; settings without an effect |
@@ -21,6 +21,7 @@ mod clients;
 mod ending;
 mod findings;
 mod flood;
+mod goals;
 mod highlights;
 mod judged;
 mod liveness;
@@ -42,6 +43,7 @@ use checkers::model::{Judged, Model, ServicePromise};
 use checkers::properties::LINEARIZABLE;
 use ending::{Ended, until_recovered};
 use findings::Findings;
+use goals::Goals;
 use liveness::NO_CLIENTS;
 use sim_core::drive::replay::Recording;
 use sim_core::fault::{DiskLoss, Disturbance, Fault, Plan};
@@ -277,9 +279,14 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     });
     let (mut ended, order, mut is_complete) =
         (Ended::default(), ordered::order_of(job.options), true);
-    let mut within_duration = Vec::new();
+    let (mut within_duration, mut goals) = (Vec::new(), Goals::default());
     let panicked = panics::catch(&mut || match &order {
-        Some(order) => is_complete = sim.follow(order),
+        Some(order) => {
+            is_complete = sim.follow(order);
+            if is_complete && order.continuation().is_some() {
+                goals = Goals::pursue(sim, rules, order, settle);
+            }
+        }
         None => {
             sim.start();
             ended = until_recovered(sim, (job, rules), go_on, (&mut settle, &mut within_duration));
@@ -310,7 +317,10 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     }
     match order {
         None => findings.liveness(ended, settle),
-        Some(_) if is_complete => {}
+        Some(_) if is_complete => {
+            let limit = std::mem::replace(&mut settle, goals.took);
+            findings.goals(goals, limit);
+        }
         Some(_) => {
             let why = "an event of the recorded order cannot happen".to_owned();
             findings.add(DETERMINISTIC, Verdict::Unknown, why, None, None);
@@ -350,6 +360,8 @@ fn simulate(sim: &mut dyn Simulation, job: &Job<'_>, go_on: &dyn Fn(Time) -> boo
     outcome.reached = reach.as_ref().map(Reach::reached);
     if let Some(trace) = &mut trace {
         trace.highlights = highlights.unwrap_or_default();
+        trace.details.ordered_until =
+            order.map(|it| it.continuation().map_or(Time::NEVER, |_| job.plan.heal));
         for planned in &job.plan.strikes {
             if let Fault::Crash { disk: DiskLoss::Kept, .. } = planned.fault {
                 trace.details.kills.insert(planned.id.to_string());

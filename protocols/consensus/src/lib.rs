@@ -39,7 +39,7 @@ pub fn all() -> Catalogue {
         "fast-paxos" => fast_paxos::FastPaxos; is explored,
         #[cfg(feature = "raft")]
         "raft-election" => raft::Raft<checkers::model::election::Election>
-            as "Raft with clients that only ask who leads, for comparison with Bully and ring elections",
+            as "Raft with clients that only ask who leads, for comparison with Bully and ring elections"; is explored,
         #[cfg(feature = "baselines")]
         "unreplicated" => unreplicated::Unreplicated<checkers::model::kv::Kv>; is explored,
         #[cfg(feature = "baselines")]

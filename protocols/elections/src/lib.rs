@@ -11,7 +11,7 @@ use common::{Catalogue, family};
 #[inline]
 pub fn all() -> Catalogue {
     family! {
-        "bully" => bully::Bully,
-        "ring" => ring::Ring,
+        "bully" => bully::Bully; is explored,
+        "ring" => ring::Ring; is explored,
     }
 }

@@ -12,9 +12,9 @@ use common::{Catalogue, family};
 pub fn all() -> Catalogue {
     family! {
         "two-phase-commit" => two_phase_commit::TwoPhaseCommit; is explored,
-        "saga" => saga::Saga<Orders>,
+        "saga" => saga::Saga<Orders>; is explored,
         "saga-choreographed" => saga::Saga<Orders> as "sagas without an orchestrator: services react to events"
-            with saga::Config::choreographed,
-        "saga-transfer" => saga::Saga<Bank> as "bank transfers as sagas",
+            with saga::Config::choreographed; is explored,
+        "saga-transfer" => saga::Saga<Bank> as "bank transfers as sagas"; is explored,
     }
 }

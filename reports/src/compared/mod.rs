@@ -193,7 +193,8 @@ fn grows(compared: &Compared, growth: &Growth, line: &Line) -> String {
         Some(Between { median, from, to }) => {
             let [median, from, to] = [median, from, to].map(signed_power);
             format!(
-                "{measure} grows with {key} to the power {median} (95 % interval: {from} to {to})"
+                "{measure} {} with {key} to the power {median} (95 % interval: {from} to {to})",
+                if median.starts_with('-') { "falls" } else { "grows" }
             )
         }
         None => format!("{measure} is {}", join(&values)),

@@ -20,7 +20,7 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
     let mut before: BTreeMap<NodeId, usize> = BTreeMap::new();
     for row in &rows {
         let who = row.node.map_or("fault".to_owned(), |node| node.to_string());
-        let words = format!("{who} · {}\n{}", row.at.short(), row.words);
+        let words = format!("{who} · {}\n{}", row.when, row.words);
         let _ = writeln!(out, "    s{} [label = {}]", row.step, quoted(&words));
         let Some(node) = row.node else { continue };
         if let Some(earlier) = before.insert(node, row.step) {

@@ -16,7 +16,10 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
         [first, .., last] => format!("{first},{last}"),
     };
     for row in rows {
-        let words = escaped(&format!("{}  {}", row.at.short(), row.words));
+        if let (Some(to), Some((from, kind))) = (row.node, row.received) {
+            let _ = writeln!(out, "    {from}->>{to}: {}", escaped(kind));
+        }
+        let words = escaped(&format!("{}  {}", row.when, row.words));
         let over = row.node.map_or(all.clone(), |node| node.to_string());
         let _ = writeln!(out, "    Note over {over}: {words}");
         if let (Some(from), Some((to, kind))) = (row.node, row.arrow) {

@@ -21,18 +21,19 @@ pub(super) fn write(shown: &Shown<'_>) -> String {
     let mut y = 70;
     for row in &rows {
         let place = |node| columns.iter().position(|column| *column == node);
-        let _ = writeln!(
-            body,
-            "<text x=\"10\" y=\"{}\" class=\"time\">{}</text>",
-            y + 4,
-            row.at.short()
-        );
+        let _ = writeln!(body, "<text x=\"10\" y=\"{}\" class=\"time\">{}</text>", y + 4, row.when);
         match row.node.and_then(place) {
             Some(column) => {
                 let _ = writeln!(body, "<circle cx=\"{}\" cy=\"{y}\" r=\"4\"/>", x(column));
-                let arrow = row.arrow.as_ref().and_then(|(to, kind)| Some((place(*to)?, kind)));
-                if let Some((to, kind)) = arrow.filter(|(to, _)| *to != column) {
-                    let (from, to) = (x(column), x(to));
+                let sent = row
+                    .arrow
+                    .as_ref()
+                    .and_then(|(to, kind)| Some((column, place(*to)?, kind.as_str())));
+                let received =
+                    row.received.and_then(|(from, kind)| Some((place(from)?, column, kind)));
+                if let Some((from, to, kind)) = sent.or(received).filter(|(from, to, _)| from != to)
+                {
+                    let (from, to) = (x(from), x(to));
                     let short = if to > from { to - 7 } else { to + 7 };
                     let _ = writeln!(
                         body,

@@ -4,7 +4,7 @@ use super::Shown;
 use crate::explain::Explainer;
 use crate::lives::Lives;
 use crate::past::{RelevantSteps, relevant_steps};
-use results::{NodeId, Time};
+use results::NodeId;
 
 /// The important steps.
 pub(super) struct Tale {
@@ -20,13 +20,16 @@ pub(super) struct Told {
     pub step: usize,
     /// The place of the step whose work it continues after a disk sync, or else its own place.
     pub origin: usize,
-    pub at: Time,
+    /// Its time, or the number of its event.
+    pub when: String,
     /// The node. None for a fault.
     pub node: Option<NodeId>,
     /// What happened.
     pub words: String,
     /// The important message that it sent: the receiver and the kind.
     pub arrow: Option<(NodeId, String)>,
+    /// In an exact order of events: the sender and the kind of what it received.
+    pub received: Option<(NodeId, &'static str)>,
 }
 
 impl Tale {
@@ -45,7 +48,8 @@ impl Tale {
             Told {
                 step: row.step,
                 origin: row.origin,
-                at: step.at,
+                received: row.event.as_ref().and_then(|event| event.received),
+                when: row.event.map_or_else(|| step.at.short(), |event| event.label),
                 node: step.node,
                 words,
                 arrow: row.arrow,

@@ -2,7 +2,7 @@
 
 use super::Wording;
 use crate::id::NodeId;
-use crate::time::Span;
+use crate::time::{Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The keys of the tables are places of steps.
@@ -19,6 +19,8 @@ pub struct Details {
     pub kills: BTreeSet<String>,
     /// The properties that the scenario expects to fail.
     pub breaks: Vec<String>,
+    /// The steps before this time follow an exact order of events.
+    pub ordered_until: Option<Time>,
     /// The steps that refuse a request.
     pub refusals: BTreeSet<usize>,
     /// The changes of timers, in order: the step, the name, and the length unless the timer is cancelled.

@@ -1,32 +1,25 @@
-//! From a scenario to the cluster that is explored: its requests, its bounds, and what can be checked.
+//! From a scenario to the cluster that is explored: its requests, its bounds and its assumptions.
 
+use super::properties::{self, Properties, facts_of, goals};
 use crate::campaign::corpus::Input;
-use crate::format::{Count, Explore, numbered};
+use crate::format::{Count, Expect, Explore, numbered};
+use crate::near;
 use crate::run::{Case, Runner};
-use explorer::{MOST, Model};
+use explorer::{MOST, Model, Scope, Sought};
 use results::explored::Bounds;
 use sim_core::drive::handlers::Handlers;
 use sim_core::fault::{FaultKind, Plan};
 use sim_core::settings::Transport;
-use sim_core::{NodeId, Time};
+use sim_core::{Fact, NodeId, Time};
 
-/// The properties whose verdict follows from the history and from the set of these facts.
-const COMPLETE: &[(&str, &[&str])] = &[
-    ("no-panic", &[]),
-    ("linearizable", &[]),
-    ("serializable", &[]),
-    ("single-leader", &["leads"]),
-    ("election-safety", &["leads"]),
-    ("agreement", &["commits", "installs"]),
-    ("state-machine-safety", &["commits", "installs"]),
-    ("exactly-once", &["executes"]),
-    ("outcomes-agree", &["concludes"]),
-    ("outcome-stands", &["concludes"]),
+/// The requests for the shipped services. The two of a list conflict.
+const USUAL: [&[&str]; 5] = [
+    &["put x 1", "get x"],
+    &["propose 1 1", "propose 1 2"],
+    &["transfer 1 2 5", "audit 2"],
+    &["place 1 by 1 for 1 of 1 to 1"],
+    &["leader"],
 ];
-
-/// Requests that conflict, for the shipped services.
-const USUAL: [[&str; 2]; 3] =
-    [["put x 1", "get x"], ["propose 1 1", "propose 1 2"], ["transfer 1 2 5", "audit 2"]];
 
 /// All that a search needs.
 pub struct Setup<'a> {
@@ -38,16 +31,13 @@ pub struct Setup<'a> {
     pub handlers: Box<dyn Handlers>,
     /// The largest bounds.
     pub bounds: Bounds,
-    /// The requests as they were written.
+    /// Its assumptions and further questions.
+    #[doc(hidden)]
+    pub scope: Scope,
+    /// The requests and the facts of `reach`, as they were written.
     pub(super) requests: Vec<String>,
-    /// The properties whose violation counts, and the other promises with the reason.
-    pub(super) wanted: Vec<String>,
-    pub(super) unchecked: Vec<(String, String)>,
-}
-
-/// The facts from which the verdict on a property follows, if it does.
-pub(super) fn facts_of(property: &str) -> Option<&'static [&'static str]> {
-    COMPLETE.iter().find(|(name, _)| *name == property).map(|(_, facts)| *facts)
+    pub(super) reach: Vec<String>,
+    pub(super) properties: Properties,
 }
 
 impl<'a> Setup<'a> {
@@ -71,13 +61,9 @@ impl<'a> Setup<'a> {
                 }
             }));
         };
-        let case = case(runner, nodes)?;
-        if entry.drift_bound(&case.options) < 1_000_000
-            || entry.delay_bound(&case.options).is_some()
-        {
-            return Err(refused(
-                "with these options, its promises depend on clocks or on a maximum delay",
-            ));
+        let case = case(runner, nodes.or(keys.nodes))?;
+        if entry.drift_bound(&case.options) < 1_000_000 {
+            return Err(refused("with these options, its promises depend on clocks"));
         }
         let requests = keys.requests.clone().map_or_else(|| usual_requests(runner), Ok)?;
         let promises = entry.promises(&case.options);
@@ -91,19 +77,26 @@ impl<'a> Setup<'a> {
                 .collect::<Result<_, _>>()?,
             liars: liars(runner, &case, keys)?,
             lies: entry.lies().iter().map(|(name, _)| *name).collect(),
-            has_streams: scenario.network.transport == Transport::Stream,
+            has_streams: keys.ordered.unwrap_or(scenario.network.transport == Transport::Stream),
             tears: entry.survives(&case.options).contains(&FaultKind::TornCrash),
             // Shipped protocols draw in most steps, mainly for their timers.
             draws: if entry.is_shipped() { 32 } else { 256 },
             samples: keys.samples.unwrap_or(if entry.is_shipped() { 500 } else { 10_000 }),
             ..Model::default()
         };
-        let (wanted, unchecked) = properties(runner, &case, bounds, &model);
-        model.facts = wanted.iter().filter_map(|name| facts_of(name)).flatten().copied().collect();
-        // This is slow, and the main promises of a shipped protocol follow from its facts.
-        model.judges_combinations = !entry.is_shipped()
-            && model.samples > 0
-            && wanted.iter().any(|name| facts_of(name).is_none());
+        let expect = properties::expected(runner, keys)?;
+        let mut scope = scope(runner, &case, keys, &expect)?;
+        let properties = Properties::of(runner, &case, (expect, bounds), (&model, &scope));
+        model.facts =
+            entry.properties().into_iter().flat_map(properties::tracked).copied().collect();
+        // This is slow. It is not needed if the main promises of a shipped protocol follow from its facts.
+        let has_main =
+            promises.iter().any(|one| facts_of(one.property).is_some_and(|all| !all.is_empty()));
+        scope.judges_steps = entry.is_shipped() && model.samples > 0 && !has_main;
+        model.judges_combinations = scope.judges_steps
+            || !entry.is_shipped()
+                && model.samples > 0
+                && properties.wanted.iter().any(|name| facts_of(name).is_none());
         let operations = Vec::from_iter(model.requests.iter().map(|(text, _)| text.clone()));
         let code = (explorable.code)(&case.options, case.nodes, &operations);
         model.matching = code.matching;
@@ -115,8 +108,9 @@ impl<'a> Setup<'a> {
                 handlers: code.handlers,
                 bounds,
                 requests,
-                wanted,
-                unchecked,
+                scope,
+                reach: keys.reach.clone().unwrap_or_default(),
+                properties,
             }),
         }
     }
@@ -155,9 +149,9 @@ fn bounds(keys: &Explore, requests: usize, tolerates_crashes: bool) -> Result<Bo
         keys.duplicates.unwrap_or(0),
         keys.lies.unwrap_or(0),
     ];
-    let names = ["requests", "operations", "timeouts", "crashes", "duplicates", "lies"];
+    let names = ["requests"].into_iter().chain(Bounds::NAMES);
     let values = [requests].into_iter().chain(all.map(usize::from));
-    match names.iter().zip(values).find(|(_, value)| *value > MOST.into()) {
+    match names.zip(values).find(|(_, value)| *value > MOST.into()) {
         Some((name, value)) => Err(format!("{value} {name} are too many; write at most {MOST}")),
         None => Ok(Bounds::of(all)),
     }
@@ -172,7 +166,10 @@ fn usual_requests(runner: &Runner<'_>) -> Result<Vec<String>, String> {
         return Ok(listed.iter().map(|one| one.op.clone()).collect());
     }
     let drawn = entry.example_ops(load).into_iter().take(2).collect();
-    let mut lists = USUAL.iter().map(|pair| pair.map(str::to_owned).to_vec()).chain([drawn]);
+    let mut lists = USUAL
+        .iter()
+        .map(|list| Vec::from_iter(list.iter().map(ToString::to_string)))
+        .chain([drawn]);
     lists.find(|list| list.iter().all(|text| entry.reads_op(text).is_some())).ok_or_else(|| {
         format!(
             "the service of {} cannot read requests; implement `Service::read_op`",
@@ -232,49 +229,65 @@ fn liars(runner: &Runner<'_>, case: &Case<'_>, keys: &Explore) -> Result<Vec<Nod
     names.iter().map(|name| node(name, nodes)).collect()
 }
 
-/// The properties whose violation counts, and the other promises with the reason.
-fn properties(
+/// A fact of `reach`: its name, perhaps a detail, and perhaps `@` with a node.
+fn sought(text: &str, nodes: u32) -> Result<Sought, String> {
+    let mut sought = Sought::default();
+    let lower = text.to_lowercase();
+    let (fact, at) = lower.split_once('@').map_or((&*lower, None), |(fact, at)| (fact, Some(at)));
+    let (name, detail) = fact.trim().split_once(' ').unwrap_or((fact.trim(), ""));
+    let name = if name == "decides" { "commits" } else { name };
+    sought.node = at.map(|at| node(at.trim(), nodes)).transpose()?;
+    sought.name = Fact::EVENTS.into_iter().find(|known| *known == name).ok_or_else(|| {
+        let help = near::did_you_mean(name, Fact::EVENTS);
+        format!(
+            "`reach` has the unknown fact `{name}`; {}",
+            help.unwrap_or_else(|| format!("write one of {}", Fact::EVENTS.join(", ")))
+        )
+    })?;
+    let wrong = |help: &str| format!("`reach` cannot take `{text}`; after `{name}`, write {help}");
+    sought.detail = match (name, detail.trim()) {
+        (_, "") => None,
+        ("votes", "yes") | ("concludes", "commit") => Some(1),
+        ("votes", "no") | ("concludes", "abort") => Some(0),
+        ("votes", _) => return Err(wrong("`yes` or `no`")),
+        ("concludes", _) => return Err(wrong("`commit` or `abort`")),
+        (
+            "campaigns" | "leads" | "follows" | "commits" | "truncates" | "does" | "undoes"
+            | "declines",
+            number,
+        ) => Some(number.parse().map_err(|_| wrong("a number, or a node as in `@ n1`"))?),
+        _ => return Err(wrong("nothing, or a node as in `@ n1`")),
+    };
+    Ok(sought)
+}
+
+fn scope(
     runner: &Runner<'_>,
     case: &Case<'_>,
-    bounds: Bounds,
-    model: &Model,
-) -> (Vec<String>, Vec<(String, String)>) {
-    let entry = runner.entry();
-    let (promises, required) = (entry.promises(&case.options), &runner.scenario.expect.holds);
-    let duplicates = if model.has_streams { 0 } else { bounds.duplicates };
-    let faults = [
-        (FaultKind::Delay, (case.nodes > 1).into()),
-        (FaultKind::Crash, bounds.crashes),
-        (FaultKind::Duplicate, duplicates),
-        (FaultKind::Forge, bounds.lies),
-    ];
-    let has_many_liars = model.liars.len() > entry.liars(&case.options, case.nodes) as usize;
-    let (mut wanted, mut unchecked) = (vec!["no-panic".to_owned()], Vec::<(String, String)>::new());
-    let required = required.iter().map(|name| (name.as_str(), None));
-    for (name, under) in required.chain(promises.iter().map(|one| (one.property, Some(&one.under))))
-    {
-        let lacks = |(kind, bound): &&(FaultKind, u8)| {
-            *bound > 0 && under.is_some_and(|under| !under.contains(kind))
-        };
-        let why = match faults.iter().find(lacks) {
-            _ if wanted
-                .iter()
-                .chain(unchecked.iter().map(|(known, _)| known))
-                .any(|known| known == name) =>
-            {
-                continue;
-            }
-            _ if entry.endings().contains(&name) => "liveness needs time".to_owned(),
-            Some((kind, _)) => format!("not promised under `{kind}`"),
-            None if has_many_liars && under.is_some() => {
-                "not promised with this many Byzantine nodes".to_owned()
-            }
-            None => {
-                wanted.push(name.to_owned());
-                continue;
-            }
-        };
-        unchecked.push((name.to_owned(), why));
+    keys: &Explore,
+    expect: &Expect,
+) -> Result<Scope, String> {
+    let (entry, mut scope) = (runner.entry(), Scope::default());
+    scope.is_timely = keys.timely.unwrap_or(entry.delay_bound(&case.options).is_some());
+    scope.stays_down = keys.restarts == Some(false);
+    if let Some(names) = &keys.crashing {
+        let named: Vec<_> =
+            names.iter().map(|name| node(name, case.nodes)).collect::<Result<_, _>>()?;
+        scope.spared = (0..case.nodes).map(NodeId).filter(|node| !named.contains(node)).collect();
     }
-    (wanted, unchecked)
+    let is_asked =
+        expect.holds.iter().chain(&expect.breaks).any(|name| goals(entry).contains(&name.as_str()));
+    scope.continues = keys.dead_ends.unwrap_or(entry.is_shipped() || is_asked);
+    scope.sought = keys
+        .reach
+        .iter()
+        .flatten()
+        .map(|text| sought(text, case.nodes))
+        .collect::<Result<_, _>>()?;
+    match scope.sought.len() {
+        many if many > MOST.into() => {
+            Err(format!("{many} facts in `reach` are too many; write at most {MOST}"))
+        }
+        _ => Ok(scope),
+    }
 }

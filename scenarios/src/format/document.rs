@@ -121,25 +121,15 @@ fn spell_out(table: &mut DeTable<'_>) {
     }
 }
 
-/// The scenario of a file with `[swarm]`, with these values chosen.
-fn chosen(
-    swarm: &Swarm,
-    choices: &[Option<usize>],
-    catalogue: &Catalogue,
-    found: &mut Diagnostics,
-) -> Option<Scenario> {
-    let table = parse(&swarm.text, catalogue, found)?;
-    document(&swarm.text, table, swarm.variant, choices, catalogue, found)
-}
-
 /// Checks every value that a seed may draw, one at a time, so that errors are reported before the first run.
 fn each_value(swarm: &Swarm, catalogue: &Catalogue, found: &mut Diagnostics) {
+    let Some(table) = parse(&swarm.text, catalogue, found) else { return };
     for (place, draw) in swarm.draws.iter().enumerate() {
         for value in 0..draw.values.len() {
             let mut choices: Choices = vec![None; swarm.draws.len()];
             choices[place] = Some(value);
             let mut alone = Diagnostics::default();
-            chosen(swarm, &choices, catalogue, &mut alone);
+            document(&swarm.text, table.clone(), swarm.variant, &choices, catalogue, &mut alone);
             if !alone.is_empty() {
                 found.take(alone);
                 break;
@@ -155,22 +145,24 @@ pub fn drawn(
     mut choices: Choices,
     catalogue: &Catalogue,
 ) -> Option<(Scenario, Choices)> {
-    let try_it = |choices: &Choices| {
-        let mut found = Diagnostics::default();
-        let scenario = chosen(swarm, choices, catalogue, &mut found);
+    let table = parse(&swarm.text, catalogue, &mut Diagnostics::default())?;
+    let with_first = |count: usize, choices: &Choices| {
+        let (mut found, mut choices) = (Diagnostics::default(), choices.clone());
+        choices[count..].fill(None);
+        let scenario =
+            document(&swarm.text, table.clone(), swarm.variant, &choices, catalogue, &mut found);
         scenario.filter(|_| found.is_empty())
     };
-    if let Some(scenario) = try_it(&choices) {
-        return Some((scenario, choices));
-    }
-    let mut fitting: Choices = vec![None; choices.len()];
-    for place in 0..choices.len() {
-        fitting[place] = choices[place].take();
-        if try_it(&fitting).is_none() {
-            fitting[place] = None;
+    let mut fitting = 0;
+    loop {
+        if let Some(scenario) = with_first(choices.len(), &choices) {
+            return Some((scenario, choices));
         }
+        let misfits =
+            |place: &usize| choices[*place].is_some() && with_first(place + 1, &choices).is_none();
+        fitting = (fitting..choices.len()).find(misfits)?;
+        choices[fitting] = None;
     }
-    try_it(&fitting).map(|scenario| (scenario, fitting))
 }
 
 /// The file, or one variant of it; nothing if a required key is missing or wrong.

@@ -41,6 +41,7 @@ mod renamed;
 mod scenario;
 mod schema;
 mod section;
+mod setting;
 mod slips;
 mod swarm;
 mod target;
@@ -69,6 +70,8 @@ pub use scenario::FaultKinds as Kinds;
 pub use scenario::{Clients, Count, FaultKinds, Nemesis, Scenario, Subject};
 pub use schema::schema;
 pub(crate) use section::with_section;
+#[doc(hidden)]
+pub use setting::Setting;
 pub use swarm::{Choices, Draw, Swarm};
 pub(crate) use target::numbered;
 pub use variants::Variant;

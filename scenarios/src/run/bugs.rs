@@ -4,6 +4,7 @@
 
 use super::{Case, Extras, Runner};
 use crate::format::with_section;
+use common::run::ordered::{order_of, with_order};
 use common::{Entry, Options};
 use sim_core::Fact;
 use sim_core::outcome::{Finding, Outcome};
@@ -22,7 +23,7 @@ impl Idle {
 }
 
 /// The options without one of their bugs. None if they do not plant it.
-fn without(entry: &dyn Entry, options: &Options, bug: &str) -> Option<Options> {
+pub(crate) fn without(entry: &dyn Entry, options: &Options, bug: &str) -> Option<Options> {
     entry.planted(options).iter().find(|id| *id == bug)?;
     let mut section = entry.write_options(options);
     let lists = section.iter_mut().filter(|(key, _)| key.ends_with("bugs"));
@@ -59,7 +60,19 @@ impl Runner<'_> {
         (case, outcome): (&Case<'_>, &Outcome),
         is_stopped: &dyn Fn() -> bool,
     ) -> Option<bool> {
-        let sound = Case { options: without(self.entry, &case.options, bug)?, ..case.clone() };
+        self.is_same_with(without(self.entry, &case.options, bug)?, (case, outcome), is_stopped)
+    }
+
+    /// Whether other options give the same run.
+    pub(crate) fn is_same_with(
+        &self,
+        options: Options,
+        (case, outcome): (&Case<'_>, &Outcome),
+        is_stopped: &dyn Fn() -> bool,
+    ) -> Option<bool> {
+        let options =
+            order_of(&case.options).into_iter().fold(options, |it, order| with_order(&it, order));
+        let sound = Case { options, ..case.clone() };
         let other = self.run_unless(&sound, Extras::default(), is_stopped)?.outcome;
         let course = |one: &Outcome| (one.steps, one.lasted);
         // Some properties are not checked while a bug is planted.

@@ -1,6 +1,6 @@
 //! An exact order of events, as `explore` finds it. [`World::follow`](crate::World::follow) runs it.
 
-use crate::{NodeId, Time};
+use crate::{NodeId, Span, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -14,6 +14,35 @@ pub struct Order {
     pub liars: Vec<NodeId>,
     /// The events.
     pub turns: Vec<Turn>,
+}
+
+impl Order {
+    /// Its last turn, if a normal run continues after it.
+    #[doc(hidden)]
+    pub fn continuation(&self) -> Option<&Turn> {
+        self.turns.last().filter(|turn| turn.event == Happening::Continue)
+    }
+
+    /// The true time of its last turn, in a cluster of this size.
+    #[doc(hidden)]
+    pub fn end(&self, nodes: u32) -> Time {
+        time_after(self.turns.len(), nodes)
+    }
+
+    /// The number of events after all nodes have started. A crash with a restart at once is one event.
+    #[doc(hidden)]
+    pub fn events(&self, nodes: u32) -> u32 {
+        let counts = |pair: &&[Turn]| match (&pair[0].event, &pair[1].event) {
+            (Happening::Crash { .. }, Happening::Boot) => pair[0].node != pair[1].node,
+            (_, event) => *event != Happening::Continue,
+        };
+        self.turns.windows(2).skip(nodes as usize - 1).filter(counts).count() as u32
+    }
+}
+
+/// The true time after this many turns. The first turns start the nodes, and each other takes a millisecond.
+pub(crate) fn time_after(turns: usize, nodes: u32) -> Time {
+    Time::ZERO + Span::millis((turns as u64).saturating_sub(nodes.into()))
 }
 
 /// One event at a node.
@@ -49,6 +78,8 @@ pub enum Happening {
     Timer { hash: u64 },
     /// The node crashes. Its disk keeps this many of the writes that were not synced.
     Crash { keeps: usize },
+    /// The messages in flight are lost, all clocks show the time of this turn, and a normal run continues.
+    Continue,
 }
 
 /// How a Byzantine sender changes a message.

@@ -38,7 +38,7 @@ impl<P: Process> World<P> {
 
     /// Shows a step to the observers and carries out those of its effects that need not wait for a sync.
     #[inline(never)]
-    fn release(
+    pub(super) fn release(
         &mut self,
         machine: Machine,
         event: u64,

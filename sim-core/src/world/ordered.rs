@@ -4,13 +4,13 @@ use super::faults::Observed;
 use super::{Event, World, copy};
 use crate::clock::Clock;
 use crate::drive::handlers::request;
-use crate::drive::order::{Forgery, Happening, Order, Turn};
+use crate::drive::order::{Forgery, Happening, Order, Turn, time_after};
 use crate::drive::stable::stable_hash;
 use crate::fault::{Fault, FaultId, FaultKind, Target};
-use crate::observe::{ClientCause, ClientStep, FaultPhase, Observer};
+use crate::observe::{Cause, ClientCause, ClientStep, FaultPhase, Observer};
 use crate::seal::{Liar, Spoiled};
 use crate::service::{Answer, ClientEffect, Ending, Service};
-use crate::{NodeId, Process, Rng, Span, Time};
+use crate::{NodeId, Process, Rng, Time};
 
 type Found<P> = Option<(u64, Event<P>)>;
 
@@ -28,8 +28,7 @@ impl<P: Process> World<P> {
         for (place, turn) in order.turns.iter().enumerate() {
             let is_repeated =
                 order.turns[..place].iter().any(|earlier| earlier.event == turn.event);
-            self.env.now =
-                Time::ZERO + Span::millis((place as u64 + 1).saturating_sub(count.into()));
+            self.env.now = time_after(place + 1, count);
             if turn.node.0 >= count || self.take_turn(order, turn, is_repeated, observer).is_none()
             {
                 return false;
@@ -54,11 +53,15 @@ impl<P: Process> World<P> {
         is_repeated: bool,
         observer: &mut dyn Observer<P>,
     ) -> Option<()> {
-        let (machine, now) = (turn.node.0, self.env.now);
+        let machine = turn.node.0;
         self.env.node_streams[machine as usize] = Rng::at(turn.draws);
+        self.set_clock(machine, turn.clock);
         let node = &mut self.nodes.list[machine as usize];
-        node.extras().clock = Clock::showing(turn.clock, now);
         let (id, event) = match turn.event {
+            Happening::Continue => {
+                self.let_time_run(turn);
+                return Some(());
+            }
             Happening::Boot => {
                 self.boot(machine, observer);
                 return Some(());
@@ -109,20 +112,89 @@ impl<P: Process> World<P> {
                 (id, event)
             }
             Happening::Request { client } => {
-                let request = request::<P::Service>(client, &order.requests)?;
-                let effects = [
-                    ClientEffect::Invoke { id: request.id, op: copy(&request.op) },
-                    ClientEffect::Ask { to: turn.node, request: copy(&request) },
-                ];
-                observer.client(&self.step_of_client(client, &effects[usize::from(is_repeated)..]));
+                let event = self.ask_once(order, (client, turn.node), is_repeated, observer)?;
                 self.env.event_id += 1;
-                (
-                    self.env.event_id,
-                    Event::Request { to: machine, request, spoiled: Spoiled::default() },
-                )
+                (self.env.event_id, event)
             }
         };
         self.handle(machine, id, &event, observer).then_some(())
+    }
+
+    /// The step in which a client sends its request.
+    fn ask_once(
+        &mut self,
+        order: &Order,
+        (client, to): (u32, NodeId),
+        is_repeated: bool,
+        observer: &mut dyn Observer<P>,
+    ) -> Option<Event<P>> {
+        let request = request::<P::Service>(client, &order.requests)?;
+        let effects = [
+            ClientEffect::Invoke { id: request.id, op: copy(&request.op) },
+            ClientEffect::Ask { to, request: copy(&request) },
+        ];
+        observer.client(&self.step_of_client(client, &effects[usize::from(is_repeated)..]));
+        Some(Event::Request { to: to.0, request, spoiled: Spoiled::default() })
+    }
+
+    /// The timers of the node keep their ends on its clock.
+    fn set_clock(&mut self, machine: u32, local: Time) {
+        let (node, now) = (&mut self.nodes.list[machine as usize], self.env.now);
+        let old = std::mem::replace(&mut node.extras().clock, Clock::showing(local, now));
+        for alarm in node.timers.iter_mut().filter(|it| it.deadline != Time::NEVER) {
+            alarm.deadline = now + old.now(alarm.deadline).since(local);
+        }
+    }
+
+    /// See [`Happening::Continue`].
+    fn let_time_run(&mut self, turn: &Turn) {
+        self.queue.retain(&mut |_, _| false);
+        for node in 0..self.env.settings.nodes {
+            self.env.node_streams[node as usize] = Rng::named(turn.draws, node.into());
+            self.set_clock(node, turn.clock);
+            for place in 0..self.nodes.list[node as usize].timers.len() {
+                let alarm = &mut self.nodes.list[node as usize].timers[place];
+                alarm.queued = alarm.deadline;
+                let (at, timer) = (alarm.deadline, alarm.timer);
+                if at != Time::NEVER {
+                    self.push(at, Event::Timer { node, timer });
+                }
+            }
+        }
+        // The world still plays the clients, so their answers must stay in their inboxes.
+        self.clients.iter_mut().for_each(|client| client.paused = 1);
+    }
+
+    /// After [`Happening::Continue`]: each client without an answer asks the next node. Returns the first such client.
+    /// Without a `round`, the invariants see the nodes once more instead, because a stuck cluster may take no step.
+    #[doc(hidden)]
+    pub fn ask_again(
+        &mut self,
+        order: &Order,
+        round: Option<u32>,
+        observer: &mut dyn Observer<P>,
+    ) -> Option<u32> {
+        let (now, mut first) = (self.env.now, None);
+        let Some(round) = round else {
+            let (machine, _) = self.nodes.live().next()?;
+            self.release(machine, 0, Cause::Synced, now, &mut Vec::new(), observer);
+            return None;
+        };
+        for client in 0..self.clients.len() as u32 {
+            let inbox = &mut self.clients[client as usize].inbox;
+            inbox.retain(|(_, it)| matches!(it, Event::Answer { answer: Answer::Done(_), id, .. } if id.number == 1));
+            let returns =
+                |turn: &Turn| turn.returns.checked_shr(client).is_some_and(|bits| bits & 1 == 1);
+            if inbox.is_empty() && !order.turns.iter().any(returns) {
+                let has_asked = round > 0
+                    || order.turns.iter().any(|it| it.event == Happening::Request { client });
+                let to = NodeId(round % self.env.settings.nodes);
+                let event = self.ask_once(order, (client, to), has_asked, observer)?;
+                self.push(now, event);
+                first = first.or(Some(client));
+            }
+        }
+        first
     }
 
     /// Passes their first reply to these clients. All other answers are lost.

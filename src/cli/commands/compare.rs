@@ -33,7 +33,7 @@ pub fn run(app: &App, args: &Compare) -> Exit {
 
 fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
     let form = args.output.as_deref().map(form).transpose()?;
-    let read = |what: &String| sources::find(app.catalogue, family(what));
+    let read = |what: &String| sources::named(app.catalogue, family(what));
     let sources: Vec<Source> =
         scenarios(app, args)?.iter().map(read).collect::<Result<_, Error>>()?;
     let runners = runners(app, args, &sources)?;
@@ -62,6 +62,13 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
     } else if !app.manner.quiet || exit > Some(Exit::Held) {
         app.say(&compared::text(&compared, app.manner.verbose, crate::cli::report::layout(app)));
     }
+    for note in caveats(app, args, &sources, &runners) {
+        if app.is_json() || app.manner.quiet {
+            app.warn(&note)
+        } else {
+            app.say(&format!("Warning: {note}."))
+        }
+    }
     if let (Some(path), Some(form)) = (&args.output, form) {
         write_whole(path, form(&compared).as_bytes())?;
     }
@@ -70,6 +77,39 @@ fn compared(app: &App, args: &Compare) -> Result<Exit, Error> {
     }
     let exit = exit.unwrap_or_default();
     Ok(if app.is_stopped() { exit.max(Exit::Interrupted) } else { exit })
+}
+
+/// Why this may not be the comparison that the user has meant.
+fn caveats(
+    app: &App,
+    args: &Compare,
+    sources: &[Source],
+    runners: &[(String, Runner<'_>)],
+) -> Vec<String> {
+    let (list, mut all) = (args.scenarios.join(","), Vec::new());
+    let files = Vec::from_iter(
+        sources.iter().map(|one| one.name.clone()).filter(|name| name.ends_with(".toml")),
+    );
+    if files.len() > 1 && sources::protocols(app.catalogue, &list).is_some() {
+        let (files, program) = (reports::words::join(&files), program::typed());
+        all.push(format!(
+            "this compares the files {files}; `{program} compare {list}` compares the protocols"
+        ));
+    }
+    let mut entries =
+        runners.iter().map(|(_, runner)| runner.entry()).filter(|_| sources.len() > 1);
+    if let Some(first) = entries.next()
+        && let Some(other) = entries.find(|other| {
+            other.name() != first.name() && !library::have_same_service(first, *other)
+        })
+    {
+        all.push(format!(
+            "{} and {} offer different services, so their operations are not the same",
+            first.name(),
+            other.name()
+        ));
+    }
+    all
 }
 
 /// The scenarios of the command line. Names of protocols together are one scenario.

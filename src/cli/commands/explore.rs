@@ -3,19 +3,20 @@
 use crate::cli::app::{App, Exit, on_cores};
 use crate::cli::args::Explore;
 use crate::cli::error::Error;
-use crate::cli::names;
-use crate::cli::program;
 use crate::cli::progress::Counter;
 use crate::cli::report::{One, Wanted, layout};
 use crate::cli::sources::{self, Source};
+use crate::cli::{failure_file, files, names, program, settings, strict, terminal};
 use crate::failures::file::replay_command;
 use crate::failures::story::about_property;
 use crate::failures::{breach_of, write_alone};
 use crate::recorded::limits::Limits;
 use reports::words::count;
-use scenarios::explore::{Setup, Stage, explore};
+use scenarios::explore::{
+    Exploration, Setup, Shows, Stage, Witness, smallest_cluster, with_witnesses,
+};
 use scenarios::failure::Failure;
-use scenarios::run::Runner;
+use scenarios::run::{Case, Runner};
 use sim_core::outcome::Verdict;
 use sim_core::summary::SeedViolation;
 use std::path::Path;
@@ -24,6 +25,7 @@ use std::time::Duration;
 /// Explores each protocol and variant of a scenario.
 pub fn run(app: &App, args: &Explore) -> Exit {
     let done = source(app, &args.what)
+        .and_then(|source| settings::apply(app.catalogue, source))
         .and_then(|source| Ok(on_cores(args.jobs, |_| each(app, args, &source))??));
     done.unwrap_or_else(|why| app.complain(why))
 }
@@ -32,12 +34,12 @@ pub fn run(app: &App, args: &Explore) -> Exit {
 fn source(app: &App, what: &str) -> Result<Source, Error> {
     let protocols = sources::protocols(app.catalogue, what).filter(|_| !Path::new(what).is_file());
     let Some([entry]) = protocols.as_deref() else { return sources::find(app.catalogue, what) };
-    let (name, sizes) = (entry.name(), entry.sizes());
+    let name = entry.name();
     let shipped = format!("{name}/explore");
     if entry.is_shipped() && sources::shipped(&shipped).is_some() {
         return sources::find(app.catalogue, &shipped);
     }
-    let nodes = entry.tolerating(1).clamp(*sizes.start(), *sizes.end());
+    let nodes = smallest_cluster(*entry);
     let text = format!(
         "title = \"{name} in a small cluster\"\nprotocol = {name:?}\nnodes = {nodes}\nduration = \"1s\"\n"
     );
@@ -55,27 +57,44 @@ fn each(app: &App, args: &Explore, source: &Source) -> Result<Exit, String> {
         });
         app.is_stopped().then(|| "the search was interrupted".to_owned()).or_else(&limit)
     };
+    let mut all = Vec::new();
     for (scenario, subject) in source.scenario.members() {
         let bugs = names::all_bugs_of(app.catalogue, subject, &args.bug)?;
         let runner = Runner::new(app.catalogue, &source.name, scenario, subject, &bugs)?;
         let setup = Setup::new(&runner, &keys(args, &runner), args.nodes)
             .map_err(|why| format!("{}: {why}", runner.name))?;
-        let (mut result, failure) = explore(&runner, setup, &source.text, &mut stops);
+        let fewer = smallest_cluster(runner.entry()).max(3);
+        if setup.model.nodes > fewer + 1 && args.nodes.is_none() && !app.manner.quiet {
+            terminal::note(&format!(
+                "{} nodes can have very many states; try --nodes {fewer}",
+                setup.model.nodes
+            ));
+        }
+        let (mut result, runs) = with_witnesses(&runner, setup, &source.text, &mut stops);
         counter.clear();
-        let (replay, story) =
-            failure.map(|failure| keep(app, args, &runner, failure)).transpose()?.unzip();
-        result.replay = replay;
+        if args.strict {
+            strict::require_of_search(&mut result);
+        }
+        let [story, plain] = stories(app, args, &runner, &mut result, runs)?;
         if app.is_json() {
             app.say(&serde_json::to_string(&result).map_err(|e| e.to_string())?);
         } else if !app.manner.quiet || result.verdict != Verdict::Holds {
-            app.say(&reports::explored::text(&result, &story.unwrap_or_default(), layout(app)));
+            app.say(&reports::explored::text(&result, &story, layout(app)));
+        } else {
+            reports::explored::limits(&result).iter().for_each(|limit| app.warn(limit));
         }
-        if app.is_stopped() && result.stopped.is_some() {
-            return Ok(exit.max(Exit::Interrupted));
+        let is_interrupted = app.is_stopped() && result.stopped.is_some();
+        exit = exit.max(if is_interrupted { Exit::Interrupted } else { result.verdict.into() });
+        all.push((result, plain));
+        if is_interrupted {
+            break;
         }
-        exit = exit.max(result.verdict.into());
     }
-    Ok(exit)
+    let junit = args
+        .junit
+        .as_ref()
+        .map(|path| files::write_whole(path, reports::junit::explored(&all).as_bytes()));
+    Ok(junit.and_then(Result::err).map_or(exit, |why| exit.and(app.complain(why))))
 }
 
 /// The section `[explore]`, with the arguments in the place of its keys.
@@ -89,34 +108,67 @@ fn keys(args: &Explore, runner: &Runner<'_>) -> scenarios::format::Explore {
     keys.crashes = args.crashes.or(keys.crashes);
     keys.duplicates = args.duplicates.or(keys.duplicates);
     keys.lies = args.lies.or(keys.lies);
+    if !args.reach.is_empty() {
+        keys.reach = Some(args.reach.clone());
+    }
     keys
 }
 
-/// Writes a failure and its page. Returns the command that replays it, and its story.
-fn keep(
+/// The stories of the first witness and of those that were asked for: for the terminal, and without colours. This
+/// also stores their failures, and writes the page of the first.
+fn stories(
     app: &App,
     args: &Explore,
     runner: &Runner<'_>,
-    mut failure: Failure,
-) -> Result<(String, String), String> {
+    result: &mut Exploration,
+    runs: Vec<(Case<'_>, Option<Failure>)>,
+) -> Result<[String; 2], String> {
+    let wanted = Wanted { page: args.report.as_deref(), exports: &args.export };
+    if runs.is_empty() && !wanted.is_empty() {
+        app.warn("there is no order to show, so --report and --export write nothing; try --reach");
+    }
+    let is_asked = |one: &Witness| result.violation.is_none() && one.shows != Shows::Unpromised;
+    let mut stories = [String::new(), String::new()];
+    // The first one is written last, so that `last` means it.
+    for (place, (witness, (case, failure))) in
+        result.witnesses.iter_mut().zip(runs).enumerate().rev()
+    {
+        if place > 0 && !is_asked(witness) && !app.manner.verbose {
+            continue;
+        }
+        let breach = failure.map(|failure| keep(app, args, failure)).unwrap_or_default();
+        let output = runner.run_case(&case, wanted.extras());
+        let (outcome, trace) = (&output.outcome, &output.trace.unwrap_or_default());
+        if place == 0 {
+            wanted.write(
+                app,
+                &One { runner, case: &case, outcome, trace, reproduce: &breach.replay },
+                &Path::to_path_buf,
+            )?;
+        }
+        for (story, layout) in stories.iter_mut().zip([layout(app), reports::Colour::Never.into()])
+        {
+            let text = match witness.shows {
+                Shows::Reached => reports::story::reached(&witness.name, trace, layout),
+                _ => reports::story::story(
+                    &breach,
+                    about_property(runner, &witness.name),
+                    trace,
+                    layout,
+                ),
+            };
+            story.insert_str(0, &(text + "\n"));
+        }
+        witness.replay = Some(breach.replay).filter(|line| !line.is_empty());
+    }
+    result.replay = result.violation.as_ref().and_then(|_| result.witnesses[0].replay.clone());
+    Ok(stories)
+}
+
+fn keep(app: &App, args: &Explore, mut failure: Failure) -> SeedViolation {
     let path = write_alone(&mut failure, &args.failures, program::stored())
         .inspect_err(|why| app.warn(why));
+    path.iter().for_each(|path| failure_file::mark_as_last(path));
     let replay = path.map(|path| replay_command(program::typed(), &path)).unwrap_or_default();
-    let (wanted, case) =
-        (Wanted { page: args.report.as_deref(), exports: &[] }, &failure.case(runner));
-    let output = runner.run_case(case, wanted.extras());
-    let trace = &output.trace.unwrap_or_default();
-    wanted.write(
-        app,
-        &One { runner, case, outcome: &output.outcome, trace, reproduce: &replay },
-        &Path::to_path_buf,
-    )?;
-    let breach = SeedViolation { replay, ..breach_of(&failure, 0) };
-    let story = reports::story::story(
-        &breach,
-        about_property(runner, &breach.property),
-        trace,
-        layout(app),
-    );
-    Ok((breach.replay, story))
+    SeedViolation { replay, ..breach_of(&failure, 0) }
 }

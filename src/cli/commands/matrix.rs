@@ -30,7 +30,7 @@ pub fn run(app: &App, args: &Compare) -> Result<Exit, Error> {
         [one] => one,
         _ => return Err("--matrix takes one scenario; its variants are the columns".into()),
     };
-    let source = sources::find(app.catalogue, what)?;
+    let source = sources::named(app.catalogue, what)?;
     if source.scenario.variants.is_empty() {
         return Err(format!(
             "{what} has no [variants]; --matrix needs one for each kind of fault, as in {SHIPPED}"

@@ -21,7 +21,7 @@ mod test;
 
 use crate::cli::app::{App, Exit};
 use crate::cli::args::{Cli, Command};
-use crate::cli::{external, files, names};
+use crate::cli::{external, files, names, settings};
 use protocols::Catalogue;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
@@ -42,6 +42,7 @@ pub fn run(catalogue: Catalogue, cli: Cli) -> ExitCode {
     if let Err(why) = names::correct(catalogue, &mut command) {
         return ExitCode::from(app.complain(why).code());
     }
+    settings::start(&command);
     warn_of_report(&app, &command);
     // The second Ctrl-C ends the process, in case the first one takes long. A replay or a build has nothing to keep.
     let is_replay = matches!(command, Command::Replay(_));
@@ -94,7 +95,7 @@ fn outputs(command: &Command) -> Vec<&Path> {
         Command::Replay(args) => (vec![&args.trace, &args.report], &*args.export),
         Command::Fuzz(args) => (vec![&args.junit, &args.json], &[][..]),
         Command::Merge(args) => (vec![&args.output, &args.junit], &[][..]),
-        Command::Explore(args) => (vec![&args.report], &[][..]),
+        Command::Explore(args) => (vec![&args.report, &args.junit], &*args.export),
         Command::Shrink(args) => (vec![&args.output], &[][..]),
         Command::Compare(args) => (vec![&args.output], &[][..]),
         Command::Check(args) => (vec![&args.report, &args.junit], &[][..]),

@@ -6,6 +6,7 @@ use crate::cli::files::{is_standard, write_whole};
 use crate::cli::{names, program};
 use protocols::Entry;
 use scenarios::near;
+use sim_core::fault::FaultKind;
 use std::path::{Path, PathBuf};
 
 /// Writes a scenario to a new file, or prints it.
@@ -54,6 +55,16 @@ fn write(app: &App, args: &New) -> Result<Exit, String> {
             program::quoted(&free.to_string_lossy())
         ));
     }
+    let names = app.catalogue.iter().map(|entry| entry.name());
+    if args.protocol.is_none()
+        && file.extension().is_none()
+        && let Some(help) = near::did_you_mean(&file.to_string_lossy(), names)
+    {
+        app.warn(&format!(
+            "there is no protocol `{}`, so this is the name of the file; {help}",
+            file.display()
+        ));
+    }
     Ok(Exit::Held)
 }
 
@@ -71,17 +82,32 @@ fn free_name(file: &Path) -> PathBuf {
     names.into_iter().find(|path| !path.exists()).unwrap_or_default()
 }
 
-/// A scenario that makes sense for any protocol. It has a key for bugs if there are known bugs, and clients if the
-/// protocol serves any.
+/// A scenario that makes sense for any protocol. It has a key for bugs if there are known bugs, clients if the
+/// protocol serves any, and only faults that its promises cover.
 fn scenario(entry: &dyn Entry) -> String {
     let has_clients = !entry.loads().is_empty();
+    let options = entry.default_options();
+    let (kinds, is_timely) = (entry.survives(&options), entry.delay_bound(&options).is_some());
+    let takes = |kind| entry.promises(&options).is_empty() || kinds.contains(&kind);
+    let is_quick = is_timely || !takes(FaultKind::Delay);
+    let title = match (takes(FaultKind::Crash), takes(FaultKind::Cut)) {
+        (true, true) => "A node crashes, and the network splits",
+        (true, false) => "A node crashes",
+        (false, true) => "The network splits",
+        (false, false) => "A cluster runs without faults",
+    };
+    let explore = explore(entry).unwrap_or_default();
     let parts = [
         (HEAD, true),
         (LIKE, !entry.products().is_empty()),
         (BUGS, !entry.bugs().is_empty()),
-        (NETWORK, true),
+        (if is_quick { QUICK_NETWORK } else { NETWORK }, true),
+        (LOSS, takes(FaultKind::Loss)),
         (CLIENTS, has_clients),
-        (FAULTS, true),
+        (CRASH, takes(FaultKind::Crash)),
+        (CUT, takes(FaultKind::Cut)),
+        (NEMESIS, true),
+        (&explore, true),
         (EXPECT, has_clients),
     ];
     let text: String = parts.iter().filter(|(_, wanted)| *wanted).map(|(part, _)| *part).collect();
@@ -100,6 +126,7 @@ fn scenario(entry: &dyn Entry) -> String {
             "\"minority | rest\""
         },
     )
+    .replace("TITLE", title)
     .replace("NAME", &format!("{:<24}", format!("{:?}", entry.name())))
     .replace("PRODUCT", &format!("{:<24}", format!("{product:?}")))
     .replace("LOAD", &format!("{:<27}", format!("{load:?}")))
@@ -109,11 +136,30 @@ fn scenario(entry: &dyn Entry) -> String {
     .replace("`splitbrain ", &format!("`{} ", program::name()))
 }
 
+/// Bounds within which `explore` ends soon, for the protocols that ship with such a search.
+fn explore(entry: &dyn Entry) -> Option<String> {
+    let (nodes, request, timeouts, crashes) =
+        match Some(entry.name()).filter(|_| entry.is_shipped())? {
+            "raft" | "multi-paxos" => (3, "put x 1", 1, 1),
+            "pbft" => (4, "put x 1", 0, 0),
+            "paxos" | "fast-paxos" => (3, "propose 1 1", 0, 1),
+            "two-phase-commit" => (3, "transfer 1 2 5", 1, 1),
+            "saga" => (3, "place 1 by 1 for 1 of 1 to 1", 1, 1),
+            "bully" | "ring" | "raft-election" => (2, "leader", 2, 1),
+            _ => return None,
+        };
+    Some(format!(
+        "\n[explore]                           # the small cluster of `splitbrain explore`\n\
+         nodes    = {nodes}\nordered  = true\nrequests = [\"{request} @ n1\"]\n\
+         timeouts = {timeouts}\ncrashes  = {crashes}\n"
+    ))
+}
+
 const HEAD: &str = r#"# A scenario: what runs, which faults occur, and what is expected.
 # `splitbrain schema > scenario.schema.json` lets your editor complete and check this file.
 #:schema ./scenario.schema.json
 
-title    = "A node crashes, and the network splits"
+title    = "TITLE"
 protocol = NAME # `splitbrain list protocols`
 nodes    = SIZE # or { tolerate = 1 }, or { any = [3, 5, 7] }
 duration = "20s"                    # faults occur in this time; then all of them heal
@@ -131,8 +177,14 @@ bugs = []                           # known bugs to plant: `splitbrain list bugs
 const NETWORK: &str = r#"
 [network]
 delay = { median = "2ms", p99 = "20ms" }   # or "5ms", or "1ms..10ms"
-loss  = "1%"
 "#;
+
+const QUICK_NETWORK: &str = r#"
+[network]
+delay = "1ms..5ms"                  # PROTOCOL assumes that messages arrive in time
+"#;
+
+const LOSS: &str = "loss  = \"1%\"\n";
 
 const CLIENTS: &str = r#"
 [clients]
@@ -141,17 +193,21 @@ load  = LOAD # `splitbrain list workloads`
 think = "5ms..15ms"                 # pause between an answer and the next request
 "#;
 
-const FAULTS: &str = r#"
+const CRASH: &str = r#"
 [[faults]]                          # `splitbrain list faults`
 at    = "4s..6s"                    # each seed draws a time from this range
 crash = "random"                    # or n1, leader, a-follower: `splitbrain list targets`
 for   = "3s"                        # then the node restarts from its disk
+"#;
 
+const CUT: &str = r#"
 [[faults]]
 at  = "10s"
 cut = SIDES             # no message passes between the two sides
 for = "2s"
+"#;
 
+const NEMESIS: &str = r#"
 # [nemesis]                         # adds random faults
 # kinds = "promised"                # every kind that the protocol promises to tolerate
 "#;

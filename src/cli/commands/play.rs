@@ -8,6 +8,7 @@ use crate::cli::args::Play;
 use crate::cli::error::Error;
 use crate::cli::failure_file::{Kept, failure_file};
 use crate::cli::serve::{Server, Site};
+use crate::cli::settings;
 use crate::cli::sources::{self, Source};
 use crate::cli::{external, program, terminal};
 use live::lessons;
@@ -31,6 +32,11 @@ fn play(app: &App, args: &Play) -> Result<Exit, Error> {
     {
         return Err(
             "a lesson has its own seed and protocol: leave out --seed, --protocol and --bug".into(),
+        );
+    }
+    if lesson.is_some() && !args.settings.set.is_empty() {
+        return Err(
+            "a lesson has its own scenario: leave out --set, and change it in the page".into()
         );
     }
     let scenario = first_scenario(app, args, args.what.as_deref().filter(|_| lesson.is_none()))?;
@@ -75,7 +81,7 @@ fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, 
             let wanted = args.protocol.as_deref().unwrap_or("raft");
             let entry = app.catalogue.get(wanted).or_else(|| app.catalogue.iter().next());
             let text = live::example(entry.ok_or("this program has no protocols")?);
-            sources::read(app.catalogue, "play", text.as_bytes())?
+            settings::apply(app.catalogue, sources::read(app.catalogue, "play", text.as_bytes())?)?
         }
         Some(what) => match failure_file(what, &args.failures) {
             Ok(Some(path)) => {
@@ -84,7 +90,7 @@ fn first_scenario(app: &App, args: &Play, what: Option<&str>) -> Result<String, 
                 return Ok(written(&runner, &kept.case(&runner)?)?);
             }
             Err(why) if what.eq_ignore_ascii_case("last") => return Err(why.into()),
-            _ => sources::find(app.catalogue, what)?,
+            _ => sources::or_protocol(app.catalogue, what)?,
         },
     };
     let is_wanted =

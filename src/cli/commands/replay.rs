@@ -38,7 +38,7 @@ pub fn run(app: &App, args: &Replay) -> Exit {
 
 /// Replays a seed of a scenario: that of `--seed`, or the one that the scenario sets.
 fn replay_seed(app: &App, args: &Replay) -> Result<Exit, Error> {
-    let source = sources::find(app.catalogue, &args.what)?;
+    let source = sources::or_protocol(app.catalogue, &args.what)?;
     let seed = args.seed.or(source.scenario.seed).ok_or_else(|| {
         let (program, what) = (program::typed(), program::quoted(&args.what));
         format!("the seed is missing; for example: {program} replay {what} --seed 0")

@@ -33,7 +33,7 @@ pub fn run(app: &App, args: &Run) -> Exit {
     let mut sources = Vec::new();
     let mut problems = Vec::new();
     for what in &args.scenarios {
-        match sources::find(app.catalogue, what) {
+        match sources::or_protocol(app.catalogue, what) {
             Ok(source) => sources.push(source),
             Err(problem) => problems.push(problem),
         }

@@ -68,6 +68,7 @@ fn test(app: &App, args: &Test) -> Result<Exit, Error> {
     let Test { seed, twice, strict, dry_run, jobs, .. } = *args;
     let as_run = Run {
         show: Vec::new(),
+        settings: Default::default(),
         scenarios: vec![name],
         seeds: args.seeds.clone(),
         report: args.report.clone(),

@@ -22,7 +22,12 @@ use std::sync::Mutex;
 
 const SCENARIO: &str = "title = 'rivals'\nprotocol = 'paxos'\nnodes = 3\nduration = '1s'
 paxos.learning = 'distinguished'
-explore = { requests = ['propose 1 1 @ n1', 'propose 1 2 @ n2'], timeouts = 0, crashes = 0, samples = 0 }";
+[explore]
+requests = ['propose 1 1 @ n1', 'propose 1 2 @ n2']
+timeouts = 0
+crashes = 0
+samples = 0
+dead-ends = false";
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum Input {

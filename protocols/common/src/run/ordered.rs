@@ -7,9 +7,12 @@ use crate::protocol::Protocol;
 use sim_core::drive::handlers::{Handlers, handlers};
 use sim_core::drive::order::Order;
 use sim_core::fault::Plan;
-use sim_core::settings::Costs;
+use sim_core::settings::{Costs, Delay};
 use sim_core::trace::Trace;
-use sim_core::{Settings, Span, World};
+use sim_core::{Settings, Span, SpanRange, World};
+
+/// The delays of a run that continues an order. They are below the limit of any protocol.
+const QUICK: SpanRange = SpanRange { from: Span::micros(100), to: Span::micros(400) };
 
 /// A protocol for `explore`.
 #[derive(Clone, Copy)]
@@ -34,7 +37,14 @@ impl Explorable {
     pub const fn of<P: Protocol>() -> Explorable {
         Explorable {
             code: code::<P>,
-            follow: |job, trace| run_with::<P>(&plain(job), trace, &|_| true, Some(World::follow)),
+            follow: |job, trace| {
+                run_with::<P>(
+                    &plain(job),
+                    trace,
+                    &|_| true,
+                    Some((World::follow, World::ask_again)),
+                )
+            },
         }
     }
 }
@@ -60,10 +70,16 @@ pub fn with_order(options: &Options, order: Order) -> Options {
 
 /// The job without all that the order replaces.
 fn plain<'a>(job: &Job<'a>) -> Job<'a> {
-    let clients = order_of(job.options).map_or(0, |order| order.requests.len() as u32);
+    let order = order_of(job.options).unwrap_or_default();
+    let (nodes, clients) = (job.settings.nodes, order.requests.len() as u32);
     let costs = Costs { message: Span::ZERO, ..Costs::default() };
-    let settings = Settings { nodes: job.settings.nodes, clients, costs, ..Settings::default() };
-    let mut job = Job { settings, plan: Plan::default(), ..job.clone() };
+    let mut settings = Settings { nodes, clients, costs, ..Settings::default() };
+    let (mut seed, mut plan) = (job.seed, Plan::default());
+    if let Some(turn) = order.continuation() {
+        settings.network.delay = Delay::Uniform(QUICK).into();
+        (seed, plan.heal) = (turn.draws, order.end(nodes));
+    }
+    let mut job = Job { seed, settings, plan, ..job.clone() };
     job.clients.iter_mut().for_each(|clients| clients.written = None);
     job
 }

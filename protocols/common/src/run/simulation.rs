@@ -71,6 +71,7 @@ pub(super) trait Simulation {
     fn drift_bound(&self, property: &str) -> Option<u32>;
     fn start(&mut self);
     fn follow(&mut self, order: &Order) -> bool;
+    fn ask_again(&mut self, order: &Order, round: Option<u32>) -> Option<u32>;
     /// Runs until this time, for at most `limit` events.
     fn advance(&mut self, until: Time, limit: u64) -> Stopped;
     fn environment(&self) -> &Environment;
@@ -100,8 +101,11 @@ pub(super) trait Simulation {
     fn finish(&mut self, outcome: &mut Outcome) -> &mut General;
 }
 
-/// [`World::follow`]. Only protocols that can be explored get its code.
-pub(super) type Follow<P> = fn(&mut World<P>, &Order, &mut dyn Observer<P>) -> bool;
+/// [`World::follow`] and [`World::ask_again`]. Only protocols that can be explored get their code.
+pub(super) type Follow<P> = (
+    fn(&mut World<P>, &Order, &mut dyn Observer<P>) -> bool,
+    fn(&mut World<P>, &Order, Option<u32>, &mut dyn Observer<P>) -> Option<u32>,
+);
 
 pub(super) struct Typed<'a, P: Protocol> {
     pub follow: Option<Follow<P>>,
@@ -208,7 +212,10 @@ impl<P: Protocol> Simulation for Typed<'_, P> {
         self.observers.general.voters.see(Time::ZERO, voters);
     }
     fn follow(&mut self, order: &Order) -> bool {
-        self.follow.is_some_and(|follow| follow(&mut self.world, order, &mut self.observers))
+        self.follow.is_some_and(|(follow, _)| follow(&mut self.world, order, &mut self.observers))
+    }
+    fn ask_again(&mut self, order: &Order, round: Option<u32>) -> Option<u32> {
+        self.follow?.1(&mut self.world, order, round, &mut self.observers)
     }
     fn advance(&mut self, until: Time, limit: u64) -> Stopped {
         timed::run(&mut self.world, until, limit, &mut self.observers)

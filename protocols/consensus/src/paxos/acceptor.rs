@@ -30,6 +30,9 @@ impl Paxos {
         }
         let vote = Vote { ballot, value };
         self.node.vote(key, vote, ctx);
+        if self.bugs.on(Bug::VoteKeepsOldPromise) {
+            self.node.acceptor(key).promised = promised;
+        }
         if !self.bugs.on(Bug::AcceptorForgetsVote) {
             ctx.sync();
         }

@@ -55,6 +55,15 @@ planted_bugs! {
         "A learner asks only for decisions after the newest one that it knows, not for gaps before it.",
         "ignores \"because of message loss, a value could be chosen with no learner ever finding out\" \
          (\"Paxos Made Simple\", 2.3)";
+
+    StalePromiseCounted "stale-promise-counted" [PROPOSAL_RULE AGREEMENT] [Delay]
+        "A proposer counts a late promise for one of its older ballots as a promise for the current one.",
+        "breaks phase 2a in section 2.2 of \"Paxos Made Simple\": the responses must be to the requests numbered n";
+    VoteKeepsOldPromise "vote-keeps-old-promise" [PROMISE_INTEGRITY PROPOSAL_RULE AGREEMENT] []
+        "An acceptor that votes without the prepare request of that ballot does not raise its promise. \
+         A lower ballot can then replace its vote.",
+        "a literal reading of P1a in \"Paxos Made Simple\", if accept requests also go \
+         to acceptors that did not promise";
 }
 
 impl Bugs {
@@ -68,6 +77,15 @@ impl Bugs {
 
     pub(super) fn demands_more(self, ballot: Ballot, promised: Ballot) -> bool {
         self.on(Bug::AcceptStrictlyGreater) && ballot == promised
+    }
+
+    /// The ballot for which a promise is counted.
+    pub(super) fn promised(
+        self,
+        ballot: Ballot,
+        current: impl FnOnce() -> Option<Ballot>,
+    ) -> Ballot {
+        self.on(Bug::StalePromiseCounted).then(current).flatten().unwrap_or(ballot)
     }
 
     /// The old ballot number with which a proposer continues after a crash, if the bug is planted.

@@ -92,7 +92,8 @@ impl Process for Paxos {
         match message {
             Message::Prepare { key, ballot } => self.on_prepare(from, *key, *ballot, ctx),
             Message::Promise { key, ballot, vote } => {
-                self.on_promise(from, *key, *ballot, *vote, ctx);
+                let current = || Some(self.node.proposals.get(key)?.duel.ballot);
+                self.on_promise(from, *key, self.bugs.promised(*ballot, current), *vote, ctx);
             }
             Message::Nack { key, ballot, promised } => {
                 self.on_nack(from, *key, *ballot, *promised, ctx);

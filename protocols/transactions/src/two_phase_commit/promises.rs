@@ -46,7 +46,7 @@ pub(super) const AUDITS_ADD_UP: Property =
 pub(super) const CONSERVES_MONEY: Property = properties::CONSERVES_MONEY
     .means("when no transaction is open, the accounts hold the full amount of money");
 pub(super) const SERIALIZABLE: Property = properties::SERIALIZABLE.means(
-    "transactions are strictly serializable: each takes effect at one instant between its call and its return",
+    "transactions on lists are strictly serializable: each takes effect at one instant between call and return",
 );
 pub(super) const LIVE_AGAIN: Property = properties::LIVE_AGAIN.means(
     "after all faults have healed and every node is up, new transactions commit within the time limit",

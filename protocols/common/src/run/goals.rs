@@ -1,0 +1,104 @@
+//! Whether a cluster reaches its goals in a run that continues an exact order of events. This run has no faults, and
+//! no limit on timeouts and retries.
+
+use super::ALL_END;
+use super::findings::Findings;
+use super::simulation::{Rules, Simulation};
+use checkers::properties::{CATCH_UP, LEADERS_AGREE, LIVE_AGAIN};
+use sim_core::drive::order::Order;
+use sim_core::drive::timed::Stopped;
+use sim_core::fault::FaultKind;
+use sim_core::outcome::Verdict;
+use sim_core::{NodeId, Span, Time};
+
+/// The time between two looks at the goals, and between two requests of a client.
+const ROUND: Span = Span::millis(25);
+/// The maximum number of events.
+const MOST_EVENTS: u64 = 200_000;
+
+#[derive(Default)]
+pub(super) struct Goals {
+    /// Each property, with a sentence about what is still open.
+    all: Vec<(&'static str, Option<String>)>,
+    at_limit: bool,
+    /// The time until none was open.
+    pub took: Span,
+}
+
+impl Goals {
+    /// Runs until no goal is open, at most for the recovery time.
+    pub fn pursue(sim: &mut dyn Simulation, rules: &Rules, order: &Order, settle: Span) -> Goals {
+        let (start, mut goals) = (sim.environment().now(), Goals::default());
+        let exceeds = |sim: &mut dyn Simulation, time: Span| {
+            let left = MOST_EVENTS.saturating_sub(sim.environment().steps());
+            sim.advance(start + time, left) == Stopped::AtLimit
+        };
+        for round in 0.. {
+            let waiting = sim.ask_again(order, Some(round));
+            goals.all = open(sim, rules, start);
+            let unanswered =
+                waiting.map(|client| format!("{}#1 got no answer", NodeId::client(client)));
+            goals.all.extend((!order.requests.is_empty()).then_some((LIVE_AGAIN.name, unanswered)));
+            if goals.at_limit
+                || goals.took >= settle
+                || goals.all.iter().all(|(_, open)| open.is_none())
+            {
+                break;
+            }
+            goals.took += ROUND;
+            goals.at_limit = exceeds(sim, goals.took);
+        }
+        // This invariant waits for the end of an election itself.
+        if rules.safety.contains(&LEADERS_AGREE.name) {
+            goals.at_limit |= exceeds(sim, goals.took.max(rules.time_after_recovery));
+            sim.ask_again(order, None);
+        }
+        goals
+    }
+}
+
+fn open(sim: &dyn Simulation, rules: &Rules, start: Time) -> Vec<(&'static str, Option<String>)> {
+    let (observers, live, unfinished) = (sim.observers(), sim.live(false), sim.unfinished(start));
+    let mut all = Vec::new();
+    if let Some(end) = &observers.all_end {
+        all.push((ALL_END, end.open_at(&|node| live.all.contains(&node))));
+    }
+    for property in &rules.liveness {
+        all.push((
+            property,
+            unfinished.iter().find(|one| one.0 == *property).map(|one| one.1.clone()),
+        ));
+    }
+    if observers.catch_up.has_goal() {
+        all.push((CATCH_UP.name, observers.catch_up.lagging_among(&live.members())));
+    }
+    all.retain(|(property, _)| sim.applies(property));
+    all
+}
+
+impl Findings<'_> {
+    pub(super) fn goals(&mut self, goals: Goals, settle: Span) {
+        let (now, first) = (self.sim.environment().now(), self.list.len());
+        for (property, open) in goals.all {
+            let (verdict, why, at) = match open {
+                None => (Verdict::Holds, String::new(), None),
+                Some(_) if goals.at_limit => (
+                    Verdict::Unknown,
+                    format!("a run towards {property} was stopped after {MOST_EVENTS} events"),
+                    None,
+                ),
+                Some(what) => (
+                    Verdict::Broken,
+                    format!("{what} within {} after the last event", settle.short()),
+                    Some(now),
+                ),
+            };
+            self.add(property, verdict, why, at, None);
+        }
+        if !self.sim.live(false).can_make_progress {
+            for finding in &mut self.list[first..] {
+                (finding.promised, finding.beyond) = (false, vec![FaultKind::Crash]);
+            }
+        }
+    }
+}

@@ -1,0 +1,134 @@
+//! What a search can check, and what is promised under the faults that it tries.
+
+use crate::format::{Expect, Explore};
+use crate::near;
+use crate::run::{Case, Runner};
+use common::Entry;
+use explorer::{Model, Scope};
+use results::explored::Bounds;
+use sim_core::fault::FaultKind;
+
+/// The properties whose verdict follows from the history and from the set of these facts.
+const COMPLETE: &[(&str, &[&str])] = &[
+    ("no-panic", &[]),
+    ("linearizable", &[]),
+    ("serializable", &[]),
+    ("single-leader", &["leads"]),
+    ("election-safety", &["leads"]),
+    ("agreement", &["commits", "installs"]),
+    ("state-machine-safety", &["commits", "installs"]),
+    ("exactly-once", &["executes"]),
+    ("outcomes-agree", &["concludes"]),
+    ("outcome-stands", &["concludes"]),
+];
+
+/// The facts from which the verdict on a property follows, if it does.
+pub(super) fn facts_of(property: &str) -> Option<&'static [&'static str]> {
+    COMPLETE.iter().find(|(name, _)| *name == property).map(|(_, facts)| *facts)
+}
+
+/// The facts that keep states apart for the sake of a property.
+pub(super) fn tracked(property: &str) -> &'static [&'static str] {
+    match property {
+        "saga-atomicity" => &["does", "undoes", "declines", "concludes"],
+        _ => facts_of(property).unwrap_or_default(),
+    }
+}
+
+/// The properties that only a run with true time can judge.
+pub(super) fn goals(entry: &dyn Entry) -> Vec<&'static str> {
+    [entry.endings(), vec!["leaders-agree", "highest-leads"]].concat()
+}
+
+/// `[expect]`, with the `breaks` of `[explore]`.
+pub(super) fn expected(runner: &Runner<'_>, keys: &Explore) -> Result<Expect, String> {
+    let (mut expect, known) = (runner.scenario.expect.clone(), runner.entry().properties());
+    for name in keys.breaks.iter().flatten() {
+        if !known.contains(&name.as_str()) {
+            let help = near::did_you_mean(name, known.iter().copied());
+            let help = help.unwrap_or_else(|| format!("write one of {}", known.join(", ")));
+            return Err(format!("`explore.breaks` has the unknown property `{name}`; {help}"));
+        }
+        expect.holds.retain(|other| other != name);
+        expect.breaks.retain(|other| other != name);
+        expect.breaks.push(name.clone());
+    }
+    Ok(expect)
+}
+
+pub(super) struct Properties {
+    pub expect: Expect,
+    /// Those that are promised under the faults of the search.
+    pub promised: Vec<&'static str>,
+    /// These, and those that the scenario names.
+    pub wanted: Vec<String>,
+    /// The other promises, with the reason.
+    pub unchecked: Vec<(String, String)>,
+    pub goals: Vec<&'static str>,
+    /// The kinds of fault for which the orders stand.
+    pub tried: Vec<FaultKind>,
+}
+
+impl Properties {
+    pub fn of(
+        runner: &Runner<'_>,
+        case: &Case<'_>,
+        (expect, bounds): (Expect, Bounds),
+        (model, scope): (&Model, &Scope),
+    ) -> Properties {
+        let entry = runner.entry();
+        let (goals, is_late) = (goals(entry), case.nodes > 1 && !scope.is_timely);
+        let has_many_liars = model.liars.len() > entry.liars(&case.options, case.nodes) as usize;
+        let (mut promised, mut unchecked) = (vec!["no-panic"], Vec::new());
+        for promise in entry.promises(&case.options) {
+            let faults = [
+                (FaultKind::Delay, is_late),
+                (
+                    FaultKind::Loss,
+                    is_late && !model.has_streams && goals.contains(&promise.property),
+                ),
+                (FaultKind::Crash, bounds.crashes > 0),
+                (FaultKind::Duplicate, bounds.duplicates > 0 && !model.has_streams),
+                (FaultKind::Forge, bounds.lies > 0),
+            ];
+            let is_covered = |kind: &FaultKind| {
+                promise.under.contains(kind)
+                    && (*kind != FaultKind::Delay || entry.delay_bound(&case.options).is_none())
+            };
+            let why = match faults.iter().find(|(kind, occurs)| *occurs && !is_covered(kind)) {
+                Some((kind, _)) => format!("not promised under `{kind}`"),
+                None if has_many_liars => "not promised with this many Byzantine nodes".to_owned(),
+                None => {
+                    promised.push(promise.property);
+                    continue;
+                }
+            };
+            unchecked.push((promise.property.to_owned(), why));
+        }
+        let mut wanted: Vec<String> = Vec::new();
+        for name in promised
+            .iter()
+            .copied()
+            .chain(expect.holds.iter().chain(&expect.breaks).map(String::as_str))
+        {
+            wanted.extend(wanted.iter().all(|known| known != name).then(|| name.to_owned()));
+        }
+        unchecked.retain(|(name, _)| !wanted.contains(name));
+        let tried =
+            FaultKind::ALL.into_iter().filter(|kind| tries(*kind, bounds, model, scope)).collect();
+        Properties { expect, promised, wanted, unchecked, goals, tried }
+    }
+}
+
+fn tries(kind: FaultKind, bounds: Bounds, model: &Model, scope: &Scope) -> bool {
+    use FaultKind::*;
+    match kind {
+        Crash => bounds.crashes > 0,
+        Restart => bounds.crashes > 0 && !scope.stays_down,
+        TornCrash => bounds.crashes > 0 && model.tears,
+        Delay | Pause | SlowNode | SlowDisk | Cut | OneWayCut | Loss => !scope.is_timely,
+        Reorder => !scope.is_timely && !model.has_streams,
+        Duplicate => bounds.duplicates > 0 && !model.has_streams,
+        _ => kind.is_lie() && bounds.lies > 0,
+    }
+}

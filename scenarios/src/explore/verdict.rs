@@ -1,0 +1,150 @@
+//! From the findings of a search to its verdict. The search counts as one run, and is summed up like those of `run`.
+
+use super::Exploration;
+use super::judge::{Found, Judge};
+use super::properties::facts_of;
+use crate::format::FaultKinds;
+use crate::tally::Collector;
+use common::run::DETERMINISTIC;
+use sim_core::fault::FaultKind;
+use sim_core::outcome::{Finding, Outcome, Verdict};
+use sim_core::summary::Expectation;
+use sim_core::words::join;
+use sim_core::{Chance, Time};
+use std::collections::BTreeSet;
+
+const UNSTEADY: &str = "the same events gave another result in a normal run; a node must depend only on its state, \
+    and `Eq` must compare all of it";
+
+/// Sorts the properties into the lists of the result, and gives it its verdict.
+pub(super) fn conclude(
+    result: &mut Exploration,
+    judge: &Judge<'_>,
+    found: &Found,
+    reach: &[String],
+) {
+    let mut outcome = Outcome {
+        nodes: result.nodes,
+        clients: result.requests.len() as u32,
+        ..Outcome::default()
+    };
+    outcome.findings = found.worst.values().map(|(finding, ..)| finding.clone()).collect();
+    judge.properties.tried.iter().for_each(|kind| outcome.fired.count(*kind, Time::ZERO));
+    if let Some(one) =
+        outcome.findings.iter().find(|one| one.verdict == Verdict::Unknown && judge.counts(one))
+    {
+        result.stopped =
+            Some(if one.property == DETERMINISTIC { UNSTEADY.into() } else { one.why.clone() });
+    }
+    result.stopped.take_if(|_| result.violation.is_some());
+    let is_complete = result.stopped.is_none() && result.violation.is_none();
+    sort_properties(result, judge, &mut outcome);
+    for one in
+        outcome.findings.iter_mut().filter(|one| !is_complete && one.verdict == Verdict::Holds)
+    {
+        (one.verdict, one.why) = (Verdict::NotJudged, ENDED_EARLY.into());
+    }
+    let untried = untried(judge);
+    result.untried = untried.iter().map(ToString::to_string).collect();
+    result.idle_bugs = found
+        .idle_bugs
+        .iter()
+        .map(|(bug, _)| bug.clone())
+        .filter(|_| result.stopped.is_none())
+        .collect();
+    result.idle_bounds.retain(|_| is_complete);
+    result.fails_beyond.retain(|_| result.violation.is_none());
+
+    let mut collector = Collector::default();
+    collector.add_run(
+        outcome,
+        result.idle_bugs.iter().cloned().collect(),
+        &judge.properties.expect,
+    );
+    let mut summary = collector.sum_up_of(judge.runner, 0, (&judge.properties.expect, 1));
+    (summary.never, summary.missing_faults) = (untried, Vec::new());
+    summary.expectations.extend(reach.iter().enumerate().map(|(place, text)| Expectation {
+        scope: "reach".into(),
+        text: text.clone(),
+        met: Some(found.reached.contains_key(&place)),
+        ..Expectation::default()
+    }));
+    for one in &mut summary.expectations {
+        (one.met, one.measured) = match (one.scope.as_str(), one.met) {
+            ("each" | "all", _) => (None, "only `run` measures".into()),
+            ("holds", _) if one.missed_by.is_some() => (one.met, "it fails".into()),
+            ("breaks" | "reach", Some(true)) => (one.met, String::new()),
+            _ if !is_complete => (None, ENDED_EARLY.into()),
+            ("holds", Some(true)) if !result.untried.is_empty() => {
+                (None, format!("the search did not try {}", join(&result.untried)))
+            }
+            ("reach", _) => (one.met, "it never happens within these bounds".into()),
+            ("breaks", _) => match result.unchecked.iter().find(|(name, _)| *name == one.text) {
+                Some((_, why)) => (one.met, format!("never judged: {why}")),
+                None => (one.met, "it never fails within these bounds".into()),
+            },
+            _ => continue,
+        };
+    }
+    result.summary = summary;
+    result.conclude();
+}
+
+const ENDED_EARLY: &str = "the search ended early";
+
+/// A goal that no run has pursued gets a finding that says so.
+fn sort_properties(result: &mut Exploration, judge: &Judge<'_>, outcome: &mut Outcome) {
+    for name in judge.properties.wanted.iter().cloned() {
+        let is_goal = judge.properties.goals.contains(&&*name);
+        match outcome.finding(&name).map(|one| (one.verdict, one.why.clone())) {
+            Some((Verdict::NotJudged, why)) => result.unchecked.push((name, why)),
+            Some((Verdict::Holds, _)) if is_goal => result.goals.push(name),
+            Some(_) if is_goal => {}
+            Some(_) if facts_of(&name).is_some() => result.checked.push(name),
+            Some(_) => result.sampled.push(name),
+            None if is_goal && result.continued == 0 => {
+                let why = "liveness needs the search for dead ends".to_owned();
+                result.unchecked.push((name.clone(), why.clone()));
+                let (verdict, promised) =
+                    (Verdict::NotJudged, judge.properties.promised.contains(&&*name));
+                outcome.findings.push(Finding {
+                    property: name,
+                    verdict,
+                    promised,
+                    why,
+                    at: None,
+                    step: None,
+                    beyond: Vec::new(),
+                });
+            }
+            None => result.unchecked.push((name, "it does not apply here".into())),
+        }
+    }
+}
+
+/// The kinds of fault that the scenario names, and for which no order stands.
+fn untried(judge: &Judge<'_>) -> Vec<FaultKind> {
+    let (runner, scenario) = (judge.runner, judge.runner.scenario);
+    let mut kinds = BTreeSet::from_iter(scenario.faults.iter().map(|line| line.what.kind()));
+    match scenario.nemesis.as_ref().map(|nemesis| &nemesis.kinds) {
+        Some(FaultKinds::These(these)) => kinds.extend(these),
+        Some(FaultKinds::Promised) => kinds.extend(runner.entry().survives(runner.options())),
+        Some(FaultKinds::All) => kinds.extend(FaultKind::ALL),
+        None => {}
+    }
+    let standing = [
+        (FaultKind::Loss, scenario.network.loss != Chance::NEVER),
+        (FaultKind::Duplicate, scenario.network.duplicate != Chance::NEVER),
+        (
+            FaultKind::Delay,
+            runner
+                .entry()
+                .delay_bound(runner.options())
+                .is_some_and(|it| scenario.network.longest_delay() > it.0),
+        ),
+        (FaultKind::ClockDrift, scenario.clocks.drift_ppm != 0),
+        (FaultKind::ClockJump, scenario.clocks.skew.0 != 0),
+    ];
+    kinds.extend(standing.iter().filter(|(_, is_set)| *is_set).map(|(kind, _)| kind));
+    kinds.into_iter().filter(|kind| !judge.properties.tried.contains(kind)).collect()
+}

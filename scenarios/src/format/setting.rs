@@ -1,0 +1,131 @@
+//! `KEY=VALUE`: changes one key in the text of a scenario. Failures store this text, so they need nothing else.
+
+use crate::near::ABBREVIATED;
+use std::str::FromStr;
+use toml_edit::{DocumentMut, Item, Key, Value};
+
+/// A key with its sections, and its new value.
+#[derive(Clone, Debug)]
+pub struct Setting {
+    /// As it was typed.
+    pub text: String,
+    path: Vec<String>,
+    value: Value,
+}
+
+impl FromStr for Setting {
+    type Err = String;
+
+    /// A value that is not TOML is a text, so that `duration=5s` needs no quotes.
+    fn from_str(text: &str) -> Result<Setting, String> {
+        const HELP: &str = "write KEY=VALUE, such as nodes=3 or network.loss=5%";
+        let (key, value) =
+            text.split_once('=').filter(|(_, value)| !value.trim().is_empty()).ok_or(HELP)?;
+        let path = Key::parse(key.trim())
+            .map_err(|_| HELP)?
+            .iter()
+            .map(|key| key.get().to_owned())
+            .collect();
+        let value = match value.trim().parse() {
+            Ok(value) => value,
+            Err(_) if value.trim().starts_with(['[', '{']) => {
+                return Err(format!(
+                    "the value is not TOML; its texts need quotes, as in '{key}=[\"text\"]'"
+                ));
+            }
+            Err(_) => value.trim().into(),
+        };
+        Ok(Setting { text: text.to_owned(), path, value })
+    }
+}
+
+impl Setting {
+    /// The scenario with this value, for all its seeds and variants.
+    ///
+    /// # Errors
+    ///
+    /// If the text is not TOML, or if it lacks an entry of a list that the key names.
+    pub fn apply(&self, scenario: &str) -> Result<String, String> {
+        let mut file: DocumentMut = scenario.parse().map_err(|why| format!("{why}"))?;
+        let mut path = Vec::from_iter(self.path.iter().map(String::as_str));
+        let (short, full) = ABBREVIATED;
+        let names =
+            if [short, full].contains(&path[0]) { vec![short, full] } else { vec![path[0]] };
+        for name in &names {
+            for section in [&["swarm"][..], &["swarm", "rare"], &["sweep"], &["variants", ANY]] {
+                remove(file.as_item_mut(), &[section, &[name], &path[1..]].concat());
+            }
+        }
+        path[0] =
+            names.iter().find(|name| file.contains_key(name)).unwrap_or(&names[names.len() - 1]);
+        let mut item = file.as_item_mut();
+        for key in path {
+            let is_list = item.is_array() || item.is_array_of_tables();
+            if !is_list && !item.is_table_like() {
+                *item = Item::None;
+            }
+            item = match key.parse::<usize>() {
+                Ok(number) => number.checked_sub(1).and_then(|place| item.get_mut(place)),
+                Err(_) => item.get_mut(key),
+            }
+            .ok_or_else(|| {
+                format!("there is no entry `{key}`; lists count from 1, as in faults.1.at")
+            })?;
+        }
+        *item = Item::Value(self.value.clone());
+        Ok(file.to_string())
+    }
+}
+
+/// Stands for each key of a section.
+const ANY: &str = "*";
+
+/// Removes a key, also from the tables of a list, and the sections that had only this key.
+fn remove(item: &mut Item, path: &[&str]) {
+    for place in 0..item.as_array().map_or(0, |list| list.len()) {
+        remove(&mut item[place], path);
+    }
+    let (Some(table), [first, rest @ ..]) = (item.as_table_like_mut(), path) else { return };
+    if *first == ANY {
+        table.iter_mut().for_each(|(_, inner)| remove(inner, rest));
+    } else if let Some(inner) = table.get_mut(first) {
+        remove(inner, rest);
+        if rest.is_empty() || inner.as_table_like().is_some_and(|inner| inner.is_empty()) {
+            table.remove(first);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_setting_wins_wherever_the_key_stands() {
+        for (before, setting, after) in [
+            ("nodes = 5", "nodes=3", "nodes = 3"),
+            ("nodes = 5", "nodes.tolerate=2", "nodes.tolerate = 2"),
+            ("[a]\nb = 1", "network.loss=5%", "a.b = 1\nnetwork.loss = '5%'"),
+            ("[a]\nb = 1", "a={c = 2}", "a.c = 2"),
+            ("[[faults]]\nat = '1s'", "faults.1.at=2s", "faults = [{ at = '2s' }]"),
+            ("[[faults]]\nat = '1s'", "faults=[]", "faults = []"),
+            ("[2pc]\na = 1", "two-phase-commit.a=2", "2pc.a = 2"),
+            ("[sweep]\nnodes = [3, 5]", "nodes=7", "nodes = 7"),
+            ("[variants.x]\na.b = 1\nc = 1", "a.b=2", "a.b = 2\nvariants.x.c = 1"),
+            (
+                "[swarm]\na = [{ b = 1, c = 1 }]\nrare.a.b = [5]",
+                "a.b=2",
+                "a.b = 2\nswarm.a = [{ c = 1 }]",
+            ),
+        ] {
+            let changed = setting.parse::<Setting>().unwrap().apply(before).unwrap();
+            assert_eq!(
+                changed.parse::<toml::Table>().unwrap(),
+                after.parse().unwrap(),
+                "{setting}"
+            );
+        }
+        assert!("faults.2.at=1s".parse::<Setting>().unwrap().apply("[[faults]]").is_err());
+        assert!(["nodes", "=3", "a=", "a=[b]"].iter().all(|text| text.parse::<Setting>().is_err()));
+    }
+}
