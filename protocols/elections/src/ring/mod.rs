@@ -296,7 +296,25 @@ impl Ring {
         } else if !takes_part && epoch >= self.epoch {
             self.newest = self.newest.max(epoch);
             self.accept_leader(from, epoch, ctx);
-            ctx.set_timer(Timer::Silence, self.config.silence);
+            // A lower leader of the same election must not hide the silence of this node's own.
+            if self.leads_or_follows() == Some(from) {
+                ctx.set_timer(Timer::Silence, self.config.silence);
+            }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use sim_core::drive::handlers::alone;
+
+    #[test]
+    fn the_heartbeat_of_another_leader_does_not_keep_a_dead_one() {
+        let [n1, n2, n3] = [0, 1, 2].map(NodeId);
+        let (mut ring, _) = alone(n1, 3, |ctx| Ring::boot(&Config::default(), &[], ctx));
+        alone(n1, 3, |ctx| ring.accept_leader(n3, 1, ctx));
+        let ((), effects) = alone(n1, 3, |ctx| ring.on_heartbeat(n2, 1, ctx));
+        assert!(ring.leads_or_follows() == Some(n3) && effects.is_empty());
     }
 }
