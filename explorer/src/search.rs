@@ -191,7 +191,7 @@ impl Known {
                     nodes.iter().map(|node| tables.nodes[*node].clock).fold(Time::ZERO, Time::max);
                 Turn {
                     node: NodeId(0),
-                    event: Happening::Continue,
+                    event: Happening::Continue { ordered: tables.model.has_streams },
                     clock,
                     draws: 0,
                     syncs: false,

@@ -115,7 +115,7 @@ pub fn limits(result: &Exploration) -> Vec<String> {
     for (what, names) in [
         ("Also violated", with(Shows::Violation).get(1..).unwrap_or_default()),
         ("Failed, but not promised here", &with(Shows::Unpromised)),
-        ("Failed only with more events than the bounds allow", &result.fails_beyond),
+        ("Failed on the way to a goal; raise the bounds to see how", &result.fails_beyond),
         ("Faults of the scenario that only `run` tries", &result.untried),
         ("Bounds without an effect", &idle),
     ] {

@@ -37,7 +37,7 @@ fn separates(sides: &[Vec<NodeId>], is_one_way: bool) -> String {
         [from, to @ ..] if is_one_way => {
             format!("messages from {} no longer reach {}", nodes(from), nodes(&to.concat()))
         }
-        [one, other] => {
+        [one, other] if one.iter().all(|node| !other.contains(node)) => {
             format!("a network partition separates {} from {}", nodes(one), nodes(other))
         }
         _ => {
@@ -70,7 +70,8 @@ fn crashes(kind: &str, hit: &[NodeId], keeps_all: bool) -> String {
 
 /// What happens when a fault ends. `text` is the description in the trace, such as `healed: pause n1`.
 pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
-    let text = text.strip_prefix("healed: ").unwrap_or(text).to_owned();
+    let text =
+        text.strip_prefix("healed: ").map_or(text.to_owned(), |text| format!("no longer {text}"));
     let Some(kind) = FaultKind::named(kind) else { return text };
     let who = nodes(hit);
     let (s, has) = if hit.len() == 1 { ("s", "has") } else { ("", "have") };

@@ -181,7 +181,9 @@ impl Exploration {
         let is_open = all.iter().any(|one| one.scope == "holds" && one.met.is_none());
         self.verdict = match self.summary.verdict() {
             Verdict::Holds if self.stopped.is_some() => Verdict::Unknown,
-            Verdict::Holds if is_open || self.is_empty() => Verdict::NotJudged,
+            Verdict::Holds if is_open || !self.fails_beyond.is_empty() || self.is_empty() => {
+                Verdict::NotJudged
+            }
             verdict => verdict,
         };
     }

@@ -20,6 +20,9 @@ pub(super) const ATTEMPTS: u64 = 32;
 /// After a missed goal, the search looks at this many more states. An invariant that fails shows the mistake better.
 const FURTHER: u64 = 200_000;
 
+/// The number of orders between two looks at the limits.
+const CHUNK: usize = 64;
+
 pub(super) struct Judge<'a> {
     pub runner: &'a Runner<'a>,
     pub case: Case<'a>,
@@ -85,6 +88,9 @@ pub(super) struct Watching<'a> {
     /// The number of states so far, and when a goal was missed.
     states: u64,
     missed_at: Option<u64>,
+    /// The last report of the search, and why it must stop.
+    stage: Stage,
+    stopped: Option<String>,
 }
 
 impl<'a> Watching<'a> {
@@ -104,6 +110,8 @@ impl<'a> Watching<'a> {
             earlier: 0,
             states: 0,
             missed_at: None,
+            stage: Stage::default(),
+            stopped: None,
         }
     }
 
@@ -147,7 +155,11 @@ impl<'a> Watching<'a> {
 
 impl Watch for Watching<'_> {
     fn judge(&mut self, orders: &[Order]) -> Option<usize> {
-        for (first, orders) in (0..).step_by(256).zip(orders.chunks(256)) {
+        for (first, orders) in (0..).step_by(CHUNK).zip(orders.chunks(CHUNK)) {
+            self.stopped = (self.stops)(&self.stage);
+            if self.stopped.is_some() {
+                break;
+            }
             let (judge, idle, has_missed) =
                 (self.judge, &self.found.idle_bugs, self.missed_at.is_some());
             let run = |order: &Order| {
@@ -187,7 +199,8 @@ impl Watch for Watching<'_> {
     fn stops(&mut self, stage: &Stage) -> Option<String> {
         self.states = self.earlier + stage.states;
         let is_enough = self.missed_at.is_some_and(|states| self.states > states + FURTHER);
-        (self.stops)(stage).or(is_enough.then(String::new))
+        self.stage = *stage;
+        self.stopped.take().or_else(|| (self.stops)(stage)).or(is_enough.then(String::new))
     }
 
     fn reaches(&mut self, place: usize, order: Order) {

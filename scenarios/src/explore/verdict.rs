@@ -29,7 +29,8 @@ pub(super) fn conclude(
         ..Outcome::default()
     };
     outcome.findings = found.worst.values().map(|(finding, ..)| finding.clone()).collect();
-    judge.properties.tried.iter().for_each(|kind| outcome.fired.count(*kind, Time::ZERO));
+    // A bug that needs a certain fault in a run may need only a certain order here.
+    FaultKind::ALL.into_iter().for_each(|kind| outcome.fired.count(kind, Time::ZERO));
     if let Some(one) =
         outcome.findings.iter().find(|one| one.verdict == Verdict::Unknown && judge.counts(one))
     {
@@ -117,7 +118,9 @@ fn sort_properties(result: &mut Exploration, judge: &Judge<'_>, outcome: &mut Ou
                     beyond: Vec::new(),
                 });
             }
-            None => result.unchecked.push((name, "it does not apply here".into())),
+            None => result
+                .unchecked
+                .push((name, "no check applies with these options, bugs and requests".into())),
         }
     }
 }

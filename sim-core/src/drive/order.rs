@@ -20,7 +20,7 @@ impl Order {
     /// Its last turn, if a normal run continues after it.
     #[doc(hidden)]
     pub fn continuation(&self) -> Option<&Turn> {
-        self.turns.last().filter(|turn| turn.event == Happening::Continue)
+        self.turns.last().filter(|turn| matches!(turn.event, Happening::Continue { .. }))
     }
 
     /// The true time of its last turn, in a cluster of this size.
@@ -34,7 +34,7 @@ impl Order {
     pub fn events(&self, nodes: u32) -> u32 {
         let counts = |pair: &&[Turn]| match (&pair[0].event, &pair[1].event) {
             (Happening::Crash { .. }, Happening::Boot) => pair[0].node != pair[1].node,
-            (_, event) => *event != Happening::Continue,
+            (_, event) => !matches!(event, Happening::Continue { .. }),
         };
         self.turns.windows(2).skip(nodes as usize - 1).filter(counts).count() as u32
     }
@@ -79,7 +79,8 @@ pub enum Happening {
     /// The node crashes. Its disk keeps this many of the writes that were not synced.
     Crash { keeps: usize },
     /// The messages in flight are lost, all clocks show the time of this turn, and a normal run continues.
-    Continue,
+    /// Its links can be `ordered`.
+    Continue { ordered: bool },
 }
 
 /// How a Byzantine sender changes a message.

@@ -58,7 +58,7 @@ impl<P: Process> World<P> {
         self.set_clock(machine, turn.clock);
         let node = &mut self.nodes.list[machine as usize];
         let (id, event) = match turn.event {
-            Happening::Continue => {
+            Happening::Continue { .. } => {
                 self.let_time_run(turn);
                 return Some(());
             }

@@ -14,7 +14,7 @@ use sim_core::{NodeId, Span, Time};
 /// The time between two looks at the goals, and between two requests of a client.
 const ROUND: Span = Span::millis(25);
 /// The maximum number of events.
-const MOST_EVENTS: u64 = 200_000;
+const MOST_EVENTS: u64 = 50_000;
 
 #[derive(Default)]
 pub(super) struct Goals {

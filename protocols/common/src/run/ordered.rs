@@ -5,7 +5,7 @@ use crate::catalogue::additions;
 use crate::description::Configured;
 use crate::protocol::Protocol;
 use sim_core::drive::handlers::{Handlers, handlers};
-use sim_core::drive::order::Order;
+use sim_core::drive::order::{Happening, Order};
 use sim_core::fault::Plan;
 use sim_core::settings::{Costs, Delay};
 use sim_core::trace::Trace;
@@ -76,7 +76,9 @@ fn plain<'a>(job: &Job<'a>) -> Job<'a> {
     let mut settings = Settings { nodes, clients, costs, ..Settings::default() };
     let (mut seed, mut plan) = (job.seed, Plan::default());
     if let Some(turn) = order.continuation() {
-        settings.network.delay = Delay::Uniform(QUICK).into();
+        let is_ordered = turn.event == Happening::Continue { ordered: true };
+        settings.network.delay =
+            Delay::Uniform(if is_ordered { SpanRange::exactly(QUICK.to) } else { QUICK }).into();
         (seed, plan.heal) = (turn.draws, order.end(nodes));
     }
     let mut job = Job { seed, settings, plan, ..job.clone() };
