@@ -13,7 +13,7 @@ use changes::Act;
 use common::{Catalogue, Entry, Job};
 use reports::page::About;
 use reports::page::live;
-use scenarios::explicit::explicit;
+use scenarios::explicit::as_it_ran;
 use scenarios::format::{self, Scenario};
 use scenarios::run::{Case, Extras, Runner};
 use serde::{Deserialize, Serialize};
@@ -133,7 +133,7 @@ pub fn first_scenario(
     runner: &Runner<'_>,
     case: &Case<'_>,
 ) -> Result<String, String> {
-    format::write(&explicit(runner, case), &catalogue, &[])
+    format::write(&as_it_ran(runner, case), &catalogue, &[])
 }
 
 /// A scenario without faults, for users who name none.

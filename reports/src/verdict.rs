@@ -28,13 +28,12 @@ pub(crate) fn of(summary: &Summary) -> Verdict {
     }
 }
 
-/// Why no run could judge anything, if that is so: of real servers with clients, or of a test that may have hung.
+/// Why no run could judge anything, if that is so: with clients, or in a test that may have hung.
 fn untested(summary: &Summary) -> Option<&str> {
     let own = || summary.properties.iter().filter(|one| !BASIC.contains(&one.property.as_str()));
-    let of_servers =
-        own().next().filter(|_| summary.protocol == "server" && summary.operations > 0);
+    let with_clients = own().next().filter(|_| summary.operations > 0);
     let is_untested = own().all(|one| one.not_judged == summary.seeds.run);
-    of_servers
+    with_clients
         .or(own().find(|one| one.property == "finishes"))
         .filter(|_| is_untested)
         .map(|one| one.why_not.as_str())

@@ -32,6 +32,8 @@ pub mod fact;
 pub mod fault;
 pub mod id;
 pub mod json;
+#[doc(hidden)]
+pub mod logs;
 pub mod matrix;
 pub mod measure;
 pub mod measured;

@@ -7,6 +7,8 @@ mod wording;
 
 pub use self::status::{Row, Status, StatusChange};
 pub use self::wording::Wording;
+#[doc(hidden)]
+pub use details::Recorded;
 
 use self::shown::Shown;
 use crate::fact::Fact;

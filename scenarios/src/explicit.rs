@@ -32,6 +32,20 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     scenario
 }
 
+/// The same, without the random faults that a run leaves out while servers start. Written faults would occur. For
+/// servers, this needs a run.
+#[doc(hidden)]
+pub fn as_it_ran(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
+    let mut case = case.clone();
+    if runner.entry().adapter().starts_slowly && case.scenario.nemesis.is_some() {
+        let idle = runner.run_case(&case, Default::default()).outcome.no_effect;
+        case.plan.strikes.retain(|fault| {
+            !idle.iter().any(|one| one.id == fault.id && one.why == sim_core::foreign::TOO_EARLY)
+        });
+    }
+    explicit(runner, &case)
+}
+
 /// The fault line that gives this repetition for every seed.
 fn line(strike: &PlannedFault) -> FaultLine {
     let on = strike.on.as_ref().map(|on| Wait {

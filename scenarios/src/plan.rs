@@ -38,7 +38,7 @@ pub fn draw(
     if let Some(settings) = &scenario.nemesis {
         let cluster = nemesis::ClusterInfo::of(scenario, entry, options, nodes);
         let settings = &nemesis::long::nemesis(settings, scenario, &cluster, seed);
-        let first = scenario.faults.iter().map(|line| line.id + 1).max().unwrap_or(1);
+        let first = first_random(scenario);
         let has_cuts = || nemesis::allowed(settings, &cluster).contains(&FaultKind::Cut);
         match scenario.keys.partitions.filter(|_| has_cuts()) {
             None => strikes.extend(nemesis::draw(settings, &cluster, seed, first)),
@@ -52,6 +52,11 @@ pub fn draw(
         }
     }
     Plan { strikes, messages: scenario.messages.clone(), heal }
+}
+
+/// The id of the first random fault.
+pub(crate) fn first_random(scenario: &Scenario) -> u32 {
+    scenario.faults.iter().map(|line| line.id + 1).max().unwrap_or(1)
 }
 
 /// The repetitions of one fault that start before `heal`.

@@ -4,9 +4,10 @@
 //! the order in which they finish, so the summary is the same for any number of threads.
 
 pub(crate) mod bugs;
+mod foreign;
 
 use crate::campaign::corpus::Input;
-use crate::format::{self, Bound, Choices, Clients, Expect, FaultKinds, Scenario, Subject, Wanted};
+use crate::format::{self, Bound, Choices, Clients, Expect, Scenario, Subject, Wanted};
 use crate::nemesis::{self, ClusterInfo};
 use crate::plan;
 use crate::tally::Collector;
@@ -16,7 +17,7 @@ use rayon::prelude::*;
 use sim_core::fault::{FaultKind, Plan};
 use sim_core::outcome::Outcome;
 use sim_core::summary::Summary;
-use sim_core::{ClientSettings, ScriptedOperation, Settings, Span, Time};
+use sim_core::{ClientSettings, ScriptedOperation, Settings, Time};
 use std::borrow::Cow;
 use std::cell::Cell;
 use std::ops::Range;
@@ -184,28 +185,6 @@ fn written(
     Some(listed.chain(random).chain(guests.map(ScriptedOperation::guest)).collect())
 }
 
-/// The protocol that runs real servers.
-pub(crate) const SERVER: &str = "server";
-
-/// Why a program cannot take the faults of a scenario.
-fn refusal(scenario: &Scenario, protocol: &str, external: &External) -> Option<String> {
-    let mut kinds = Vec::from_iter(scenario.faults.iter().map(|line| line.what.kind()));
-    match scenario.nemesis.as_ref().map(|nemesis| &nemesis.kinds) {
-        Some(FaultKinds::These(these)) => kinds.extend(these),
-        // A server has promises like a model, and takes every kind that they cover.
-        Some(_) if protocol == SERVER => {}
-        Some(_) => {
-            let help = "write them in [nemesis], for example kinds = [\"cut\"]";
-            return Some(format!("a program gets only the faults that are named; {help}"));
-        }
-        None => {}
-    }
-    kinds.extend((scenario.clocks.skew != Span::ZERO).then_some(FaultKind::ClockJump));
-    kinds.extend((scenario.clocks.drift_ppm != 0).then_some(FaultKind::ClockDrift));
-    let (kind, why) = external.refused.iter().find(|(kind, _)| kinds.contains(kind))?;
-    Some(format!("this program cannot take the fault `{kind}`: {why}"))
-}
-
 impl<'a> Runner<'a> {
     /// Prepares the protocol of a scenario, with bugs planted in addition to those of the scenario.
     ///
@@ -248,7 +227,7 @@ impl<'a> Runner<'a> {
         let entry = catalogue
             .get(&subject.protocol)
             .ok_or_else(|| format!("there is no protocol `{}`", subject.protocol))?;
-        let options = change.apply(entry, &subject.options)?;
+        let options = foreign::fitted(change.apply(entry, &subject.options)?, entry, scenario);
         let planted = match &change {
             Change::Plant(bugs) => bugs.clone(),
             Change::Unmask(_) => Vec::new(),
@@ -260,7 +239,7 @@ impl<'a> Runner<'a> {
         sim_core::id::name_nodes_from(entry.first_node());
         let external = entry.external(&options).transpose()?;
         if let Some(why) =
-            external.as_ref().and_then(|external| refusal(scenario, entry.name(), external))
+            external.as_ref().and_then(|external| foreign::refusal(scenario, entry, external))
         {
             return Err(why);
         }
@@ -383,7 +362,8 @@ impl<'a> Runner<'a> {
         let subject = subject.unwrap_or(self.subject);
         // The runner was made only after a check that the protocol has these bugs.
         let options = self.change.apply(self.entry, &subject.options);
-        let mut options = options.unwrap_or_else(|_| subject.options.clone());
+        let options = options.unwrap_or_else(|_| subject.options.clone());
+        let mut options = foreign::fitted(options, self.entry, self.scenario);
         let expected = [scenario.expect.holds.as_slice(), &scenario.expect.breaks].concat();
         if !expected.is_empty() && self.entry.is_mutated(&options) {
             options = common::conduct::expecting(&options, expected);
@@ -513,9 +493,28 @@ impl<'a> Runner<'a> {
             let expect = self.expect(outcome.nodes);
             first.add(outcome, &expect);
         }
-        let summary = first.sum_up(self, seeds.start);
-        let mut failed = summary.broken.iter().chain(&summary.undecided);
-        if failed.any(|one| ["no-panic", "started", DETERMINISTIC].contains(&&*one.property)) {
+        let mut summary = first.sum_up(self, seeds.start);
+        let causes = if summary.fired.is_empty() {
+            &["no-panic", "started", DETERMINISTIC][..]
+        } else {
+            &[DETERMINISTIC]
+        };
+        if summary
+            .broken
+            .iter()
+            .chain(&summary.undecided)
+            .any(|one| causes.contains(&&*one.property))
+        {
+            if seeds.end > seeds.start + 1 {
+                let (from, to) = (seeds.start + 1, seeds.end);
+                summary.notes.add(
+                    &format!(
+                        "the first seed did not work, so the others were left out; \
+                     `--seeds {from}..{to}` runs them"
+                    ),
+                    None,
+                );
+            }
             return summary;
         }
         first.merge(self.collect(seeds.start + 1..seeds.end, stop, seen)).sum_up(self, seeds.start)

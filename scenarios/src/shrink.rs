@@ -34,7 +34,7 @@ mod simpler;
 
 pub use bench::Breaks;
 
-use crate::explicit::explicit;
+use crate::explicit::as_it_ran;
 use crate::format::{Count, LineLasts, Scenario, What};
 use crate::run::{Case, Extras, Runner};
 use bench::Bench;
@@ -226,7 +226,7 @@ pub fn shrink(
 
 /// The scenario to start from.
 fn first_of(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
-    let mut first = explicit(runner, case);
+    let mut first = as_it_ran(runner, case);
     // A repetition may be drawn after the end, when no fault can occur any more.
     first.end_at(first.duration);
     first

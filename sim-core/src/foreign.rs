@@ -4,6 +4,9 @@
 //! are reset when it is killed, and a log. The adapter implements [`Foreign`], and sets [`Process::FOREIGN`]. For all
 //! other protocols, nothing of this is compiled.
 
+#[doc(hidden)]
+pub mod guest;
+
 use crate::context::Context;
 use crate::drive::replay::text_hash;
 use crate::files::Change;
@@ -37,6 +40,12 @@ pub trait Foreign: Process {
     #[doc(hidden)]
     fn local_arrival(_from: NodeId, _own: Option<&Self::Message>, leaves: Time) -> Time {
         leaves
+    }
+
+    /// Whether a planned fault is left out, because the cluster is still starting.
+    #[doc(hidden)]
+    fn is_too_early(_fault: &crate::fault::PlannedFault) -> bool {
+        false
     }
 
     /// The kind of a message, if it is known only at run time. None: [`Process::kind`] decides.
@@ -82,6 +91,7 @@ pub struct Hooks<P: Process> {
     pub(crate) on_kill: fn(&mut P) -> Vec<(NodeId, P::Message)>,
     pub(crate) on_pause: fn(&mut P),
     pub(crate) local_clients: bool,
+    pub(crate) is_too_early: fn(&crate::fault::PlannedFault) -> bool,
     describes_later: bool,
     shows_state: bool,
     pub(crate) local_arrival: fn(NodeId, Option<&P::Message>, Time) -> Time,
@@ -98,6 +108,7 @@ impl<P: Foreign> Hooks<P> {
         on_synced: P::on_synced,
         on_kill: P::on_kill,
         on_pause: P::on_pause,
+        is_too_early: P::is_too_early,
         local_clients: P::LOCAL_CLIENTS,
         describes_later: P::DESCRIBES_LATER,
         shows_state: P::SHOWS_STATE,
@@ -233,3 +244,7 @@ impl<T> Serialize for Shared<T> {
         serializer.serialize_unit()
     }
 }
+
+/// Why a fault has no effect that [`Foreign::is_too_early`] leaves out.
+#[doc(hidden)]
+pub const TOO_EARLY: &str = "the cluster had not served yet";

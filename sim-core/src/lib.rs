@@ -64,6 +64,8 @@ pub use process::{
 };
 pub use property::Property;
 pub use random::Rng;
+#[doc(hidden)]
+pub use results::logs;
 pub use results::outcome::{Evidence, SettingWarning};
 pub use results::trace::{Highlight, Status, Wording};
 pub use results::{CompactSort, own_measure};

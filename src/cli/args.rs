@@ -113,7 +113,7 @@ pub enum Command {
     Mutants(Mutants),
     /// Judge the recorded history of a real system, such as that of a Jepsen test
     Check(Check),
-    /// Write a commented scenario to start from
+    /// Write a commented scenario to start from, also for a real server (`new server`)
     New(New),
     /// List protocols, scenarios, bugs, faults and more
     List(List),

@@ -27,12 +27,10 @@ use std::path::Path;
 pub fn sources(app: &App, named: &[String], protocols: &[String]) -> Result<Vec<Source>, Error> {
     for name in protocols {
         if external::needs_path(names::protocol(app.catalogue, name)?) && named.is_empty() {
-            let help = if name == "server" {
-                "see docs/guides/servers.md"
-            } else {
-                "write one with `test --save FILE`"
-            };
-            return Err(format!("`{name}` needs a scenario; {help}").into());
+            let program = crate::cli::program::typed();
+            return Err(
+                format!("`{name}` needs a scenario; to write one: {program} new {name}").into()
+            );
         }
     }
     if !named.is_empty() {

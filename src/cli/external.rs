@@ -1,30 +1,31 @@
 //! What the commands need for the protocols `program` and `server`, which run programs of the user. Without the feature
 //! `programs`, there are no such protocols.
 
-use crate::cli::args::{Cli, Command};
+use crate::cli::args::{Cli, Command, Kind};
 use protocols::Catalogue;
 use scenarios::failure::Failure;
 use scenarios::format::Scenario;
 
-/// The protocols of a command. These two need a path, so only the commands that read scenarios get them.
+/// The protocols of a command. These two need a path, so a command that takes all protocols does not get them.
 pub fn catalogue(own: Catalogue, command: &Command) -> Catalogue {
-    let names_scenarios = match command {
-        Command::Explain(args) => {
-            args.what.starts_with("program") || args.what.starts_with("server")
+    // A user's own protocol keeps its name.
+    let all = protocols().into_iter().fold(own, Catalogue::and);
+    let is_named =
+        |what: &str| all.iter().any(|one| needs_path(one) && what.starts_with(one.name()));
+    let has_them = match command {
+        Command::Explain(args) => is_named(&args.what),
+        Command::List(args) => {
+            args.protocol.is_some() || matches!(args.what, Some(Kind::Protocols))
         }
-        Command::List(args) => matches!(args.protocol.as_deref(), Some("program" | "server")),
         Command::Mutants(args) => !args.scenarios.is_empty(),
-        Command::New(_) => false,
         _ => true,
     };
-    match names_scenarios {
-        #[cfg(feature = "programs")]
-        // A user's own protocol keeps this name.
-        true if own.get("server").is_some() => own.and(programs::catalogue()),
-        #[cfg(feature = "programs")]
-        true => own.and(programs::catalogue()).and(programs::servers()),
-        _ => own,
-    }
+    if has_them { all } else { own }
+}
+
+#[cfg(feature = "programs")]
+fn protocols() -> Vec<Catalogue> {
+    vec![programs::catalogue(), programs::servers()]
 }
 
 /// Lets the programs start that the command line names, and repeats this in the commands that are printed.
@@ -39,11 +40,9 @@ pub fn allow(cli: &Cli) {
     crate::cli::program::repeat_allowed(&allowed);
 }
 
-/// Whether this is `program` or `server`, which cannot run with their default options.
-#[cfg(feature = "programs")]
+/// Whether a protocol cannot run with its default options.
 pub fn needs_path(entry: &dyn protocols::Entry) -> bool {
-    let options = entry.default_options();
-    options.is::<programs::Options>() || programs::allows_servers(&options).is_some()
+    !entry.adapter().first_files.is_empty()
 }
 
 /// Whether a scenario runs a program that the command line does not allow.
@@ -83,8 +82,8 @@ mod without_programs {
         Ok(())
     }
     pub fn as_recorded(_: &super::Failure, _: &mut super::Scenario) {}
-    pub fn needs_path(_: &dyn protocols::Entry) -> bool {
-        false
+    pub fn protocols() -> Vec<super::Catalogue> {
+        Vec::new()
     }
     pub fn is_form_of_replies(_: &str) -> bool {
         false

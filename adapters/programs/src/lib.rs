@@ -1,61 +1,40 @@
-//! Runs programs that were written for Jepsen's Maelstrom as the nodes of a simulation. Such a program reads and
-//! writes one JSON message in each line. `docs/guides/programs.md` is the guide.
+//! Runs programs as the nodes of a simulation: those for Jepsen's Maelstrom, and real servers.
 //!
-//! | module | its job |
-//! |---|---|
-//! | `options` `protocol` | the protocol `program`: its section in a scenario, and its promises |
-//! | `program` | finds out what a program is, builds it, and decides whether it may start |
-//! | `guest` `stage` | a running program: natively, as WebAssembly, in lock step, or in real time; where it starts |
-//! | `node` `message` `address` `json` `output` | a guest as a node: its messages, and what is wrong with its output |
-//! | `services` | `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso` |
-//! | `local` | the delays of messages that bypass the network |
-//! | `journal` | what a trace cannot show by itself: services, old answers, and where a value was lost |
-//! | `operations` | the workloads, their options and their operations |
-//! | `workload` | the clients, and the check of their history |
-//! | `server` | the protocol `server`, whose nodes have sockets, and whose clients are programs too |
-//! | `dump` | copies the simulated disks into a folder |
-//! | `run` | what the nodes and clients of one run share |
+//! | module | its job | uses |
+//! |---|---|---|
+//! | `maelstrom` | the protocol `program`: one JSON message in each line | `launch`, `workload` |
+//! | `server` | the protocol `server`: nodes have sockets, and clients are programs too | `launch`, `workload` |
+//! | `launch` | prepares a program, and runs it | |
+//! | `workload` | the clients, and the check of their history | |
+//! | `json` | JSON as text, for all of them | |
 
-mod address;
-mod dump;
-mod guest;
-mod journal;
 mod json;
-mod local;
-mod message;
-mod node;
-mod operations;
-mod options;
-mod output;
-mod program;
-mod protocol;
-mod run;
+mod launch;
+mod maelstrom;
 mod server;
-mod services;
-mod stage;
 mod workload;
 
 #[doc(hidden)]
-pub use dump::dump_files;
-pub use guest::is_stuck;
+pub use launch::dump::dump_files;
+pub use launch::guest::is_stuck;
+pub use launch::options::Options;
 #[doc(hidden)]
-pub use operations::Load;
-pub use operations::{Consistency, Topology, Workload};
-pub use options::Options;
+pub use launch::options::{Engine, Machine, own_options};
+pub use launch::program::permission::{allow, is_allowed, seal};
 #[doc(hidden)]
-pub use options::{Engine, Machine, own_options};
-pub use program::permission::{allow, is_allowed, seal};
-#[doc(hidden)]
-pub use program::{as_recorded, engine_for_disk_faults, runs_natively};
-pub use program::{is_building, needs_permission, note};
+pub use launch::program::{as_recorded, engine_for_disk_faults, runs_natively};
+pub use launch::program::{is_building, needs_permission, note};
 pub use workload::WELL_FORMED;
+#[doc(hidden)]
+pub use workload::operations::Load;
+pub use workload::operations::{Consistency, Topology, Workload};
 
 /// The name of the protocol in scenario files.
 pub const NAME: &str = "program";
 
 /// The protocol that runs a program.
 pub fn catalogue() -> common::Catalogue {
-    common::catalogue! { "program" => node::Node; adds options::ADDITIONS }
+    common::catalogue! { "program" => maelstrom::Node; adds launch::options::ADDITIONS }
 }
 
 /// The protocol that runs real servers.

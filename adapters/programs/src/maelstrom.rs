@@ -1,21 +1,32 @@
-//! What splitbrain demands of a program, and which faults it can take.
+//! The protocol `program`: a node reads and writes one JSON message in each line.
+//! `docs/guides/programs.md` is the guide.
+//!
+//! | module | its job |
+//! |---|---|
+//! | this file | what splitbrain demands of a program, and which faults it can take |
+//! | `node` `message` `address` `allowance` | a guest as a node: its messages, and what is wrong with them |
+//! | `services` | `lin-kv`, `seq-kv`, `lww-kv` and `lin-tso` |
+//! | `local` | the delays of messages that bypass the network |
+//! | `journal` | what a trace cannot show by itself: services, old answers, and where a value was lost |
+//! | `shared` | what the nodes of one run share |
 
-use crate::dump::Dump;
-use crate::node::Node;
-use crate::options::Options;
-use crate::workload::{self, FINAL_READS};
-use crate::{program, run};
-use checkers::properties::{CATCH_UP, LIVE_AGAIN};
-use common::{Configured, Description, Job, Promise, Protocol, Setup};
-use sim_core::Property;
+mod address;
+mod allowance;
+mod journal;
+mod local;
+mod message;
+mod node;
+mod services;
+mod shared;
+
+pub use node::Node;
+
+use crate::launch::dump::Dump;
+use crate::launch::options::Options;
+use crate::launch::program;
+use crate::workload::{READS_AT_THE_END, run, with_workloads};
+use common::{Configured, Description, Job, Protocol};
 use sim_core::fault::FaultKind;
-
-pub const MOST_NODES: u32 = 100;
-
-pub const READS_AT_THE_END: Property = Property::liveness(
-    FINAL_READS,
-    "each node answers the final reads, after all faults have healed",
-);
 
 const USUAL_CAUSES: &str = "In an executable, the usual causes are the instruction `rdrand`, and files of the host \
     that change. In Python and Node.js, they are files outside of the current directory, the name of that directory, \
@@ -44,36 +55,18 @@ impl Protocol for Node {
             .adapter(|adapter| {
                 (adapter.first_node, adapter.usual_causes) = (0, USUAL_CAUSES);
                 adapter.runs_twice = runs_twice;
+                adapter.takes_only_named_faults = true;
+                adapter.under_disk_faults = program::with_simulated_disk;
+                adapter.first_files = &[
+                    ("program.toml", include_str!("../templates/program.toml")),
+                    ("node.py", include_str!("../templates/node.py")),
+                ];
                 adapter.around_run = |job, trace, go_on, simulate| {
                     let is_traced = trace.as_ref().is_some_and(|trace| !trace.is_outline());
-                    run::around(run::Run::of_program(job, is_traced), || {
-                        simulate(job, trace, go_on)
-                    })
+                    shared::around(job, is_traced, || simulate(job, trace, go_on))
                 };
             })
     }
-}
-
-/// What the workloads demand under these kinds of fault.
-pub fn with_workloads<'a, P: Protocol>(kinds: &[FaultKind]) -> Description<'a, P> {
-    let live_again = LIVE_AGAIN.means("clients get answers again after all faults have healed");
-    Description::<P>::new()
-        .promises(Promise::all_under(kinds, workload::promises()))
-        .promise(kinds, &[READS_AT_THE_END, live_again])
-        .only_when(ends_with_reads, &[READS_AT_THE_END])
-        .only_when(|setup| !ends_with_reads(setup), &[LIVE_AGAIN])
-        .without(&[CATCH_UP])
-        .nodes(1..=MOST_NODES)
-        .recovery_time(|_| run::RECOVERY)
-        .measures(common::lock_measures())
-        .adapter(|adapter| {
-            adapter.refuses =
-                |kind| kind.is_lie().then_some("splitbrain cannot make a program Byzantine");
-        })
-}
-
-fn ends_with_reads<P: Protocol>(setup: &Setup<'_, P>) -> bool {
-    setup.clients.is_some() && run::with(|run| run.workload.has_final_reads())
 }
 
 fn complaint(options: &Options) -> Option<String> {
@@ -88,6 +81,6 @@ fn complaint(options: &Options) -> Option<String> {
 }
 
 fn runs_twice(job: &Job<'_>) -> bool {
-    let (options, machine) = run::options(job);
+    let (options, machine) = shared::options(job);
     !job.brief && program::load(options, machine).is_ok_and(|program| program.needs_proof())
 }

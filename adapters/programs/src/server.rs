@@ -22,10 +22,9 @@ mod supervisor;
 
 pub use installed::is_allowed;
 pub use process::Server;
-pub use progress::Progress;
 
-use crate::dump::Dump;
-use crate::{protocol, run};
+use crate::launch::dump::Dump;
+use crate::workload::{self, run};
 use common::catalogue::base_options;
 use common::{Configured, Description, Protocol};
 use sim_core::NodeId;
@@ -45,9 +44,9 @@ impl Protocol for Server {
         // No server can keep what its disk has lost after a sync.
         let counts = |kind: &FaultKind| !kind.is_lie() && kind.disturbs() != Disturbs::SyncedData;
         let kinds = Vec::from_iter(FaultKind::ALL.into_iter().filter(counts));
-        protocol::with_workloads::<Self>(&kinds)
+        workload::with_workloads::<Self>(&kinds)
             .roles(&common::protocol::election_roles())
-            .deadlines(&[protocol::READS_AT_THE_END], |_, nodes, _| {
+            .deadlines(&[workload::READS_AT_THE_END], |_, nodes, _| {
                 let owed = nodes.live().find_map(|(_, node)| node.owed());
                 let up = Vec::from_iter(
                     nodes.live().filter(|(_, node)| node.is_up()).map(|(id, _)| NodeId(id)),
@@ -67,15 +66,21 @@ impl Protocol for Server {
             .program(|| installed::load(options.config).map(|installed| installed.external()))
             .adapter(|adapter| {
                 adapter.usual_causes = USUAL_CAUSES;
+                adapter.starts_slowly = true;
+                adapter.has_roles =
+                    |options| base_options::<options::Options>(options).has_leaders();
+                adapter.first_files = &[
+                    ("server.toml", include_str!("../templates/server.toml")),
+                    ("store.py", include_str!("../templates/store.py")),
+                    ("client.py", include_str!("../templates/client.py")),
+                ];
                 adapter.runs_twice = |job| {
                     !job.brief
                         && installed::load(base_options(job.options))
                             .is_ok_and(|it| it.needs_proof())
                 };
                 adapter.around_run = |job, trace, go_on, simulate| {
-                    sim_core::id::name_nodes_from(1);
-                    let run = run::Run { servers: Some(Progress::new(job)), ..run::Run::new(job) };
-                    run::around(run, || simulate(job, trace, go_on))
+                    progress::around(job, || simulate(job, trace, go_on))
                 };
             })
     }

@@ -2,6 +2,8 @@
 //!
 //! | module | its job |
 //! |---|---|
+//! | `operations` `demands` | the workloads as plain data; what they demand |
+//! | `run` `cluster` | what the clients of a run share; what they know of its nodes |
 //! | `caller` `pace` | one client; when its operations start |
 //! | `lock` `reread` | what the holder of a lock does; the last reads of registers and lists |
 //! | `wire` | operations as requests and replies |
@@ -10,16 +12,22 @@
 
 mod caller;
 mod check;
+mod cluster;
 mod commits;
+mod demands;
 mod hardness;
 mod history;
 mod lock;
+pub mod operations;
 mod pace;
 mod reread;
+pub mod run;
 mod served;
 mod wire;
 
-pub use crate::operations::{FINAL_READS, Load, Op, Workload};
+pub use cluster::Cluster;
+pub use demands::{MOST_NODES, READS_AT_THE_END, with_workloads};
+pub use operations::{FINAL_READS, Load, Op, Workload};
 pub use wire::{check_reply, is_unnumbered};
 
 use crate::json::Json;
@@ -143,11 +151,7 @@ impl Model for Requests {
             (clients.interval.is_none(), "clients.bursts", "it needs `interval`"),
             (workload != Workload::Broadcast, "clients.topology", unused),
             (workload != Workload::Lock, "clients.hold", unused),
-            (
-                crate::run::with(|run| run.servers.is_some()),
-                "clients.delay",
-                "these clients use the network",
-            ),
+            (run::cluster().has_libraries(), "clients.delay", "these clients use the network"),
             (!workload.has_keys(), "clients.key-count clients.max-writes-per-key", unused),
             (!workload.has_transactions(), "clients.consistency clients.max-txn-length", unused),
         ]))

@@ -8,6 +8,7 @@ mod host;
 use engine::{Process, Program};
 use host::Host;
 use sim_core::files::FileSystem;
+pub use sim_core::foreign::guest::{Clocks, End};
 
 /// The maximum memory of an instance, in bytes.
 pub const MOST_MEMORY: u64 = 1 << 30;
@@ -86,15 +87,6 @@ impl Instance {
     }
 }
 
-/// The clocks of a machine, in nanoseconds.
-#[derive(Clone, Copy, Debug)]
-pub struct Clocks {
-    /// The monotonic clock. It can be 0.
-    pub now: u64,
-    /// The time since 1970. It can jump.
-    pub wall: u64,
-}
-
 /// Why a turn starts.
 #[derive(Clone, Copy, Debug)]
 pub enum Input<'a> {
@@ -117,19 +109,4 @@ pub struct Turn {
     pub wake: Option<u64>,
     /// Why it gets no further turn.
     pub end: Option<End>,
-}
-
-/// How a process ends.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum End {
-    /// It exited with this code.
-    Exited(i32),
-    /// It was stopped, for a reason such as "integer divide by zero".
-    Crashed(String),
-    /// It did not wait within the limit of one turn.
-    NeverWaits,
-    /// It needed more than [`MOST_MEMORY`].
-    OutOfMemory,
-    /// It wrote more than [`MOST_OUTPUT`].
-    TooMuchOutput,
 }

@@ -56,6 +56,11 @@ pub trait Entry: Send + Sync {
     fn versions(&self) -> Vec<(String, String)> {
         Vec::new()
     }
+    /// How it runs foreign code.
+    #[doc(hidden)]
+    fn adapter(&self) -> crate::description::Adapter {
+        Default::default()
+    }
     /// The number in the name of its first node.
     fn first_node(&self) -> u32 {
         1

@@ -1,7 +1,7 @@
 //! What a trace knows beside the texts of its steps, so that reports need not parse these texts.
 
 use super::Wording;
-use crate::id::NodeId;
+use crate::id::{NodeId, RequestId};
 use crate::time::{Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,6 +25,24 @@ pub struct Details {
     pub refusals: BTreeSet<usize>,
     /// The changes of timers, in order: the step, the name, and the length unless the timer is cancelled.
     pub timers: Vec<(usize, String, Option<Span>)>,
+    /// When the server of each node first started. Earlier log lines are those of its setup.
+    pub started: BTreeMap<NodeId, Time>,
+    /// The operations as Jepsen writes them, if their service knows that form.
+    pub recorded: BTreeMap<RequestId, Recorded>,
+}
+
+/// An operation in a history.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Recorded {
+    /// Its name.
+    pub name: &'static str,
+    /// Its value at its call, and after its success.
+    pub values: [serde_json::Value; 2],
+    /// Whether it is a final read.
+    pub is_final: bool,
+    /// Whether it is a swap that found another value.
+    pub is_mismatch: bool,
 }
 
 impl Details {

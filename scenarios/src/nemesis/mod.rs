@@ -22,7 +22,6 @@ use self::patterns::Patterns;
 use self::style::NemesisStyle;
 pub(crate) use self::style::aim_at_doer;
 use crate::format::{FaultKinds, Nemesis, Scenario, limits};
-use crate::run::SERVER;
 use common::{Entry, Options};
 use sim_core::fault::{
     Disturbs, Fault, FaultId, FaultKind, Lasts, PlannedFault, Random, Role, Target, Targets,
@@ -70,17 +69,10 @@ impl<'a> ClusterInfo<'a> {
         ClusterInfo { words: entry, options, nodes, duration, clients, drift_ppm }
     }
 
-    /// The roles that nodes can have. Real servers have none without a pattern for the log line of their leader, and
-    /// faults would wait for one in vain.
+    /// The roles that nodes can have.
     fn roles(&self) -> Vec<(&'static str, Target)> {
-        if self.words.name() == SERVER && self.words.external(self.options).is_some() {
-            let keys = serde_json::Value::from_iter(self.words.write_options(self.options));
-            let groups = keys["groups"].as_object().into_iter().flat_map(|groups| groups.values());
-            if groups.chain([&keys]).all(|keys| keys["leads"].is_null()) {
-                return Vec::new();
-            }
-        }
-        if self.words.claims_roles() { self.words.roles() } else { Vec::new() }
+        let has_roles = self.words.claims_roles() && (self.words.adapter().has_roles)(self.options);
+        if has_roles { self.words.roles() } else { Vec::new() }
     }
 
     /// The kinds of message that nodes send each other, without those of added options.
@@ -187,7 +179,7 @@ pub fn draw(
         patterns.outcasts(&mut rng(17));
         patterns.power_failures(nemesis, &mut rng(18));
         // A real server needs longer to start than these patterns let it live.
-        if cluster.words.name() != SERVER {
+        if !cluster.words.adapter().starts_slowly {
             patterns.earlier_lives(&mut rng(20));
             patterns.torn_steps(nemesis, &mut rng(21));
             patterns.long_absence(&mut rng(22));

@@ -244,7 +244,7 @@ impl dyn Cluster + '_ {
     }
 
     /// Ends a fault that has no effect.
-    fn cancel(&mut self, index: u32, why: &'static str) {
+    pub fn cancel(&mut self, index: u32, why: &'static str) {
         let faults = &mut self.env().faults;
         faults.had_no_effect(index, why);
         let (id, kind) = (faults.get(index).id, faults.get(index).fault.kind());

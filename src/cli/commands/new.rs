@@ -26,9 +26,19 @@ fn write(app: &App, args: &New) -> Result<Exit, String> {
         }
         (file, None) => (file.clone(), first),
     };
-    let text = scenario(entry);
+    let (text, programs) = match entry.adapter().first_files {
+        [(_, text), programs @ ..] => ((*text).to_owned(), programs),
+        [] => (scenario(entry), &[][..]),
+    };
     let Some(file) = file.filter(|file| !is_standard(file)) else {
         app.say(&text);
+        if !programs.is_empty() {
+            app.warn(&format!(
+                "this scenario needs programs; `{} new {}` writes them too",
+                program::typed(),
+                entry.name()
+            ));
+        }
         return Ok(Exit::Held);
     };
     let (program, name) = (program::typed(), entry.name());
@@ -42,9 +52,10 @@ fn write(app: &App, args: &New) -> Result<Exit, String> {
         ));
     }
     write_whole(&file, text.as_bytes())?;
+    let allowed = write_programs(app, programs)?;
     let path = program::quoted(&file.to_string_lossy());
     app.say(&format!(
-        "Wrote {}, a scenario for {name}\nRun it:  {program} run {path}",
+        "Wrote {}, a scenario for {name}\nRun it:  {program}{allowed} run {path}",
         file.display()
     ));
     if let Some(other) = named.filter(|other| other.name() != name && args.protocol.is_none()) {
@@ -66,6 +77,20 @@ fn write(app: &App, args: &New) -> Result<Exit, String> {
         ));
     }
     Ok(Exit::Held)
+}
+
+/// Writes programs into the current directory, where a scenario looks for them. Returns the options that allow them.
+fn write_programs(app: &App, programs: &[(&str, &str)]) -> Result<String, String> {
+    for (name, text) in programs {
+        let path = Path::new(name);
+        if path.exists() || path.is_symlink() {
+            app.warn(&format!("{name} exists already and stays as it is; the scenario starts it"));
+        } else {
+            write_whole(path, text.as_bytes())?;
+            app.say(&format!("Wrote {name}"));
+        }
+    }
+    Ok(programs.iter().map(|(name, _)| format!(" --allow {name}")).collect())
 }
 
 /// The protocol that a file is called after: `raft.toml`, or just `raft`.

@@ -171,10 +171,6 @@ fn machine(args: &Test) -> programs::Machine {
         Some(Engine::Native) => programs::Engine::Native,
         Some(Engine::Wasi) => programs::Engine::Wasi,
         Some(Engine::LockStep) => programs::Engine::LockStep,
-        // On real files, a missing fsync would pass.
-        None if !args.real_time && args.nemesis.iter().any(Nemesis::affects_disk) => {
-            programs::engine_for_disk_faults(&args.bin)
-        }
         None => programs::Engine::Auto,
     };
     machine

@@ -46,8 +46,8 @@ impl Default for Options {
 #[non_exhaustive]
 pub struct Machine {
     /// How the program runs in virtual time: `native` (splitbrain answers its system calls), `wasi` (a Go package as
-    /// WebAssembly), or `lock-step` (Python or Node.js, with real files). `auto` is `lock-step` for these two, `wasi`
-    /// for a module, and otherwise `native`.
+    /// WebAssembly), or `lock-step` (Python or Node.js, with real files). `auto` is `lock-step` for these two unless a
+    /// fault can touch the disk, `wasi` for a module, and otherwise `native`.
     pub engine: Engine,
     /// Whether any sync stores all earlier changes of names, like the journal of ext4. Otherwise a new name is safe
     /// only after a sync of its directory, as in POSIX.

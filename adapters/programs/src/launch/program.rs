@@ -17,9 +17,9 @@ pub mod surroundings;
 
 pub use compiler::is_building;
 
-use crate::guest::native::{self, Executable};
-use crate::guest::{Interpreter, Language, Tapes};
-use crate::options::{Engine, Machine, Options};
+use crate::launch::guest::native::{self, Executable};
+use crate::launch::guest::{Interpreter, Language, Tapes};
+use crate::launch::options::{Engine, Machine, Options};
 use common::External;
 use common::catalogue::{added_options, base_options};
 use kind::Kind;
@@ -93,6 +93,16 @@ pub fn engine_for_disk_faults(bin: &str) -> Engine {
     }
 }
 
+/// The options for a scenario whose faults can touch a disk. On real files, a missing fsync would pass.
+pub fn with_simulated_disk(options: &common::Options) -> common::Options {
+    let (base, mut machine) =
+        (base_options::<Options>(options), added_options(options).get::<Machine>());
+    if machine.engine == Engine::Auto && !base.real_time {
+        machine.engine = engine_for_disk_faults(&base.bin);
+    }
+    base.clone().on(machine)
+}
+
 /// The options with which a stored failure runs in the way in which it was recorded. `versions` are those in its file.
 pub fn as_recorded(
     options: &common::Options,
@@ -103,7 +113,7 @@ pub fn as_recorded(
     match Kind::of(Path::new(&base.bin)) {
         _ if versions.contains_key(surroundings::PROCESSOR) || base.real_time => {}
         Ok(Kind::Go) => machine.engine = Engine::Wasi,
-        Ok(Kind::Script(..)) => machine.engine = Engine::Auto,
+        Ok(Kind::Script(..)) => machine.engine = Engine::LockStep,
         Ok(Kind::Executable | Kind::Cargo) => {
             (base.real_time, machine.engine) = (true, Engine::Auto)
         }

@@ -1,8 +1,8 @@
 //! Starts the programs of one run, each in its own directory.
 
-use crate::guest::{Child, Guest, LockStep, Pace, RealTime, Remains, Watched};
-use crate::options::{Machine, Options};
-use crate::program::{self, Form, Program};
+use crate::launch::guest::{Child, Guest, LockStep, Pace, RealTime, Remains, Watched};
+use crate::launch::options::{Machine, Options};
+use crate::launch::program::{self, Form, Program};
 use sim_core::NodeId;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -48,6 +48,10 @@ impl Stage {
 
     pub fn is_real_time(&self) -> bool {
         self.pace.is_some()
+    }
+
+    pub fn has_real_files(&self) -> bool {
+        self.directory.is_some()
     }
 
     /// Why the program does not run in the way that was asked for.

@@ -3,10 +3,10 @@
 
 mod lost;
 
-use crate::address::{Address, Service};
 use crate::json::{Json, quoted, shown};
-use crate::message::Message;
-use crate::operations::Op;
+use crate::maelstrom::address::{Address, Service};
+use crate::maelstrom::message::Message;
+use crate::workload::operations::Op;
 use sim_core::history::Operation;
 use sim_core::trace::{Highlight, Trace, TraceCause, TraceEffect};
 use sim_core::{Ending, NodeId, RequestId, Time};

@@ -1,8 +1,8 @@
 //! The delays of the messages that bypass the network, so that no fault affects them: those from and to clients and
 //! services, and those of a node to itself.
 
-use crate::address::Address;
-use crate::message::Message;
+use crate::maelstrom::address::Address;
+use crate::maelstrom::message::Message;
 use sim_core::foreign::Delays;
 use sim_core::random::{Stream, key};
 use sim_core::settings::{NetworkSettings, Transport};

@@ -1,7 +1,7 @@
 //! A message of Maelstrom's protocol.
 
-use crate::address::{Address, Service};
 use crate::json::{self, printable, quoted, shown};
+use crate::maelstrom::address::{Address, Service};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -85,7 +85,7 @@ impl Message {
         json::parse(&self.body)
     }
 
-    /// Its text in a trace. [`journal`](crate::journal) makes the name of a service its receiver or sender.
+    /// Its text in a trace. [`journal`](crate::maelstrom::journal) makes the name of a service its receiver or sender.
     pub fn show(&self) -> String {
         let body = shown(&self.body);
         let newest =

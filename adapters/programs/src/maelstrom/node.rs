@@ -1,12 +1,14 @@
 //! A running program as a node: events of the world become its lines, and its lines become effects.
 
-use crate::address::{Address, Service};
-use crate::guest::{self, Guest};
+use super::allowance::Allowance;
+use super::shared;
 use crate::json::{Json, quoted};
-use crate::message::Message;
-use crate::options::{Machine, Options};
-use crate::output::{Allowance, Lines, Log};
-use crate::run;
+use crate::launch::guest::{self, Guest};
+use crate::launch::options::{Machine, Options};
+use crate::launch::output::{Lines, Log};
+use crate::maelstrom::address::{Address, Service};
+use crate::maelstrom::message::Message;
+use crate::workload::run;
 use crate::workload::{Op, Requests, Workload, check_reply, is_unnumbered};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -76,7 +78,7 @@ impl Running {
     fn read_inbox(&mut self, ctx: &mut Ctx) -> Step {
         while let Some(message) = self.inbox.pop_front() {
             self.delivered += 1;
-            run::with(|run| run.journal.reads(ctx.now(), ctx.id(), &message));
+            shared::with(|it| it.journal.reads(ctx.now(), ctx.id(), &message));
             let line = message.line(self.delivered);
             self.turn(Input::Line(&line), ctx)?;
         }
@@ -144,7 +146,7 @@ impl Running {
             Address::Service(_) => ctx.id(),
             Address::Greeter => return self.on_greeted(&message, ctx),
         };
-        run::with(|run| run.journal.sends(ctx.now(), ctx.id(), &message));
+        shared::with(|it| it.journal.sends(ctx.now(), ctx.id(), &message));
         ctx.send(to, message);
         Ok(())
     }
@@ -214,8 +216,8 @@ impl Running {
     }
 
     fn serve(&mut self, service: Service, request: &Message, ctx: &mut Ctx) -> Step {
-        let (body, newest) = run::with(|run| {
-            run.services.answer(service, request.src, &request.fields(), ctx.rng())
+        let (body, newest) = shared::with(|it| {
+            it.services.answer(service, request.src, &request.fields(), ctx.rng())
         });
         match request.src {
             Address::Service(_) => Ok(()),
@@ -293,11 +295,11 @@ impl Process for Node {
         if ctx.added().get::<Machine>().journal {
             ctx.files().use_journal();
         }
-        run::with(|run| run.stage.remains.remove(&ctx.id()))
+        shared::with(|it| it.stage.remains.remove(&ctx.id()))
             .into_iter()
             .for_each(|write| write(ctx.files()));
         node.step(ctx, |node, ctx| {
-            let guest = run::with(|run| run.stage.start(ctx.id(), ctx.rng().bits()));
+            let guest = shared::with(|it| it.stage.start(ctx.id(), ctx.rng().bits()));
             node.guest = Some(guest.map_err(|why| format!("did not start: {why}"))?);
             node.greet(ctx);
             node.turn(Input::Time, ctx)
@@ -343,7 +345,7 @@ impl Foreign for Node {
     const LOCAL_CLIENTS: bool = true;
 
     fn local_arrival(from: NodeId, own: Option<&Message>, leaves: Time) -> Time {
-        run::with(|run| run.local.arrival(from, own, leaves))
+        shared::with(|it| it.local.arrival(from, own, leaves))
     }
     fn kind_name(message: &Message) -> Option<Cow<'static, str>> {
         Some(message.kind.clone().into())
@@ -357,7 +359,7 @@ impl Foreign for Node {
     fn on_kill(&mut self) -> Vec<(NodeId, Message)> {
         let node = self.0.get();
         let remains = node.guest.as_ref().and_then(|guest| guest.remains());
-        run::with(|run| run.stage.remains.extend(remains.map(|remains| (node.id, remains))));
+        shared::with(|it| it.stage.remains.extend(remains.map(|remains| (node.id, remains))));
         Vec::new()
     }
     fn on_pause(&mut self) {

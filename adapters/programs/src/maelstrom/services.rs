@@ -1,7 +1,7 @@
 //! The services that nodes can call. No fault affects them.
 
-use crate::address::{Address, Service};
 use crate::json::text;
+use crate::maelstrom::address::{Address, Service};
 use serde_json::{Value, json};
 use sim_core::Rng;
 use std::collections::BTreeMap;

@@ -4,9 +4,9 @@
 
 use super::options::{Options, Texts};
 use super::roles::{Roles, Start};
-use crate::guest::native::files_at_start;
-use crate::program::{self, Launch, permission, surroundings};
-use crate::protocol::MOST_NODES;
+use crate::launch::guest::native::files_at_start;
+use crate::launch::program::{self, Launch, permission, surroundings};
+use crate::workload::MOST_NODES;
 use common::External;
 use native::{Command, HOME, Host, Machine};
 use sim_core::NodeId;
@@ -80,7 +80,7 @@ impl Installed {
         if !is_allowed(options) {
             return Err(refusal(options));
         }
-        crate::guest::allow_many_pipes();
+        crate::launch::guest::allow_many_pipes();
         let (mut installed, mut path) = (Installed::default(), String::new());
         for name in options.programs() {
             let launch = program::launch(&permission::locate(name.as_ref()))?;

@@ -118,7 +118,12 @@ impl Options {
             return Err("`processors` must be from 1 to 32".into());
         }
         let bin = Some(self.bin.clone().unwrap_or_default());
-        Roles::new(&Options { bin, ..self.clone() }, crate::protocol::MOST_NODES, 1).map(drop)
+        Roles::new(&Options { bin, ..self.clone() }, crate::workload::MOST_NODES, 1).map(drop)
+    }
+
+    /// Without a pattern for the log line of a leader, faults would wait for one in vain.
+    pub fn has_leaders(&self) -> bool {
+        self.leads.is_some() || self.groups.values().any(|group| group.leads.is_some())
     }
 
     /// The programs that it starts.

@@ -5,7 +5,7 @@ use super::computer::Computer;
 use super::options::Options;
 use super::progress;
 use super::supervisor::Supervisor;
-use crate::run;
+use crate::workload::run;
 use crate::workload::{Op, Requests};
 use serde::Serialize;
 use sim_core::foreign::{Foreign, Hooks, Shared};

@@ -2,7 +2,7 @@
 
 use super::installed::{self, Installed};
 use super::roles::Roles;
-use crate::run;
+use crate::workload::{Cluster, run};
 use common::catalogue::base_options;
 use common::{Job, RunOutput};
 use native::Unwritten;
@@ -10,6 +10,7 @@ use sim_core::fault::{Disturbs, FaultId};
 use sim_core::observe::FaultPhase;
 use sim_core::outcome::{Finding, Verdict};
 use sim_core::{FaultStep, Highlight, NodeId, Time};
+use std::cell::RefCell;
 use std::sync::Arc;
 
 /// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
@@ -51,8 +52,36 @@ pub(super) struct Past {
     pub unwritten: Option<Unwritten>,
 }
 
+thread_local!(static PROGRESS: RefCell<Progress> = RefCell::default());
+
 pub(super) fn with<T>(work: impl FnOnce(&mut Progress) -> T) -> T {
-    run::with(|run| work(run.servers.get_or_insert_default()))
+    PROGRESS.with_borrow_mut(work)
+}
+
+/// Calls `simulate` with all that the machines and clients of this job share.
+pub(super) fn around(job: &Job<'_>, simulate: impl FnOnce() -> RunOutput) -> RunOutput {
+    sim_core::id::name_nodes_from(1);
+    PROGRESS.set(Progress::new(job));
+    let mut output = run::around(job, &Servers, simulate);
+    PROGRESS.take().conclude(&mut output);
+    output
+}
+
+struct Servers;
+
+impl Cluster for Servers {
+    fn asked(&self, _: u32) -> Vec<NodeId> {
+        with(|it| it.roles.asked.clone())
+    }
+    fn is_open(&self) -> bool {
+        with(|it| it.is_open())
+    }
+    fn has_libraries(&self) -> bool {
+        true
+    }
+    fn see_fault(&self, step: &FaultStep<'_>) {
+        with(|it| it.see_fault(step));
+    }
 }
 
 impl Progress {

@@ -6,7 +6,7 @@ use super::process::{Ctx, Step, Stop};
 use super::progress::{self, Past};
 use super::roles::Role;
 use crate::json::quoted;
-use crate::run;
+use crate::workload::run;
 use native::{End, HOME, Job};
 use sim_core::{Fact, Highlight, NodeId, Span, Time};
 use std::rc::Rc;

@@ -3,8 +3,8 @@
 use super::wire::{self, Offsets};
 use super::{Load, Op, Requests, Workload, lock, pace, reread};
 use crate::json::Json;
-use crate::operations::Left;
-use crate::run;
+use crate::workload::operations::Left;
+use crate::workload::run;
 use checkers::client::{Agenda, Backoff};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -69,17 +69,13 @@ enum Phase {
 
 /// The number of nodes that clients ask.
 fn choices(ctx: &Ctx) -> u32 {
-    run::with(|run| {
-        run.servers.as_ref().map_or(ctx.nodes(), |servers| servers.asked().len() as u32)
-    })
+    run::cluster().asked(ctx.nodes()).len() as u32
 }
 
 impl Caller {
     fn node(&self, ctx: &Ctx) -> NodeId {
-        let place = self.node % choices(ctx);
-        run::with(|run| {
-            run.servers.as_ref().map_or(NodeId(place), |servers| servers.asked()[place as usize])
-        })
+        let asked = run::cluster().asked(ctx.nodes());
+        asked[self.node as usize % asked.len()]
     }
 
     fn healed(&self) -> Time {
@@ -194,7 +190,7 @@ impl Caller {
         }
         ctx.invoke(id, op.clone());
         let node = self.node(ctx);
-        run::with(|run| run.journal.asks(id, node));
+        run::cluster().see_call(id, node);
         let request = wire::request(&op, self.settings.load.workload, &self.offsets);
         self.open = Some(Open { id, op, polled: None });
         match request {
@@ -212,7 +208,8 @@ impl Caller {
         run::with(|run| run.clients.asked.insert(ctx.id(), body.clone()));
         let id = RequestId { client: ctx.id(), number: self.number };
         let node = self.node(ctx);
-        run::with(|run| run.clients.handed_over = run.servers.as_ref().map(|_| node));
+        let handed_over = run::cluster().has_libraries().then_some(node);
+        run::with(|run| run.clients.handed_over = handed_over);
         ctx.ask(node, Request { id, oldest: self.number, op: Op::Wire(body) });
         ctx.set_timer(TIMER, self.settings.timeout);
     }
@@ -270,7 +267,7 @@ impl Caller {
                 *run.clients.has_succeeded.entry(op.name()).or_default() |= is_ok;
             }
         });
-        if draws_on && run::with(|run| run.servers.is_some()) {
+        if draws_on && run::cluster().has_libraries() {
             let is_late = self.last_call > self.healed();
             match ending {
                 Ending::Ok(_) => reread::see_success(op, is_late),
@@ -393,7 +390,7 @@ impl Client for Caller {
         if self.open.is_some() {
             return self.on_ending(Ending::Unknown, ctx);
         }
-        if run::with(|run| run.servers.as_ref().is_some_and(|servers| !servers.is_open())) {
+        if !run::cluster().is_open() {
             return ctx.set_timer(TIMER, POLL);
         }
         if let Some(op) = self.next_op(ctx) {

@@ -7,7 +7,7 @@ use super::wire::{self, Flaw};
 use super::{AVAILABLE, COMMITS, EACH_KIND, FINAL_READS, SAME_STEPS};
 use super::{Load, Op, Requests, Workload, history};
 use crate::json::{Json, quoted};
-use crate::run;
+use crate::workload::run;
 use checkers::model::{ClientAct, ClientCheck, ClientsOf, HistoryVerdict, TimedViolation};
 use checkers::safety::locks::{FENCED, Holders, MUTUAL_EXCLUSION};
 use histories::Figure;
@@ -183,7 +183,7 @@ impl ClientCheck<Requests> for Check {
         self.has_faults |= step.phase == FaultPhase::Strikes;
         self.hardness.fault(step);
         self.holders.fault(step);
-        run::with(|run| run.servers.iter_mut().for_each(|servers| servers.see_fault(step)));
+        run::cluster().see_fault(step);
     }
 
     fn see(&mut self, act: &ClientAct<'_, Requests>) {
@@ -285,7 +285,7 @@ impl ClientCheck<Requests> for Check {
     fn counts(&self) -> Vec<(&'static str, u64)> {
         let figures = self.figures.borrow();
         let figure = |name: &str| figures.iter().find(|one| one.name == name).map(|one| one.value);
-        let (calls, succeeded) = (run::with(|run| run.services.calls), self.all.succeeded);
+        let (calls, succeeded) = (run::cluster().service_calls(), self.all.succeeded);
         let all = [
             ("overlap", self.hardness.overlap()),
             ("under-fault", self.hardness.under_fault()),

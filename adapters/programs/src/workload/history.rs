@@ -1,7 +1,7 @@
 //! Judges the history of a run with the checkers of `splitbrain check`.
 
 use super::wire::FOUND_OTHER;
-use super::{Load, Op, Requests};
+use super::{Load, Op, Requests, run};
 use checkers::model::HistoryVerdict;
 use histories::read::{Builder, Call, Status};
 use histories::{Checked, Error, Figure, History, Options, Value};
@@ -67,9 +67,7 @@ pub fn judge(
         let words = Vec::from_iter(verdict.why.split(|c: char| c != '#' && !c.is_alphanumeric()));
         let cited = cited.filter(|id| words.contains(&id.to_string().as_str()));
         let is_lost = checked.anomalies.iter().any(|name| name == "lost-element");
-        crate::run::with(|run| {
-            run.journal.blame(&Vec::from_iter(cited.copied()), is_lost, operations)
-        });
+        run::cluster().see_blame(&Vec::from_iter(cited.copied()), is_lost, operations);
         verdict.at = verdict.blame.as_ref().map(|blame| blame.at);
     }
     (verdict, checked.figures)

@@ -2,7 +2,7 @@
 //! Just before, it writes with its fencing token to a system outside of the cluster.
 
 use super::{Json, Requests};
-use crate::run;
+use crate::workload::run;
 use sim_core::{ClientContext, Fact};
 
 pub const LOCK: u64 = 1;

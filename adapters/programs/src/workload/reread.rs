@@ -2,8 +2,8 @@
 //! a write that a later crash loses would otherwise go unnoticed.
 
 use super::{Op, Workload};
-use crate::operations::Step;
-use crate::run;
+use crate::workload::operations::Step;
+use crate::workload::run;
 
 /// The next of these reads for the client with this index.
 pub fn next(client: u32) -> Option<Op> {

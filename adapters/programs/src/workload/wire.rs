@@ -53,7 +53,9 @@ fn result_field(request: &Value) -> Option<&'static str> {
     match request["type"].as_str()? {
         "echo" => Some("echo"),
         "generate" => Some("id"),
-        "read" if crate::run::with(|run| run.workload) == Workload::Broadcast => Some("messages"),
+        "read" if crate::workload::run::with(|run| run.workload) == Workload::Broadcast => {
+            Some("messages")
+        }
         "read" => Some("value"),
         "txn" => Some("txn"),
         "acquire" => Some("token"),
@@ -99,7 +101,7 @@ pub fn is_unnumbered(request: &Value, reply: &Value) -> bool {
 pub fn check_reply(request: &Value, reply: &Value) -> Result<(), Flaw> {
     check_form(request, reply).map_err(Flaw::Form)?;
     let is_done = request["type"] == "txn" && reply["type"] != "error";
-    let workload = crate::run::with(|run| run.workload);
+    let workload = crate::workload::run::with(|run| run.workload);
     match is_done && !completes(&request["txn"], &reply["txn"], workload) {
         true => Err(Flaw::OtherSteps),
         false => Ok(()),
@@ -122,7 +124,7 @@ fn check_form(request: &Value, reply: &Value) -> Result<(), String> {
     let value = reply.get(field).ok_or_else(|| format!("\"{field}\" is missing"))?;
     let is_pair =
         |pair: &Value| pair.as_array().is_some_and(|pair| pair.len() == 2 && pair[0].is_i64());
-    let (fits, form) = match (kind, crate::run::with(|run| run.workload)) {
+    let (fits, form) = match (kind, crate::workload::run::with(|run| run.workload)) {
         ("read", Workload::Broadcast | Workload::GSet) => (is_list(value, &|_| true), "a list"),
         ("read", Workload::GCounter | Workload::PnCounter) | ("send", _) => {
             (value.is_i64(), "a whole number")

@@ -215,6 +215,9 @@ where
     fn versions(&self) -> Vec<(String, String)> {
         (fixed::<P>().adapter.versions)()
     }
+    fn adapter(&self) -> crate::description::Adapter {
+        fixed::<P>().adapter.clone()
+    }
     fn first_node(&self) -> u32 {
         fixed::<P>().adapter.first_node
     }

@@ -1,8 +1,9 @@
 //! What only the adapters for [foreign code](sim_core::foreign) describe.
 
 use super::Description;
+use crate::catalogue::additions;
 use crate::protocol::{External, Protocol};
-use crate::run::{Job, RunOutput, Simulate};
+use crate::run::{Job, Options, RunOutput, Simulate};
 use sim_core::Time;
 use sim_core::fault::FaultKind;
 use sim_core::trace::Trace;
@@ -28,6 +29,28 @@ pub struct Adapter {
     pub doubts: fn(&str) -> Option<String>,
     /// The versions of other software on which its runs depend, by name. Failure files record them.
     pub versions: fn() -> Vec<(String, String)>,
+    /// Whether nodes claim roles with these options.
+    pub has_roles: fn(&Options) -> bool,
+    /// Whether nodes need seconds to start. The options of a job then have [`FirstRandom`].
+    pub starts_slowly: bool,
+    /// Whether a scenario must name each kind of random fault.
+    pub takes_only_named_faults: bool,
+    /// The options for a scenario whose faults can touch a disk.
+    pub under_disk_faults: fn(&Options) -> Options,
+    /// If the options must name a program: a scenario to start from, and then its programs. Each has its file name.
+    pub first_files: &'static [(&'static str, &'static str)],
+}
+
+/// The faults with this id or a higher one are random. The others are written in the scenario.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub struct FirstRandom(pub u32);
+
+impl FirstRandom {
+    /// These options with it.
+    pub fn added_to(self, options: &Options) -> Options {
+        additions::join(additions::plain(options), additions::added(options).with(self))
+    }
 }
 
 impl Default for Adapter {
@@ -40,6 +63,11 @@ impl Default for Adapter {
             runs_twice: |_| false,
             doubts: |_| None,
             versions: Vec::new,
+            has_roles: |_| true,
+            starts_slowly: false,
+            takes_only_named_faults: false,
+            under_disk_faults: Options::clone,
+            first_files: &[],
         }
     }
 }

@@ -38,8 +38,10 @@ impl Language {
     /// Writes the launcher into a directory, unless it is there.
     fn launcher(self, directory: &Path) -> Result<PathBuf, String> {
         let (name, text) = match self {
-            Language::Python => ("lockstep.py", include_str!("../../launchers/lockstep.py")),
-            Language::JavaScript => ("lockstep.cjs", include_str!("../../launchers/lockstep.cjs")),
+            Language::Python => ("lockstep.py", include_str!("../../../launchers/lockstep.py")),
+            Language::JavaScript => {
+                ("lockstep.cjs", include_str!("../../../launchers/lockstep.cjs"))
+            }
         };
         let path = directory.join(name);
         if !path.exists() {

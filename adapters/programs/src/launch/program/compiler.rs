@@ -1,6 +1,6 @@
 //! Runs the compiler of a package.
 
-use crate::guest::output_of;
+use crate::launch::guest::output_of;
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 

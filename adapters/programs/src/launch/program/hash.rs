@@ -1,7 +1,7 @@
 //! Identifies a version of a program, so that `replay` knows whether it was changed.
 
 use super::kind::ending;
-use crate::guest::Language;
+use crate::launch::guest::Language;
 use sim_core::drive::replay::Fold;
 use std::hash::Hasher as _;
 use std::io::Read as _;

@@ -2,7 +2,7 @@
 
 #![allow(clippy::disallowed_methods)] // the user can name the interpreter in the environment
 
-use crate::guest::Language;
+use crate::launch::guest::Language;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 

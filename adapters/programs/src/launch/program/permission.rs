@@ -2,7 +2,7 @@
 //! native program or a build. A WASI module needs no permission, because it reaches nothing outside the simulation.
 
 use crate::json::shown;
-use crate::options::Options;
+use crate::launch::options::Options;
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};

@@ -1,7 +1,7 @@
 //! What the runs of an executable depend on, besides the program itself.
 
 use super::hash;
-use crate::guest::native::HOME;
+use crate::launch::guest::native::HOME;
 use std::ffi::OsString;
 use std::path::PathBuf;
 

@@ -1,8 +1,8 @@
 //! The way of a value that a final read lacks: where it was last sent, and what dropped it.
 
 use super::{Blamed, Entry, Journal};
-use crate::address::Address;
-use crate::operations::Op;
+use crate::maelstrom::address::Address;
+use crate::workload::operations::Op;
 use serde_json::Value;
 use sim_core::trace::{Highlight, Trace, TraceCause};
 use sim_core::{Ending, NodeId, Time};

@@ -1,0 +1,16 @@
+//! Prepares a program, and runs it.
+//!
+//! | module | its job |
+//! |---|---|
+//! | `options` | which program runs, and with which engine |
+//! | `program` | finds out what a program is, builds it, and decides whether it may start |
+//! | `guest` `stage` | a running program: natively, as WebAssembly, in lock step, or in real time; where it starts |
+//! | `output` | its lines |
+//! | `dump` | copies the simulated disks and the logs of calls into a folder |
+
+pub mod dump;
+pub mod guest;
+pub mod options;
+pub mod output;
+pub mod program;
+pub mod stage;

@@ -1,0 +1,85 @@
+//! What the nodes of one run share. A run is one thread, so this is a variable of the thread.
+
+use super::journal::Journal;
+use super::local::Local;
+use super::services::Services;
+use crate::launch::options::{Machine, Options};
+use crate::launch::stage::Stage;
+use crate::workload::{Cluster, Requests, run};
+use checkers::client::Backoff;
+use common::catalogue::{added_options, base_options};
+use common::{Job, RunOutput};
+use sim_core::drive::replay::text_hash;
+use sim_core::fault::FaultKind;
+use sim_core::history::Operation;
+use sim_core::outcome::Verdict;
+use sim_core::{NodeId, RequestId};
+use std::cell::RefCell;
+
+const REAL_FILES: &str = "the program had real files, so no crash lost a write; a missing fsync shows only with the \
+    engines `native` and `wasi`";
+
+thread_local!(static SHARED: RefCell<Shared> = RefCell::default());
+
+#[derive(Default)]
+pub struct Shared {
+    pub services: Services,
+    pub local: Local,
+    pub journal: Journal,
+    pub stage: Stage,
+}
+
+pub fn with<T>(work: impl FnOnce(&mut Shared) -> T) -> T {
+    SHARED.with_borrow_mut(work)
+}
+
+pub fn options<'a>(job: &Job<'a>) -> (&'a Options, Machine) {
+    (base_options(job.options), added_options(job.options).get())
+}
+
+/// Calls `simulate` with all that the nodes and clients of this job share.
+pub fn around(job: &Job<'_>, is_traced: bool, simulate: impl FnOnce() -> RunOutput) -> RunOutput {
+    sim_core::id::name_nodes_from(0);
+    let backoff =
+        job.clients.as_ref().and_then(|it| added_options(&it.load).find::<Backoff>().copied());
+    // In the job, the options and the load print only as "Any".
+    let inputs = (
+        job.seed,
+        &job.settings,
+        &job.plan,
+        &job.clients,
+        job.settle,
+        options(job),
+        run::load(job),
+    );
+    SHARED.set(Shared {
+        services: Services::default(),
+        local: Local::new(job.seed, &job.settings.network, run::load(job).delay),
+        journal: Journal::new(is_traced),
+        stage: Stage::new(options(job), text_hash(&format!("{inputs:?}{backoff:?}"))),
+    });
+    let mut output = run::around(job, &Nodes, simulate);
+    let (Shared { journal, stage, .. }, outcome) = (SHARED.take(), &mut output.outcome);
+    output.trace.iter_mut().for_each(|trace| journal.complete(trace));
+    outcome.is_real_time = stage.is_real_time();
+    stage.fallback().into_iter().for_each(|note| outcome.notes.add(&note, None));
+    if stage.has_real_files() && outcome.fired.of(FaultKind::Crash) > 0 {
+        outcome.notes.add(REAL_FILES, None);
+    }
+    stage.close(outcome.verdict() == Verdict::Broken);
+    output
+}
+
+struct Nodes;
+
+impl Cluster for Nodes {
+    fn see_call(&self, id: RequestId, node: NodeId) {
+        with(|it| it.journal.asks(id, node));
+    }
+    fn see_blame(&self, cited: &[RequestId], is_lost: bool, all: &[Operation<Requests>]) {
+        with(|it| it.journal.blame(cited, is_lost, all));
+    }
+    fn service_calls(&self) -> u64 {
+        with(|it| it.services.calls)
+    }
+}

@@ -1,0 +1,32 @@
+//! What clients need to know of the nodes, and what they report to them.
+
+use super::Requests;
+use sim_core::history::Operation;
+use sim_core::{FaultStep, NodeId, RequestId};
+
+/// The nodes of the current run. By default, clients ask each node directly, from the start.
+pub trait Cluster {
+    /// The nodes that clients ask, of this many.
+    fn asked(&self, nodes: u32) -> Vec<NodeId> {
+        (0..nodes).map(NodeId).collect()
+    }
+    /// Whether clients may start.
+    fn is_open(&self) -> bool {
+        true
+    }
+    /// Whether each client gives its requests to a library, which sends them over the network.
+    fn has_libraries(&self) -> bool {
+        false
+    }
+    /// The number of requests to services such as `lin-kv`.
+    fn service_calls(&self) -> u64 {
+        0
+    }
+    fn see_call(&self, _id: RequestId, _node: NodeId) {}
+    fn see_fault(&self, _step: &FaultStep<'_>) {}
+    /// The history is wrong, because of the `cited` operations.
+    fn see_blame(&self, _cited: &[RequestId], _is_lost: bool, _all: &[Operation<Requests>]) {}
+}
+
+/// Outside of runs, clients still draw examples of their operations.
+impl Cluster for () {}

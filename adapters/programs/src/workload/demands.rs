@@ -1,0 +1,36 @@
+//! What the workloads demand of any cluster.
+
+use super::{FINAL_READS, run};
+use checkers::properties::{CATCH_UP, LIVE_AGAIN};
+use common::{Description, Promise, Protocol, Setup};
+use sim_core::Property;
+use sim_core::fault::FaultKind;
+
+pub const MOST_NODES: u32 = 100;
+
+pub const READS_AT_THE_END: Property = Property::liveness(
+    FINAL_READS,
+    "each node answers the final reads, after all faults have healed",
+);
+
+/// What the workloads demand under these kinds of fault.
+pub fn with_workloads<'a, P: Protocol>(kinds: &[FaultKind]) -> Description<'a, P> {
+    let live_again = LIVE_AGAIN.means("clients get answers again after all faults have healed");
+    Description::<P>::new()
+        .promises(Promise::all_under(kinds, super::promises()))
+        .promise(kinds, &[READS_AT_THE_END, live_again])
+        .only_when(ends_with_reads, &[READS_AT_THE_END])
+        .only_when(|setup| !ends_with_reads(setup), &[LIVE_AGAIN])
+        .without(&[CATCH_UP])
+        .nodes(1..=MOST_NODES)
+        .recovery_time(|_| run::RECOVERY)
+        .measures(common::lock_measures())
+        .adapter(|adapter| {
+            adapter.refuses =
+                |kind| kind.is_lie().then_some("splitbrain cannot make a program Byzantine");
+        })
+}
+
+fn ends_with_reads<P: Protocol>(setup: &Setup<'_, P>) -> bool {
+    setup.clients.is_some() && run::with(|run| run.workload.has_final_reads())
+}

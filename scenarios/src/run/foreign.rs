@@ -1,0 +1,58 @@
+//! What the faults of a scenario mean for a program.
+
+use crate::format::{FaultKinds, Scenario};
+use common::{Entry, External, FirstRandom, Options};
+use sim_core::Span;
+use sim_core::fault::{Disturbs, FaultKind};
+
+/// The kinds of fault that a scenario names.
+fn named(scenario: &Scenario) -> Vec<FaultKind> {
+    let mut kinds = Vec::from_iter(scenario.faults.iter().map(|line| line.what.kind()));
+    if let Some(FaultKinds::These(these)) = scenario.nemesis.as_ref().map(|nemesis| &nemesis.kinds)
+    {
+        kinds.extend(these);
+    }
+    kinds.extend((scenario.clocks.skew != Span::ZERO).then_some(FaultKind::ClockJump));
+    kinds.extend((scenario.clocks.drift_ppm != 0).then_some(FaultKind::ClockDrift));
+    kinds
+}
+
+/// Why a program cannot take the faults of a scenario.
+pub(super) fn refusal(
+    scenario: &Scenario,
+    entry: &dyn Entry,
+    external: &External,
+) -> Option<String> {
+    let has_others =
+        scenario.nemesis.as_ref().is_some_and(|it| !matches!(it.kinds, FaultKinds::These(_)));
+    if has_others && entry.adapter().takes_only_named_faults {
+        let help = "write them in [nemesis], for example kinds = [\"cut\"]";
+        return Some(format!("a program gets only the faults that are named; {help}"));
+    }
+    let kinds = named(scenario);
+    let (kind, why) = external.refused.iter().find(|(kind, _)| kinds.contains(kind))?;
+    Some(format!("this program cannot take the fault `{kind}`: {why}"))
+}
+
+/// The options of foreign code under the faults of a scenario.
+pub(super) fn fitted(mut options: Options, entry: &dyn Entry, scenario: &Scenario) -> Options {
+    if !entry.is_foreign() {
+        return options;
+    }
+    let touches_disk = |kind: &FaultKind| {
+        kind.is_crash() || matches!(kind.disturbs(), Disturbs::Disk | Disturbs::SyncedData)
+    };
+    // All seeds have one engine, also if they draw their faults.
+    let draws_faults = scenario
+        .swarm
+        .draws
+        .iter()
+        .any(|draw| draw.key.ends_with("nemesis") || draw.key.ends_with("nemesis.kinds"));
+    if draws_faults || named(scenario).iter().any(touches_disk) {
+        options = (entry.adapter().under_disk_faults)(&options);
+    }
+    match entry.adapter().starts_slowly {
+        true => FirstRandom(crate::plan::first_random(scenario)).added_to(&options),
+        false => options,
+    }
+}
