@@ -81,7 +81,9 @@ pub(crate) fn headline(summary: &Summary) -> String {
     match summary.verdict() {
         _ if seeds.run == 0 => parts.push("no run was completed".to_owned()),
         Verdict::Broken if seeds.broken == 0 => parts.insert(0, missed(summary)),
-        Verdict::Broken => parts.insert(0, format!("{} failed", runs(seeds.broken))),
+        Verdict::Broken => {
+            parts.insert(0, format!("{} failed{}", runs(seeds.broken), harm(summary)))
+        }
         Verdict::Unknown if has_not_started(summary) => {
             return format!("in {}, a server, command or client did not work", runs(seeds.unknown));
         }
@@ -120,6 +122,28 @@ pub(crate) fn headline(summary: &Summary) -> String {
         text.extend(not_judged(summary).map(|open| format!("; {open}")));
     }
     text
+}
+
+/// What the failures of real programs mean for their users.
+fn harm(summary: &Summary) -> String {
+    let has_failed =
+        |name: &str| summary.properties.iter().any(|one| one.property == name && one.broken > 0);
+    let lost = summary
+        .measure("lost-writes")
+        .filter(|_| has_failed("eventual") || has_failed("ordered-logs"));
+    let others = [
+        ("writes-again", "the cluster took no write again"),
+        ("final-reads", "the data could not be read again"),
+        ("nodes-recover", "a node did not recover"),
+    ];
+    match lost.map_or(0, |lost| lost.total) {
+        0 => others
+            .iter()
+            .find(|(name, _)| has_failed(name))
+            .map_or(String::new(), |(_, text)| format!(": {text}")),
+        1 => ": 1 acknowledged write was lost".to_owned(),
+        many => format!(": {} were lost", counted(many, "acknowledged write")),
+    }
 }
 
 /// The operations that a program did not answer although no fault can explain it.

@@ -110,6 +110,13 @@ fn stories(app: &App, store: &FailureStore<'_>, summary: &Summary) -> Vec<String
             stories.push(reports::story::tale(breach, about, &trace, layout(app)));
         }
     }
+    // A cluster that does not start has no story, but its logs show why.
+    if let Some(breach) =
+        summary.undecided.first().filter(|one| one.property == "started" && !app.is_stopped())
+        && let Some(find) = failures.get(&shape_of(breach))
+    {
+        store.write_log(breach, &story::trace(store.runner, &find.failure));
+    }
     stories
 }
 

@@ -24,11 +24,12 @@ pub use installed::is_allowed;
 pub use process::Server;
 
 use crate::launch::dump::Dump;
-use crate::workload::{self, run};
+use crate::workload::{self, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, run};
 use common::catalogue::base_options;
 use common::{Configured, Description, Protocol};
-use sim_core::NodeId;
 use sim_core::fault::{Disturbs, FaultKind};
+use sim_core::{NodeId, Nodes};
+use std::collections::BTreeSet;
 
 const USUAL_CAUSES: &str =
     "The usual causes are the instruction `rdrand`, and files of the host that change";
@@ -46,16 +47,10 @@ impl Protocol for Server {
         let kinds = Vec::from_iter(FaultKind::ALL.into_iter().filter(counts));
         workload::with_workloads::<Self>(&kinds)
             .roles(&common::protocol::election_roles())
-            .deadlines(&[workload::READS_AT_THE_END], |_, nodes, _| {
-                let owed = nodes.live().find_map(|(_, node)| node.owed());
-                let up = Vec::from_iter(
-                    nodes.live().filter(|(_, node)| node.is_up()).map(|(id, _)| NodeId(id)),
-                );
-                let mut unfinished =
-                    run::with(|run| run.clients.unfinished(&|node| up.contains(&node)));
-                unfinished.extend(owed.iter().map(|_| ("", String::new())));
-                progress::with(|progress| progress.owed = owed);
-                unfinished
+            .promise(&kinds, &[WRITES_AGAIN, NODES_RECOVER])
+            .only_when(|_| run::with(|run| run.recovery.writes > 0), &[WRITES_AGAIN])
+            .deadlines(&[READS_AT_THE_END, WRITES_AGAIN, NODES_RECOVER], |_, nodes, _| {
+                unfinished(nodes)
             })
             // We cannot know which nodes a server needs, and assume a majority of those that clients ask.
             .can_make_progress(|nodes| {
@@ -66,6 +61,10 @@ impl Protocol for Server {
             .program(|| installed::load(options.config).map(|installed| installed.external()))
             .adapter(|adapter| {
                 adapter.usual_causes = USUAL_CAUSES;
+                adapter.doubts = |property| {
+                    let is_untried = run::with(|run| run.recovery.is_untried(property));
+                    is_untried.then(|| "the recovery time was too short to try everything".into())
+                };
                 adapter.starts_slowly = true;
                 adapter.has_roles =
                     |options| base_options::<options::Options>(options).has_leaders();
@@ -84,4 +83,22 @@ impl Protocol for Server {
                 };
             })
     }
+}
+
+/// What keeps a run going after the faults. An entry with a property violates it at the end of the recovery time.
+fn unfinished(nodes: &Nodes<Server>) -> Vec<(&'static str, String)> {
+    let is_down = |node: &NodeId| !nodes.process(node.0).is_some_and(Server::is_up);
+    let down = BTreeSet::from_iter((0..nodes.len() as u32).map(NodeId).filter(is_down));
+    let unready = nodes.live().filter_map(|(_, node)| node.unready());
+    let mut all = Vec::from_iter(unready.map(|why| (NODES_RECOVER.name, why)));
+    run::with(|run| {
+        all.extend(run.clients.unfinished(&|node| !down.contains(&node)));
+        all.extend(run.recovery.unfinished(down));
+    });
+    let owed = nodes.live().find_map(|(_, node)| node.owed());
+    progress::with(|it| {
+        all.extend((owed.is_some() || it.runs_to_the_end).then(|| ("", String::new())));
+        it.owed = owed;
+    });
+    all
 }

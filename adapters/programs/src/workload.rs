@@ -5,11 +5,13 @@
 //! | `operations` `demands` | the workloads as plain data; what they demand |
 //! | `run` `cluster` | what the clients of a run share; what they know of its nodes |
 //! | `caller` `pace` | one client; when its operations start |
-//! | `lock` `reread` | what the holder of a lock does; the last reads of registers and lists |
-//! | `wire` | operations as requests and replies |
+//! | `lock` | what the holder of a lock does |
+//! | `recovery` `acknowledged` | what the clients of servers do after the faults |
+//! | `wire` `recorded` | operations as requests and replies; as events of a history |
 //! | `check` `history` | what clients see; the verdict of the checkers of `splitbrain check` on it |
 //! | `served` `commits` `hardness` | availability; committed offsets; how hard the run was |
 
+mod acknowledged;
 mod caller;
 mod check;
 mod cluster;
@@ -20,13 +22,14 @@ mod history;
 mod lock;
 pub mod operations;
 mod pace;
-mod reread;
+mod recorded;
+mod recovery;
 pub mod run;
 mod served;
 mod wire;
 
 pub use cluster::Cluster;
-pub use demands::{MOST_NODES, READS_AT_THE_END, with_workloads};
+pub use demands::{MOST_NODES, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, with_workloads};
 pub use operations::{FINAL_READS, Load, Op, Workload};
 pub use wire::{check_reply, is_unnumbered};
 

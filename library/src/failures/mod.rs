@@ -242,6 +242,20 @@ impl<'a> FailureStore<'a> {
         if !self.kept.lock().is_ok_and(|kept| kept.left.contains(&shape)) {
             let story = story::for_file(self.runner, breach, trace);
             let _ = write_whole(&self.path(&shape).with_extension("txt"), story.as_bytes());
+            self.write_log(breach, trace);
+        }
+    }
+
+    /// Writes the merged logs of real servers beside the file of a failure.
+    pub fn write_log(&self, breach: &SeedViolation, trace: &Trace) {
+        if trace.is_of_servers {
+            let lines = reports::steps::log(
+                trace,
+                reports::steps::Logged { received: false, written: true, sent: false },
+            );
+            let text = String::from_iter(lines.map(|line| line + "\n"));
+            let _ =
+                write_whole(&self.path(&shape_of(breach)).with_extension("log"), text.as_bytes());
         }
     }
 

@@ -7,7 +7,7 @@
 //! | lists in transactions | `:txn` with `[[:append 6 1] [:r 6 [1]]]`, as Elle reads them |
 //! | accounts | `:transfer` with `{:from 1, :to 2, :amount 5}` and `:read` with all balances, as in the bank test |
 //!
-//! The name of any other operation is its first word.
+//! The loads of programs and servers have the forms of Maelstrom. The name of any other operation is its first word.
 
 use super::Shown;
 use results::Time;
@@ -21,6 +21,8 @@ use std::fmt::Write;
 enum Value {
     Nil,
     Number(i64),
+    /// A truth value, or another number.
+    Other(serde_json::Value),
     Text(String),
     Keyword(&'static str),
     List(Vec<Value>),
@@ -36,16 +38,18 @@ struct Event {
     at: Time,
     /// Whether it ends a swap that found another value. A plain failure would not show what the swap saw.
     is_mismatch: bool,
+    is_final: bool,
 }
 
 pub(super) fn edn(shown: &Shown<'_>) -> String {
     let mut out = String::new();
     for (index, event) in events(shown).into_iter().enumerate() {
-        let Event { is, f, value, process, at, is_mismatch } = event;
+        let Event { is, f, value, process, at, is_mismatch, is_final } = event;
+        let last = if is_final { ", :final? true" } else { "" };
         let error = if is_mismatch { ", :error :mismatch" } else { "" };
         let _ = writeln!(
             out,
-            "{{:type :{is}, :f :{f}, :value {}, :process {process}, :time {}, :index {index}{error}}}",
+            "{{:type :{is}, :f :{f}, :value {}, :process {process}, :time {}, :index {index}{error}{last}}}",
             value.in_edn(),
             at.0
         );
@@ -55,11 +59,14 @@ pub(super) fn edn(shown: &Shown<'_>) -> String {
 
 pub(super) fn json(shown: &Shown<'_>) -> String {
     let line = |(index, event): (usize, Event)| {
-        let Event { is, f, value, process, at, is_mismatch } = event;
+        let Event { is, f, value, process, at, is_mismatch, is_final } = event;
         let mut event = json!({ "type": is, "f": f, "value": value.in_json(), "process": process,
                             "time": at.0, "index": index });
         if is_mismatch {
             event["error"] = "mismatch".into();
+        }
+        if is_final {
+            event["final?"] = true.into();
         }
         event.to_string()
     };
@@ -86,15 +93,29 @@ fn events(shown: &Shown<'_>) -> Vec<Event> {
             let Some(one) = all.get(id) else { continue };
             let client = one.id.client.index();
             let process = processes.entry(client).or_insert(client as u64);
+            let recorded = shown.trace.details.recorded.get(&one.id);
+            let is_idle = recorded.map_or_else(|| has_changed_nothing(one), |it| it.is_mismatch);
             let is = match (is_end, one.done) {
                 (false, _) => "invoke",
-                (true, Some(true)) if !has_changed_nothing(one) => "ok",
+                (true, Some(true)) if !is_idle => "ok",
                 (true, Some(_)) => "fail",
                 (true, None) => "info",
             };
-            let (f, value) = told(one, is == "ok");
-            let is_mismatch = is == "fail" && f == "cas" && has_changed_nothing(one);
-            events.push(Event { is, f, value, process: *process, at: step.at, is_mismatch });
+            let (f, value) = match recorded {
+                Some(it) => (it.name.to_owned(), Value::of(&it.values[usize::from(is == "ok")])),
+                None => told(one, is == "ok"),
+            };
+            let is_mismatch = is == "fail" && f == "cas" && is_idle;
+            let is_final = recorded.is_some_and(|it| it.is_final);
+            events.push(Event {
+                is,
+                f,
+                value,
+                process: *process,
+                at: step.at,
+                is_mismatch,
+                is_final,
+            });
             if is == "info" {
                 *process += clients;
             }
@@ -178,6 +199,24 @@ fn keyword(text: &str) -> String {
 }
 
 impl Value {
+    /// The names of steps become keywords, and the keys of logs numbers.
+    fn of(json: &serde_json::Value) -> Value {
+        use serde_json::Value as Json;
+        match json {
+            Json::Null => Value::Nil,
+            Json::String(text) => {
+                let step =
+                    ["r", "w", "append", "send", "poll"].into_iter().find(|name| name == text);
+                step.map_or_else(|| Value::Text(text.clone()), Value::Keyword)
+            }
+            Json::Array(list) => Value::List(list.iter().map(Value::of).collect()),
+            Json::Object(map) => Value::Map(
+                map.iter().map(|(key, value)| (Value::word(key), Value::of(value))).collect(),
+            ),
+            other => other.as_i64().map_or_else(|| Value::Other(other.clone()), Value::Number),
+        }
+    }
+
     /// A reply: one value, or the numbers of a list.
     fn words(text: &str) -> Value {
         let numbers: Option<Vec<i64>> = text.split(' ').map(|part| part.parse().ok()).collect();
@@ -211,6 +250,7 @@ impl Value {
         let joined = |list: &[Value]| list.iter().map(Value::in_edn).collect::<Vec<_>>().join(" ");
         match self {
             Value::Nil => "nil".into(),
+            Value::Other(value) => value.to_string(),
             Value::Number(number) => number.to_string(),
             Value::Keyword(name) => format!(":{name}"),
             Value::List(list) => format!("[{}]", joined(list)),
@@ -228,6 +268,7 @@ impl Value {
     fn in_json(&self) -> serde_json::Value {
         match self {
             Value::Nil => serde_json::Value::Null,
+            Value::Other(value) => value.clone(),
             Value::Number(number) => (*number).into(),
             Value::Keyword(name) => (*name).into(),
             Value::Text(text) => text.as_str().into(),
@@ -235,6 +276,7 @@ impl Value {
             Value::Map(map) => {
                 let name = |key: &Value| match key {
                     Value::Keyword(name) => (*name).to_owned(),
+                    Value::Text(text) => text.clone(),
                     other => other.in_edn(),
                 };
                 let pairs = map.iter().map(|(key, value)| (name(key), value.in_json()));

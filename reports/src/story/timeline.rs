@@ -9,10 +9,12 @@ use crate::past::involved;
 use crate::typical::line;
 use crate::words::{self, count, cut};
 use Weight::{Minor, Named, Usual};
+use results::logs;
 use results::summary::SeedViolation;
 use results::trace::{Trace, TraceCause, TraceEffect, TraceStep};
 use results::{CompactSort, Fact, NodeId, Time};
-use std::collections::BTreeSet;
+use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 /// The maximum numbers of events and of log lines, and the length of one.
 const MAX_EVENTS: usize = 24;
@@ -20,11 +22,8 @@ const MAX_LOG_LINES: usize = 14;
 const MAX_LENGTH: usize = 170;
 /// The maximum number of log lines between two events.
 const MAX_IN_A_ROW: usize = 3;
-/// Log lines with one of these come first.
-const TELLING: [&str; 14] = [
-    "panic", "alert", "fatal", "error", "warn", "fail", "lost", "corrupt", "truncat", "expir",
-    "elect", "promot", "recover", "restart",
-];
+/// A value that more lines contain is there by chance.
+const MAX_WITH_VALUE: usize = 6;
 
 struct Row {
     at: Time,
@@ -62,7 +61,7 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
         words::named(&breach.why).into_iter().filter_map(|client| last_grant(steps, client)),
     );
     let highlights = trace.highlights.iter().filter(|one| one.at <= end);
-    rows.extend(highlights.map(|one| Row { at: one.at, text: one.text.clone(), weight: Usual }));
+    rows.extend(folded(highlights.map(|one| (one.at, &one.text))));
     // The cause is most likely soon after the first operation involved, or else soon before the end.
     let focus =
         rows.iter().filter(|row| row.weight == Named).map(|row| row.at).fold(end, Time::min);
@@ -73,10 +72,47 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     (rows, all_events, focus)
 }
 
+/// Events with the same text are one row.
+fn folded<'a>(all: impl Iterator<Item = (Time, &'a String)>) -> impl Iterator<Item = Row> {
+    let mut times = BTreeMap::<&String, Vec<Time>>::new();
+    all.for_each(|(at, text)| times.entry(text).or_default().push(at));
+    times.into_iter().map(|(text, times)| {
+        let more = times[1..]
+            .last()
+            .map(|last| format!(" ({} times, until {})", times.len(), last.short()));
+        Row { at: times[0], text: text.clone() + &more.unwrap_or_default(), weight: Usual }
+    })
+}
+
+/// The numbers that a violation quotes as words of their own, such as a lost element.
+fn values(why: &str) -> Vec<&str> {
+    let words = why
+        .split('`')
+        .step_by(2)
+        .flat_map(str::split_whitespace)
+        .map(|word| word.trim_end_matches(['.', ',']));
+    words.filter(|word| word.parse::<i64>().is_ok()).take(3).collect()
+}
+
+/// Whether a line has this number, and not only in a time, an address or a version.
+fn has_value(line: &str, value: &str) -> bool {
+    let mut words = line.split(|it: char| !it.is_alphanumeric() && !".:-".contains(it));
+    words.any(|word| word.trim_matches(['.', ':']) == value)
+}
+
 pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> String {
     let (mut rows, all_events, focus) = chosen(breach, trace);
     let until = trace.steps.partition_point(|step| step.at <= breach.at.unwrap_or(Time::NEVER));
-    let (mut log, all_lines) = log_lines(&trace.steps[..until], &rows, &|at| distance(focus, at));
+    let (lines, is_of_history) = (
+        lines_of_servers(trace, until),
+        trace.blame.as_ref().is_some_and(|it| it.sentence == breach.why),
+    );
+    let mut values = if is_of_history { values(&breach.why) } else { Vec::new() };
+    values.retain(|value| {
+        lines.iter().filter(|line| has_value(&line.2, value)).count() <= MAX_WITH_VALUE
+    });
+    let (mut log, all_lines) =
+        (log_lines(&lines, &rows, &values, &|at| distance(focus, at)), lines.len());
     let heading = format!(
         "\n{} {} of {} events, and {} of {} log lines\n",
         layout.colour.paint(NAME, "How it happened:"),
@@ -88,7 +124,9 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
     log.append(&mut rows);
     log.compact_sort_by_key(|row| row.at);
     let lines = String::from_iter(log.iter().map(|row| line(row.at, &row.text, layout)));
-    heading + &lines + "  `replay` with --report FILE or --dump DIR gives all log lines.\n"
+    heading
+        + &lines
+        + "  All log lines are in the `.log` file beside the failure, and in the page of --report.\n"
 }
 
 fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {
@@ -133,55 +171,75 @@ fn last_grant(steps: &[TraceStep], client: NodeId) -> Option<Row> {
     Some(Row { at: step.at, text: format!("{client} gets the lock"), weight: Named })
 }
 
-/// The lines of the servers that are shown between these events, and the number of all their lines.
-fn log_lines(
-    steps: &[TraceStep],
-    events: &[Row],
-    distance: &dyn Fn(Time) -> u64,
-) -> (Vec<Row>, usize) {
+type Line<'a> = (Time, NodeId, Cow<'a, str>);
+
+/// The log lines in the first steps, without those of clients and setups.
+fn lines_of_servers(trace: &Trace, steps: usize) -> Vec<Line<'_>> {
     let mut all = Vec::new();
-    for step in steps {
+    for step in &trace.steps[..steps] {
+        let has_started = |node: &NodeId| {
+            trace.details.started.get(node).is_none_or(|at| *at == Time::ZERO || *at < step.at)
+        };
+        let Some(node) = step.node.filter(|node| !node.is_client() && has_started(node)) else {
+            continue;
+        };
         for effect in &step.effects {
-            if let (TraceEffect::Log { text }, Some(node)) = (effect, step.node)
-                && !node.is_client()
-            {
-                all.push((step.at, node, text));
+            if let TraceEffect::Log { text } = effect {
+                all.push((step.at, node, logs::message(text)));
             }
         }
     }
-    // Lines that differ only in their numbers say the same. Plain ones before the first event are about the start.
+    all
+}
+
+/// The lines that are shown between these events.
+fn log_lines(
+    all: &[Line<'_>],
+    events: &[Row],
+    values: &[&str],
+    distance: &dyn Fn(Time) -> u64,
+) -> Vec<Row> {
+    // Lines that differ only in their numbers say the same.
     let shape = |text: &str| {
-        String::from_iter(
-            text.to_lowercase()
-                .split(|c: char| !c.is_alphanumeric())
-                .filter(|word| word.chars().all(char::is_alphabetic)),
-        )
+        let words = text.split(|c: char| !c.is_alphanumeric());
+        String::from_iter(words.filter(|word| word.chars().all(char::is_alphabetic)))
     };
-    let (mut seen, mut ranked) = (BTreeSet::new(), Vec::new());
+    let (mut ranked, mut alike) = (Vec::new(), BTreeMap::<String, u64>::new());
     for (place, (at, _, text)) in
-        all.iter().enumerate().filter(|(_, (.., text))| !text.starts_with(['(', ' ']))
+        all.iter().enumerate().filter(|(_, line)| !line.2.starts_with(['(', ' ']))
     {
-        let (gap, shape) = (events.partition_point(|event| event.at < *at), shape(text));
-        let is_plain = !TELLING.iter().any(|word| shape.contains(word));
-        ranked.extend((gap > 0 || !is_plain || events.is_empty()).then_some((
-            (is_plain, distance(*at)),
-            place,
-            gap,
-            shape,
-        )));
-    }
-    ranked.compact_sort_by_key(|(rank, place, ..)| (*rank, !*place));
-    let (mut in_gap, mut chosen) = (vec![0; events.len() + 1], BTreeSet::new());
-    for (_, place, gap, shape) in ranked {
-        if chosen.len() < MAX_LOG_LINES && in_gap[gap] < MAX_IN_A_ROW && seen.insert(shape) {
-            in_gap[gap] += 1;
-            chosen.insert(place);
+        let (gap, weight) = (events.partition_point(|event| event.at < *at), logs::weight(text));
+        let is_other = !values.iter().any(|value| has_value(text, value));
+        let is_shown =
+            events[gap..].iter().any(|event| event.at == *at && event.text.contains(&**text));
+        // Plain lines before the first event are about the start.
+        let is_banner = gap == 0 && weight == logs::Weight::Plain && is_other && !events.is_empty();
+        if weight != logs::Weight::Expected && !is_banner && !is_shown {
+            *alike.entry(shape(text)).or_default() += 1;
+            ranked.push(((is_other, weight, distance(*at)), place, gap));
         }
     }
-    let row = |(at, node, text): (Time, NodeId, &String)| Row {
-        at,
-        text: format!("{node} | {}", cut(text, MAX_LENGTH)),
-        weight: Usual,
-    };
-    (chosen.into_iter().map(|place| row(all[place])).collect(), all.len())
+    ranked.compact_sort_by_key(|(rank, place, _)| (*rank, !*place));
+    let (mut in_gap, mut chosen) = (vec![0; events.len() + 1], BTreeMap::new());
+    for ((is_other, ..), place, gap) in ranked {
+        let (at, node, text) = &all[place];
+        if chosen.len() == MAX_LOG_LINES || is_other && in_gap[gap] >= MAX_IN_A_ROW {
+            continue;
+        }
+        let more = match (alike.remove(&shape(text)), is_other) {
+            (None, true) => continue,
+            (Some(many @ 3..), true) => format!(" (and {} like it)", count(many - 1)),
+            _ => String::new(),
+        };
+        in_gap[gap] += 1;
+        chosen.insert(
+            place,
+            Row {
+                at: *at,
+                text: format!("{node} | {}{more}", cut(text, MAX_LENGTH)),
+                weight: Usual,
+            },
+        );
+    }
+    chosen.into_values().collect()
 }

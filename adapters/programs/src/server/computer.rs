@@ -8,7 +8,8 @@ use crate::launch::output::{Lines, is_reason};
 use crate::workload::run;
 use native::{Clocks, End, Host, Job, MOST_MEMORY, Machine, Turn};
 use sim_core::Time;
-use std::collections::VecDeque;
+use sim_core::logs::{self, Weight};
+use std::collections::{BTreeMap, VecDeque};
 
 /// Wall clocks start with the year 2025, so that the times in a log are those of the run.
 const EPOCH: u64 = 1_735_689_600_000_000_000;
@@ -18,6 +19,9 @@ const QUOTED: usize = 300;
 /// The number of lines that the last output has of the end, and of the beginning or from the reason of a crash on.
 const LAST_LINES: usize = 8;
 const FIRST_LINES: usize = 3;
+/// The number of other lines that are kept to look for errors, and of the errors that are quoted from each end.
+const KEPT: usize = 1_000;
+const ERRORS: usize = 2;
 
 pub struct Computer {
     pub machine: Machine,
@@ -106,21 +110,35 @@ impl Log {
             }
             self.first.extend((self.first.len() < FIRST_LINES).then(|| (self.count, line.clone())));
             self.last.push_back((self.count, line.clone()));
-            self.last.drain(..self.last.len().saturating_sub(LAST_LINES));
+            self.last.drain(..self.last.len().saturating_sub(KEPT));
         }
         lines
     }
 
     /// The end of a sentence about the program.
     pub fn last_output(&self) -> String {
-        let Some((start, _)) = self.last.front() else { return ". It wrote nothing".into() };
+        if self.last.is_empty() {
+            return ". It wrote nothing".into();
+        }
+        let errors = Vec::from_iter(
+            self.last.iter().filter(|(_, line)| logs::weight(line) == Weight::Error),
+        );
+        // Beside an error, the beginning is only a banner.
+        let first = self
+            .first
+            .iter()
+            .filter(|_| errors.is_empty() || self.first[0].0 > 1 || errors[0].0 == 1);
+        let last =
+            self.last.iter().rev().take(if errors.is_empty() { LAST_LINES } else { FIRST_LINES });
+        let errors = errors.iter().take(ERRORS).chain(errors.iter().rev().take(ERRORS)).copied();
         let (mut text, mut next) = (". Its output:".to_owned(), 1);
-        for (number, line) in
-            self.first.iter().filter(|(number, _)| number < start).chain(&self.last)
-        {
+        for (number, line) in BTreeMap::from_iter(
+            first.chain(errors).chain(last).map(|(number, line)| (number, line)),
+        ) {
             // Fingerprints leave out what stands in backticks.
             let gap = if *number == next { "" } else { "… " };
-            text += &format!("\n`{gap}{}`", printable(line, QUOTED).replace('`', "'"));
+            text +=
+                &format!("\n`{gap}{}`", printable(&logs::message(line), QUOTED).replace('`', "'"));
             next = number + 1;
         }
         text

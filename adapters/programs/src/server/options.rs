@@ -29,7 +29,11 @@ pub struct Options {
     pub leads: Option<String>,
     /// A regular expression for the log line of a leader that steps down. Default: it leads until another node does.
     pub follows: Option<String>,
-    /// What happens if a server exits after its start: `fail` (the run violates `no-panic`), `restart` (after 1 s), or
+    /// A regular expression for further log lines that each story shows, such as `"[Rr]ollback"`.
+    pub highlight: Option<String>,
+    /// Whether random faults also occur before the cluster has served its first request.
+    pub faults_at_start: bool,
+    /// What happens if a server exits: `fail` (the run violates `no-panic`), `restart` (after 1 s), or
     /// `stay-down`.
     pub on_exit: OnExit,
     /// Whether any sync stores all earlier changes of names, like the journal of ext4. Otherwise a new name is safe

@@ -8,6 +8,7 @@ use super::supervisor::Supervisor;
 use crate::workload::run;
 use crate::workload::{Op, Requests};
 use serde::Serialize;
+use sim_core::fault::PlannedFault;
 use sim_core::foreign::{Foreign, Hooks, Shared};
 use sim_core::{Context, NodeId, Process, Reporting, Request, Time};
 use sockets::Packet;
@@ -87,6 +88,10 @@ impl Server {
         self.as_node(|_, supervisor| supervisor.owed())?
     }
 
+    pub(super) fn unready(&self) -> Option<String> {
+        self.as_node(|_, supervisor| supervisor.unready())?
+    }
+
     pub(super) fn is_up(&self) -> bool {
         self.as_node(|_, supervisor| supervisor.past(|past| past.stays_down)) == Some(false)
     }
@@ -111,6 +116,15 @@ impl Process for Server {
         server
     }
     fn on_message(&mut self, from: NodeId, packet: &Packet, ctx: &mut Ctx) {
+        if ctx.id().is_client() && packet.message().is_some() {
+            run::with(|run| {
+                _ = run
+                    .clients
+                    .heard
+                    .entry(ctx.id())
+                    .and_modify(|(node, has_sent)| *has_sent |= *node == from)
+            });
+        }
         self.step(ctx, &|computer, _| computer.machine.receive(from, packet.clone()));
     }
     fn on_timer(&mut self, _: Wake, ctx: &mut Ctx) {
@@ -132,9 +146,14 @@ impl Foreign for Server {
         None
     }
     fn show(packet: &Packet) -> String {
-        packet
-            .message()
-            .map_or_else(|| packet.to_string(), |message| format!("{packet}: {message}"))
+        let Some(message) = packet.message() else { return packet.to_string() };
+        format!(
+            "{packet}: {}{message}",
+            message.http_kind().map_or(String::new(), |kind| format!("{kind} "))
+        )
+    }
+    fn is_too_early(fault: &PlannedFault) -> bool {
+        progress::with(|it| it.is_too_early(fault))
     }
     fn on_synced(&mut self, sync: u64, ctx: &mut Ctx) {
         self.step(ctx, &|computer, _| computer.machine.synced(sync));

@@ -3,10 +3,10 @@
 use super::installed::{self, Installed};
 use super::roles::Roles;
 use crate::workload::{Cluster, run};
-use common::catalogue::base_options;
-use common::{Job, RunOutput};
+use common::catalogue::{added_options, base_options};
+use common::{FirstRandom, Job, RunOutput};
 use native::Unwritten;
-use sim_core::fault::{Disturbs, FaultId};
+use sim_core::fault::{Disturbs, FaultId, FaultKind, PlannedFault};
 use sim_core::observe::FaultPhase;
 use sim_core::outcome::{Finding, Verdict};
 use sim_core::{FaultStep, Highlight, NodeId, Time};
@@ -23,6 +23,12 @@ pub struct Progress {
     pub(super) nodes: Vec<Past>,
     pub(super) healed: Time,
     pub(super) has_faults: bool,
+    /// The faults from this id on occur only after the start.
+    first_random: Option<FirstRandom>,
+    /// Without clients, nothing shows that the programs have finished. So they get all of a written recovery time.
+    pub(super) runs_to_the_end: bool,
+    /// The fault that had damaged the disk of the server whose exit has ended the run.
+    pub(super) fatal_damage: Option<FaultKind>,
     /// When the first client asked, and whether any operation has succeeded.
     pub(super) first_call: Option<Time>,
     pub(super) has_served: bool,
@@ -42,13 +48,15 @@ pub struct Progress {
 pub(super) struct Past {
     pub is_set_up: bool,
     pub starts: u32,
+    pub first_start: Option<Time>,
     pub was_ready: bool,
     /// Whether its server has exited for good.
     pub stays_down: bool,
     /// The number of its commands that have succeeded.
     pub commands: usize,
-    /// Whether a fault may have taken synced data from its disk.
-    pub is_damaged: bool,
+    /// The last fault that may have taken synced data from its disk, and whether its server has yet to notice it.
+    pub damage: Option<FaultKind>,
+    pub is_disturbed: bool,
     pub unwritten: Option<Unwritten>,
 }
 
@@ -79,6 +87,9 @@ impl Cluster for Servers {
     fn has_libraries(&self) -> bool {
         true
     }
+    fn must_recover(&self) -> bool {
+        true
+    }
     fn see_fault(&self, step: &FaultStep<'_>) {
         with(|it| it.see_fault(step));
     }
@@ -96,7 +107,18 @@ impl Progress {
             }
             let roles = Roles::new(options, job.settings.nodes, clients)?;
             let nodes = roles.nodes.iter().map(|_| Past::default()).collect();
-            Ok(Progress { installed, roles, nodes, healed: job.plan.heal, ..Progress::default() })
+            Ok(Progress {
+                installed,
+                roles,
+                nodes,
+                healed: job.plan.heal,
+                first_random: added_options(job.options)
+                    .find()
+                    .copied()
+                    .filter(|_| !options.faults_at_start),
+                runs_to_the_end: clients == 0 && job.settle.is_some(),
+                ..Progress::default()
+            })
         });
         prepared.unwrap_or_else(|why| Progress {
             given_up: Some(format!("[server]: {why}")),
@@ -117,6 +139,13 @@ impl Progress {
         })
     }
 
+    /// Whether a random fault would hit the start. A drift keeps no cluster from forming, and often lasts a whole run.
+    pub(super) fn is_too_early(&self, planned: &PlannedFault) -> bool {
+        let has_started = self.has_served || self.roles.clients.is_empty() && self.is_open();
+        let is_random = self.first_random.is_some_and(|first| planned.id.fault >= first.0);
+        is_random && !has_started && planned.fault.kind() != FaultKind::ClockDrift
+    }
+
     pub(super) fn see_success(&mut self, at: Time) {
         self.has_served = true;
         self.is_tested |= !self.active.is_empty() && at <= self.healed;
@@ -127,14 +156,18 @@ impl Progress {
         if step.phase == FaultPhase::Strikes {
             self.active.extend(step.kind.lasts().then_some(step.id));
             self.is_tested |= self.has_served;
-            self.has_faults = true;
+            self.has_faults |= step.kind != FaultKind::ClockDrift;
             for node in step
                 .hit
                 .iter()
                 .filter(|node| !node.is_client() && step.kind.disturbs() == Disturbs::SyncedData)
             {
-                self.nodes[node.index()].is_damaged = true;
+                self.nodes[node.index()].damage = Some(step.kind);
             }
+        }
+        // After any other fault, the cluster may need the damaged data for the first time.
+        for past in self.nodes.iter_mut().filter(|_| step.phase != FaultPhase::Idle) {
+            past.is_disturbed = past.damage.is_some();
         }
     }
 
@@ -142,10 +175,18 @@ impl Progress {
     pub fn conclude(self, RunOutput { outcome, trace, .. }: &mut RunOutput) {
         if let Some(trace) = trace {
             trace.is_of_servers = true;
+            let starts = (0..).map(NodeId).zip(&self.nodes);
+            trace.details.started =
+                starts.filter_map(|(node, past)| Some((node, past.first_start?))).collect();
             for one in &self.highlights {
                 trace
                     .highlights
                     .insert(trace.highlights.partition_point(|it| it.at <= one.at), one.clone());
+            }
+        }
+        if let Some(kind) = self.fatal_damage {
+            for finding in outcome.findings.iter_mut().filter(|one| one.property == "no-panic") {
+                (finding.promised, finding.beyond) = (false, vec![kind]);
             }
         }
         if self.has_faults && !self.is_tested && self.has_served {

@@ -37,6 +37,7 @@ pub struct Role {
     pub ready: Option<Regex>,
     pub leads: Option<Regex>,
     pub follows: Option<Regex>,
+    pub highlight: Option<Regex>,
     /// Its commands in their order, each with its earliest time.
     pub commands: Vec<(Option<Span>, String)>,
 }
@@ -145,6 +146,7 @@ impl Role {
             ready: pattern("ready", &group.ready, &options.ready)?,
             leads: pattern("leads", &group.leads, &options.leads)?,
             follows: pattern("follows", &group.follows, &options.follows)?,
+            highlight: pattern("highlight", &None, &options.highlight)?,
             commands,
         })
     }

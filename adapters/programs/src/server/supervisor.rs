@@ -5,10 +5,10 @@ use super::options::{OnExit, Options};
 use super::process::{Ctx, Step, Stop};
 use super::progress::{self, Past};
 use super::roles::Role;
-use crate::json::quoted;
+use crate::json::{printable, quoted};
 use crate::workload::run;
 use native::{End, HOME, Job};
-use sim_core::{Fact, Highlight, NodeId, Span, Time};
+use sim_core::{Fact, Highlight, NodeId, Span, Time, logs};
 use std::rc::Rc;
 
 /// The pause before a program runs again.
@@ -17,6 +17,9 @@ const RETRY: Span = Span::secs(1);
 const POLL: Span = Span::millis(10);
 /// A server can open its port before it has checked all its settings. This time still belongs to its start.
 const START: Span = Span::secs(1);
+
+/// A full or damaged disk excuses an exit for this time.
+const EXCUSE: Span = Span::secs(3);
 
 pub struct Supervisor {
     pub id: NodeId,
@@ -27,7 +30,9 @@ pub struct Supervisor {
     service: Task,
     command: Task,
     is_ready: bool,
-    found_disk_full: bool,
+    has_recovered: bool,
+    /// Until when a fault of the disk excuses an exit.
+    excused_until: Option<Time>,
     /// The epoch in which it leads.
     epoch: Option<u64>,
 }
@@ -77,7 +82,8 @@ impl Supervisor {
             command: Task::default(),
             role,
             is_ready: false,
-            found_disk_full: false,
+            has_recovered: false,
+            excused_until: None,
             epoch: None,
         };
         supervisor.past(|past| {
@@ -93,7 +99,13 @@ impl Supervisor {
 
     pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Step {
         let turn = computer.turn(ctx);
-        self.found_disk_full |= turn.found_disk_full;
+        // A server reads its files while it starts.
+        let finds_damage = self.past(|past| {
+            std::mem::take(&mut past.is_disturbed) || past.damage.is_some() && !self.is_ready
+        });
+        if turn.found_disk_full || finds_damage {
+            self.excused_until = Some(ctx.now() + EXCUSE);
+        }
         let serves = self.service.job.is_some() && self.past(|past| past.is_set_up);
         for (job, bytes) in &turn.logs {
             let is_service = Some(*job) == self.service.job;
@@ -109,6 +121,9 @@ impl Supervisor {
         }
         self.is_ready |= serves && turn.has_listened && self.role.ready.is_none();
         self.past(|past| past.was_ready |= self.is_ready);
+        // A service that may exit is not always ready.
+        self.has_recovered |= self.is_ready
+            && ctx.now() >= progress::with(|it| it.healed).max(self.service.start + START);
         if self.role.follows.is_none() && progress::with(|it| it.epoch > self.epoch) {
             self.step_down(ctx);
         }
@@ -128,7 +143,13 @@ impl Supervisor {
     }
 
     fn read(&mut self, line: &str, ctx: &mut Ctx) {
-        let Role { ready, leads, follows, .. } = &*self.role;
+        let Role { ready, leads, follows, highlight, .. } = &*self.role;
+        if highlight.as_ref().is_some_and(|pattern| pattern.is_match(line)) {
+            let text = format!("{} | {}", self.id, printable(&logs::message(line), 300));
+            progress::with(|it| {
+                it.highlights.push(Highlight { at: ctx.now(), text, kind: "log lines" })
+            });
+        }
         self.is_ready =
             self.is_ready || ready.as_ref().is_some_and(|pattern| pattern.is_match(line));
         if let Some(found) = leads.as_ref().and_then(|pattern| pattern.captures(line)) {
@@ -184,6 +205,7 @@ impl Supervisor {
             }
         }
         self.past(|past| (past.is_set_up, past.starts) = (true, past.starts + 1));
+        self.past(|past| _ = past.first_start.get_or_insert(ctx.now()));
         self.service.begin(computer.spawn(server, false)?, ctx.now());
         Ok(ctx.now())
     }
@@ -259,10 +281,12 @@ impl Supervisor {
         let is_starting = self.is_starting(ctx);
         self.service.finish(end, ctx);
         // To stop is a correct answer to a full or damaged disk.
-        let is_excused =
-            std::mem::take(&mut self.found_disk_full) || self.past(|past| past.is_damaged);
-        let may_need_others = self.on_exit == OnExit::Restart && progress::with(|it| it.has_faults);
-        if !is_excused && (self.on_exit == OnExit::Fail || is_starting && !may_need_others) {
+        let is_excused = self.excused_until.take().is_some_and(|until| ctx.now() <= until);
+        if !is_excused
+            && (self.on_exit == OnExit::Fail || is_starting && self.on_exit != OnExit::Restart)
+        {
+            let damage = self.past(|past| past.damage);
+            progress::with(|it| it.fatal_damage = damage);
             return Err(self.stop(end, is_starting));
         }
         let stays_down = self.on_exit == OnExit::StayDown && !is_excused;
@@ -280,6 +304,14 @@ impl Supervisor {
         (self.service.start, self.is_ready) = (ctx.now() + RETRY, false);
         self.step_down(ctx);
         Ok(())
+    }
+
+    /// That it was ready once, and is not now. A server in a new role may serve without the line of `ready`.
+    pub fn unready(&self) -> Option<String> {
+        let has_served = run::with(|run| run.recovery.recovered.contains(&self.id));
+        let is_due = self.past(|past| past.was_ready && !past.stays_down) && !self.has_recovered;
+        (is_due && !self.is_ready && !has_served)
+            .then(|| format!("{} did not become ready again", self.id))
     }
 
     /// What the scenario demands of this node that has not happened yet.
@@ -303,6 +335,9 @@ impl Supervisor {
                 format!("the run ended before the time of {id}")
             }
             _ if !is_set_up => format!("the setup of {id} {}", self.service.state()),
+            _ if self.service.failure.is_some() => {
+                format!("{id} never became ready, and {}", self.service.state())
+            }
             (_, Some(_)) => format!("{id} wrote no line that matches `ready`{output}"),
             (_, None) => format!(
                 "{id} opened no port for other machines. It must listen on {{ip}} or 0.0.0.0{output}"

@@ -1,7 +1,8 @@
 //! A client like those of Maelstrom: it keeps to one node, has one open request, and never sends a request again.
 
+use super::recovery::{Ended, Next, RETRY};
 use super::wire::{self, Offsets};
-use super::{Load, Op, Requests, Workload, lock, pace, reread};
+use super::{Load, Op, Requests, Workload, lock, pace};
 use crate::json::Json;
 use crate::workload::operations::Left;
 use crate::workload::run;
@@ -15,8 +16,6 @@ use sim_core::{
 
 /// Its only timer: for the next operation, or for the end of the open one.
 const TIMER: u32 = 0;
-/// The pause before a final read is tried again.
-const RETRY: Span = Span::millis(200);
 
 /// How often a client looks whether the servers are ready.
 const POLL: Span = Span::millis(10);
@@ -45,6 +44,7 @@ pub struct Caller {
     open: Option<Open>,
     offsets: Offsets,
     phase: Phase,
+    tasks: Tasks,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -59,11 +59,21 @@ struct Open {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 enum Phase {
     Main,
+    Recovery,
     /// It holds the lock with this token, and releases it.
     Holding(u64),
     FinalRead,
     /// It polls all logs from their start, at most until this time if messages are missing.
     FinalPolls(Time),
+    Done,
+}
+
+/// How far a client is with the tasks of the [recovery](super::recovery).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+enum Tasks {
+    Ahead,
+    /// With the node of its last one.
+    Started(Option<NodeId>),
     Done,
 }
 
@@ -74,6 +84,9 @@ fn choices(ctx: &Ctx) -> u32 {
 
 impl Caller {
     fn node(&self, ctx: &Ctx) -> NodeId {
+        if let Tasks::Started(Some(node)) = self.tasks {
+            return node;
+        }
         let asked = run::cluster().asked(ctx.nodes());
         asked[self.node as usize % asked.len()]
     }
@@ -106,19 +119,27 @@ impl Caller {
     /// Sets the timer for the next operation before the final ones.
     fn plan(&mut self, ctx: &mut Ctx) {
         let ClientSettings { operations, interval, think, .. } = self.settings;
-        let has_final_reads = self.settings.load.workload.has_final_reads();
+        // The recovery has the final reads of sets and counters.
+        let workload = self.settings.load.workload;
+        let has_final_reads = workload == Workload::Kafka
+            || workload.has_final_reads() && !run::cluster().must_recover();
         self.reads = ctx.rng().below(2) == 0;
         let pause = match (&self.agenda, interval) {
             (Some(agenda), _) => agenda.wait(ctx.now()),
             _ if operations > 0 && self.called >= operations => None,
-            _ if self.failures == 0 && self.next_reread(ctx).is_some() => Some(Span::millis(1)),
             (None, Some(interval)) => Some(self.next_start(interval, ctx).since(ctx.now())),
             (None, None) => Some(think.draw(ctx.rng())),
         };
         // It repeats no request, so `backoff` delays the next one.
         let backoff = ctx.added().get::<Backoff>();
         let least = (self.failures > 0).then(|| backoff.pause(self.failures, ctx.rng())).flatten();
-        let pause = match pause.map(|pause| pause.max(least.unwrap_or_default())) {
+        let pause = pause.map(|pause| pause.max(least.unwrap_or_default()));
+        if let Some(pause) = self.until_recovery(pause, ctx) {
+            self.phase = Phase::Recovery;
+            self.set_left(Some(Left::Work), ctx);
+            return ctx.set_timer(TIMER, pause);
+        }
+        let pause = match pause {
             Some(pause)
                 if has_final_reads
                     && self.agenda.is_none()
@@ -149,15 +170,60 @@ impl Caller {
         }
     }
 
-    fn next_reread(&self, ctx: &Ctx) -> Option<Op> {
-        (ctx.now() > self.healed()).then(|| reread::next(self.index)).flatten()
+    /// The time until its next task, if that comes before the operation after this `pause`.
+    fn until_recovery(&self, pause: Option<Span>, ctx: &Ctx) -> Option<Span> {
+        let start = if self.settings.load.workload.has_final_reads() {
+            self.last_update
+        } else {
+            self.healed()
+        };
+        let is_next = match (self.tasks, &self.agenda) {
+            (Tasks::Done, _) => false,
+            // A cluster that is down must not get all tasks at once.
+            (Tasks::Started(_), _) if self.failures > 1 => return Some(Span(RETRY.0 / 4)),
+            (_, Some(agenda)) => agenda.wait(start) != Some(Span::ZERO),
+            (_, None) => pause.is_none_or(|pause| ctx.now() + pause > start),
+        };
+        is_next.then(|| start.since(ctx.now()) + Span::millis(1))
+    }
+
+    fn next_task(&mut self, ctx: &mut Ctx) -> Option<Op> {
+        let asked = run::cluster().asked(ctx.nodes());
+        self.set_left(None, ctx);
+        if self.tasks == Tasks::Ahead {
+            self.tasks = Tasks::Started(None);
+            let own = asked.iter().copied().skip(self.index as usize).step_by(self.count as usize);
+            run::with(|run| run.recovery.join(ctx.id(), own, self.last_update + run.quiet));
+            if self.agenda.is_none() {
+                run::with(|run| run.recovery.demand_write());
+            }
+        }
+        let workload = self.settings.load.workload;
+        match run::with(|run| run.recovery.next(ctx.id(), ctx.now(), &asked)) {
+            Next::Ask(node, op) => {
+                self.tasks = Tasks::Started(Some(node));
+                return Some(op);
+            }
+            Next::Wait(pause) => ctx.set_timer(TIMER, pause),
+            Next::Nothing
+                if workload.has_final_reads()
+                    && workload != Workload::Kafka
+                    && self.agenda.is_none() =>
+            {
+                self.phase = Phase::Done
+            }
+            Next::Nothing => {
+                (self.tasks, self.phase) = (Tasks::Done, Phase::Main);
+                self.plan(ctx);
+            }
+        }
+        None
     }
 
     fn next_op(&mut self, ctx: &mut Ctx) -> Option<Op> {
         let load = &self.settings.load;
         let is_kafka = load.workload == Workload::Kafka;
         let is_late = load.workload.has_final_reads() && ctx.now() > self.healed();
-        let again = self.next_reread(ctx);
         Some(match (self.phase, &mut self.agenda) {
             (Phase::Main, Some(agenda)) => agenda.take(ctx)?,
             (Phase::Holding(token), _) => {
@@ -165,7 +231,7 @@ impl Caller {
                 self.phase = Phase::Main;
                 Op::Release
             }
-            (Phase::Main, None) if again.is_some() => again?,
+            (Phase::Recovery, _) => self.next_task(ctx)?,
             (Phase::Main, None) if is_late && is_kafka => Op::Poll,
             (Phase::Main, None) if is_late => Op::Read,
             (Phase::Main, None) => run::with(|run| {
@@ -183,7 +249,10 @@ impl Caller {
     fn call(&mut self, op: Op, ctx: &mut Ctx) {
         (self.called, self.last_call) = (self.called + 1, ctx.now());
         let id = RequestId { client: ctx.id(), number: self.number + 1 };
-        if op.is_final() {
+        if self.tasks != Tasks::Done {
+            run::with(|run| run.recovery.see_call(&op));
+        }
+        if op.is_final() && self.phase != Phase::Recovery {
             self.set_left(Some(Left::FinalRead), ctx);
         } else if ctx.now() <= self.healed() {
             self.set_left(Some(Left::Work), ctx);
@@ -210,6 +279,7 @@ impl Caller {
         let node = self.node(ctx);
         let handed_over = run::cluster().has_libraries().then_some(node);
         run::with(|run| run.clients.handed_over = handed_over);
+        run::with(|run| run.clients.heard.insert(ctx.id(), (node, false)));
         ctx.ask(node, Request { id, oldest: self.number, op: Op::Wire(body) });
         ctx.set_timer(TIMER, self.settings.timeout);
     }
@@ -233,6 +303,12 @@ impl Caller {
             }
             (ending, _) => ending,
         };
+        if self.tasks != Tasks::Done {
+            let node = self.node(ctx);
+            let has_sent = run::with(|run| run.clients.heard.get(&ctx.id()) == Some(&(node, true)));
+            let ended = Ended { id, node, op: &op, ending: &ending, has_sent, at: ctx.now() };
+            run::with(|run| run.recovery.see_end(&ended));
+        }
         self.learn(&op, &ending);
         self.failures = if matches!(ending, Ending::Ok(_)) { 0 } else { self.failures + 1 };
         match (&op, &ending) {
@@ -241,10 +317,15 @@ impl Caller {
                 let hold = self.settings.load.hold.draw(ctx.rng());
                 ctx.set_timer(TIMER, hold);
             }
-            (op, _) if !op.is_final() => self.plan(ctx),
+            (op, _) if !op.is_final() || self.phase == Phase::Recovery => self.plan(ctx),
             (Op::FinalRead, Ending::Ok(_)) => self.finish(ctx),
             (Op::FinalAssign(_), Ending::Ok(_)) => {
-                self.phase = Phase::FinalPolls(ctx.now() + run::with(|run| run.quiet));
+                let (quiet, last_try) = run::with(|run| (run.quiet, run.last_try));
+                self.phase = Phase::FinalPolls(if run::cluster().must_recover() {
+                    last_try
+                } else {
+                    ctx.now() + quiet
+                });
                 ctx.set_timer(TIMER, Span::micros(1));
             }
             (_, Ending::Ok(_)) => {}
@@ -267,13 +348,9 @@ impl Caller {
                 *run.clients.has_succeeded.entry(op.name()).or_default() |= is_ok;
             }
         });
-        if draws_on && run::cluster().has_libraries() {
-            let is_late = self.last_call > self.healed();
-            match ending {
-                Ending::Ok(_) => reread::see_success(op, is_late),
-                // Its node may stay down, or may serve only as the leader.
-                _ => self.node += u32::from(is_late),
-            }
+        // Its node may stay down, or may serve only as the leader.
+        if draws_on && !is_ok && self.tasks == Tasks::Done && run::cluster().must_recover() {
+            self.node += 1;
         }
         // Without the committed offsets, a client that has no logs yet reads them from their start.
         if !is_ok && matches!(op, Op::Assign(_)) && self.offsets.is_empty() {
@@ -372,6 +449,7 @@ impl Client for Caller {
             open: None,
             offsets: Offsets::new(),
             phase: Phase::Main,
+            tasks: if run::cluster().must_recover() { Tasks::Ahead } else { Tasks::Done },
         }
     }
     fn start(&mut self, ctx: &mut Ctx) {
@@ -388,6 +466,7 @@ impl Client for Caller {
     }
     fn on_timer(&mut self, _: u32, ctx: &mut Ctx) {
         if self.open.is_some() {
+            run::with(|run| run.clients.heard.remove(&ctx.id()));
             return self.on_ending(Ending::Unknown, ctx);
         }
         if !run::cluster().is_open() {

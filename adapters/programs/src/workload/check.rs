@@ -34,6 +34,8 @@ pub struct Check {
     all: Tally,
     in_time: Tally,
     has_faults: bool,
+    /// Whether servers have not served since the last fault.
+    is_recovering: bool,
     final_reads: u64,
     commits: Commits,
     holders: Holders,
@@ -99,7 +101,12 @@ impl Check {
             _ => unnumbered.as_ref(),
         };
         let (took, is_answered) = (act.at.since(sent), is_ok || reply.is_some());
-        let blame = if self.hardness.is_calm_since(sent) { Blame::Counts } else { Blame::Excused };
+        self.is_recovering &= !is_ok;
+        let blame = if self.hardness.is_calm_since(sent) && !self.is_recovering {
+            Blame::Counts
+        } else {
+            Blame::Excused
+        };
         let (failure, blame) = match reply {
             _ if is_ok => (None, blame),
             Some(reply) => {
@@ -181,6 +188,7 @@ impl ClientCheck<Requests> for Check {
 
     fn fault(&mut self, step: &FaultStep<'_>) {
         self.has_faults |= step.phase == FaultPhase::Strikes;
+        self.is_recovering |= step.phase != FaultPhase::Idle && run::cluster().must_recover();
         self.hardness.fault(step);
         self.holders.fault(step);
         run::cluster().see_fault(step);
@@ -264,7 +272,10 @@ impl ClientCheck<Requests> for Check {
             }
             COMMITS => Some(Evidence::new(self.commits.listed, "listed offsets")),
             EACH_KIND => Some(Evidence::new(self.served.fewest(), "successes of the rarest kind")),
-            FINAL_READS => Some(Evidence::new(self.final_reads, "final reads")),
+            FINAL_READS => Some(Evidence::new(
+                self.final_reads + run::with(|run| run.recovery.reads),
+                "final reads",
+            )),
             _ if self.load.demand().is_some_and(|(own, ..)| own == property)
                 || property == SAME_STEPS =>
             {

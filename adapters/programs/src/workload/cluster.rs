@@ -18,6 +18,10 @@ pub trait Cluster {
     fn has_libraries(&self) -> bool {
         false
     }
+    /// Whether clients test its [recovery](super::recovery).
+    fn must_recover(&self) -> bool {
+        false
+    }
     /// The number of requests to services such as `lin-kv`.
     fn service_calls(&self) -> u64 {
         0

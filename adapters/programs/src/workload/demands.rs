@@ -10,7 +10,16 @@ pub const MOST_NODES: u32 = 100;
 
 pub const READS_AT_THE_END: Property = Property::liveness(
     FINAL_READS,
-    "each node answers the final reads, after all faults have healed",
+    "the data can be read again, and each node answers its final reads, after all faults have healed",
+);
+
+pub const WRITES_AGAIN: Property = Property::liveness(
+    "writes-again",
+    "the cluster takes a write again, after all faults have healed",
+);
+pub const NODES_RECOVER: Property = Property::liveness(
+    "nodes-recover",
+    "each node that is up is ready again and answers, if it did before",
 );
 
 /// What the workloads demand under these kinds of fault.
@@ -19,7 +28,10 @@ pub fn with_workloads<'a, P: Protocol>(kinds: &[FaultKind]) -> Description<'a, P
     Description::<P>::new()
         .promises(Promise::all_under(kinds, super::promises()))
         .promise(kinds, &[READS_AT_THE_END, live_again])
-        .only_when(ends_with_reads, &[READS_AT_THE_END])
+        .only_when(
+            |setup| ends_with_reads(setup) || run::with(|run| run.recovery.reads > 0),
+            &[READS_AT_THE_END],
+        )
         .only_when(|setup| !ends_with_reads(setup), &[LIVE_AGAIN])
         .without(&[CATCH_UP])
         .nodes(1..=MOST_NODES)

@@ -18,6 +18,13 @@ pub fn judge(
     budget: u64,
     go_on: &dyn Fn() -> bool,
 ) -> (HistoryVerdict, Vec<Figure>) {
+    if run::with(|run| run.recorded.is_some()) {
+        let all = operations
+            .iter()
+            .map(|one| (one.id, super::recorded::of(one, is_final(one))))
+            .collect();
+        run::with(|run| run.recorded = Some(all));
+    }
     let Some((property, model, level)) = load.demand() else {
         return (
             HistoryVerdict { operations: operations.len() as u64, ..Default::default() },
@@ -54,11 +61,22 @@ pub fn judge(
     (verdict.verdict, verdict.keys) = (checked.verdict, checked.keys);
     verdict.why = with_requests(&checked.why, load, operations);
     // Without final reads, the checker takes the last reads for them.
-    let has_ended =
-        !load.workload.has_final_reads() || operations.iter().any(|one| one.op.is_final());
+    let has_ended = !load.workload.has_final_reads()
+        || operations.iter().any(|one| {
+            matches!(
+                (&one.op, &one.returned),
+                (Op::FinalRead | Op::FinalPoll, Some((_, Ending::Ok(_))))
+            )
+        });
     let is_certain = |name: &String| !name.starts_with("lost-") && name != "not-converged";
     if !has_ended && !checked.anomalies.iter().any(is_certain) {
-        verdict.why = "the run ended before the final reads".into();
+        let has_tried = operations.iter().any(|one| one.op.is_final());
+        verdict.why = if has_tried {
+            "no final read succeeded"
+        } else {
+            "the run ended before the final reads"
+        }
+        .into();
         return (HistoryVerdict { verdict: Verdict::NotJudged, ..verdict }, Vec::new());
     }
     if checked.verdict == Verdict::Broken {
@@ -71,6 +89,11 @@ pub fn judge(
         verdict.at = verdict.blame.as_ref().map(|blame| blame.at);
     }
     (verdict, checked.figures)
+}
+
+/// A final read that a later one has replaced was only late.
+fn is_final(one: &Operation<Requests>) -> bool {
+    one.op.is_final() && run::with(|run| !run.recovery.repeated.contains(&one.id))
 }
 
 fn history(operations: &[Operation<Requests>]) -> Result<History, Error> {
@@ -95,7 +118,7 @@ fn history(operations: &[Operation<Requests>]) -> Result<History, Error> {
         {
             call.key = key.into();
         }
-        (call.start, call.is_final) = (one.invoked.0 as i64, one.op.is_final());
+        (call.start, call.is_final) = (one.invoked.0 as i64, is_final(one));
         builder.push(one.op.name(), call, (status, end.map(|at| at.0 as i64)));
     }
     Ok(builder.finish())

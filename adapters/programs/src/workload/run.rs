@@ -1,13 +1,17 @@
 //! What the clients of one run share. A run is one thread, so this is a variable of the thread.
 
 use super::Cluster;
+use super::WRITES_AGAIN;
 use super::operations::{Clients, FINAL_READS, Load, Op, Topology, Workload};
+use super::recovery::Recovery;
 use checkers::model::TimedViolation;
 use common::catalogue::base_options;
 use common::{Job, RunOutput};
-use sim_core::Span;
 use sim_core::outcome::{Finding, Notes, Verdict};
+use sim_core::trace::Recorded;
+use sim_core::{NodeId, RequestId, Span, Time};
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 
 /// The recovery time, unless the scenario sets another one.
 pub const RECOVERY: Span = Span::secs(30);
@@ -21,7 +25,12 @@ pub struct Run {
     pub topology: Topology,
     /// The time without updates before the final reads.
     pub quiet: Span,
+    /// Shortly before the end of the recovery time.
+    pub last_try: Time,
     pub clients: Clients,
+    pub recovery: Recovery,
+    /// The history for exports, if the run shows it.
+    pub recorded: Option<BTreeMap<RequestId, Recorded>>,
     cluster: Option<&'static dyn Cluster>,
     /// The last output of the node that ended the run. It may contain real paths, so it is not part of the digest.
     pub last_output: Option<String>,
@@ -51,11 +60,17 @@ pub fn around(
     simulate: impl FnOnce() -> RunOutput,
 ) -> RunOutput {
     let Load { workload, topology, .. } = load(job);
+    let settle = job.settle.unwrap_or(RECOVERY);
+    let margin = job.clients.as_ref().map_or(0, |it| (it.timeout * 2).0).min(settle.0 / 4);
+    let last_try = job.plan.heal + Span(settle.0 - margin);
     RUN.set(Run {
+        last_try,
+        recovery: Recovery::new(workload, last_try),
+        recorded: job.show.then(BTreeMap::new),
         seed: job.seed,
         workload,
         topology,
-        quiet: Span(job.settle.unwrap_or(RECOVERY).0 / 3),
+        quiet: Span(settle.0 / 3),
         clients: Clients::new(job.seed),
         cluster: Some(cluster),
         ..Run::default()
@@ -64,8 +79,14 @@ pub fn around(
     let run = RUN.take();
     explain(&mut output.outcome.findings, &run);
     if let Some(written) = &mut output.written {
-        // Clients add the final reads by themselves, wherever a shorter run ends.
-        written.operations.retain(|one| Op::read(&one.op).is_some());
+        // Clients add the final reads and their other tasks by themselves, wherever a shorter run ends.
+        written.operations.retain(|one| {
+            Op::read(&one.op).is_some()
+                && !run.recovery.calls.contains(&(NodeId::client(one.client), one.at))
+        });
+    }
+    if let (Some(trace), Some(recorded)) = (&mut output.trace, run.recorded) {
+        trace.details.recorded = recorded;
     }
     output.outcome.notes = run.notes;
     output
@@ -76,7 +97,9 @@ fn explain(findings: &mut Vec<Finding>, run: &Run) {
     for finding in findings.iter_mut().filter(|one| one.verdict == Verdict::Broken) {
         match (finding.property.as_str(), &run.last_output, &run.clients.last_error) {
             ("no-panic", Some(output), _) => finding.why += output,
-            ("live-again" | FINAL_READS, _, Some(error)) => {
+            (name, _, Some(error))
+                if ["live-again", FINAL_READS, WRITES_AGAIN.name].contains(&name) =>
+            {
                 let has_cause = finding.why.contains(sim_core::outcome::LIKELY_CAUSE);
                 finding.why += if has_cause { "; " } else { sim_core::outcome::LIKELY_CAUSE };
                 finding.why += error;

@@ -5,7 +5,7 @@ use crate::json::Json;
 use checkers::model::TimedViolation;
 use serde_json::Value;
 use sim_core::NodeId;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The property that the final reads end.
 pub const FINAL_READS: &str = "final-reads";
@@ -19,8 +19,8 @@ pub struct Clients {
     pub asked: BTreeMap<NodeId, Value>,
     /// The node for which a client has just given this request to its library. The step shows no effect for that.
     pub handed_over: Option<NodeId>,
-    /// The keys that were written during the faults, and that no client has read again after them.
-    pub unread: BTreeSet<i64>,
+    /// The node that each client has asked last, and whether it has sent the client data since.
+    pub heard: BTreeMap<NodeId, (NodeId, bool)>,
     /// The highest token that the system behind the lock has seen. It refuses writes with lower ones.
     pub fence: u64,
     /// For each client that has not finished, its node and what is left.
@@ -62,7 +62,7 @@ impl Clients {
         });
         // Faults may have kept a kind of operation from succeeding, so it gets the recovery time.
         let unserved = self.has_succeeded.values().filter(|has_succeeded| !**has_succeeded);
-        let is_busy = unserved.count() > 0 || !self.unread.is_empty();
+        let is_busy = unserved.count() > 0;
         described.chain(is_busy.then(|| ("", String::new()))).collect()
     }
 }

@@ -56,6 +56,10 @@ impl Workload {
     }
 
     /// Whether its operations add values to a set.
+    pub(crate) fn has_writes(self) -> bool {
+        !matches!(self, Workload::Echo | Workload::UniqueIds | Workload::Lock)
+    }
+
     pub(crate) fn is_set(self) -> bool {
         matches!(self, Workload::Broadcast | Workload::GSet)
     }

@@ -1,0 +1,287 @@
+//! What the clients of servers do after the faults. Each task is tried again until it succeeds, or until the recovery
+//! time is over.
+
+use super::acknowledged::Acknowledged;
+use super::demands::{NODES_RECOVER, WRITES_AGAIN};
+use super::operations::Step;
+use super::{FINAL_READS, Op, Workload};
+use crate::json::Json;
+use sim_core::{Ending, NodeId, RequestId, Span, Time};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+/// The pause before a task that has failed is tried again, and before a final read that lacked an update.
+pub const RETRY: Span = Span::millis(200);
+const REPEAT: Span = Span::secs(1);
+/// No random operation appends or sends a value from here on.
+const UNUSED: i64 = 1_000_000_000;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Goal {
+    /// Any node takes a write.
+    Write,
+    /// Any node reads this key. Keys are in use only for a short time, so a later loss would go unnoticed.
+    Key(i64),
+    /// This node answers, if only with a refusal.
+    Answer(NodeId),
+    /// This node shows all updates of a set or a counter.
+    FinalRead(NodeId),
+}
+
+struct Task {
+    goal: Goal,
+    /// The only client that does it.
+    owner: Option<NodeId>,
+    failures: u32,
+    was_refused: bool,
+    due: Time,
+}
+
+/// What a client does next.
+pub enum Next {
+    Ask(NodeId, Op),
+    Wait(Span),
+    Nothing,
+}
+
+/// The end of an operation.
+pub struct Ended<'a> {
+    pub id: RequestId,
+    pub node: NodeId,
+    pub op: &'a Op,
+    pub ending: &'a Ending<Json>,
+    /// Whether the node itself has sent data in time. A library also reports its own timeouts as errors, and may
+    /// ask other nodes.
+    pub has_sent: bool,
+    pub at: Time,
+}
+
+#[derive(Default)]
+pub struct Recovery {
+    workload: Workload,
+    /// No write starts after this time, so that the final reads can still follow.
+    last_write: Time,
+    open: VecDeque<Task>,
+    taken: BTreeMap<NodeId, Task>,
+    acknowledged: Acknowledged,
+    /// The keys that have or had a task, and the highest key of any write.
+    keys: BTreeSet<i64>,
+    highest_key: i64,
+    has_write: bool,
+    /// The nodes that have answered, each with whether an operation has succeeded there.
+    answered: BTreeMap<NodeId, bool>,
+    /// The nodes that have served a task themselves, and the last one that was asked with success.
+    pub recovered: BTreeSet<NodeId>,
+    working: Option<NodeId>,
+    down: BTreeSet<NodeId>,
+    /// The last final read of each node, and the earlier ones.
+    final_reads: BTreeMap<NodeId, RequestId>,
+    pub repeated: BTreeSet<RequestId>,
+    /// The client and the time of each call, and the numbers of writes and of reads of keys among them.
+    pub calls: BTreeSet<(NodeId, Time)>,
+    pub writes: u64,
+    pub reads: u64,
+}
+
+impl Recovery {
+    pub fn new(workload: Workload, last_write: Time) -> Recovery {
+        Recovery { workload, last_write, ..Recovery::default() }
+    }
+
+    fn add(&mut self, goal: Goal, owner: Option<NodeId>, due: Time) {
+        self.open.push_back(Task { goal, owner, failures: 0, was_refused: false, due });
+    }
+
+    /// The load has writes, so one must succeed.
+    pub fn demand_write(&mut self) {
+        if self.workload.has_writes() && !std::mem::replace(&mut self.has_write, true) {
+            self.add(Goal::Write, None, Time::ZERO);
+        }
+    }
+
+    /// A client starts its tasks, and looks after these nodes. Final reads start when it is `quiet`.
+    pub fn join(&mut self, client: NodeId, nodes: impl Iterator<Item = NodeId>, quiet: Time) {
+        for node in nodes {
+            match self.workload {
+                // Its clients poll the logs of each node by themselves.
+                Workload::Kafka => {}
+                other if other.has_final_reads() => {
+                    self.add(Goal::FinalRead(node), Some(client), quiet)
+                }
+                _ if self.answered.contains_key(&node) => {
+                    self.add(Goal::Answer(node), Some(client), Time::ZERO)
+                }
+                _ => {}
+            }
+        }
+    }
+
+    pub fn see_call(&mut self, op: &Op) {
+        self.acknowledged.see_call(self.workload, op);
+        let log = if let Op::Send { key, .. } = op { Some(*key) } else { None };
+        self.highest_key =
+            op.written_keys().into_iter().chain(log).fold(self.highest_key, i64::max);
+        if !op.is_read() {
+            self.demand_write();
+        }
+    }
+
+    fn is_wanted(&self, task: &Task, now: Time) -> bool {
+        match task.goal {
+            Goal::Write => now <= self.last_write,
+            Goal::Key(_) => true,
+            Goal::Answer(node) | Goal::FinalRead(node) => !self.down.contains(&node),
+        }
+    }
+
+    pub fn next(&mut self, client: NodeId, now: Time, asked: &[NodeId]) -> Next {
+        let is_own = |task: &Task| {
+            task.owner.is_none_or(|owner| owner == client) && self.is_wanted(task, now)
+        };
+        let all = || self.taken.values().chain(self.open.iter().filter(|task| is_own(task)));
+        let is_due = |task: &Task| {
+            // A read is final only if no write follows.
+            let must_wait = || {
+                matches!(task.goal, Goal::FinalRead(_)) && all().any(|it| it.goal == Goal::Write)
+            };
+            is_own(task) && task.due <= now && !must_wait()
+        };
+        let Some(place) = self.open.iter().position(is_due) else {
+            let due = all()
+                .filter(|task| task.owner.is_none_or(|owner| owner == client))
+                .map(|task| task.due)
+                .min();
+            return due
+                .map_or(Next::Nothing, |due| Next::Wait(due.since(now).max(Span::millis(20))));
+        };
+        let task = self.open.remove(place).expect("it was found");
+        // Only the leader, or only the owner of a key, may serve.
+        let first = asked
+            .iter()
+            .position(|node| Some(*node) == self.working)
+            .filter(|_| task.failures == 0);
+        let any = asked[first.unwrap_or(task.failures as usize) % asked.len()];
+        let next = match task.goal {
+            Goal::Write => Next::Ask(any, self.write()),
+            Goal::Key(key) => Next::Ask(any, self.read(key)),
+            Goal::Answer(node) => Next::Ask(node, self.read(self.highest_key)),
+            Goal::FinalRead(node) => Next::Ask(node, Op::FinalRead),
+        };
+        self.reads += u64::from(matches!(task.goal, Goal::Key(_)));
+        self.calls.insert((client, now));
+        self.taken.insert(client, task);
+        next
+    }
+
+    /// A write that cannot hide the loss of another one.
+    fn write(&mut self) -> Op {
+        self.writes += 1;
+        let (key, value) = (self.highest_key.saturating_add(1), UNUSED + self.writes as i64);
+        match self.workload {
+            Workload::LinKv => Op::Write { key, value: 1 },
+            Workload::TxnListAppend => Op::Txn(vec![Step::Append(key, value)]),
+            Workload::TxnRwRegister => Op::Txn(vec![Step::Write(key, value)]),
+            Workload::Kafka => Op::Send { key: self.highest_key, message: value },
+            Workload::Broadcast => Op::Broadcast(self.acknowledged.new_element()),
+            Workload::GSet => Op::Add(self.acknowledged.new_element()),
+            _ => Op::Add(0),
+        }
+    }
+
+    /// A read, or the only operation of a load without reads.
+    fn read(&self, key: i64) -> Op {
+        match self.workload {
+            Workload::LinKv => Op::Get { key },
+            Workload::Echo => Op::Echo("Please echo".into()),
+            Workload::UniqueIds => Op::Generate,
+            Workload::Lock => Op::Acquire,
+            _ => Op::Txn(vec![Step::Read(key)]),
+        }
+    }
+
+    /// For each operation until its client has no task left.
+    pub fn see_end(&mut self, ended: &Ended<'_>) {
+        let Ended { id, node, op, ending, has_sent, at } = *ended;
+        let is_ok = matches!(ending, Ending::Ok(_));
+        let is_refusal = has_sent && !is_ok;
+        let is_complete = self.acknowledged.see_end(self.workload, op, ending);
+        if is_ok || is_refusal {
+            *self.answered.entry(node).or_default() |= is_ok;
+        }
+        let Some(task) = self.taken.remove(&id.client) else {
+            for key in op.written_keys() {
+                if is_ok && self.keys.insert(key) {
+                    self.add(Goal::Key(key), None, Time::ZERO);
+                }
+            }
+            return;
+        };
+        self.recovered.extend((is_ok && has_sent).then_some(node));
+        self.working = is_ok.then_some(node).or(self.working);
+        let is_done = match task.goal {
+            Goal::Write | Goal::Key(_) => is_ok,
+            Goal::Answer(_) => is_ok || is_refusal,
+            Goal::FinalRead(_) if is_ok => {
+                self.repeated.extend(self.final_reads.insert(node, id));
+                is_complete
+            }
+            // A node that has served may only be late, and may then show a loss.
+            Goal::FinalRead(_) => {
+                is_refusal && !self.answered[&node] && !self.final_reads.is_empty()
+            }
+        };
+        if !is_done {
+            let due = at + if is_ok { REPEAT } else { RETRY };
+            self.open.push_back(Task {
+                failures: task.failures + 1,
+                was_refused: is_refusal,
+                due,
+                ..task
+            });
+        }
+    }
+
+    /// The open tasks. Those with a property violate it if the recovery time ends now.
+    pub fn unfinished(&mut self, down: BTreeSet<NodeId>) -> Vec<(&'static str, String)> {
+        self.down = down;
+        let all = self.open.iter().filter(|task| task.failures > 0).chain(self.taken.values());
+        let untried =
+            self.open.iter().find(|task| task.failures == 0 && self.is_wanted(task, Time::ZERO));
+        let described = all.chain(untried).filter(|task| self.is_wanted(task, Time::ZERO)).map(
+            |task| match task.goal {
+                _ if task.failures == 0 => ("", String::new()),
+                Goal::Write => (WRITES_AGAIN.name, "no node took a write".into()),
+                Goal::Key(key) => (
+                    FINAL_READS,
+                    format!("key {key} has an acknowledged write, but no node could read it"),
+                ),
+                Goal::Answer(node) => (
+                    NODES_RECOVER.name,
+                    format!("{node} is up and had answered before, but gave no answer"),
+                ),
+                Goal::FinalRead(node)
+                    if self.final_reads.contains_key(&node)
+                        || task.was_refused && !self.final_reads.is_empty() =>
+                {
+                    ("", String::new())
+                }
+                Goal::FinalRead(node) => {
+                    (FINAL_READS, format!("{node} did not answer a final read"))
+                }
+            },
+        );
+        described.collect()
+    }
+
+    /// Whether the time was too short to try each task of this property.
+    pub fn is_untried(&self, property: &str) -> bool {
+        let is_of = |goal| match goal {
+            Goal::Write => WRITES_AGAIN.name,
+            Goal::Answer(_) => NODES_RECOVER.name,
+            Goal::Key(_) | Goal::FinalRead(_) => FINAL_READS,
+        };
+        let mut all = self.open.iter().chain(self.taken.values());
+        all.any(|task| {
+            task.failures == 0 && is_of(task.goal) == property && self.is_wanted(task, Time::ZERO)
+        })
+    }
+}
