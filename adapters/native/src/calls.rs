@@ -3,17 +3,17 @@
 //! Each call follows its manual page. `tests/linux` compares them with the real kernel.
 
 mod descriptors;
-pub mod epoll;
+mod epoll;
 mod events;
 mod exec;
 mod futex;
-pub mod locks;
+mod locks;
 mod memory;
 mod names;
 mod open;
 mod poll;
 mod processes;
-pub mod segments;
+mod segments;
 mod signals;
 mod sockets;
 mod status;

@@ -11,38 +11,44 @@
 //! | `socket` `network` | a socket; the way of its packets |
 //! | `paths` `invented` | what a path leads to; the files of `/dev`, `/etc`, `/proc` and `/sys` |
 //! | `disk` `mapped` | changes of the simulated disk; files that are mapped into memory |
+//! | `status` `locks` | what `stat` shows of a file; locks on files |
+//! | `epoll` `segments` | instances of `epoll`; the shared memory of System V |
 
 pub mod clock;
 pub mod descriptor;
 mod disk;
+pub mod epoll;
 mod instructions;
 pub mod invented;
 mod jobs;
+pub mod locks;
 pub mod mapped;
 pub mod network;
 pub mod paths;
 pub mod pipe;
 pub mod process;
 mod scheduler;
+pub mod segments;
 pub mod signals;
 mod slice;
 pub mod socket;
+pub mod status;
 pub mod thread;
 pub mod timers;
 
 pub use mapped::Unwritten;
 
-use crate::calls::locks::Lock;
-use crate::calls::segments::Segment;
 use crate::real::{Core, Memory, Shared};
 use crate::{Clocks, End, Host, Turn};
 use clock::Clock;
 use libc::{c_int, c_long};
+use locks::Lock;
 use mapped::Mapped;
 use network::Network;
 use pipe::Pipe;
 use process::Process;
 use scheduler::Scheduler;
+use segments::Segment;
 use sim_core::Rng;
 use sim_core::files::{FileId, FileSystem};
 use std::cell::RefCell;

@@ -1,49 +1,13 @@
-//! epoll(7). There is no list of ready descriptors: each wait looks at all of them, and stamps show what is new.
+//! The calls of epoll(7).
 
-use crate::kernel::descriptor::{Description, Object};
+use crate::kernel::descriptor::Object;
+use crate::kernel::epoll::{Epoll, Interest, Ready};
 use crate::kernel::{Kernel, Result, require};
 use libc::*;
-use std::cell::RefCell;
-use std::collections::BTreeMap;
-use std::rc::{Rc, Weak};
+use std::rc::Rc;
 
 /// The size of an `epoll_event`.
 const EVENT: usize = 12;
-/// Instances can contain each other up to this depth.
-const DEEPEST: usize = 4;
-
-/// The descriptor with which a description was added, and the id of that description.
-type Key = (c_int, u64);
-
-#[derive(Default)]
-pub struct Epoll(RefCell<BTreeMap<Key, Interest>>);
-
-struct Interest {
-    description: Weak<Description>,
-    events: c_int,
-    data: u64,
-    /// The stamp at which it was added, changed or last reported.
-    stamp: u64,
-    was_reported: bool,
-}
-
-pub struct Ready {
-    key: Key,
-    events: c_int,
-    /// The stamp since which it is ready.
-    pub since: u64,
-}
-
-impl Epoll {
-    /// Whether it is, or contains, this instance, or is nested too deeply.
-    fn leads_to(&self, other: &Epoll, depth: usize) -> bool {
-        let leads_on = |it: Rc<Description>| matches!(&it.object, Object::Epoll(it) if it.leads_to(other, depth + 1));
-        std::ptr::eq(self, other)
-            || depth >= DEEPEST
-            || self.0.borrow().values().filter_map(|it| it.description.upgrade()).any(leads_on)
-    }
-}
-
 impl Kernel {
     pub(super) fn epoll_create(&mut self, flags: c_int) -> Result {
         require(flags & !EPOLL_CLOEXEC == 0, EINVAL)?;
@@ -83,37 +47,6 @@ impl Kernel {
             _ => return Err(EINVAL),
         };
         Ok(0)
-    }
-
-    /// What a wait would report, in the order in which it became ready.
-    pub fn ready_in(&self, epoll: &Epoll) -> Vec<Ready> {
-        let mut ready = Vec::<Ready>::new();
-        for (key, interest) in &*epoll.0.borrow() {
-            let Some(description) = interest.description.upgrade() else { continue };
-            let events = c_int::from(self.events(&description)) & interest.events;
-            if events == 0 {
-                continue;
-            }
-            let [for_reader, for_writer] = self.changes(&description);
-            let counts = |kinds: c_int, stamp| {
-                if (interest.events & !(EPOLLERR | EPOLLHUP) | events) & kinds != 0 {
-                    stamp
-                } else {
-                    0
-                }
-            };
-            let changed = counts(!EPOLLOUT & 0xffff, for_reader)
-                .max(counts(EPOLLOUT | EPOLLERR | EPOLLHUP, for_writer));
-            if interest.events & EPOLLET == 0 || !interest.was_reported || changed > interest.stamp
-            {
-                let since = changed.max(interest.stamp);
-                ready.insert(
-                    ready.partition_point(|it| it.since <= since),
-                    Ready { key: *key, events, since },
-                );
-            }
-        }
-        ready
     }
 
     pub(super) fn epoll_wait(

@@ -3,6 +3,7 @@
 use super::HERE;
 use crate::kernel::descriptor::{OpenFile, Source};
 use crate::kernel::paths::{Entry, Found, host_error};
+use crate::kernel::status::inode_on_disk;
 use crate::kernel::{Kernel, Result, require};
 use crate::real::{bytes_of, words};
 use libc::*;
@@ -12,14 +13,6 @@ use sim_core::files::path::{check_removal, check_rename};
 const ENTRY: usize = 19;
 
 impl Kernel {
-    /// Fails unless a guest may change this name.
-    pub fn check_changeable(&mut self, found: &Found) -> Result<()> {
-        match found.entry {
-            None | Some(Entry::Disk(_)) if found.is_on_disk => Ok(()),
-            _ => Err(self.read_only(&found.path)),
-        }
-    }
-
     pub(super) fn mkdirat(&mut self, base: u64, at: u64, mode: u64) -> Result {
         let found = self.find(base, at, false)?;
         require(found.entry.is_none(), EEXIST)?;
@@ -163,7 +156,7 @@ impl Kernel {
             }
             position += 1;
             let on_disk = self.files.find(&format!("{}/{name}", file.path)).ok();
-            bytes.extend(words(&[on_disk.map_or(1, super::status::inode_on_disk), position]));
+            bytes.extend(words(&[on_disk.map_or(1, inode_on_disk), position]));
             bytes.extend(
                 (length as u16).to_le_bytes().into_iter().chain([*kind]).chain(bytes_of(name)),
             );

@@ -1,28 +1,16 @@
-//! The shared memory of System V; see sysvipc(7). A segment is a part of the [shared memory](crate::real::Shared).
+//! The calls on the shared memory of System V; see sysvipc(7).
 
 use super::has;
 use crate::MOST_MEMORY;
 use crate::kernel::mapped::SLOT;
+use crate::kernel::segments::{Segment, place};
 use crate::kernel::{Kernel, Result, require};
-use crate::real::{Memory, SHARED_FD, USER, pair, words};
+use crate::real::{SHARED_FD, USER, pair, words};
 use libc::*;
-
-pub struct Segment {
-    /// None after its removal.
-    key: Option<key_t>,
-    size: u64,
-    mode: u32,
-    creator: pid_t,
-}
 
 /// The bit in the mode of a segment that was removed.
 const SHM_DEST: u32 = 0o1000;
 const PAGE: u64 = 4_096;
-
-/// The segments lie before the first mapped file.
-fn place(id: usize) -> u64 {
-    (id as u64 + 1) * MOST_MEMORY
-}
 
 impl Kernel {
     pub(super) fn shmget(&mut self, key: key_t, size: u64, flags: u64) -> Result {
@@ -43,21 +31,6 @@ impl Kernel {
             creator: self.pid(),
         });
         Ok(self.segments.len() as i64 - 1)
-    }
-
-    fn attachments(&self, id: usize) -> u64 {
-        let running = self.processes.values().filter(|it| it.status.is_none());
-        running
-            .flat_map(|it| Memory(it.real).mappings())
-            .filter(|it| it.offset == Some(place(id)))
-            .count() as u64
-    }
-
-    fn segment(&self, id: usize) -> Result<&Segment> {
-        self.segments
-            .get(id)
-            .filter(|it| it.key.is_some() || self.attachments(id) > 0)
-            .ok_or(EINVAL)
     }
 
     pub(super) fn shmat(&mut self, id: usize, address: u64, flags: u64) -> Result {

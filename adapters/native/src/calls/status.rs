@@ -1,104 +1,17 @@
-//! `stat` and the calls that change what it shows. Of a host's file, it shows only what is the same on each copy.
+//! `stat` and the calls that change what it shows.
 
 use super::has;
 use super::time::Unit;
-use crate::kernel::descriptor::{Description, Object, Source};
-use crate::kernel::invented::Device;
-use crate::kernel::paths::{Entry, SHARED_MEMORY};
+use crate::kernel::paths::Entry;
+use crate::kernel::status::{BLOCK, HOST, Status};
 use crate::kernel::{Kernel, Result, require};
 use crate::real::{USER, pair, words};
 use libc::*;
 use sim_core::files::FileId;
-use std::fs::Metadata;
-use std::os::unix::fs::MetadataExt as _;
 
-const BLOCK: u64 = 4_096;
 const PATH_FLAGS: c_int = AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH | AT_NO_AUTOMOUNT;
 
-/// The numbers of the devices. 0 has all that is invented.
-const HOST: u64 = 1;
-const DISK: u64 = 2;
-/// MariaDB syncs no log that is on the same device as `/dev/shm`.
-const MEMORY: u64 = 3;
-
-#[derive(Default)]
-pub struct Status {
-    pub device: u64,
-    pub inode: u64,
-    mode: u32,
-    links: u64,
-    pub size: u64,
-    /// The time of the last access, and of the last change.
-    times: [u64; 2],
-}
-
-impl Status {
-    fn invented(mode: u32, inode: u64, size: usize) -> Status {
-        Status { mode, inode, size: size as u64, links: 1, ..Status::default() }
-    }
-
-    fn of_device(device: Device) -> Status {
-        Status::invented(S_IFCHR | 0o666, 2 + device as u64, 0)
-    }
-
-    pub fn is(&self, kind: mode_t) -> bool {
-        self.mode & S_IFMT == kind
-    }
-
-    fn blocks(&self) -> u64 {
-        self.size.next_multiple_of(BLOCK) / 512
-    }
-}
-
-pub fn inode_on_disk(id: FileId) -> u64 {
-    id.number() + 2
-}
-
 impl Kernel {
-    fn status_on_disk(&self, id: FileId) -> Status {
-        let attributes = self.files.attributes(id);
-        let (kind, usual, size) = match self.files.is_directory(id) {
-            true => (S_IFDIR, 0o755, BLOCK),
-            false => (self.kind_of(id), 0o644, self.length_of(id)),
-        };
-        let (mode, times) =
-            (kind | attributes.mode.unwrap_or(usual), [attributes.accessed, attributes.modified]);
-        let links = if attributes.was_linked { self.files.links(id) as u64 } else { 1 };
-        let device =
-            if kind == S_IFDIR && self.files.find(SHARED_MEMORY) == Ok(id) { MEMORY } else { DISK };
-        Status { device, inode: inode_on_disk(id), mode, links, size, times }
-    }
-
-    /// The loader tells libraries apart by their inodes. Python and Java compare the time with that of their caches.
-    fn status_on_host(&mut self, data: &Metadata) -> Status {
-        let next = self.inodes.len() as u64 + 2;
-        let inode = *self.inodes.entry((data.dev(), data.ino())).or_insert(next);
-        let modified = Unit::Nano.read([data.mtime() as u64, 0]).unwrap_or(0);
-        let (size, modified) = if data.is_dir() { (BLOCK, 0) } else { (data.len(), modified) };
-        Status { device: HOST, inode, mode: data.mode(), links: 1, size, times: [modified; 2] }
-    }
-
-    pub(super) fn status_of(&mut self, description: &Description) -> Status {
-        let own = |kind: mode_t| Status::invented(kind | 0o600, 16 + description.id, 0);
-        match &description.object {
-            Object::File(file) => match &file.source {
-                Source::Disk(id) if self.path_of(file).is_none() => {
-                    Status { links: 0, ..self.status_on_disk(*id) }
-                }
-                Source::Disk(id) => self.status_on_disk(*id),
-                Source::Host(file) => {
-                    file.metadata().map(|data| self.status_on_host(&data)).unwrap_or_default()
-                }
-                Source::Text(text) => Status::invented(S_IFREG | 0o444, 1, text.len()),
-                Source::Device(device) => Status::of_device(*device),
-                Source::Directory => Status::invented(S_IFDIR | 0o555, 1, 0),
-            },
-            Object::Socket(_) => own(S_IFSOCK | 0o777),
-            Object::Stream(_) | Object::Output(_) => own(S_IFIFO),
-            _ => own(0),
-        }
-    }
-
     fn status_at(&mut self, base: u64, path_at: u64, flags: u64) -> Result<Status> {
         let path = if path_at == 0 && has(flags, AT_EMPTY_PATH) {
             String::new()

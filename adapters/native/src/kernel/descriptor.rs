@@ -1,12 +1,12 @@
 //! Descriptors, and what they refer to. A guest has none of them for real.
 
+use super::epoll::Epoll;
 use super::invented::Device;
 use super::pipe::Stream;
 use super::process::MOST_DESCRIPTORS;
 use super::socket::Socket;
 use super::timers::TimerKey;
 use super::{Id, Kernel, Result};
-use crate::calls::epoll::Epoll;
 use libc::*;
 use sim_core::files::FileId;
 use std::cell::{Cell, RefCell};

@@ -157,4 +157,12 @@ impl Kernel {
         let what = format!("tried to change {path:?}, which is not on the simulated disk");
         self.refuse(what, EROFS)
     }
+
+    /// Fails unless a guest may change this name.
+    pub fn check_changeable(&mut self, found: &Found) -> Result<()> {
+        match found.entry {
+            None | Some(Entry::Disk(_)) if found.is_on_disk => Ok(()),
+            _ => Err(self.read_only(&found.path)),
+        }
+    }
 }

@@ -1,0 +1,76 @@
+//! An instance of epoll(7). Each wait looks at all of its descriptors, and stamps show what is new.
+
+use super::Kernel;
+use super::descriptor::{Description, Object};
+use libc::*;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::{Rc, Weak};
+
+/// Instances can contain each other up to this depth.
+const DEEPEST: usize = 4;
+
+/// The descriptor with which a description was added, and the id of that description.
+pub type Key = (c_int, u64);
+
+#[derive(Default)]
+pub struct Epoll(pub RefCell<BTreeMap<Key, Interest>>);
+
+pub struct Interest {
+    pub description: Weak<Description>,
+    pub events: c_int,
+    pub data: u64,
+    /// The stamp at which it was added, changed or last reported.
+    pub stamp: u64,
+    pub was_reported: bool,
+}
+
+pub struct Ready {
+    pub key: Key,
+    pub events: c_int,
+    /// The stamp since which it is ready.
+    pub since: u64,
+}
+
+impl Epoll {
+    /// Whether it is, or contains, this instance, or is nested too deeply.
+    pub fn leads_to(&self, other: &Epoll, depth: usize) -> bool {
+        let leads_on = |it: Rc<Description>| matches!(&it.object, Object::Epoll(it) if it.leads_to(other, depth + 1));
+        std::ptr::eq(self, other)
+            || depth >= DEEPEST
+            || self.0.borrow().values().filter_map(|it| it.description.upgrade()).any(leads_on)
+    }
+}
+
+impl Kernel {
+    /// What a wait would report, in the order in which it became ready.
+    pub fn ready_in(&self, epoll: &Epoll) -> Vec<Ready> {
+        let mut ready = Vec::<Ready>::new();
+        for (key, interest) in &*epoll.0.borrow() {
+            let Some(description) = interest.description.upgrade() else { continue };
+            let events = c_int::from(self.events(&description)) & interest.events;
+            if events == 0 {
+                continue;
+            }
+            let [for_reader, for_writer] = self.changes(&description);
+            let counts = |kinds: c_int, stamp| {
+                if (interest.events & !(EPOLLERR | EPOLLHUP) | events) & kinds != 0 {
+                    stamp
+                } else {
+                    0
+                }
+            };
+            let changed = counts(!EPOLLOUT & 0xffff, for_reader)
+                .max(counts(EPOLLOUT | EPOLLERR | EPOLLHUP, for_writer));
+            if interest.events & EPOLLET == 0 || !interest.was_reported || changed > interest.stamp
+            {
+                let since = changed.max(interest.stamp);
+                ready.insert(
+                    ready.partition_point(|it| it.since <= since),
+                    Ready { key: *key, events, since },
+                );
+            }
+        }
+        ready
+    }
+}

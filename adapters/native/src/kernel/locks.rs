@@ -1,0 +1,91 @@
+//! The advisory locks that processes hold on files.
+
+use super::clock::Deadline;
+use super::descriptor::Description;
+use super::thread::Wait;
+use super::{Id, Kernel, RESTART, Result};
+use libc::*;
+use std::rc::Rc;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Owner {
+    Process(Id),
+    Description(u64),
+    /// A description, through `flock`. These locks do not see the others.
+    Whole(u64),
+}
+
+#[derive(Clone, Copy)]
+pub struct Lock {
+    /// The device and the inode.
+    pub file: (u64, u64),
+    pub owner: Owner,
+    pub start: u64,
+    pub end: u64,
+    /// `F_RDLCK`, `F_WRLCK` or `F_UNLCK`.
+    pub kind: c_int,
+}
+
+impl Lock {
+    fn overlaps(&self, other: &Lock) -> bool {
+        self.file == other.file && self.start < other.end && other.start < self.end
+    }
+
+    pub fn excludes(&self, other: &Lock) -> bool {
+        self.overlaps(other)
+            && self.owner != other.owner
+            && matches!(self.owner, Owner::Whole(_)) == matches!(other.owner, Owner::Whole(_))
+            && matches!((self.kind, other.kind), (F_WRLCK, F_RDLCK | F_WRLCK) | (F_RDLCK, F_WRLCK))
+    }
+}
+
+impl Kernel {
+    pub fn whole_file(&mut self, description: &Description, owner: Owner, kind: c_int) -> Lock {
+        let status = self.status_of(description);
+        Lock { file: (status.device, status.inode), owner, start: 0, end: u64::MAX, kind }
+    }
+
+    /// Replaces what the owner has in this range.
+    pub fn set_lock(&mut self, mut new: Lock, waits: bool) -> Result {
+        if self.locks.iter().any(|lock| lock.excludes(&new)) {
+            return if waits {
+                self.wait(Wait::Change, Deadline::Never, Ok(0), RESTART)
+            } else {
+                Err(EAGAIN)
+            };
+        }
+        for old in std::mem::take(&mut self.locks) {
+            if (old.owner, old.file) != (new.owner, new.file)
+                || old.end < new.start
+                || new.end < old.start
+            {
+                self.locks.push(old);
+            } else if old.kind == new.kind {
+                (new.start, new.end) = (new.start.min(old.start), new.end.max(old.end));
+            } else {
+                let rest = [
+                    Lock { end: new.start.min(old.end), ..old },
+                    Lock { start: new.end.max(old.start), ..old },
+                ];
+                self.locks.extend(rest.into_iter().filter(|lock| lock.start < lock.end));
+            }
+        }
+        self.locks.extend((new.kind != F_UNLCK).then_some(new));
+        self.stir();
+        Ok(0)
+    }
+
+    /// A process loses its locks on a file when it closes any descriptor of it. A description keeps them to its end.
+    pub fn release_locks(&mut self, pid: Id, description: &Rc<Description>) {
+        if self.locks.is_empty() {
+            return;
+        }
+        let own = self.whole_file(description, Owner::Process(pid), F_UNLCK);
+        let (id, is_last) = (description.id, Rc::strong_count(description) == 1);
+        self.locks.retain(|lock| match lock.owner {
+            Owner::Process(_) => (lock.owner, lock.file) != (own.owner, own.file),
+            Owner::Description(owner) | Owner::Whole(owner) => owner != id || !is_last,
+        });
+        self.stir();
+    }
+}

@@ -1,0 +1,36 @@
+//! The memory segments of System V. Each is a part of the [shared memory](crate::real::Shared).
+
+use super::{Kernel, Result};
+use crate::MOST_MEMORY;
+use crate::real::Memory;
+use libc::*;
+
+pub struct Segment {
+    /// None after its removal.
+    pub key: Option<key_t>,
+    pub size: u64,
+    pub mode: u32,
+    pub creator: pid_t,
+}
+
+/// The segments lie before the first mapped file.
+pub fn place(id: usize) -> u64 {
+    (id as u64 + 1) * MOST_MEMORY
+}
+
+impl Kernel {
+    pub fn attachments(&self, id: usize) -> u64 {
+        let running = self.processes.values().filter(|it| it.status.is_none());
+        running
+            .flat_map(|it| Memory(it.real).mappings())
+            .filter(|it| it.offset == Some(place(id)))
+            .count() as u64
+    }
+
+    pub fn segment(&self, id: usize) -> Result<&Segment> {
+        self.segments
+            .get(id)
+            .filter(|it| it.key.is_some() || self.attachments(id) > 0)
+            .ok_or(EINVAL)
+    }
+}
