@@ -13,6 +13,7 @@
 //! | `disk` `mapped` | changes of the simulated disk; files that are mapped into memory |
 //! | `status` `locks` | what `stat` shows of a file; locks on files |
 //! | `epoll` `segments` | instances of `epoll`; the shared memory of System V |
+//! | `log` | the log of system calls |
 
 pub mod clock;
 pub mod descriptor;
@@ -22,6 +23,7 @@ mod instructions;
 pub mod invented;
 mod jobs;
 pub mod locks;
+pub mod log;
 pub mod mapped;
 pub mod network;
 pub mod paths;
@@ -38,11 +40,12 @@ pub mod timers;
 
 pub use mapped::Unwritten;
 
+use crate::abi::*;
 use crate::real::{Core, Memory, Shared};
-use crate::{Clocks, End, Host, Turn};
+use crate::{Clocks, End, Host, ThreadReport, Turn};
 use clock::Clock;
-use libc::{c_int, c_long};
 use locks::Lock;
+use log::Log;
 use mapped::Mapped;
 use network::Network;
 use pipe::Pipe;
@@ -57,15 +60,8 @@ use std::rc::Rc;
 use thread::{State, Thread, Wait};
 use timers::{Timer, TimerKey};
 
-/// The result of a call, or the number of its error.
-pub type Result<T = i64> = std::result::Result<T, c_int>;
-
-/// Errors that a guest never sees, like `ERESTARTSYS` in Linux. The call has set the state of its thread.
-pub const LATER: c_int = 512;
-/// A signal has interrupted the call. It starts again if the handler has `SA_RESTART`.
-pub const RESTART: c_int = 513;
-/// The real kernel makes the call.
-pub const REAL: c_int = 514;
+/// The result of a call, or why it has none.
+pub type Result<T = i64> = std::result::Result<T, Error>;
 
 /// The id of a thread. A process has that of its first thread.
 pub type Id = i32;
@@ -73,7 +69,7 @@ pub type Id = i32;
 /// The most refusals that are reported for a machine.
 const MOST_REFUSALS: usize = 20;
 
-pub fn require(condition: bool, error: c_int) -> Result<()> {
+pub fn require(condition: bool, error: Error) -> Result<()> {
     if condition { Ok(()) } else { Err(error) }
 }
 
@@ -113,6 +109,9 @@ pub struct Kernel {
     pub host_files: BTreeSet<String>,
     refusals: BTreeSet<String>,
     pub turn: Turn,
+    pub log: Log,
+    /// The thread that has reached a limit of work.
+    pub busy_thread: Option<ThreadReport>,
     shared: Shared,
     _core: Option<Rc<Core>>,
 }
@@ -150,6 +149,8 @@ impl Kernel {
             host_files: BTreeSet::new(),
             refusals: BTreeSet::new(),
             turn: Turn::default(),
+            log: Log::default(),
+            busy_thread: None,
             shared,
             _core: core,
         })
@@ -219,26 +220,32 @@ impl Kernel {
     pub fn execute(&mut self, call: c_long, args: [u64; 6]) -> Result {
         let thread = self.thread();
         match thread.real.execute(&thread.registers, call, args) {
-            Some(error @ -4095..0) => Err(-error as c_int),
+            Some(error @ -4095..0) => Err(Error::Number(-error as c_int)),
             Some(value) => Ok(value),
             None => Err(self.lose()),
         }
     }
 
     /// Ends the machine because a real process has disappeared.
-    pub fn lose(&mut self) -> c_int {
+    pub fn lose(&mut self) -> Error {
         self.end(End::Crashed("its process was killed from outside of the simulation".into()))
     }
 
     /// Ends the machine, and returns the error for the current call.
-    pub fn end(&mut self, end: End) -> c_int {
+    pub fn end(&mut self, end: End) -> Error {
         self.turn.end.get_or_insert(end);
-        LATER
+        Error::NoReturn
+    }
+
+    /// Ends the machine because a thread has reached a limit of work. `activity` continues a sentence about it.
+    fn end_busy(&mut self, id: Id, activity: String) {
+        self.busy_thread = self.threads.get(&id).map(|thread| thread.report(id, activity));
+        self.end(End::NeverWaits);
     }
 
     /// Reports that we refuse what Linux would allow, and returns the error. `what` continues a sentence.
-    pub fn refuse(&mut self, what: String, error: c_int) -> c_int {
-        self.report(format!("{what}, and got {:?}", nix::errno::Errno::from_raw(error)));
+    pub fn refuse(&mut self, what: String, error: Error) -> Error {
+        self.report(format!("{what}, and got {error}"));
         error
     }
 
@@ -250,8 +257,8 @@ impl Kernel {
     }
 
     /// Refuses a call, or one form of it.
-    pub fn not_simulated(&mut self, call: &str) -> c_int {
-        self.refuse(format!("called `{call}`, which is not simulated"), libc::ENOSYS)
+    pub fn not_simulated(&mut self, call: &str) -> Error {
+        self.refuse(format!("called `{call}`, which is not simulated"), ENOSYS)
     }
 }
 

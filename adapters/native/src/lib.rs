@@ -7,10 +7,13 @@
 //!
 //! | module | its job |
 //! |---|---|
+//! | `abi` | the types of arguments, errors and structs that guests exchange with the kernel |
 //! | `real` | the real processes: their start, their registers and their memory. `real/sys.rs` has all unsafe code |
 //! | `kernel` | the state of the simulated kernel, and its scheduler |
 //! | `calls` | the system calls, with one file for each group |
 
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod abi;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod calls;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
@@ -38,6 +41,9 @@ pub const HOME: &str = "/data";
 pub const MOST_MEMORY: u64 = 1 << 30;
 /// The maximum number of bytes that one turn writes to standard output.
 pub const MOST_OUTPUT: usize = 64 << 20;
+/// The maximum memory of the [log of calls](Machine::log_calls) of a machine, in bytes.
+#[doc(hidden)]
+pub const MOST_CALL_LOG: usize = 8 << 20;
 
 /// What a machine runs.
 #[derive(Clone, Debug)]
@@ -99,6 +105,27 @@ pub struct Turn {
     pub wake: Option<u64>,
     /// Why it gets no further turn.
     pub end: Option<End>,
+}
+
+/// What a thread does. It prints as a sentence, such as `thread "main" (1042) waits in pause()`.
+#[doc(hidden)]
+#[non_exhaustive]
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ThreadReport {
+    /// The name of the thread, with escapes for bytes that are not printable ASCII.
+    pub name: String,
+    /// The simulated id of its process.
+    pub process: i32,
+    /// Its own simulated id.
+    pub id: i32,
+    /// Continues a sentence about the thread, such as "waits in pause()".
+    pub activity: String,
+}
+
+impl std::fmt::Display for ThreadReport {
+    fn fmt(&self, to: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(to, "thread \"{}\" ({}) {}", self.name, self.id, self.activity)
+    }
 }
 
 /// How a program ends.

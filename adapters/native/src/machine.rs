@@ -1,7 +1,7 @@
 //! A machine, as its adapter sees it.
 
 use crate::kernel::Kernel;
-use crate::{Clocks, Command, Host, Job, Turn};
+use crate::{Clocks, Command, Host, Job, ThreadReport, Turn};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -77,6 +77,38 @@ impl Machine {
     /// The files of the host that the program has executed or opened so far.
     pub fn host_files(&self) -> &BTreeSet<String> {
         &self.0.host_files
+    }
+
+    /// Switches the log of system calls on or off. It is off at first, and does not change a run.
+    #[doc(hidden)]
+    pub fn log_calls(&mut self, is_on: bool) {
+        self.0.log_calls(is_on);
+    }
+
+    /// Takes the lines that were logged so far. Each has [`Clocks::now`] in seconds, the process, the thread and its
+    /// name, and the call:
+    ///
+    /// ```text
+    /// 0.000071 [1042/1043 worker] read(0<pipe>, 0x7ffff7d01000, 512) waits
+    /// 0.250000 [1042/1043 worker] read(0<pipe>, "ping", 512) resumes = 4
+    /// ```
+    ///
+    /// Beyond [`MOST_CALL_LOG`](crate::MOST_CALL_LOG), the oldest lines are dropped, and the first line counts them.
+    #[doc(hidden)]
+    pub fn take_call_log(&mut self) -> Vec<String> {
+        self.0.log.take()
+    }
+
+    /// Where each thread waits, or what else it does, in the order of their ids. This also works with the log off.
+    #[doc(hidden)]
+    pub fn threads(&self) -> Vec<ThreadReport> {
+        self.0.thread_reports()
+    }
+
+    /// After [`End::NeverWaits`](crate::End::NeverWaits): the thread that ran, and the limit that it reached.
+    #[doc(hidden)]
+    pub fn busy_thread(&self) -> Option<ThreadReport> {
+        self.0.busy_thread.clone()
     }
 }
 

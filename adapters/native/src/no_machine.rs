@@ -2,7 +2,7 @@
 
 #![allow(missing_docs)] // see `machine.rs`
 
-use crate::{Clocks, Command, Host, Job, Turn};
+use crate::{Clocks, Command, Host, Job, ThreadReport, Turn};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -41,6 +41,20 @@ impl Machine {
     }
     pub fn host_files(&self) -> &BTreeSet<String> {
         &self.0
+    }
+    #[doc(hidden)]
+    pub fn log_calls(&mut self, _: bool) {}
+    #[doc(hidden)]
+    pub fn take_call_log(&mut self) -> Vec<String> {
+        Vec::new()
+    }
+    #[doc(hidden)]
+    pub fn threads(&self) -> Vec<ThreadReport> {
+        Vec::new()
+    }
+    #[doc(hidden)]
+    pub fn busy_thread(&self) -> Option<ThreadReport> {
+        None
     }
 }
 

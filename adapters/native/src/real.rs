@@ -21,8 +21,10 @@ mod tracee;
 mod vdso;
 
 pub use core::Core;
+#[cfg(test)]
+pub use filter::OWN_MEMORY;
 pub use launch::{TICK, USER, launch, prepare, start_ticks};
-pub use memory::{Memory, bytes_of, pair, text_of, words};
+pub use memory::{Memory, bytes_of, text_of, words};
 pub use shared::{SCRATCH, SHARED_FD, Shared};
 pub use spin::{Spin, find_spin};
 pub use tracee::{Registers, SignalInfo, Stop, Tracee};

@@ -1,11 +1,10 @@
 //! Closing and duplicating descriptors, their flags, and new pipes.
 
 use super::has;
+use crate::abi::*;
 use crate::kernel::descriptor::{Description, Object};
 use crate::kernel::pipe::{ATOMIC, PIPE_CAPACITY, Pipe, Stream};
 use crate::kernel::{Kernel, Result, require};
-use crate::real::{pair, words};
-use libc::*;
 
 /// The flags that `F_SETFL` can change.
 const CHANGEABLE: c_int = O_APPEND | O_NONBLOCK | O_NOATIME | O_DIRECT;
@@ -17,8 +16,8 @@ fn set_flags(description: &Description, which: c_int, flags: c_int) -> Result {
 }
 
 impl Kernel {
-    pub(super) fn close(&mut self, fd: u64) -> Result {
-        let descriptor = self.process().descriptors.remove(&(fd as c_int)).ok_or(EBADF)?;
+    pub(super) fn close(&mut self, fd: Fd) -> Result {
+        let descriptor = self.process().descriptors.remove(&fd).ok_or(EBADF)?;
         self.release(self.pid(), descriptor);
         Ok(0)
     }
@@ -28,8 +27,8 @@ impl Kernel {
             first <= last && flags & !(CLOSE_RANGE_CLOEXEC | CLOSE_RANGE_UNSHARE) == 0,
             EINVAL,
         )?;
-        let all = self.process().descriptors.keys().map(|fd| *fd as u32);
-        for fd in Vec::from_iter(all.filter(|fd| (first..=last).contains(fd)).map(u64::from)) {
+        let all = self.process().descriptors.keys().copied();
+        for fd in Vec::from_iter(all.filter(|fd| (first..=last).contains(&(fd.0 as u32)))) {
             if flags & CLOSE_RANGE_CLOEXEC == 0 {
                 self.close(fd)?
             } else {
@@ -39,35 +38,45 @@ impl Kernel {
         Ok(0)
     }
 
-    fn close_on_exec(&mut self, fd: u64, closes: bool) -> Result {
-        self.process().descriptors.get_mut(&(fd as c_int)).ok_or(EBADF)?.closes_on_exec = closes;
+    fn close_on_exec(&mut self, fd: Fd, closes: bool) -> Result {
+        self.process().descriptors.get_mut(&fd).ok_or(EBADF)?.closes_on_exec = closes;
         Ok(0)
     }
 
-    pub(super) fn dup(&mut self, fd: u64, least: u32, closes_on_exec: bool) -> Result {
+    pub(super) fn dup(&mut self, fd: Fd, least: u32, closes_on_exec: bool) -> Result<Fd> {
         let description = self.any_description(fd)?;
         require(least == 0 || u64::from(least) < self.descriptor_limit(), EINVAL)?;
         let new = self.free_descriptor(least as c_int)?;
         Ok(self.install(new, description, closes_on_exec))
     }
 
-    pub(super) fn dup3(&mut self, old: u64, new: u64, flags: u64) -> Result {
-        require(!has(flags, !O_CLOEXEC) && old as c_int != new as c_int, EINVAL)?;
-        require(u64::from(new as u32) < self.descriptor_limit(), EBADF)?;
-        Ok(self.install(new as c_int, self.any_description(old)?, has(flags, O_CLOEXEC)))
+    /// For equal descriptors, it returns all 64 bits of `new`.
+    pub(super) fn dup2(&mut self, old: Fd, new: i64) -> Result {
+        match Fd(new as c_int) {
+            fd if fd == old => self.any_description(old).map(|_| new),
+            fd => self.dup3(old, fd, 0).map(i64::from),
+        }
     }
 
-    pub(super) fn fcntl(&mut self, fd: u64, command: c_int, argument: u64) -> Result {
+    pub(super) fn dup3(&mut self, old: Fd, new: Fd, flags: c_int) -> Result<Fd> {
+        require(!has(flags, !O_CLOEXEC) && old != new, EINVAL)?;
+        require(u64::from(new.0 as u32) < self.descriptor_limit(), EBADF)?;
+        Ok(self.install(new, self.any_description(old)?, has(flags, O_CLOEXEC)))
+    }
+
+    pub(super) fn fcntl(&mut self, fd: Fd, command: c_int, argument: u64) -> Result {
         let description = self.any_description(fd)?;
         match command {
-            F_DUPFD | F_DUPFD_CLOEXEC => self.dup(fd, argument as u32, command == F_DUPFD_CLOEXEC),
-            F_GETFD => Ok(self.process().descriptors[&(fd as c_int)].closes_on_exec.into()),
-            F_SETFD => self.close_on_exec(fd, has(argument, FD_CLOEXEC)),
+            F_DUPFD | F_DUPFD_CLOEXEC => {
+                self.dup(fd, argument as u32, command == F_DUPFD_CLOEXEC).map(i64::from)
+            }
+            F_GETFD => Ok(self.process().descriptors[&fd].closes_on_exec.into()),
+            F_SETFD => self.close_on_exec(fd, has(argument as c_int, FD_CLOEXEC)),
             F_GETFL => Ok(description.flags.get().into()),
             _ if description.has(O_PATH) => Err(EBADF),
             F_SETFL => set_flags(&description, CHANGEABLE, argument as c_int),
             F_GETLK | F_SETLK | F_SETLKW | F_OFD_GETLK | F_OFD_SETLK | F_OFD_SETLKW => {
-                self.lock_range(&description, command, argument)
+                self.lock_range(&description, command, Address(argument))
             }
             F_SETOWN => Ok(0),
             F_GETPIPE_SZ | F_SETPIPE_SZ => {
@@ -93,7 +102,7 @@ impl Kernel {
         }
     }
 
-    pub(super) fn ioctl(&mut self, fd: u64, request: u64, argument: u64) -> Result {
+    pub(super) fn ioctl(&mut self, fd: Fd, request: Ioctl, argument: Address) -> Result {
         let description = self.description(fd)?;
         match request {
             FIOCLEX | FIONCLEX => self.close_on_exec(fd, request == FIOCLEX),
@@ -127,7 +136,7 @@ impl Kernel {
         }
     }
 
-    pub(super) fn pipe(&mut self, at: u64, flags: c_int) -> Result {
+    pub(super) fn pipe(&mut self, at: Address, flags: c_int) -> Result {
         require(flags & !(O_CLOEXEC | O_NONBLOCK) == 0, EINVAL)?;
         let pipe = Some(Pipe::new(PIPE_CAPACITY, false));
         let reader =
@@ -139,10 +148,10 @@ impl Kernel {
     }
 
     /// Opens both or none, and writes their descriptors to the guest.
-    pub(super) fn open_pair(&mut self, at: u64, ends: [(Object, c_int); 2]) -> Result {
+    pub(super) fn open_pair(&mut self, at: Address, ends: [(Object, c_int); 2]) -> Result {
         let first = self.free_descriptor(0)?;
-        let second = self.free_descriptor(first + 1)?;
-        self.memory().write(at, &words(&[pair(first as u32, second as u32)]))?;
+        let second = self.free_descriptor(first.0 + 1)?;
+        self.memory().write(at, [first.0, second.0].map(c_int::to_le_bytes).as_flattened())?;
         for (object, flags) in ends {
             self.open(object, flags)?;
         }

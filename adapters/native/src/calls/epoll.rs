@@ -1,30 +1,31 @@
 //! The calls of epoll(7).
 
+use crate::abi::*;
 use crate::kernel::descriptor::Object;
 use crate::kernel::epoll::{Epoll, Interest, Ready};
 use crate::kernel::{Kernel, Result, require};
-use libc::*;
 use std::rc::Rc;
 
-/// The size of an `epoll_event`.
-const EVENT: usize = 12;
+const EVENT: usize = size_of::<epoll_event>();
 impl Kernel {
-    pub(super) fn epoll_create(&mut self, flags: c_int) -> Result {
+    pub(super) fn epoll_create(&mut self, flags: c_int) -> Result<Fd> {
         require(flags & !EPOLL_CLOEXEC == 0, EINVAL)?;
         self.open(Object::Epoll(Epoll::default()), O_RDWR | flags)
     }
 
     pub(super) fn epoll_ctl(
         &mut self,
-        fd: u64,
+        fd: Fd,
         operation: c_int,
-        target_fd: u64,
-        event_at: u64,
+        target_fd: Fd,
+        event_at: Address,
     ) -> Result {
-        let (events, [data]) = match operation {
-            EPOLL_CTL_DEL => (0, [0]),
-            _ => (self.memory().int(event_at)? as c_int, self.memory().words(event_at + 4)?),
+        let event = match operation {
+            EPOLL_CTL_DEL => vec![0; EVENT],
+            _ => self.memory().read_struct::<epoll_event>(event_at)?,
         };
+        let events = field!(event, epoll_event.events) as c_int;
+        let data = field!(event, epoll_event.u64);
         let (own, target) = (self.description(fd)?, self.description(target_fd)?);
         require(target.file().is_none(), EPERM)?;
         let Object::Epoll(epoll) = &own.object else { return Err(EINVAL) };
@@ -32,7 +33,7 @@ impl Kernel {
         if let (Object::Epoll(inner), EPOLL_CTL_ADD) = (&target.object, operation) {
             require(!inner.leads_to(epoll, 0), ELOOP)?;
         }
-        let (key, mut interests) = ((target_fd as c_int, target.id), epoll.0.borrow_mut());
+        let (key, mut interests) = ((target_fd, target.id), epoll.0.borrow_mut());
         match (operation, interests.contains_key(&key)) {
             (EPOLL_CTL_ADD, true) => return Err(EEXIST),
             (EPOLL_CTL_MOD | EPOLL_CTL_DEL, false) => return Err(ENOENT),
@@ -51,10 +52,11 @@ impl Kernel {
 
     pub(super) fn epoll_wait(
         &mut self,
-        fd: u64,
-        (at, most): (u64, c_int),
+        fd: Fd,
+        at: Address,
+        most: c_int,
         timeout: Option<u64>,
-        mask: [u64; 2],
+        mask: Buffer,
     ) -> Result {
         self.use_mask(mask)?;
         require(most > 0 && most <= c_int::MAX / EVENT as c_int, EINVAL)?;
@@ -63,9 +65,8 @@ impl Kernel {
         let mut ready = self.ready_in(epoll);
         ready.truncate(most as usize);
         let mut interests = epoll.0.borrow_mut();
-        let record = |it: &Ready| {
-            it.events.to_le_bytes().into_iter().chain(interests[&it.key].data.to_le_bytes())
-        };
+        let record =
+            |it: &Ready| encode!(epoll_event { events: it.events, u64: interests[&it.key].data });
         self.memory().write(at, &Vec::from_iter(ready.iter().flat_map(record)))?;
         for Ready { key, .. } in &ready {
             let stamp = self.stamp();

@@ -1,17 +1,17 @@
 //! Descriptors that count events: `eventfd`, `timerfd` and `signalfd`.
 
 use super::transfer::Parts;
+use crate::abi::*;
 use crate::kernel::descriptor::{Counter, Description, Object};
 use crate::kernel::timers::TimerKey;
 use crate::kernel::{Kernel, Result, require};
-use crate::real::{pair, words};
-use libc::*;
+use crate::real::words;
 use std::cell::Cell;
 
 const SIGNAL_RECORD: usize = size_of::<signalfd_siginfo>();
 
 impl Kernel {
-    pub(super) fn eventfd(&mut self, value: u32, flags: c_int) -> Result {
+    pub(super) fn eventfd(&mut self, value: u32, flags: c_int) -> Result<Fd> {
         require(flags & !(EFD_CLOEXEC | EFD_NONBLOCK | EFD_SEMAPHORE) == 0, EINVAL)?;
         let is_semaphore = flags & EFD_SEMAPHORE != 0;
         let counter =
@@ -63,16 +63,16 @@ impl Kernel {
         }
     }
 
-    pub(super) fn signalfd(&mut self, fd: u64, set: u64, size: u64, flags: c_int) -> Result {
-        let set = self.signal_set([set, size])?;
+    pub(super) fn signalfd(&mut self, fd: Fd, set: Buffer, flags: c_int) -> Result<Fd> {
+        let set = self.signal_set(set)?;
         require(flags & !(SFD_CLOEXEC | SFD_NONBLOCK) == 0, EINVAL)?;
-        if fd as c_int == -1 {
+        if fd == Fd(-1) {
             return self.open(Object::Signals(Cell::new(set)), O_RDWR | flags);
         }
         let Object::Signals(old) = &self.description(fd)?.object else { return Err(EINVAL) };
         old.set(set);
         self.stir();
-        Ok((fd as c_int).into())
+        Ok(fd)
     }
 
     pub(super) fn read_signals(
@@ -86,19 +86,17 @@ impl Kernel {
         while bytes.len() + SIGNAL_RECORD <= parts.length()
             && let Some(signal) = self.take_signal(set)
         {
-            let (value, sender) = (signal.value, pair(signal.code as u32, signal.source as u32));
             let (status, value) =
-                if signal.number == SIGCHLD { (value, 0) } else { (value << 32, value) };
-            bytes.extend(words(&[
-                signal.number as u64,
-                sender,
-                signal.user().into(),
-                0,
-                0,
-                status,
-                value,
-            ]));
-            bytes.resize(bytes.len().next_multiple_of(SIGNAL_RECORD), 0);
+                if signal.number == SIGCHLD { (signal.value, 0) } else { (0, signal.value) };
+            bytes.extend(encode!(signalfd_siginfo {
+                ssi_signo: signal.number,
+                ssi_code: signal.code,
+                ssi_pid: signal.source,
+                ssi_uid: signal.user(),
+                ssi_status: status,
+                ssi_int: value | status >> 32,
+                ssi_ptr: value
+            }));
         }
         if bytes.is_empty() { self.wait_for(description, 0) } else { parts.fill(&bytes) }
     }

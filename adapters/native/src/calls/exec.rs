@@ -1,20 +1,19 @@
 //! execve(2). The real kernel loads the program, so it must be a file of the host.
 
-use super::HERE;
 use crate::End;
+use crate::abi::*;
 use crate::kernel::paths::Entry;
 use crate::kernel::signals::Action;
 use crate::kernel::thread::Thread;
 use crate::kernel::timers::TimerKey;
-use crate::kernel::{Kernel, LATER, Result, require};
+use crate::kernel::{Kernel, Result, require};
 use crate::real::{SCRATCH, prepare};
-use libc::*;
 use std::os::unix::fs::MetadataExt as _;
 
 impl Kernel {
-    pub(super) fn execve(&mut self, path_at: u64, args: u64, env: u64) -> Result {
+    pub(super) fn execve(&mut self, path_at: Address, args: Address, env: Address) -> Result {
         let text = self.memory().path(path_at)?;
-        let found = self.find_text(HERE, &text, true)?;
+        let found = self.find_text(Fd::CWD, &text, true)?;
         match found.entry.ok_or(ENOENT)? {
             Entry::Host(data) => require(data.is_file() && data.mode() & 0o111 != 0, EACCES)?,
             Entry::Disk(id)
@@ -31,7 +30,9 @@ impl Kernel {
         let means_the_same =
             text.starts_with('/') && std::fs::canonicalize(&text).is_ok_and(|it| it == *found.path);
         let path = if means_the_same && !text.starts_with("/proc/") { &text } else { &found.path };
-        self.memory().write(SCRATCH, format!("{path}\0").as_bytes()).or(Err(ENAMETOOLONG))?;
+        self.memory()
+            .write(Address(SCRATCH), format!("{path}\0").as_bytes())
+            .or(Err(ENAMETOOLONG))?;
 
         let (pid, mask, has_threads) = (
             self.pid(),
@@ -44,9 +45,9 @@ impl Kernel {
             self.end_thread(id);
         }
         self.current = pid;
-        match self.execute(SYS_execve, [SCRATCH, args, env, 0, 0, 0]) {
+        match self.execute(SYS_execve, [SCRATCH, args.0, env.0, 0, 0, 0]) {
             Ok(_) => self.host_files.insert(found.path),
-            Err(error) if error == LATER || !has_threads => return Err(error),
+            Err(error) if error == Error::NoReturn || !has_threads => return Err(error),
             Err(_) => return Err(self.end(End::Crashed(format!("it could not execute {text:?}")))),
         };
         let (real, random) = (self.thread().real, [self.entropy.bits(), self.entropy.bits()]);
@@ -57,7 +58,7 @@ impl Kernel {
         };
         *self.thread() = Thread { mask, ..Thread::new(real, pid, registers) };
         self.forget_old_program();
-        Err(LATER)
+        Err(Error::NoReturn)
     }
 
     fn forget_old_program(&mut self) {
@@ -67,7 +68,7 @@ impl Kernel {
             *action = Action { handler, ..Action::default() };
         }
         let closed = process.descriptors.iter().filter(|(_, descriptor)| descriptor.closes_on_exec);
-        for fd in Vec::from_iter(closed.map(|(fd, _)| *fd as u64)) {
+        for fd in Vec::from_iter(closed.map(|(fd, _)| *fd)) {
             let _ = self.close(fd);
         }
         self.timers.retain(|key, _| !matches!(key, TimerKey::Posix(owner, _) if *owner == pid));

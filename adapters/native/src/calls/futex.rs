@@ -1,23 +1,28 @@
 //! futex(2), without the operations for priority inheritance.
 
 use super::time::{Unit, absolute};
+use crate::abi::*;
 use crate::kernel::thread::{Futex, State, Wait};
-use crate::kernel::{Id, Kernel, RESTART, Result, require};
-use libc::*;
+use crate::kernel::{Id, Kernel, Result, require};
 
 pub(super) const ALL_BITS: u32 = u32::MAX;
 
 impl Kernel {
+    /// `fourth` is the address of a timeout, or a number of threads.
     pub(super) fn futex(
         &mut self,
-        [address, operation, value, fourth, other, last]: [u64; 6],
+        address: Address,
+        operation: c_int,
+        value: u32,
+        fourth: u64,
+        other: Address,
+        last: u32,
     ) -> Result {
-        let (operation, value, last) = (operation as c_int, value as u32, last as u32);
         let (is_wall, command) =
             (operation & FUTEX_CLOCK_REALTIME != 0, operation & FUTEX_CMD_MASK);
         let is_private = operation & FUTEX_PRIVATE_FLAG != 0;
         let timeout = match command {
-            FUTEX_WAIT | FUTEX_WAIT_BITSET => self.timeout(fourth, Unit::Nano)?,
+            FUTEX_WAIT | FUTEX_WAIT_BITSET => self.timeout(Address(fourth), Unit::Nano)?,
             _ => None,
         };
         require(!is_wall || command == FUTEX_WAIT_BITSET, ENOSYS)?;
@@ -33,7 +38,7 @@ impl Kernel {
                     Some(time) if command == FUTEX_WAIT_BITSET => absolute(is_wall, time),
                     span => self.clock.after(span),
                 };
-                let interrupted = if timeout.is_some() { EINTR } else { RESTART };
+                let interrupted = if timeout.is_some() { EINTR } else { Error::Restart };
                 match self.time_left() {
                     None => require(self.memory().int(address)? == value, EAGAIN)?,
                     // It was out of the queue, and may have missed its wake-up.
@@ -72,19 +77,19 @@ impl Kernel {
         }
     }
 
-    fn check_futex(&self, address: u64, is_private: bool) -> Result<()> {
-        require(address.is_multiple_of(4), EINVAL)?;
+    fn check_futex(&self, address: Address, is_private: bool) -> Result<()> {
+        require(address.0.is_multiple_of(4), EINVAL)?;
         if is_private { Ok(()) } else { self.memory().int(address).map(drop) }
     }
 
     /// The first threads in the queue of a futex.
-    fn waiters(&self, address: u64, is_private: bool, bits: u32, most: usize) -> Vec<Id> {
+    fn waiters(&self, address: Address, is_private: bool, bits: u32, most: usize) -> Vec<Id> {
         // Processes that share memory since a fork have it at the same address.
         let is_shared = || {
             self.memory()
                 .mappings()
                 .iter()
-                .any(|it| it.is_shared && it.addresses.contains(&address))
+                .any(|it| it.is_shared && it.addresses.contains(&address.0))
         };
         let (pid, mut queue) = (self.pid(), Vec::new());
         for (id, thread) in &self.threads {
@@ -102,7 +107,13 @@ impl Kernel {
         queue.into_iter().take(most).map(|(_, id)| id).collect()
     }
 
-    pub(super) fn wake(&mut self, address: u64, is_private: bool, bits: u32, most: usize) -> i64 {
+    pub(super) fn wake(
+        &mut self,
+        address: Address,
+        is_private: bool,
+        bits: u32,
+        most: usize,
+    ) -> i64 {
         let woken = self.waiters(address, is_private, bits, most);
         for id in &woken {
             self.threads.entry(*id).and_modify(|thread| thread.state = State::Returns(0));

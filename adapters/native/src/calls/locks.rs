@@ -1,13 +1,12 @@
 //! Advisory locks on files: flock(2), and those of fcntl(2).
 
+use crate::abi::*;
 use crate::kernel::descriptor::Description;
 use crate::kernel::locks::{Lock, Owner};
-use crate::kernel::{Id, Kernel, Result, require};
-use crate::real::words;
-use libc::*;
+use crate::kernel::{Kernel, Result, require};
 
 impl Kernel {
-    pub(super) fn flock(&mut self, fd: u64, operation: c_int) -> Result {
+    pub(super) fn flock(&mut self, fd: Fd, operation: c_int) -> Result {
         let kind = match operation & !LOCK_NB {
             LOCK_SH => F_RDLCK,
             LOCK_EX => F_WRLCK,
@@ -27,11 +26,14 @@ impl Kernel {
         &mut self,
         description: &Description,
         command: c_int,
-        at: u64,
+        at: Address,
     ) -> Result {
-        let [head, start, length, pid] = self.memory().words(at)?;
-        let (kind, start, length) = (c_int::from(head as i16), start as i64, length as i64);
-        let base = match c_int::from((head >> 16) as i16) {
+        let request = self.memory().read_struct::<flock>(at)?;
+        let kind = c_int::from(field!(request, flock.l_type));
+        let start = field!(request, flock.l_start);
+        let length = field!(request, flock.l_len);
+        let pid = field!(request, flock.l_pid);
+        let base = match c_int::from(field!(request, flock.l_whence)) {
             SEEK_SET => 0,
             SEEK_CUR => description.file().map_or(0, |file| file.position.get()),
             SEEK_END => self.status_of(description).size,
@@ -42,7 +44,7 @@ impl Kernel {
         require(start.min(other_end) >= 0 && (F_RDLCK..=F_UNLCK).contains(&kind), EINVAL)?;
         let owner = match command {
             F_GETLK | F_SETLK | F_SETLKW => Owner::Process(self.pid()),
-            _ => require(pid as Id == 0, EINVAL).map(|()| Owner::Description(description.id))?,
+            _ => require(pid == 0, EINVAL).map(|()| Owner::Description(description.id))?,
         };
         let end = if length == 0 { u64::MAX } else { start.max(other_end) as u64 };
         let lock = Lock {
@@ -59,7 +61,7 @@ impl Kernel {
         }
     }
 
-    fn report_rival(&self, lock: &Lock, at: u64) -> Result {
+    fn report_rival(&self, lock: &Lock, at: Address) -> Result {
         let bytes = match self
             .locks
             .iter()
@@ -69,12 +71,9 @@ impl Kernel {
             None => (F_UNLCK as i16).to_le_bytes().to_vec(),
             Some(Lock { owner, start, end, kind, .. }) => {
                 let pid = if let Owner::Process(pid) = owner { *pid } else { -1 };
-                words(&[
-                    *kind as u64,
-                    *start,
-                    if *end == u64::MAX { 0 } else { end - start },
-                    (pid as u32).into(),
-                ])
+                let length = if *end == u64::MAX { 0 } else { end - start };
+                encode!(flock { l_type: *kind, l_start: *start, l_len: length, l_pid: pid })
+                    .to_vec()
             }
         };
         self.memory().write(at, &bytes).map(|()| 0)

@@ -1,22 +1,29 @@
 //! The calls on memory that the filter does not let pass.
 
 use super::has;
+use crate::abi::*;
 use crate::kernel::descriptor::Source;
 use crate::kernel::invented::Device;
 use crate::kernel::mapped::SLOT;
 use crate::kernel::{Kernel, Result, require};
 use crate::real::{SCRATCH, SHARED_FD};
-use libc::*;
 
 const PAGE: u64 = 4_096;
 /// With these flags, a mapping takes real memory at once. etcd maps 10 GiB of a small file in this way.
 const EAGER: c_int = MAP_POPULATE | MAP_LOCKED;
 
 impl Kernel {
+    /// Linux gets all 64 bits of `access` and `flags`.
     pub(super) fn mmap(
         &mut self,
-        [address, length, access, flags, fd, offset]: [u64; 6],
+        Address(address): Address,
+        length: u64,
+        access: u64,
+        flags: u64,
+        fd: Fd,
+        offset: u64,
     ) -> Result {
+        let has = |word: u64, flags| has(word as c_int, flags);
         require(offset.is_multiple_of(PAGE), EINVAL)?;
         // The result would depend on the settings of the host.
         require(!has(flags, MAP_HUGETLB), ENOMEM)?;
@@ -50,7 +57,7 @@ impl Kernel {
                 let start =
                     self.map_read_only(&file.path, [address, length, access, flags, 0, offset])?;
                 if has(access, PROT_EXEC) && !is_shared {
-                    self.trap_random_instructions(&file.path, start as u64, length);
+                    self.trap_random_instructions(&file.path, Address(start as u64), length);
                 }
                 Ok(start)
             }
@@ -61,13 +68,13 @@ impl Kernel {
 
     /// The guest has a real descriptor for the file, but runs no instruction of its own meanwhile.
     fn map_read_only(&mut self, path: &str, mut args: [u64; 6]) -> Result {
-        self.memory().write(SCRATCH, format!("{path}\0").as_bytes())?;
+        self.memory().write(Address(SCRATCH), format!("{path}\0").as_bytes())?;
         args[4] = self.execute(SYS_open, [SCRATCH, O_RDONLY as u64, 0, 0, 0, 0])? as u64;
         let result = self.execute(SYS_mmap, args);
         self.execute(SYS_close, [args[4], 0, 0, 0, 0, 0]).and(result)
     }
 
-    pub(super) fn msync(&mut self, address: u64, length: u64, flags: c_int) -> Result {
+    pub(super) fn msync(&mut self, Address(address): Address, length: u64, flags: c_int) -> Result {
         // The real kernel checks the arguments.
         self.execute(SYS_msync, [address, length, flags as u64, 0, 0, 0])?;
         let (end, mut parts) =
@@ -87,7 +94,12 @@ impl Kernel {
         self.sync_parts(parts, 0)
     }
 
-    pub(super) fn madvise(&mut self, address: u64, length: u64, advice: c_int) -> Result {
+    pub(super) fn madvise(
+        &mut self,
+        Address(address): Address,
+        length: u64,
+        advice: c_int,
+    ) -> Result {
         let advice = match advice {
             // The real kernel would drop these pages whenever the host is short of memory.
             MADV_FREE => MADV_DONTNEED,

@@ -1,19 +1,19 @@
 //! The calls on directories and on the names in them.
 
-use super::HERE;
+use crate::abi::*;
 use crate::kernel::descriptor::{OpenFile, Source};
 use crate::kernel::paths::{Entry, Found, host_error};
 use crate::kernel::status::inode_on_disk;
 use crate::kernel::{Kernel, Result, require};
-use crate::real::{bytes_of, words};
-use libc::*;
+use crate::real::bytes_of;
 use sim_core::files::path::{check_removal, check_rename};
+use std::mem::offset_of;
 
 /// The size of a `linux_dirent64` without its name.
-const ENTRY: usize = 19;
+const ENTRY: usize = offset_of!(dirent64, d_name);
 
 impl Kernel {
-    pub(super) fn mkdirat(&mut self, base: u64, at: u64, mode: u64) -> Result {
+    pub(super) fn mkdirat(&mut self, base: Fd, at: Address, mode: mode_t) -> Result {
         let found = self.find(base, at, false)?;
         require(found.entry.is_none(), EEXIST)?;
         self.check_changeable(&found)?;
@@ -21,7 +21,7 @@ impl Kernel {
     }
 
     /// Finds a name to remove or to replace. Even with a final slash, it never means the target of a link.
-    fn own_name(&self, [base, at]: [u64; 2]) -> Result<Found> {
+    fn own_name(&self, PathAt(base, at): PathAt) -> Result<Found> {
         let text = self.memory().path(at)?;
         if text.ends_with('/')
             && let Ok(Found { entry: Some(entry), .. }) =
@@ -32,16 +32,15 @@ impl Kernel {
         self.find_text(base, &text, false)
     }
 
-    pub(super) fn unlinkat(&mut self, base: u64, at: u64, flags: c_int) -> Result {
+    pub(super) fn unlinkat(&mut self, base: Fd, at: Address, flags: c_int) -> Result {
         require(flags & !AT_REMOVEDIR == 0, EINVAL)?;
-        let found = self.own_name([base, at])?;
+        let found = self.own_name(PathAt(base, at))?;
         check_removal(self, &found, flags == AT_REMOVEDIR)?;
         self.check_changeable(&found)?;
         self.files.remove(&found.path).map(|()| 0).map_err(|error| self.disk_error(error))
     }
 
-    /// Each name is a descriptor, and the address of a path from there.
-    pub(super) fn renameat(&mut self, from: [u64; 2], to: [u64; 2], flags: u32) -> Result {
+    pub(super) fn renameat(&mut self, from: PathAt, to: PathAt, flags: u32) -> Result {
         if flags == RENAME_EXCHANGE {
             return Err(self.not_simulated("renameat2(RENAME_EXCHANGE)"));
         }
@@ -61,29 +60,35 @@ impl Kernel {
         Ok(0)
     }
 
-    pub(super) fn linkat(&mut self, from: [u64; 2], to: [u64; 2], flags: c_int) -> Result {
+    pub(super) fn linkat(&mut self, from: PathAt, to: PathAt, flags: c_int) -> Result {
         require(flags & !AT_SYMLINK_FOLLOW == 0, EINVAL)?;
         let (from, to) =
-            (self.find(from[0], from[1], flags != 0)?.entry.ok_or(ENOENT)?, self.new_name(to)?);
+            (self.find(from.0, from.1, flags != 0)?.entry.ok_or(ENOENT)?, self.new_name(to)?);
         self.check_changeable(&to)?;
         let Entry::Disk(id) = from else { return Err(EXDEV) };
         require(!self.files.is_directory(id), EPERM)?;
         self.files.link(id, &to.path).map(|()| 0).map_err(|error| self.disk_error(error))
     }
 
-    pub(super) fn symlinkat(&mut self, target_at: u64, name: [u64; 2]) -> Result {
+    pub(super) fn symlinkat(&mut self, target_at: Address, name: PathAt) -> Result {
         let target = self.memory().path(target_at)?;
         require(!target.is_empty(), ENOENT)?;
         self.create_special(&self.new_name(name)?, S_IFLNK, &target).map(|_| 0)
     }
 
-    fn new_name(&self, [base, at]: [u64; 2]) -> Result<Found> {
+    fn new_name(&self, PathAt(base, at): PathAt) -> Result<Found> {
         let found = self.find(base, at, false)?;
         require(found.entry.is_none(), EEXIST)?;
         require(!found.has_slash, ENOENT).map(|()| found)
     }
 
-    pub(super) fn readlinkat(&mut self, base: u64, path_at: u64, at: u64, room: c_int) -> Result {
+    pub(super) fn readlinkat(
+        &mut self,
+        base: Fd,
+        path_at: Address,
+        at: Address,
+        room: c_int,
+    ) -> Result {
         require(room > 0, EINVAL)?;
         let target =
             self.target_of(&self.find(base, path_at, false)?.entry.ok_or(ENOENT)?).ok_or(EINVAL)?;
@@ -92,8 +97,8 @@ impl Kernel {
         self.memory().write(at, &bytes).map(|()| bytes.len() as i64)
     }
 
-    pub(super) fn getcwd(&mut self, at: u64, room: u64) -> Result {
-        let path = bytes_of(&(self.find_text(HERE, ".", true)?.path + "\0"));
+    pub(super) fn getcwd(&mut self, at: Address, room: u64) -> Result {
+        let path = bytes_of(&(self.find_text(Fd::CWD, ".", true)?.path + "\0"));
         require(path.len() as u64 <= room, ERANGE)?;
         self.memory().write(at, &path).map(|()| path.len() as i64)
     }
@@ -131,7 +136,7 @@ impl Kernel {
                     self.processes[&self.pid()]
                         .descriptors
                         .keys()
-                        .map(|fd| (fd.to_string(), DT_LNK)),
+                        .map(|fd| (fd.0.to_string(), DT_LNK)),
                 );
             }
             Source::Directory => {}
@@ -140,7 +145,7 @@ impl Kernel {
         Ok(entries.into_iter().collect())
     }
 
-    pub(super) fn getdents(&mut self, fd: u64, at: u64, room: u32) -> Result {
+    pub(super) fn getdents(&mut self, fd: Fd, at: Address, room: u32) -> Result {
         let description = self.description(fd)?;
         let file = description.file().ok_or(ENOTDIR)?;
         let (mut position, mut bytes) = (file.position.get(), Vec::new());
@@ -156,10 +161,15 @@ impl Kernel {
             }
             position += 1;
             let on_disk = self.files.find(&format!("{}/{name}", file.path)).ok();
-            bytes.extend(words(&[on_disk.map_or(1, inode_on_disk), position]));
-            bytes.extend(
-                (length as u16).to_le_bytes().into_iter().chain([*kind]).chain(bytes_of(name)),
-            );
+            let inode = on_disk.map_or(1, inode_on_disk);
+            let head = encode!(dirent64 {
+                d_ino: inode,
+                d_off: position,
+                d_reclen: length,
+                d_type: *kind
+            });
+            bytes.extend(&head[..ENTRY]);
+            bytes.extend(bytes_of(name));
             bytes.resize(start + length, 0);
         }
         self.memory().write(at, &bytes)?;

@@ -1,9 +1,9 @@
 //! open(2).
 
+use crate::abi::*;
 use crate::kernel::descriptor::{Object, OpenFile, Source};
 use crate::kernel::paths::{Entry, Found, host_error};
 use crate::kernel::{Kernel, Result, require};
-use libc::*;
 
 /// The C library calls it 0, but Linux sets this flag for each file.
 const LARGE_FILE: c_int = 0o100_000;
@@ -12,7 +12,7 @@ const ONLY_AT_OPEN: c_int = O_CREAT | O_EXCL | O_NOCTTY | O_TRUNC;
 
 impl Kernel {
     /// It is a file of the disk without a name.
-    pub(super) fn memfd_create(&mut self, name_at: u64, flags: u32) -> Result {
+    pub(super) fn memfd_create(&mut self, name_at: Address, flags: u32) -> Result<Fd> {
         require(flags & !(MFD_CLOEXEC | MFD_ALLOW_SEALING) == 0, EINVAL)?;
         self.memory().path(name_at)?;
         let path = format!("/tmp/memfd:{}", self.stamp());
@@ -24,7 +24,13 @@ impl Kernel {
         self.files.remove(&path).map_err(|error| self.disk_error(error)).and(fd)
     }
 
-    pub(super) fn openat(&mut self, base: u64, path_at: u64, flags: c_int, mode: u64) -> Result {
+    pub(super) fn openat(
+        &mut self,
+        base: Fd,
+        path_at: Address,
+        flags: c_int,
+        mode: mode_t,
+    ) -> Result<Fd> {
         let flags = match flags & O_PATH {
             0 => flags | LARGE_FILE,
             _ => flags & (O_PATH | O_CLOEXEC | O_DIRECTORY | O_NOFOLLOW),

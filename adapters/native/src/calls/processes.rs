@@ -3,13 +3,14 @@
 use super::futex::ALL_BITS;
 use super::has;
 use crate::End;
+use crate::abi::*;
 use crate::kernel::clock::Deadline;
 use crate::kernel::process::Process;
 use crate::kernel::signals::Signal;
 use crate::kernel::thread::{State, Thread, Wait};
-use crate::kernel::{Id, Kernel, LATER, RESTART, Result, require};
+use crate::kernel::{Id, Kernel, Result, require};
 use crate::real::{Memory, Registers, Stop, Tracee, start_ticks};
-use libc::*;
+use std::mem::offset_of;
 
 /// The most threads of a machine, including processes that have ended and were not waited for.
 const MOST_THREADS: usize = 1_000;
@@ -27,13 +28,14 @@ const SIMULATED: c_int = CLONE_PARENT_SETTID
 impl Kernel {
     pub(super) fn clone(
         &mut self,
-        flags: u64,
-        stack: u64,
-        [in_parent, in_child]: [u64; 2],
-        tls: u64,
+        flags: c_int,
+        stack: Address,
+        in_parent: Address,
+        in_child: Address,
+        tls: Address,
     ) -> Result {
         let is_thread = has(flags, CLONE_THREAD);
-        let shared = flags as c_int & !(SIMULATED | CLONE_VM | CLONE_SETTLS | CLONE_SYSVSEM);
+        let shared = flags & !(SIMULATED | CLONE_VM | CLONE_SETTLS | CLONE_SYSVSEM);
         if shared != if is_thread { OF_THREADS } else { 0 } {
             return Err(self.not_simulated(&format!("clone({flags:#x})")));
         }
@@ -42,9 +44,8 @@ impl Kernel {
             return Err(self.refuse(format!("needed more than {MOST_THREADS} threads"), EAGAIN));
         }
         // No guest is the real parent of another one, or it would get real signals.
-        let real_flags =
-            flags as c_int & !SIMULATED | if is_thread { 0 } else { CLONE_PARENT | SIGCHLD };
-        let real = match self.execute(SYS_clone, [real_flags as u64, stack, 0, 0, tls, 0]) {
+        let real_flags = flags & !SIMULATED | if is_thread { 0 } else { CLONE_PARENT | SIGCHLD };
+        let real = match self.execute(SYS_clone, [real_flags as u64, stack.0, 0, 0, tls.0, 0]) {
             Err(EAGAIN | ENOMEM) => {
                 let why = "the host allows no further thread; raise `ulimit -u`, or use fewer jobs";
                 return Err(self.end(End::Crashed(why.into())));
@@ -56,7 +57,7 @@ impl Kernel {
         let (caller, pid) = (self.thread(), if is_thread { parent } else { id });
         let Registers { rsp, fs_base, .. } = own.unwrap_or(caller.registers);
         let registers = Registers { rax: 0, rsp, fs_base, ..caller.registers };
-        let clear_tid = if has(flags, CLONE_CHILD_CLEARTID) { in_child } else { 0 };
+        let clear_tid = if has(flags, CLONE_CHILD_CLEARTID) { in_child } else { Address::NULL };
         let thread = Thread {
             mask: caller.mask,
             name: caller.name,
@@ -84,12 +85,16 @@ impl Kernel {
             (CLONE_PARENT_SETTID, self.memory(), in_parent),
             (CLONE_CHILD_SETTID, Memory(real), in_child),
         ] {
-            memory.write_some(if has(flags, flag) { at } else { 0 }, &id.to_le_bytes());
+            memory.write_some(if has(flags, flag) { at } else { Address::NULL }, &id.to_le_bytes());
         }
         if has(flags, CLONE_VFORK) { self.block(Wait::Vfork(id)) } else { Ok(id.into()) }
     }
 
-    pub(super) fn set_tid_address(&mut self, at: u64) -> Result {
+    pub(super) fn fork(&mut self, flags: c_int) -> Result {
+        self.clone(flags | SIGCHLD, Address::NULL, Address::NULL, Address::NULL, Address::NULL)
+    }
+
+    pub(super) fn set_tid_address(&mut self, at: Address) -> Result {
         self.thread().clear_tid = at;
         Ok(self.current.into())
     }
@@ -103,7 +108,7 @@ impl Kernel {
             self.wake(at, true, ALL_BITS, 1);
         }
         self.end_thread(self.current);
-        Err(LATER)
+        Err(Error::NoReturn)
     }
 
     /// Ends a thread whose process goes on.
@@ -123,7 +128,7 @@ impl Kernel {
 
     pub(super) fn exit_group(&mut self, code: u8) -> Result {
         self.end_process(self.pid(), c_int::from(code) << 8);
-        Err(LATER)
+        Err(Error::NoReturn)
     }
 
     /// A child that has ended, with its status. `which` is the first argument of `wait4`.
@@ -137,7 +142,7 @@ impl Kernel {
         children.peek().ok_or(ECHILD)?;
         match children.find_map(|(id, child)| Some((*id, child.status?))) {
             None if options & WNOHANG == 0 => {
-                self.wait(Wait::Change, Deadline::Never, Ok(0), RESTART).map(|_| None)
+                self.wait(Wait::Change, Deadline::Never, Ok(None), Error::Restart)
             }
             Some((id, _)) if options & WNOWAIT == 0 => {
                 Ok(self.processes.remove(&id).and_then(|it| Some((id, it.status?))))
@@ -149,9 +154,9 @@ impl Kernel {
     pub(super) fn wait4(
         &mut self,
         which: Id,
-        status_at: u64,
+        status_at: Address,
         options: c_int,
-        usage: u64,
+        usage: Address,
     ) -> Result {
         require(
             options & !(WNOHANG | WUNTRACED | WCONTINUED | __WALL | __WCLONE | __WNOTHREAD) == 0,
@@ -164,8 +169,9 @@ impl Kernel {
 
     pub(super) fn waitid(
         &mut self,
-        (kind, id): (idtype_t, Id),
-        info: u64,
+        kind: idtype_t,
+        id: Id,
+        info: Address,
         options: c_int,
     ) -> Result {
         let events = WEXITED | WSTOPPED | WCONTINUED;
@@ -181,7 +187,8 @@ impl Kernel {
         };
         let child = self.ended_child(which, options)?;
         let bytes = child.map_or([0; 128], |(id, status)| Signal::of_child(id, status).info());
-        self.memory().write_if_asked(info, &bytes[..28]).map(|()| 0)
+        let end_of_status = offset_of!(SignalHead, value) + size_of::<c_int>();
+        self.memory().write_if_asked(info, &bytes[..end_of_status]).map(|()| 0)
     }
 
     /// 0 is the current process.

@@ -2,18 +2,18 @@
 
 use super::has;
 use crate::MOST_MEMORY;
+use crate::abi::*;
 use crate::kernel::mapped::SLOT;
 use crate::kernel::segments::{Segment, place};
 use crate::kernel::{Kernel, Result, require};
-use crate::real::{SHARED_FD, USER, pair, words};
-use libc::*;
+use crate::real::{SHARED_FD, USER};
 
 /// The bit in the mode of a segment that was removed.
 const SHM_DEST: u32 = 0o1000;
 const PAGE: u64 = 4_096;
 
 impl Kernel {
-    pub(super) fn shmget(&mut self, key: key_t, size: u64, flags: u64) -> Result {
+    pub(super) fn shmget(&mut self, key: key_t, size: u64, flags: c_int) -> Result {
         if let Some(id) =
             self.segments.iter().position(|it| it.key == Some(key) && key != IPC_PRIVATE)
         {
@@ -33,7 +33,7 @@ impl Kernel {
         Ok(self.segments.len() as i64 - 1)
     }
 
-    pub(super) fn shmat(&mut self, id: usize, address: u64, flags: u64) -> Result {
+    pub(super) fn shmat(&mut self, id: usize, Address(address): Address, flags: c_int) -> Result {
         let access = PROT_READ | if has(flags, SHM_RDONLY) { 0 } else { PROT_WRITE };
         let address = if has(flags, SHM_RND) { address / PAGE * PAGE } else { address };
         let how = MAP_SHARED | if address == 0 { 0 } else { MAP_FIXED_NOREPLACE };
@@ -44,7 +44,7 @@ impl Kernel {
         .map_err(|error| if error == EEXIST { EINVAL } else { error })
     }
 
-    pub(super) fn shmdt(&mut self, address: u64) -> Result {
+    pub(super) fn shmdt(&mut self, Address(address): Address) -> Result {
         let mapping = self.memory().mappings().into_iter().find(|it| it.addresses.start == address);
         let mapping =
             mapping.filter(|it| it.offset.is_some_and(|offset| (place(0)..SLOT).contains(&offset)));
@@ -54,21 +54,23 @@ impl Kernel {
         )
     }
 
-    pub(super) fn shmctl(&mut self, id: usize, command: c_int, at: u64) -> Result {
+    pub(super) fn shmctl(&mut self, id: usize, command: c_int, at: Address) -> Result {
         let Segment { key, size, mode, creator } = *self.segment(id)?;
         match command {
             IPC_RMID => self.segments[id].key = None,
             IPC_STAT => {
-                let owner = [
-                    pair(key.unwrap_or(0) as u32, USER),
-                    pair(USER, USER),
-                    pair(USER, key.map_or(mode | SHM_DEST, |_| mode)),
-                    0,
-                    0,
-                    0,
-                ];
-                let rest = [size, 0, 0, 0, creator as u64, self.attachments(id), 0, 0];
-                self.memory().write(at, &words(&[&owner[..], &rest].concat()))?;
+                let status = encode!(shmid_ds {
+                    shm_perm.__key: key.unwrap_or(0),
+                    shm_perm.uid: USER,
+                    shm_perm.gid: USER,
+                    shm_perm.cuid: USER,
+                    shm_perm.cgid: USER,
+                    shm_perm.mode: key.map_or(mode | SHM_DEST, |_| mode),
+                    shm_segsz: size,
+                    shm_cpid: creator,
+                    shm_nattch: self.attachments(id),
+                });
+                self.memory().write(at, &status)?;
             }
             _ => return Err(self.not_simulated(&format!("shmctl({command})"))),
         }

@@ -1,25 +1,25 @@
 //! The calls that send, block and wait for signals.
 
 use super::time::Unit;
+use crate::abi::*;
 use crate::kernel::clock::Deadline;
 use crate::kernel::signals::{Action, MASK_IN_CONTEXT, Signal, UNBLOCKABLE, bit};
 use crate::kernel::thread::{State, Wait};
-use crate::kernel::{Id, Kernel, LATER, REAL, Result, require};
+use crate::kernel::{Id, Kernel, Result, require};
 use crate::real::words;
-use libc::*;
 
 /// The size of a set of signals in the kernel.
 const SET: u64 = 8;
 
 impl Kernel {
-    pub(super) fn signal_set(&self, [at, size]: [u64; 2]) -> Result<u64> {
-        require(size == SET, EINVAL)?;
+    pub(super) fn signal_set(&self, Buffer { at, length }: Buffer) -> Result<u64> {
+        require(length == SET, EINVAL)?;
         self.memory().words(at).map(|[set]| set & !UNBLOCKABLE)
     }
 
     /// Gives the current call its own mask, unless the pointer is null.
-    pub(super) fn use_mask(&mut self, set: [u64; 2]) -> Result<()> {
-        if set[0] != 0 {
+    pub(super) fn use_mask(&mut self, set: Buffer) -> Result<()> {
+        if !set.at.is_null() {
             let (mask, thread) = (self.signal_set(set)?, self.thread());
             thread.saved_mask.get_or_insert(std::mem::replace(&mut thread.mask, mask));
         }
@@ -27,24 +27,37 @@ impl Kernel {
     }
 
     /// The real kernel needs the handler too. It also returns the old action, or the error.
-    pub(super) fn sigaction(&mut self, signal: c_int, new: u64, size: u64) -> Result {
+    pub(super) fn sigaction(&mut self, signal: c_int, new: Address, size: u64) -> Result {
         if (1..=64).contains(&signal)
             && bit(signal) & UNBLOCKABLE == 0
             && size == SET
-            && let Ok([handler, flags, _, mask]) = self.memory().words(new)
+            && let Ok(new) = self.memory().read_struct::<KernelSigaction>(new)
         {
-            let (action, process) = (Action { handler, flags, mask }, self.process());
+            let (action, process) = (
+                Action {
+                    handler: field!(new, KernelSigaction.handler),
+                    flags: field!(new, KernelSigaction.flags),
+                    mask: field!(new, KernelSigaction.mask),
+                },
+                self.process(),
+            );
             process.actions[signal as usize] = action;
             process.pending.retain(|it| it.signal.number != signal || !action.ignores(signal));
         }
-        Err(REAL)
+        Err(Error::PassToLinux)
     }
 
-    pub(super) fn sigprocmask(&mut self, how: c_int, new: u64, old: u64, size: u64) -> Result {
+    pub(super) fn sigprocmask(
+        &mut self,
+        how: c_int,
+        new: Address,
+        old: Address,
+        size: u64,
+    ) -> Result {
         require(size == SET, EINVAL)?;
         let before = self.thread().mask;
-        if new != 0 {
-            let set = self.signal_set([new, size])?;
+        if !new.is_null() {
+            let set = self.signal_set(Buffer { at: new, length: size })?;
             self.thread().mask = match how {
                 SIG_BLOCK => before | set,
                 SIG_UNBLOCK => before & !set,
@@ -55,7 +68,7 @@ impl Kernel {
         self.memory().write_if_asked(old, &words(&[before])).map(|()| 0)
     }
 
-    pub(super) fn sigpending(&mut self, at: u64, size: u64) -> Result {
+    pub(super) fn sigpending(&mut self, at: Address, size: u64) -> Result {
         require(size <= SET, EINVAL)?;
         let set = self.pending_set() & self.thread().mask;
         self.memory().write(at, &set.to_le_bytes()[..size as usize]).map(|()| 0)
@@ -65,13 +78,13 @@ impl Kernel {
         self.wait(Wait::Time, Deadline::Never, Ok(0), EINTR)
     }
 
-    pub(super) fn sigsuspend(&mut self, at: u64, size: u64) -> Result {
-        self.signal_set([at, size])?;
-        self.use_mask([at, size])?;
+    pub(super) fn sigsuspend(&mut self, mask: Buffer) -> Result {
+        self.signal_set(mask)?;
+        self.use_mask(mask)?;
         self.pause()
     }
 
-    pub(super) fn sigtimedwait(&mut self, set: [u64; 2], info: u64, timeout: u64) -> Result {
+    pub(super) fn sigtimedwait(&mut self, set: Buffer, info: Address, timeout: Address) -> Result {
         let (set, timeout) = (self.signal_set(set)?, self.timeout(timeout, Unit::Nano)?);
         match self.take_signal(set) {
             Some(signal) => {
@@ -83,11 +96,11 @@ impl Kernel {
 
     pub(super) fn sigreturn(&mut self) -> Result {
         let (memory, thread) = (self.memory(), self.thread());
-        let mask = memory.words(thread.registers.rsp.wrapping_add(MASK_IN_CONTEXT));
+        let mask = memory.words(Address(thread.registers.rsp) + MASK_IN_CONTEXT);
         let Some(registers) = thread.real.leave_handler() else { return Err(self.lose()) };
         thread.mask = mask.map_or(thread.mask, |[mask]| mask & !UNBLOCKABLE);
         (thread.registers, thread.state) = (registers, State::Ready);
-        Err(LATER)
+        Err(Error::NoReturn)
     }
 
     fn signal_all(&mut self, targets: &[(Id, Option<Id>)], signal: Signal) -> Result {
@@ -102,7 +115,7 @@ impl Kernel {
             self.send_signal(*pid, *thread, signal);
         }
         // It may have killed itself.
-        if self.threads.contains_key(&self.current) { Ok(0) } else { Err(LATER) }
+        if self.threads.contains_key(&self.current) { Ok(0) } else { Err(Error::NoReturn) }
     }
 
     /// kill(2). It reaches only the processes of this machine.
@@ -124,12 +137,12 @@ impl Kernel {
         self.signal_all(&targets, Signal { number, code: SI_TKILL, source: self.pid(), value: 0 })
     }
 
-    pub(super) fn sigqueue(&mut self, pid: Id, number: c_int, info: u64) -> Result {
-        let [_, code, source, value] = self.memory().words(info)?;
+    pub(super) fn sigqueue(&mut self, pid: Id, number: c_int, info: Address) -> Result {
+        let info = self.memory().read_struct::<SignalHead>(info)?;
+        let code = field!(info, SignalHead.code);
+        let source = field!(info, SignalHead.source);
+        let value = field!(info, SignalHead.value);
         let targets = Vec::from_iter(self.processes.contains_key(&pid).then_some((pid, None)));
-        self.signal_all(
-            &targets,
-            Signal { number, code: code as c_int, source: source as Id, value },
-        )
+        self.signal_all(&targets, Signal { number, code, source, value })
     }
 }

@@ -15,11 +15,13 @@ mod tcp;
 mod udp;
 mod unix;
 
+pub use messages::Header;
+
+use crate::abi::*;
 use crate::kernel::descriptor::{Description, Object};
 use crate::kernel::pipe::Stream;
-use crate::kernel::socket::{Address, Role, Socket, binding_of};
+use crate::kernel::socket::{Role, Socket, SocketAddress, binding_of};
 use crate::kernel::{Kernel, Result, require};
-use libc::*;
 use sim_core::Rng;
 use sockets::Binding;
 use sockets::ports::Usage;
@@ -29,7 +31,7 @@ use std::rc::Rc;
 const FLAGS: c_int = SOCK_CLOEXEC | SOCK_NONBLOCK;
 
 impl Kernel {
-    pub(super) fn socket(&mut self, [family, kind, protocol]: [c_int; 3]) -> Result {
+    pub(super) fn socket(&mut self, family: c_int, kind: c_int, protocol: c_int) -> Result<Fd> {
         let (flags, kind) = (kind & FLAGS, kind & !FLAGS);
         require((0..=10).contains(&kind), EINVAL)?;
         let role = match (family, kind, protocol) {
@@ -48,11 +50,11 @@ impl Kernel {
         self.open(Object::Socket(Socket::new(family, kind, role)), O_RDWR | flags)
     }
 
-    pub(super) fn bind(&mut self, fd: u64, address: [u64; 2]) -> Result {
+    pub(super) fn bind(&mut self, fd: Fd, address: Buffer) -> Result {
         let description = self.description(fd)?;
         let socket = description.socket()?;
         match self.read_address(socket, address)? {
-            Address::Inet(address) => {
+            SocketAddress::Inet(address) => {
                 let is_own =
                     self.network.route(address).is_some_and(|(to, _)| self.network.is_own(to));
                 require(is_own, EADDRNOTAVAIL)?;
@@ -61,8 +63,10 @@ impl Kernel {
                 self.turn.has_listened |=
                     socket.kind == SOCK_DGRAM && address.port() != 0 && !address.ip().is_loopback();
             }
-            Address::Unix(name) => self.bind_unix(&description, name)?,
-            Address::Netlink(_) => _ = socket.local.replace(Address::Netlink(self.pid() as u32)),
+            SocketAddress::Unix(name) => self.bind_unix(&description, name)?,
+            SocketAddress::Netlink(_) => {
+                _ = socket.local.replace(SocketAddress::Netlink(self.pid() as u32))
+            }
         }
         Ok(0)
     }
@@ -83,7 +87,7 @@ impl Kernel {
             }
             socket.role.replace(Role::Udp(binding));
         }
-        socket.local.replace(Address::Inet(SocketAddrV4::new(*address.ip(), binding.port)));
+        socket.local.replace(SocketAddress::Inet(SocketAddrV4::new(*address.ip(), binding.port)));
         self.hold_port(description);
         Ok(())
     }
@@ -104,14 +108,14 @@ impl Kernel {
     }
 
     /// The queue has no limit.
-    pub(super) fn listen(&mut self, fd: u64) -> Result {
+    pub(super) fn listen(&mut self, fd: Fd) -> Result {
         let description = self.description(fd)?;
         let socket = description.socket()?;
         require([SOCK_STREAM, SOCK_SEQPACKET].contains(&socket.kind), EOPNOTSUPP)?;
         let role = match socket.role() {
             _ if socket.listens() => return Ok(0),
             Role::Fresh if socket.family == AF_INET => self.listen_tcp(&description)?,
-            Role::Fresh if *socket.local.borrow() != Address::Unix(Vec::new()) => {
+            Role::Fresh if *socket.local.borrow() != SocketAddress::Unix(Vec::new()) => {
                 socket.set_peer_process(self.pid());
                 Role::UnixListener(Rc::default())
             }
@@ -121,7 +125,7 @@ impl Kernel {
         Ok(0)
     }
 
-    pub(super) fn accept(&mut self, fd: u64, address: [u64; 2], flags: c_int) -> Result {
+    pub(super) fn accept(&mut self, fd: Fd, address: ResultBuffer, flags: c_int) -> Result<Fd> {
         let description = self.description(fd)?;
         require(flags & !FLAGS == 0, EINVAL)?;
         let listener = description.socket()?;
@@ -138,7 +142,7 @@ impl Kernel {
         };
         let Some((role, local, peer)) = next else { return self.wait_for(&description, 0) };
         let written =
-            if address[0] == 0 { Ok(0) } else { self.write_address(address, Some(&peer)) };
+            if address.at.is_null() { Ok(0) } else { self.write_address(address, Some(&peer)) };
         let (local, peer, options) = (local.into(), Some(peer).into(), listener.options.clone());
         let socket =
             Socket { local, peer, options, ..Socket::new(listener.family, listener.kind, role) };
@@ -150,33 +154,35 @@ impl Kernel {
         let fd = self.open(Object::Socket(socket), O_RDWR | flags)?;
         if listener.family == AF_INET {
             // The port stays in use after the listener has closed.
-            self.hold_port(&self.description(fd as u64)?);
+            self.hold_port(&self.description(fd)?);
         }
         Ok(fd)
     }
 
-    pub(super) fn connect(&mut self, fd: u64, address: [u64; 2]) -> Result {
+    pub(super) fn connect(&mut self, fd: Fd, address: Buffer) -> Result {
         let description = self.description(fd)?;
         let socket = description.socket()?;
-        if socket.kind == SOCK_DGRAM && self.memory().read(address[0], 2)? == [AF_UNSPEC as u8, 0] {
+        if socket.kind == SOCK_DGRAM && self.memory().read(address.at, 2)? == [AF_UNSPEC as u8, 0] {
             return self.set_peer(socket, None);
         }
         match self.read_address(socket, address)? {
-            Address::Inet(to) if socket.kind == SOCK_DGRAM => self.connect_udp(&description, to),
-            Address::Inet(to) => self.connect_tcp(&description, to),
-            Address::Unix(name) => self.connect_unix(socket, name),
-            Address::Netlink(_) => Ok(0),
+            SocketAddress::Inet(to) if socket.kind == SOCK_DGRAM => {
+                self.connect_udp(&description, to)
+            }
+            SocketAddress::Inet(to) => self.connect_tcp(&description, to),
+            SocketAddress::Unix(name) => self.connect_unix(socket, name),
+            SocketAddress::Netlink(_) => Ok(0),
         }
     }
 
-    fn unreachable(&mut self, to: SocketAddrV4) -> c_int {
+    fn unreachable(&mut self, to: SocketAddrV4) -> Error {
         self.refuse(
             format!("tried to reach {}, which is outside of the simulation", to.ip()),
             ENETUNREACH,
         )
     }
 
-    pub(super) fn shutdown(&mut self, fd: u64, how: c_int) -> Result {
+    pub(super) fn shutdown(&mut self, fd: Fd, how: c_int) -> Result {
         let description = self.description(fd)?;
         let socket = description.socket()?;
         require((SHUT_RD..=SHUT_RDWR).contains(&how), EINVAL)?;
@@ -219,17 +225,17 @@ impl Kernel {
         })
     }
 
-    pub(super) fn getsockname(&mut self, fd: u64, address: [u64; 2]) -> Result {
+    pub(super) fn getsockname(&mut self, fd: Fd, address: ResultBuffer) -> Result {
         self.write_address(address, Some(&self.description(fd)?.socket()?.local.borrow()))
     }
 
-    pub(super) fn getpeername(&mut self, fd: u64, address: [u64; 2]) -> Result {
+    pub(super) fn getpeername(&mut self, fd: Fd, address: ResultBuffer) -> Result {
         let description = self.description(fd)?;
         require(self.is_connected(description.socket()?), ENOTCONN)?;
         self.write_address(address, description.socket()?.peer.borrow().as_ref())
     }
 
-    pub(super) fn socket_ioctl(&mut self, socket: &Socket, request: u64, at: u64) -> Result {
+    pub(super) fn socket_ioctl(&mut self, socket: &Socket, request: Ioctl, at: Address) -> Result {
         let count = match (request, socket.role()) {
             (FIONREAD, Role::Tcp(id)) => self.network.tcp.connection(id).map(|it| it.available()),
             (FIONREAD, Role::Pair(stream)) => stream.reads.map(|pipe| pipe.borrow().bytes.len()),

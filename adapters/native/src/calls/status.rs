@@ -2,26 +2,25 @@
 
 use super::has;
 use super::time::Unit;
+use crate::abi::*;
+use crate::kernel::clock::SECOND;
 use crate::kernel::paths::Entry;
 use crate::kernel::status::{BLOCK, HOST, Status};
 use crate::kernel::{Kernel, Result, require};
-use crate::real::{USER, pair, words};
-use libc::*;
+use crate::real::USER;
 use sim_core::files::FileId;
 
 const PATH_FLAGS: c_int = AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH | AT_NO_AUTOMOUNT;
 
 impl Kernel {
-    fn status_at(&mut self, base: u64, path_at: u64, flags: u64) -> Result<Status> {
-        let path = if path_at == 0 && has(flags, AT_EMPTY_PATH) {
+    fn status_at(&mut self, base: Fd, path_at: Address, flags: c_int) -> Result<Status> {
+        let path = if path_at.is_null() && has(flags, AT_EMPTY_PATH) {
             String::new()
         } else {
             self.memory().path(path_at)?
         };
         let entry = match path.as_str() {
-            "" if has(flags, AT_EMPTY_PATH) && base as c_int != AT_FDCWD => {
-                Some(Entry::Descriptor(base))
-            }
+            "" if has(flags, AT_EMPTY_PATH) && base != Fd::CWD => Some(Entry::Descriptor(base)),
             "" if has(flags, AT_EMPTY_PATH) => self.find_text(base, ".", true)?.entry,
             _ => self.find_text(base, &path, !has(flags, AT_SYMLINK_NOFOLLOW))?.entry,
         };
@@ -36,66 +35,106 @@ impl Kernel {
         })
     }
 
-    fn write_stat(&self, at: u64, it: &Status) -> Result {
-        let (owner, [used, time]) =
-            ([pair(it.mode, USER), USER.into()], it.times.map(|it| Unit::Nano.fields(it)));
-        let (head, size) = ([it.device, it.inode, it.links], [0, it.size, BLOCK, it.blocks()]);
-        let fields = [&head[..], &owner, &size, &used, &time, &time, &[0; 3]].concat();
-        self.memory().write(at, &words(&fields)).map(|()| 0)
+    fn write_stat(&self, at: Address, it: &Status) -> Result {
+        let [accessed, modified] = it.times;
+        let bytes = encode!(stat {
+            st_dev: it.device,
+            st_ino: it.inode,
+            st_nlink: it.links,
+            st_mode: it.mode,
+            st_uid: USER,
+            st_gid: USER,
+            st_size: it.size,
+            st_blksize: BLOCK,
+            st_blocks: it.blocks(),
+            st_atime: accessed / SECOND,
+            st_atime_nsec: accessed % SECOND,
+            st_mtime: modified / SECOND,
+            st_mtime_nsec: modified % SECOND,
+            st_ctime: modified / SECOND,
+            st_ctime_nsec: modified % SECOND,
+        });
+        self.memory().write(at, &bytes).map(|()| 0)
     }
 
-    pub(super) fn fstat(&mut self, fd: u64, at: u64) -> Result {
+    pub(super) fn fstat(&mut self, fd: Fd, at: Address) -> Result {
         let status = self.status_of(&*self.any_description(fd)?);
         self.write_stat(at, &status)
     }
 
-    pub(super) fn fstatat(&mut self, base: u64, path_at: u64, at: u64, flags: u64) -> Result {
+    pub(super) fn fstatat(
+        &mut self,
+        base: Fd,
+        path_at: Address,
+        at: Address,
+        flags: c_int,
+    ) -> Result {
         require(!has(flags, !PATH_FLAGS), EINVAL)?;
         let status = self.status_at(base, path_at, flags)?;
         self.write_stat(at, &status)
     }
 
-    pub(super) fn statx(&mut self, base: u64, path_at: u64, flags: u64, at: u64) -> Result {
+    pub(super) fn statx(
+        &mut self,
+        base: Fd,
+        path_at: Address,
+        flags: c_int,
+        at: Address,
+    ) -> Result {
         const HOW_TO_SYNC: c_int = 0x6000;
         const BASIC_FIELDS: u32 = 0x7ff;
         require(
-            !has(flags, !(PATH_FLAGS | HOW_TO_SYNC)) && flags as c_int & HOW_TO_SYNC != HOW_TO_SYNC,
+            !has(flags, !(PATH_FLAGS | HOW_TO_SYNC)) && flags & HOW_TO_SYNC != HOW_TO_SYNC,
             EINVAL,
         )?;
         let it = self.status_at(base, path_at, flags)?;
-        let head =
-            [pair(BASIC_FIELDS, BLOCK as u32), 0, pair(it.links as u32, USER), pair(USER, it.mode)];
-        let (size, [used, time]) =
-            ([it.inode, it.size, it.blocks(), 0], it.times.map(|it| Unit::Nano.fields(it)));
-        let fields =
-            [&head[..], &size, &used, &time, &time, &time, &[0, it.device << 32], &[0; 14]]
-                .concat();
-        self.memory().write(at, &words(&fields)).map(|()| 0)
+        let [accessed, modified] = it.times;
+        let bytes = encode!(statx {
+            stx_mask: BASIC_FIELDS,
+            stx_blksize: BLOCK,
+            stx_nlink: it.links,
+            stx_uid: USER,
+            stx_gid: USER,
+            stx_mode: it.mode,
+            stx_ino: it.inode,
+            stx_size: it.size,
+            stx_blocks: it.blocks(),
+            stx_dev_minor: it.device,
+            stx_atime.tv_sec: accessed / SECOND,
+            stx_atime.tv_nsec: accessed % SECOND,
+            stx_btime.tv_sec: modified / SECOND,
+            stx_btime.tv_nsec: modified % SECOND,
+            stx_ctime.tv_sec: modified / SECOND,
+            stx_ctime.tv_nsec: modified % SECOND,
+            stx_mtime.tv_sec: modified / SECOND,
+            stx_mtime.tv_nsec: modified % SECOND,
+        });
+        self.memory().write(at, &bytes).map(|()| 0)
     }
 
     /// An ext4 of 64 GiB, half of it free. Some databases refuse to start on a small disk.
-    pub(super) fn statfs(&mut self, at: u64) -> Result {
-        let fields = [
-            0xef53,
-            BLOCK,
-            1 << 24,
-            1 << 23,
-            1 << 23,
-            1 << 20,
-            1 << 19,
-            0,
-            255,
-            BLOCK,
-            0,
-            0,
-            0,
-            0,
-            0,
-        ];
-        self.memory().write(at, &words(&fields)).map(|()| 0)
+    pub(super) fn statfs(&mut self, at: Address) -> Result {
+        let bytes = encode!(statfs {
+            f_type: EXT4_SUPER_MAGIC,
+            f_bsize: BLOCK,
+            f_blocks: 1 << 24,
+            f_bfree: 1 << 23,
+            f_bavail: 1 << 23,
+            f_files: 1 << 20,
+            f_ffree: 1 << 19,
+            f_namelen: 255,
+            f_frsize: BLOCK
+        });
+        self.memory().write(at, &bytes).map(|()| 0)
     }
 
-    pub(super) fn access(&mut self, base: u64, path_at: u64, mode: u64, flags: u64) -> Result {
+    pub(super) fn access(
+        &mut self,
+        base: Fd,
+        path_at: Address,
+        mode: c_int,
+        flags: c_int,
+    ) -> Result {
         require(
             !has(mode, !(R_OK | W_OK | X_OK)) && !has(flags, !(PATH_FLAGS | AT_EACCESS)),
             EINVAL,
@@ -106,7 +145,7 @@ impl Kernel {
     }
 
     /// The file of the disk at a path, or else that of the descriptor.
-    pub(super) fn changeable(&mut self, base: u64, path_at: Option<u64>) -> Result<FileId> {
+    pub(super) fn changeable(&mut self, base: Fd, path_at: Option<Address>) -> Result<FileId> {
         let Some(at) = path_at else { return self.description(base)?.on_disk().ok_or(EROFS) };
         let found = self.find(base, at, true)?;
         if let Entry::Disk(id) = found.entry.ok_or(ENOENT)? {
@@ -116,38 +155,47 @@ impl Kernel {
         }
     }
 
-    pub(super) fn chmod(&mut self, base: u64, path_at: Option<u64>, mode: u64) -> Result {
+    pub(super) fn chmod(&mut self, base: Fd, path_at: Option<Address>, mode: mode_t) -> Result {
         let id = self.changeable(base, path_at)?;
-        self.files.attributes_mut(id).mode = Some(self.kind_of(id) | mode as u32 & 0o7777);
+        self.files.attributes_mut(id).mode = Some(self.kind_of(id) | mode & 0o7777);
         Ok(0)
     }
 
     /// There is only one user, so this can change nothing.
-    pub(super) fn chown(&mut self, [base, path_at, flags]: [u64; 3], owner: [u64; 2]) -> Result {
+    pub(super) fn chown(
+        &mut self,
+        base: Fd,
+        path_at: Address,
+        user: uid_t,
+        group: gid_t,
+        flags: c_int,
+    ) -> Result {
         require(!has(flags, !(AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)), EINVAL)?;
         self.status_at(base, path_at, flags)?;
-        super::system::keep_user(&owner)
+        super::system::keep_user(&[user, group])
     }
 
     pub(super) fn utimensat(
         &mut self,
-        base: u64,
-        path_at: u64,
-        times_at: u64,
-        flags: u64,
+        base: Fd,
+        path_at: Address,
+        times_at: Address,
+        flags: c_int,
     ) -> Result {
-        let [a, b, c, d] =
-            if times_at == 0 { [UTIME_NOW as u64; 4] } else { self.memory().words(times_at)? };
+        let times = match times_at {
+            Address::NULL => encode!(timespec { tv_nsec: UTIME_NOW }).repeat(2),
+            _ => self.memory().read_struct::<[timespec; 2]>(times_at)?,
+        };
+        let (accessed, modified) = times.split_at(size_of::<timespec>());
         require(!has(flags, !PATH_FLAGS), EINVAL)?;
-        let (id, now) =
-            (self.changeable(base, (path_at != 0).then_some(path_at))?, self.clock.wall());
-        let time = |fields: [u64; 2], old: u64| match fields[1] as i64 {
+        let (id, now) = (self.changeable(base, path_at.non_null())?, self.clock.wall());
+        let time = |new: &[u8], old: u64| match field!(new, timespec.tv_nsec) {
             UTIME_NOW => Ok(now),
             UTIME_OMIT => Ok(old),
-            _ => Unit::Nano.read(fields),
+            _ => Unit::Nano.decode(new),
         };
         let it = self.files.attributes_mut(id);
-        (it.accessed, it.modified) = (time([a, b], it.accessed)?, time([c, d], it.modified)?);
+        (it.accessed, it.modified) = (time(accessed, it.accessed)?, time(modified, it.modified)?);
         Ok(0)
     }
 }

@@ -1,18 +1,17 @@
 //! The calls that change the length of a file, or store it.
 
-use super::HERE;
+use crate::abi::*;
 use crate::kernel::descriptor::Source;
 use crate::kernel::{Kernel, Result, require};
-use libc::*;
 
 impl Kernel {
-    pub(super) fn truncate(&mut self, path_at: u64, length: i64) -> Result {
+    pub(super) fn truncate(&mut self, path_at: Address, length: i64) -> Result {
         require(length >= 0, EINVAL)?;
-        let id = self.changeable(HERE, Some(path_at))?;
+        let id = self.changeable(Fd::CWD, Some(path_at))?;
         self.resize_file(id, length as u64)
     }
 
-    pub(super) fn ftruncate(&mut self, fd: u64, length: i64) -> Result {
+    pub(super) fn ftruncate(&mut self, fd: Fd, length: i64) -> Result {
         require(length >= 0, EINVAL)?;
         let description = self.description(fd)?;
         self.resize_file(
@@ -22,7 +21,7 @@ impl Kernel {
     }
 
     /// The new part is a hole.
-    pub(super) fn fallocate(&mut self, fd: u64, mode: c_int, offset: i64, length: i64) -> Result {
+    pub(super) fn fallocate(&mut self, fd: Fd, mode: c_int, offset: i64, length: i64) -> Result {
         let description = self.description(fd)?;
         require(offset >= 0 && length > 0, EINVAL)?;
         require(mode & !FALLOC_FL_KEEP_SIZE == 0, EOPNOTSUPP)?;
@@ -37,7 +36,7 @@ impl Kernel {
         }
     }
 
-    pub(super) fn fsync(&mut self, fd: u64) -> Result {
+    pub(super) fn fsync(&mut self, fd: Fd) -> Result {
         match self.description(fd)?.file().ok_or(EINVAL)?.source {
             Source::Disk(id) => self.sync_files(&[id], 0),
             Source::Host(_) => Ok(0),
@@ -57,7 +56,7 @@ impl Kernel {
     /// It promises nothing about a power loss, so it stores nothing.
     pub(super) fn sync_file_range(
         &mut self,
-        fd: u64,
+        fd: Fd,
         offset: i64,
         length: i64,
         flags: u32,
@@ -67,7 +66,7 @@ impl Kernel {
         description.file().map(|_| 0).ok_or(ESPIPE)
     }
 
-    pub(super) fn fadvise(&mut self, fd: u64, length: i64, advice: u32) -> Result {
+    pub(super) fn fadvise(&mut self, fd: Fd, length: i64, advice: u32) -> Result {
         self.description(fd)?.file().ok_or(ESPIPE)?;
         require(length >= 0 && advice <= POSIX_FADV_NOREUSE as u32, EINVAL).map(|()| 0)
     }

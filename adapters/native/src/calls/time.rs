@@ -1,11 +1,11 @@
 //! Clocks and sleeps.
 
 use super::has;
+use crate::abi::*;
 use crate::kernel::clock::{Deadline, FOR_EVER, SECOND};
 use crate::kernel::thread::Wait;
 use crate::kernel::{Kernel, Result, require};
 use crate::real::words;
-use libc::*;
 
 /// A relative sleep takes this much longer. Linux adds 50 µs; more saves most wake-ups of Go's monitor thread.
 const SLACK: u64 = 1_000_000;
@@ -21,23 +21,25 @@ pub enum Unit {
 }
 
 impl Unit {
-    pub fn read(self, [seconds, rest]: [u64; 2]) -> Result<u64> {
-        require(seconds as i64 >= 0 && rest < SECOND / self as u64, EINVAL)?;
-        Ok(seconds.saturating_mul(SECOND).saturating_add(rest * self as u64).min(FOR_EVER))
+    pub fn nanoseconds(self, seconds: i64, rest: i64) -> Result<u64> {
+        require(seconds >= 0 && (rest as u64) < SECOND / self as u64, EINVAL)?;
+        let whole = (seconds as u64).saturating_mul(SECOND);
+        Ok(whole.saturating_add(rest as u64 * self as u64).min(FOR_EVER))
     }
 
-    pub fn fields(self, time: u64) -> [u64; 2] {
-        [time / SECOND, time % SECOND / self as u64]
+    /// Both structs have the same layout.
+    pub fn decode(self, bytes: &[u8]) -> Result<u64> {
+        self.nanoseconds(field!(bytes, timespec.tv_sec), field!(bytes, timespec.tv_nsec))
     }
 
-    pub fn bytes(self, time: u64) -> Vec<u8> {
-        words(&self.fields(time))
+    pub fn bytes(self, time: u64) -> [u8; size_of::<timespec>()] {
+        encode!(timespec { tv_sec: time / SECOND, tv_nsec: time % SECOND / self as u64 })
     }
 }
 
 /// The timeout of `poll`. A negative one is none.
-pub fn milliseconds(argument: u64) -> Option<u64> {
-    u64::try_from(argument as c_int).ok().map(|count| count * 1_000_000)
+pub fn milliseconds(argument: c_int) -> Option<u64> {
+    u64::try_from(argument).ok().map(|count| count * 1_000_000)
 }
 
 /// Whether a clock for sleeps and timers is the wall clock.
@@ -56,8 +58,10 @@ pub fn absolute(is_wall: bool, time: u64) -> Deadline {
 
 impl Kernel {
     /// None for a null pointer.
-    pub(super) fn timeout(&self, at: u64, unit: Unit) -> Result<Option<u64>> {
-        (at != 0).then(|| unit.read(self.memory().words(at)?)).transpose()
+    pub(super) fn timeout(&self, at: Address, unit: Unit) -> Result<Option<u64>> {
+        (!at.is_null())
+            .then(|| unit.decode(&self.memory().read_struct::<timespec>(at)?))
+            .transpose()
     }
 
     fn time_of(&mut self, clock: c_int) -> Result<u64> {
@@ -78,28 +82,35 @@ impl Kernel {
         }
     }
 
-    pub(super) fn clock_gettime(&mut self, clock: c_int, at: u64) -> Result {
+    pub(super) fn clock_gettime(&mut self, clock: c_int, at: Address) -> Result {
         let time = self.time_of(clock)?;
         self.memory().write(at, &Unit::Nano.bytes(time)).map(|()| 0)
     }
 
-    pub(super) fn clock_getres(&mut self, clock: c_int, at: u64) -> Result {
+    pub(super) fn clock_getres(&mut self, clock: c_int, at: Address) -> Result {
         self.time_of(clock)?;
         self.memory().write_if_asked(at, &Unit::Nano.bytes(1)).map(|()| 0)
     }
 
-    pub(super) fn gettimeofday(&mut self, at: u64, zone: u64) -> Result {
+    pub(super) fn gettimeofday(&mut self, at: Address, zone: Address) -> Result {
         self.memory().write_if_asked(at, &Unit::Micro.bytes(self.clock.wall()))?;
         self.memory().write_if_asked(zone, &[0; 8]).map(|()| 0)
     }
 
-    pub(super) fn time(&mut self, at: u64) -> Result {
+    pub(super) fn time(&mut self, at: Address) -> Result {
         let seconds = self.clock.wall() / SECOND;
         self.memory().write_if_asked(at, &words(&[seconds])).map(|()| seconds as i64)
     }
 
-    pub(super) fn sleep(&mut self, clock: c_int, flags: u64, at: u64, left: u64) -> Result {
-        let (is_wall, time) = (is_wall(clock)?, Unit::Nano.read(self.memory().words(at)?)?);
+    pub(super) fn sleep(
+        &mut self,
+        clock: c_int,
+        flags: c_int,
+        at: Address,
+        left: Address,
+    ) -> Result {
+        let (is_wall, time) =
+            (is_wall(clock)?, Unit::Nano.decode(&self.memory().read_struct::<timespec>(at)?)?);
         if has(flags, TIMER_ABSTIME) {
             return self.wait(Wait::Time, absolute(is_wall, time), Ok(0), EINTR);
         }

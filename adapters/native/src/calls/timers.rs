@@ -2,35 +2,46 @@
 
 use super::has;
 use super::time::{Unit, absolute, is_wall};
+use crate::abi::*;
 use crate::kernel::clock::{Deadline, SECOND};
 use crate::kernel::descriptor::Object;
 use crate::kernel::signals::Signal;
 use crate::kernel::timers::{Timer, TimerKey};
 use crate::kernel::{Kernel, Result, require};
-use crate::real::words;
-use libc::*;
+use std::mem::offset_of;
 
 const MOST_TIMERS: i32 = 1_024;
+/// The bytes of a `sigevent` up to the first word of its union.
+const EVENT_HEAD: usize = offset_of!(sigevent, sigev_notify_thread_id) + 8;
 
-/// The interval of a timer, and the time until it expires. 0 means never.
-type Setting = [u64; 2];
+/// The times of a timer, in nanoseconds. 0 means never.
+#[derive(Clone, Copy, Default)]
+struct Setting {
+    interval: u64,
+    /// When it expires next.
+    first: u64,
+}
 
 impl Kernel {
     fn setting(&self, key: TimerKey) -> Setting {
         match self.timers.get(&key).filter(|timer| timer.deadline != Deadline::Never) {
-            Some(timer) => [timer.interval, self.clock.until(timer.deadline).max(1_000)],
-            None => [0; 2],
+            Some(timer) => Setting {
+                interval: timer.interval,
+                first: self.clock.until(timer.deadline).max(1_000),
+            },
+            None => Setting::default(),
         }
     }
 
-    fn read_setting(&self, at: u64, unit: Unit) -> Result<Setting> {
-        let [a, b, c, d] = self.memory().words(at)?;
-        Ok([unit.read([a, b])?, unit.read([c, d])?])
+    fn read_setting(&self, at: Address, unit: Unit) -> Result<Setting> {
+        let bytes = self.memory().read_struct::<itimerspec>(at)?;
+        let (interval, first) = bytes.split_at(offset_of!(itimerspec, it_value));
+        Ok(Setting { interval: unit.decode(interval)?, first: unit.decode(first)? })
     }
 
-    fn write_setting(&self, at: u64, setting: Setting, unit: Unit) -> Result {
+    fn write_setting(&self, at: Address, setting: Setting, unit: Unit) -> Result {
         self.memory()
-            .write(at, &words(setting.map(|time| unit.fields(time)).as_flattened()))
+            .write(at, [unit.bytes(setting.interval), unit.bytes(setting.first)].as_flattened())
             .map(|()| 0)
     }
 
@@ -38,7 +49,7 @@ impl Kernel {
     fn set_timer(
         &mut self,
         key: TimerKey,
-        [interval, first]: Setting,
+        Setting { interval, first }: Setting,
         is_absolute: bool,
     ) -> Setting {
         let (before, clock) = (self.setting(key), self.clock);
@@ -53,9 +64,9 @@ impl Kernel {
         before
     }
 
-    fn settime(&mut self, key: TimerKey, flags: u64, new: Setting, old: u64) -> Result {
+    fn settime(&mut self, key: TimerKey, flags: c_int, new: Setting, old: Address) -> Result {
         let before = self.set_timer(key, new, has(flags, TIMER_ABSTIME));
-        if old == 0 { Ok(0) } else { self.write_setting(old, before, Unit::Nano) }
+        if old.is_null() { Ok(0) } else { self.write_setting(old, before, Unit::Nano) }
     }
 
     fn set_alarm(&mut self, setting: Setting) -> Setting {
@@ -66,44 +77,56 @@ impl Kernel {
     }
 
     pub(super) fn alarm(&mut self, seconds: u32) -> Result {
-        let [_, left] = self.set_alarm([0, u64::from(seconds) * SECOND]);
+        let left =
+            self.set_alarm(Setting { interval: 0, first: u64::from(seconds) * SECOND }).first;
         Ok(((left + SECOND / 2) / SECOND).max((left > 0).into()) as i64)
     }
 
     /// Without `new`, this is `getitimer`.
-    pub(super) fn setitimer(&mut self, which: c_int, new: Option<u64>, old: u64) -> Result {
-        let read = |at| if at == 0 { Ok([0; 2]) } else { self.read_setting(at, Unit::Micro) };
+    pub(super) fn setitimer(&mut self, which: c_int, new: Option<Address>, old: Address) -> Result {
+        let read = |at: Address| {
+            if at.is_null() { Ok(Setting::default()) } else { self.read_setting(at, Unit::Micro) }
+        };
         let new = new.map(read).transpose()?;
         let before = match (which, new) {
             (ITIMER_REAL, Some(new)) => self.set_alarm(new),
             (ITIMER_REAL, None) => self.setting(TimerKey::Alarm(self.pid())),
-            (ITIMER_VIRTUAL | ITIMER_PROF, None | Some([_, 0])) => [0; 2],
+            (ITIMER_VIRTUAL | ITIMER_PROF, None | Some(Setting { first: 0, .. })) => {
+                Setting::default()
+            }
             (ITIMER_VIRTUAL | ITIMER_PROF, _) => {
                 return Err(self.not_simulated("setitimer(ITIMER_PROF)"));
             }
             _ => return Err(EINVAL),
         };
-        if old == 0 && new.is_some() { Ok(0) } else { self.write_setting(old, before, Unit::Micro) }
+        if old.is_null() && new.is_some() {
+            Ok(0)
+        } else {
+            self.write_setting(old, before, Unit::Micro)
+        }
     }
 
-    pub(super) fn timer_create(&mut self, clock: c_int, event: u64, id_at: u64) -> Result {
+    pub(super) fn timer_create(&mut self, clock: c_int, event: Address, id_at: Address) -> Result {
         if matches!(clock, ..0 | CLOCK_PROCESS_CPUTIME_ID | CLOCK_THREAD_CPUTIME_ID) {
             return Err(self.not_simulated("timer_create(CLOCK_PROCESS_CPUTIME_ID)"));
         }
         let pid = self.pid();
         let is_free = |id: &i32| !self.timers.contains_key(&TimerKey::Posix(pid, *id));
         let id = (0..MOST_TIMERS).find(is_free).ok_or(EAGAIN)?;
-        let [value, way, thread] = match event {
-            0 => [id as u64, SIGALRM as u64, 0],
-            _ => self.memory().words(event)?,
+        let event = match event {
+            Address::NULL => encode!(sigevent { sigev_value: id, sigev_signo: SIGALRM }).to_vec(),
+            _ => self.memory().read(event, EVENT_HEAD)?,
         };
-        let signal = Signal { number: way as c_int, code: SI_TIMER, source: id, value };
-        let signal = match (way >> 32) as c_int {
+        let Address(value) = field!(event, sigevent.sigev_value.sival_ptr);
+        let number = field!(event, sigevent.sigev_signo);
+        let thread = field!(event, sigevent.sigev_notify_thread_id);
+        let signal = Signal { number, code: SI_TIMER, source: id, value };
+        let signal = match field!(event, sigevent.sigev_notify) {
             SIGEV_NONE => None,
             _ if !(1..=64).contains(&signal.number) => return Err(EINVAL),
             SIGEV_SIGNAL | SIGEV_THREAD => Some((signal, None)),
-            SIGEV_THREAD_ID if self.threads_of(pid).any(|id| id == thread as i32) => {
-                Some((signal, Some(thread as i32)))
+            SIGEV_THREAD_ID if self.threads_of(pid).any(|id| id == thread) => {
+                Some((signal, Some(thread)))
             }
             _ => return Err(EINVAL),
         };
@@ -119,13 +142,19 @@ impl Kernel {
             .ok_or(EINVAL)
     }
 
-    pub(super) fn timer_settime(&mut self, id: i32, flags: u64, new: u64, old: u64) -> Result {
-        require(new != 0, EINVAL)?;
+    pub(super) fn timer_settime(
+        &mut self,
+        id: i32,
+        flags: c_int,
+        new: Address,
+        old: Address,
+    ) -> Result {
+        require(!new.is_null(), EINVAL)?;
         let new = self.read_setting(new, Unit::Nano)?;
         self.settime(self.posix_timer(id)?, flags, new, old)
     }
 
-    pub(super) fn timer_gettime(&mut self, id: i32, at: u64) -> Result {
+    pub(super) fn timer_gettime(&mut self, id: i32, at: Address) -> Result {
         self.write_setting(at, self.setting(self.posix_timer(id)?), Unit::Nano)
     }
 
@@ -134,28 +163,34 @@ impl Kernel {
         Ok(0)
     }
 
-    pub(super) fn timerfd_create(&mut self, clock: c_int, flags: c_int) -> Result {
+    pub(super) fn timerfd_create(&mut self, clock: c_int, flags: c_int) -> Result<Fd> {
         require(flags & !(TFD_CLOEXEC | TFD_NONBLOCK) == 0, EINVAL)?;
         let timer = Timer::new(is_wall(clock).or(Err(EINVAL))?, None);
         let fd = self.open(Object::Timer, O_RDWR | flags)?;
-        self.timers.insert(self.timer_of(fd as u64)?, timer);
+        self.timers.insert(self.timer_of(fd)?, timer);
         Ok(fd)
     }
 
-    fn timer_of(&self, fd: u64) -> Result<TimerKey> {
+    fn timer_of(&self, fd: Fd) -> Result<TimerKey> {
         let description = self.description(fd)?;
         matches!(description.object, Object::Timer)
             .then(|| TimerKey::Descriptor(description.id))
             .ok_or(EINVAL)
     }
 
-    pub(super) fn timerfd_settime(&mut self, fd: u64, flags: u64, new: u64, old: u64) -> Result {
+    pub(super) fn timerfd_settime(
+        &mut self,
+        fd: Fd,
+        flags: c_int,
+        new: Address,
+        old: Address,
+    ) -> Result {
         let new = self.read_setting(new, Unit::Nano)?;
         require(!has(flags, !(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET)), EINVAL)?;
         self.settime(self.timer_of(fd)?, flags, new, old)
     }
 
-    pub(super) fn timerfd_gettime(&mut self, fd: u64, at: u64) -> Result {
+    pub(super) fn timerfd_gettime(&mut self, fd: Fd, at: Address) -> Result {
         self.write_setting(at, self.setting(self.timer_of(fd)?), Unit::Nano)
     }
 }

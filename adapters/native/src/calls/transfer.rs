@@ -1,15 +1,15 @@
 //! `read`, `write` and their variants.
 
+use crate::abi::*;
 use crate::kernel::descriptor::{Description, Object, OpenFile, Output, Source};
 use crate::kernel::invented::Device;
 use crate::kernel::paths::host_error;
 use crate::kernel::pipe::{ATOMIC, Stream};
 use crate::kernel::signals::Signal;
 use crate::kernel::thread::Wait;
-use crate::kernel::{Kernel, LATER, RESTART, Result, require};
+use crate::kernel::{Kernel, Result, require};
 use crate::real::{Memory, SCRATCH};
 use crate::{End, MOST_OUTPUT};
-use libc::*;
 use sim_core::files::LARGEST_FILE;
 use std::os::unix::fs::FileExt as _;
 
@@ -27,26 +27,27 @@ const MOST_ERRORS: usize = 1 << 20;
 #[derive(Clone, Copy)]
 pub enum Buffers {
     /// An address and a length.
-    One(u64, u64),
+    One(Address, u64),
     /// The address and the length of a list of `iovec`.
-    List(u64, u64),
+    List(Address, u64),
 }
 
 impl Buffers {
     pub fn parts(self, memory: Memory) -> Result<Parts> {
         let list = match self {
-            Buffers::One(at, length) => vec![[at, length]],
+            Buffers::One(at, length) => vec![Buffer { at, length }],
             Buffers::List(at, count) => {
                 require(count <= UIO_MAXIOV as u64, EINVAL)?;
-                let list = memory.word_list(at, 2 * count as usize)?.as_chunks().0.to_vec();
-                require(list.iter().all(|[_, length]| *length as i64 >= 0), EINVAL)?;
+                let bytes = memory.read(at, count as usize * size_of::<iovec>())?;
+                let list = Vec::from_iter(bytes.chunks(size_of::<iovec>()).map(|it| Buffer {
+                    at: field!(it, iovec.iov_base),
+                    length: field!(it, iovec.iov_len) as u64,
+                }));
+                require(list.iter().all(|it| it.length as i64 >= 0), EINVAL)?;
                 list
             }
         };
-        require(
-            list.iter().all(|[at, length]| at.saturating_add(*length) <= END_OF_MEMORY),
-            EFAULT,
-        )?;
+        require(list.iter().all(|it| it.at.0.saturating_add(it.length) <= END_OF_MEMORY), EFAULT)?;
         Ok(Parts { memory, list })
     }
 }
@@ -54,21 +55,21 @@ impl Buffers {
 /// Buffers whose addresses and lengths are known.
 pub struct Parts {
     memory: Memory,
-    list: Vec<[u64; 2]>,
+    list: Vec<Buffer>,
 }
 
 impl Parts {
     pub fn length(&self) -> usize {
-        self.list.iter().map(|[_, length]| length).sum::<u64>().min(LARGEST_TRANSFER) as usize
+        self.list.iter().map(|it| it.length).sum::<u64>().min(LARGEST_TRANSFER) as usize
     }
 
     /// The same without the first bytes.
     pub fn behind(&self, skipped: usize) -> Parts {
         let mut left = skipped as u64;
-        let rest = self.list.iter().map(|&[at, length]| {
+        let rest = self.list.iter().map(|&Buffer { at, length }| {
             let skipped = left.min(length);
             left -= skipped;
-            [at + skipped, length - skipped]
+            Buffer { at: at + skipped, length: length - skipped }
         });
         Parts { memory: self.memory, list: rest.collect() }
     }
@@ -76,13 +77,13 @@ impl Parts {
     /// At most this many bytes behind the skipped ones. They end at the first bad address.
     pub fn gather(&self, mut skipped: u64, most: usize) -> Result<Vec<u8>> {
         let mut bytes = Vec::new();
-        for &[start, length] in &self.list {
+        for &Buffer { at: Address(start), length } in &self.list {
             let (mut at, end) = (start + skipped.min(length), start + length);
             skipped -= skipped.min(length);
             while let step @ 1.. = ((end - at) as usize).min(most - bytes.len()).min(STEP) {
                 let before = bytes.len();
                 bytes.resize(before + step, 0);
-                let count = self.memory.read_some(at, &mut bytes[before..]);
+                let count = self.memory.read_some(Address(at), &mut bytes[before..]);
                 bytes.truncate(before + count);
                 if count < step {
                     return Some(bytes).filter(|bytes| !bytes.is_empty()).ok_or(EFAULT);
@@ -96,7 +97,7 @@ impl Parts {
     /// Writes up to the first bad address, and returns the number of bytes.
     pub fn scatter(&self, bytes: &[u8]) -> Result<usize> {
         let mut done = 0;
-        for &[at, length] in &self.list {
+        for &Buffer { at, length } in &self.list {
             let part = &bytes[done..][..(length as usize).min(bytes.len() - done)];
             let count = if part.is_empty() { 0 } else { self.memory.write_some(at, part) };
             done += count;
@@ -115,41 +116,50 @@ impl Parts {
 
 impl Kernel {
     /// The description for a transfer, which may have its own offset.
-    fn transfer_with(&self, fd: u64, offset: Option<u64>) -> Result<std::rc::Rc<Description>> {
+    fn transfer_with(&self, fd: Fd, offset: Option<u64>) -> Result<std::rc::Rc<Description>> {
         require(offset.is_none_or(|offset| offset as i64 >= 0), EINVAL)?;
         let description = self.description(fd)?;
         require(offset.is_none() || description.file().is_some(), ESPIPE).map(|()| description)
     }
 
     /// Waits for a change, unless the description or the flags of the call forbid it.
-    pub(super) fn wait_for(&mut self, description: &Description, flags: c_int) -> Result {
+    pub(super) fn wait_for<T>(&mut self, description: &Description, flags: c_int) -> Result<T> {
         self.wait_until(description, flags, SO_RCVTIMEO)
     }
 
-    pub(super) fn wait_to_write(&mut self, description: &Description, flags: c_int) -> Result {
+    pub(super) fn wait_to_write<T>(
+        &mut self,
+        description: &Description,
+        flags: c_int,
+    ) -> Result<T> {
         self.wait_until(description, flags, SO_SNDTIMEO)
     }
 
     /// A socket waits at most for the time of this option.
-    fn wait_until(&mut self, description: &Description, flags: c_int, option: c_int) -> Result {
+    fn wait_until<T>(
+        &mut self,
+        description: &Description,
+        flags: c_int,
+        option: c_int,
+    ) -> Result<T> {
         require(!description.has(O_NONBLOCK) && flags & MSG_DONTWAIT == 0, EAGAIN)?;
         let timeout = description.socket().ok().and_then(|socket| socket.timeout(option));
         self.wait(
             Wait::Change,
             self.clock.after(timeout),
             Err(EAGAIN),
-            timeout.map_or(RESTART, |_| EINTR),
+            timeout.map_or(Error::Restart, |_| EINTR),
         )
     }
 
     /// The result of a transfer that must wait or fails after this many bytes.
-    pub(super) fn stop_at(&mut self, done: usize, error: c_int) -> Result {
+    pub(super) fn stop_at(&mut self, done: usize, error: Error) -> Result {
         self.thread().progress = done as u64;
-        if done == 0 || error == LATER { Err(error) } else { Ok(done as i64) }
+        if done == 0 || error == Error::Blocked { Err(error) } else { Ok(done as i64) }
     }
 
     /// Sends `SIGPIPE` unless the flags forbid it, and returns the error.
-    pub(super) fn broken_pipe(&mut self, flags: c_int) -> c_int {
+    pub(super) fn broken_pipe(&mut self, flags: c_int) -> Error {
         if flags & MSG_NOSIGNAL == 0 {
             let signal = Signal { number: SIGPIPE, code: SI_USER, source: self.pid(), value: 0 };
             self.send_signal(self.pid(), Some(self.current), signal);
@@ -158,25 +168,28 @@ impl Kernel {
     }
 
     /// It moves at most one page, through the scratch page of the guest.
-    pub(super) fn sendfile(&mut self, to: u64, from: u64, offset_at: u64, count: u64) -> Result {
+    pub(super) fn sendfile(&mut self, to: Fd, from: Fd, offset_at: Address, count: u64) -> Result {
         let source = self.description(from)?;
         let file = source.file().ok_or(EINVAL)?;
-        let [start] =
-            if offset_at == 0 { [file.position.get()] } else { self.memory().words(offset_at)? };
+        let [start] = if offset_at.is_null() {
+            [file.position.get()]
+        } else {
+            self.memory().words(offset_at)?
+        };
         // The call could not update the offset after a sync. Programs then copy by themselves.
         require(!self.description(to)?.has(O_APPEND | O_DSYNC), EINVAL)?;
         let count = self
-            .read(from, Buffers::One(SCRATCH, count.min(PAGE as u64)), Some(start))
+            .read(from, Buffers::One(Address(SCRATCH), count.min(PAGE as u64)), Some(start))
             .map_err(|error| if error == EISDIR { EINVAL } else { error })?;
-        let count = self.write(to, Buffers::One(SCRATCH, count as u64), None, 0)?;
+        let count = self.write(to, Buffers::One(Address(SCRATCH), count as u64), None, 0)?;
         match offset_at {
-            0 => file.position.set(start + count as u64),
+            Address::NULL => file.position.set(start + count as u64),
             _ => self.memory().write(offset_at, &(start + count as u64).to_le_bytes())?,
         }
         Ok(count)
     }
 
-    pub(super) fn read(&mut self, fd: u64, buffers: Buffers, offset: Option<u64>) -> Result {
+    pub(super) fn read(&mut self, fd: Fd, buffers: Buffers, offset: Option<u64>) -> Result {
         let description = self.transfer_with(fd, offset)?;
         require(description.can_read(), EBADF)?;
         let parts = buffers.parts(self.memory())?;
@@ -188,7 +201,7 @@ impl Kernel {
                 Ok(count as i64)
             }
             Object::Stream(_) | Object::Socket(_) if parts.length() == 0 => Ok(0),
-            Object::Socket(_) => self.recvfrom(fd, buffers, 0, [0; 2]),
+            Object::Socket(_) => self.recvfrom(fd, buffers, 0, ResultBuffer::NULL),
             Object::Stream(stream) => {
                 self.read_stream(&description, stream, &parts, 0).map(|(count, _)| count)
             }
@@ -260,11 +273,7 @@ impl Kernel {
                 .as_ref()
                 .is_some_and(|it| std::mem::take(&mut it.borrow_mut().is_reset));
             require(!is_reset, ECONNRESET)?;
-            return if pipe.is_closed {
-                Ok((0, false))
-            } else {
-                self.wait_for(description, flags).map(|it| (it, false))
-            };
+            return if pipe.is_closed { Ok((0, false)) } else { self.wait_for(description, flags) };
         };
         let count = available.min(parts.length());
         parts.fill(&pipe.bytes.make_contiguous()[..count])?;
@@ -278,7 +287,7 @@ impl Kernel {
     /// `flags` are those of `pwritev2`.
     pub(super) fn write(
         &mut self,
-        fd: u64,
+        fd: Fd,
         buffers: Buffers,
         offset: Option<u64>,
         flags: c_int,
@@ -295,7 +304,7 @@ impl Kernel {
                 self.write_output(*output, &parts.gather(0, MOST_OUTPUT + 1)?)
             }
             Object::Counter(counter) => self.write_eventfd(&description, counter, &parts),
-            Object::Socket(_) => self.send(&description, &parts, 0, [0; 2]),
+            Object::Socket(_) => self.send(&description, &parts, 0, Buffer::NULL),
             Object::Timer | Object::Signals(_) | Object::Epoll(_) => Err(EINVAL),
         }
     }
@@ -367,7 +376,7 @@ impl Kernel {
         }
         self.thread().progress = done as u64;
         match (done < length).then(|| self.wait_to_write(description, flags)) {
-            None | Some(Err(EAGAIN | EINTR | RESTART)) => Ok(done as i64),
+            None | Some(Err(EAGAIN | EINTR | Error::Restart)) => Ok(done as i64),
             Some(waits) => waits,
         }
     }
@@ -390,7 +399,7 @@ impl Kernel {
         }
     }
 
-    pub(super) fn lseek(&mut self, fd: u64, offset: i64, whence: c_int) -> Result {
+    pub(super) fn lseek(&mut self, fd: Fd, offset: i64, whence: c_int) -> Result {
         let description = self.description(fd)?;
         require((SEEK_SET..=SEEK_HOLE).contains(&whence), EINVAL)?;
         let file = match &description.object {

@@ -7,7 +7,7 @@ use super::process::MOST_DESCRIPTORS;
 use super::socket::Socket;
 use super::timers::TimerKey;
 use super::{Id, Kernel, Result};
-use libc::*;
+use crate::abi::*;
 use sim_core::files::FileId;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -107,12 +107,12 @@ impl Description {
 
 impl Kernel {
     /// The description of a descriptor, also of one with `O_PATH`.
-    pub fn any_description(&self, fd: u64) -> Result<Rc<Description>> {
-        let found = self.processes[&self.pid()].descriptors.get(&(fd as c_int));
+    pub fn any_description(&self, fd: Fd) -> Result<Rc<Description>> {
+        let found = self.processes[&self.pid()].descriptors.get(&fd);
         found.map(|it| it.description.clone()).ok_or(EBADF)
     }
 
-    pub fn description(&self, fd: u64) -> Result<Rc<Description>> {
+    pub fn description(&self, fd: Fd) -> Result<Rc<Description>> {
         Some(self.any_description(fd)?).filter(|it| !it.has(O_PATH)).ok_or(EBADF)
     }
 
@@ -121,20 +121,20 @@ impl Kernel {
     }
 
     /// The lowest free descriptor from `least` on.
-    pub fn free_descriptor(&mut self, least: c_int) -> Result<c_int> {
-        let mut used = self.process().descriptors.range(least..).map(|(fd, _)| *fd);
+    pub fn free_descriptor(&mut self, least: c_int) -> Result<Fd> {
+        let mut used = self.process().descriptors.range(Fd(least)..).map(|(fd, _)| fd.0);
         let free = (least..).find(|fd| used.next() != Some(*fd)).unwrap_or(c_int::MAX);
         match free as u64 {
             MOST_DESCRIPTORS.. => {
                 Err(self.refuse(format!("needed more than {MOST_DESCRIPTORS} descriptors"), EMFILE))
             }
             number if number >= self.descriptor_limit() => Err(EMFILE),
-            _ => Ok(free),
+            _ => Ok(Fd(free)),
         }
     }
 
     /// Gives the current process a descriptor for a new object.
-    pub fn open(&mut self, object: Object, flags: c_int) -> Result {
+    pub fn open(&mut self, object: Object, flags: c_int) -> Result<Fd> {
         let fd = self.free_descriptor(0)?;
         let description =
             Description { id: self.stamp(), object, flags: Cell::new(flags & !O_CLOEXEC) };
@@ -143,15 +143,10 @@ impl Kernel {
     }
 
     /// Lets a descriptor refer to a description, and closes what it referred to.
-    pub fn install(
-        &mut self,
-        fd: c_int,
-        description: Rc<Description>,
-        closes_on_exec: bool,
-    ) -> i64 {
+    pub fn install(&mut self, fd: Fd, description: Rc<Description>, closes_on_exec: bool) -> Fd {
         let old = self.process().descriptors.insert(fd, Descriptor { description, closes_on_exec });
         old.into_iter().for_each(|old| self.release(self.pid(), old));
-        fd.into()
+        fd
     }
 
     /// Closes a descriptor that was removed from its process.

@@ -3,8 +3,8 @@
 use super::paths::Found;
 use super::thread::Wait;
 use super::{Kernel, Result};
+use crate::abi::*;
 use crate::real::{bytes_of, text_of};
-use libc::*;
 use sim_core::files::{FileId, LARGEST_FILE};
 use std::io::ErrorKind;
 use std::ops::Range;
@@ -18,7 +18,7 @@ const UNCOUNTED: u64 = 1 << 20;
 const BLOCK: u64 = 4_096;
 
 /// The number of an error about a path.
-pub(super) fn errno(error: ErrorKind) -> c_int {
+pub(super) fn errno(error: ErrorKind) -> Error {
     match error {
         ErrorKind::NotFound => ENOENT,
         ErrorKind::AlreadyExists => EEXIST,
@@ -34,7 +34,7 @@ pub(super) fn errno(error: ErrorKind) -> c_int {
 
 impl Kernel {
     /// The number of an error of the disk.
-    pub fn disk_error(&mut self, error: ErrorKind) -> c_int {
+    pub fn disk_error(&mut self, error: ErrorKind) -> Error {
         match error {
             ErrorKind::StorageFull => {
                 self.turn.found_disk_full = true;
@@ -61,12 +61,12 @@ impl Kernel {
     }
 
     /// Creates a file or a directory with these permissions, less those of the umask.
-    pub fn create(&mut self, path: &str, is_directory: bool, mode: u64) -> Result<FileId> {
+    pub fn create(&mut self, path: &str, is_directory: bool, mode: mode_t) -> Result<FileId> {
         self.take_room(0)?;
         let made =
             if is_directory { self.files.create_directory(path) } else { self.files.create(path) };
         let id = made.map_err(|error| self.disk_error(error))?;
-        let mode = Some(mode as u32 & 0o7777 & !self.process().umask);
+        let mode = Some(mode & 0o7777 & !self.process().umask);
         let attributes = self.files.attributes_mut(id);
         (attributes.mode, attributes.accessed, attributes.modified) =
             (mode, self.clock.wall(), self.clock.wall());

@@ -2,7 +2,7 @@
 
 use super::Kernel;
 use super::descriptor::{Description, Object};
-use libc::*;
+use crate::abi::*;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::{Rc, Weak};
@@ -11,7 +11,7 @@ use std::rc::{Rc, Weak};
 const DEEPEST: usize = 4;
 
 /// The descriptor with which a description was added, and the id of that description.
-pub type Key = (c_int, u64);
+pub type Key = (Fd, u64);
 
 #[derive(Default)]
 pub struct Epoll(pub RefCell<BTreeMap<Key, Interest>>);

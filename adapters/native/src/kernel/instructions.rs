@@ -5,8 +5,8 @@
 
 use super::Kernel;
 use super::thread::State;
+use crate::abi::*;
 use crate::real::Registers;
-use libc::{SIGILL, SIGSEGV, c_int};
 
 /// The second byte of `rdrand` and `rdseed`, and that of `ud0`, which takes its place.
 const RANDOM: u8 = 0xc7;
@@ -50,7 +50,7 @@ fn register(registers: &mut Registers, number: u8) -> &mut u64 {
 
 impl Kernel {
     /// Called for the code of each library that a guest maps.
-    pub fn trap_random_instructions(&mut self, library: &str, address: u64, length: u64) {
+    pub fn trap_random_instructions(&mut self, library: &str, address: Address, length: u64) {
         if library.contains("/libstdc++.so") {
             let mut code = vec![0; length.min(16 << 20) as usize];
             self.memory().read_some(address, &mut code);
@@ -63,7 +63,7 @@ impl Kernel {
     /// Executes the instruction that has caused this signal, if it is one of the three.
     pub(super) fn emulate(&mut self, signal: c_int) -> bool {
         let (mut registers, mut code, now) = (self.thread().registers, [0; 4], self.clock.now);
-        self.memory().read_some(registers.rip, &mut code);
+        self.memory().read_some(Address(registers.rip), &mut code);
         let prefix = if code[0] >> 4 == 4 { code[0] } else { 0 };
         match (signal, &code[usize::from(prefix != 0)..][..3]) {
             // `rdtsc` and `rdtscp`. The counter has one tick in each nanosecond.

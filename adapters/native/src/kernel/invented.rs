@@ -4,6 +4,7 @@ mod figures;
 
 use super::Kernel;
 use super::paths::Entry;
+use crate::abi::{Fd, FromWord as _};
 use crate::real::USER;
 use crate::{HOME, Host, MOST_MEMORY};
 use sim_core::NodeId;
@@ -87,7 +88,7 @@ impl Kernel {
                 link("self")
             }
             _ => {
-                let fd = path.strip_prefix("/proc/self/fd/")?.parse().ok()?;
+                let fd = Fd::from_word(path.strip_prefix("/proc/self/fd/")?.parse().ok()?);
                 let description = self.any_description(fd).ok()?;
                 description.file().map_or(Entry::Descriptor(fd), |file| link(&file.path))
             }

@@ -7,8 +7,8 @@ use super::process::Process;
 use super::signals::signal_name;
 use super::thread::Thread;
 use super::{Id, Kernel, paths};
+use crate::abi::*;
 use crate::{Command, End, real};
-use libc::*;
 
 impl Kernel {
     /// Loads a program. The main one has the standard streams of the machine, which ends with it.

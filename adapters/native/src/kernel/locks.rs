@@ -3,8 +3,8 @@
 use super::clock::Deadline;
 use super::descriptor::Description;
 use super::thread::Wait;
-use super::{Id, Kernel, RESTART, Result};
-use libc::*;
+use super::{Id, Kernel, Result};
+use crate::abi::*;
 use std::rc::Rc;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -49,7 +49,7 @@ impl Kernel {
     pub fn set_lock(&mut self, mut new: Lock, waits: bool) -> Result {
         if self.locks.iter().any(|lock| lock.excludes(&new)) {
             return if waits {
-                self.wait(Wait::Change, Deadline::Never, Ok(0), RESTART)
+                self.wait(Wait::Change, Deadline::Never, Ok(0), Error::Restart)
             } else {
                 Err(EAGAIN)
             };

@@ -3,7 +3,7 @@
 use super::descriptor::Description;
 use super::{Kernel, Result};
 use crate::Host;
-use libc::ENOTCONN;
+use crate::abi::*;
 use sim_core::files::FileId;
 use sim_core::{NodeId, Rng, Time};
 pub use sockets::address::{LOOPBACK, address_of};

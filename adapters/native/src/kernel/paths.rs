@@ -8,7 +8,7 @@ use super::disk::errno;
 use super::invented::{Device, is_hidden};
 use super::{Kernel, Result, require};
 use crate::HOME;
-use libc::*;
+use crate::abi::*;
 use sim_core::files::FileId;
 use sim_core::files::path::{self, Tree};
 use std::fs::Metadata;
@@ -30,7 +30,7 @@ pub enum Entry {
     /// An invented directory.
     Directory,
     /// A descriptor of the process that is no file.
-    Descriptor(u64),
+    Descriptor(Fd),
 }
 
 pub type Found = path::Found<Entry>;
@@ -40,8 +40,8 @@ pub(super) fn own_folder(program: &Path) -> Option<String> {
     Some(format!("{HOME}/{}", program.strip_prefix(HOME).ok()?.iter().next()?.to_str()?))
 }
 
-pub fn host_error(error: std::io::Error) -> c_int {
-    error.raw_os_error().unwrap_or(EIO)
+pub fn host_error(error: std::io::Error) -> Error {
+    error.raw_os_error().map_or(EIO, Error::Number)
 }
 
 fn on_host(path: &str) -> Result<Option<Entry>> {
@@ -59,9 +59,9 @@ fn on_host(path: &str) -> Result<Option<Entry>> {
 
 impl Tree for Kernel {
     type Entry = Entry;
-    type Error = c_int;
+    type Error = Error;
 
-    fn error(kind: ErrorKind) -> c_int {
+    fn error(kind: ErrorKind) -> Error {
         errno(kind)
     }
     fn root(&self) -> Result<Entry> {
@@ -83,15 +83,15 @@ impl Tree for Kernel {
 
 impl Kernel {
     /// Resolves the path at an address of the guest. A relative one starts at the descriptor `base`.
-    pub fn find(&self, base: u64, at: u64, follows: bool) -> Result<Found> {
+    pub fn find(&self, base: Fd, at: Address, follows: bool) -> Result<Found> {
         self.find_text(base, &self.memory().path(at)?, follows)
     }
 
-    pub fn find_text(&self, base: u64, text: &str, follows: bool) -> Result<Found> {
+    pub fn find_text(&self, base: Fd, text: &str, follows: bool) -> Result<Found> {
         require(!text.is_empty(), ENOENT)?;
-        let start = match base as c_int {
+        let start = match base {
             _ if text.starts_with('/') => String::new(),
-            AT_FDCWD => self.processes[&self.pid()].directory.clone(),
+            Fd::CWD => self.processes[&self.pid()].directory.clone(),
             _ => self.path_of(self.any_description(base)?.file().ok_or(ENOTDIR)?).ok_or(ENOENT)?,
         };
         path::resolve(self, &format!("{start}/{text}"), follows)
@@ -153,7 +153,7 @@ impl Kernel {
     }
 
     /// Refuses a change outside of the simulated disk.
-    pub fn read_only(&mut self, path: &str) -> c_int {
+    pub fn read_only(&mut self, path: &str) -> Error {
         let what = format!("tried to change {path:?}, which is not on the simulated disk");
         self.refuse(what, EROFS)
     }

@@ -1,7 +1,7 @@
 //! Pipes. A connection of Unix sockets has two.
 
 use super::descriptor::Description;
-use libc::{POLLERR, POLLHUP, POLLIN, POLLOUT, POLLRDHUP, c_short};
+use crate::abi::*;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::ops::Range;

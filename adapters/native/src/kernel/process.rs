@@ -5,8 +5,8 @@ use super::signals::{Action, Pending, Signal};
 use super::thread::{State, Wait};
 use super::{Id, Kernel};
 use crate::HOME;
+use crate::abi::*;
 use crate::real::Tracee;
-use libc::*;
 use std::collections::BTreeMap;
 
 /// The most descriptors of a process.
@@ -25,7 +25,7 @@ pub struct Process {
     pub executable: String,
     pub directory: String,
     pub umask: u32,
-    pub descriptors: BTreeMap<c_int, Descriptor>,
+    pub descriptors: BTreeMap<Fd, Descriptor>,
     /// By the number of the signal.
     pub actions: Vec<Action>,
     pub pending: Vec<Pending>,

@@ -2,9 +2,8 @@
 
 use super::clock::Deadline;
 use super::thread::{State, Wait};
-use super::{Id, Kernel, LATER, REAL, RESTART, Result};
-use crate::End;
-use libc::{EAGAIN, EINTR};
+use super::{Id, Kernel, Result};
+use crate::abi::{EAGAIN, EINTR, Error};
 use sim_core::Rng;
 use syscalls::Sysno;
 
@@ -96,12 +95,12 @@ impl Kernel {
             let next = self.fire_timers().min(self.serve_network()).min(self.wake_threads());
             let Scheduler { rng, runnable, switch, work, .. } = &mut self.scheduler;
             if runnable.is_empty() {
-                *work = if self.threads.values().all(|it| it.state != State::Waits(Wait::Processor))
+                if *work > 0
+                    && self.threads.values().all(|it| it.state != State::Waits(Wait::Processor))
                 {
-                    0
-                } else {
-                    *work
-                };
+                    *work = 0;
+                    self.threads.values_mut().for_each(|thread| thread.busy_slices = 0);
+                }
                 if next > world + LEAD {
                     return Some(next);
                 }
@@ -109,7 +108,11 @@ impl Kernel {
             } else if self.clock.now >= world + LEAD {
                 return Some(self.clock.now);
             } else if *work > MOST_WORK {
-                self.end(End::NeverWaits);
+                let busiest = self.threads.iter().max_by_key(|(_, thread)| thread.busy_slices);
+                let activity = format!(
+                    "kept its machine busy up to the limit of {MOST_WORK} system calls in a row"
+                );
+                self.end_busy(busiest.map_or(self.current, |(id, _)| *id), activity);
             } else {
                 if !runnable.contains(&self.current)
                     || runnable.len() > 1 && rng.below(*switch) == 0
@@ -165,12 +168,11 @@ impl Kernel {
 
     fn step(&mut self) {
         match self.thread().state {
-            State::Calls => match self.call() {
-                Err(LATER) => {}
-                Err(REAL) => self.run_slice(),
+            State::Calls | State::Returns(_) => match self.call() {
+                Err(Error::Blocked | Error::NoReturn) => {}
+                Err(Error::PassToLinux) => self.run_slice(),
                 result => self.finish_call(result),
             },
-            State::Returns(value) => self.finish_call(Ok(value)),
             _ => {
                 if self.deliver_signals() {
                     self.resume();
@@ -180,16 +182,15 @@ impl Kernel {
     }
 
     fn finish_call(&mut self, result: Result) {
-        let restarts = result == Err(RESTART) && self.restarts();
+        let restarts = result == Err(Error::Restart) && self.restarts();
         let thread = self.thread();
         let call = thread.registers.orig_rax;
         match result {
             Ok(value) => thread.registers.rax = value as u64,
-            Err(RESTART) if restarts => {
+            Err(Error::Restart) if restarts => {
                 (thread.registers.rax, thread.registers.rip) = (call, thread.registers.rip - 2);
             }
-            Err(RESTART) => thread.registers.rax = -EINTR as u64,
-            Err(error) => thread.registers.rax = -error as u64,
+            Err(error) => thread.registers.rax = -error.number().unwrap_or(libc::EINTR) as u64,
         }
         (thread.state, thread.deadline, thread.progress) = (State::Ready, None, 0);
         // The mask of a call applies to the signal that has interrupted it.

@@ -2,8 +2,8 @@
 
 use super::{Kernel, Result};
 use crate::MOST_MEMORY;
+use crate::abi::*;
 use crate::real::Memory;
-use libc::*;
 
 pub struct Segment {
     /// None after its removal.

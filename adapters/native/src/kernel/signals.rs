@@ -2,8 +2,8 @@
 
 use super::thread::State;
 use super::{Id, Kernel};
-use crate::real::{SignalInfo, USER, pair, words};
-use libc::*;
+use crate::abi::*;
+use crate::real::{SignalInfo, USER, words};
 
 /// The signals that cannot be blocked or handled.
 pub const UNBLOCKABLE: u64 = bit(SIGKILL) | bit(SIGSTOP);
@@ -14,7 +14,7 @@ const HARMLESS: [c_int; 8] =
 const FIRST_QUEUED: c_int = 32;
 const MOST_PENDING: usize = 1_024;
 /// The place of the signal mask in a `ucontext_t`.
-pub const MASK_IN_CONTEXT: u64 = 296;
+pub const MASK_IN_CONTEXT: u64 = std::mem::offset_of!(ucontext_t, uc_sigmask) as u64;
 
 pub const fn bit(signal: c_int) -> u64 {
     1 << (signal - 1)
@@ -70,8 +70,13 @@ impl Signal {
     }
 
     pub fn info(&self) -> SignalInfo {
-        let source = pair(self.source as u32, self.user());
-        let fields = words(&[self.number as u64, pair(self.code as u32, 0), source, self.value]);
+        let fields = encode!(SignalHead {
+            number: self.number,
+            code: self.code,
+            source: self.source,
+            user: self.user(),
+            value: self.value
+        });
         std::array::from_fn(|at| fields.get(at).copied().unwrap_or(0))
     }
 }
@@ -165,7 +170,8 @@ impl Kernel {
         while let Some(place) = self.next_signal(self.current) {
             let (pid, process) = (self.pid(), self.process());
             let (signal, first) = (process.pending.remove(place).signal, process.real);
-            if !process.actions[signal.number as usize].has_handler() {
+            self.log_signal(signal.number);
+            if !self.process().actions[signal.number as usize].has_handler() {
                 self.end_process(pid, signal.number);
                 return false;
             }
@@ -202,7 +208,7 @@ impl Kernel {
         };
         // The real kernel has saved the real mask, which is empty.
         let saved = thread.saved_mask.take().unwrap_or(thread.mask);
-        let _ = memory.write(registers.rdx + MASK_IN_CONTEXT, &words(&[saved]));
+        let _ = memory.write(Address(registers.rdx) + MASK_IN_CONTEXT, &words(&[saved]));
         let own = if action.has(SA_NODEFER) { 0 } else { bit(signal) };
         thread.mask |= (action.mask | own) & !UNBLOCKABLE;
         (thread.registers, thread.state, thread.spin) = (registers, State::Ready, None);

@@ -5,9 +5,9 @@ use super::clock::SECOND;
 use super::scheduler::{Effect, LEAD};
 use super::signals::bit;
 use super::thread::{State, Wait};
+use crate::abi::*;
 use crate::real::{Spin, Stop, TICK, find_spin};
 use crate::{End, MOST_MEMORY};
-use libc::{SIGSEGV, SIGSTOP, c_int};
 
 /// The virtual time of a slice, apart from its looks at the clock, in nanoseconds.
 const SLICE: u64 = 1_000;
@@ -59,13 +59,17 @@ impl Kernel {
             return;
         };
         thread.registers = registers;
+        thread.busy_slices += 1;
         match end {
             SliceEnd::Call => thread.state = State::Calls,
             SliceEnd::Fault(signal) => self.fault(signal),
-            SliceEnd::Spin(_) if is_alone => _ = self.end(End::NeverWaits),
+            SliceEnd::Spin(_) if is_alone => {
+                self.end_busy(self.current, "ran in an endless loop without system calls".into());
+            }
             SliceEnd::Spin(spin) => {
                 (thread.state, thread.spin) = (State::Waits(Wait::Spin(slices)), Some(spin));
                 thread.deadline = Some(clock.after(Some(SPIN_REST)));
+                thread.busy_slices += SPIN_WORK;
                 self.scheduler.work += SPIN_WORK;
             }
             SliceEnd::Machine => {}
@@ -116,8 +120,15 @@ impl Kernel {
         self.process().memory = self.memory().used();
         if self.processes.values().map(|process| process.memory).sum::<u64>() > MOST_MEMORY {
             self.end(End::OutOfMemory);
-        } else if ticks > MOST_TICKS || in_second > MOST_BUSY_TICKS {
-            self.end(End::NeverWaits);
+        } else if ticks > MOST_TICKS {
+            let limit = MOST_TICKS * TICK / SECOND;
+            self.end_busy(self.current, format!("ran for {limit} s of CPU time without blocking"));
+        } else if in_second > MOST_BUSY_TICKS {
+            let limit = MOST_BUSY_TICKS * TICK / SECOND;
+            let activity = format!(
+                "ran until its machine had used {limit} s of CPU time in 1 s of virtual time"
+            );
+            self.end_busy(self.current, activity);
         }
     }
 
@@ -130,6 +141,7 @@ impl Kernel {
                 Effect::Other
             });
         }
+        self.log_signal(signal);
         let is_open = self.thread().mask & bit(signal) == 0;
         if is_open && self.process().actions[signal as usize].has_handler() {
             self.enter_handler(signal);

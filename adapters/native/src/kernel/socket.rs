@@ -3,7 +3,7 @@
 use super::Kernel;
 use super::descriptor::Description;
 use super::pipe::Stream;
-use libc::*;
+use crate::abi::*;
 use sockets::ports::Usage;
 use sockets::tcp::{Connection, SocketId};
 use sockets::{Binding, Scope};
@@ -14,7 +14,7 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 use std::rc::Rc;
 
 #[derive(Clone, PartialEq, Eq)]
-pub enum Address {
+pub enum SocketAddress {
     Inet(SocketAddrV4),
     /// A path, or a zero byte and an abstract name. It is empty for a socket without a name.
     Unix(Vec<u8>),
@@ -22,7 +22,7 @@ pub enum Address {
 }
 
 /// What waits for a socket, with its sender, and the stamp of the last arrival.
-pub type Queue<T> = Rc<RefCell<(VecDeque<(Address, T)>, u64)>>;
+pub type Queue<T> = Rc<RefCell<(VecDeque<(SocketAddress, T)>, u64)>>;
 
 #[derive(Clone)]
 pub enum Role {
@@ -42,8 +42,8 @@ pub struct Socket {
     pub family: c_int,
     pub kind: c_int,
     pub role: RefCell<Role>,
-    pub local: RefCell<Address>,
-    pub peer: RefCell<Option<Address>>,
+    pub local: RefCell<SocketAddress>,
+    pub peer: RefCell<Option<SocketAddress>>,
     /// The values of `setsockopt`, by level and name.
     pub options: RefCell<BTreeMap<(c_int, c_int), [u64; 2]>>,
     /// Whether no `connect` has reported the result of its attempt yet.
@@ -70,9 +70,9 @@ pub const ANYWHERE: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
 impl Socket {
     pub fn new(family: c_int, kind: c_int, role: Role) -> Socket {
         let local = RefCell::new(match family {
-            AF_INET => Address::Inet(ANYWHERE),
-            AF_UNIX => Address::Unix(Vec::new()),
-            _ => Address::Netlink(0),
+            AF_INET => SocketAddress::Inet(ANYWHERE),
+            AF_UNIX => SocketAddress::Unix(Vec::new()),
+            _ => SocketAddress::Netlink(0),
         });
         let (peer, options, is_connecting, is_refused, is_shut, changed) = Default::default();
         Socket {
@@ -99,7 +99,7 @@ impl Socket {
 
     /// Its own IP address and port.
     pub fn inet(&self) -> SocketAddrV4 {
-        if let Address::Inet(address) = *self.local.borrow() { address } else { ANYWHERE }
+        if let SocketAddress::Inet(address) = *self.local.borrow() { address } else { ANYWHERE }
     }
 
     /// The value that an option was set to, or else zeros.
@@ -159,7 +159,7 @@ impl Kernel {
     }
 
     /// The error that no call has reported yet.
-    pub fn take_error(&self, socket: &Socket) -> Option<c_int> {
+    pub fn take_error(&self, socket: &Socket) -> Option<Error> {
         let Role::Tcp(id) = socket.role() else {
             return socket.is_refused.take().then_some(ECONNREFUSED);
         };

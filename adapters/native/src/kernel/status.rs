@@ -5,7 +5,7 @@ use super::clock::{FOR_EVER, SECOND};
 use super::descriptor::{Description, Object, Source};
 use super::invented::Device;
 use super::paths::SHARED_MEMORY;
-use libc::*;
+use crate::abi::*;
 use sim_core::files::FileId;
 use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt as _;

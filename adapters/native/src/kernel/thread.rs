@@ -3,9 +3,10 @@
 //! A call that must wait is not suspended. It returns, and is tried again from its start when its thread wakes up.
 
 use super::clock::Deadline;
-use super::{Id, Kernel, LATER, Result};
+use super::{Id, Kernel, Result};
+use crate::ThreadReport;
+use crate::abi::*;
 use crate::real::{Registers, Spin, Tracee};
-use libc::c_int;
 
 pub struct Thread {
     pub real: Tracee,
@@ -22,7 +23,7 @@ pub struct Thread {
     /// The mask that returns after a call with its own mask, such as `ppoll`.
     pub saved_mask: Option<u64>,
     /// The futex that is cleared at its end.
-    pub clear_tid: u64,
+    pub clear_tid: Address,
     pub name: [u8; 16],
     /// The virtual time in which it has run.
     pub work: u64,
@@ -32,6 +33,10 @@ pub struct Thread {
     pub naps: u64,
     /// The loop without calls in which it was last seen.
     pub spin: Option<Spin>,
+    /// Its share of the work that the scheduler has counted since all threads waited.
+    pub busy_slices: u64,
+    /// The arguments of the current call, if the log has shown that it waits.
+    pub logged_arguments: Option<Vec<String>>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -67,7 +72,7 @@ pub enum Wait {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Futex {
-    pub address: u64,
+    pub address: Address,
     pub bits: u32,
     /// Its place in the queue.
     pub stamp: u64,
@@ -84,25 +89,35 @@ impl Thread {
             progress: 0,
             mask: 0,
             saved_mask: None,
-            clear_tid: 0,
+            clear_tid: Address::NULL,
             name: [0; 16],
             work: 0,
             polls: 0,
             naps: 0,
             spin: None,
+            busy_slices: 0,
+            logged_arguments: None,
         }
+    }
+
+    pub fn printable_name(&self) -> String {
+        self.name.split(|byte| *byte == 0).next().unwrap_or_default().escape_ascii().to_string()
+    }
+
+    pub fn report(&self, id: Id, activity: String) -> ThreadReport {
+        ThreadReport { name: self.printable_name(), process: self.pid, id, activity }
     }
 }
 
 impl Kernel {
     /// Lets the current call wait. It returns `late` at its deadline, and the error `interrupted` after a signal.
-    pub fn wait(
+    pub fn wait<T>(
         &mut self,
         wait: Wait,
         deadline: Deadline,
-        late: Result,
-        interrupted: c_int,
-    ) -> Result {
+        late: Result<T>,
+        interrupted: Error,
+    ) -> Result<T> {
         let deadline = *self.thread().deadline.get_or_insert(deadline);
         if self.clock.until(deadline) == 0 {
             return late;
@@ -114,10 +129,10 @@ impl Kernel {
     }
 
     /// Lets the current call wait, whatever signals arrive.
-    pub fn block(&mut self, wait: Wait) -> Result {
+    pub fn block<T>(&mut self, wait: Wait) -> Result<T> {
         let thread = self.thread();
         (thread.state, thread.polls) = (State::Waits(wait), 0);
-        Err(LATER)
+        Err(Error::Blocked)
     }
 
     /// The time that is left of the current call's timeout, if it has waited.

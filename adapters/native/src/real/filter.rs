@@ -7,7 +7,7 @@ use super::vdso;
 use libc::*;
 
 /// These change only the memory or the registers of the caller.
-const OWN_MEMORY: [c_long; 6] =
+pub const OWN_MEMORY: [c_long; 6] =
     [SYS_brk, SYS_munmap, SYS_mprotect, SYS_mremap, SYS_sigaltstack, SYS_arch_prctl];
 
 /// A new mapping may have only these flags. Others name a file, or take real memory at once.

@@ -1,11 +1,12 @@
 //! Starts a program, and replaces all that the real kernel has told it.
 
 use super::filter;
-use super::memory::{Memory, pair, words};
+use super::memory::{Memory, words};
 use super::shared::{CLOCK, END, SCRATCH, SHARED_FD, Shared, VDSO};
 use super::sys::{self, Step};
 use super::tracee::{Registers, Stop, Tracee, with_call};
 use crate::Command;
+use crate::abi::{Address, Error, encode};
 use libc::*;
 use nix::errno::Errno;
 use nix::sys::ptrace::{self, Options};
@@ -96,20 +97,22 @@ pub fn prepare(tracee: Tracee, random: [u64; 2]) -> Option<Registers> {
 }
 
 /// See getauxval(3). The vector follows the arguments and the environment on the stack.
-fn replace_auxiliary_vector(memory: Memory, stack: u64, random: [u64; 2]) -> Result<(), c_int> {
-    let [count] = memory.words(stack)?;
+fn replace_auxiliary_vector(memory: Memory, stack: u64, random: [u64; 2]) -> Result<(), Error> {
+    let [count] = memory.words(Address(stack))?;
     let mut at = stack + 8 * (count + 2);
-    while memory.words(at)? != [0] {
+    while memory.words(Address(at))? != [0] {
         at += 8;
     }
     loop {
-        let [key, value] = memory.words(at + 8)?;
+        let [key, value] = memory.words(Address(at + 8))?;
         at += 16;
         match key {
             AT_NULL => return Ok(()),
-            AT_SYSINFO_EHDR => memory.write(at, &words(&[VDSO]))?,
-            AT_RANDOM => memory.write(value, &words(&random))?,
-            AT_UID | AT_EUID | AT_GID | AT_EGID => memory.write(at, &words(&[USER.into()]))?,
+            AT_SYSINFO_EHDR => memory.write(Address(at), &words(&[VDSO]))?,
+            AT_RANDOM => memory.write(Address(value), &words(&random))?,
+            AT_UID | AT_EUID | AT_GID | AT_EGID => {
+                memory.write(Address(at), &words(&[USER.into()]))?
+            }
             _ => {}
         }
     }
@@ -138,10 +141,14 @@ fn map_vdso(tracee: Tracee, first: &Registers) -> Option<()> {
 pub fn start_ticks(tracee: Tracee, base: &Registers) -> Option<()> {
     let (event, times, id) = (SCRATCH, SCRATCH + 64, SCRATCH + 96);
     let memory = Memory(tracee);
-    memory.write(event, &words(&[0, pair(SIGSTOP as u32, SIGEV_SIGNAL as u32)])).ok()?;
-    memory.write(times, &words(&[0, TICK, 0, TICK])).ok()?;
+    let signal = encode!(sigevent { sigev_signo: SIGSTOP, sigev_notify: SIGEV_SIGNAL });
+    memory
+        .write(Address(event), &signal[..std::mem::offset_of!(sigevent, sigev_notify_thread_id)])
+        .ok()?;
+    let setting = encode!(itimerspec { it_interval.tv_nsec: TICK, it_value.tv_nsec: TICK });
+    memory.write(Address(times), &setting).ok()?;
     let clock = CLOCK_PROCESS_CPUTIME_ID as u64;
     (tracee.execute(base, SYS_timer_create, [clock, event, id, 0, 0, 0])? == 0).then_some(())?;
-    let id = memory.int(id).ok()?.into();
+    let id = memory.int(Address(id)).ok()?.into();
     (tracee.execute(base, SYS_timer_settime, [id, 0, times, 0, 0, 0])? == 0).then_some(())
 }

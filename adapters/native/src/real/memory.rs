@@ -1,22 +1,17 @@
 //! The memory of a guest. A bad address gives `EFAULT`, as in Linux.
 
 use super::tracee::Tracee;
-use libc::{EFAULT, ENAMETOOLONG, PATH_MAX, c_int};
+use crate::abi::*;
 use nix::sys::ptrace;
 use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
 pub use sim_core::files::path::{bytes_of, text_of};
 use std::io::{IoSlice, IoSliceMut};
 
-type Result<T> = std::result::Result<T, c_int>;
+type Result<T> = std::result::Result<T, Error>;
 
-/// The bytes of a struct whose fields have 64 bits.
+/// The bytes of a list of 64-bit numbers.
 pub fn words(values: &[u64]) -> Vec<u8> {
     values.iter().flat_map(|value| value.to_le_bytes()).collect()
-}
-
-/// Two fields of 32 bits as one word.
-pub fn pair(first: u32, second: u32) -> u64 {
-    u64::from(first) | u64::from(second) << 32
 }
 
 /// A line of `/proc/PID/maps`.
@@ -34,56 +29,61 @@ pub struct Memory(pub Tracee);
 
 impl Memory {
     /// Reads up to the first bad address, and returns the number of bytes.
-    pub fn read_some(self, at: u64, into: &mut [u8]) -> usize {
-        let remote = [RemoteIoVec { base: at as usize, len: into.len() }];
+    pub fn read_some(self, at: Address, into: &mut [u8]) -> usize {
+        let remote = [RemoteIoVec { base: at.0 as usize, len: into.len() }];
         process_vm_readv(self.0.pid(), &mut [IoSliceMut::new(into)], &remote).unwrap_or(0)
     }
 
     /// Writes up to the first bad address, and returns the number of bytes.
-    pub fn write_some(self, at: u64, bytes: &[u8]) -> usize {
-        let remote = [RemoteIoVec { base: at as usize, len: bytes.len() }];
+    pub fn write_some(self, at: Address, bytes: &[u8]) -> usize {
+        let remote = [RemoteIoVec { base: at.0 as usize, len: bytes.len() }];
         process_vm_writev(self.0.pid(), &[IoSlice::new(bytes)], &remote).unwrap_or(0)
     }
 
     /// The caller limits the length.
-    pub fn read(self, at: u64, length: usize) -> Result<Vec<u8>> {
+    pub fn read(self, at: Address, length: usize) -> Result<Vec<u8>> {
         let mut bytes = vec![0; length];
         (length == 0 || self.read_some(at, &mut bytes) == length).then_some(bytes).ok_or(EFAULT)
     }
 
-    pub fn write(self, at: u64, bytes: &[u8]) -> Result<()> {
+    /// The bytes of a struct, for `field!`.
+    pub fn read_struct<T>(self, at: Address) -> Result<Vec<u8>> {
+        self.read(at, size_of::<T>())
+    }
+
+    pub fn write(self, at: Address, bytes: &[u8]) -> Result<()> {
         (bytes.is_empty() || self.write_some(at, bytes) == bytes.len()).then_some(()).ok_or(EFAULT)
     }
 
     /// Changes a byte of code, which is read-only.
-    pub fn patch(self, at: u64, byte: u8) {
-        let (pid, at) = (self.0.pid(), at as ptrace::AddressType);
+    pub fn patch(self, at: Address, byte: u8) {
+        let (pid, at) = (self.0.pid(), at.0 as ptrace::AddressType);
         let _ = ptrace::read(pid, at)
             .and_then(|word| ptrace::write(pid, at, word & !0xff | i64::from(byte)));
     }
 
     /// Writes, unless the pointer is null.
-    pub fn write_if_asked(self, at: u64, bytes: &[u8]) -> Result<()> {
-        if at == 0 { Ok(()) } else { self.write(at, bytes) }
+    pub fn write_if_asked(self, at: Address, bytes: &[u8]) -> Result<()> {
+        if at.is_null() { Ok(()) } else { self.write(at, bytes) }
     }
 
     /// The caller limits the count.
-    pub fn word_list(self, at: u64, count: usize) -> Result<Vec<u64>> {
+    pub fn word_list(self, at: Address, count: usize) -> Result<Vec<u64>> {
         let bytes = self.read(at, 8 * count)?;
         Ok(bytes.as_chunks().0.iter().map(|word| u64::from_le_bytes(*word)).collect())
     }
 
-    pub fn words<const N: usize>(self, at: u64) -> Result<[u64; N]> {
+    pub fn words<const N: usize>(self, at: Address) -> Result<[u64; N]> {
         self.word_list(at, N)?.try_into().map_err(|_| EFAULT)
     }
 
-    pub fn int(self, at: u64) -> Result<u32> {
+    pub fn int(self, at: Address) -> Result<u32> {
         let mut bytes = [0; 4];
         (self.read_some(at, &mut bytes) == 4).then(|| u32::from_le_bytes(bytes)).ok_or(EFAULT)
     }
 
     /// A path, which ends with a zero byte.
-    pub fn path(self, at: u64) -> Result<String> {
+    pub fn path(self, at: Address) -> Result<String> {
         let mut bytes = [0; PATH_MAX as usize];
         let count = self.read_some(at, &mut bytes);
         match bytes[..count].iter().position(|byte| *byte == 0) {

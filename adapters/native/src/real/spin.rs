@@ -5,6 +5,7 @@
 
 use super::memory::Memory;
 use super::tracee::{Registers, Stop, Tracee};
+use crate::abi::Address;
 use libc::{SIGSTOP, SIGTRAP};
 use nix::sys::ptrace::{self, regset::NT_PRFPREG};
 use sim_core::drive::replay::Fold;
@@ -75,7 +76,7 @@ fn follows(tracee: Tracee, states: &[u64]) -> Result<bool, Stop> {
 /// The state after one more instruction. None if that instruction would notice the step.
 fn step(tracee: Tracee) -> Result<Option<u64>, Stop> {
     let mut code = [0; 2];
-    Memory(tracee).read_some(tracee.registers().ok_or(Stop::Dying)?.rip, &mut code);
+    Memory(tracee).read_some(Address(tracee.registers().ok_or(Stop::Dying)?.rip), &mut code);
     // `pushf`, `int3` and `syscall`
     if matches!(code, [0x9c | 0xcc, _] | [0x0f, 0x05]) {
         return Ok(None);
@@ -97,7 +98,7 @@ fn state(tracee: Tracee) -> Option<u64> {
     let (mut hash, mut stack) = (Fold::default(), [0; 256]);
     [rip, rsp, rbp, rax, rbx, rcx, rdx, rsi, rdi, eflags & RESULT_FLAGS].hash(&mut hash);
     [r8, r9, r10, r11, r12, r13, r14, r15].hash(&mut hash);
-    Memory(tracee).read_some(rsp, &mut stack);
+    Memory(tracee).read_some(Address(rsp), &mut stack);
     hash.write(&stack);
     Some(hash.finish())
 }
@@ -118,7 +119,7 @@ fn whole_state(tracee: Tracee) -> Option<u64> {
             entries.read_exact_at(batch, 8 * first).ok()?;
             let is_used = |(_, entry): &(u64, &[u8])| entry[7] & 0xc0 != 0;
             for (number, _) in (first..).zip(batch.chunks(8)).filter(is_used) {
-                let count = memory.read_some(number * PAGE, &mut page);
+                let count = memory.read_some(Address(number * PAGE), &mut page);
                 hash.write(&page[..count]);
             }
         }

@@ -1,6 +1,6 @@
 //! Runs each sequence on Linux and in the simulation, and compares what they print.
 
-use crate::{guests, network, sequences, world};
+use crate::{guests, network, sequences, trace, world};
 use libtest_mimic::{Arguments, Trial};
 use native::End;
 use std::process::{Command, ExitCode, Stdio};
@@ -40,7 +40,9 @@ pub fn main() -> ExitCode {
     match Vec::from_iter(arguments.iter().map(String::as_str))[..] {
         ["--child", ..] => sequences::as_child(&arguments),
         ["--sequence", name] => {
-            let mut all = sequences::all().into_iter().chain([guests::ALL, network::ALL].concat());
+            let mut all = sequences::all()
+                .into_iter()
+                .chain([guests::ALL, network::ALL, trace::ALL].concat());
             all.find(|(known, _)| *known == name).expect("a sequence").1();
         }
         _ => {
@@ -56,11 +58,15 @@ pub fn main() -> ExitCode {
             let own = guests::TESTS
                 .iter()
                 .chain(network::TESTS)
+                .chain(trace::TESTS)
                 .map(|(name, test)| trial(name, Box::new(test)));
             // Some containers forbid tracing. CI must not.
             let is_ignored =
                 native::check().is_err() && std::env::var_os("SPLITBRAIN_ALL_PROGRAMS").is_none();
-            let trials = same.chain(own).map(|trial| trial.with_ignored_flag(is_ignored));
+            let trials = same.chain(own).map(|trial| {
+                let is_skipped = trial.name().starts_with("long_") && !support::is_full();
+                trial.with_ignored_flag(is_ignored || is_skipped)
+            });
             return libtest_mimic::run(&Arguments::from_args(), trials.collect()).exit_code();
         }
     }

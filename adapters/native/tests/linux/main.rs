@@ -5,6 +5,7 @@
 //! | `sequences` | each prints the same on Linux and in the simulation |
 //! | `guests` | what only the simulation does: it repeats, it has limits, and it keeps guests from the host |
 //! | `network` | the same for sockets, several machines and jobs |
+//! | `trace` | the log of calls, and the reports on threads |
 
 #![allow(clippy::disallowed_methods, clippy::disallowed_types)] // guests use the threads and clocks that are simulated
 
@@ -21,6 +22,8 @@ mod network;
 mod probe;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod sequences;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod trace;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod world;
 

@@ -1,63 +1,74 @@
 //! The forms of `sockaddr`.
 
-use crate::kernel::socket::{Address, Socket};
+use crate::abi::*;
+use crate::kernel::socket::{Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
-use libc::*;
+use crate::real::Memory;
 use std::net::SocketAddrV4;
 
-impl Address {
+impl SocketAddress {
+    /// Reads the `sockaddr` for a socket of this family.
+    pub fn read(memory: Memory, family: c_int, Buffer { at, length }: Buffer) -> Result<Self> {
+        let length = length as u32 as usize;
+        require(length <= size_of::<sockaddr_storage>(), EINVAL)?;
+        let bytes = memory.read(at, length)?;
+        let rest = bytes.get(size_of::<sa_family_t>()..).ok_or(EINVAL)?;
+        let fits = c_int::from(field!(bytes, sockaddr.sa_family)) == family;
+        match family {
+            AF_INET if length >= size_of::<sockaddr_in>() => {
+                require(fits, EAFNOSUPPORT)?;
+                let ip = u32::from_be(field!(bytes, sockaddr_in.sin_addr.s_addr));
+                let port = u16::from_be(field!(bytes, sockaddr_in.sin_port));
+                Ok(SocketAddress::Inet(SocketAddrV4::new(ip.into(), port)))
+            }
+            AF_UNIX if fits && length <= size_of::<sockaddr_un>() => {
+                let end = rest.iter().position(|byte| *byte == 0).filter(|end| *end > 0);
+                Ok(SocketAddress::Unix(rest[..end.unwrap_or(rest.len())].to_vec()))
+            }
+            AF_NETLINK if fits => Ok(SocketAddress::Netlink(0)),
+            _ => Err(EINVAL),
+        }
+    }
+
     pub(super) fn bytes(&self) -> Vec<u8> {
         match self {
-            Address::Inet(it) => {
-                [&[AF_INET as u8, 0][..], &it.port().to_be_bytes(), &it.ip().octets(), &[0; 8]]
-                    .concat()
+            SocketAddress::Inet(it) => {
+                let address = encode!(sockaddr_in {
+                    sin_family: AF_INET,
+                    sin_port: it.port().to_be(),
+                    sin_addr: it.ip().to_bits().to_be()
+                });
+                address.to_vec()
             }
-            Address::Unix(name) => {
+            SocketAddress::Unix(name) => {
                 let is_path = name.first().is_some_and(|byte| *byte != 0);
                 [&[AF_UNIX as u8, 0][..], name, &[0][..is_path.into()]].concat()
             }
-            Address::Netlink(port) => [AF_NETLINK as u32, *port, 0].map(u32::to_le_bytes).concat(),
+            SocketAddress::Netlink(port) => {
+                encode!(sockaddr_nl { nl_family: AF_NETLINK, nl_pid: *port }).to_vec()
+            }
         }
     }
 }
 
 impl Kernel {
-    pub(super) fn read_address(&self, socket: &Socket, [at, length]: [u64; 2]) -> Result<Address> {
-        let length = length as u32 as usize;
-        require(length <= size_of::<sockaddr_storage>(), EINVAL)?;
-        let bytes = self.memory().read(at, length)?;
-        let (family, rest) = bytes.split_first_chunk().ok_or(EINVAL)?;
-        let fits = c_int::from(u16::from_le_bytes(*family)) == socket.family;
-        match (socket.family, rest) {
-            (AF_INET, &[high, low, a, b, c, d, ..]) if length >= size_of::<sockaddr_in>() => {
-                require(fits, EAFNOSUPPORT)?;
-                Ok(Address::Inet(SocketAddrV4::new(
-                    [a, b, c, d].into(),
-                    u16::from_be_bytes([high, low]),
-                )))
-            }
-            (AF_UNIX, _) if fits && length <= size_of::<sockaddr_un>() => {
-                let end = rest.iter().position(|byte| *byte == 0).filter(|end| *end > 0);
-                Ok(Address::Unix(rest[..end.unwrap_or(rest.len())].to_vec()))
-            }
-            (AF_NETLINK, _) if fits => Ok(Address::Netlink(0)),
-            _ => Err(EINVAL),
-        }
+    pub(super) fn read_address(&self, socket: &Socket, from: Buffer) -> Result<SocketAddress> {
+        SocketAddress::read(self.memory(), socket.family, from)
     }
 
     /// Writes as much of it as fits, and its whole length.
     pub(super) fn write_address(
         &self,
-        [at, length_at]: [u64; 2],
-        address: Option<&Address>,
+        ResultBuffer { at, length_at }: ResultBuffer,
+        address: Option<&SocketAddress>,
     ) -> Result {
         let (bytes, room) =
-            (address.map(Address::bytes).unwrap_or_default(), self.room_at(length_at)?);
+            (address.map(SocketAddress::bytes).unwrap_or_default(), self.room_at(length_at)?);
         self.memory().write(at, &bytes[..room.min(bytes.len())])?;
         self.memory().write(length_at, &(bytes.len() as u32).to_le_bytes()).map(|()| 0)
     }
 
-    pub(super) fn room_at(&self, length_at: u64) -> Result<usize> {
+    pub(super) fn room_at(&self, length_at: Address) -> Result<usize> {
         usize::try_from(self.memory().int(length_at)? as i32).or(Err(EINVAL))
     }
 }

@@ -1,8 +1,8 @@
 //! The interfaces `lo` and `eth0`. Servers list them to find their own address: see rtnetlink(7) and netdevice(7).
 
-use crate::kernel::socket::{Address, Role, Socket};
+use crate::abi::*;
+use crate::kernel::socket::{Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result};
-use libc::*;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
 /// Both networks have 8 fixed bits.
@@ -20,14 +20,14 @@ struct Interface {
 }
 
 fn attribute(kind: u16, value: &[u8]) -> Vec<u8> {
-    let mut bytes =
-        [&(4 + value.len() as u16).to_le_bytes()[..], &kind.to_le_bytes(), value].concat();
+    let head = encode!(nlattr { nla_len: size_of::<nlattr>() + value.len(), nla_type: kind });
+    let mut bytes = [&head, value].concat();
     bytes.resize(bytes.len().next_multiple_of(4), 0);
     bytes
 }
 
 fn address(ip: Ipv4Addr) -> Vec<u8> {
-    Address::Inet(SocketAddrV4::new(ip, 0)).bytes()
+    SocketAddress::Inet(SocketAddrV4::new(ip, 0)).bytes()
 }
 
 impl Interface {
@@ -38,18 +38,17 @@ impl Interface {
 
     /// An `ifinfomsg` with its attributes.
     fn link(&self) -> Vec<u8> {
-        let head = [u32::from(self.hardware) << 16, self.index, self.flags as u32, 0]
-            .map(u32::to_le_bytes)
-            .concat();
+        let head =
+            encode!(LinkMessage { hardware: self.hardware, index: self.index, flags: self.flags });
         let (name, mac) = (attribute(IFLA_IFNAME, self.name), attribute(IFLA_ADDRESS, &self.mac()));
-        [head, name, mac, attribute(IFLA_MTU, &MTU.to_le_bytes())].concat()
+        [head.to_vec(), name, mac, attribute(IFLA_MTU, &MTU.to_le_bytes())].concat()
     }
 
     /// An `ifaddrmsg` with its attributes.
     fn address(&self) -> Vec<u8> {
-        let head = [[AF_INET as u8, PREFIX, 0, 0], self.index.to_le_bytes()].concat();
+        let head = encode!(AddressMessage { family: AF_INET, prefix: PREFIX, index: self.index });
         let ips = [IFA_ADDRESS, IFA_LOCAL].map(|kind| attribute(kind, &self.ip.octets())).concat();
-        [head, ips, attribute(IFA_LABEL, self.name)].concat()
+        [head.to_vec(), ips, attribute(IFA_LABEL, self.name)].concat()
     }
 
     /// An `ifreq` with its address.
@@ -87,21 +86,28 @@ impl Kernel {
         };
         let port = self.pid() as u32;
         let message = |kind: u16, body: &[u8]| {
-            let head = [16 + body.len() as u32, u32::from(kind) | (NLM_F_MULTI as u32) << 16]
-                .map(u32::to_le_bytes);
-            [head.as_flattened(), &request[8..12], &port.to_le_bytes(), body].concat()
+            let head = encode!(nlmsghdr {
+                nlmsg_len: size_of::<nlmsghdr>() + body.len(),
+                nlmsg_type: kind,
+                nlmsg_flags: NLM_F_MULTI,
+                nlmsg_seq: field!(request, nlmsghdr.nlmsg_seq),
+                nlmsg_pid: port
+            });
+            [&head, body].concat()
         };
-        let list = self.interfaces().map(|it| match (request[4].into(), request[16].into()) {
+        let kind = field!(request, nlmsghdr.nlmsg_type) & 0xff;
+        let family = c_int::from(request[size_of::<nlmsghdr>()]);
+        let list = self.interfaces().map(|it| match (kind, family) {
             (RTM_GETLINK, _) => message(RTM_NEWLINK, &it.link()),
             (RTM_GETADDR, AF_UNSPEC | AF_INET) => message(RTM_NEWADDR, &it.address()),
             _ => Vec::new(),
         });
         let answer = [list.concat(), message(NLMSG_DONE as u16, &[0; 4])].concat();
-        queue.borrow_mut().0.push_back((Address::Netlink(0), answer));
+        queue.borrow_mut().0.push_back((SocketAddress::Netlink(0), answer));
         queue.borrow_mut().1 = self.stir();
     }
 
-    pub(super) fn interface_ioctl(&mut self, request: u64, at: u64) -> Result {
+    pub(super) fn interface_ioctl(&mut self, request: Ioctl, at: Address) -> Result {
         let (memory, all) = (self.memory(), self.interfaces());
         let named = || {
             let name = memory.read(at, IFNAMSIZ)?;
@@ -109,15 +115,17 @@ impl Kernel {
         };
         let value = match request {
             SIOCGIFCONF => {
-                let [room, list] = memory.words(at)?;
+                let head = memory.read_struct::<InterfaceList>(at)?;
+                let room = field!(head, InterfaceList.length);
+                let list = field!(head, InterfaceList.entries);
                 let count =
-                    if list == 0 { all.len() } else { room as u32 as usize / size_of::<ifreq>() };
+                    if list.is_null() { all.len() } else { room as usize / size_of::<ifreq>() };
                 let bytes = Vec::from_iter(all.iter().take(count).flat_map(Interface::entry));
                 memory.write_if_asked(list, &bytes)?;
                 return memory.write(at, &(bytes.len() as u32).to_le_bytes()).map(|()| 0);
             }
             SIOCGIFNAME => {
-                let index = memory.int(at.wrapping_add(IFNAMSIZ as u64))?;
+                let index = memory.int(at + IFNAMSIZ as u64)?;
                 return memory
                     .write(at, all.iter().find(|it| it.index == index).ok_or(ENODEV)?.name)
                     .map(|()| 0);

@@ -1,24 +1,52 @@
 //! `send`, `recv` and their variants.
 
+use crate::abi::*;
 use crate::calls::transfer::{Buffers, Parts};
 use crate::kernel::descriptor::Description;
 use crate::kernel::network::address_of;
 use crate::kernel::pipe::{SOCKET_CAPACITY, Stream};
-use crate::kernel::socket::{Address, Role, Socket};
+use crate::kernel::socket::{Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
-use libc::*;
+use crate::real::Memory;
+use std::mem::offset_of;
 use std::rc::Rc;
 
 /// The places of fields in a `msghdr`.
-const NAME_LENGTH: u64 = 8;
-const CONTROL_LENGTH: u64 = 40;
+const NAME_LENGTH: u64 = offset_of!(msghdr, msg_namelen) as u64;
+const CONTROL_LENGTH: u64 = offset_of!(msghdr, msg_controllen) as u64;
+
+/// What a `msghdr` points to.
+pub struct Header {
+    name: Buffer,
+    pub buffers: Buffers,
+    control: Buffer,
+}
+
+impl Header {
+    pub fn read(memory: Memory, at: Address) -> Result<Header> {
+        let bytes = memory.read_struct::<msghdr>(at)?;
+        let count = field!(bytes, msghdr.msg_iovlen) as u64;
+        require(count <= UIO_MAXIOV as u64, EMSGSIZE)?;
+        Ok(Header {
+            name: Buffer {
+                at: field!(bytes, msghdr.msg_name),
+                length: field!(bytes, msghdr.msg_namelen).into(),
+            },
+            buffers: Buffers::List(field!(bytes, msghdr.msg_iov), count),
+            control: Buffer {
+                at: field!(bytes, msghdr.msg_control),
+                length: field!(bytes, msghdr.msg_controllen) as u64,
+            },
+        })
+    }
+}
 
 /// The number of bytes, whether the message had more, and its sender if it has a name.
-type Received = (i64, bool, Option<Address>);
+type Received = (i64, bool, Option<SocketAddress>);
 
 impl Kernel {
     /// `to` is the place and the length of an address.
-    pub fn sendto(&mut self, fd: u64, buffers: Buffers, flags: c_int, to: [u64; 2]) -> Result {
+    pub fn sendto(&mut self, fd: Fd, buffers: Buffers, flags: c_int, to: Buffer) -> Result {
         let description = self.description(fd)?;
         description.socket()?;
         self.send(&description, &buffers.parts(self.memory())?, flags, to)
@@ -29,7 +57,7 @@ impl Kernel {
         description: &Rc<Description>,
         parts: &Parts,
         flags: c_int,
-        to: [u64; 2],
+        to: Buffer,
     ) -> Result {
         let socket = description.socket()?;
         if flags & MSG_OOB != 0 {
@@ -41,9 +69,9 @@ impl Kernel {
             (Role::Pair(stream), ..) => {
                 return self.write_stream(description, &stream, parts, flags);
             }
-            (_, AF_NETLINK, _) => Address::Netlink(0),
+            (_, AF_NETLINK, _) => SocketAddress::Netlink(0),
             (_, AF_INET, SOCK_STREAM) => return Err(self.broken_pipe(flags)),
-            (_, _, SOCK_DGRAM) if to[0] != 0 && to[1] as u32 != 0 => {
+            (_, _, SOCK_DGRAM) if !to.at.is_null() && to.length as u32 != 0 => {
                 self.read_address(socket, to)?
             }
             (_, family, _) => socket.peer.borrow().clone().ok_or(if family == AF_INET {
@@ -57,9 +85,9 @@ impl Kernel {
         let bytes = parts.gather(0, parts.length())?;
         require(bytes.len() == parts.length(), EFAULT)?;
         match to {
-            Address::Inet(to) => self.send_udp(description, to, &bytes)?,
-            Address::Unix(to) => self.send_unix(description, &to, &bytes, flags)?,
-            Address::Netlink(_) => self.answer_netlink(socket, &bytes),
+            SocketAddress::Inet(to) => self.send_udp(description, to, &bytes)?,
+            SocketAddress::Unix(to) => self.send_unix(description, &to, &bytes, flags)?,
+            SocketAddress::Netlink(_) => self.answer_netlink(socket, &bytes),
         }
         Ok(bytes.len() as i64)
     }
@@ -68,14 +96,14 @@ impl Kernel {
         &mut self,
         socket: &Socket,
         peeks: bool,
-    ) -> Option<(Address, Vec<u8>)> {
+    ) -> Option<(SocketAddress, Vec<u8>)> {
         match socket.role() {
             Role::Udp(binding) => {
                 let waiting = &mut self.network.udp.socket(binding).ok()?.waiting;
                 let (from, datagram) =
                     if peeks { waiting.front().cloned() } else { waiting.pop_front() }?;
                 Some((
-                    Address::Inet(address_of((from, datagram.from_port))),
+                    SocketAddress::Inet(address_of((from, datagram.from_port))),
                     datagram.bytes.0.to_vec(),
                 ))
             }
@@ -117,10 +145,10 @@ impl Kernel {
             {
                 return Ok((0, false, None));
             }
-            return self.wait_for(description, flags).map(|count| (count, false, None));
+            return self.wait_for(description, flags);
         };
         let count = parts.fill(&bytes[..bytes.len().min(parts.length())])?;
-        let from = Some(from).filter(|from| *from != Address::Unix(Vec::new()));
+        let from = Some(from).filter(|from| *from != SocketAddress::Unix(Vec::new()));
         Ok((
             if flags & MSG_TRUNC != 0 { bytes.len() as i64 } else { count },
             bytes.len() > parts.length(),
@@ -130,34 +158,30 @@ impl Kernel {
 
     pub fn recvfrom(
         &mut self,
-        fd: u64,
+        fd: Fd,
         buffers: Buffers,
         flags: c_int,
-        address: [u64; 2],
+        address: ResultBuffer,
     ) -> Result {
         let description = self.description(fd)?;
         let (count, _, from) = self.receive(&description, buffers, flags)?;
         self.take_rights(description.socket()?, 0, flags);
-        if address[0] == 0 {
+        if address.at.is_null() {
             Ok(count)
         } else {
             self.write_address(address, from.as_ref()).map(|_| count)
         }
     }
 
-    /// The address, the buffers and the control data of a `msghdr`.
-    fn header(&self, description: &Description, at: u64) -> Result<([u64; 2], Buffers, [u64; 2])> {
+    fn header(&self, description: &Description, at: Address) -> Result<Header> {
         description.socket()?;
-        let [name, name_length, list, count, control, control_length, _] =
-            self.memory().words(at)?;
-        require(count <= UIO_MAXIOV as u64, EMSGSIZE)?;
-        Ok(([name, name_length], Buffers::List(list, count), [control, control_length]))
+        Header::read(self.memory(), at)
     }
 
-    pub fn sendmsg(&mut self, fd: u64, at: u64, flags: c_int) -> Result {
+    pub fn sendmsg(&mut self, fd: Fd, at: Address, flags: c_int) -> Result {
         let description = self.description(fd)?;
-        let (to, buffers, [control, length]) = self.header(&description, at)?;
-        let passed = self.read_rights(control, length)?;
+        let Header { name: to, buffers, control } = self.header(&description, at)?;
+        let passed = self.read_rights(control)?;
         if passed.is_empty() || self.thread().progress > 0 {
             return self.sendto(fd, buffers, flags, to);
         }
@@ -173,15 +197,18 @@ impl Kernel {
         result
     }
 
-    pub fn recvmsg(&mut self, fd: u64, at: u64, flags: c_int) -> Result {
+    pub fn recvmsg(&mut self, fd: Fd, at: Address, flags: c_int) -> Result {
         let description = self.description(fd)?;
-        let ([name, _], buffers, [control_at, room]) = self.header(&description, at)?;
+        let Header { name, buffers, control: room } = self.header(&description, at)?;
         let (count, is_cut, from) = self.receive(&description, buffers, flags)?;
-        let (control, lacks) = self.take_rights(description.socket()?, room, flags);
-        if name != 0 {
-            self.write_address([name, at + NAME_LENGTH], from.as_ref())?;
+        let (control, lacks) = self.take_rights(description.socket()?, room.length, flags);
+        if !name.at.is_null() {
+            self.write_address(
+                ResultBuffer { at: name.at, length_at: at + NAME_LENGTH },
+                from.as_ref(),
+            )?;
         }
-        self.memory().write(control_at, &control)?;
+        self.memory().write(room.at, &control)?;
         let flags = flags & MSG_CMSG_CLOEXEC
             | if is_cut { MSG_TRUNC } else { 0 }
             | if lacks { MSG_CTRUNC } else { 0 };
@@ -192,16 +219,20 @@ impl Kernel {
     /// `sendmmsg` and `recvmmsg`. They wait only for the first message.
     pub fn each_message(
         &mut self,
-        [fd, at, count, flags]: [u64; 4],
-        call: fn(&mut Kernel, u64, u64, c_int) -> Result,
+        fd: Fd,
+        at: Address,
+        count: u32,
+        flags: c_int,
+        call: fn(&mut Kernel, Fd, Address, c_int) -> Result,
     ) -> Result {
-        let count = u64::from((count as u32).min(UIO_MAXIOV as u32));
+        let count = u64::from(count.min(UIO_MAXIOV as u32));
         for done in 0..count {
             let at = at + done * size_of::<mmsghdr>() as u64;
-            match call(self, fd, at, flags as c_int | if done > 0 { MSG_DONTWAIT } else { 0 }) {
-                Ok(length) => self
-                    .memory()
-                    .write(at + size_of::<msghdr>() as u64, &(length as u32).to_le_bytes())?,
+            match call(self, fd, at, flags | if done > 0 { MSG_DONTWAIT } else { 0 }) {
+                Ok(length) => self.memory().write(
+                    at + offset_of!(mmsghdr, msg_len) as u64,
+                    &(length as u32).to_le_bytes(),
+                )?,
                 Err(error) => return if done == 0 { Err(error) } else { Ok(done as i64) },
             }
             self.thread().progress = 0;

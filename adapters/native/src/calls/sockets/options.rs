@@ -1,12 +1,12 @@
 //! The options of socket(7), ip(7) and tcp(7). All are stored. Those for timeouts, for lingering and for the reuse of
 //! ports have an effect; the others tune what the simulation does not have.
 
+use crate::abi::*;
 use crate::calls::time::Unit;
 use crate::kernel::pipe::SOCKET_CAPACITY;
 use crate::kernel::socket::{Role, Socket};
 use crate::kernel::{Kernel, Result, require};
-use crate::real::{USER, pair, words};
-use libc::*;
+use crate::real::{USER, words};
 use sim_core::Span;
 use sockets::tcp::{Keepalive, Timeouts};
 
@@ -35,13 +35,19 @@ fn size(socket: &Socket, name: Name) -> Result<usize> {
     }
 }
 
+/// The first 16 bytes of an option, as a socket stores them.
+fn stored(bytes: &[u8]) -> [u64; 2] {
+    let byte = |at: usize| bytes.get(at).copied().unwrap_or(0);
+    [0, 8].map(|start| u64::from_le_bytes(std::array::from_fn(|at| byte(start + at))))
+}
+
 fn value(socket: &Socket, name: Name) -> [u64; 2] {
     let usual = match name {
         (SOL_SOCKET, SO_SNDBUF | SO_RCVBUF) => SOCKET_CAPACITY as u64,
         (SOL_SOCKET, SO_RCVLOWAT | SO_SNDLOWAT) => 1,
         // Without a peer there is no user. Zeros would mean root.
         (SOL_SOCKET, SO_PEERCRED) if !socket.has(SO_PEERCRED) => {
-            return [pair(0, u32::MAX), u32::MAX.into()];
+            return stored(&encode!(ucred { uid: u32::MAX, gid: u32::MAX }));
         }
         (SOL_IP, IP_TTL) => 64,
         (SOL_TCP, TCP_KEEPIDLE) => 7_200,
@@ -56,26 +62,26 @@ fn value(socket: &Socket, name: Name) -> [u64; 2] {
 impl Socket {
     /// Sets what `SO_PEERCRED` reports. As on Linux, a listener stores its own process for its clients.
     pub(super) fn set_peer_process(&self, pid: pid_t) {
-        self.options
-            .borrow_mut()
-            .insert((SOL_SOCKET, SO_PEERCRED), [pair(pid as u32, USER), USER.into()]);
+        self.options.borrow_mut().insert(
+            (SOL_SOCKET, SO_PEERCRED),
+            stored(&encode!(ucred { pid: pid, uid: USER, gid: USER })),
+        );
     }
 
     /// The time of `SO_RCVTIMEO` or `SO_SNDTIMEO`.
     pub fn timeout(&self, name: c_int) -> Option<u64> {
-        Unit::Micro.read(self.option(SOL_SOCKET, name)).ok().filter(|time| *time > 0)
+        let [seconds, micros] = self.option(SOL_SOCKET, name);
+        Unit::Micro.nanoseconds(seconds as i64, micros as i64).ok().filter(|time| *time > 0)
     }
 }
 
 impl Kernel {
-    pub fn setsockopt(&mut self, fd: u64, name: Name, at: u64, length: c_int) -> Result {
+    pub fn setsockopt(&mut self, fd: Fd, name: Name, at: Address, length: c_int) -> Result {
         let description = self.description(fd)?;
         let socket = description.socket()?;
         let size = size(socket, name)?;
         require(length >= if name.0 == SOL_IP { 0 } else { size as c_int }, EINVAL)?;
-        let mut bytes = self.memory().read(at, size.min(length as usize))?;
-        bytes.resize(16, 0);
-        let [first, second] = [0, 1].map(|place| u64::from_le_bytes(bytes.as_chunks().0[place]));
+        let [first, second] = stored(&self.memory().read(at, size.min(length as usize))?);
         let first = match name {
             (
                 SOL_SOCKET,
@@ -104,7 +110,7 @@ impl Kernel {
         Ok(0)
     }
 
-    pub fn getsockopt(&mut self, fd: u64, name: Name, at: u64, length_at: u64) -> Result {
+    pub fn getsockopt(&mut self, fd: Fd, name: Name, at: Address, length_at: Address) -> Result {
         /// The states of TCP.
         const ESTABLISHED: c_int = 1;
         const CLOSED: c_int = 7;
@@ -119,7 +125,9 @@ impl Kernel {
                 number(if socket.kind == SOCK_STREAM { IPPROTO_TCP } else { IPPROTO_UDP })
             }
             (SOL_SOCKET, SO_ACCEPTCONN) => number(socket.listens().into()),
-            (SOL_SOCKET, SO_ERROR) => number(self.take_error(socket).unwrap_or(0)),
+            (SOL_SOCKET, SO_ERROR) => {
+                number(self.take_error(socket).and_then(Error::number).unwrap_or(0))
+            }
             (SOL_TCP, TCP_INFO) if socket.listens() => number(LISTENING),
             (SOL_TCP, TCP_INFO) => {
                 number(if self.is_connected(socket) { ESTABLISHED } else { CLOSED })

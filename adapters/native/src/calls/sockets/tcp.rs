@@ -1,11 +1,11 @@
 //! tcp(7), on the connections of the crate `sockets`.
 
+use crate::abi::*;
 use crate::calls::transfer::Parts;
 use crate::kernel::descriptor::Description;
 use crate::kernel::network::address_of;
-use crate::kernel::socket::{ANYWHERE, Address, Role, binding_of};
+use crate::kernel::socket::{ANYWHERE, Role, SocketAddress, binding_of};
 use crate::kernel::{Kernel, Result, require};
-use libc::*;
 use sockets::tcp::SocketId;
 use sockets::{Binding, Scope};
 use std::io::IoSlice;
@@ -25,15 +25,18 @@ impl Kernel {
     }
 
     /// The next connection, with its own address and that of its peer.
-    pub(super) fn accept_tcp(&mut self, binding: Binding) -> Option<(Role, Address, Address)> {
+    pub(super) fn accept_tcp(
+        &mut self,
+        binding: Binding,
+    ) -> Option<(Role, SocketAddress, SocketAddress)> {
         let Poll::Ready(Ok(ends)) = self.network.tcp.poll_accept(binding, Waker::noop()) else {
             return None;
         };
         let local = SocketAddrV4::new(self.network.source(ends.peer), ends.port);
         Some((
             Role::Tcp(ends.id),
-            Address::Inet(local),
-            Address::Inet(address_of((ends.peer, ends.peer_port))),
+            SocketAddress::Inet(local),
+            SocketAddress::Inet(address_of((ends.peer, ends.peer_port))),
         ))
     }
 
@@ -50,8 +53,8 @@ impl Kernel {
             let ends =
                 self.on_wire(|network, wire| network.tcp.connect(local.port(), peer, None, wire));
             socket.role.replace(Role::Tcp(ends.id));
-            socket.local.replace(Address::Inet(local));
-            socket.peer.replace(Some(Address::Inet(address_of(peer))));
+            socket.local.replace(SocketAddress::Inet(local));
+            socket.peer.replace(Some(SocketAddress::Inet(address_of(peer))));
             socket.is_connecting.set(true);
             self.set_timeouts(socket);
             require(!description.has(O_NONBLOCK), EINPROGRESS)?;

@@ -1,10 +1,10 @@
 //! udp(7), without broadcast and multicast.
 
+use crate::abi::*;
 use crate::kernel::descriptor::Description;
 use crate::kernel::network::{LOOPBACK, address_of};
-use crate::kernel::socket::{ANYWHERE, Address, Role, Socket};
+use crate::kernel::socket::{ANYWHERE, Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
-use libc::*;
 use std::net::SocketAddrV4;
 use std::rc::Rc;
 
@@ -19,7 +19,7 @@ impl Kernel {
         let socket = description.socket()?;
         let source =
             self.network.route(to).map_or(self.network.ip(), |(to, _)| self.network.source(to));
-        socket.local.replace(Address::Inet(SocketAddrV4::new(source, socket.inet().port())));
+        socket.local.replace(SocketAddress::Inet(SocketAddrV4::new(source, socket.inet().port())));
         self.set_peer(socket, Some(to))
     }
 
@@ -30,7 +30,7 @@ impl Kernel {
         {
             queue.peer = only.map(|it| address_of(it).into());
         }
-        socket.peer.replace(peer.map(Address::Inet));
+        socket.peer.replace(peer.map(SocketAddress::Inet));
         Ok(0)
     }
 

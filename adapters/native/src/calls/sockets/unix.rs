@@ -1,21 +1,20 @@
 //! unix(7). A connection is two pipes.
 
 use super::FLAGS;
-use crate::calls::HERE;
+use crate::abi::*;
 use crate::kernel::descriptor::{Description, Object};
 use crate::kernel::network::UnixName;
 use crate::kernel::paths::Entry;
 use crate::kernel::pipe::{Pipe, SOCKET_CAPACITY, Stream};
-use crate::kernel::socket::{Address, Role, Socket};
+use crate::kernel::socket::{Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
-use crate::real::{pair, text_of, words};
-use libc::*;
+use crate::real::text_of;
 use std::rc::Rc;
 
 /// The default of `max_dgram_qlen`.
 const MOST_DATAGRAMS: usize = 512;
 /// The size of a `cmsghdr`, and the most bytes of control data.
-const HEADER: u64 = 16;
+const HEADER: u64 = size_of::<cmsghdr>() as u64;
 const MOST_CONTROL: u64 = 1_024;
 
 fn ends(kind: c_int) -> [Stream; 2] {
@@ -24,7 +23,13 @@ fn ends(kind: c_int) -> [Stream; 2] {
 }
 
 impl Kernel {
-    pub fn socketpair(&mut self, [family, kind, protocol]: [c_int; 3], at: u64) -> Result {
+    pub fn socketpair(
+        &mut self,
+        family: c_int,
+        kind: c_int,
+        protocol: c_int,
+        at: Address,
+    ) -> Result {
         let (flags, kind) = (kind & FLAGS, kind & !FLAGS);
         require([SOCK_STREAM, SOCK_DGRAM, SOCK_SEQPACKET].contains(&kind), EINVAL)?;
         require(family == AF_UNIX, EOPNOTSUPP)?;
@@ -32,7 +37,7 @@ impl Kernel {
         let pid = self.pid();
         let socket = |end| {
             let socket = Socket::new(family, kind, Role::Pair(end));
-            socket.peer.replace(Some(Address::Unix(Vec::new())));
+            socket.peer.replace(Some(SocketAddress::Unix(Vec::new())));
             socket.set_peer_process(pid);
             socket
         };
@@ -41,19 +46,19 @@ impl Kernel {
 
     pub(super) fn bind_unix(&mut self, description: &Rc<Description>, name: Vec<u8>) -> Result<()> {
         let socket = description.socket()?;
-        require(*socket.local.borrow() == Address::Unix(Vec::new()), EINVAL)?;
+        require(*socket.local.borrow() == SocketAddress::Unix(Vec::new()), EINVAL)?;
         let name = if name.is_empty() { format!("\0{:05x}", description.id).into() } else { name };
         let key = if name[0] == 0 {
             UnixName::Abstract(name.clone())
         } else {
-            let found = self.find_text(HERE, &text_of(&name), false)?;
+            let found = self.find_text(Fd::CWD, &text_of(&name), false)?;
             require(found.entry.is_none(), EADDRINUSE)?;
             UnixName::File(self.create_special(&found, S_IFSOCK, "")?)
         };
         self.network.names.retain(|_, it| it.strong_count() > 0);
         require(!self.network.names.contains_key(&key), EADDRINUSE)?;
         self.network.names.insert(key, Rc::downgrade(description));
-        socket.local.replace(Address::Unix(name));
+        socket.local.replace(SocketAddress::Unix(name));
         Ok(())
     }
 
@@ -62,7 +67,7 @@ impl Kernel {
         let key = match name {
             [] => return Err(EINVAL),
             [0, ..] => UnixName::Abstract(name.to_vec()),
-            path => match self.find_text(HERE, &text_of(path), true)?.entry.ok_or(ENOENT)? {
+            path => match self.find_text(Fd::CWD, &text_of(path), true)?.entry.ok_or(ENOENT)? {
                 Entry::Disk(id) => UnixName::File(id),
                 _ => return Err(ECONNREFUSED),
             },
@@ -76,7 +81,7 @@ impl Kernel {
         let target = self.socket_at(&name, socket.kind)?;
         let target = target.socket()?;
         let peer = match (socket.role(), target.role()) {
-            (Role::Mailbox(_), _) => Address::Unix(name),
+            (Role::Mailbox(_), _) => SocketAddress::Unix(name),
             (Role::Fresh, Role::UnixListener(queue)) => {
                 let ([own, other], mut queue) = (ends(socket.kind), queue.borrow_mut());
                 queue.0.push_back((socket.local.borrow().clone(), other));
@@ -107,7 +112,7 @@ impl Kernel {
         };
         let mut queue = queue.borrow_mut();
         if queue.0.len() >= MOST_DATAGRAMS {
-            return self.wait_to_write(description, flags).map(drop);
+            return self.wait_to_write(description, flags);
         }
         queue.0.push_back((description.socket()?.local.borrow().clone(), bytes.to_vec()));
         queue.1 = self.stir();
@@ -115,17 +120,21 @@ impl Kernel {
     }
 
     /// The descriptors in the control data of `sendmsg`. Other control data only tunes a packet.
-    pub(super) fn read_rights(&self, at: u64, length: u64) -> Result<Vec<Rc<Description>>> {
+    pub(super) fn read_rights(
+        &self,
+        Buffer { at, length }: Buffer,
+    ) -> Result<Vec<Rc<Description>>> {
         require(length <= MOST_CONTROL, ENOBUFS)?;
         let (mut passed, mut offset) = (Vec::new(), 0);
         while offset + HEADER <= length {
-            let [size, kind] = self.memory().words(at + offset)?;
+            let head = self.memory().read_struct::<cmsghdr>(at + offset)?;
+            let size = field!(head, cmsghdr.cmsg_len) as u64;
+            let kind = (field!(head, cmsghdr.cmsg_level), field!(head, cmsghdr.cmsg_type));
             require((HEADER..=length - offset).contains(&size), EINVAL)?;
-            for place in (HEADER..size - 3)
-                .step_by(4)
-                .filter(|_| kind == pair(SOL_SOCKET as u32, SCM_RIGHTS as u32))
+            for place in (HEADER..size - 3).step_by(4).filter(|_| kind == (SOL_SOCKET, SCM_RIGHTS))
             {
-                passed.push(self.any_description(self.memory().int(at + offset + place)?.into())?);
+                let fd = Fd(self.memory().int(at + offset + place)? as c_int);
+                passed.push(self.any_description(fd)?);
             }
             offset += size.next_multiple_of(8);
         }
@@ -149,17 +158,19 @@ impl Kernel {
                 && let Ok(fd) = self.free_descriptor(0)
             {
                 self.install(fd, description, flags & MSG_CMSG_CLOEXEC != 0);
-                fds.extend(fd.to_le_bytes());
+                fds.extend(fd.0.to_le_bytes());
             } else {
                 self.release_description(0, description);
                 is_cut = true;
             }
         }
         if !fds.is_empty() {
-            fds.splice(
-                ..0,
-                words(&[HEADER + fds.len() as u64, pair(SOL_SOCKET as u32, SCM_RIGHTS as u32)]),
-            );
+            let head = encode!(cmsghdr {
+                cmsg_len: HEADER + fds.len() as u64,
+                cmsg_level: SOL_SOCKET,
+                cmsg_type: SCM_RIGHTS
+            });
+            fds.splice(..0, head);
             fds.resize(fds.len().next_multiple_of(8).min(room as usize), 0);
         }
         (fds, is_cut)
