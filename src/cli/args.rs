@@ -232,6 +232,9 @@ pub struct Replay {
     /// Write the log and the files of each server or program, at the failure, into this new directory
     #[arg(long, value_name = "DIR")]
     pub dump: Option<PathBuf>,
+    /// With --dump: also write all system calls, as strace does, and the packets of servers with all their bytes
+    #[arg(long, requires = "dump")]
+    pub calls: bool,
     /// Directory in which `last` looks for failure files
     #[arg(long, value_name = "DIR", env = "SPLITBRAIN_FAILURES", default_value = "failures")]
     pub failures: PathBuf,

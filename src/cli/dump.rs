@@ -31,6 +31,7 @@ pub fn check(folder: &Path, runner: &Runner<'_>) -> Result<(), String> {
 /// Writes the state at the first violation, or else at the end. Returns a sentence about it.
 pub fn write(
     folder: &Path,
+    has_calls: bool,
     One { runner, case, outcome, trace, .. }: &One<'_>,
 ) -> Result<String, String> {
     let broken = outcome.findings.iter().filter(|finding| finding.verdict == Verdict::Broken);
@@ -57,7 +58,9 @@ pub fn write(
                 || step.effects.iter().any(|it| matches!(it, TraceEffect::File { .. })))
     };
     let step = steps.iter().rfind(changes_disk).map_or(0, |step| step.number);
-    external::dump_files(folder, step, || drop(runner.run_case(case, Extras::default())))
-        .map_err(wrong)?;
+    let run =
+        || external::dump_files(folder, step, || drop(runner.run_case(case, Extras::default())));
+    let written = if has_calls { external::dump_calls(folder, run) } else { run() };
+    written.map_err(wrong)?;
     Ok(format!("The logs and files at {} are in {}", at.short(), folder.display()))
 }

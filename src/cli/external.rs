@@ -72,7 +72,7 @@ pub fn is_form_of_replies(property: &str) -> bool {
 }
 
 #[cfg(feature = "programs")]
-pub use programs::{dump_files, is_building, is_stuck, seal};
+pub use programs::{dump_calls, dump_files, is_building, is_stuck, seal};
 
 #[cfg(not(feature = "programs"))]
 mod without_programs {
@@ -80,6 +80,12 @@ mod without_programs {
     pub fn seal() {}
     pub fn dump_files(_: &std::path::Path, _: u64, _: impl FnOnce()) -> std::io::Result<()> {
         Ok(())
+    }
+    pub fn dump_calls(
+        _: &std::path::Path,
+        run: impl FnOnce() -> std::io::Result<()>,
+    ) -> std::io::Result<()> {
+        run()
     }
     pub fn as_recorded(_: &super::Failure, _: &mut super::Scenario) {}
     pub fn protocols() -> Vec<super::Catalogue> {

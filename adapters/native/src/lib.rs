@@ -23,6 +23,8 @@ mod machine;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod real;
 
+pub use sim_core::foreign::guest::{Clocks, End};
+
 use sim_core::NodeId;
 use sockets::Packet;
 use std::collections::BTreeMap;
@@ -72,15 +74,6 @@ pub struct Host {
     pub processors: Option<u32>,
 }
 
-/// The clocks of a machine, in nanoseconds.
-#[derive(Clone, Copy, Debug)]
-pub struct Clocks {
-    /// The monotonic clock. It can be 0.
-    pub now: u64,
-    /// The time since 1970. It can jump.
-    pub wall: u64,
-}
-
 /// What a machine did in one turn.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Turn {
@@ -126,19 +119,4 @@ impl std::fmt::Display for ThreadReport {
     fn fmt(&self, to: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(to, "thread \"{}\" ({}) {}", self.name, self.id, self.activity)
     }
-}
-
-/// How a program ends.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum End {
-    /// It exited with this code.
-    Exited(i32),
-    /// It was stopped, for a reason such as "it got the signal SIGSEGV".
-    Crashed(String),
-    /// It reached the limit of work without waiting.
-    NeverWaits,
-    /// It needed more than [`MOST_MEMORY`].
-    OutOfMemory,
-    /// It wrote more than [`MOST_OUTPUT`].
-    TooMuchOutput,
 }

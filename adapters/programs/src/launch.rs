@@ -7,6 +7,7 @@
 //! | `guest` `stage` | a running program: natively, as WebAssembly, in lock step, or in real time; where it starts |
 //! | `output` | its lines |
 //! | `dump` | copies the simulated disks and the logs of calls into a folder |
+//! | `threads` | says where the threads of a machine wait |
 
 pub mod dump;
 pub mod guest;
@@ -14,3 +15,4 @@ pub mod options;
 pub mod output;
 pub mod program;
 pub mod stage;
+pub mod threads;

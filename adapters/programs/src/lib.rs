@@ -15,7 +15,7 @@ mod server;
 mod workload;
 
 #[doc(hidden)]
-pub use launch::dump::dump_files;
+pub use launch::dump::{dump_calls, dump_files};
 pub use launch::guest::is_stuck;
 pub use launch::options::Options;
 #[doc(hidden)]

@@ -96,7 +96,7 @@ fn show(
     let one = One { runner, case, outcome: &outcome, trace: &trace, reproduce };
     wanted.write(app, &one, &Path::to_path_buf)?;
     if let Some(folder) = &args.dump {
-        let done = dump::write(folder, &one)?;
+        let done = dump::write(folder, args.calls, &one)?;
         if !app.is_json() {
             app.say(&done);
         }

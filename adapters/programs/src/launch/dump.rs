@@ -1,16 +1,19 @@
-//! Copies the simulated disks of all nodes at one step of a run into a real folder.
+//! Copies the simulated disks of all nodes at one step of a run into a real folder, and logs their calls there.
 
 use sim_core::files::{FileId, FileSystem};
 use sim_core::{Invariant, NodeId, Nodes, Process, Step, Violation};
 use std::cell::RefCell;
+use std::collections::btree_map::{BTreeMap, Entry};
+use std::fmt::Display;
 use std::fs::{self, File};
-use std::io::{self, Seek as _, SeekFrom, Write as _};
+use std::io::{self, BufWriter, Seek as _, SeekFrom, Write as _};
 use std::path::{Path, PathBuf};
 
 const PAGE: usize = 4_096;
 
 thread_local! {
     static WANTED: RefCell<Option<(u64, PathBuf)>> = const { RefCell::new(None) };
+    static CALLS: RefCell<Option<Calls>> = const { RefCell::new(None) };
     static RESULT: RefCell<io::Result<()>> = const { RefCell::new(Ok(())) };
 }
 
@@ -24,6 +27,58 @@ pub fn dump_files(folder: &Path, step: u64, run: impl FnOnce()) -> io::Result<()
     run();
     WANTED.set(None);
     RESULT.replace(Ok(()))
+}
+
+struct Calls {
+    folder: PathBuf,
+    files: BTreeMap<String, BufWriter<File>>,
+    result: io::Result<()>,
+}
+
+impl Calls {
+    fn write(&mut self, name: &str, lines: Vec<String>) -> io::Result<()> {
+        let file = match self.files.entry(name.to_owned()) {
+            Entry::Occupied(entry) => entry.into_mut(),
+            Entry::Vacant(entry) => {
+                entry.insert(BufWriter::new(File::create_new(self.folder.join(name))?))
+            }
+        };
+        lines.iter().try_for_each(|line| writeln!(file, "{line}"))
+    }
+}
+
+/// Calls `run`, and writes `folder/NODE.calls` and `folder/NODE.packets`.
+///
+/// # Errors
+///
+/// If `run` fails, a file cannot be written, or no machine made a system call.
+#[doc(hidden)]
+pub fn dump_calls(folder: &Path, run: impl FnOnce() -> io::Result<()>) -> io::Result<()> {
+    CALLS.set(Some(Calls { folder: folder.to_owned(), files: BTreeMap::new(), result: Ok(()) }));
+    let done = run();
+    let Calls { mut files, result, .. } = CALLS.take().expect("it was set");
+    done.and(result)?;
+    if files.is_empty() {
+        return Err(io::Error::other("--calls is only for Linux executables in virtual time"));
+    }
+    files.values_mut().try_for_each(BufWriter::flush)
+}
+
+pub fn wants_calls() -> bool {
+    CALLS.with_borrow(Option::is_some)
+}
+
+/// Adds lines to the file of a machine, if `--calls` was given.
+pub fn write_lines(machine: &dyn Display, ending: &str, lines: impl FnOnce() -> Vec<String>) {
+    CALLS.with_borrow_mut(|calls| {
+        if let Some(calls) = calls.as_mut().filter(|it| it.result.is_ok()) {
+            calls.result = calls.write(&format!("{machine}.{ending}"), lines());
+        }
+    });
+}
+
+pub fn write_calls(name: &dyn Display, machine: &mut native::Machine) {
+    write_lines(name, "calls", || machine.take_call_log());
 }
 
 /// It checks nothing, but only an observer sees the disks of nodes that are down.

@@ -44,6 +44,11 @@ pub trait Guest {
         Vec::new()
     }
 
+    /// Lines about what its threads do, if the engine knows it.
+    fn threads(&self) -> String {
+        String::new()
+    }
+
     fn remains(&self) -> Option<Remains> {
         None
     }

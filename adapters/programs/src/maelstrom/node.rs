@@ -44,6 +44,8 @@ struct Running {
     epoch: u64,
     wake: Option<Time>,
     has_written: bool,
+    /// Whether it has failed because it does not answer, or never waits.
+    hangs: bool,
     stdout: Lines,
     log: Log,
     allowance: Allowance,
@@ -67,8 +69,9 @@ impl Node {
     fn step(&self, ctx: &mut Ctx, event: impl FnOnce(&mut Running, &mut Ctx) -> Step) {
         let node = &mut *self.0.get();
         if let Err(why) = event(node, ctx).and_then(|()| node.read_inbox(ctx)) {
-            node.guest = None;
-            run::with(|run| run.last_output = Some(node.log.last_output()));
+            let threads = node.guest.take().map(|guest| guest.threads()).unwrap_or_default();
+            let threads = if node.hangs { &threads } else { "" };
+            run::with(|run| run.last_output = Some(node.log.last_output() + threads));
             ctx.abort(format!("{} {why}", ctx.id()));
         }
     }
@@ -115,6 +118,7 @@ impl Running {
                 }
                 _ => String::new(),
             };
+            self.hangs = *end == native::End::NeverWaits;
             return Err(guest::describe(end, &after));
         }
         for line in self.stdout.add(&turn.stdout).ok_or_else(Lines::too_long)? {
@@ -188,6 +192,7 @@ impl Running {
         if let Some(greeting) =
             self.greetings.front().filter(|_| self.seconds_waited >= GREETING_SECONDS)
         {
+            self.hangs = true;
             let unfinished =
                 self.stdout.take().map(|line| format!(" It wrote {} without one.", quoted(&line)));
             return Err(format!(
@@ -281,6 +286,7 @@ impl Process for Node {
             id: ctx.id(),
             guest: None,
             has_written: false,
+            hangs: false,
             epoch: EPOCH + ctx.rng().below(1_000_000),
             wake: None,
             stdout: Lines::default(),

@@ -5,10 +5,12 @@ use super::progress;
 use super::roles::Start;
 use crate::json::printable;
 use crate::launch::output::{Lines, is_reason};
+use crate::launch::{dump, threads};
 use crate::workload::run;
 use native::{Clocks, End, Host, Job, MOST_MEMORY, Machine, Turn};
-use sim_core::Time;
 use sim_core::logs::{self, Weight};
+use sim_core::{NodeId, Time};
+use sockets::Packet;
 use std::collections::{BTreeMap, VecDeque};
 
 /// Wall clocks start with the year 2025, so that the times in a log are those of the run.
@@ -24,6 +26,7 @@ const KEPT: usize = 1_000;
 const ERRORS: usize = 2;
 
 pub struct Computer {
+    id: NodeId,
     pub machine: Machine,
     /// What its wall clock adds to that of the world. Programs seed generators with the time, so no two are equal.
     epoch: u64,
@@ -34,11 +37,17 @@ pub struct Computer {
 impl Computer {
     pub fn new(processors: Option<u32>, ctx: &mut Ctx) -> Result<Computer, Stop> {
         let clients = progress::with(|it| it.roles.clients.len() as u32);
-        let machine = Machine::on_network(
+        let mut machine = Machine::on_network(
             Host { id: ctx.id(), nodes: ctx.nodes(), clients, processors },
             ctx.rng().bits(),
         )?;
-        Ok(Computer { machine, epoch: EPOCH + ctx.rng().below(100_000), alarm: Time::NEVER })
+        machine.log_calls(dump::wants_calls());
+        Ok(Computer {
+            id: ctx.id(),
+            machine,
+            epoch: EPOCH + ctx.rng().below(100_000),
+            alarm: Time::NEVER,
+        })
     }
 
     pub fn spawn(&mut self, start: &Start, is_main: bool) -> Result<Job, Stop> {
@@ -57,6 +66,10 @@ impl Computer {
             run::with(|run| run.notes.add(refusal, [ctx.id().to_string()]));
             ctx.log(format!("({} {refusal})", ctx.id()));
         }
+        dump::write_calls(&self.id, &mut self.machine);
+        dump::write_lines(&self.id, "packets", || {
+            turn.packets.iter().map(|(to, packet)| whole(ctx.now(), *to, packet)).collect()
+        });
         turn.packets.drain(..).for_each(|(to, packet)| ctx.send(to, packet));
         self.wake_at(turn.wake.map_or(Time::NEVER, Time), ctx);
         turn
@@ -69,6 +82,22 @@ impl Computer {
             ctx.set_timer(Wake, at.since(ctx.now()));
         }
     }
+}
+
+/// Only the verdict shows whether a node hung, and the machines are gone by then.
+impl Drop for Computer {
+    fn drop(&mut self) {
+        if !self.id.is_client() && !std::thread::panicking() {
+            progress::with(|it| it.threads.insert(self.id, threads::describe(&self.machine)));
+        }
+    }
+}
+
+/// A packet with all its bytes.
+fn whole(at: Time, to: NodeId, packet: &Packet) -> String {
+    let bytes = packet.message().map(|message| format!(" \"{}\"", message.bytes.escape_ascii()));
+    let (seconds, kind) = (at.0 as f64 / 1e9, Packet::KINDS[packet.kind()]);
+    format!("{seconds:.6} {kind} to {to}, {packet}{}", bytes.unwrap_or_default())
 }
 
 /// How a program ended, as the rest of a sentence about it.

@@ -2,15 +2,16 @@
 
 use super::installed::{self, Installed};
 use super::roles::Roles;
-use crate::workload::{Cluster, run};
+use crate::workload::{Cluster, FINAL_READS, NODES_RECOVER, run};
 use common::catalogue::{added_options, base_options};
 use common::{FirstRandom, Job, RunOutput};
 use native::Unwritten;
 use sim_core::fault::{Disturbs, FaultId, FaultKind, PlannedFault};
 use sim_core::observe::FaultPhase;
-use sim_core::outcome::{Finding, Verdict};
+use sim_core::outcome::{Finding, LIKELY_CAUSE, Verdict};
 use sim_core::{FaultStep, Highlight, NodeId, Time};
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
@@ -21,6 +22,8 @@ pub struct Progress {
     pub(super) installed: Arc<Installed>,
     pub(super) roles: Roles,
     pub(super) nodes: Vec<Past>,
+    /// What the threads of each node did last.
+    pub(super) threads: BTreeMap<NodeId, String>,
     pub(super) healed: Time,
     pub(super) has_faults: bool,
     /// The faults from this id on occur only after the start.
@@ -184,6 +187,13 @@ impl Progress {
                     .insert(trace.highlights.partition_point(|it| it.at <= one.at), one.clone());
             }
         }
+        let is_hang = |one: &&mut Finding| {
+            one.verdict == Verdict::Broken
+                && [NODES_RECOVER.name, FINAL_READS].contains(&&*one.property)
+        };
+        for finding in outcome.findings.iter_mut().filter(is_hang) {
+            finding.why += self.threads_of_first(&finding.why);
+        }
         if let Some(kind) = self.fatal_damage {
             for finding in outcome.findings.iter_mut().filter(|one| one.property == "no-panic") {
                 (finding.promised, finding.beyond) = (false, vec![kind]);
@@ -219,11 +229,20 @@ impl Progress {
             property,
             verdict,
             promised: true,
-            why,
+            why: format!("{why}{}", self.threads_of_first(&why)),
             at: None,
             step: None,
             beyond: Vec::new(),
         });
+    }
+
+    /// The threads of the first node that a sentence names outside of quotes and of its likely cause.
+    fn threads_of_first(&self, why: &str) -> &str {
+        let sentence = why.split(LIKELY_CAUSE).next().unwrap_or_default();
+        let mut words = sentence.split('`').step_by(2).flat_map(str::split_whitespace);
+        let found =
+            words.find_map(|word| self.threads.iter().find(|(node, _)| node.to_string() == word));
+        found.filter(|_| !sentence.contains("exited with code")).map_or("", |(_, threads)| threads)
     }
 
     /// What made the run gentler than its scenario looks.

@@ -26,6 +26,7 @@ pub struct Supervisor {
     role: Rc<Role>,
     on_exit: OnExit,
     has_journal: bool,
+    has_one_processor: bool,
     /// The setup, and after it the server.
     service: Task,
     command: Task,
@@ -78,6 +79,7 @@ impl Supervisor {
             id: ctx.id(),
             on_exit: options.on_exit,
             has_journal: options.journal != Some(false),
+            has_one_processor: options.processors == Some(1),
             service: Task { start: role.at, ..Task::default() },
             command: Task::default(),
             role,
@@ -267,9 +269,13 @@ impl Supervisor {
             (format!("{} {}", self.id, describe(end)), self.service.log.last_output());
         if *end == End::NeverWaits {
             // It may only wait for another of its threads, which runs at the same time on a real machine.
-            Stop::GivenUp(format!(
-                "{what}. If a thread spins until another one runs, try processors = 1{output}"
-            ))
+            let hint = match self.has_one_processor {
+                true => {
+                    "Try processors = 2, and look for an endless loop: `replay --dump DIR --calls` shows the last calls"
+                }
+                false => "If a thread spins until another one runs, try processors = 1",
+            };
+            Stop::GivenUp(format!("{what}. {hint}{output}"))
         } else if is_starting {
             Stop::GivenUp(format!("{what} at its start{output}"))
         } else {

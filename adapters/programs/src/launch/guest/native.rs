@@ -1,11 +1,12 @@
 //! An executable in virtual time: the crate `native` answers its system calls.
 
 use super::{Guest, Remains};
+use crate::launch::{dump, threads};
 use sim_core::files::FileSystem;
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::sync::OnceLock;
-use wasi_host::{Clocks, End, Input, Turn};
+use wasi_host::{Clocks, Input, Turn};
 
 /// A trial start ends after this many turns, even if the program has not waited for input.
 const TRIAL_TURNS: usize = 1_000;
@@ -35,7 +36,9 @@ impl Executable {
     pub fn start(&self, name: &str, seed: u64) -> Result<Native, String> {
         // We hold the files of the host that the guests have opened.
         super::child::allow_many_pipes();
-        Ok(Native { machine: native::Machine::start(&self.0, name, seed)?, refusals: Vec::new() })
+        let mut machine = native::Machine::start(&self.0, name, seed)?;
+        machine.log_calls(dump::wants_calls());
+        Ok(Native { name: name.into(), machine, refusals: Vec::new() })
     }
 
     /// Starts it once, and returns the files of the host that it loads before it waits for input.
@@ -48,7 +51,7 @@ impl Executable {
 pub fn files_at_start(mut machine: native::Machine, mut files: FileSystem) -> Vec<PathBuf> {
     let mut now = 0;
     for _ in 0..TRIAL_TURNS {
-        let turn = machine.turn(native::Clocks { now, wall: now }, &mut files);
+        let turn = machine.turn(Clocks { now, wall: now }, &mut files);
         let Some(wake) = turn.wake.filter(|wake| *wake < now + TRIAL_SLEEP) else { break };
         now = wake;
     }
@@ -56,17 +59,13 @@ pub fn files_at_start(mut machine: native::Machine, mut files: FileSystem) -> Ve
 }
 
 pub struct Native {
+    name: String,
     machine: native::Machine,
     refusals: Vec<String>,
 }
 
 impl Guest for Native {
-    fn turn(
-        &mut self,
-        Clocks { now, wall }: Clocks,
-        input: Input<'_>,
-        files: &mut FileSystem,
-    ) -> Turn {
+    fn turn(&mut self, clocks: Clocks, input: Input<'_>, files: &mut FileSystem) -> Turn {
         match input {
             Input::Line(line) => {
                 [line, "\n"].iter().for_each(|text| self.machine.feed(text.as_bytes()))
@@ -75,20 +74,18 @@ impl Guest for Native {
             Input::Time => {}
         }
         let native::Turn { stdout, stderr, refusals, wake, end, .. } =
-            self.machine.turn(native::Clocks { now, wall }, files);
+            self.machine.turn(clocks, files);
         self.refusals.extend(refusals);
-        let end = end.map(|end| match end {
-            native::End::Exited(code) => End::Exited(code),
-            native::End::Crashed(why) => End::Crashed(why),
-            native::End::NeverWaits => End::NeverWaits,
-            native::End::OutOfMemory => End::OutOfMemory,
-            native::End::TooMuchOutput => End::TooMuchOutput,
-        });
+        dump::write_calls(&self.name, &mut self.machine);
         Turn { stdout, stderr, wake, end }
     }
 
     fn take_refusals(&mut self) -> Vec<String> {
         std::mem::take(&mut self.refusals)
+    }
+
+    fn threads(&self) -> String {
+        threads::describe(&self.machine)
     }
 
     fn remains(&self) -> Option<Remains> {
