@@ -379,6 +379,21 @@ const NAMES: [&str; 14] = [
 ];
 
 #[test]
+fn the_parts_for_programs_form_no_circle() {
+    let parts = [("launch", 0), ("workload", 0), ("maelstrom", 1), ("server", 1)];
+    let mut found = Vec::new();
+    for source in sources() {
+        let name = source.name.strip_prefix("adapters/programs/src/").unwrap_or_default();
+        let Some(own) = parts.iter().find(|part| name.starts_with(part.0)) else { continue };
+        for (other, _) in parts.iter().filter(|other| *other != own && other.1 >= own.1) {
+            let is_used = source.text.contains(&format!("crate::{other}"));
+            found.extend(is_used.then(|| format!("{} uses {other}", source.name)));
+        }
+    }
+    none("a part uses one beside or above it", &found);
+}
+
+#[test]
 fn the_engine_names_no_protocol_and_no_service() {
     let mut found = Vec::new();
     for source in sources() {

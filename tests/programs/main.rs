@@ -11,16 +11,20 @@
 //! | [`commands`] | the options of Maelstrom; `replay`, `shrink`, `fuzz` and `compare` |
 //! | [`native`] | executables in virtual time |
 //! | [`servers`] | the protocol `server` |
+//! | [`phases`] | the start and the recovery of servers |
+//! | [`causes`] | what a report on servers shows of the cause |
 //! | [`broken`] | programs that do not work |
 //! | [`safety`] | who may start a program, and that none outlives the command |
 
 #![allow(clippy::disallowed_methods)] // tests may look at their environment
 
 mod broken;
+mod causes;
 mod commands;
 mod hardness;
 mod mistakes;
 mod native;
+mod phases;
 mod reports;
 #[path = "../it/room.rs"]
 #[allow(dead_code)]
@@ -140,6 +144,8 @@ fn main() -> ExitCode {
         commands::all(),
         native::all(),
         servers::all(),
+        phases::all(),
+        causes::all(),
         broken::all(),
         safety::all(),
     ];

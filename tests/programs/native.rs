@@ -310,6 +310,9 @@ for line in sys.stdin:
     if crate::Needs::Native.is_met() {
         has(&room.run(&test).ended(1).out, &["lost-element"]);
         room.run(&format!("{test} --twice sync")).ended(0);
+        room.run(&format!("{test} --save s.toml --dry-run")).ended(0);
+        assert!(!room.read("s.toml").contains("engine"));
+        has(&room.run("--allow node.py run s.toml").ended(1).out, &["lost-element"]);
     }
 }
 

@@ -43,16 +43,16 @@ client-args = ["client"]
 
 [variants.v]
 "#;
-const ALLOW: &str = "--allow node --allow sh --allow client.py";
-const POWER_CUT: &str = "faults = [{ at = '2s', crash = 'n1', for = '200ms' }]";
+pub const ALLOW: &str = "--allow node --allow sh --allow client.py";
+pub const POWER_CUT: &str = "faults = [{ at = '2s', crash = 'n1', for = '200ms' }]";
 
-fn room() -> Room {
+pub fn room() -> Room {
     static SERVER: OnceLock<PathBuf> = OnceLock::new();
     room_for(SERVER.get_or_init(|| compile("server")))
 }
 
 /// Runs the scenario with these changes.
-fn run(room: &Room, mistake: &str, changes: &[&str]) -> Said {
+pub fn run(room: &Room, mistake: &str, changes: &[&str]) -> Said {
     room.write(
         "s.toml",
         format!("{SCENARIO}server.values.mistake = '{mistake}'\n{}", changes.join("\n")),

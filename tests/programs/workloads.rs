@@ -60,7 +60,19 @@ fn right_and_wrong(workload: &str, options: &str, [property, reason]: [&str; 2])
     let broken = wrong["broken"].as_array().expect("a list");
     let found = broken.iter().find(|one| one["property"] == property);
     has(found.and_then(|one| one["why"].as_str()).unwrap_or(&wrong.to_string()), &[reason]);
-    assert!(found.is_some(), "{wrong}");
+    let seed = &found.unwrap_or_else(|| panic!("{wrong}"))["seed"];
+    if support::is_full() {
+        let exports = "--export jepsen-edn=h.edn --export jepsen-json=h.json";
+        for (more, code) in [("--nemesis partition", 0), ("wrong", 1)] {
+            room.run(&format!("{test} --dry-run --save {code}.toml {more}")).ended(0);
+            room.run(&format!("--allow {file}.py replay {code}.toml --seed {seed} {exports}"))
+                .ended(code);
+            let level = if options.is_empty() { "" } else { "--level read-committed" };
+            for history in ["h.edn", "h.json"] {
+                room.run(&format!("check {history} {level}")).ended(code);
+            }
+        }
+    }
 }
 
 fn long_the_weak_services_return_old_values() {

@@ -35,6 +35,8 @@ struct State {
     /// The address of the holder, and when it got the lock.
     holder: Option<(String, Instant)>,
     token: u64,
+    /// When it came back after a crash.
+    restarted: Option<Instant>,
 }
 
 impl State {
@@ -45,7 +47,18 @@ impl State {
             (self.registers.get(key).map_or("null", String::as_str), String::new());
         let is_held =
             self.holder.as_ref().is_some_and(|(_, since)| since.elapsed() < Duration::from_secs(1));
+        let is_refused = match mistake {
+            "read-only" => kind != "read",
+            "unreadable" => kind == "read" && ["", "0"].contains(&key),
+            _ => false,
+        };
+        let is_late =
+            mistake == "late" && self.restarted.is_some_and(|at| at.elapsed().as_secs() < 15);
         match kind {
+            _ if is_refused && self.restarted.is_some() => {
+                return r#""type":"error","code":11"#.into();
+            }
+            "read" if is_late => result = r#","value":[]"#.into(),
             "read" if key.is_empty() => result = format!(r#","value":[{}]"#, self.set.join(",")),
             "read" => result = format!(r#","value":{current}"#),
             "cas" if current != old => return r#""type":"error","code":22"#.into(),
@@ -79,6 +92,7 @@ fn primary(listener: &TcpListener, mistake: &str) -> io::Result<()> {
         state.apply(line, String::new(), mistake);
     }
     state.registers.retain(|key, _| key != "0" || mistake != "forgets-first-key");
+    state.restarted = (log.metadata()?.len() > 1).then(Instant::now);
     let greetings = UdpSocket::bind("0.0.0.0:7000")?;
     std::thread::spawn(move || {
         while let Ok((_, from)) = greetings.recv_from(&mut [0]) {
@@ -93,6 +107,12 @@ fn primary(listener: &TcpListener, mistake: &str) -> io::Result<()> {
             continue;
         };
         assert!(mistake != "panics" || field(&request, "msg_id") != "9", "the ninth request");
+        if mistake == "no-sync" && request.contains("element") {
+            println!(
+                r#"{{"level":"info","ts":"2025","msg":"stored {}"}}"#,
+                field(&request, "element")
+            );
+        }
         log.write_all(format!("{request}\n").as_bytes())?;
         if mistake != "no-sync" {
             log.sync_data()?;
@@ -113,10 +133,21 @@ fn main() -> io::Result<()> {
         return primary(&listener, &mistake);
     }
     UdpSocket::bind("0.0.0.0:0")?.send_to(b"!", "n1:7000")?;
+    let (start, refuses) = (Instant::now(), mistake == "follower-refuses");
     loop {
         let (mut stream, _) = listener.accept()?;
+        let is_late = start.elapsed().as_secs() >= 1;
+        if is_late && mistake == "follower-hangs" {
+            std::thread::park();
+        }
         std::thread::spawn(move || {
-            stream.write_all(ask("n1", &io::read_to_string(&stream)?)?.as_bytes())
+            let request = io::read_to_string(&stream)?;
+            let reply = if is_late && refuses {
+                r#""type":"error","code":11"#.into()
+            } else {
+                ask("n1", &request)?
+            };
+            stream.write_all(reply.as_bytes())
         });
     }
 }
