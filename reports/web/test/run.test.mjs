@@ -115,10 +115,14 @@ describe("a broken run", () => {
       assert.equal(await page.getAttribute(".toolbar [aria-pressed]", "aria-pressed"), "true");
     }));
 
-  test("begins at the violation and shows all of the run", () =>
+  test("begins at the violation and shows the span of its story", () =>
     look(content, async (page) => {
       assert.equal(await cursor(page), broken.at);
-      assert.deepEqual(await shown(page), [0, data.head.end]);
+      const opened = await shown(page);
+      await page.click("#moments li button");
+      const first = await cursor(page);
+      const margin = Math.round((broken.at - first) / 10);
+      assert.deepEqual(opened, [Math.max(0, first - margin), Math.min(data.head.end, broken.at + margin)]);
     }));
 
   test("one key goes to the violation, in all panes", () =>
@@ -299,6 +303,7 @@ describe("a broken run", () => {
 
   test("the window can be set by the keyboard", () =>
     look(content, async (page) => {
+      await press(page, "0");
       await page.focus(".handle.left");
       await press(page, "ArrowRight", "ArrowRight");
       assert.ok(Math.abs((await shown(page))[0] - data.head.end / 50) < 10);
@@ -332,6 +337,50 @@ function withCauses(chosen) {
 
 const crash = ({ words }) => words.includes("crash n1");
 const vote = ({ words, to }) => words === "n3 sends vote" && to === 1;
+
+test("the pictures keep a crash that is followed by two sentences about one restart", () => {
+  const data = sample();
+  const { causes } = data.moments;
+  const major = (cause, words) => ({ ...cause, words, major: true });
+  causes.splice(0, 2, major(causes[0], "A crash"), major(causes[1], "A restart"), major(causes[1], "A loss of files"));
+  return look(html(data), async (page) => assert.match(await page.textContent(".moments"), /A crash.*A loss of files/));
+});
+
+test("an explored order lists all its steps, and its pictures end at the violation", () => {
+  const data = sample();
+  const { causes } = data.moments;
+  const last = causes.at(-1);
+  last.words = "n1 decides\nstate: decided";
+  causes.push({ ...last, step: last.step + 1, words: "n1 finishes a disk sync" });
+  return look(html(data), async (page) => {
+    assert.equal(await page.textContent("#moments li:has(.broken) button"), "n1 decides");
+    await page.getByText(`All ${causes.length} steps of the failure`).click();
+    assert.equal(await page.locator(".folds [open] li").count(), causes.length);
+    assert.equal(await page.textContent(".folds [open] .quiet"), "state: decided");
+    await page.click(".folds [open] button");
+    assert.equal(await cursor(page), causes[0].at);
+  });
+});
+
+test("a failure at a late deadline opens at the last step of its story", () => {
+  const data = sample();
+  data.head.end *= 20;
+  Object.assign(data.findings[0], { at: data.head.end, step: null });
+  return look(html(data), async (page) => {
+    assert.equal(await cursor(page), data.moments.causes.at(-1).at);
+    assert.ok((await shown(page))[1] < data.head.end / 10);
+  });
+});
+
+test("labels use the words of the protocol, and charts without data are left out", () => {
+  const data = sample();
+  data.wording = { leader: "primary", follower: "backup", candidate: "candidate", epoch: "view", has_ballots: false };
+  data.operations.took.fill(-1);
+  return look(html(data), async (page) => {
+    assert.deepEqual(await page.locator(".sticky .rowname, #charts .rowname").allTextContents(), ["Faults", "Primary", "Messages/s"]);
+    assert.match(await page.textContent(".toolbar"), /Primary/);
+  });
+});
 
 test("a run that holds begins at its beginning", () => {
   const data = sample({ broken: false });

@@ -63,6 +63,7 @@ export interface CauseOfFailure {
   /** The number of the step in the run; `steps` may not have it. */
   step: number;
   at: number;
+  /** A sentence. Further lines have details, such as the new state. */
   words: string;
   /** The lane to which the step sent a message that matters. */
   to: number | null;

@@ -7,7 +7,7 @@ import type { Moments, Report } from "./format";
 import { listenToKeys, runHelp } from "./keys";
 import { type Moment, momentsOf } from "./model/moments";
 import { isCrowd } from "./model/replicas";
-import { decode, type Run } from "./model/run";
+import { decode } from "./model/run";
 import { about } from "./panes/about";
 import { charts } from "./panes/charts";
 import { details } from "./panes/details";
@@ -31,24 +31,28 @@ start("run", async () => {
   const report = await load<Report>("run", "run", ["splitbrain.page/1"]);
   const run = decode(report);
   const cursor = new Cursor(run);
-  if (run.violation !== null) begin(cursor, run);
+  if (run.violation !== null) begin(cursor, run.violation);
   mount(cursor, report.moments);
   // Times in nanoseconds.
   return { cursor: () => cursor.view.time, window: () => [cursor.view.from, cursor.view.until] };
 });
 
-/** Starts at the violation, because readers want to see it first. */
-function begin(cursor: Cursor, { violation }: Run): void {
-  if (violation!.place >= 0) cursor.pin(violation!.place);
-  else cursor.goTo(violation!.at);
+/** Starts at a step or, if the page does not have it, at its time. */
+function begin(cursor: Cursor, { at, place }: Pick<Moment, "at" | "place">): void {
+  if (place >= 0) cursor.pin(place);
+  else cursor.goTo(at);
 }
 
-/** A story that takes a small part of the run would be too narrow to read. */
+/** Shows the span of the story. A run that passed is shown whole, unless its story would be too narrow to read. */
 function frame(cursor: Cursor, chosen: Moment[]): void {
-  const { end } = cursor.run;
-  const [from, until] = [chosen[0]?.at ?? 0, Math.max(chosen.at(-1)?.at ?? 0, cursor.view.time)];
-  const margin = Math.round((until - from) / 10);
-  if (margin > 0 && until - from < end / 4) cursor.set({ from: Math.max(0, from - margin), until: Math.min(end, until + margin) });
+  const { end, violation } = cursor.run;
+  const [first, last] = [chosen[0], chosen.at(-1)];
+  if (first === undefined || last === undefined) return;
+  const margin = Math.round((last.at - first.at) / 10);
+  if (margin === 0 || (violation === null && last.at - first.at >= end / 4)) return;
+  cursor.set({ from: Math.max(0, first.at - margin), until: Math.min(end, last.at + margin) });
+  // A deadline can pass long after the last step that matters.
+  if (cursor.view.time > cursor.view.until) begin(cursor, last);
 }
 
 function mount(cursor: Cursor, told: Moments): void {

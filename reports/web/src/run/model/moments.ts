@@ -32,16 +32,29 @@ export function momentsOf(run: Run, { causes, events }: Moments): Moment[] {
   return causes.length > 0 ? decisive(run, causes) : mainEvents(run, events);
 }
 
-function decisive(run: Run, causes: CauseOfFailure[]): Moment[] {
-  const last = causes.length - 1;
-  const why = violated(run)?.why ?? "";
-  const moments = causes.map(({ step, at, words, to }, i) => {
-    const place = step - run.steps.first;
-    return momentOf(run, at, place < run.steps.length ? Math.max(place, -1) : -1, words, to, i === last);
-  });
-  const faults = causes.flatMap(({ major }, i) => (major === true ? [i] : [])).slice(-FAULTS);
-  const weights = moments.map((moment, i) => (moment.isEnd ? Infinity : faults.includes(i) ? Number.MAX_VALUE : weigh(run, moment, why) + i / moments.length));
+/** The place of the step of a cause; -1 if it is not here. */
+export function placeOfCause({ steps }: Run, { step }: CauseOfFailure): number {
+  return step - steps.first < steps.length ? Math.max(step - steps.first, -1) : -1;
+}
+
+function decisive(run: Run, all: CauseOfFailure[]): Moment[] {
+  const finding = violated(run);
+  const why = finding?.why ?? "";
+  // The last event of an explored order can have more steps after the violation.
+  const end = all.map(({ step }) => step).lastIndexOf(finding?.step ?? -1);
+  const causes = end < 0 ? all : all.slice(0, end + 1);
+  const moments = causes.map((cause, i) => momentOf(run, cause.at, placeOfCause(run, cause), cause.words.split("\n")[0]!, cause.to, i === causes.length - 1));
+  const faults = mainFaults(run, causes, why);
+  const weights = moments.map((moment, i) => (moment.isEnd ? Infinity : faults.includes(causes[i]!) ? Number.MAX_VALUE : weigh(run, moment, why) + i / moments.length));
   return best(moments, weights);
+}
+
+/** The last major faults, at most one for each step. Faults of the nodes that the violation names are preferred. */
+function mainFaults(run: Run, causes: CauseOfFailure[], why: string): CauseOfFailure[] {
+  const names = namedLanes(run, why);
+  const isNamed = ({ words }: CauseOfFailure) => [...namedLanes(run, words)].some((lane) => names.has(lane));
+  const faults = causes.filter(({ major }) => major).filter(({ step }, i, all) => step !== all[i + 1]?.step);
+  return faults.sort((a, b) => Number(isNamed(a)) - Number(isNamed(b))).slice(-FAULTS);
 }
 
 /** The moments with the highest weights, in the order of time. */

@@ -2,11 +2,17 @@
 
 import type { Wording } from "../format";
 import type { Run } from "./run";
+import { label } from "../../page/words";
 
 const COMMON: Wording = { leader: "leader", follower: "follower", candidate: "candidate", epoch: "epoch", has_ballots: false };
 
 export function wordingOf({ page }: Run): Wording {
   return page.wording ?? COMMON;
+}
+
+/** `Leader`, `Primary` or `Coordinator`, for a label. */
+export function leaderLabel(run: Run): string {
+  return label(wordingOf(run).leader).replace(/^./, (first) => first.toUpperCase());
 }
 
 /** `4`, or the ballot `2.n3`. Empty if the protocol has no word for epochs. */

@@ -4,6 +4,7 @@ import type { Finding, Moments } from "../format";
 import type { Cursor } from "../cursor";
 import { sentence } from "../describe";
 import { visit } from "../jumps";
+import { placeOfCause } from "../model/moments";
 import { placeOf } from "../model/run";
 import { placeAt } from "../model/steps";
 import { button, make } from "../../page/dom";
@@ -23,15 +24,17 @@ const GROUPS = [
   ["not-judged", "–", "property was not judged", "properties were not judged"],
 ] as const;
 
-export function about(cursor: Cursor, { events, more }: Moments): HTMLElement[] {
+export function about(cursor: Cursor, { causes, events, more }: Moments): HTMLElement[] {
   const { head, findings } = cursor.run.page;
   const found = GROUPS.map(([verdict, sign, one, many]) => {
     const group = findings.filter((finding) => finding.verdict === verdict);
     return group.length === 0 ? null : fold(`${sign} ${counted(group.length, one, many)}`, properties(cursor, group));
   });
   const all = events.length === 0 ? null : fold(more === 0 ? counted(events.length, "event") : `The first ${count(events.length)} of ${count(events.length + more)} events`, eventList(cursor, events));
+  const steps = causes.map((cause) => ({ ...cause, place: placeOfCause(cursor.run, cause) }));
+  const story = steps.length < 2 ? null : fold(`All ${count(steps.length)} steps of the failure`, eventList(cursor, steps));
   const run = fold(`About this run: ${tail(head.scenario, 60)}, seed ${label(head.seed)}`, facts(cursor), settings(head.settings));
-  return [make("div", { class: "folds" }, ...found, all, run, fold("How this page works", ...HOW.map((words) => make("p", {}, words)))), ...truncated(cursor)];
+  return [make("div", { class: "folds" }, story, ...found, all, run, fold("How this page works", ...HOW.map((words) => make("p", {}, words)))), ...truncated(cursor)];
 }
 
 function fold(name: string, ...content: HTMLElement[]): HTMLElement {
@@ -59,12 +62,14 @@ function settings(lines: string[]): HTMLElement {
   return make("pre", { tabindex: "0", role: "region", "aria-label": "Settings of the run" }, text || "No settings.");
 }
 
-function eventList(cursor: Cursor, events: Moments["events"]): HTMLElement {
+function eventList(cursor: Cursor, events: { at: number; words: string; place?: number }[]): HTMLElement {
   const list = make("ol", { class: "allevents" });
-  for (const { at, words } of events) {
-    const go = button(moment(at), "Show this moment in the diagram", () => visit(cursor, at, placeAt(cursor.run.steps, at)));
+  for (const { at, words, place } of events) {
+    const [first = "", ...details] = words.split("\n");
+    const more = details.length === 0 ? null : make("div", { class: "quiet" }, shown(details.join("; "), 1000));
+    const go = button(moment(at), "Show this moment in the diagram", () => visit(cursor, at, place ?? placeAt(cursor.run.steps, at)));
     go.className = "link";
-    list.append(make("li", {}, go, make("span", {}, sentence(cursor.run, shown(words, 300)))));
+    list.append(make("li", {}, go, make("div", {}, sentence(cursor.run, shown(first, 1000)), more)));
   }
   return list;
 }

@@ -31,14 +31,16 @@ interface Chart {
   draw: (top: number) => void;
 }
 
-export function charts(cursor: Cursor): HTMLElement {
+export function charts(cursor: Cursor): HTMLElement | null {
+  const hasReplies = cursor.run.operations.returned.some(Boolean);
+  if (!hasReplies && cursor.run.messages.sent.length === 0) return null;
   const part = section(
     "charts",
     "Charts",
     "Latency: each dot is one operation, at the time of its reply. The higher the dot, the longer the operation took. The scale is logarithmic: each line is ten times the line below. Crosses are operations that failed or have an unknown outcome.",
     "The two charts below show the operations that ended and the messages that were sent, per second. Bars that point down are operations that did not succeed, or lost messages.",
   );
-  part.append(new Charts(cursor).plane.element);
+  part.append(new Charts(cursor, hasReplies).plane.element);
   return part;
 }
 
@@ -46,13 +48,13 @@ class Charts {
   readonly plane: Plane;
   private readonly charts: Chart[] = [];
 
-  constructor(private readonly cursor: Cursor) {
+  constructor(private readonly cursor: Cursor, hasReplies: boolean) {
     let top = AXIS + 8;
     const add = (name: string, draw: (top: number) => void) => {
       this.charts.push({ name, top, draw });
       top += TALL + GAP;
     };
-    if (cursor.run.operations.length > 0) {
+    if (hasReplies) {
       add("Latency", (at) => this.latency(at));
       add("Operations/s", (at) => this.rates(at, this.operationRates()));
     }

@@ -36,7 +36,7 @@ export function header(cursor: Cursor, ...more: (HTMLElement | null)[]): HTMLEle
   return make(
     "header",
     {},
-    make("div", { class: "verdictline" }, verdict(run), broken === undefined ? null : meaning(broken), theme),
+    make("div", { class: "verdictline" }, verdict(run), broken === undefined ? null : meaning(broken, head.verdict === "broken"), theme),
     make("h1", {}, title),
     before !== undefined && head.caveats ? make("p", { class: "lead" }, before, foreign(head.caveats, 300), ".") : null,
     rest === "" ? null : make("p", { class: "lead" }, rest),
@@ -55,12 +55,13 @@ function verdict(run: Run): HTMLElement {
 
 function failsAsExpected({ page, expected }: Run): boolean {
   const failed = page.findings.filter((finding) => finding.verdict === "broken");
-  return failed.length > 0 && failed.every((finding) => expected.has(finding.property)) && page.head.verdict !== "unknown";
+  const isExpected = ({ property }: Finding) => expected.has(property);
+  return failed.some(isExpected) && failed.every((finding) => isExpected(finding) || !finding.promised) && page.head.verdict !== "unknown";
 }
 
-/** The property that failed, and what it means. */
-function meaning({ property, about }: Finding): HTMLElement {
-  return make("p", { class: "quiet" }, make("b", {}, label(property, 80)), about === "" ? " failed" : " means: ", foreign(about, 300));
+/** The property that failed, and what it means. Beside the verdict "Holds", its name alone would mislead. */
+function meaning({ property, about }: Finding, isBroken: boolean): HTMLElement {
+  return make("p", { class: "quiet" }, make("b", {}, label(property, 80)), about === "" ? " failed" : isBroken ? " means: " : " failed. It means: ", foreign(about, 300));
 }
 
 /** The reason of a failure in its own words: a sentence for the headline, and what follows it. */

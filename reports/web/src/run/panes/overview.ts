@@ -3,6 +3,7 @@
 import type { Cursor } from "../cursor";
 import { laneName } from "../describe";
 import { OK } from "../model/operations";
+import { leaderLabel } from "../model/wording";
 import { colours, epochColour } from "../../page/colours";
 import { make } from "../../page/dom";
 import { Plane } from "../canvas/plane";
@@ -34,10 +35,10 @@ export function overview(cursor: Cursor): HTMLElement {
       placeBrush();
     },
   });
-  for (const [name, at] of [["Faults", AXIS + strip.height / 2], ["Leader", top + LEADERS / 2], ["Operations", bottom - OPERATIONS / 2]] as const) {
-    if (name === "Faults" && strip.height === 0) continue;
-    plane.gutter.append(make("span", { class: "rowname", style: `top:${at - 8}px` }, name));
-  }
+  const name = (words: string, at: number) => plane.gutter.append(make("span", { class: "rowname", style: `top:${at - 8}px` }, words));
+  if (strip.height > 0) name("Faults", AXIS + strip.height / 2);
+  if (cursor.run.lives.leaders.length > 0) name(leaderLabel(cursor.run), top + LEADERS / 2);
+  if (cursor.run.operations.returned.some(Boolean)) name("Operations", bottom - OPERATIONS / 2);
   const placeBrush = brush(plane, cursor);
   cursor.listen((_, changed) => {
     if (changed.has("from") || changed.has("until")) placeBrush();

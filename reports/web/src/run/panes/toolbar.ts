@@ -3,6 +3,7 @@
 import type { Cursor } from "../cursor";
 import { causeWords, stepNumber, who } from "../describe";
 import { toFault, toLeader, toPast, toViolation } from "../jumps";
+import { leaderLabel, wordingOf } from "../model/wording";
 import { button, make } from "../../page/dom";
 import { exactly } from "../../page/words";
 
@@ -22,7 +23,7 @@ export function toolbar(cursor: Cursor, help: () => void): HTMLElement {
   bar.append(back, on);
   if (cursor.run.violation !== null) bar.append(button("Violation", "Go to the first violation", () => toViolation(cursor), "v"));
   if (cursor.run.page.faults.length > 0) bar.append(button("Fault", "Go to the next fault", () => toFault(cursor, 1), "f"));
-  if (cursor.run.lives.leaders.length > 0) bar.append(button("Leader", "Go to the next change of leader", () => toLeader(cursor, 1), "l"));
+  if (cursor.run.lives.leaders.length > 0) bar.append(button(leaderLabel(cursor.run), `Go to the next change of ${wordingOf(cursor.run).leader}`, () => toLeader(cursor, 1), "l"));
   bar.append(past, button("Zoom to past", "Show the time in which the events happened that led to the pinned step", () => toPast(cursor), "z"), make("span", { class: "split" }), minus, plus, button("Whole run", "Show the whole run", () => cursor.show(0, cursor.run.end), "0"));
   bar.append(where(cursor), button("Keys", "List the keyboard commands", help, "?"));
   cursor.listen((view, changed) => {
