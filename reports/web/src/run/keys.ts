@@ -48,12 +48,9 @@ export function listenToKeys(cursor: Cursor, moments: Moment[], help: () => void
 function action(cursor: Cursor, moments: Moment[], event: KeyboardEvent, help: () => void): (() => void) | undefined {
   const { place } = cursor.view;
   const many = event.shiftKey ? 10 : 1;
-  const inList = (event.target as HTMLElement).matches(".list");
   switch (event.key) {
     case "ArrowLeft": return () => cursor.step(place - many);
     case "ArrowRight": return () => cursor.step(place + many);
-    case "ArrowUp": return inList ? () => cursor.step(place - many) : undefined;
-    case "ArrowDown": return inList ? () => cursor.step(place + many) : undefined;
     case "[": return () => alongLane(cursor, -1);
     case "]": return () => alongLane(cursor, 1);
     case "s": return () => toMoment(cursor, moments, 1);

@@ -14,6 +14,7 @@ import { details } from "./panes/details";
 import { diagram } from "./panes/diagram";
 import { events } from "./panes/events";
 import { header } from "./panes/header";
+import { logs } from "./panes/logs";
 import { moments } from "./panes/moments";
 import { operations } from "./panes/operations";
 import { overview } from "./panes/overview";
@@ -67,7 +68,7 @@ function mount(cursor: Cursor, told: Moments): void {
   const opening = header(cursor, isMap ? null : moments(cursor, chosen, told), ...about(cursor, told));
   const sticky = make("div", { class: "sticky" }, toolbar(cursor, help.toggle), overview(cursor));
   const [main, below] = isMap ? [spread(cursor), null] : [diagram(cursor, chosen), spread(cursor)];
-  const panes = [make("div", { class: "around" }, main, details(cursor)), below, operations(cursor), charts(cursor), isMap ? null : state(cursor), events(cursor), story(run.story)];
+  const panes = [make("div", { class: "around" }, main, details(cursor)), below, logs(cursor), operations(cursor), charts(cursor), isMap ? null : state(cursor), events(cursor), story(run.story)];
   page().replaceChildren(opening, sticky, ...panes.filter((pane) => pane !== null), help.element);
   listenToKeys(cursor, chosen, help.toggle);
 }

@@ -53,7 +53,8 @@ export class Search {
     return found;
   }
 
-  private text(text: number): boolean {
+  /** Whether the text with this number matches. */
+  text(text: number): boolean {
     if (text === 0) return false;
     return (this.texts[text] ||= this.run.texts.get(text).toLowerCase().includes(this.words) ? 1 : 2) === 1;
   }

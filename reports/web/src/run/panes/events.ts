@@ -1,11 +1,12 @@
 // The list of steps, with search and filters.
 
 import type { Cursor } from "../cursor";
-import { laneName } from "../describe";
+import { causeWords, effectsLine, laneName, stepNumber, who } from "../describe";
+import type { Run } from "../model/run";
 import { button, make, section } from "../../page/dom";
 import { pinnedPast } from "../pinned";
 import { Search } from "../search";
-import { counted } from "../../page/words";
+import { counted, exactly } from "../../page/words";
 import { StepList } from "./list";
 
 const ALL = -2;
@@ -18,11 +19,24 @@ export function events(cursor: Cursor): HTMLElement {
     "Click a step to pin it. Its details then appear beside the diagram, with links to its cause and to the steps that it caused. The causal past of a step is everything that can have influenced it: the earlier steps of the same node, and the steps behind each message that the node had received.",
   );
   const search = new Search(cursor.run);
-  const list = new StepList(cursor, (place) => !search.empty && search.matches(place));
+  const list = new StepList(cursor, { label: "Steps", item: "step", row: (place) => row(cursor.run, place, search) });
   const filter = filters(cursor, list);
   part.append(make("div", { class: "bar" }, ...finder(cursor, search, list), ...filter));
   part.append(list.element);
   return part;
+}
+
+function row(run: Run, place: number, search: Search): HTMLElement {
+  const effects = effectsLine(run, place);
+  return make(
+    "div",
+    !search.empty && search.matches(place) ? { class: "match" } : {},
+    make("span", { class: "number" }, stepNumber(run, place)),
+    make("span", { class: "time" }, exactly(run.steps.at[place]!)),
+    make("span", { class: "who" }, who(run, place)),
+    make("span", { class: "what" }, causeWords(run, place)),
+    effects === "" ? null : make("span", { class: "effects" }, effects),
+  );
 }
 
 function finder(cursor: Cursor, search: Search, list: StepList): HTMLElement[] {
@@ -58,16 +72,16 @@ function finder(cursor: Cursor, search: Search, list: StepList): HTMLElement[] {
 
 function filters(cursor: Cursor, list: StepList): HTMLElement[] {
   const { run } = cursor;
-  const who = make("select", { "aria-label": "Node or client whose steps are listed" });
-  who.append(make("option", { value: String(ALL) }, "all steps"), make("option", { value: "-1" }, "faults"));
-  run.page.lanes.forEach((_, lane) => who.append(make("option", { value: String(lane) }, laneName(run, lane))));
+  const whose = make("select", { "aria-label": "Node or client whose steps are listed" });
+  whose.append(make("option", { value: String(ALL) }, "all steps"), make("option", { value: "-1" }, "faults"));
+  run.page.lanes.forEach((_, lane) => whose.append(make("option", { value: String(lane) }, laneName(run, lane))));
   const only = make("input", { type: "checkbox" });
   const apply = () => {
-    const lane = Number(who.value);
+    const lane = Number(whose.value);
     const past = only.checked ? pinnedPast(cursor) : null;
-    list.show(lane === ALL && past === null ? null : kept(cursor, lane, past));
+    list.show(kept(cursor, lane, past));
   };
-  who.addEventListener("change", apply);
+  whose.addEventListener("change", apply);
   only.addEventListener("change", () => {
     if (only.checked && cursor.view.pinned < 0) cursor.pin(cursor.view.place);
     if (only.checked) cursor.set({ past: true });
@@ -78,7 +92,7 @@ function filters(cursor: Cursor, list: StepList): HTMLElement[] {
     if (changed.has("past") || (changed.has("pinned") && only.checked && view.past)) apply();
   });
   apply();
-  return [make("label", {}, "Show ", who), make("label", {}, only, "only the causal past of the pinned step")];
+  return [make("label", {}, "Show ", whose), make("label", {}, only, "only the causal past of the pinned step")];
 }
 
 function kept(cursor: Cursor, lane: number, past: Uint8Array | null): Int32Array {

@@ -1,22 +1,29 @@
-// A list of steps that creates only its visible rows.
+// A list that follows the cursor and creates only its visible rows. Each row belongs to a step; a step can have several.
 
 import type { Cursor } from "../cursor";
-import { causeWords, effectsLine, stepNumber, who } from "../describe";
 import { upperBound } from "../model/search";
 import { make } from "../../page/dom";
-import { exactly } from "../../page/words";
 
 export const ROW = 25;
 /** Browsers cannot scroll lists with more rows than this. */
 const TALLEST = 16_000_000;
 const SPARE = 6;
 
+interface Content {
+  label: string;
+  /** What a row is, in one word. */
+  item: string;
+  row: (place: number, row: number) => HTMLElement;
+}
+
 export class StepList {
-  readonly element: HTMLDivElement = make("div", { class: "list", role: "listbox", tabindex: "0", "aria-label": "Steps" });
+  readonly element: HTMLDivElement = make("div", { class: "list", role: "listbox", tabindex: "0" });
   private readonly filler = make("div", { class: "filler", role: "presentation" });
-  /** The places of the rows; none for all steps. */
-  private places: Int32Array | null = null;
-  /** The rows that exist, by their places. */
+  /** The place of the step of each row, in ascending order. */
+  private places: ArrayLike<number> = [];
+  /** The row that the user chose last; -1 for none. */
+  private chosen = -1;
+  /** The rows that exist, by their numbers. */
   private rows = new Map<number, HTMLElement>();
   // What the browser would have to lay out the page for, if it were asked each time.
   private top = 0;
@@ -24,8 +31,10 @@ export class StepList {
 
   constructor(
     private readonly cursor: Cursor,
-    private readonly mark: (place: number) => boolean,
+    private readonly content: Content,
   ) {
+    this.element.setAttribute("aria-label", content.label);
+    this.element.addEventListener("keydown", (event) => this.press(event));
     this.element.append(this.filler);
     this.element.addEventListener("scroll", () => {
       this.top = this.element.scrollTop;
@@ -43,18 +52,21 @@ export class StepList {
   }
 
   private get length(): number {
-    return this.places?.length ?? this.cursor.run.steps.length;
+    return this.places.length;
   }
 
   private get spread(): number {
     return Math.min(ROW, TALLEST / Math.max(1, this.length));
   }
 
-  /** Shows these steps only, or all. */
-  show(places: Int32Array | null): void {
+  /** Shows a row for each of these places. */
+  show(places: ArrayLike<number>): void {
+    this.chosen = -1;
     this.places = places;
     this.rows.clear();
     this.filler.style.height = `${this.length * this.spread}px`;
+    this.filler.replaceChildren();
+    this.top = this.element.scrollTop;
     this.reveal();
     this.render();
   }
@@ -62,7 +74,21 @@ export class StepList {
   /** The row of the step at the cursor, or of the last before it that is in the list. */
   private row(): number {
     const { place } = this.cursor.view;
-    return this.places === null ? place : upperBound(this.places, place) - 1;
+    return this.places[this.chosen] === place ? this.chosen : upperBound(this.places, place) - 1;
+  }
+
+  private press(event: KeyboardEvent): void {
+    const direction = { ArrowUp: -1, ArrowDown: 1 }[event.key];
+    if (direction === undefined || this.length === 0 || event.ctrlKey || event.metaKey || event.altKey) return;
+    event.preventDefault();
+    this.choose(Math.min(Math.max(this.row() + direction * (event.shiftKey ? 10 : 1), 0), this.length - 1));
+  }
+
+  private choose(row: number): void {
+    this.chosen = row;
+    this.cursor.step(this.places[row]!);
+    this.reveal();
+    this.render();
   }
 
   /** Scrolls to the step at the cursor, unless it is visible. */
@@ -84,56 +110,41 @@ export class StepList {
     const first = Math.max(0, Math.floor(this.top / spread) - SPARE);
     const last = Math.min(this.length, first + Math.ceil(this.height / ROW) + 2 * SPARE);
     const rows = new Map<number, HTMLElement>();
+    const now = this.row();
     for (let row = first; row < last; row++) {
-      const place = this.places?.[row] ?? row;
-      const made = this.rows.get(place) ?? this.make(place, row);
+      const made = this.rows.get(row) ?? this.make(row);
       made.style.top = `${row * spread + (row - first) * (ROW - spread)}px`;
-      this.point(made, place);
-      rows.set(place, made);
+      made.classList.toggle("now", row === now);
+      made.classList.toggle("pinned", this.places[row] === this.cursor.view.pinned);
+      made.setAttribute("aria-selected", String(row === now));
+      rows.set(row, made);
     }
     this.replace(rows);
-    const { place } = this.cursor.view;
-    if (rows.has(place)) element.setAttribute("aria-activedescendant", `step-${place}`);
+    if (rows.has(now)) element.setAttribute("aria-activedescendant", rows.get(now)!.id);
     else element.removeAttribute("aria-activedescendant");
   }
 
   private replace(rows: Map<number, HTMLElement>): void {
-    const isSame = rows.size === this.rows.size && rows.size > 0 && [...rows.keys()].every((place) => this.rows.has(place));
+    const isSame = rows.size === this.rows.size && rows.size > 0 && [...rows.keys()].every((row) => this.rows.has(row));
     this.rows = rows;
     if (isSame) return;
-    const none = make("div", { class: "row none", role: "option", "aria-selected": "false", "aria-disabled": "true" }, "No step matches.");
+    const none = make("div", { class: "row none", role: "option", "aria-selected": "false", "aria-disabled": "true" }, `No ${this.content.item} matches.`);
     this.filler.replaceChildren(...(this.length === 0 ? [none] : rows.values()));
   }
 
-  /** Shows whether a row is at the cursor, or pinned. */
-  private point(row: HTMLElement, place: number): void {
-    const { view } = this.cursor;
-    row.classList.toggle("now", place === view.place);
-    row.classList.toggle("pinned", place === view.pinned);
-    row.setAttribute("aria-selected", String(place === view.place));
-  }
-
-  private make(place: number, row: number): HTMLElement {
-    const { run } = this.cursor;
-    const classes = ["row"];
-    if (this.mark(place)) classes.push("match");
-    if (run.steps.lane[place]! < 0) classes.push("fault");
-    const made = make("div", {
-      class: classes.join(" "),
-      id: `step-${place}`,
-      role: "option",
-      "aria-posinset": String(row + 1),
-      "aria-setsize": String(this.length),
+  private make(row: number): HTMLElement {
+    const place = this.places[row]!;
+    const made = this.content.row(place, row);
+    made.id = `${this.content.item}-${row}`;
+    made.classList.add("row");
+    made.classList.toggle("fault", this.cursor.run.steps.lane[place]! < 0);
+    made.setAttribute("role", "option");
+    made.setAttribute("aria-posinset", String(row + 1));
+    made.setAttribute("aria-setsize", String(this.length));
+    made.addEventListener("click", () => {
+      this.cursor.pin(place);
+      this.choose(row);
     });
-    made.append(
-      make("span", { class: "number" }, stepNumber(run, place)),
-      make("span", { class: "time" }, exactly(run.steps.at[place]!)),
-      make("span", { class: "who" }, who(run, place)),
-      make("span", { class: "what" }, causeWords(run, place)),
-    );
-    const effects = effectsLine(run, place);
-    if (effects !== "") made.append(make("span", { class: "effects" }, effects));
-    made.addEventListener("click", () => this.cursor.pin(place));
     return made;
   }
 }
