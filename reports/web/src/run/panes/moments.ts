@@ -1,7 +1,7 @@
 // The moments that explain the run, side by side: a picture of the cluster, a sentence, and what the node to blame knew.
 
 import { changesOf, stateAt } from "../../play/moment";
-import type { Moments } from "../format";
+import { Effect, type Moments } from "../format";
 import type { Cursor } from "../cursor";
 import { laneName, sentence } from "../describe";
 import { visit } from "../jumps";
@@ -33,7 +33,8 @@ export function moments(cursor: Cursor, chosen: Moment[], { epoch, causes, event
   const changes = changesOf(run);
   const state = (lane: number, place: number) => stateAt(run, changes[lane]!, place);
   const picture = clusters(run, epoch, state);
-  const memory = memoryOf(run, chosen, state);
+  // Real servers write files instead of records, so their disks would look empty.
+  const memory = run.steps.effect.includes(Effect.File) ? null : memoryOf(run, chosen, state);
   const blamed = hasFailed ? blamedNodes(run) : new Set<number>();
   const cards = chosen.map((moment, i) => card(cursor, moment, i, picture(moment, moment.isEnd ? blamed : new Set()), memory));
   part.append(make("ol", { class: "moments" }, ...cards.map(({ element }) => element)));
