@@ -39,6 +39,8 @@ const PLACE: &str = "@@RUN@@";
 const LARGEST: usize = 1_000_000;
 /// Maximum size of the steps without their texts, in bytes.
 const BARE: usize = 700_000;
+/// The factor of both for real servers, whose logs would not fit otherwise.
+const WITH_LOGS: usize = 10;
 /// Maximum number of steps in a page.
 const MOST: usize = 200_000;
 /// Compression level, at most 10. Higher levels take seconds longer and save little.
@@ -82,22 +84,24 @@ pub fn page(about: &About<'_>, outcome: &Outcome, trace: &Trace) -> String {
         miniz_oxide::deflate::compress_to_vec(&json, EFFORT)
     };
     let size = |packed: &[u8]| TEMPLATE.len() + packed.len().div_ceil(3) * 4;
+    let [largest, most_bare] =
+        [LARGEST, BARE].map(|size| size * if trace.is_of_servers { WITH_LOGS } else { 1 });
     let mut steps = trace.steps.len().min(MOST);
     let mut words = steps;
     let mut best = packed(steps, words);
-    if size(&best) > LARGEST {
+    if size(&best) > largest {
         let (all, mut bare) = (size(&best), size(&packed(steps, 0)));
-        if bare > BARE {
+        if bare > most_bare {
             // All steps need about the same space.
-            steps = (steps as u128 * BARE as u128 / bare as u128) as usize;
-            (words, bare) = (steps, BARE);
+            steps = (steps as u128 * most_bare as u128 / bare as u128) as usize;
+            (words, bare) = (steps, most_bare);
         }
-        let room = LARGEST.saturating_sub(bare);
+        let room = largest.saturating_sub(bare);
         words = (words as u128 * room as u128 / all.saturating_sub(bare).max(1) as u128) as usize;
         words = words.min(steps);
         loop {
             best = packed(steps, words);
-            if size(&best) <= LARGEST || steps == 0 {
+            if size(&best) <= largest || steps == 0 {
                 break;
             }
             (steps, words) = if words > 0 { (steps, words * 9 / 10) } else { (steps * 9 / 10, 0) };

@@ -126,7 +126,7 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
     let lines = String::from_iter(log.iter().map(|row| line(row.at, &row.text, layout)));
     heading
         + &lines
-        + "  All log lines are in the `.log` file beside the failure, and in the page of --report.\n"
+        + "  All log lines are in the `.log` file beside the failure. The page of --report can filter them.\n"
 }
 
 fn events(trace: &Trace, place: usize, requests: &[String]) -> Vec<Row> {

@@ -138,7 +138,12 @@ fn stories(
         }
         let breach = failure.map(|failure| keep(app, args, failure)).unwrap_or_default();
         let output = runner.run_case(&case, wanted.extras());
-        let (outcome, trace) = (&output.outcome, &output.trace.unwrap_or_default());
+        let mut trace = output.trace.unwrap_or_default();
+        trace
+            .details
+            .breaks
+            .extend((witness.shows == Shows::Expected).then(|| witness.name.clone()));
+        let (outcome, trace) = (&output.outcome, &trace);
         if place == 0 {
             wanted.write(
                 app,
