@@ -9,7 +9,7 @@
 //! | `clock` `timers` | the clocks; timers that send signals or make a descriptor ready |
 //! | `descriptor` `pipe` | what a descriptor refers to; pipes |
 //! | `socket` `network` | a socket; the way of its packets |
-//! | `paths` `invented` | what a path leads to; the files of `/dev`, `/etc`, `/proc` and `/sys` |
+//! | `paths` `pseudo_files` | what a path leads to; the files of `/dev`, `/etc`, `/proc` and `/sys` |
 //! | `disk` `mapped` | changes of the simulated disk; files that are mapped into memory |
 //! | `status` `locks` | what `stat` shows of a file; locks on files |
 //! | `epoll` `segments` | instances of `epoll`; the shared memory of System V |
@@ -20,7 +20,6 @@ pub mod descriptor;
 mod disk;
 pub mod epoll;
 mod instructions;
-pub mod invented;
 mod jobs;
 pub mod locks;
 pub mod log;
@@ -29,6 +28,7 @@ pub mod network;
 pub mod paths;
 pub mod pipe;
 pub mod process;
+pub mod pseudo_files;
 mod scheduler;
 pub mod segments;
 pub mod signals;
@@ -95,7 +95,7 @@ pub struct Kernel {
     /// Numbers events in their order.
     stamps: u64,
     /// Whether something has changed for which a thread may wait.
-    is_stirred: bool,
+    has_changed: bool,
     stdin: Rc<RefCell<Pipe>>,
     /// The simulated disk during a turn.
     pub files: FileSystem,
@@ -104,7 +104,7 @@ pub struct Kernel {
     mapped: BTreeMap<FileId, Mapped>,
     /// If the program lies below `/data` on the host: the entry of `/data` that contains it.
     own_folder: Option<String>,
-    /// The invented inode of each file of the host.
+    /// The simulated inode of each file of the host.
     pub inodes: BTreeMap<(u64, u64), u64>,
     pub host_files: BTreeSet<String>,
     refusals: BTreeSet<String>,
@@ -139,7 +139,7 @@ impl Kernel {
             segments: Vec::new(),
             network: Network::new(host, Rng::named(seed, 2)),
             stamps: 0,
-            is_stirred: false,
+            has_changed: false,
             stdin: Pipe::new(usize::MAX, false),
             files: FileSystem::default(),
             uncounted: 0,
@@ -157,7 +157,7 @@ impl Kernel {
     }
 
     pub fn feed(&mut self, bytes: &[u8]) {
-        let stamp = self.stir();
+        let stamp = self.wake_waiters();
         self.stdin.borrow_mut().push(bytes, stamp);
     }
 
@@ -211,8 +211,8 @@ impl Kernel {
     }
 
     /// Lets the calls that wait for a change try again. Returns the stamp of this change.
-    pub fn stir(&mut self) -> u64 {
-        self.is_stirred = true;
+    pub fn wake_waiters(&mut self) -> u64 {
+        self.has_changed = true;
         self.stamp()
     }
 

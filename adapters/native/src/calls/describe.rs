@@ -189,7 +189,7 @@ impl<'a> Caller<'a> {
         let Some(descriptor) = self.process.descriptors.get(&fd) else {
             return if fd == Fd::CWD { "AT_FDCWD".into() } else { fd.0.to_string() };
         };
-        let target = match &descriptor.description.object {
+        let target = match &descriptor.open_file.object {
             Object::File(file) => &bytes_of(&file.path).escape_ascii().to_string(),
             Object::Socket(socket) => &match &*socket.peer.borrow() {
                 Some(peer) => format!("socket to {}", socket_name(peer)),

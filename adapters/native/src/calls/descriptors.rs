@@ -2,7 +2,7 @@
 
 use super::has;
 use crate::abi::*;
-use crate::kernel::descriptor::{Description, Object};
+use crate::kernel::descriptor::{Object, OpenFile};
 use crate::kernel::pipe::{ATOMIC, PIPE_CAPACITY, Pipe, Stream};
 use crate::kernel::{Kernel, Result, require};
 
@@ -10,8 +10,8 @@ use crate::kernel::{Kernel, Result, require};
 const CHANGEABLE: c_int = O_APPEND | O_NONBLOCK | O_NOATIME | O_DIRECT;
 const LARGEST_PIPE: usize = 1 << 20;
 
-fn set_flags(description: &Description, which: c_int, flags: c_int) -> Result {
-    description.flags.set(description.flags.get() & !which | flags & which);
+fn set_flags(open_file: &OpenFile, which: c_int, flags: c_int) -> Result {
+    open_file.flags.set(open_file.flags.get() & !which | flags & which);
     Ok(0)
 }
 
@@ -44,16 +44,16 @@ impl Kernel {
     }
 
     pub(super) fn dup(&mut self, fd: Fd, least: u32, closes_on_exec: bool) -> Result<Fd> {
-        let description = self.any_description(fd)?;
+        let open_file = self.any_open_file(fd)?;
         require(least == 0 || u64::from(least) < self.descriptor_limit(), EINVAL)?;
         let new = self.free_descriptor(least as c_int)?;
-        Ok(self.install(new, description, closes_on_exec))
+        Ok(self.install(new, open_file, closes_on_exec))
     }
 
     /// For equal descriptors, it returns all 64 bits of `new`.
     pub(super) fn dup2(&mut self, old: Fd, new: i64) -> Result {
         match Fd(new as c_int) {
-            fd if fd == old => self.any_description(old).map(|_| new),
+            fd if fd == old => self.any_open_file(old).map(|_| new),
             fd => self.dup3(old, fd, 0).map(i64::from),
         }
     }
@@ -61,27 +61,27 @@ impl Kernel {
     pub(super) fn dup3(&mut self, old: Fd, new: Fd, flags: c_int) -> Result<Fd> {
         require(!has(flags, !O_CLOEXEC) && old != new, EINVAL)?;
         require(u64::from(new.0 as u32) < self.descriptor_limit(), EBADF)?;
-        Ok(self.install(new, self.any_description(old)?, has(flags, O_CLOEXEC)))
+        Ok(self.install(new, self.any_open_file(old)?, has(flags, O_CLOEXEC)))
     }
 
     pub(super) fn fcntl(&mut self, fd: Fd, command: c_int, argument: u64) -> Result {
-        let description = self.any_description(fd)?;
+        let open_file = self.any_open_file(fd)?;
         match command {
             F_DUPFD | F_DUPFD_CLOEXEC => {
                 self.dup(fd, argument as u32, command == F_DUPFD_CLOEXEC).map(i64::from)
             }
             F_GETFD => Ok(self.process().descriptors[&fd].closes_on_exec.into()),
             F_SETFD => self.close_on_exec(fd, has(argument as c_int, FD_CLOEXEC)),
-            F_GETFL => Ok(description.flags.get().into()),
-            _ if description.has(O_PATH) => Err(EBADF),
-            F_SETFL => set_flags(&description, CHANGEABLE, argument as c_int),
+            F_GETFL => Ok(open_file.flags.get().into()),
+            _ if open_file.has(O_PATH) => Err(EBADF),
+            F_SETFL => set_flags(&open_file, CHANGEABLE, argument as c_int),
             F_GETLK | F_SETLK | F_SETLKW | F_OFD_GETLK | F_OFD_SETLK | F_OFD_SETLKW => {
-                self.lock_range(&description, command, Address(argument))
+                self.lock_range(&open_file, command, Address(argument))
             }
             F_SETOWN => Ok(0),
             F_GETPIPE_SZ | F_SETPIPE_SZ => {
                 let (Object::Stream(Stream { reads: Some(pipe), writes: None })
-                | Object::Stream(Stream { reads: None, writes: Some(pipe) })) = &description.object
+                | Object::Stream(Stream { reads: None, writes: Some(pipe) })) = &open_file.object
                 else {
                     return Err(EBADF);
                 };
@@ -91,7 +91,7 @@ impl Kernel {
                     require(capacity <= LARGEST_PIPE, EPERM)?;
                     require(capacity >= pipe.bytes.len(), EBUSY)?;
                     pipe.capacity = capacity;
-                    pipe.for_writer = self.stir();
+                    pipe.for_writer = self.wake_waiters();
                 }
                 Ok(pipe.capacity.min(LARGEST_PIPE) as i64)
             }
@@ -103,7 +103,7 @@ impl Kernel {
     }
 
     pub(super) fn ioctl(&mut self, fd: Fd, request: Ioctl, argument: Address) -> Result {
-        let description = self.description(fd)?;
+        let open_file = self.open_file(fd)?;
         match request {
             FIOCLEX | FIONCLEX => self.close_on_exec(fd, request == FIOCLEX),
             // nginx needs the call to succeed, but not the signal.
@@ -113,20 +113,20 @@ impl Kernel {
             }
             FIONBIO => {
                 let flags = if self.memory().int(argument)? == 0 { 0 } else { O_NONBLOCK };
-                set_flags(&description, O_NONBLOCK, flags)
+                set_flags(&open_file, O_NONBLOCK, flags)
             }
-            _ if description.socket().is_ok() => {
-                self.socket_ioctl(description.socket()?, request, argument)
+            _ if open_file.socket().is_ok() => {
+                self.socket_ioctl(open_file.socket()?, request, argument)
             }
             FIONREAD => {
-                let count = match &description.object {
+                let count = match &open_file.object {
                     Object::Stream(Stream { reads, writes }) => reads
                         .iter()
                         .chain(writes)
                         .next()
                         .map_or(0, |pipe| pipe.borrow().bytes.len() as u64),
-                    Object::File(file) if self.status_of(&description).is(S_IFREG) => {
-                        self.status_of(&description).size.wrapping_sub(file.position.get())
+                    Object::File(file) if self.status_of(&open_file).is(S_IFREG) => {
+                        self.status_of(&open_file).size.wrapping_sub(file.position.get())
                     }
                     _ => return Err(ENOTTY),
                 };

@@ -26,23 +26,32 @@ impl Kernel {
         };
         let events = field!(event, epoll_event.events) as c_int;
         let data = field!(event, epoll_event.u64);
-        let (own, target) = (self.description(fd)?, self.description(target_fd)?);
+        let own = self.open_file(fd)?;
+        let target = self.open_file(target_fd)?;
         require(target.file().is_none(), EPERM)?;
         let Object::Epoll(epoll) = &own.object else { return Err(EINVAL) };
         require(own.id != target.id, EINVAL)?;
         if let (Object::Epoll(inner), EPOLL_CTL_ADD) = (&target.object, operation) {
             require(!inner.leads_to(epoll, 0), ELOOP)?;
         }
-        let (key, mut interests) = ((target_fd, target.id), epoll.0.borrow_mut());
+        let key = (target_fd, target.id);
+        let mut interests = epoll.0.borrow_mut();
         match (operation, interests.contains_key(&key)) {
             (EPOLL_CTL_ADD, true) => return Err(EEXIST),
             (EPOLL_CTL_MOD | EPOLL_CTL_DEL, false) => return Err(ENOENT),
             (EPOLL_CTL_DEL, true) => interests.remove(&key),
             (EPOLL_CTL_ADD | EPOLL_CTL_MOD, _) => {
-                let (description, events) = (Rc::downgrade(&target), events | EPOLLERR | EPOLLHUP);
+                let open_file = Rc::downgrade(&target);
+                let events = events | EPOLLERR | EPOLLHUP;
                 interests.insert(
                     key,
-                    Interest { description, events, data, stamp: self.stir(), was_reported: false },
+                    Interest {
+                        open_file,
+                        events,
+                        data,
+                        stamp: self.wake_waiters(),
+                        was_reported: false,
+                    },
                 )
             }
             _ => return Err(EINVAL),
@@ -60,8 +69,8 @@ impl Kernel {
     ) -> Result {
         self.use_mask(mask)?;
         require(most > 0 && most <= c_int::MAX / EVENT as c_int, EINVAL)?;
-        let description = self.description(fd)?;
-        let Object::Epoll(epoll) = &description.object else { return Err(EINVAL) };
+        let open_file = self.open_file(fd)?;
+        let Object::Epoll(epoll) = &open_file.object else { return Err(EINVAL) };
         let mut ready = self.ready_in(epoll);
         ready.truncate(most as usize);
         let mut interests = epoll.0.borrow_mut();
@@ -76,7 +85,7 @@ impl Kernel {
                     if interest.events & EPOLLONESHOT != 0 { 0 } else { interest.events };
             });
         }
-        interests.retain(|_, interest| interest.description.strong_count() > 0);
+        interests.retain(|_, interest| interest.open_file.strong_count() > 0);
         self.found_or_wait(ready.len(), timeout)
     }
 }

@@ -2,7 +2,7 @@
 
 use super::transfer::Parts;
 use crate::abi::*;
-use crate::kernel::descriptor::{Counter, Description, Object};
+use crate::kernel::descriptor::{Counter, Object, OpenFile};
 use crate::kernel::timers::TimerKey;
 use crate::kernel::{Kernel, Result, require};
 use crate::real::words;
@@ -21,24 +21,24 @@ impl Kernel {
 
     pub(super) fn read_eventfd(
         &mut self,
-        description: &Description,
+        open_file: &OpenFile,
         counter: &Counter,
         parts: &Parts,
     ) -> Result {
         require(parts.length() >= 8, EINVAL)?;
         let value = match counter.value.get() {
-            0 => return self.wait_for(description, 0),
+            0 => return self.wait_for(open_file, 0),
             _ if counter.is_semaphore => 1,
             value => value,
         };
         counter.value.set(counter.value.get() - value);
-        counter.stamps.set([counter.stamps.get()[0], self.stir()]);
+        counter.stamps.set([counter.stamps.get()[0], self.wake_waiters()]);
         parts.fill(&words(&[value]))
     }
 
     pub(super) fn write_eventfd(
         &mut self,
-        description: &Description,
+        open_file: &OpenFile,
         counter: &Counter,
         parts: &Parts,
     ) -> Result {
@@ -47,18 +47,18 @@ impl Kernel {
         require(added != u64::MAX, EINVAL)?;
         let Some(sum) = counter.value.get().checked_add(added).filter(|sum| *sum != u64::MAX)
         else {
-            return self.wait_for(description, 0);
+            return self.wait_for(open_file, 0);
         };
         counter.value.set(sum);
-        counter.stamps.set([self.stir(), counter.stamps.get()[1]]);
+        counter.stamps.set([self.wake_waiters(), counter.stamps.get()[1]]);
         Ok(8)
     }
 
-    pub(super) fn read_timer(&mut self, description: &Description, parts: &Parts) -> Result {
+    pub(super) fn read_timer(&mut self, open_file: &OpenFile, parts: &Parts) -> Result {
         require(parts.length() >= 8, EINVAL)?;
-        let timer = self.timers.get_mut(&TimerKey::Descriptor(description.id));
+        let timer = self.timers.get_mut(&TimerKey::Descriptor(open_file.id));
         match timer.map_or(0, |timer| std::mem::take(&mut timer.expirations)) {
-            0 => self.wait_for(description, 0),
+            0 => self.wait_for(open_file, 0),
             count => parts.fill(&words(&[count])),
         }
     }
@@ -69,18 +69,13 @@ impl Kernel {
         if fd == Fd(-1) {
             return self.open(Object::Signals(Cell::new(set)), O_RDWR | flags);
         }
-        let Object::Signals(old) = &self.description(fd)?.object else { return Err(EINVAL) };
+        let Object::Signals(old) = &self.open_file(fd)?.object else { return Err(EINVAL) };
         old.set(set);
-        self.stir();
+        self.wake_waiters();
         Ok(fd)
     }
 
-    pub(super) fn read_signals(
-        &mut self,
-        description: &Description,
-        set: u64,
-        parts: &Parts,
-    ) -> Result {
+    pub(super) fn read_signals(&mut self, open_file: &OpenFile, set: u64, parts: &Parts) -> Result {
         require(parts.length() >= SIGNAL_RECORD, EINVAL)?;
         let mut bytes = Vec::new();
         while bytes.len() + SIGNAL_RECORD <= parts.length()
@@ -98,6 +93,6 @@ impl Kernel {
                 ssi_ptr: value
             }));
         }
-        if bytes.is_empty() { self.wait_for(description, 0) } else { parts.fill(&bytes) }
+        if bytes.is_empty() { self.wait_for(open_file, 0) } else { parts.fill(&bytes) }
     }
 }

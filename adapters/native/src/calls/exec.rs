@@ -34,11 +34,9 @@ impl Kernel {
             .write(Address(SCRATCH), format!("{path}\0").as_bytes())
             .or(Err(ENAMETOOLONG))?;
 
-        let (pid, mask, has_threads) = (
-            self.pid(),
-            self.thread().mask,
-            self.threads_of(self.pid()).any(|id| id != self.pid()),
-        );
+        let pid = self.pid();
+        let mask = self.thread().mask;
+        let has_threads = self.threads_of(self.pid()).any(|id| id != self.pid());
         // The real kernel would wait until we have reaped the other threads. So they end before, and the first one
         // makes the call.
         for id in Vec::from_iter(self.threads_of(pid).filter(|id| *id != pid)) {
@@ -50,7 +48,8 @@ impl Kernel {
             Err(error) if error == Error::NoReturn || !has_threads => return Err(error),
             Err(_) => return Err(self.end(End::Crashed(format!("it could not execute {text:?}")))),
         };
-        let (real, random) = (self.thread().real, [self.entropy.bits(), self.entropy.bits()]);
+        let real = self.thread().real;
+        let random = [self.entropy.bits(), self.entropy.bits()];
         let Some(registers) = prepare(real, random) else {
             return Err(self.end(End::Crashed(format!(
                 "it executed {text:?}, which is no program for x86-64"
@@ -62,7 +61,8 @@ impl Kernel {
     }
 
     fn forget_old_program(&mut self) {
-        let (pid, process) = (self.pid(), self.process());
+        let pid = self.pid();
+        let process = self.process();
         for action in &mut process.actions {
             let handler = if action.has_handler() { SIG_DFL as u64 } else { action.handler };
             *action = Action { handler, ..Action::default() };

@@ -18,8 +18,8 @@ impl Kernel {
         other: Address,
         last: u32,
     ) -> Result {
-        let (is_wall, command) =
-            (operation & FUTEX_CLOCK_REALTIME != 0, operation & FUTEX_CMD_MASK);
+        let is_wall = operation & FUTEX_CLOCK_REALTIME != 0;
+        let command = operation & FUTEX_CMD_MASK;
         let is_private = operation & FUTEX_PRIVATE_FLAG != 0;
         let timeout = match command {
             FUTEX_WAIT | FUTEX_WAIT_BITSET => self.timeout(Address(fourth), Unit::Nano)?,
@@ -91,7 +91,8 @@ impl Kernel {
                 .iter()
                 .any(|it| it.is_shared && it.addresses.contains(&address.0))
         };
-        let (pid, mut queue) = (self.pid(), Vec::new());
+        let pid = self.pid();
+        let mut queue = Vec::new();
         for (id, thread) in &self.threads {
             if let State::Waits(Wait::Futex(futex)) = thread.state
                 && futex.address == address
@@ -125,7 +126,8 @@ impl Kernel {
 /// For `FUTEX_WAKE_OP`: the new value, and whether the old one meets the condition.
 fn operate(code: u32, old: i32) -> Result<(i32, bool)> {
     let signed = |shift: u32| (code << shift) as i32 >> 20;
-    let (operation, limit) = ((code >> 28) as c_int, signed(20));
+    let operation = (code >> 28) as c_int;
+    let limit = signed(20);
     let operand =
         if operation & FUTEX_OP_OPARG_SHIFT != 0 { 1 << (signed(8) & 31) } else { signed(8) };
     let new = match operation & 7 {

@@ -1,7 +1,7 @@
 //! Advisory locks on files: flock(2), and those of fcntl(2).
 
 use crate::abi::*;
-use crate::kernel::descriptor::Description;
+use crate::kernel::descriptor::OpenFile;
 use crate::kernel::locks::{Lock, Owner};
 use crate::kernel::{Kernel, Result, require};
 
@@ -13,8 +13,8 @@ impl Kernel {
             LOCK_UN => F_UNLCK,
             _ => return Err(EINVAL),
         };
-        let description = self.description(fd)?;
-        let lock = self.whole_file(&description, Owner::Whole(description.id), kind);
+        let open_file = self.open_file(fd)?;
+        let lock = self.whole_file(&open_file, Owner::Whole(open_file.id), kind);
         // A change of the kind is not atomic.
         if self.locks.iter().any(|old| old.owner == lock.owner && old.kind != kind) {
             self.set_lock(Lock { kind: F_UNLCK, ..lock }, false)?;
@@ -24,7 +24,7 @@ impl Kernel {
 
     pub(super) fn lock_range(
         &mut self,
-        description: &Description,
+        open_file: &OpenFile,
         command: c_int,
         at: Address,
     ) -> Result {
@@ -35,8 +35,8 @@ impl Kernel {
         let pid = field!(request, flock.l_pid);
         let base = match c_int::from(field!(request, flock.l_whence)) {
             SEEK_SET => 0,
-            SEEK_CUR => description.file().map_or(0, |file| file.position.get()),
-            SEEK_END => self.status_of(description).size,
+            SEEK_CUR => open_file.file().map_or(0, |file| file.position.get()),
+            SEEK_END => self.status_of(open_file).size,
             _ => return Err(EINVAL),
         };
         let start = start.checked_add(base as i64).ok_or(EOVERFLOW)?;
@@ -44,19 +44,19 @@ impl Kernel {
         require(start.min(other_end) >= 0 && (F_RDLCK..=F_UNLCK).contains(&kind), EINVAL)?;
         let owner = match command {
             F_GETLK | F_SETLK | F_SETLKW => Owner::Process(self.pid()),
-            _ => require(pid == 0, EINVAL).map(|()| Owner::Description(description.id))?,
+            _ => require(pid == 0, EINVAL).map(|()| Owner::OpenFile(open_file.id))?,
         };
         let end = if length == 0 { u64::MAX } else { start.max(other_end) as u64 };
         let lock = Lock {
             start: start.min(other_end) as u64,
             end,
-            ..self.whole_file(description, owner, kind)
+            ..self.whole_file(open_file, owner, kind)
         };
         match (command, kind) {
             (F_GETLK, F_UNLCK) => Err(EINVAL),
             (F_GETLK | F_OFD_GETLK, _) => self.report_rival(&lock, at),
-            (_, F_RDLCK) if !description.can_read() => Err(EBADF),
-            (_, F_WRLCK) if !description.can_write() => Err(EBADF),
+            (_, F_RDLCK) if !open_file.can_read() => Err(EBADF),
+            (_, F_WRLCK) if !open_file.can_write() => Err(EBADF),
             _ => self.set_lock(lock, [F_SETLKW, F_OFD_SETLKW].contains(&command)),
         }
     }

@@ -3,8 +3,8 @@
 use super::has;
 use crate::abi::*;
 use crate::kernel::descriptor::Source;
-use crate::kernel::invented::Device;
 use crate::kernel::mapped::SLOT;
+use crate::kernel::pseudo_files::Device;
 use crate::kernel::{Kernel, Result, require};
 use crate::real::{SCRATCH, SHARED_FD};
 
@@ -32,14 +32,15 @@ impl Kernel {
         if has(flags, MAP_ANONYMOUS) {
             return self.execute(SYS_mmap, anonymous);
         }
-        let (description, is_shared) = (self.description(fd)?, has(flags, MAP_SHARED));
+        let open_file = self.open_file(fd)?;
+        let is_shared = has(flags, MAP_SHARED);
         require(length > 0 && has(flags, MAP_SHARED | MAP_PRIVATE), EINVAL)?;
-        let can_write = description.can_write();
+        let can_write = open_file.can_write();
         require(
-            description.can_read() && (can_write || !is_shared || !has(access, PROT_WRITE)),
+            open_file.can_read() && (can_write || !is_shared || !has(access, PROT_WRITE)),
             EACCES,
         )?;
-        let file = description.file().ok_or(ENODEV)?;
+        let file = open_file.file().ok_or(ENODEV)?;
         match file.source {
             Source::Disk(id) if !self.files.is_directory(id) => {
                 require(offset.saturating_add(length) <= SLOT, ENOMEM)?;
@@ -77,12 +78,13 @@ impl Kernel {
     pub(super) fn msync(&mut self, Address(address): Address, length: u64, flags: c_int) -> Result {
         // The real kernel checks the arguments.
         self.execute(SYS_msync, [address, length, flags as u64, 0, 0, 0])?;
-        let (end, mut parts) =
-            (address.saturating_add(length.min(SLOT).next_multiple_of(PAGE)), Vec::new());
+        let end = address.saturating_add(length.min(SLOT).next_multiple_of(PAGE));
+        let mut parts = Vec::new();
         for mapping in
             self.memory().mappings().iter().filter(|it| flags & MS_SYNC != 0 && it.is_shared)
         {
-            let (from, to) = (address.max(mapping.addresses.start), end.min(mapping.addresses.end));
+            let from = address.max(mapping.addresses.start);
+            let to = end.min(mapping.addresses.end);
             // Linux syncs nothing through a descriptor that is only for reading.
             let can_write = || mapping.is_writable || self.memory().may_write(mapping);
             if let Some(place) = mapping.offset.filter(|_| from < to && can_write()) {

@@ -1,7 +1,7 @@
 //! The calls on directories and on the names in them.
 
 use crate::abi::*;
-use crate::kernel::descriptor::{OpenFile, Source};
+use crate::kernel::descriptor::{NamedFile, Source};
 use crate::kernel::paths::{Entry, Found, host_error};
 use crate::kernel::status::inode_on_disk;
 use crate::kernel::{Kernel, Result, require};
@@ -45,7 +45,8 @@ impl Kernel {
             return Err(self.not_simulated("renameat2(RENAME_EXCHANGE)"));
         }
         require(flags & !RENAME_NOREPLACE == 0, EINVAL)?;
-        let (from, to) = (self.own_name(from)?, self.own_name(to)?);
+        let from = self.own_name(from)?;
+        let to = self.own_name(to)?;
         check_rename(self, [&from, &to], flags == 0)?;
         self.check_changeable(&from)?;
         self.check_changeable(&to)?;
@@ -62,8 +63,8 @@ impl Kernel {
 
     pub(super) fn linkat(&mut self, from: PathAt, to: PathAt, flags: c_int) -> Result {
         require(flags & !AT_SYMLINK_FOLLOW == 0, EINVAL)?;
-        let (from, to) =
-            (self.find(from.0, from.1, flags != 0)?.entry.ok_or(ENOENT)?, self.new_name(to)?);
+        let from = self.find(from.0, from.1, flags != 0)?.entry.ok_or(ENOENT)?;
+        let to = self.new_name(to)?;
         self.check_changeable(&to)?;
         let Entry::Disk(id) = from else { return Err(EXDEV) };
         require(!self.files.is_directory(id), EPERM)?;
@@ -110,7 +111,7 @@ impl Kernel {
     }
 
     /// The entries of a directory with their types, in the order of their names.
-    fn listing(&self, file: &OpenFile) -> Result<Vec<(String, u8)>> {
+    fn listing(&self, file: &NamedFile) -> Result<Vec<(String, u8)>> {
         let kind = |is_directory| if is_directory { DT_DIR } else { DT_REG };
         let mut entries =
             std::collections::BTreeMap::from([(".".to_owned(), DT_DIR), ("..".to_owned(), DT_DIR)]);
@@ -146,15 +147,16 @@ impl Kernel {
     }
 
     pub(super) fn getdents(&mut self, fd: Fd, at: Address, room: u32) -> Result {
-        let description = self.description(fd)?;
-        let file = description.file().ok_or(ENOTDIR)?;
-        let (mut position, mut bytes) = (file.position.get(), Vec::new());
+        let open_file = self.open_file(fd)?;
+        let file = open_file.file().ok_or(ENOTDIR)?;
+        let mut position = file.position.get();
+        let mut bytes = Vec::new();
         if position == 0 || file.listing.borrow().is_empty() {
             file.listing.replace(self.listing(file)?);
         }
         for (name, kind) in file.listing.borrow().iter().skip(position as usize) {
-            let (start, length) =
-                (bytes.len(), (ENTRY + bytes_of(name).len() + 1).next_multiple_of(8));
+            let start = bytes.len();
+            let length = (ENTRY + bytes_of(name).len() + 1).next_multiple_of(8);
             if start + length > room as usize {
                 require(start > 0, EINVAL)?;
                 break;

@@ -1,7 +1,7 @@
 //! open(2).
 
 use crate::abi::*;
-use crate::kernel::descriptor::{Object, OpenFile, Source};
+use crate::kernel::descriptor::{NamedFile, Object, Source};
 use crate::kernel::paths::{Entry, Found, host_error};
 use crate::kernel::{Kernel, Result, require};
 
@@ -16,7 +16,7 @@ impl Kernel {
         require(flags & !(MFD_CLOEXEC | MFD_ALLOW_SEALING) == 0, EINVAL)?;
         self.memory().path(name_at)?;
         let path = format!("/tmp/memfd:{}", self.stamp());
-        let file = OpenFile::new(Source::Disk(self.create(&path, false, 0o777)?), path.clone());
+        let file = NamedFile::new(Source::Disk(self.create(&path, false, 0o777)?), path.clone());
         let fd = self.open(
             Object::File(file),
             O_RDWR | if flags & MFD_CLOEXEC != 0 { O_CLOEXEC } else { 0 },
@@ -91,7 +91,7 @@ impl Kernel {
                 Source::Host(file)
             }
         };
-        let file = OpenFile::new(source, path);
+        let file = NamedFile::new(source, path);
         self.open(Object::File(file), flags & !ONLY_AT_OPEN)
     }
 }

@@ -25,9 +25,9 @@ impl Kernel {
         for entry in list.as_chunks_mut::<{ size_of::<pollfd>() }>().0 {
             let fd = field!(entry, pollfd.fd);
             let wanted = field!(entry, pollfd.events);
-            let events = match self.description(Fd(fd)) {
+            let events = match self.open_file(Fd(fd)) {
                 _ if fd < 0 => 0,
-                Ok(description) => self.events(&description) & (wanted | POLLERR | POLLHUP),
+                Ok(open_file) => self.events(&open_file) & (wanted | POLLERR | POLLHUP),
                 Err(_) => POLLNVAL,
             };
             *entry = encode!(pollfd { fd: fd, events: wanted, revents: events });
@@ -91,12 +91,13 @@ impl Kernel {
         let highest = self.process().descriptors.keys().last().map_or(0, |fd| fd.0) as usize;
         let count =
             usize::try_from(count).or(Err(EINVAL))?.min((highest + 1).next_power_of_two().max(64));
-        let (mut results, mut found) = (Vec::new(), 0);
+        let mut results = Vec::new();
+        let mut found = 0;
         for (at, wanted) in sets.into_iter().zip(SELECTED).filter(|(at, _)| !at.is_null()) {
             let asked = self.memory().word_list(at, count.div_ceil(64))?;
             let mut ready = vec![0; asked.len()];
             for fd in (0..count).filter(|fd| asked[fd / 64] >> (fd % 64) & 1 != 0) {
-                if self.events(&*self.description(Fd(fd as c_int))?) & wanted != 0 {
+                if self.events(&*self.open_file(Fd(fd as c_int))?) & wanted != 0 {
                     ready[fd / 64] |= 1 << (fd % 64);
                     found += 1;
                 }

@@ -52,9 +52,11 @@ impl Kernel {
             }
             result => Tracee(result? as pid_t),
         };
-        let (id, parent) = (self.new_id(), self.pid());
+        let id = self.new_id();
+        let parent = self.pid();
         let own = (real.wait() == Stop::Signal(SIGSTOP)).then(|| real.registers()).flatten();
-        let (caller, pid) = (self.thread(), if is_thread { parent } else { id });
+        let caller = self.thread();
+        let pid = if is_thread { parent } else { id };
         let Registers { rsp, fs_base, .. } = own.unwrap_or(caller.registers);
         let registers = Registers { rax: 0, rsp, fs_base, ..caller.registers };
         let clear_tid = if has(flags, CLONE_CHILD_CLEARTID) { in_child } else { Address::NULL };
@@ -133,7 +135,8 @@ impl Kernel {
 
     /// A child that has ended, with its status. `which` is the first argument of `wait4`.
     fn ended_child(&mut self, which: Id, options: c_int) -> Result<Option<(Id, c_int)>> {
-        let (pid, group) = (self.pid(), self.process().group);
+        let pid = self.pid();
+        let group = self.process().group;
         let is_meant = |(id, child): &(&Id, &Process)| {
             let has_group = child.group == if which == 0 { group } else { which.wrapping_neg() };
             child.parent == Some(pid) && (which == -1 || which == **id || has_group)

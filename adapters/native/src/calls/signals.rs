@@ -20,7 +20,8 @@ impl Kernel {
     /// Gives the current call its own mask, unless the pointer is null.
     pub(super) fn use_mask(&mut self, set: Buffer) -> Result<()> {
         if !set.at.is_null() {
-            let (mask, thread) = (self.signal_set(set)?, self.thread());
+            let mask = self.signal_set(set)?;
+            let thread = self.thread();
             thread.saved_mask.get_or_insert(std::mem::replace(&mut thread.mask, mask));
         }
         Ok(())
@@ -33,14 +34,12 @@ impl Kernel {
             && size == SET
             && let Ok(new) = self.memory().read_struct::<KernelSigaction>(new)
         {
-            let (action, process) = (
-                Action {
-                    handler: field!(new, KernelSigaction.handler),
-                    flags: field!(new, KernelSigaction.flags),
-                    mask: field!(new, KernelSigaction.mask),
-                },
-                self.process(),
-            );
+            let action = Action {
+                handler: field!(new, KernelSigaction.handler),
+                flags: field!(new, KernelSigaction.flags),
+                mask: field!(new, KernelSigaction.mask),
+            };
+            let process = self.process();
             process.actions[signal as usize] = action;
             process.pending.retain(|it| it.signal.number != signal || !action.ignores(signal));
         }
@@ -85,7 +84,8 @@ impl Kernel {
     }
 
     pub(super) fn sigtimedwait(&mut self, set: Buffer, info: Address, timeout: Address) -> Result {
-        let (set, timeout) = (self.signal_set(set)?, self.timeout(timeout, Unit::Nano)?);
+        let set = self.signal_set(set)?;
+        let timeout = self.timeout(timeout, Unit::Nano)?;
         match self.take_signal(set) {
             Some(signal) => {
                 self.memory().write_if_asked(info, &signal.info()).map(|()| signal.number.into())
@@ -95,7 +95,8 @@ impl Kernel {
     }
 
     pub(super) fn sigreturn(&mut self) -> Result {
-        let (memory, thread) = (self.memory(), self.thread());
+        let memory = self.memory();
+        let thread = self.thread();
         let mask = memory.words(Address(thread.registers.rsp) + MASK_IN_CONTEXT);
         let Some(registers) = thread.real.leave_handler() else { return Err(self.lose()) };
         thread.mask = mask.map_or(thread.mask, |[mask]| mask & !UNBLOCKABLE);
@@ -120,7 +121,8 @@ impl Kernel {
 
     /// kill(2). It reaches only the processes of this machine.
     pub(super) fn signal_processes(&mut self, which: Id, number: c_int) -> Result {
-        let (source, group) = (self.pid(), self.process().group);
+        let source = self.pid();
+        let group = self.process().group;
         let meant = self.processes.iter().filter(|(pid, process)| match which {
             0 => process.group == group,
             -1 => **pid != source,

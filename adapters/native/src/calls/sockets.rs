@@ -18,7 +18,7 @@ mod unix;
 pub use messages::Header;
 
 use crate::abi::*;
-use crate::kernel::descriptor::{Description, Object};
+use crate::kernel::descriptor::{Object, OpenFile};
 use crate::kernel::pipe::Stream;
 use crate::kernel::socket::{Role, Socket, SocketAddress, binding_of};
 use crate::kernel::{Kernel, Result, require};
@@ -32,7 +32,8 @@ const FLAGS: c_int = SOCK_CLOEXEC | SOCK_NONBLOCK;
 
 impl Kernel {
     pub(super) fn socket(&mut self, family: c_int, kind: c_int, protocol: c_int) -> Result<Fd> {
-        let (flags, kind) = (kind & FLAGS, kind & !FLAGS);
+        let flags = kind & FLAGS;
+        let kind = kind & !FLAGS;
         require((0..=10).contains(&kind), EINVAL)?;
         let role = match (family, kind, protocol) {
             (AF_UNIX, SOCK_STREAM | SOCK_SEQPACKET, 0 | PF_UNIX) => Role::Fresh,
@@ -51,19 +52,19 @@ impl Kernel {
     }
 
     pub(super) fn bind(&mut self, fd: Fd, address: Buffer) -> Result {
-        let description = self.description(fd)?;
-        let socket = description.socket()?;
+        let open_file = self.open_file(fd)?;
+        let socket = open_file.socket()?;
         match self.read_address(socket, address)? {
             SocketAddress::Inet(address) => {
                 let is_own =
                     self.network.route(address).is_some_and(|(to, _)| self.network.is_own(to));
                 require(is_own, EADDRNOTAVAIL)?;
                 require(socket.inet().port() == 0, EINVAL)?;
-                self.take_port(&description, address)?;
+                self.take_port(&open_file, address)?;
                 self.turn.has_listened |=
                     socket.kind == SOCK_DGRAM && address.port() != 0 && !address.ip().is_loopback();
             }
-            SocketAddress::Unix(name) => self.bind_unix(&description, name)?,
+            SocketAddress::Unix(name) => self.bind_unix(&open_file, name)?,
             SocketAddress::Netlink(_) => {
                 _ = socket.local.replace(SocketAddress::Netlink(self.pid() as u32))
             }
@@ -72,8 +73,8 @@ impl Kernel {
     }
 
     /// Binds a socket unless it has a port. The port 0 stands for a free one.
-    fn take_port(&mut self, description: &Rc<Description>, address: SocketAddrV4) -> Result<()> {
-        let socket = description.socket()?;
+    fn take_port(&mut self, open_file: &Rc<OpenFile>, address: SocketAddrV4) -> Result<()> {
+        let socket = open_file.socket()?;
         if socket.inet().port() != 0 {
             return Ok(());
         }
@@ -88,13 +89,13 @@ impl Kernel {
             socket.role.replace(Role::Udp(binding));
         }
         socket.local.replace(SocketAddress::Inet(SocketAddrV4::new(*address.ip(), binding.port)));
-        self.hold_port(description);
+        self.hold_port(open_file);
         Ok(())
     }
 
-    fn hold_port(&mut self, description: &Rc<Description>) {
+    fn hold_port(&mut self, open_file: &Rc<OpenFile>) {
         self.network.bound.retain(|it| it.strong_count() > 0);
-        self.network.bound.push(Rc::downgrade(description));
+        self.network.bound.push(Rc::downgrade(open_file));
     }
 
     /// Whether another socket keeps this one from a port.
@@ -109,12 +110,12 @@ impl Kernel {
 
     /// The queue has no limit.
     pub(super) fn listen(&mut self, fd: Fd) -> Result {
-        let description = self.description(fd)?;
-        let socket = description.socket()?;
+        let open_file = self.open_file(fd)?;
+        let socket = open_file.socket()?;
         require([SOCK_STREAM, SOCK_SEQPACKET].contains(&socket.kind), EOPNOTSUPP)?;
         let role = match socket.role() {
             _ if socket.listens() => return Ok(0),
-            Role::Fresh if socket.family == AF_INET => self.listen_tcp(&description)?,
+            Role::Fresh if socket.family == AF_INET => self.listen_tcp(&open_file)?,
             Role::Fresh if *socket.local.borrow() != SocketAddress::Unix(Vec::new()) => {
                 socket.set_peer_process(self.pid());
                 Role::UnixListener(Rc::default())
@@ -126,9 +127,9 @@ impl Kernel {
     }
 
     pub(super) fn accept(&mut self, fd: Fd, address: ResultBuffer, flags: c_int) -> Result<Fd> {
-        let description = self.description(fd)?;
+        let open_file = self.open_file(fd)?;
         require(flags & !FLAGS == 0, EINVAL)?;
-        let listener = description.socket()?;
+        let listener = open_file.socket()?;
         self.free_descriptor(0)?;
         let next = match listener.role() {
             Role::TcpListener(binding) => self.accept_tcp(binding),
@@ -140,10 +141,12 @@ impl Kernel {
             }
             _ => return Err(if listener.kind == SOCK_DGRAM { EOPNOTSUPP } else { EINVAL }),
         };
-        let Some((role, local, peer)) = next else { return self.wait_for(&description, 0) };
+        let Some((role, local, peer)) = next else { return self.wait_for(&open_file, 0) };
         let written =
             if address.at.is_null() { Ok(0) } else { self.write_address(address, Some(&peer)) };
-        let (local, peer, options) = (local.into(), Some(peer).into(), listener.options.clone());
+        let local = local.into();
+        let peer = Some(peer).into();
+        let options = listener.options.clone();
         let socket =
             Socket { local, peer, options, ..Socket::new(listener.family, listener.kind, role) };
         written.inspect_err(|_| self.close_socket(&socket))?;
@@ -154,22 +157,22 @@ impl Kernel {
         let fd = self.open(Object::Socket(socket), O_RDWR | flags)?;
         if listener.family == AF_INET {
             // The port stays in use after the listener has closed.
-            self.hold_port(&self.description(fd)?);
+            self.hold_port(&self.open_file(fd)?);
         }
         Ok(fd)
     }
 
     pub(super) fn connect(&mut self, fd: Fd, address: Buffer) -> Result {
-        let description = self.description(fd)?;
-        let socket = description.socket()?;
+        let open_file = self.open_file(fd)?;
+        let socket = open_file.socket()?;
         if socket.kind == SOCK_DGRAM && self.memory().read(address.at, 2)? == [AF_UNSPEC as u8, 0] {
             return self.set_peer(socket, None);
         }
         match self.read_address(socket, address)? {
             SocketAddress::Inet(to) if socket.kind == SOCK_DGRAM => {
-                self.connect_udp(&description, to)
+                self.connect_udp(&open_file, to)
             }
-            SocketAddress::Inet(to) => self.connect_tcp(&description, to),
+            SocketAddress::Inet(to) => self.connect_tcp(&open_file, to),
             SocketAddress::Unix(name) => self.connect_unix(socket, name),
             SocketAddress::Netlink(_) => Ok(0),
         }
@@ -183,10 +186,12 @@ impl Kernel {
     }
 
     pub(super) fn shutdown(&mut self, fd: Fd, how: c_int) -> Result {
-        let description = self.description(fd)?;
-        let socket = description.socket()?;
+        let open_file = self.open_file(fd)?;
+        let socket = open_file.socket()?;
         require((SHUT_RD..=SHUT_RDWR).contains(&how), EINVAL)?;
-        let (reads, writes, stamp) = (how != SHUT_WR, how != SHUT_RD, self.stir());
+        let reads = how != SHUT_WR;
+        let writes = how != SHUT_RD;
+        let stamp = self.wake_waiters();
         // A UDP socket without a peer reports an error, but Linux still wakes its readers.
         let is_connected = self.is_connected(socket);
         if is_connected || socket.kind == SOCK_DGRAM {
@@ -226,13 +231,13 @@ impl Kernel {
     }
 
     pub(super) fn getsockname(&mut self, fd: Fd, address: ResultBuffer) -> Result {
-        self.write_address(address, Some(&self.description(fd)?.socket()?.local.borrow()))
+        self.write_address(address, Some(&self.open_file(fd)?.socket()?.local.borrow()))
     }
 
     pub(super) fn getpeername(&mut self, fd: Fd, address: ResultBuffer) -> Result {
-        let description = self.description(fd)?;
-        require(self.is_connected(description.socket()?), ENOTCONN)?;
-        self.write_address(address, description.socket()?.peer.borrow().as_ref())
+        let open_file = self.open_file(fd)?;
+        require(self.is_connected(open_file.socket()?), ENOTCONN)?;
+        self.write_address(address, open_file.socket()?.peer.borrow().as_ref())
     }
 
     pub(super) fn socket_ioctl(&mut self, socket: &Socket, request: Ioctl, at: Address) -> Result {

@@ -27,11 +27,11 @@ impl Kernel {
         Ok(match entry.ok_or(ENOENT)? {
             Entry::Disk(id) => self.status_on_disk(id),
             Entry::Host(data) => self.status_on_host(&data),
-            Entry::Link(target) => Status::invented(S_IFLNK | 0o777, 1, target.len()),
-            Entry::Text(text) => Status::invented(S_IFREG | 0o444, 1, text.len()),
+            Entry::Link(target) => Status::pseudo_file(S_IFLNK | 0o777, 1, target.len()),
+            Entry::Text(text) => Status::pseudo_file(S_IFREG | 0o444, 1, text.len()),
             Entry::Device(device) => Status::of_device(device),
-            Entry::Directory => Status::invented(S_IFDIR | 0o555, 1, 0),
-            Entry::Descriptor(fd) => self.status_of(&*self.any_description(fd)?),
+            Entry::Directory => Status::pseudo_file(S_IFDIR | 0o555, 1, 0),
+            Entry::Descriptor(fd) => self.status_of(&*self.any_open_file(fd)?),
         })
     }
 
@@ -58,7 +58,7 @@ impl Kernel {
     }
 
     pub(super) fn fstat(&mut self, fd: Fd, at: Address) -> Result {
-        let status = self.status_of(&*self.any_description(fd)?);
+        let status = self.status_of(&*self.any_open_file(fd)?);
         self.write_stat(at, &status)
     }
 
@@ -146,7 +146,7 @@ impl Kernel {
 
     /// The file of the disk at a path, or else that of the descriptor.
     pub(super) fn changeable(&mut self, base: Fd, path_at: Option<Address>) -> Result<FileId> {
-        let Some(at) = path_at else { return self.description(base)?.on_disk().ok_or(EROFS) };
+        let Some(at) = path_at else { return self.open_file(base)?.on_disk().ok_or(EROFS) };
         let found = self.find(base, at, true)?;
         if let Entry::Disk(id) = found.entry.ok_or(ENOENT)? {
             Ok(id)
@@ -188,7 +188,8 @@ impl Kernel {
         };
         let (accessed, modified) = times.split_at(size_of::<timespec>());
         require(!has(flags, !PATH_FLAGS), EINVAL)?;
-        let (id, now) = (self.changeable(base, path_at.non_null())?, self.clock.wall());
+        let id = self.changeable(base, path_at.non_null())?;
+        let now = self.clock.wall();
         let time = |new: &[u8], old: u64| match field!(new, timespec.tv_nsec) {
             UTIME_NOW => Ok(now),
             UTIME_OMIT => Ok(old),

@@ -13,22 +13,22 @@ impl Kernel {
 
     pub(super) fn ftruncate(&mut self, fd: Fd, length: i64) -> Result {
         require(length >= 0, EINVAL)?;
-        let description = self.description(fd)?;
+        let open_file = self.open_file(fd)?;
         self.resize_file(
-            description.on_disk().filter(|_| description.can_write()).ok_or(EINVAL)?,
+            open_file.on_disk().filter(|_| open_file.can_write()).ok_or(EINVAL)?,
             length as u64,
         )
     }
 
     /// The new part is a hole.
     pub(super) fn fallocate(&mut self, fd: Fd, mode: c_int, offset: i64, length: i64) -> Result {
-        let description = self.description(fd)?;
+        let open_file = self.open_file(fd)?;
         require(offset >= 0 && length > 0, EINVAL)?;
         require(mode & !FALLOC_FL_KEEP_SIZE == 0, EOPNOTSUPP)?;
-        require(description.can_write(), EBADF)?;
-        description.file().ok_or(ESPIPE)?;
-        let (id, end) =
-            (description.on_disk().ok_or(ENODEV)?, offset.checked_add(length).ok_or(EFBIG)?);
+        require(open_file.can_write(), EBADF)?;
+        open_file.file().ok_or(ESPIPE)?;
+        let id = open_file.on_disk().ok_or(ENODEV)?;
+        let end = offset.checked_add(length).ok_or(EFBIG)?;
         if mode == 0 && end as u64 > self.length_of(id) {
             self.resize_file(id, end as u64)
         } else {
@@ -37,7 +37,7 @@ impl Kernel {
     }
 
     pub(super) fn fsync(&mut self, fd: Fd) -> Result {
-        match self.description(fd)?.file().ok_or(EINVAL)?.source {
+        match self.open_file(fd)?.file().ok_or(EINVAL)?.source {
             Source::Disk(id) => self.sync_files(&[id], 0),
             Source::Host(_) => Ok(0),
             _ => Err(EINVAL),
@@ -45,7 +45,8 @@ impl Kernel {
     }
 
     pub(super) fn sync(&mut self) -> Result {
-        let (mut all, mut next) = (Vec::from_iter(self.files.find("/")), 0);
+        let mut all = Vec::from_iter(self.files.find("/"));
+        let mut next = 0;
         while let Some(id) = all.get(next).copied() {
             all.extend(self.files.list(id).into_iter().flatten().map(|(_, id)| id));
             next += 1;
@@ -61,13 +62,13 @@ impl Kernel {
         length: i64,
         flags: u32,
     ) -> Result {
-        let description = self.description(fd)?;
+        let open_file = self.open_file(fd)?;
         require(offset >= 0 && length >= 0 && flags < 8, EINVAL)?;
-        description.file().map(|_| 0).ok_or(ESPIPE)
+        open_file.file().map(|_| 0).ok_or(ESPIPE)
     }
 
     pub(super) fn fadvise(&mut self, fd: Fd, length: i64, advice: u32) -> Result {
-        self.description(fd)?.file().ok_or(ESPIPE)?;
+        self.open_file(fd)?.file().ok_or(ESPIPE)?;
         require(length >= 0 && advice <= POSIX_FADV_NOREUSE as u32, EINVAL).map(|()| 0)
     }
 }

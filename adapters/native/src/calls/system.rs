@@ -1,4 +1,4 @@
-//! What a guest learns about its machine. All of it is invented.
+//! What a guest learns about its machine. All of it is simulated.
 
 use super::transfer::{Buffers, LARGEST_TRANSFER};
 use crate::MOST_MEMORY;

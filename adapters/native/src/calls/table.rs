@@ -193,7 +193,7 @@ pub const TABLE: &[Group] = table! {
         statfs(path: Path, at: Address) Partial(STATFS)
             => k.find(Fd::CWD, path, true)?.entry.ok_or(ENOENT).and_then(|_| k.statfs(at));
         fstatfs(fd: Fd, at: Address) Partial(STATFS)
-            => k.any_description(fd).and_then(|_| k.statfs(at));
+            => k.any_open_file(fd).and_then(|_| k.statfs(at));
         access(path: Path, mode: Int) Partial(MODE) => k.access(Fd::CWD, path, mode, 0);
         faccessat(base: Fd, path: Path, mode: Int) Partial(MODE) => k.access(base, path, mode, 0);
         faccessat2(base: Fd, path: Path, mode: Int, flags: Flags) Partial(MODE)
@@ -231,12 +231,12 @@ pub const TABLE: &[Group] = table! {
         fsync(fd: Fd) Full => k.fsync(fd);
         fdatasync(fd: Fd) Full => k.fsync(fd);
         sync() Full => k.sync();
-        syncfs(fd: Fd) Full => k.description(fd).and_then(|_| k.sync());
+        syncfs(fd: Fd) Full => k.open_file(fd).and_then(|_| k.sync());
         sync_file_range(fd: Fd, offset: Long, length: Long, flags: Bits)
             Ignored("Makes no data safe from a power loss. Linux does not guarantee that either.")
             => k.sync_file_range(fd, offset, length, flags);
         readahead(fd: Fd, _offset: Long, _count: Size) Ignored(CACHE)
-            => k.description(fd).map(|_| 0);
+            => k.open_file(fd).map(|_| 0);
         fadvise64(fd: Fd, _offset: Long, length: Long, advice: Uint) Ignored(CACHE)
             => k.fadvise(fd, length, advice);
     }

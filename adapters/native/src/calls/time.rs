@@ -109,8 +109,8 @@ impl Kernel {
         at: Address,
         left: Address,
     ) -> Result {
-        let (is_wall, time) =
-            (is_wall(clock)?, Unit::Nano.decode(&self.memory().read_struct::<timespec>(at)?)?);
+        let is_wall = is_wall(clock)?;
+        let time = Unit::Nano.decode(&self.memory().read_struct::<timespec>(at)?)?;
         if has(flags, TIMER_ABSTIME) {
             return self.wait(Wait::Time, absolute(is_wall, time), Ok(0), EINTR);
         }

@@ -52,7 +52,8 @@ impl Kernel {
         Setting { interval, first }: Setting,
         is_absolute: bool,
     ) -> Setting {
-        let (before, clock) = (self.setting(key), self.clock);
+        let before = self.setting(key);
+        let clock = self.clock;
         self.timers.entry(key).and_modify(|timer| {
             (timer.interval, timer.expirations) = (interval, 0);
             timer.deadline = match first {
@@ -172,9 +173,9 @@ impl Kernel {
     }
 
     fn timer_of(&self, fd: Fd) -> Result<TimerKey> {
-        let description = self.description(fd)?;
-        matches!(description.object, Object::Timer)
-            .then(|| TimerKey::Descriptor(description.id))
+        let open_file = self.open_file(fd)?;
+        matches!(open_file.object, Object::Timer)
+            .then(|| TimerKey::Descriptor(open_file.id))
             .ok_or(EINVAL)
     }
 

@@ -1,10 +1,10 @@
 //! `read`, `write` and their variants.
 
 use crate::abi::*;
-use crate::kernel::descriptor::{Description, Object, OpenFile, Output, Source};
-use crate::kernel::invented::Device;
+use crate::kernel::descriptor::{NamedFile, Object, OpenFile, Output, Source};
 use crate::kernel::paths::host_error;
 use crate::kernel::pipe::{ATOMIC, Stream};
+use crate::kernel::pseudo_files::Device;
 use crate::kernel::signals::Signal;
 use crate::kernel::thread::Wait;
 use crate::kernel::{Kernel, Result, require};
@@ -78,7 +78,8 @@ impl Parts {
     pub fn gather(&self, mut skipped: u64, most: usize) -> Result<Vec<u8>> {
         let mut bytes = Vec::new();
         for &Buffer { at: Address(start), length } in &self.list {
-            let (mut at, end) = (start + skipped.min(length), start + length);
+            let mut at = start + skipped.min(length);
+            let end = start + length;
             skipped -= skipped.min(length);
             while let step @ 1.. = ((end - at) as usize).min(most - bytes.len()).min(STEP) {
                 let before = bytes.len();
@@ -115,35 +116,26 @@ impl Parts {
 }
 
 impl Kernel {
-    /// The description for a transfer, which may have its own offset.
-    fn transfer_with(&self, fd: Fd, offset: Option<u64>) -> Result<std::rc::Rc<Description>> {
+    /// The open file for a transfer, which may have its own offset.
+    fn transfer_with(&self, fd: Fd, offset: Option<u64>) -> Result<std::rc::Rc<OpenFile>> {
         require(offset.is_none_or(|offset| offset as i64 >= 0), EINVAL)?;
-        let description = self.description(fd)?;
-        require(offset.is_none() || description.file().is_some(), ESPIPE).map(|()| description)
+        let open_file = self.open_file(fd)?;
+        require(offset.is_none() || open_file.file().is_some(), ESPIPE).map(|()| open_file)
     }
 
-    /// Waits for a change, unless the description or the flags of the call forbid it.
-    pub(super) fn wait_for<T>(&mut self, description: &Description, flags: c_int) -> Result<T> {
-        self.wait_until(description, flags, SO_RCVTIMEO)
+    /// Waits for a change, unless the open file or the flags of the call forbid it.
+    pub(super) fn wait_for<T>(&mut self, open_file: &OpenFile, flags: c_int) -> Result<T> {
+        self.wait_until(open_file, flags, SO_RCVTIMEO)
     }
 
-    pub(super) fn wait_to_write<T>(
-        &mut self,
-        description: &Description,
-        flags: c_int,
-    ) -> Result<T> {
-        self.wait_until(description, flags, SO_SNDTIMEO)
+    pub(super) fn wait_to_write<T>(&mut self, open_file: &OpenFile, flags: c_int) -> Result<T> {
+        self.wait_until(open_file, flags, SO_SNDTIMEO)
     }
 
     /// A socket waits at most for the time of this option.
-    fn wait_until<T>(
-        &mut self,
-        description: &Description,
-        flags: c_int,
-        option: c_int,
-    ) -> Result<T> {
-        require(!description.has(O_NONBLOCK) && flags & MSG_DONTWAIT == 0, EAGAIN)?;
-        let timeout = description.socket().ok().and_then(|socket| socket.timeout(option));
+    fn wait_until<T>(&mut self, open_file: &OpenFile, flags: c_int, option: c_int) -> Result<T> {
+        require(!open_file.has(O_NONBLOCK) && flags & MSG_DONTWAIT == 0, EAGAIN)?;
+        let timeout = open_file.socket().ok().and_then(|socket| socket.timeout(option));
         self.wait(
             Wait::Change,
             self.clock.after(timeout),
@@ -169,7 +161,7 @@ impl Kernel {
 
     /// It moves at most one page, through the scratch page of the guest.
     pub(super) fn sendfile(&mut self, to: Fd, from: Fd, offset_at: Address, count: u64) -> Result {
-        let source = self.description(from)?;
+        let source = self.open_file(from)?;
         let file = source.file().ok_or(EINVAL)?;
         let [start] = if offset_at.is_null() {
             [file.position.get()]
@@ -177,7 +169,7 @@ impl Kernel {
             self.memory().words(offset_at)?
         };
         // The call could not update the offset after a sync. Programs then copy by themselves.
-        require(!self.description(to)?.has(O_APPEND | O_DSYNC), EINVAL)?;
+        require(!self.open_file(to)?.has(O_APPEND | O_DSYNC), EINVAL)?;
         let count = self
             .read(from, Buffers::One(Address(SCRATCH), count.min(PAGE as u64)), Some(start))
             .map_err(|error| if error == EISDIR { EINVAL } else { error })?;
@@ -190,10 +182,10 @@ impl Kernel {
     }
 
     pub(super) fn read(&mut self, fd: Fd, buffers: Buffers, offset: Option<u64>) -> Result {
-        let description = self.transfer_with(fd, offset)?;
-        require(description.can_read(), EBADF)?;
+        let open_file = self.transfer_with(fd, offset)?;
+        require(open_file.can_read(), EBADF)?;
         let parts = buffers.parts(self.memory())?;
-        match &description.object {
+        match &open_file.object {
             Object::File(file) => {
                 let start = offset.unwrap_or(file.position.get());
                 let count = self.read_file(file, start, &parts)?;
@@ -203,16 +195,16 @@ impl Kernel {
             Object::Stream(_) | Object::Socket(_) if parts.length() == 0 => Ok(0),
             Object::Socket(_) => self.recvfrom(fd, buffers, 0, ResultBuffer::NULL),
             Object::Stream(stream) => {
-                self.read_stream(&description, stream, &parts, 0).map(|(count, _)| count)
+                self.read_stream(&open_file, stream, &parts, 0).map(|(count, _)| count)
             }
-            Object::Counter(counter) => self.read_eventfd(&description, counter, &parts),
-            Object::Timer => self.read_timer(&description, &parts),
-            Object::Signals(set) => self.read_signals(&description, set.get(), &parts),
+            Object::Counter(counter) => self.read_eventfd(&open_file, counter, &parts),
+            Object::Timer => self.read_timer(&open_file, &parts),
+            Object::Signals(set) => self.read_signals(&open_file, set.get(), &parts),
             Object::Output(_) | Object::Epoll(_) => Err(EINVAL),
         }
     }
 
-    fn read_file(&mut self, file: &OpenFile, start: u64, parts: &Parts) -> Result<usize> {
+    fn read_file(&mut self, file: &NamedFile, start: u64, parts: &Parts) -> Result<usize> {
         let most = parts.length();
         require(start.checked_add(most as u64).is_some_and(|end| end as i64 >= 0), EINVAL)?;
         let part_of = |all: &[u8]| {
@@ -241,7 +233,7 @@ impl Kernel {
     /// Reads from a Unix stream with `MSG_WAITALL`. Descriptors end the read early.
     pub(super) fn read_whole(
         &mut self,
-        description: &Description,
+        open_file: &OpenFile,
         stream: &Stream,
         parts: &Parts,
         flags: c_int,
@@ -249,7 +241,7 @@ impl Kernel {
         let mut done = self.thread().progress as usize;
         let has_descriptors = || stream.reads.as_ref().is_some_and(|it| it.borrow().arrived() > 0);
         while done < parts.length() && !has_descriptors() {
-            match self.read_stream(description, stream, &parts.behind(done), flags) {
+            match self.read_stream(open_file, stream, &parts.behind(done), flags) {
                 Ok((0, _)) => break,
                 Ok((count, _)) => done += count as usize,
                 Err(error) => return self.stop_at(done, error),
@@ -261,7 +253,7 @@ impl Kernel {
     /// Returns the number of bytes, and whether a message had more.
     pub(super) fn read_stream(
         &mut self,
-        description: &Description,
+        open_file: &OpenFile,
         stream: &Stream,
         parts: &Parts,
         flags: c_int,
@@ -273,13 +265,13 @@ impl Kernel {
                 .as_ref()
                 .is_some_and(|it| std::mem::take(&mut it.borrow_mut().is_reset));
             require(!is_reset, ECONNRESET)?;
-            return if pipe.is_closed { Ok((0, false)) } else { self.wait_for(description, flags) };
+            return if pipe.is_closed { Ok((0, false)) } else { self.wait_for(open_file, flags) };
         };
         let count = available.min(parts.length());
         parts.fill(&pipe.bytes.make_contiguous()[..count])?;
         let is_cut = pipe.lengths.is_some() && count < available;
         if flags & MSG_PEEK == 0 {
-            pipe.pop(count, self.stir());
+            pipe.pop(count, self.wake_waiters());
         }
         Ok((if is_cut && flags & MSG_TRUNC != 0 { available } else { count } as i64, is_cut))
     }
@@ -293,26 +285,26 @@ impl Kernel {
         flags: c_int,
     ) -> Result {
         require(flags & !(RWF_HIPRI | RWF_DSYNC | RWF_SYNC | RWF_APPEND) == 0, EOPNOTSUPP)?;
-        let description = self.transfer_with(fd, offset)?;
-        require(description.can_write(), EBADF)?;
+        let open_file = self.transfer_with(fd, offset)?;
+        require(open_file.can_write(), EBADF)?;
         self.thread().naps = 0;
         let parts = buffers.parts(self.memory())?;
-        match &description.object {
-            Object::File(file) => self.write_to_file(&description, file, (offset, flags), &parts),
-            Object::Stream(stream) => self.write_stream(&description, stream, &parts, 0),
+        match &open_file.object {
+            Object::File(file) => self.write_to_file(&open_file, file, (offset, flags), &parts),
+            Object::Stream(stream) => self.write_stream(&open_file, stream, &parts, 0),
             Object::Output(output) => {
                 self.write_output(*output, &parts.gather(0, MOST_OUTPUT + 1)?)
             }
-            Object::Counter(counter) => self.write_eventfd(&description, counter, &parts),
-            Object::Socket(_) => self.send(&description, &parts, 0, Buffer::NULL),
+            Object::Counter(counter) => self.write_eventfd(&open_file, counter, &parts),
+            Object::Socket(_) => self.send(&open_file, &parts, 0, Buffer::NULL),
             Object::Timer | Object::Signals(_) | Object::Epoll(_) => Err(EINVAL),
         }
     }
 
     fn write_to_file(
         &mut self,
-        description: &Description,
-        file: &OpenFile,
+        open_file: &OpenFile,
+        file: &NamedFile,
         (offset, flags): (Option<u64>, c_int),
         parts: &Parts,
     ) -> Result {
@@ -322,7 +314,7 @@ impl Kernel {
             _ => return Ok(parts.length() as i64),
         };
         // Linux appends even if the call has an offset.
-        let start = if description.has(O_APPEND) || flags & RWF_APPEND != 0 {
+        let start = if open_file.has(O_APPEND) || flags & RWF_APPEND != 0 {
             self.length_of(id)
         } else {
             offset.unwrap_or(file.position.get())
@@ -335,7 +327,7 @@ impl Kernel {
         self.write_file(id, start, &bytes)?;
         file.position.set(offset.map_or(start + bytes.len() as u64, |_| file.position.get()));
         // Linux then stores only the pages that the call has written to.
-        let syncs = description.has(O_DSYNC) || flags & (RWF_DSYNC | RWF_SYNC) != 0;
+        let syncs = open_file.has(O_DSYNC) || flags & (RWF_DSYNC | RWF_SYNC) != 0;
         let pages =
             start as usize / PAGE * PAGE..(start as usize + bytes.len()).next_multiple_of(PAGE);
         self.sync_parts(Vec::from_iter(syncs.then_some((id, Some(pages)))), bytes.len() as i64)
@@ -343,13 +335,14 @@ impl Kernel {
 
     pub(super) fn write_stream(
         &mut self,
-        description: &Description,
+        open_file: &OpenFile,
         stream: &Stream,
         parts: &Parts,
         flags: c_int,
     ) -> Result {
         let mut pipe = stream.writes.as_ref().ok_or(EBADF)?.borrow_mut();
-        let (length, is_message) = (parts.length(), pipe.lengths.is_some());
+        let length = parts.length();
+        let is_message = pipe.lengths.is_some();
         let mut done = self.thread().progress as usize;
         require(!is_message || length < pipe.capacity, EMSGSIZE)?;
         if pipe.is_closed && (length > 0 || stream.is_socket()) {
@@ -369,13 +362,13 @@ impl Kernel {
             let Some(bytes) = bytes else {
                 return Some(done as i64).filter(|done| *done > 0).ok_or(EFAULT);
             };
-            pipe.push(&bytes, self.stir());
+            pipe.push(&bytes, self.wake_waiters());
             done += count;
         } else if done == 0 && least > 0 {
-            return self.wait_to_write(description, flags);
+            return self.wait_to_write(open_file, flags);
         }
         self.thread().progress = done as u64;
-        match (done < length).then(|| self.wait_to_write(description, flags)) {
+        match (done < length).then(|| self.wait_to_write(open_file, flags)) {
             None | Some(Err(EAGAIN | EINTR | Error::Restart)) => Ok(done as i64),
             Some(waits) => waits,
         }
@@ -400,15 +393,15 @@ impl Kernel {
     }
 
     pub(super) fn lseek(&mut self, fd: Fd, offset: i64, whence: c_int) -> Result {
-        let description = self.description(fd)?;
+        let open_file = self.open_file(fd)?;
         require((SEEK_SET..=SEEK_HOLE).contains(&whence), EINVAL)?;
-        let file = match &description.object {
-            Object::File(OpenFile { source: Source::Device(_), .. }) => return Ok(0),
+        let file = match &open_file.object {
+            Object::File(NamedFile { source: Source::Device(_), .. }) => return Ok(0),
             Object::File(file) => file,
             Object::Stream(_) | Object::Output(_) | Object::Socket(_) => return Err(ESPIPE),
             _ => return Ok(0),
         };
-        let size = if whence < SEEK_END { 0 } else { self.status_of(&description).size as i64 };
+        let size = if whence < SEEK_END { 0 } else { self.status_of(&open_file).size as i64 };
         let position = match whence {
             SEEK_CUR => offset.checked_add(file.position.get() as i64),
             SEEK_SET | SEEK_END => offset.checked_add(size),

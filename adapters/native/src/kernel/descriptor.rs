@@ -1,9 +1,9 @@
 //! Descriptors, and what they refer to. A guest has none of them for real.
 
 use super::epoll::Epoll;
-use super::invented::Device;
 use super::pipe::Stream;
 use super::process::MOST_DESCRIPTORS;
+use super::pseudo_files::Device;
 use super::socket::Socket;
 use super::timers::TimerKey;
 use super::{Id, Kernel, Result};
@@ -14,23 +14,23 @@ use std::rc::Rc;
 
 #[derive(Clone)]
 pub struct Descriptor {
-    pub description: Rc<Description>,
+    pub open_file: Rc<OpenFile>,
     pub closes_on_exec: bool,
 }
 
 /// What all duplicates of a descriptor share.
-pub struct Description {
+pub struct OpenFile {
     pub id: u64,
     pub object: Object,
     pub flags: Cell<c_int>,
 }
 
 pub enum Object {
-    File(OpenFile),
+    File(NamedFile),
     Stream(Stream),
     Output(Output),
     Counter(Counter),
-    /// It has the timer with the id of its description.
+    /// It has the timer with the id of its open file.
     Timer,
     /// A `signalfd`, with its set.
     Signals(Cell<u64>),
@@ -55,7 +55,8 @@ pub struct Counter {
     pub stamps: Cell<[u64; 2]>,
 }
 
-pub struct OpenFile {
+/// A file, directory or device that was opened by its path.
+pub struct NamedFile {
     pub source: Source,
     /// The path when it was opened, without links.
     pub path: String,
@@ -64,9 +65,9 @@ pub struct OpenFile {
     pub listing: RefCell<Vec<(String, u8)>>,
 }
 
-impl OpenFile {
-    pub fn new(source: Source, path: String) -> OpenFile {
-        OpenFile { source, path, position: 0.into(), listing: Vec::new().into() }
+impl NamedFile {
+    pub fn new(source: Source, path: String) -> NamedFile {
+        NamedFile { source, path, position: 0.into(), listing: Vec::new().into() }
     }
 }
 
@@ -75,11 +76,11 @@ pub enum Source {
     Host(std::fs::File),
     Text(Vec<u8>),
     Device(Device),
-    /// An invented directory.
+    /// A directory of pseudo-files.
     Directory,
 }
 
-impl Description {
+impl OpenFile {
     pub fn has(&self, flag: c_int) -> bool {
         self.flags.get() & flag != 0
     }
@@ -92,7 +93,7 @@ impl Description {
         [O_WRONLY, O_RDWR].contains(&(self.flags.get() & O_ACCMODE))
     }
 
-    pub fn file(&self) -> Option<&OpenFile> {
+    pub fn file(&self) -> Option<&NamedFile> {
         if let Object::File(file) = &self.object { Some(file) } else { None }
     }
 
@@ -106,14 +107,14 @@ impl Description {
 }
 
 impl Kernel {
-    /// The description of a descriptor, also of one with `O_PATH`.
-    pub fn any_description(&self, fd: Fd) -> Result<Rc<Description>> {
+    /// The open file of a descriptor, also of one with `O_PATH`.
+    pub fn any_open_file(&self, fd: Fd) -> Result<Rc<OpenFile>> {
         let found = self.processes[&self.pid()].descriptors.get(&fd);
-        found.map(|it| it.description.clone()).ok_or(EBADF)
+        found.map(|it| it.open_file.clone()).ok_or(EBADF)
     }
 
-    pub fn description(&self, fd: Fd) -> Result<Rc<Description>> {
-        Some(self.any_description(fd)?).filter(|it| !it.has(O_PATH)).ok_or(EBADF)
+    pub fn open_file(&self, fd: Fd) -> Result<Rc<OpenFile>> {
+        Some(self.any_open_file(fd)?).filter(|it| !it.has(O_PATH)).ok_or(EBADF)
     }
 
     pub fn descriptor_limit(&mut self) -> u64 {
@@ -136,40 +137,39 @@ impl Kernel {
     /// Gives the current process a descriptor for a new object.
     pub fn open(&mut self, object: Object, flags: c_int) -> Result<Fd> {
         let fd = self.free_descriptor(0)?;
-        let description =
-            Description { id: self.stamp(), object, flags: Cell::new(flags & !O_CLOEXEC) };
-        description.on_disk().into_iter().for_each(|id| self.files.open(id));
-        Ok(self.install(fd, Rc::new(description), flags & O_CLOEXEC != 0))
+        let open_file = OpenFile { id: self.stamp(), object, flags: Cell::new(flags & !O_CLOEXEC) };
+        open_file.on_disk().into_iter().for_each(|id| self.files.open(id));
+        Ok(self.install(fd, Rc::new(open_file), flags & O_CLOEXEC != 0))
     }
 
-    /// Lets a descriptor refer to a description, and closes what it referred to.
-    pub fn install(&mut self, fd: Fd, description: Rc<Description>, closes_on_exec: bool) -> Fd {
-        let old = self.process().descriptors.insert(fd, Descriptor { description, closes_on_exec });
+    /// Lets a descriptor refer to an open file, and closes what it referred to.
+    pub fn install(&mut self, fd: Fd, open_file: Rc<OpenFile>, closes_on_exec: bool) -> Fd {
+        let old = self.process().descriptors.insert(fd, Descriptor { open_file, closes_on_exec });
         old.into_iter().for_each(|old| self.release(self.pid(), old));
         fd
     }
 
     /// Closes a descriptor that was removed from its process.
     pub fn release(&mut self, pid: Id, descriptor: Descriptor) {
-        self.release_description(pid, descriptor.description);
+        self.release_open_file(pid, descriptor.open_file);
     }
 
-    pub fn release_description(&mut self, pid: Id, description: Rc<Description>) {
-        self.release_locks(pid, &description);
-        let Some(description) = Rc::into_inner(description) else { return };
-        description.on_disk().into_iter().for_each(|id| self.files.close(id));
-        match description.object {
-            Object::Stream(stream) => stream.close(self.stir()),
+    pub fn release_open_file(&mut self, pid: Id, open_file: Rc<OpenFile>) {
+        self.release_locks(pid, &open_file);
+        let Some(open_file) = Rc::into_inner(open_file) else { return };
+        open_file.on_disk().into_iter().for_each(|id| self.files.close(id));
+        match open_file.object {
+            Object::Stream(stream) => stream.close(self.wake_waiters()),
             Object::Socket(socket) => self.close_socket(&socket),
-            Object::Timer => drop(self.timers.remove(&TimerKey::Descriptor(description.id))),
+            Object::Timer => drop(self.timers.remove(&TimerKey::Descriptor(open_file.id))),
             _ => {}
         }
     }
 
-    /// The events of poll(2) that a description has now.
-    pub fn events(&self, description: &Description) -> c_short {
+    /// The events of poll(2) that an open file has now.
+    pub fn events(&self, open_file: &OpenFile) -> c_short {
         let when = |is: bool, events: c_short| if is { events } else { 0 };
-        let events = match &description.object {
+        let events = match &open_file.object {
             Object::File(_) => POLLIN | POLLOUT,
             Object::Stream(stream) => stream.events(),
             Object::Output(_) => POLLOUT,
@@ -177,7 +177,7 @@ impl Kernel {
                 when(value.get() > 0, POLLIN) | when(value.get() < u64::MAX - 1, POLLOUT)
             }
             Object::Timer => {
-                when(self.timers[&TimerKey::Descriptor(description.id)].expirations > 0, POLLIN)
+                when(self.timers[&TimerKey::Descriptor(open_file.id)].expirations > 0, POLLIN)
             }
             Object::Signals(set) => when(self.pending_set() & set.get() != 0, POLLIN),
             Object::Epoll(epoll) => when(!self.ready_in(epoll).is_empty(), POLLIN),
@@ -187,12 +187,12 @@ impl Kernel {
     }
 
     /// The stamps of the last change for a reader, and for a writer. Edge-triggered `epoll` needs them.
-    pub fn changes(&self, description: &Description) -> [u64; 2] {
-        match &description.object {
+    pub fn changes(&self, open_file: &OpenFile) -> [u64; 2] {
+        match &open_file.object {
             Object::Stream(stream) => stream.stamps(),
             Object::Socket(socket) => self.readiness(socket).1,
             Object::Counter(counter) => counter.stamps.get(),
-            Object::Timer => [self.timers[&TimerKey::Descriptor(description.id)].stamp, 0],
+            Object::Timer => [self.timers[&TimerKey::Descriptor(open_file.id)].stamp, 0],
             Object::Signals(_) => [self.processes[&self.pid()].signalled, 0],
             Object::Epoll(epoll) => [self.ready_in(epoll).last().map_or(0, |it| it.since), 0],
             Object::File(_) | Object::Output(_) => [0; 2],

@@ -1,7 +1,7 @@
 //! An instance of epoll(7). Each wait looks at all of its descriptors, and stamps show what is new.
 
 use super::Kernel;
-use super::descriptor::{Description, Object};
+use super::descriptor::{Object, OpenFile};
 use crate::abi::*;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -10,14 +10,14 @@ use std::rc::{Rc, Weak};
 /// Instances can contain each other up to this depth.
 const DEEPEST: usize = 4;
 
-/// The descriptor with which a description was added, and the id of that description.
+/// The descriptor with which an open file was added, and the id of that open file.
 pub type Key = (Fd, u64);
 
 #[derive(Default)]
 pub struct Epoll(pub RefCell<BTreeMap<Key, Interest>>);
 
 pub struct Interest {
-    pub description: Weak<Description>,
+    pub open_file: Weak<OpenFile>,
     pub events: c_int,
     pub data: u64,
     /// The stamp at which it was added, changed or last reported.
@@ -35,10 +35,10 @@ pub struct Ready {
 impl Epoll {
     /// Whether it is, or contains, this instance, or is nested too deeply.
     pub fn leads_to(&self, other: &Epoll, depth: usize) -> bool {
-        let leads_on = |it: Rc<Description>| matches!(&it.object, Object::Epoll(it) if it.leads_to(other, depth + 1));
+        let leads_on = |it: Rc<OpenFile>| matches!(&it.object, Object::Epoll(it) if it.leads_to(other, depth + 1));
         std::ptr::eq(self, other)
             || depth >= DEEPEST
-            || self.0.borrow().values().filter_map(|it| it.description.upgrade()).any(leads_on)
+            || self.0.borrow().values().filter_map(|it| it.open_file.upgrade()).any(leads_on)
     }
 }
 
@@ -47,12 +47,12 @@ impl Kernel {
     pub fn ready_in(&self, epoll: &Epoll) -> Vec<Ready> {
         let mut ready = Vec::<Ready>::new();
         for (key, interest) in &*epoll.0.borrow() {
-            let Some(description) = interest.description.upgrade() else { continue };
-            let events = c_int::from(self.events(&description)) & interest.events;
+            let Some(open_file) = interest.open_file.upgrade() else { continue };
+            let events = c_int::from(self.events(&open_file)) & interest.events;
             if events == 0 {
                 continue;
             }
-            let [for_reader, for_writer] = self.changes(&description);
+            let [for_reader, for_writer] = self.changes(&open_file);
             let counts = |kinds: c_int, stamp| {
                 if (interest.events & !(EPOLLERR | EPOLLHUP) | events) & kinds != 0 {
                     stamp

@@ -1,9 +1,9 @@
 //! A *job* is a program that was started from outside, with all processes that descend from it.
 
-use super::descriptor::{Object, OpenFile, Output, Source};
-use super::invented::Device;
+use super::descriptor::{NamedFile, Object, Output, Source};
 use super::pipe::Stream;
 use super::process::Process;
+use super::pseudo_files::Device;
 use super::signals::signal_name;
 use super::thread::Thread;
 use super::{Id, Kernel, paths};
@@ -34,7 +34,7 @@ impl Kernel {
         } else {
             self.jobs.insert(id, None);
             (
-                Object::File(OpenFile::new(Source::Device(Device::Null), "/dev/null".into())),
+                Object::File(NamedFile::new(Source::Device(Device::Null), "/dev/null".into())),
                 [Output::Log(id); 2],
             )
         };

@@ -1,7 +1,7 @@
 //! The advisory locks that processes hold on files.
 
 use super::clock::Deadline;
-use super::descriptor::Description;
+use super::descriptor::OpenFile;
 use super::thread::Wait;
 use super::{Id, Kernel, Result};
 use crate::abi::*;
@@ -10,8 +10,8 @@ use std::rc::Rc;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Owner {
     Process(Id),
-    Description(u64),
-    /// A description, through `flock`. These locks do not see the others.
+    OpenFile(u64),
+    /// An open file, through `flock`. These locks do not see the others.
     Whole(u64),
 }
 
@@ -40,8 +40,8 @@ impl Lock {
 }
 
 impl Kernel {
-    pub fn whole_file(&mut self, description: &Description, owner: Owner, kind: c_int) -> Lock {
-        let status = self.status_of(description);
+    pub fn whole_file(&mut self, open_file: &OpenFile, owner: Owner, kind: c_int) -> Lock {
+        let status = self.status_of(open_file);
         Lock { file: (status.device, status.inode), owner, start: 0, end: u64::MAX, kind }
     }
 
@@ -71,21 +71,22 @@ impl Kernel {
             }
         }
         self.locks.extend((new.kind != F_UNLCK).then_some(new));
-        self.stir();
+        self.wake_waiters();
         Ok(0)
     }
 
-    /// A process loses its locks on a file when it closes any descriptor of it. A description keeps them to its end.
-    pub fn release_locks(&mut self, pid: Id, description: &Rc<Description>) {
+    /// A process loses its locks on a file when it closes any descriptor of it. An open file keeps them to its end.
+    pub fn release_locks(&mut self, pid: Id, open_file: &Rc<OpenFile>) {
         if self.locks.is_empty() {
             return;
         }
-        let own = self.whole_file(description, Owner::Process(pid), F_UNLCK);
-        let (id, is_last) = (description.id, Rc::strong_count(description) == 1);
+        let own = self.whole_file(open_file, Owner::Process(pid), F_UNLCK);
+        let id = open_file.id;
+        let is_last = Rc::strong_count(open_file) == 1;
         self.locks.retain(|lock| match lock.owner {
             Owner::Process(_) => (lock.owner, lock.file) != (own.owner, own.file),
-            Owner::Description(owner) | Owner::Whole(owner) => owner != id || !is_last,
+            Owner::OpenFile(owner) | Owner::Whole(owner) => owner != id || !is_last,
         });
-        self.stir();
+        self.wake_waiters();
     }
 }

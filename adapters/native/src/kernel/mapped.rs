@@ -37,8 +37,10 @@ impl Unwritten {
                 let length = page.len().min(old.len());
                 if page[..length] != old[..length] {
                     let differs = |at: &usize| page[*at] != old[*at];
-                    let (first, last) = ((0..length).find(differs), (0..length).rfind(differs));
-                    let (first, last) = (first.unwrap_or(0), last.unwrap_or(0));
+                    let first = (0..length).find(differs);
+                    let last = (0..length).rfind(differs);
+                    let first = first.unwrap_or(0);
+                    let last = last.unwrap_or(0);
                     // A write inside a file cannot fail.
                     let _ = files.write(*id, offset + first as u64, &page[first..=last]);
                 }
@@ -103,7 +105,8 @@ impl Kernel {
     }
 
     pub(super) fn write_back(&mut self, id: FileId) {
-        let (length, now) = (self.length_of(id), self.clock.now);
+        let length = self.length_of(id);
+        let now = self.clock.now;
         self.write_back_range(id, 0, length);
         self.mapped.entry(id).and_modify(|it| it.due = now + length * PAUSE_PER_BYTE);
     }

@@ -1,6 +1,6 @@
 //! The network of a machine. Packets for other machines leave with the turn; its own ones arrive at once.
 
-use super::descriptor::Description;
+use super::descriptor::OpenFile;
 use super::{Kernel, Result};
 use crate::Host;
 use crate::abi::*;
@@ -28,8 +28,8 @@ pub struct Network {
     pub udp: Udp,
     pub rng: Rng,
     /// The sockets that have taken a port, and those that have taken a name.
-    pub bound: Vec<Weak<Description>>,
-    pub names: BTreeMap<UnixName, Weak<Description>>,
+    pub bound: Vec<Weak<OpenFile>>,
+    pub names: BTreeMap<UnixName, Weak<OpenFile>>,
     /// The packets for the next turn, with their senders.
     pub arrived: Vec<(NodeId, Packet)>,
 }
@@ -72,11 +72,12 @@ impl Network {
 impl Kernel {
     /// Lets sockets work, and passes on what they send.
     pub fn on_wire<R>(&mut self, work: impl FnOnce(&mut Network, &mut Wire<'_>) -> R) -> R {
-        let (mut sent, mut tasks) = (Vec::new(), Vec::new());
+        let mut sent = Vec::new();
+        let mut tasks = Vec::new();
         let mut wire =
             Wire { stamp: self.stamp(), ..Wire::new(Time(self.clock.now), &mut sent, &mut tasks) };
         let result = work(&mut self.network, &mut wire);
-        self.is_stirred |= wire.has_woken;
+        self.has_changed |= wire.has_woken;
         sent.into_iter().for_each(|(to, packet)| self.send_packet(to, packet));
         result
     }

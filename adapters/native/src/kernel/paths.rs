@@ -1,11 +1,11 @@
 //! What a path leads to. `/data` and `/tmp` are on the simulated disk. All else is the host's and read-only, or
-//! [invented](super::invented).
+//! a [pseudo-file](super::pseudo_files).
 //!
 //! We follow each link ourselves, so that none leads to a hidden file.
 
-use super::descriptor::{OpenFile, Source};
+use super::descriptor::{NamedFile, Source};
 use super::disk::errno;
-use super::invented::{Device, is_hidden};
+use super::pseudo_files::{Device, is_hidden};
 use super::{Kernel, Result, require};
 use crate::HOME;
 use crate::abi::*;
@@ -27,7 +27,7 @@ pub enum Entry {
     Link(String),
     Text(Vec<u8>),
     Device(Device),
-    /// An invented directory.
+    /// A directory of pseudo-files.
     Directory,
     /// A descriptor of the process that is no file.
     Descriptor(Fd),
@@ -92,16 +92,16 @@ impl Kernel {
         let start = match base {
             _ if text.starts_with('/') => String::new(),
             Fd::CWD => self.processes[&self.pid()].directory.clone(),
-            _ => self.path_of(self.any_description(base)?.file().ok_or(ENOTDIR)?).ok_or(ENOENT)?,
+            _ => self.path_of(self.any_open_file(base)?.file().ok_or(ENOTDIR)?).ok_or(ENOENT)?,
         };
         path::resolve(self, &format!("{start}/{text}"), follows)
     }
 
     fn entry(&self, path: &str, is_on_disk: bool) -> Result<Option<Entry>> {
         if !is_on_disk && !WRITABLE.contains(&path) {
-            return match self.invented(path) {
+            return match self.pseudo_file(path) {
                 None if !is_hidden(path) => on_host(path),
-                invented => Ok(invented),
+                entry => Ok(entry),
             };
         }
         let in_tmp = path.strip_prefix("/tmp/").filter(|name| !name.contains('/'));
@@ -134,7 +134,7 @@ impl Kernel {
     }
 
     /// The path that an open file has now. None if it was removed.
-    pub fn path_of(&self, file: &OpenFile) -> Option<String> {
+    pub fn path_of(&self, file: &NamedFile) -> Option<String> {
         match file.source {
             Source::Disk(id) if self.files.find(&file.path) != Ok(id) => self.search("", id),
             _ => Some(file.path.clone()),

@@ -1,6 +1,6 @@
 //! Pipes. A connection of Unix sockets has two.
 
-use super::descriptor::Description;
+use super::descriptor::OpenFile;
 use crate::abi::*;
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -27,7 +27,7 @@ pub struct Pipe {
     pub for_writer: u64,
     /// The number of bytes that it ever got, and the descriptors that travel with some of them.
     pub written: u64,
-    pub passed: VecDeque<(Range<u64>, Rc<Description>)>,
+    pub passed: VecDeque<(Range<u64>, Rc<OpenFile>)>,
     /// The process that has made the connection, for `SO_PEERCRED`.
     pub connector: super::Id,
 }
@@ -88,8 +88,8 @@ impl Pipe {
     }
 
     /// Removes the descriptors that have arrived.
-    pub fn take_passed(&mut self) -> Vec<Rc<Description>> {
-        self.passed.drain(..self.arrived()).map(|(_, description)| description).collect()
+    pub fn take_passed(&mut self) -> Vec<Rc<OpenFile>> {
+        self.passed.drain(..self.arrived()).map(|(_, open_file)| open_file).collect()
     }
 
     pub fn close(&mut self, stamp: u64) {

@@ -99,13 +99,14 @@ impl Kernel {
         self.kill(pid);
         let Some(process) = self.processes.get_mut(&pid) else { return };
         (process.status, process.memory) = (Some(status), 0);
-        let (parent, job) = (process.parent, process.job);
+        let parent = process.parent;
+        let job = process.job;
         for descriptor in std::mem::take(&mut process.descriptors).into_values() {
             self.release(pid, descriptor);
         }
         self.timers.retain(|key, _| key.process() != Some(pid));
         self.end_vfork(pid);
-        self.stir();
+        self.wake_waiters();
         // Its children have no parent now, and nothing will wait for those that have ended.
         self.processes.retain(|_, it| it.parent != Some(pid) || it.status.is_none());
         let orphans = Vec::from_iter(self.processes.iter_mut().filter_map(|(id, it)| {

@@ -17,12 +17,12 @@ const PATIENCE: u32 = 16;
 const LONGEST_REST: u64 = 1_000_000;
 /// Threads are set aside for at most one part in this many of the time, so that a busy machine keeps its throughput.
 const STALL_SHARE: u64 = 5;
-/// A machine can save up that share for this time.
+/// Unused stall time accumulates over at most this many nanoseconds.
 const STALL_MEMORY: u64 = 200_000_000;
 
 /// How a machine treats its threads. The seed chooses one of these.
 #[derive(Clone, Copy)]
-struct Temper {
+struct SchedulingPolicy {
     /// With only one, runtimes would start too few threads to show their races.
     processors: u64,
     /// After a call, a thread is set aside with a chance of one in the first number, for at most the second one in
@@ -30,10 +30,10 @@ struct Temper {
     stall: Option<(u64, u64)>,
 }
 
-const TEMPERS: [Temper; 3] = [
-    Temper { processors: 2, stall: None },
-    Temper { processors: 2, stall: Some((10, 2_000_000)) },
-    Temper { processors: 4, stall: Some((5, 10_000_000)) },
+const POLICIES: [SchedulingPolicy; 3] = [
+    SchedulingPolicy { processors: 2, stall: None },
+    SchedulingPolicy { processors: 2, stall: Some((10, 2_000_000)) },
+    SchedulingPolicy { processors: 4, stall: Some((5, 10_000_000)) },
 ];
 
 /// What a call has done for its thread.
@@ -50,7 +50,7 @@ pub struct Scheduler {
     rng: Rng,
     /// At each call, the thread is drawn again with a chance of one in this number.
     switch: u64,
-    temper: Temper,
+    policy: SchedulingPolicy,
     /// No thread is set aside before this time.
     calm_until: u64,
     /// The slices that may have changed memory.
@@ -66,11 +66,11 @@ impl Scheduler {
     /// The machine of a client `is_calm`: it is not under test, and its stalls would count as latency.
     pub fn new(mut rng: Rng, is_calm: bool) -> Scheduler {
         let switch = [2, 8, 64][rng.index(3)];
-        let temper = TEMPERS[if is_calm { 0 } else { rng.index(TEMPERS.len()) }];
+        let policy = POLICIES[if is_calm { 0 } else { rng.index(POLICIES.len()) }];
         Scheduler {
             rng,
             switch,
-            temper,
+            policy,
             calm_until: 0,
             slices: 0,
             work: 0,
@@ -86,7 +86,7 @@ impl Kernel {
         self.network
             .host
             .and_then(|host| host.processors)
-            .map_or(self.scheduler.temper.processors, u64::from)
+            .map_or(self.scheduler.policy.processors, u64::from)
     }
 
     /// Runs threads until the clock is too far ahead of `world`. Returns when the next one can run.
@@ -127,7 +127,8 @@ impl Kernel {
 
     /// Wakes the threads whose wait is over, and lists those that can run. Returns the next deadline of the others.
     fn wake_threads(&mut self) -> u64 {
-        let (is_stirred, mut next) = (std::mem::take(&mut self.is_stirred), u64::MAX);
+        let has_changed = std::mem::take(&mut self.has_changed);
+        let mut next = u64::MAX;
         let mut signalled = Vec::new();
         if self.processes.values().any(|process| !process.pending.is_empty()) {
             signalled.extend(self.threads.keys().filter(|id| self.next_signal(**id).is_some()));
@@ -138,9 +139,10 @@ impl Kernel {
         for (id, thread) in &mut self.threads {
             if let State::Waits(wait) = &thread.state {
                 let due = self.clock.due(thread.deadline.unwrap_or(Deadline::Never));
-                let (is_due, has_signal) = (due <= self.clock.now, signalled.contains(id));
+                let is_due = due <= self.clock.now;
+                let has_signal = signalled.contains(id);
                 match wait {
-                    Wait::Change if is_stirred => thread.state = State::Calls,
+                    Wait::Change if has_changed => thread.state = State::Calls,
                     Wait::Change | Wait::Time | Wait::Futex(_) if is_due || has_signal => {
                         thread.state = State::Calls;
                     }
@@ -206,9 +208,10 @@ impl Kernel {
 
     /// Decides whether the current thread goes on at once.
     pub(super) fn consider_rest(&mut self, effect: Effect) {
-        let (clock, has_rivals) = (self.clock, self.threads.len() > 1);
-        let Scheduler { rng, temper, calm_until, .. } = &mut self.scheduler;
-        let stall = temper.stall.filter(|(chance, _)| {
+        let clock = self.clock;
+        let has_rivals = self.threads.len() > 1;
+        let Scheduler { rng, policy, calm_until, .. } = &mut self.scheduler;
+        let stall = policy.stall.filter(|(chance, _)| {
             has_rivals && clock.now >= *calm_until && rng.below(*chance) == 0
         });
         let stall = stall.map(|(_, longest)| rng.below(longest));

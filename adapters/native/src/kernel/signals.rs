@@ -108,7 +108,7 @@ impl Kernel {
             && !process.pending.iter().any(merges)
             && process.pending.len() < MOST_PENDING
         {
-            let stamp = self.stir();
+            let stamp = self.wake_waiters();
             self.processes.entry(pid).and_modify(|process| {
                 process.pending.push(Pending { signal, thread });
                 process.signalled = stamp;
@@ -168,8 +168,10 @@ impl Kernel {
             return true;
         }
         while let Some(place) = self.next_signal(self.current) {
-            let (pid, process) = (self.pid(), self.process());
-            let (signal, first) = (process.pending.remove(place).signal, process.real);
+            let pid = self.pid();
+            let process = self.process();
+            let signal = process.pending.remove(place).signal;
+            let first = process.real;
             self.log_signal(signal.number);
             if !self.process().actions[signal.number as usize].has_handler() {
                 self.end_process(pid, signal.number);
@@ -186,7 +188,9 @@ impl Kernel {
             }
         }
         // An ignored signal stays only while it is blocked.
-        let (id, mask, process) = (self.current, self.thread().mask, self.process());
+        let id = self.current;
+        let mask = self.thread().mask;
+        let process = self.process();
         process.pending.retain(|Pending { signal, thread }| {
             let is_open = mask & bit(signal.number) == 0 && thread.unwrap_or(id) == id;
             !(is_open && process.actions[signal.number as usize].ignores(signal.number))
@@ -194,9 +198,10 @@ impl Kernel {
         true
     }
 
-    /// Passes on the real signal at which the current thread rests. Returns false if this has ended it.
+    /// Passes on the real signal at which the current thread is stopped. Returns false if this has ended it.
     pub(super) fn enter_handler(&mut self, signal: c_int) -> bool {
-        let (pid, memory) = (self.pid(), self.memory());
+        let pid = self.pid();
+        let memory = self.memory();
         let action = self.process().actions[signal as usize];
         if action.has(SA_RESETHAND) {
             self.process().actions[signal as usize].handler = SIG_DFL as u64;

@@ -19,7 +19,7 @@ const MOST_BUSY_TICKS: u64 = 4 * MOST_TICKS;
 const STEPS_PER_TICK: usize = 20;
 /// A loop without calls counts as this many slices, because it takes as long to find.
 const SPIN_WORK: u64 = 1_000;
-/// A spinning thread runs again after this time, even if the others have not come to rest.
+/// A spinning thread runs again after this time, even if the others are still running.
 const SPIN_REST: u64 = 1_000_000;
 
 enum SliceEnd {
@@ -37,21 +37,23 @@ impl Kernel {
         self.run_slice();
     }
 
-    /// Lets the current thread continue as it rests.
+    /// Resumes the thread without writing its registers.
     pub(super) fn run_slice(&mut self) {
-        let (before, start) = (self.clock.now, self.clock.now + SLICE);
+        let before = self.clock.now;
+        let start = self.clock.now + SLICE;
         self.shared.set_clock(start..start + LEAD, self.clock.wall_offset);
         let known = self.thread().spin.take();
         let end = self.run_until_stop(known.as_ref());
         // The guest can write to the page.
         self.clock.now = self.shared.clock().clamp(start, start + LEAD);
-        let (clock, work) = (self.clock, self.clock.now - before);
+        let clock = self.clock;
+        let work = self.clock.now - before;
         self.process().work += work;
         self.scheduler.work += 1;
         self.scheduler.slices +=
             u64::from(!matches!(&end, SliceEnd::Spin(it) if Some(it) == known.as_ref()));
-        let (slices, is_alone) =
-            (self.scheduler.slices, self.threads.len() == 1 && self.timers.is_empty());
+        let slices = self.scheduler.slices;
+        let is_alone = self.threads.len() == 1 && self.timers.is_empty();
         let thread = self.thread();
         (thread.work, thread.deadline) = (thread.work + work, None);
         let Some(registers) = thread.real.registers() else {
@@ -77,14 +79,17 @@ impl Kernel {
     }
 
     fn run_until_stop(&mut self, known: Option<&Spin>) -> SliceEnd {
-        let (real, is_first) = (self.thread().real, self.current == self.pid());
+        let real = self.thread().real;
+        let is_first = self.current == self.pid();
         // The kernel would not report the death of a first thread before that of all others.
         if is_first && self.threads.len() > 1 && real.unexpected_stop().is_some() {
             self.lose();
             return SliceEnd::Machine;
         }
         // The first tick can come at once, so only the second one shows that the slice is long.
-        let (mut ticks, mut next_look, mut steps) = (0, 2, known.map(Spin::length));
+        let mut ticks = 0;
+        let mut next_look = 2;
+        let mut steps = known.map(Spin::length);
         loop {
             let found = steps.take().map_or(Ok(None), |steps| find_spin(real, steps, known));
             let stop = match found {
@@ -114,7 +119,8 @@ impl Kernel {
 
     /// Memory grows only with real work, so it is enough to look at it at each tick.
     fn check_limits(&mut self, ticks: u64) {
-        let (second, (counted, before)) = (self.clock.now / SECOND, self.scheduler.ticks);
+        let second = self.clock.now / SECOND;
+        let (counted, before) = self.scheduler.ticks;
         let in_second = 1 + if counted == second { before } else { 0 };
         self.scheduler.ticks = (second, in_second);
         self.process().memory = self.memory().used();

@@ -1,7 +1,7 @@
 //! A socket of a guest: its state, its events and its end.
 
 use super::Kernel;
-use super::descriptor::Description;
+use super::descriptor::OpenFile;
 use super::pipe::Stream;
 use crate::abi::*;
 use sockets::ports::Usage;
@@ -137,7 +137,8 @@ fn events_of(connection: &Connection) -> c_short {
 impl Kernel {
     /// The events of poll(2), and the stamps of the last change for a reader and for a writer.
     pub(super) fn readiness(&self, socket: &Socket) -> (c_short, [u64; 2]) {
-        let (tcp, udp) = (&self.network.tcp, &self.network.udp);
+        let tcp = &self.network.tcp;
+        let udp = &self.network.udp;
         let always = when(!socket.listens(), POLLOUT) | when(socket.is_refused.get(), POLLERR);
         let queue = |length: usize, stamp| (always | when(length > 0, POLLIN), [stamp, 0]);
         let found = match &*socket.role.borrow() {
@@ -173,7 +174,7 @@ impl Kernel {
 
     /// Whether one of the sockets that have taken a port fits.
     pub fn has_bound(&self, fits: &dyn Fn(&Socket) -> bool) -> bool {
-        let fits = |it: Rc<Description>| it.socket().is_ok_and(fits);
+        let fits = |it: Rc<OpenFile>| it.socket().is_ok_and(fits);
         self.network.bound.iter().filter_map(|it| it.upgrade()).any(fits)
     }
 
@@ -184,7 +185,7 @@ impl Kernel {
             (other.kind, other.inet()) == (socket.kind, socket.inet())
                 && matches!(other.role(), Role::TcpListener(_) | Role::Udp(_))
         };
-        self.stir();
+        self.wake_waiters();
         match socket.role.replace(Role::Fresh) {
             Role::TcpListener(_) | Role::Udp(_) if self.has_bound(&shares) => {}
             Role::TcpListener(at) => {
@@ -214,9 +215,9 @@ impl Kernel {
 
     /// Closes one end of a Unix connection, and the descriptors that it has not received.
     fn close_pair(&mut self, stream: &Stream) {
-        stream.close(self.stir());
+        stream.close(self.wake_waiters());
         let unread =
             stream.reads.iter().flat_map(|pipe| std::mem::take(&mut pipe.borrow_mut().passed));
-        unread.for_each(|(_, description)| self.release_description(0, description));
+        unread.for_each(|(_, open_file)| self.release_open_file(0, open_file));
     }
 }

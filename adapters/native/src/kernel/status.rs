@@ -2,9 +2,9 @@
 
 use super::Kernel;
 use super::clock::{FOR_EVER, SECOND};
-use super::descriptor::{Description, Object, Source};
-use super::invented::Device;
+use super::descriptor::{Object, OpenFile, Source};
 use super::paths::SHARED_MEMORY;
+use super::pseudo_files::Device;
 use crate::abi::*;
 use sim_core::files::FileId;
 use std::fs::Metadata;
@@ -12,7 +12,7 @@ use std::os::unix::fs::MetadataExt as _;
 
 pub const BLOCK: u64 = 4_096;
 
-/// The numbers of the devices. 0 has all that is invented.
+/// The numbers of the devices. Device 0 holds the pseudo-files, such as those of `/proc`.
 pub const HOST: u64 = 1;
 const DISK: u64 = 2;
 /// MariaDB syncs no log that is on the same device as `/dev/shm`.
@@ -30,12 +30,12 @@ pub struct Status {
 }
 
 impl Status {
-    pub fn invented(mode: u32, inode: u64, size: usize) -> Status {
+    pub fn pseudo_file(mode: u32, inode: u64, size: usize) -> Status {
         Status { mode, inode, size: size as u64, links: 1, ..Status::default() }
     }
 
     pub fn of_device(device: Device) -> Status {
-        Status::invented(S_IFCHR | 0o666, 2 + device as u64, 0)
+        Status::pseudo_file(S_IFCHR | 0o666, 2 + device as u64, 0)
     }
 
     pub fn is(&self, kind: mode_t) -> bool {
@@ -58,8 +58,8 @@ impl Kernel {
             true => (S_IFDIR, 0o755, BLOCK),
             false => (self.kind_of(id), 0o644, self.length_of(id)),
         };
-        let (mode, times) =
-            (kind | attributes.mode.unwrap_or(usual), [attributes.accessed, attributes.modified]);
+        let mode = kind | attributes.mode.unwrap_or(usual);
+        let times = [attributes.accessed, attributes.modified];
         let links = if attributes.was_linked { self.files.links(id) as u64 } else { 1 };
         let device =
             if kind == S_IFDIR && self.files.find(SHARED_MEMORY) == Ok(id) { MEMORY } else { DISK };
@@ -75,9 +75,9 @@ impl Kernel {
         Status { device: HOST, inode, mode: data.mode(), links: 1, size, times: [modified; 2] }
     }
 
-    pub fn status_of(&mut self, description: &Description) -> Status {
-        let own = |kind: mode_t| Status::invented(kind | 0o600, 16 + description.id, 0);
-        match &description.object {
+    pub fn status_of(&mut self, open_file: &OpenFile) -> Status {
+        let own = |kind: mode_t| Status::pseudo_file(kind | 0o600, 16 + open_file.id, 0);
+        match &open_file.object {
             Object::File(file) => match &file.source {
                 Source::Disk(id) if self.path_of(file).is_none() => {
                     Status { links: 0, ..self.status_on_disk(*id) }
@@ -86,9 +86,9 @@ impl Kernel {
                 Source::Host(file) => {
                     file.metadata().map(|data| self.status_on_host(&data)).unwrap_or_default()
                 }
-                Source::Text(text) => Status::invented(S_IFREG | 0o444, 1, text.len()),
+                Source::Text(text) => Status::pseudo_file(S_IFREG | 0o444, 1, text.len()),
                 Source::Device(device) => Status::of_device(*device),
-                Source::Directory => Status::invented(S_IFDIR | 0o555, 1, 0),
+                Source::Directory => Status::pseudo_file(S_IFDIR | 0o555, 1, 0),
             },
             Object::Socket(_) => own(S_IFSOCK | 0o777),
             Object::Stream(_) | Object::Output(_) => own(S_IFIFO),

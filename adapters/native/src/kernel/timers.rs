@@ -47,7 +47,7 @@ impl Kernel {
         let clock = self.clock;
         while let Some((&key, _)) = self.timers.iter().find(|(_, it)| clock.until(it.deadline) == 0)
         {
-            let stamp = self.stir();
+            let stamp = self.wake_waiters();
             let timer = self.timers.get_mut(&key).expect("just found");
             let late = clock.now - clock.due(timer.deadline);
             let count = 1 + late.checked_div(timer.interval).unwrap_or(0);

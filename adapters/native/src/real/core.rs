@@ -35,12 +35,14 @@ impl Core {
     }
 
     fn choose() -> Option<Core> {
-        let (before, current) = (sched_getaffinity(THIS_THREAD).ok()?, sched_getcpu().ok()?);
+        let before = sched_getaffinity(THIS_THREAD).ok()?;
+        let current = sched_getcpu().ok()?;
         let mut taken = taken();
         // The kernel has chosen the current core, and knows the load of other programs.
         let load = |core: &usize| (taken.iter().filter(|it| *it == core).count(), *core != current);
         let allowed = (0..CpuSet::count()).filter(|core| before.is_set(*core) == Ok(true));
-        let (number, mut only) = (allowed.min_by_key(load)?, CpuSet::new());
+        let number = allowed.min_by_key(load)?;
+        let mut only = CpuSet::new();
         only.set(number).and_then(|()| sched_setaffinity(THIS_THREAD, &only)).ok()?;
         taken.push(number);
         Some(Core { number, before })

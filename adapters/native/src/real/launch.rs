@@ -60,7 +60,8 @@ pub fn launch(
 }
 
 fn explain(step: Step, why: Errno, command: &Command) -> String {
-    let (path, cause) = (command.path.display(), why.desc().to_lowercase());
+    let path = command.path.display();
+    let cause = why.desc().to_lowercase();
     match step {
         Step::Process => format!("cannot start a process: {cause}"),
         Step::FixAddresses => format!(
@@ -123,7 +124,8 @@ fn map_vdso(tracee: Tracee, first: &Registers) -> Option<()> {
     let entry = first.rip as ptrace::AddressType;
     let code = ptrace::read(tracee.pid(), entry).ok()?;
     ptrace::write(tracee.pid(), entry, 0x050f_050f).ok()?;
-    let (access, flags) = (PROT_READ | PROT_EXEC, MAP_SHARED | MAP_FIXED);
+    let access = PROT_READ | PROT_EXEC;
+    let flags = MAP_SHARED | MAP_FIXED;
     let args = [VDSO, END - VDSO, access as u64, flags as u64, SHARED_FD, 0];
     tracee.set_registers(&with_call(*first, SYS_mmap, args));
     let mut calls = 0;
@@ -139,7 +141,9 @@ fn map_vdso(tracee: Tracee, first: &Registers) -> Option<()> {
 
 /// Gives a process its [`TICK`]. The timer counts processor time, so the load of the host does not matter.
 pub fn start_ticks(tracee: Tracee, base: &Registers) -> Option<()> {
-    let (event, times, id) = (SCRATCH, SCRATCH + 64, SCRATCH + 96);
+    let event = SCRATCH;
+    let times = SCRATCH + 64;
+    let id = SCRATCH + 96;
     let memory = Memory(tracee);
     let signal = encode!(sigevent { sigev_signo: SIGSTOP, sigev_notify: SIGEV_SIGNAL });
     memory

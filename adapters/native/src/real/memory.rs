@@ -57,7 +57,8 @@ impl Memory {
 
     /// Changes a byte of code, which is read-only.
     pub fn patch(self, at: Address, byte: u8) {
-        let (pid, at) = (self.0.pid(), at.0 as ptrace::AddressType);
+        let pid = self.0.pid();
+        let at = at.0 as ptrace::AddressType;
         let _ = ptrace::read(pid, at)
             .and_then(|word| ptrace::write(pid, at, word & !0xff | i64::from(byte)));
     }
@@ -97,8 +98,10 @@ impl Memory {
         let number = |digits: &str| u64::from_str_radix(digits, 16).ok();
         let mapping = |line: &str| {
             let mut fields = line.split_whitespace();
-            let ((start, end), access) = (fields.next()?.split_once('-')?, fields.next()?);
-            let (offset, name) = (number(fields.next()?), fields.nth(2));
+            let (start, end) = fields.next()?.split_once('-')?;
+            let access = fields.next()?;
+            let offset = number(fields.next()?);
+            let name = fields.nth(2);
             Some(Mapping {
                 addresses: number(start)?..number(end)?,
                 is_writable: access.contains('w'),
@@ -113,8 +116,8 @@ impl Memory {
     /// Whether a shared mapping could be made writable. See `VmFlags` in proc_pid_smaps(5).
     pub fn may_write(self, mapping: &Mapping) -> bool {
         let text = std::fs::read(format!("/proc/{}/smaps", self.0.0)).unwrap_or_default();
-        let (text, start) =
-            (String::from_utf8_lossy(&text), format!("{:08x}-", mapping.addresses.start));
+        let text = String::from_utf8_lossy(&text);
+        let start = format!("{:08x}-", mapping.addresses.start);
         let mut lines = text.lines().skip_while(|line| !line.starts_with(&start));
         lines.find(|line| line.starts_with("VmFlags:")).is_some_and(|flags| flags.contains(" mw "))
     }

@@ -28,7 +28,7 @@ impl Spin {
     }
 }
 
-/// Takes about this many steps through a thread that rests at a signal. If it spins, it then rests at the start
+/// Takes about this many steps through a thread that is stopped at a signal. If it spins, it then stops at the start
 /// of the loop.
 ///
 /// `known` is the loop in which it was before. Other threads have changed the memory since, but if the same registers
@@ -36,7 +36,7 @@ impl Spin {
 ///
 /// # Errors
 ///
-/// The stop at which it rests instead, if that is not one of a step.
+/// The stop at which it is stopped instead, if that is not one of a step.
 pub fn find_spin(tracee: Tracee, steps: usize, known: Option<&Spin>) -> Result<Option<Spin>, Stop> {
     let mut seen = vec![state(tracee).ok_or(Stop::Dying)?];
     let start = loop {
@@ -107,7 +107,8 @@ fn state(tracee: Tracee) -> Option<u64> {
 fn whole_state(tracee: Tracee) -> Option<u64> {
     /// The pages whose entries in proc_pid_pagemap(5) are read together.
     const BATCH: u64 = 4096;
-    let (memory, mut hash) = (Memory(tracee), Fold::default());
+    let memory = Memory(tracee);
+    let mut hash = Fold::default();
     let numbers = ptrace::getregset::<NT_PRFPREG>(tracee.pid()).ok()?;
     (numbers.st_space, numbers.xmm_space).hash(&mut hash);
     let entries = std::fs::File::open(format!("/proc/{}/pagemap", tracee.0)).ok()?;

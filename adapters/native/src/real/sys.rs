@@ -54,11 +54,13 @@ pub fn spawn(
 ) -> Result<pid_t, (Step, Errno)> {
     let list =
         |texts: &[CString]| Vec::from_iter(texts.iter().map(|it| it.as_ptr()).chain([null()]));
-    let (args, env) = (list(args), list(env));
+    let args = list(args);
+    let env = list(env);
     let filter = sock_fprog { len: filter.len() as u16, filter: filter.as_ptr().cast_mut() };
     let (zeros, stack_limit) = ([0_u64; 4], [8_u64 << 20; 2]);
     let [zeros, stack_limit] = [zeros.as_ptr() as usize, stack_limit.as_ptr() as usize];
-    let (needed, number) = (|step| Some(step), |constant: c_int| constant as usize);
+    let needed = |step| Some(step);
+    let number = |constant: c_int| constant as usize;
     let mut calls = vec![
         (needed(Step::Process), SYS_prctl, [number(PR_SET_PDEATHSIG), number(SIGKILL), 0, 0]),
         // Ctrl-C in a terminal must not look like a crash.
@@ -87,12 +89,14 @@ pub fn spawn(
     ]);
     let script = Script { calls: &calls, failure: Cell::new(None) };
     let mut stack = vec![0_u128; 4096];
-    let (all_but_trap, mut before) = (!(1_u64 << (SIGTRAP - 1)), 0_u64);
+    let all_but_trap = !(1_u64 << (SIGTRAP - 1));
+    let mut before = 0_u64;
     // SAFETY: The child shares our memory, which saves a copy of it. It has its own stack and runs none of our signal
     // handlers, and `CLONE_VFORK` suspends this thread until the child has executed the program or has ended.
     let started = unsafe {
         syscall(SYS_rt_sigprocmask, SIG_SETMASK, &all_but_trap, &mut before, 8_usize);
-        let (top, script) = (stack.as_mut_ptr_range().end, (&raw const script).cast_mut());
+        let top = stack.as_mut_ptr_range().end;
+        let script = (&raw const script).cast_mut();
         let flags = CLONE_VM | CLONE_VFORK | SIGCHLD;
         let started = Errno::result(clone(follow_script, top.cast(), flags, script.cast()));
         syscall(SYS_rt_sigprocmask, SIG_SETMASK, &before, 0_usize, 8_usize);
@@ -152,7 +156,8 @@ pub struct Words(NonNull<[AtomicU64; 3]>);
 impl Words {
     /// The file must keep its length.
     pub fn map(file: BorrowedFd<'_>, offset: u64) -> Result<Words, Errno> {
-        let (access, file) = (PROT_READ | PROT_WRITE, file.as_raw_fd());
+        let access = PROT_READ | PROT_WRITE;
+        let file = file.as_raw_fd();
         // SAFETY: Without an address, a new mapping replaces nothing.
         let page = unsafe { mmap(null_mut(), 4096, access, MAP_SHARED, file, offset as off_t) };
         NonNull::new(page.cast()).filter(|_| page != MAP_FAILED).map(Words).ok_or_else(Errno::last)

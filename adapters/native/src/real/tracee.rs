@@ -1,4 +1,4 @@
-//! A traced thread. It always rests in a stop, unless one of these methods lets it run to the next one.
+//! A traced thread. It is always stopped, unless one of these methods lets it run to the next one.
 //!
 //! Its real signal mask is empty, and no real signal is pending: the simulated kernel has both.
 
@@ -49,7 +49,7 @@ impl Tracee {
         sys::wait(self.0, 0).ok().flatten().map_or(Stop::Gone, Stop::of)
     }
 
-    /// The stop that it has reached while it should rest, because it was killed from outside.
+    /// The stop that it has reached while it should stay stopped, because it was killed from outside.
     pub fn unexpected_stop(self) -> Option<Stop> {
         sys::wait(self.0, WNOHANG).map_or(Some(Stop::Gone), |status| status.map(Stop::of))
     }
@@ -70,12 +70,12 @@ impl Tracee {
         ptrace::getregs(self.pid()).ok()
     }
 
-    /// It continues with these registers, and skips the call at which it rests.
+    /// It continues with these registers, and skips the call at which it is stopped.
     pub fn set_registers(self, registers: &Registers) {
         let _ = ptrace::setregs(self.pid(), Registers { orig_rax: u64::MAX, ..*registers });
     }
 
-    /// Whether the signal at which it rests comes from its own instruction.
+    /// Whether the signal at which it is stopped comes from its own instruction.
     pub fn has_faulted(self, signal: c_int) -> bool {
         [SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGTRAP].contains(&signal)
             && ptrace::getsiginfo(self.pid()).is_ok_and(|info| info.si_code > 0)
@@ -103,22 +103,22 @@ impl Tracee {
         }
     }
 
-    /// Lets the `rt_sigreturn` at which it rests happen, and returns the registers after it.
+    /// Lets the `rt_sigreturn` at which it is stopped happen, and returns the registers after it.
     pub fn leave_handler(self) -> Option<Registers> {
         (self.go(Request::FinishCall) == Stop::Event).then_some(())?;
         self.unblock_signals();
         self.registers()
     }
 
-    /// Passes on the signal at which it rests, and returns the registers at the start of the handler. None: its stack
-    /// has no room for this.
+    /// Passes on the signal at which it is stopped, and returns the registers at the start of the handler. None: its
+    /// stack has no room for this.
     pub fn enter_handler(self, signal: c_int) -> Option<Registers> {
         (self.go(Request::Step(signal)) == Stop::Signal(SIGTRAP)).then_some(())?;
         self.unblock_signals();
         self.registers()
     }
 
-    /// Makes it rest at this signal. It runs no instruction on the way.
+    /// Makes it stop at this signal. It runs no instruction on the way.
     pub fn raise(self, process: Tracee, signal: c_int, info: &SignalInfo) -> Option<()> {
         sys::signal(process.0, self.0, signal);
         loop {

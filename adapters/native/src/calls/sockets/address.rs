@@ -62,8 +62,8 @@ impl Kernel {
         ResultBuffer { at, length_at }: ResultBuffer,
         address: Option<&SocketAddress>,
     ) -> Result {
-        let (bytes, room) =
-            (address.map(SocketAddress::bytes).unwrap_or_default(), self.room_at(length_at)?);
+        let bytes = address.map(SocketAddress::bytes).unwrap_or_default();
+        let room = self.room_at(length_at)?;
         self.memory().write(at, &bytes[..room.min(bytes.len())])?;
         self.memory().write(length_at, &(bytes.len() as u32).to_le_bytes()).map(|()| 0)
     }

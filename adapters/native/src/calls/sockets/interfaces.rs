@@ -40,7 +40,8 @@ impl Interface {
     fn link(&self) -> Vec<u8> {
         let head =
             encode!(LinkMessage { hardware: self.hardware, index: self.index, flags: self.flags });
-        let (name, mac) = (attribute(IFLA_IFNAME, self.name), attribute(IFLA_ADDRESS, &self.mac()));
+        let name = attribute(IFLA_IFNAME, self.name);
+        let mac = attribute(IFLA_ADDRESS, &self.mac());
         [head.to_vec(), name, mac, attribute(IFLA_MTU, &MTU.to_le_bytes())].concat()
     }
 
@@ -59,7 +60,8 @@ impl Interface {
 
 impl Kernel {
     fn interfaces(&self) -> [Interface; 2] {
-        let (flags, ip) = (IFF_UP | IFF_RUNNING, Ipv4Addr::LOCALHOST);
+        let flags = IFF_UP | IFF_RUNNING;
+        let ip = Ipv4Addr::LOCALHOST;
         [
             Interface {
                 index: 1,
@@ -104,11 +106,12 @@ impl Kernel {
         });
         let answer = [list.concat(), message(NLMSG_DONE as u16, &[0; 4])].concat();
         queue.borrow_mut().0.push_back((SocketAddress::Netlink(0), answer));
-        queue.borrow_mut().1 = self.stir();
+        queue.borrow_mut().1 = self.wake_waiters();
     }
 
     pub(super) fn interface_ioctl(&mut self, request: Ioctl, at: Address) -> Result {
-        let (memory, all) = (self.memory(), self.interfaces());
+        let memory = self.memory();
+        let all = self.interfaces();
         let named = || {
             let name = memory.read(at, IFNAMSIZ)?;
             all.iter().find(|it| name.starts_with(it.name)).ok_or(ENODEV)

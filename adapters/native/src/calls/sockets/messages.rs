@@ -2,7 +2,7 @@
 
 use crate::abi::*;
 use crate::calls::transfer::{Buffers, Parts};
-use crate::kernel::descriptor::Description;
+use crate::kernel::descriptor::OpenFile;
 use crate::kernel::network::address_of;
 use crate::kernel::pipe::{SOCKET_CAPACITY, Stream};
 use crate::kernel::socket::{Role, Socket, SocketAddress};
@@ -47,27 +47,27 @@ type Received = (i64, bool, Option<SocketAddress>);
 impl Kernel {
     /// `to` is the place and the length of an address.
     pub fn sendto(&mut self, fd: Fd, buffers: Buffers, flags: c_int, to: Buffer) -> Result {
-        let description = self.description(fd)?;
-        description.socket()?;
-        self.send(&description, &buffers.parts(self.memory())?, flags, to)
+        let open_file = self.open_file(fd)?;
+        open_file.socket()?;
+        self.send(&open_file, &buffers.parts(self.memory())?, flags, to)
     }
 
     pub fn send(
         &mut self,
-        description: &Rc<Description>,
+        open_file: &Rc<OpenFile>,
         parts: &Parts,
         flags: c_int,
         to: Buffer,
     ) -> Result {
-        let socket = description.socket()?;
+        let socket = open_file.socket()?;
         if flags & MSG_OOB != 0 {
             return Err(self.not_simulated("send(MSG_OOB)"));
         }
         require(flags & MSG_FASTOPEN == 0, EOPNOTSUPP)?;
         let to = match (socket.role(), socket.family, socket.kind) {
-            (Role::Tcp(id), ..) => return self.write_tcp(description, id, parts, flags),
+            (Role::Tcp(id), ..) => return self.write_tcp(open_file, id, parts, flags),
             (Role::Pair(stream), ..) => {
-                return self.write_stream(description, &stream, parts, flags);
+                return self.write_stream(open_file, &stream, parts, flags);
             }
             (_, AF_NETLINK, _) => SocketAddress::Netlink(0),
             (_, AF_INET, SOCK_STREAM) => return Err(self.broken_pipe(flags)),
@@ -85,8 +85,8 @@ impl Kernel {
         let bytes = parts.gather(0, parts.length())?;
         require(bytes.len() == parts.length(), EFAULT)?;
         match to {
-            SocketAddress::Inet(to) => self.send_udp(description, to, &bytes)?,
-            SocketAddress::Unix(to) => self.send_unix(description, &to, &bytes, flags)?,
+            SocketAddress::Inet(to) => self.send_udp(open_file, to, &bytes)?,
+            SocketAddress::Unix(to) => self.send_unix(open_file, &to, &bytes, flags)?,
             SocketAddress::Netlink(_) => self.answer_netlink(socket, &bytes),
         }
         Ok(bytes.len() as i64)
@@ -108,32 +108,35 @@ impl Kernel {
                 ))
             }
             Role::Mailbox(queue) if peeks => queue.borrow().0.front().cloned(),
-            Role::Mailbox(queue) => queue.borrow_mut().0.pop_front().inspect(|_| _ = self.stir()),
+            Role::Mailbox(queue) => {
+                queue.borrow_mut().0.pop_front().inspect(|_| _ = self.wake_waiters())
+            }
             _ => None,
         }
     }
 
     fn receive(
         &mut self,
-        description: &Description,
+        open_file: &OpenFile,
         buffers: Buffers,
         flags: c_int,
     ) -> Result<Received> {
-        let (socket, parts) = (description.socket()?, &buffers.parts(self.memory())?);
+        let socket = open_file.socket()?;
+        let parts = &buffers.parts(self.memory())?;
         require(flags & MSG_ERRQUEUE == 0, EAGAIN)?;
         require(flags & MSG_OOB == 0, EINVAL)?;
         match (socket.role(), socket.family, socket.kind) {
             (Role::Tcp(id), ..) => {
-                return Ok((self.read_tcp(description, id, parts, flags)?, false, None));
+                return Ok((self.read_tcp(open_file, id, parts, flags)?, false, None));
             }
             (Role::Pair(stream), _, SOCK_STREAM)
                 if flags & (MSG_WAITALL | MSG_PEEK) == MSG_WAITALL =>
             {
-                return Ok((self.read_whole(description, &stream, parts, flags)?, false, None));
+                return Ok((self.read_whole(open_file, &stream, parts, flags)?, false, None));
             }
             (Role::Pair(stream), ..) => {
                 return self
-                    .read_stream(description, &stream, parts, flags)
+                    .read_stream(open_file, &stream, parts, flags)
                     .map(|(count, is_cut)| (count, is_cut, None));
             }
             (_, AF_UNIX, SOCK_STREAM) => return Err(EINVAL),
@@ -141,11 +144,10 @@ impl Kernel {
             _ => self.take_error(socket).map_or(Ok(()), Err)?,
         }
         let Some((from, bytes)) = self.next_datagram(socket, flags & MSG_PEEK != 0) else {
-            if socket.is_shut.get()[0] && !description.has(O_NONBLOCK) && flags & MSG_DONTWAIT == 0
-            {
+            if socket.is_shut.get()[0] && !open_file.has(O_NONBLOCK) && flags & MSG_DONTWAIT == 0 {
                 return Ok((0, false, None));
             }
-            return self.wait_for(description, flags);
+            return self.wait_for(open_file, flags);
         };
         let count = parts.fill(&bytes[..bytes.len().min(parts.length())])?;
         let from = Some(from).filter(|from| *from != SocketAddress::Unix(Vec::new()));
@@ -163,9 +165,9 @@ impl Kernel {
         flags: c_int,
         address: ResultBuffer,
     ) -> Result {
-        let description = self.description(fd)?;
-        let (count, _, from) = self.receive(&description, buffers, flags)?;
-        self.take_rights(description.socket()?, 0, flags);
+        let open_file = self.open_file(fd)?;
+        let (count, _, from) = self.receive(&open_file, buffers, flags)?;
+        self.take_rights(open_file.socket()?, 0, flags);
         if address.at.is_null() {
             Ok(count)
         } else {
@@ -173,19 +175,19 @@ impl Kernel {
         }
     }
 
-    fn header(&self, description: &Description, at: Address) -> Result<Header> {
-        description.socket()?;
+    fn header(&self, open_file: &OpenFile, at: Address) -> Result<Header> {
+        open_file.socket()?;
         Header::read(self.memory(), at)
     }
 
     pub fn sendmsg(&mut self, fd: Fd, at: Address, flags: c_int) -> Result {
-        let description = self.description(fd)?;
-        let Header { name: to, buffers, control } = self.header(&description, at)?;
+        let open_file = self.open_file(fd)?;
+        let Header { name: to, buffers, control } = self.header(&open_file, at)?;
         let passed = self.read_rights(control)?;
         if passed.is_empty() || self.thread().progress > 0 {
             return self.sendto(fd, buffers, flags, to);
         }
-        let Role::Pair(Stream { writes: Some(pipe), .. }) = description.socket()?.role() else {
+        let Role::Pair(Stream { writes: Some(pipe), .. }) = open_file.socket()?.role() else {
             return Err(self.not_simulated("sendmsg(SCM_RIGHTS) without a connection"));
         };
         let start = pipe.borrow().written;
@@ -198,10 +200,10 @@ impl Kernel {
     }
 
     pub fn recvmsg(&mut self, fd: Fd, at: Address, flags: c_int) -> Result {
-        let description = self.description(fd)?;
-        let Header { name, buffers, control: room } = self.header(&description, at)?;
-        let (count, is_cut, from) = self.receive(&description, buffers, flags)?;
-        let (control, lacks) = self.take_rights(description.socket()?, room.length, flags);
+        let open_file = self.open_file(fd)?;
+        let Header { name, buffers, control: room } = self.header(&open_file, at)?;
+        let (count, is_cut, from) = self.receive(&open_file, buffers, flags)?;
+        let (control, lacks) = self.take_rights(open_file.socket()?, room.length, flags);
         if !name.at.is_null() {
             self.write_address(
                 ResultBuffer { at: name.at, length_at: at + NAME_LENGTH },

@@ -77,8 +77,8 @@ impl Socket {
 
 impl Kernel {
     pub fn setsockopt(&mut self, fd: Fd, name: Name, at: Address, length: c_int) -> Result {
-        let description = self.description(fd)?;
-        let socket = description.socket()?;
+        let open_file = self.open_file(fd)?;
+        let socket = open_file.socket()?;
         let size = size(socket, name)?;
         require(length >= if name.0 == SOL_IP { 0 } else { size as c_int }, EINVAL)?;
         let [first, second] = stored(&self.memory().read(at, size.min(length as usize))?);
@@ -115,8 +115,9 @@ impl Kernel {
         const ESTABLISHED: c_int = 1;
         const CLOSED: c_int = 7;
         const LISTENING: c_int = 10;
-        let description = self.description(fd)?;
-        let (socket, number) = (description.socket()?, |number: c_int| [number as u64, 0]);
+        let open_file = self.open_file(fd)?;
+        let socket = open_file.socket()?;
+        let number = |number: c_int| [number as u64, 0];
         let length = self.room_at(length_at)?.min(size(socket, name)?);
         let mut bytes = words(&match name {
             (SOL_SOCKET, SO_TYPE) => number(socket.kind),
@@ -145,7 +146,8 @@ impl Kernel {
         let [own, idle, interval, count] =
             [TCP_USER_TIMEOUT, TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT]
                 .map(|name| value(socket, (SOL_TCP, name))[0]);
-        let (own, idle) = ((own > 0).then(|| Span::millis(own)), Span::secs(idle));
+        let own = (own > 0).then(|| Span::millis(own));
+        let idle = Span::secs(idle);
         // `TCP_USER_TIMEOUT` replaces the number of probes.
         let patience = own.map_or(Span::secs(interval * count), |own| {
             Span(own.0.saturating_sub(idle.0)).max(Span::secs(interval))

@@ -2,7 +2,7 @@
 
 use crate::abi::*;
 use crate::calls::transfer::Parts;
-use crate::kernel::descriptor::Description;
+use crate::kernel::descriptor::OpenFile;
 use crate::kernel::network::address_of;
 use crate::kernel::socket::{ANYWHERE, Role, SocketAddress, binding_of};
 use crate::kernel::{Kernel, Result, require};
@@ -14,9 +14,9 @@ use std::rc::Rc;
 use std::task::{Poll, Waker};
 
 impl Kernel {
-    pub(super) fn listen_tcp(&mut self, description: &Rc<Description>) -> Result<Role> {
-        self.take_port(description, ANYWHERE)?;
-        let socket = description.socket()?;
+    pub(super) fn listen_tcp(&mut self, open_file: &Rc<OpenFile>) -> Result<Role> {
+        self.take_port(open_file, ANYWHERE)?;
+        let socket = open_file.socket()?;
         let binding = binding_of(socket.inet());
         require(!self.has_rival(socket, binding, true), EADDRINUSE)?;
         self.network.tcp.listen(binding, None).or(Err(EADDRINUSE))?;
@@ -40,15 +40,11 @@ impl Kernel {
         ))
     }
 
-    pub(super) fn connect_tcp(
-        &mut self,
-        description: &Rc<Description>,
-        to: SocketAddrV4,
-    ) -> Result {
-        let socket = description.socket()?;
+    pub(super) fn connect_tcp(&mut self, open_file: &Rc<OpenFile>, to: SocketAddrV4) -> Result {
+        let socket = open_file.socket()?;
         if let Role::Fresh = socket.role() {
             let peer = self.network.route(to).ok_or_else(|| self.unreachable(to))?;
-            self.take_port(description, ANYWHERE)?;
+            self.take_port(open_file, ANYWHERE)?;
             let local = SocketAddrV4::new(self.network.source(peer.0), socket.inet().port());
             let ends =
                 self.on_wire(|network, wire| network.tcp.connect(local.port(), peer, None, wire));
@@ -57,13 +53,13 @@ impl Kernel {
             socket.peer.replace(Some(SocketAddress::Inet(address_of(peer))));
             socket.is_connecting.set(true);
             self.set_timeouts(socket);
-            require(!description.has(O_NONBLOCK), EINPROGRESS)?;
+            require(!open_file.has(O_NONBLOCK), EINPROGRESS)?;
         }
         require(socket.is_connecting.get(), EISCONN)?;
-        if self.events(description) == 0 {
-            require(!description.has(O_NONBLOCK), EALREADY)?;
+        if self.events(open_file) == 0 {
+            require(!open_file.has(O_NONBLOCK), EALREADY)?;
             return self
-                .wait_to_write(description, 0)
+                .wait_to_write(open_file, 0)
                 .map_err(|it| if it == EAGAIN { EINPROGRESS } else { it });
         }
         socket.is_connecting.set(false);
@@ -78,7 +74,7 @@ impl Kernel {
 
     pub(super) fn read_tcp(
         &mut self,
-        description: &Description,
+        open_file: &OpenFile,
         id: SocketId,
         parts: &Parts,
         flags: c_int,
@@ -102,14 +98,14 @@ impl Kernel {
         let wanted = if flags & MSG_WAITALL != 0 { parts.length() } else { parts.length().min(1) };
         match () {
             () if done >= wanted || has_ended || has_failed && done > 0 => Ok(done as i64),
-            () if has_failed => self.take_error(description.socket()?).map_or(Ok(0), Err),
-            () => self.wait_for(description, flags).or_else(|error| self.stop_at(done, error)),
+            () if has_failed => self.take_error(open_file.socket()?).map_or(Ok(0), Err),
+            () => self.wait_for(open_file, flags).or_else(|error| self.stop_at(done, error)),
         }
     }
 
     pub(super) fn write_tcp(
         &mut self,
-        description: &Description,
+        open_file: &OpenFile,
         id: SocketId,
         parts: &Parts,
         flags: c_int,
@@ -117,10 +113,10 @@ impl Kernel {
         let mut done = self.thread().progress as usize;
         loop {
             let connection = self.network.tcp.connection(id).ok_or(ENOTCONN)?;
-            let (is_over, room) =
-                (connection.error().is_some() || connection.closed()[1], connection.room());
+            let is_over = connection.error().is_some() || connection.closed()[1];
+            let room = connection.room();
             if is_over && done == 0 {
-                let error = self.take_error(description.socket()?).filter(|error| *error != EPIPE);
+                let error = self.take_error(open_file.socket()?).filter(|error| *error != EPIPE);
                 return Err(error.unwrap_or_else(|| self.broken_pipe(flags)));
             }
             if is_over || done >= parts.length() {
@@ -128,7 +124,7 @@ impl Kernel {
             }
             if room == 0 || connection.ends.peer_id == 0 {
                 return self
-                    .wait_to_write(description, flags)
+                    .wait_to_write(open_file, flags)
                     .or_else(|error| self.stop_at(done, error));
             }
             match parts.gather(done as u64, room) {

@@ -1,7 +1,7 @@
 //! udp(7), without broadcast and multicast.
 
 use crate::abi::*;
-use crate::kernel::descriptor::Description;
+use crate::kernel::descriptor::OpenFile;
 use crate::kernel::network::{LOOPBACK, address_of};
 use crate::kernel::socket::{ANYWHERE, Role, Socket, SocketAddress};
 use crate::kernel::{Kernel, Result, require};
@@ -10,13 +10,9 @@ use std::rc::Rc;
 
 impl Kernel {
     /// Any address is accepted: programs find their own one in this way, and send nothing.
-    pub(super) fn connect_udp(
-        &mut self,
-        description: &Rc<Description>,
-        to: SocketAddrV4,
-    ) -> Result {
-        self.take_port(description, ANYWHERE)?;
-        let socket = description.socket()?;
+    pub(super) fn connect_udp(&mut self, open_file: &Rc<OpenFile>, to: SocketAddrV4) -> Result {
+        self.take_port(open_file, ANYWHERE)?;
+        let socket = open_file.socket()?;
         let source =
             self.network.route(to).map_or(self.network.ip(), |(to, _)| self.network.source(to));
         socket.local.replace(SocketAddress::Inet(SocketAddrV4::new(source, socket.inet().port())));
@@ -36,13 +32,13 @@ impl Kernel {
 
     pub(super) fn send_udp(
         &mut self,
-        description: &Rc<Description>,
+        open_file: &Rc<OpenFile>,
         to: SocketAddrV4,
         bytes: &[u8],
     ) -> Result<()> {
-        let socket = description.socket()?;
+        let socket = open_file.socket()?;
         require(to.port() != 0, EINVAL)?;
-        self.take_port(description, ANYWHERE)?;
+        self.take_port(open_file, ANYWHERE)?;
         let packet =
             sockets::udp::packet(socket.inet().port(), to.port(), None, bytes).or(Err(EMSGSIZE))?;
         let peer = self.network.route(to).ok_or_else(|| self.unreachable(to))?;
@@ -54,7 +50,7 @@ impl Kernel {
             && !self.network.udp.accepts(from, peer.0 == LOOPBACK, peer.1)
         {
             socket.is_refused.set(true);
-            socket.changed.set(self.stir());
+            socket.changed.set(self.wake_waiters());
         }
         self.send_packet(peer.0, packet);
         Ok(())

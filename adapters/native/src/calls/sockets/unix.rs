@@ -2,7 +2,7 @@
 
 use super::FLAGS;
 use crate::abi::*;
-use crate::kernel::descriptor::{Description, Object};
+use crate::kernel::descriptor::{Object, OpenFile};
 use crate::kernel::network::UnixName;
 use crate::kernel::paths::Entry;
 use crate::kernel::pipe::{Pipe, SOCKET_CAPACITY, Stream};
@@ -30,7 +30,8 @@ impl Kernel {
         protocol: c_int,
         at: Address,
     ) -> Result {
-        let (flags, kind) = (kind & FLAGS, kind & !FLAGS);
+        let flags = kind & FLAGS;
+        let kind = kind & !FLAGS;
         require([SOCK_STREAM, SOCK_DGRAM, SOCK_SEQPACKET].contains(&kind), EINVAL)?;
         require(family == AF_UNIX, EOPNOTSUPP)?;
         require([0, PF_UNIX].contains(&protocol), EPROTONOSUPPORT)?;
@@ -44,10 +45,10 @@ impl Kernel {
         self.open_pair(at, ends(kind).map(|end| (Object::Socket(socket(end)), O_RDWR | flags)))
     }
 
-    pub(super) fn bind_unix(&mut self, description: &Rc<Description>, name: Vec<u8>) -> Result<()> {
-        let socket = description.socket()?;
+    pub(super) fn bind_unix(&mut self, open_file: &Rc<OpenFile>, name: Vec<u8>) -> Result<()> {
+        let socket = open_file.socket()?;
         require(*socket.local.borrow() == SocketAddress::Unix(Vec::new()), EINVAL)?;
-        let name = if name.is_empty() { format!("\0{:05x}", description.id).into() } else { name };
+        let name = if name.is_empty() { format!("\0{:05x}", open_file.id).into() } else { name };
         let key = if name[0] == 0 {
             UnixName::Abstract(name.clone())
         } else {
@@ -57,13 +58,13 @@ impl Kernel {
         };
         self.network.names.retain(|_, it| it.strong_count() > 0);
         require(!self.network.names.contains_key(&key), EADDRINUSE)?;
-        self.network.names.insert(key, Rc::downgrade(description));
+        self.network.names.insert(key, Rc::downgrade(open_file));
         socket.local.replace(SocketAddress::Unix(name));
         Ok(())
     }
 
     /// The socket that has this name.
-    fn socket_at(&self, name: &[u8], kind: c_int) -> Result<Rc<Description>> {
+    fn socket_at(&self, name: &[u8], kind: c_int) -> Result<Rc<OpenFile>> {
         let key = match name {
             [] => return Err(EINVAL),
             [0, ..] => UnixName::Abstract(name.to_vec()),
@@ -72,9 +73,9 @@ impl Kernel {
                 _ => return Err(ECONNREFUSED),
             },
         };
-        let description =
+        let open_file =
             self.network.names.get(&key).and_then(|it| it.upgrade()).ok_or(ECONNREFUSED)?;
-        require(description.socket()?.kind == kind, EPROTOTYPE).map(|()| description)
+        require(open_file.socket()?.kind == kind, EPROTOTYPE).map(|()| open_file)
     }
 
     pub(super) fn connect_unix(&mut self, socket: &Socket, name: Vec<u8>) -> Result {
@@ -83,9 +84,10 @@ impl Kernel {
         let peer = match (socket.role(), target.role()) {
             (Role::Mailbox(_), _) => SocketAddress::Unix(name),
             (Role::Fresh, Role::UnixListener(queue)) => {
-                let ([own, other], mut queue) = (ends(socket.kind), queue.borrow_mut());
+                let [own, other] = ends(socket.kind);
+                let mut queue = queue.borrow_mut();
                 queue.0.push_back((socket.local.borrow().clone(), other));
-                queue.1 = self.stir();
+                queue.1 = self.wake_waiters();
                 if let Some(mut pipe) = own.writes.as_ref().map(|pipe| pipe.borrow_mut()) {
                     (pipe.for_writer, pipe.connector) = (queue.1, self.pid());
                 }
@@ -102,7 +104,7 @@ impl Kernel {
 
     pub(super) fn send_unix(
         &mut self,
-        description: &Description,
+        open_file: &OpenFile,
         to: &[u8],
         bytes: &[u8],
         flags: c_int,
@@ -112,20 +114,18 @@ impl Kernel {
         };
         let mut queue = queue.borrow_mut();
         if queue.0.len() >= MOST_DATAGRAMS {
-            return self.wait_to_write(description, flags);
+            return self.wait_to_write(open_file, flags);
         }
-        queue.0.push_back((description.socket()?.local.borrow().clone(), bytes.to_vec()));
-        queue.1 = self.stir();
+        queue.0.push_back((open_file.socket()?.local.borrow().clone(), bytes.to_vec()));
+        queue.1 = self.wake_waiters();
         Ok(())
     }
 
     /// The descriptors in the control data of `sendmsg`. Other control data only tunes a packet.
-    pub(super) fn read_rights(
-        &self,
-        Buffer { at, length }: Buffer,
-    ) -> Result<Vec<Rc<Description>>> {
+    pub(super) fn read_rights(&self, Buffer { at, length }: Buffer) -> Result<Vec<Rc<OpenFile>>> {
         require(length <= MOST_CONTROL, ENOBUFS)?;
-        let (mut passed, mut offset) = (Vec::new(), 0);
+        let mut passed = Vec::new();
+        let mut offset = 0;
         while offset + HEADER <= length {
             let head = self.memory().read_struct::<cmsghdr>(at + offset)?;
             let size = field!(head, cmsghdr.cmsg_len) as u64;
@@ -134,7 +134,7 @@ impl Kernel {
             for place in (HEADER..size - 3).step_by(4).filter(|_| kind == (SOL_SOCKET, SCM_RIGHTS))
             {
                 let fd = Fd(self.memory().int(at + offset + place)? as c_int);
-                passed.push(self.any_description(fd)?);
+                passed.push(self.any_open_file(fd)?);
             }
             offset += size.next_multiple_of(8);
         }
@@ -152,15 +152,17 @@ impl Kernel {
         let Role::Pair(Stream { reads: Some(pipe), .. }) = socket.role() else {
             return (Vec::new(), false);
         };
-        let (passed, mut fds, mut is_cut) = (pipe.borrow_mut().take_passed(), Vec::new(), false);
-        for description in passed {
+        let passed = pipe.borrow_mut().take_passed();
+        let mut fds = Vec::new();
+        let mut is_cut = false;
+        for open_file in passed {
             if HEADER + fds.len() as u64 + 4 <= room
                 && let Ok(fd) = self.free_descriptor(0)
             {
-                self.install(fd, description, flags & MSG_CMSG_CLOEXEC != 0);
+                self.install(fd, open_file, flags & MSG_CMSG_CLOEXEC != 0);
                 fds.extend(fd.0.to_le_bytes());
             } else {
-                self.release_description(0, description);
+                self.release_open_file(0, open_file);
                 is_cut = true;
             }
         }

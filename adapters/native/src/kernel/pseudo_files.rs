@@ -1,4 +1,4 @@
-//! The files that would describe the host. A guest sees invented ones, and nothing else of these directories.
+//! The files that would describe the host. A guest sees pseudo-files, and nothing else of these directories.
 
 mod figures;
 
@@ -10,7 +10,7 @@ use crate::{HOME, Host, MOST_MEMORY};
 use sim_core::NodeId;
 use sockets::address::ip_of;
 
-/// Below these paths, only invented files exist.
+/// Below these paths, only pseudo-files exist.
 const HIDDEN: [&str; 7] =
     ["/dev", "/proc", "/run", "/sys", "/etc/localtime", "/etc/machine-id", "/etc/resolv.conf"];
 
@@ -48,9 +48,11 @@ impl Kernel {
         all.fold("127.0.0.1 localhost\n".into(), |text, id| text + &format!("{} {id}\n", ip_of(id)))
     }
 
-    pub(super) fn invented(&self, path: &str) -> Option<Entry> {
-        let (name, process) = (&self.name, &self.processes[&self.pid()]);
-        let (text, link) = (|it: String| Entry::Text(it.into()), |it: &str| Entry::Link(it.into()));
+    pub(super) fn pseudo_file(&self, path: &str) -> Option<Entry> {
+        let name = &self.name;
+        let process = &self.processes[&self.pid()];
+        let text = |it: String| Entry::Text(it.into());
+        let link = |it: &str| Entry::Link(it.into());
         if let Some(entry) = self.network.host.and_then(|_| self.figures(path)) {
             return Some(entry);
         }
@@ -89,8 +91,8 @@ impl Kernel {
             }
             _ => {
                 let fd = Fd::from_word(path.strip_prefix("/proc/self/fd/")?.parse().ok()?);
-                let description = self.any_description(fd).ok()?;
-                description.file().map_or(Entry::Descriptor(fd), |file| link(&file.path))
+                let open_file = self.any_open_file(fd).ok()?;
+                open_file.file().map_or(Entry::Descriptor(fd), |file| link(&file.path))
             }
         })
     }

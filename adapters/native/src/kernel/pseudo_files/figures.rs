@@ -11,9 +11,12 @@ const PAGES: u64 = 16_384;
 impl Kernel {
     pub(super) fn figures(&self, path: &str) -> Option<Entry> {
         let path = path.strip_prefix("/proc/")?;
-        let (pid, uptime) = (self.pid(), self.clock.now / SECOND);
-        let (process, threads) = (&self.processes[&pid], self.threads_of(pid).count());
-        let (name, parent) = (process.executable.rsplit('/').next()?, process.parent.unwrap_or(1));
+        let pid = self.pid();
+        let uptime = self.clock.now / SECOND;
+        let process = &self.processes[&pid];
+        let threads = self.threads_of(pid).count();
+        let name = process.executable.rsplit('/').next()?;
+        let parent = process.parent.unwrap_or(1);
         let each_processor =
             |line: &dyn Fn(u64) -> String| String::from_iter((0..self.processors()).map(line));
         let text = match path {
@@ -46,7 +49,8 @@ impl Kernel {
                 )
             }
             "self/stat" => {
-                let (group, ticks) = (process.group, process.work / (SECOND / 100));
+                let group = process.group;
+                let ticks = process.work / (SECOND / 100);
                 let start = format!(
                     "{pid} ({name:.15}) R {parent} {group} {group} 0 -1 0 0 0 0 0 {ticks} 0 0 0"
                 );
@@ -54,7 +58,8 @@ impl Kernel {
             }
             "self/statm" => format!("{PAGES} {PAGES} 0 0 0 {PAGES} 0"),
             "self/status" => {
-                let (ids, size) = (format!("\t{USER}").repeat(4), 4 * PAGES);
+                let ids = format!("\t{USER}").repeat(4);
+                let size = 4 * PAGES;
                 format!(
                     "Name:\t{name:.15}\nPid:\t{pid}\nPPid:\t{parent}\nTracerPid:\t0\nUid:{ids}\nGid:{ids}\n\
                      VmSize:\t{size} kB\nVmRSS:\t{size} kB\nThreads:\t{threads}"
