@@ -72,6 +72,8 @@ pub(crate) fn has_not_started(summary: &Summary) -> bool {
     summary.undecided.first().is_some_and(|one| one.property == "started")
 }
 
+const NEVER_SERVED: &str = "the cluster never served again";
+
 /// What happened in the runs of a summary. What limits the worth of a HOLDS comes first.
 pub(crate) fn headline(summary: &Summary) -> String {
     let (seeds, meant) = (summary.seeds, meant(summary));
@@ -82,7 +84,9 @@ pub(crate) fn headline(summary: &Summary) -> String {
         _ if seeds.run == 0 => parts.push("no run was completed".to_owned()),
         Verdict::Broken if seeds.broken == 0 => parts.insert(0, missed(summary)),
         Verdict::Broken => {
-            parts.insert(0, format!("{} failed{}", runs(seeds.broken), harm(summary)))
+            let harm = harm(summary);
+            parts.retain(|part| !(harm.ends_with("again") && part.starts_with(NEVER_SERVED)));
+            parts.insert(0, format!("{} failed{harm}", runs(seeds.broken)))
         }
         Verdict::Unknown if has_not_started(summary) => {
             return format!("in {}, a server, command or client did not work", runs(seeds.unknown));
@@ -271,10 +275,8 @@ impl Caveats {
         }
         match self.unserved {
             0 => {}
-            some if some == self.runs => all.push("the cluster never served again".to_owned()),
-            some => {
-                all.push(format!("the cluster never served again in {}", of_runs(some, self.runs)))
-            }
+            some if some == self.runs => all.push(NEVER_SERVED.to_owned()),
+            some => all.push(format!("{NEVER_SERVED} in {}", of_runs(some, self.runs))),
         }
         if !self.unpromised.is_empty() {
             all.push(format!("{} failed (not promised)", join(&self.unpromised)));

@@ -28,12 +28,13 @@ const EVENTS: [&str; 12] = [
     "rollback", "rolled",
 ];
 /// Warnings that the simulated machine causes in each run.
-const EXPECTED: [&str; 7] = [
+const EXPECTED: [&str; 8] = [
     "maximum open files",
     "max file descriptors",
     "maxclients",
     "address family not supported",
     "ipv6",
+    "errno: 97",
     "overcommit",
     "somaxconn",
 ];

@@ -186,6 +186,8 @@ pub(crate) fn is_general(property: &str) -> bool {
 fn general(property: &str) -> Option<&'static str> {
     Some(match property {
         "linearizable" => "one order of operations explains all answers",
+        "writes-again" => "the cluster takes a write again after the faults",
+        "nodes-recover" => "each node is ready and answers again after the faults",
         "serializable" => "transactions have the effect of one after the other",
         "live-again" => "clients are served again after the faults",
         "each-client-served" => "no client is left without answers after the faults",

@@ -26,7 +26,7 @@ use sim_core::files::FileSystem;
 use wasi_host::{Clocks, End, Input, Instance, MOST_MEMORY, MOST_OUTPUT, Turn};
 
 /// Gives the files what a killed program has written to their mappings.
-pub type Remains = Box<dyn FnOnce(&mut FileSystem)>;
+pub type DirtyPages = Box<dyn FnOnce(&mut FileSystem)>;
 
 pub trait Guest {
     fn turn(&mut self, clocks: Clocks, input: Input<'_>, files: &mut FileSystem) -> Turn;
@@ -49,7 +49,7 @@ pub trait Guest {
         String::new()
     }
 
-    fn remains(&self) -> Option<Remains> {
+    fn dirty_pages(&self) -> Option<DirtyPages> {
         None
     }
 }

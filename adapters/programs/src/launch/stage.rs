@@ -1,6 +1,6 @@
 //! Starts the programs of one run, each in its own directory.
 
-use crate::launch::guest::{Child, Guest, LockStep, Pace, RealTime, Remains, Watched};
+use crate::launch::guest::{Child, DirtyPages, Guest, LockStep, Pace, RealTime, Watched};
 use crate::launch::options::{Machine, Options};
 use crate::launch::program::{self, Form, Program};
 use sim_core::NodeId;
@@ -21,7 +21,7 @@ pub struct Stage {
     /// For a run in real time.
     pace: Option<Rc<Pace>>,
     /// What each killed program has left for the next start of its node.
-    pub remains: BTreeMap<NodeId, Remains>,
+    pub dirty_pages: BTreeMap<NodeId, DirtyPages>,
 }
 
 impl Default for Stage {
@@ -31,7 +31,7 @@ impl Default for Stage {
             name: 0,
             directory: None,
             pace: None,
-            remains: BTreeMap::new(),
+            dirty_pages: BTreeMap::new(),
         }
     }
 }

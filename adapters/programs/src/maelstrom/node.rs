@@ -301,7 +301,7 @@ impl Process for Node {
         if ctx.added().get::<Machine>().journal {
             ctx.files().use_journal();
         }
-        shared::with(|it| it.stage.remains.remove(&ctx.id()))
+        shared::with(|it| it.stage.dirty_pages.remove(&ctx.id()))
             .into_iter()
             .for_each(|write| write(ctx.files()));
         node.step(ctx, |node, ctx| {
@@ -364,8 +364,10 @@ impl Foreign for Node {
     }
     fn on_kill(&mut self) -> Vec<(NodeId, Message)> {
         let node = self.0.get();
-        let remains = node.guest.as_ref().and_then(|guest| guest.remains());
-        shared::with(|it| it.stage.remains.extend(remains.map(|remains| (node.id, remains))));
+        let dirty_pages = node.guest.as_ref().and_then(|guest| guest.dirty_pages());
+        shared::with(|it| {
+            it.stage.dirty_pages.extend(dirty_pages.map(|dirty_pages| (node.id, dirty_pages)))
+        });
         Vec::new()
     }
     fn on_pause(&mut self) {

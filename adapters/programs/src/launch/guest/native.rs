@@ -1,6 +1,6 @@
 //! An executable in virtual time: the crate `native` answers its system calls.
 
-use super::{Guest, Remains};
+use super::{DirtyPages, Guest};
 use crate::launch::{dump, threads};
 use sim_core::files::FileSystem;
 use std::ffi::OsString;
@@ -88,7 +88,7 @@ impl Guest for Native {
         threads::describe(&self.machine)
     }
 
-    fn remains(&self) -> Option<Remains> {
+    fn dirty_pages(&self) -> Option<DirtyPages> {
         let unwritten = self.machine.unwritten();
         Some(Box::new(move |files| unwritten.write_to(files)))
     }

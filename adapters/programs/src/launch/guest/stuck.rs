@@ -3,7 +3,7 @@
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)] // only real time shows that a turn is long
 
-use super::{Guest, Remains};
+use super::{DirtyPages, Guest};
 use sim_core::files::FileSystem;
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -63,7 +63,7 @@ impl<G: Guest> Guest for Watched<G> {
         self.guest.take_refusals()
     }
 
-    fn remains(&self) -> Option<Remains> {
-        self.guest.remains()
+    fn dirty_pages(&self) -> Option<DirtyPages> {
+        self.guest.dirty_pages()
     }
 }
