@@ -85,7 +85,11 @@ pub(crate) fn headline(summary: &Summary) -> String {
         Verdict::Broken if seeds.broken == 0 => parts.insert(0, missed(summary)),
         Verdict::Broken => {
             let harm = harm(summary);
-            parts.retain(|part| !(harm.ends_with("again") && part.starts_with(NEVER_SERVED)));
+            parts.retain(|part| {
+                !(harm.ends_with("again")
+                    && harm.starts_with(':')
+                    && part.starts_with(NEVER_SERVED))
+            });
             parts.insert(0, format!("{} failed{harm}", runs(seeds.broken)))
         }
         Verdict::Unknown if has_not_started(summary) => {
@@ -130,24 +134,27 @@ pub(crate) fn headline(summary: &Summary) -> String {
 
 /// What the failures of real programs mean for their users.
 fn harm(summary: &Summary) -> String {
-    let has_failed =
-        |name: &str| summary.properties.iter().any(|one| one.property == name && one.broken > 0);
-    let lost = summary
-        .measure("lost-writes")
-        .filter(|_| has_failed("eventual") || has_failed("ordered-logs"));
-    let others = [
+    let lost = match summary.measure("lost-writes").map_or(0, |lost| lost.total) {
+        0 => String::new(),
+        1 => "1 acknowledged write was lost".to_owned(),
+        many => format!("{} were lost", counted(many, "acknowledged write")),
+    };
+    let harms = [
+        ("eventual", &*lost),
+        ("ordered-logs", &*lost),
+        ("nodes-recover", "a node did not recover"),
         ("writes-again", "the cluster took no write again"),
         ("final-reads", "the data could not be read again"),
-        ("nodes-recover", "a node did not recover"),
     ];
-    match lost.map_or(0, |lost| lost.total) {
-        0 => others
-            .iter()
-            .find(|(name, _)| has_failed(name))
-            .map_or(String::new(), |(_, text)| format!(": {text}")),
-        1 => ": 1 acknowledged write was lost".to_owned(),
-        many => format!(": {} were lost", counted(many, "acknowledged write")),
-    }
+    let found = harms.iter().filter(|(_, text)| !text.is_empty()).find_map(|(name, text)| {
+        let tally =
+            summary.properties.iter().find(|one| one.property == *name && one.broken > 0)?;
+        Some(match tally.broken < summary.seeds.broken {
+            true => format!("; in {} of them, {text}", tally.broken),
+            false => format!(": {text}"),
+        })
+    });
+    found.unwrap_or_default()
 }
 
 /// The operations that a program did not answer although no fault can explain it.

@@ -51,6 +51,7 @@ fn long_a_node_may_refuse_but_not_hang() {
     for (load, property) in [("", "nodes-recover failed"), (SET, "final-reads failed")] {
         let said = run(&room, "follower-hangs", &[SHORT, load, POWER_CUT]).ended(1);
         has(&said.out, &[property, "n2", "thread \"node\"", "waits in futex("]);
+        has(&run(&room, "follower-stalls", &[SHORT, load, POWER_CUT]).ended(1).out, &[property]);
         has(&run(&room, "follower-refuses", &[SHORT, load, POWER_CUT]).ended(0).out, &["HOLDS"]);
     }
 }

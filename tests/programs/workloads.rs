@@ -67,9 +67,8 @@ fn right_and_wrong(workload: &str, options: &str, [property, reason]: [&str; 2])
             room.run(&format!("{test} --dry-run --save {code}.toml {more}")).ended(0);
             room.run(&format!("--allow {file}.py replay {code}.toml --seed {seed} {exports}"))
                 .ended(code);
-            let level = if options.is_empty() { "" } else { "--level read-committed" };
             for history in ["h.edn", "h.json"] {
-                room.run(&format!("check {history} {level}")).ended(code);
+                room.run(&format!("check {history}")).ended(code);
             }
         }
     }

@@ -49,7 +49,7 @@ impl Protocol for Server {
             .roles(&common::protocol::election_roles())
             .promise(&kinds, &[WRITES_AGAIN, NODES_RECOVER])
             .only_when(|_| run::with(|run| run.recovery.writes > 0), &[WRITES_AGAIN])
-            .deadlines(&[READS_AT_THE_END, WRITES_AGAIN, NODES_RECOVER], |_, nodes, _| {
+            .deadlines(&[NODES_RECOVER, WRITES_AGAIN, READS_AT_THE_END], |_, nodes, _| {
                 unfinished(nodes)
             })
             // We cannot know which nodes a server needs, and assume a majority of those that clients ask.

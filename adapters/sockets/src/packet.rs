@@ -159,6 +159,12 @@ impl Packet {
         }
     }
 
+    /// Whether it has data that can answer a request. A greeting comes before its sender has received any.
+    pub fn can_be_answer(&self) -> bool {
+        self.message().is_some()
+            && !matches!(self, Packet::Tcp(Segment { is_reply: true, ack: ..=1, .. }))
+    }
+
     pub fn size(&self) -> u32 {
         HEADERS + self.message().map_or(0, |message| message.bytes.len() as u32)
     }

@@ -69,6 +69,7 @@ fn event<'t>(map: Node<'_, 't>, reader: &mut Reader<'t>) -> Result<Option<Event<
             "value" => event.value = Value::of(value),
             "time" => time = Some(value),
             "index" => index = Some(value),
+            "splitbrain-levels" => reader.history.test = Test::of_export(&Value::of(value)),
             "error" => is_mismatch = super::is_mismatch(value),
             "final?" | "final" | "seek-to-beginning?" => event.is_final = value.raw() == "true",
             _ => {}

@@ -70,6 +70,18 @@ impl Test {
         }
     }
 
+    /// The levels that an exported run has demanded.
+    pub(super) fn of_export(levels: &Value) -> Test {
+        let names = levels.items().iter().map(Value::text);
+        let (eventual, others): (Vec<&str>, Vec<&str>) =
+            names.partition(|name| *name == "eventual");
+        Test {
+            isolation: others.into_iter().map(Isolation::named).collect(),
+            is_eventual: !eventual.is_empty(),
+            ..Test::default()
+        }
+    }
+
     /// What a log says about its own test: it starts with the settings, and ends with the results.
     pub(super) fn of_log(log: &str) -> Test {
         let start = (SETTINGS..log.len()).find_map(|end| log.get(..end)).unwrap_or(log);

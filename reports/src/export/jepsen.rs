@@ -16,6 +16,8 @@ use serde_json::json;
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
+const LEVELS: &str = "splitbrain-levels";
+
 /// A value in EDN. In JSON, a keyword is a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Value {
@@ -47,9 +49,12 @@ pub(super) fn edn(shown: &Shown<'_>) -> String {
         let Event { is, f, value, process, at, is_mismatch, is_final } = event;
         let last = if is_final { ", :final? true" } else { "" };
         let error = if is_mismatch { ", :error :mismatch" } else { "" };
+        let levels = levels(shown, index)
+            .map_or(String::new(), |all| format!(", :{LEVELS} {}", all.in_edn()));
         let _ = writeln!(
             out,
-            "{{:type :{is}, :f :{f}, :value {}, :process {process}, :time {}, :index {index}{error}{last}}}",
+            "{{:type :{is}, :f :{f}, :value {}, :process {process}, :time {}, \
+             :index {index}{error}{last}{levels}}}",
             value.in_edn(),
             at.0
         );
@@ -68,10 +73,26 @@ pub(super) fn json(shown: &Shown<'_>) -> String {
         if is_final {
             event["final?"] = true.into();
         }
+        if let Some(levels) = levels(shown, index) {
+            event[LEVELS] = levels.in_json();
+        }
         event.to_string()
     };
     let lines: Vec<String> = events(shown).into_iter().enumerate().map(line).collect();
     format!("[{}]\n", lines.join(",\n "))
+}
+
+/// The first event of a workload has the consistency that it demands, or `check` would demand the strictest.
+fn levels(shown: &Shown<'_>, index: usize) -> Option<Value> {
+    if index > 0 || shown.trace.details.recorded.is_empty() {
+        return None;
+    }
+    let is_level = |name: &&String| {
+        ["eventual", "serializable", "isolation", "committed"].iter().any(|end| name.ends_with(end))
+    };
+    let names = shown.outcome.findings.iter().map(|one| &one.property).filter(is_level);
+    let names = Vec::from_iter(names.cloned().map(Value::Text));
+    (!names.is_empty()).then_some(Value::List(names))
 }
 
 /// The events in the order of the run.

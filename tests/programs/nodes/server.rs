@@ -18,7 +18,7 @@ fn ask(host: &str, request: &str) -> io::Result<String> {
     stream.write_all(request.as_bytes())?;
     stream.shutdown(Shutdown::Write)?;
     Some(io::read_to_string(stream)?)
-        .filter(|reply| !reply.is_empty())
+        .filter(|reply| !reply.trim().is_empty())
         .ok_or(io::ErrorKind::UnexpectedEof.into())
 }
 
@@ -133,6 +133,7 @@ fn main() -> io::Result<()> {
         return primary(&listener, &mistake);
     }
     UdpSocket::bind("0.0.0.0:0")?.send_to(b"!", "n1:7000")?;
+    let stalls = mistake == "follower-stalls";
     let (start, refuses) = (Instant::now(), mistake == "follower-refuses");
     loop {
         let (mut stream, _) = listener.accept()?;
@@ -142,6 +143,11 @@ fn main() -> io::Result<()> {
         }
         std::thread::spawn(move || {
             let request = io::read_to_string(&stream)?;
+            if is_late && stalls {
+                stream.write_all(b" ")?;
+                std::thread::sleep(Duration::from_millis(200));
+                return Ok(());
+            }
             let reply = if is_late && refuses {
                 r#""type":"error","code":11"#.into()
             } else {

@@ -116,13 +116,9 @@ impl Process for Server {
         server
     }
     fn on_message(&mut self, from: NodeId, packet: &Packet, ctx: &mut Ctx) {
-        if ctx.id().is_client() && packet.message().is_some() {
+        if ctx.id().is_client() && packet.can_be_answer() {
             run::with(|run| {
-                _ = run
-                    .clients
-                    .heard
-                    .entry(ctx.id())
-                    .and_modify(|(node, has_sent)| *has_sent |= *node == from)
+                _ = run.clients.heard.entry(ctx.id()).or_default().insert(from, ctx.now())
             });
         }
         self.step(ctx, &|computer, _| computer.machine.receive(from, packet.clone()));

@@ -250,6 +250,10 @@ impl Progress {
         let Roles { nodes, clients, asked } = &self.roles;
         let all = [
             (
+                self.has_faults && !self.is_tested && self.has_served,
+                "a run was not judged, because its faults came too early; move them to a later time",
+            ),
+            (
                 self.epoch.is_none() && nodes.iter().any(|role| role.leads.is_some()),
                 "in a run, no log line matched `leads`",
             ),

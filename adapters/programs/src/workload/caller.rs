@@ -279,7 +279,7 @@ impl Caller {
         let node = self.node(ctx);
         let handed_over = run::cluster().has_libraries().then_some(node);
         run::with(|run| run.clients.handed_over = handed_over);
-        run::with(|run| run.clients.heard.insert(ctx.id(), (node, false)));
+        run::with(|run| run.clients.heard.remove(&ctx.id()));
         ctx.ask(node, Request { id, oldest: self.number, op: Op::Wire(body) });
         ctx.set_timer(TIMER, self.settings.timeout);
     }
@@ -305,8 +305,8 @@ impl Caller {
         };
         if self.tasks != Tasks::Done {
             let node = self.node(ctx);
-            let has_sent = run::with(|run| run.clients.heard.get(&ctx.id()) == Some(&(node, true)));
-            let ended = Ended { id, node, op: &op, ending: &ending, has_sent, at: ctx.now() };
+            let heard = run::with(|run| run.clients.heard.get(&ctx.id())?.get(&node).copied());
+            let ended = Ended { id, node, op: &op, ending: &ending, heard, at: ctx.now() };
             run::with(|run| run.recovery.see_end(&ended));
         }
         self.learn(&op, &ending);

@@ -146,7 +146,17 @@ impl Check {
             }
         }
         if act.at > self.healed {
-            run::with(|run| run.clients.last_error = Some(failure.clone()));
+            let text = body["text"]
+                .as_str()
+                .filter(|_| run::cluster().has_libraries() && body["type"] == "error");
+            let error =
+                text.map_or_else(|| failure.clone(), |text| format!("{id} got {}", quoted(text)));
+            run::with(|run| {
+                if request["type"] != "read" {
+                    run.clients.last_error_of_write = Some(error.clone());
+                }
+                run.clients.last_error = Some(error);
+            });
         }
         (failure, blame)
     }

@@ -12,6 +12,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 /// The pause before a task that has failed is tried again, and before a final read that lacked an update.
 pub const RETRY: Span = Span::millis(200);
 const REPEAT: Span = Span::secs(1);
+/// An error is a refusal only this soon after data of the node. A later one is a timeout of the client's library.
+const AT_ONCE: Span = Span::millis(20);
 /// No random operation appends or sends a value from here on.
 const UNUSED: i64 = 1_000_000_000;
 
@@ -49,9 +51,8 @@ pub struct Ended<'a> {
     pub node: NodeId,
     pub op: &'a Op,
     pub ending: &'a Ending<Json>,
-    /// Whether the node itself has sent data in time. A library also reports its own timeouts as errors, and may
-    /// ask other nodes.
-    pub has_sent: bool,
+    /// When the node itself has last sent data. A library may ask other nodes.
+    pub heard: Option<Time>,
     pub at: Time,
 }
 
@@ -200,9 +201,9 @@ impl Recovery {
 
     /// For each operation until its client has no task left.
     pub fn see_end(&mut self, ended: &Ended<'_>) {
-        let Ended { id, node, op, ending, has_sent, at } = *ended;
+        let Ended { id, node, op, ending, heard, at } = *ended;
         let is_ok = matches!(ending, Ending::Ok(_));
-        let is_refusal = has_sent && !is_ok;
+        let is_refusal = !is_ok && heard.is_some_and(|heard| at <= heard + AT_ONCE);
         let is_complete = self.acknowledged.see_end(self.workload, op, ending);
         if is_ok || is_refusal {
             *self.answered.entry(node).or_default() |= is_ok;
@@ -215,7 +216,7 @@ impl Recovery {
             }
             return;
         };
-        self.recovered.extend((is_ok && has_sent).then_some(node));
+        self.recovered.extend((is_ok && heard.is_some()).then_some(node));
         self.working = is_ok.then_some(node).or(self.working);
         let is_done = match task.goal {
             Goal::Write | Goal::Key(_) => is_ok,
@@ -263,6 +264,9 @@ impl Recovery {
                         || task.was_refused && !self.final_reads.is_empty() =>
                 {
                     ("", String::new())
+                }
+                Goal::FinalRead(_) if task.was_refused => {
+                    (FINAL_READS, "no final read succeeded".into())
                 }
                 Goal::FinalRead(node) => {
                     (FINAL_READS, format!("{node} did not answer a final read"))

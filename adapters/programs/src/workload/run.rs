@@ -95,7 +95,11 @@ pub fn around(
 /// Adds what only the nodes and clients of a program know.
 fn explain(findings: &mut Vec<Finding>, run: &Run) {
     for finding in findings.iter_mut().filter(|one| one.verdict == Verdict::Broken) {
-        match (finding.property.as_str(), &run.last_output, &run.clients.last_error) {
+        let error = match finding.property == WRITES_AGAIN.name {
+            true => &run.clients.last_error_of_write,
+            false => &run.clients.last_error,
+        };
+        match (finding.property.as_str(), &run.last_output, error) {
             ("no-panic", Some(output), _) => finding.why += output,
             (name, _, Some(error))
                 if ["live-again", FINAL_READS, WRITES_AGAIN.name].contains(&name) =>

@@ -19,8 +19,8 @@ pub struct Clients {
     pub asked: BTreeMap<NodeId, Value>,
     /// The node for which a client has just given this request to its library. The step shows no effect for that.
     pub handed_over: Option<NodeId>,
-    /// The node that each client has asked last, and whether it has sent the client data since.
-    pub heard: BTreeMap<NodeId, (NodeId, bool)>,
+    /// For each client, when each node has last sent it data during its current request.
+    pub heard: BTreeMap<NodeId, BTreeMap<NodeId, sim_core::Time>>,
     /// The highest token that the system behind the lock has seen. It refuses writes with lower ones.
     pub fence: u64,
     /// For each client that has not finished, its node and what is left.
@@ -33,6 +33,7 @@ pub struct Clients {
     pub malformed: Option<TimedViolation>,
     /// The last error or wrong reply after all faults had healed.
     pub last_error: Option<String>,
+    pub last_error_of_write: Option<String>,
 }
 
 /// What a client must do before the run ends.
