@@ -26,10 +26,19 @@ fn an_error_is_quoted_instead_of_the_banner() {
 }
 
 fn a_story_has_the_lines_with_the_value_and_none_of_the_setup() {
-    let script = first("echo Rolling back; echo Warning: cannot raise the limit of open files");
+    let script = first("echo Rolling back; echo Warning: cannot set maximum open files");
     let more = "server.setup = 'echo error in the setup; sleep 0.1'\nserver.highlight = 'Rolling'";
     let said = run(&room(), "no-sync", &[SHORT, SET, POWER_CUT, &script, more]).ended(1).out;
-    has(&said, &["acknowledged writes were lost", "stored 0", "n1 | Rolling back (2 times"]);
+    let lost =
+        said.split(" lacks ").nth(1).and_then(|rest| rest.split('.').next()).expect("an element");
+    has(
+        &said,
+        &[
+            "acknowledged writes were lost",
+            &format!("stored {lost} "),
+            "n1 | Rolling back (2 times",
+        ],
+    );
     for noise in ["\"ts\"", "in the setup", "open files"] {
         assert!(!said.contains(noise), "{said}");
     }
@@ -37,9 +46,7 @@ fn a_story_has_the_lines_with_the_value_and_none_of_the_setup() {
 
 fn long_equal_events_are_folded() {
     let script = first("mkdir once || exit 1; sync");
-    let said = run(&room(), "", &["seeds = 1\nserver.on-exit = 'restart'", &script, POWER_CUT])
-        .ended(1)
-        .out;
+    let said = run(&room(), "", &["server.on-exit = 'restart'", &script, POWER_CUT]).ended(1).out;
     has(&said, &["n1 crashes", "times, until"]);
     assert_eq!(said.matches("the server of n1 has exited").count(), 1, "{said}");
 }

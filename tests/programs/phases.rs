@@ -21,13 +21,13 @@ pub fn all() -> Vec<Test> {
     ]
 }
 
-pub const SHORT: &str = "seeds = 1\nsettle = '6s'";
+pub const SHORT: &str = "settle = '6s'";
 pub const SET: &str = "clients.load = 'g-set'";
 
 /// Each node runs these commands of the shell before its server.
 pub fn first(script: &str) -> String {
     format!(
-        "server.bin = 'sh'\nserver.args = ['-c', '''{script}\nexec node {{name}} {{mistake}}''']"
+        "server.bin = 'sh'\nserver.args = ['-c', '''{script}\nexec {{here}}/node {{name}} {{mistake}}''']"
     )
 }
 
@@ -43,7 +43,7 @@ fn long_acknowledged_data_must_be_readable_again() {
     let said = run(&room, "unreadable", &[SHORT, keys, POWER_CUT]).ended(1);
     has(&said.out, &["final-reads failed", "key 0 has an acknowledged write"]);
     let said = run(&room, "unreadable", &[SHORT, SET, POWER_CUT]).ended(1);
-    has(&said.out, &["the data could not be read again", "not judged: eventual"]);
+    has(&said.out, &["the data could not be read again", "Not judged: eventual"]);
 }
 
 fn long_a_node_may_refuse_but_not_hang() {
@@ -67,10 +67,7 @@ fn long_a_node_must_become_ready_again() {
 
 fn long_late_is_not_lost() {
     let room = room();
-    has(
-        &run(&room, "late", &["seeds = 1\nsettle = '20s'", SET, POWER_CUT]).ended(0).out,
-        &["HOLDS"],
-    );
+    has(&run(&room, "late", &["settle = '20s'", SET, POWER_CUT]).ended(0).out, &["HOLDS"]);
     has(
         &run(&room, "late", &[SHORT, SET, POWER_CUT]).ended(1).out,
         &["acknowledged writes were lost"],

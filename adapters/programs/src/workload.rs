@@ -24,6 +24,7 @@ pub mod operations;
 mod pace;
 mod recorded;
 mod recovery;
+mod refusal;
 pub mod run;
 mod served;
 mod wire;

@@ -210,8 +210,9 @@ fn log_lines(
     {
         let (gap, weight) = (events.partition_point(|event| event.at < *at), logs::weight(text));
         let is_other = !values.iter().any(|value| has_value(text, value));
-        let is_shown =
-            events[gap..].iter().any(|event| event.at == *at && event.text.contains(&**text));
+        let is_shown = events
+            .iter()
+            .any(|event| event.text.split_once(" | ").is_some_and(|it| it.1.starts_with(&**text)));
         // Plain lines before the first event are about the start.
         let is_banner = gap == 0 && weight == logs::Weight::Plain && is_other && !events.is_empty();
         if weight != logs::Weight::Expected && !is_banner && !is_shown {

@@ -65,6 +65,7 @@ impl Client {
             if run::with(|run| {
                 run.clients.asked(client).is_some_and(|asked| asked["msg_id"] == number)
             }) {
+                run::with(|run| run.clients.exchanges.entry(client).or_default().see_reply(&reply));
                 if reply["type"] != "error" {
                     progress::with(|it| it.see_success(ctx.now()));
                 }

@@ -70,6 +70,15 @@ impl Computer {
         dump::write_lines(&self.id, "packets", || {
             turn.packets.iter().map(|(to, packet)| whole(ctx.now(), *to, packet)).collect()
         });
+        for (to, _) in turn
+            .packets
+            .iter()
+            .filter(|(_, packet)| self.id.is_client() && packet.message().is_some())
+        {
+            run::with(|run| {
+                run.clients.exchanges.entry(self.id).or_default().sent.insert(*to, ctx.now())
+            });
+        }
         turn.packets.drain(..).for_each(|(to, packet)| ctx.send(to, packet));
         self.wake_at(turn.wake.map_or(Time::NEVER, Time), ctx);
         turn

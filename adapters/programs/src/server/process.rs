@@ -118,7 +118,13 @@ impl Process for Server {
     fn on_message(&mut self, from: NodeId, packet: &Packet, ctx: &mut Ctx) {
         if ctx.id().is_client() && packet.can_be_answer() {
             run::with(|run| {
-                _ = run.clients.heard.entry(ctx.id()).or_default().insert(from, ctx.now())
+                _ = run
+                    .clients
+                    .exchanges
+                    .entry(ctx.id())
+                    .or_default()
+                    .received
+                    .insert(from, ctx.now())
             });
         }
         self.step(ctx, &|computer, _| computer.machine.receive(from, packet.clone()));

@@ -279,7 +279,7 @@ impl Caller {
         let node = self.node(ctx);
         let handed_over = run::cluster().has_libraries().then_some(node);
         run::with(|run| run.clients.handed_over = handed_over);
-        run::with(|run| run.clients.heard.remove(&ctx.id()));
+        run::with(|run| run.clients.exchanges.remove(&ctx.id()));
         ctx.ask(node, Request { id, oldest: self.number, op: Op::Wire(body) });
         ctx.set_timer(TIMER, self.settings.timeout);
     }
@@ -305,8 +305,9 @@ impl Caller {
         };
         if self.tasks != Tasks::Done {
             let node = self.node(ctx);
-            let heard = run::with(|run| run.clients.heard.get(&ctx.id())?.get(&node).copied());
-            let ended = Ended { id, node, op: &op, ending: &ending, heard, at: ctx.now() };
+            let exchange =
+                &run::with(|run| run.clients.exchanges.remove(&ctx.id())).unwrap_or_default();
+            let ended = Ended { id, node, op: &op, ending: &ending, exchange, at: ctx.now() };
             run::with(|run| run.recovery.see_end(&ended));
         }
         self.learn(&op, &ending);
@@ -466,7 +467,6 @@ impl Client for Caller {
     }
     fn on_timer(&mut self, _: u32, ctx: &mut Ctx) {
         if self.open.is_some() {
-            run::with(|run| run.clients.heard.remove(&ctx.id()));
             return self.on_ending(Ending::Unknown, ctx);
         }
         if !run::cluster().is_open() {

@@ -4,6 +4,7 @@
 use super::acknowledged::Acknowledged;
 use super::demands::{NODES_RECOVER, WRITES_AGAIN};
 use super::operations::Step;
+use super::refusal::Exchange;
 use super::{FINAL_READS, Op, Workload};
 use crate::json::Json;
 use sim_core::{Ending, NodeId, RequestId, Span, Time};
@@ -12,8 +13,6 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 /// The pause before a task that has failed is tried again, and before a final read that lacked an update.
 pub const RETRY: Span = Span::millis(200);
 const REPEAT: Span = Span::secs(1);
-/// An error is a refusal only this soon after data of the node. A later one is a timeout of the client's library.
-const AT_ONCE: Span = Span::millis(20);
 /// No random operation appends or sends a value from here on.
 const UNUSED: i64 = 1_000_000_000;
 
@@ -51,8 +50,7 @@ pub struct Ended<'a> {
     pub node: NodeId,
     pub op: &'a Op,
     pub ending: &'a Ending<Json>,
-    /// When the node itself has last sent data. A library may ask other nodes.
-    pub heard: Option<Time>,
+    pub exchange: &'a Exchange,
     pub at: Time,
 }
 
@@ -201,9 +199,9 @@ impl Recovery {
 
     /// For each operation until its client has no task left.
     pub fn see_end(&mut self, ended: &Ended<'_>) {
-        let Ended { id, node, op, ending, heard, at } = *ended;
+        let Ended { id, node, op, ending, exchange, at } = *ended;
         let is_ok = matches!(ending, Ending::Ok(_));
-        let is_refusal = !is_ok && heard.is_some_and(|heard| at <= heard + AT_ONCE);
+        let is_refusal = !is_ok && exchange.is_refusal(node, at);
         let is_complete = self.acknowledged.see_end(self.workload, op, ending);
         if is_ok || is_refusal {
             *self.answered.entry(node).or_default() |= is_ok;
@@ -216,7 +214,7 @@ impl Recovery {
             }
             return;
         };
-        self.recovered.extend((is_ok && heard.is_some()).then_some(node));
+        self.recovered.extend((is_ok && exchange.received.contains_key(&node)).then_some(node));
         self.working = is_ok.then_some(node).or(self.working);
         let is_done = match task.goal {
             Goal::Write | Goal::Key(_) => is_ok,

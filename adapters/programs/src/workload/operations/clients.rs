@@ -2,6 +2,7 @@
 
 use super::draw::Drawn;
 use crate::json::Json;
+use crate::workload::refusal::Exchange;
 use checkers::model::TimedViolation;
 use serde_json::Value;
 use sim_core::NodeId;
@@ -19,8 +20,8 @@ pub struct Clients {
     pub asked: BTreeMap<NodeId, Value>,
     /// The node for which a client has just given this request to its library. The step shows no effect for that.
     pub handed_over: Option<NodeId>,
-    /// For each client, when each node has last sent it data during its current request.
-    pub heard: BTreeMap<NodeId, BTreeMap<NodeId, sim_core::Time>>,
+    /// The current request of each client that has a library.
+    pub exchanges: BTreeMap<NodeId, Exchange>,
     /// The highest token that the system behind the lock has seen. It refuses writes with lower ones.
     pub fence: u64,
     /// For each client that has not finished, its node and what is left.
