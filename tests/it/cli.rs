@@ -114,6 +114,10 @@ fn what_new_writes_runs_and_is_never_written_over() {
     let room = Room::new();
     for row in list(&room, "protocols") {
         let name = row["name"].as_str().expect("a name");
+        // They need Python, so `tests/programs` runs them.
+        if ["program", "server"].contains(&name) {
+            continue;
+        }
         let file = format!("{name}.toml");
         let said = room.run(&format!("new {file} --protocol {name}")).ended(0);
         let wrote =

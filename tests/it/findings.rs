@@ -159,8 +159,7 @@ fn a_node_that_is_named_by_its_role_can_be_a_bridge() {
     );
     let told = room.run("run s.toml --seeds 1").ended(0).out;
     let told = told.split_whitespace().collect::<Vec<_>>().join(" ");
-    let cut =
-        told.split("a network partition separates").nth(1).expect("a partition").split(';').next();
+    let cut = told.split("within the groups").nth(1).expect("a partition").split(';').next();
     let nodes: Vec<&str> =
         cut.iter().flat_map(|cut| cut.split_whitespace()).filter(|w| w.starts_with('n')).collect();
     let count =

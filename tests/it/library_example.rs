@@ -41,7 +41,7 @@ fn it_is_listed_explained_and_run_with_faults() {
     let run =
         |words: &str| room.run_with(&example, &words.split_whitespace().collect::<Vec<_>>(), &[]);
     let listed = run("list protocols --format json").ended(0).json();
-    assert_eq!((listed.as_array().map(Vec::len), &listed[0]["name"]), (Some(1), &"mine".into()));
+    assert_eq!((listed.as_array().map(Vec::len), &listed[0]["name"]), (Some(3), &"mine".into()));
     assert!(run("explain mine").ended(0).out.starts_with("mine: chain replication"));
     run("new mine.toml --protocol mine").ended(0);
     assert_eq!(run("new").ended(0).out, room.read("mine.toml"), "it is the first protocol");
@@ -76,11 +76,14 @@ fn all_that_it_promises_holds_and_what_it_does_not_promise_is_found() {
 }
 
 #[test]
-fn it_knows_its_own_protocol_only() {
+fn it_knows_no_shipped_model() {
     let (room, example) = (Room::new(), example());
     let run = |words: &[&str]| room.run_with(&example, words, &[]);
     let said = run(&["new", "--protocol", "raft"]).refused();
-    assert_eq!(said.err.trim_end(), "error: there is no protocol `raft`; there are mine");
+    assert_eq!(
+        said.err.trim_end(),
+        "error: there is no protocol `raft`; there are mine, program, server"
+    );
     let said = run(&["run", "raft/minority-leader"]).refused();
     assert!(said.err.contains("unknown protocol `raft`"), "{}", said.err);
 }
