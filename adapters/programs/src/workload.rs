@@ -6,7 +6,7 @@
 //! | `run` `cluster` | what the clients of a run share; what they know of its nodes |
 //! | `caller` `pace` | one client; when its operations start |
 //! | `lock` | what the holder of a lock does |
-//! | `recovery` `acknowledged` | what the clients of servers do after the faults |
+//! | `recovery` `acknowledged` `refusal` | what the clients of servers do after the faults |
 //! | `wire` `recorded` | operations as requests and replies; as events of a history |
 //! | `check` `history` | what clients see; the verdict of the checkers of `splitbrain check` on it |
 //! | `served` `commits` `hardness` | availability; committed offsets; how hard the run was |

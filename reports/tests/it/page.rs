@@ -126,7 +126,7 @@ fn every_step_and_word_is_read_back() {
         let letters = |text: &str| {
             text.replace(": true", "").to_lowercase().replace(|c: char| !c.is_alphanumeric(), "")
         };
-        assert_eq!(letters(&texts.text(says[place])), letters(said(&step.cause)));
+        assert_eq!(letters(texts.text(says[place])), letters(said(&step.cause)));
         assert_eq!(count[place] as usize, step.effects.len());
         for _ in &step.effects {
             texts.text(effects[effect]);

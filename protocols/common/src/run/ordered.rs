@@ -78,7 +78,7 @@ fn plain<'a>(job: &Job<'a>) -> Job<'a> {
     if let Some(turn) = order.continuation() {
         let is_ordered = turn.event == Happening::Continue { ordered: true };
         settings.network.delay =
-            Delay::Uniform(if is_ordered { SpanRange::exactly(QUICK.to) } else { QUICK }).into();
+            Delay::Uniform(if is_ordered { SpanRange::exactly(QUICK.to) } else { QUICK });
         (seed, plan.heal) = (turn.draws, order.end(nodes));
     }
     let mut job = Job { seed, settings, plan, ..job.clone() };
