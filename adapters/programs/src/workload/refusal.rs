@@ -55,7 +55,7 @@ mod tests {
         let (node, at) = (NodeId(0), |millis| Time::ZERO + Span::millis(millis));
         for (text, sent, now, is_refusal) in [
             ("not the leader", 10, 11, true),
-            ("no luck", 0, 400, false),
+            ("unknown", 0, 400, false),
             ("TimeoutError", 0, 11, false),
             ("ConnectionError", 10, 25, false),
             ("Failed: 429", 0, 60, true),
