@@ -5,11 +5,12 @@
 //! | `scheduler` `slice` | which thread runs next; what happens while it runs |
 //! | `instructions` | the instructions that read the real world without a call |
 //! | `thread` `process` `signals` | threads and what they wait for; processes; the way of a signal |
-//! | `jobs` | the start and the end of the programs of the machine |
+//! | `jobs` `stops` | the start and the end of the programs of the machine; stopped processes |
 //! | `clock` `timers` | the clocks; timers that send signals or make a descriptor ready |
 //! | `descriptor` `pipe` | what a descriptor refers to; pipes |
 //! | `socket` `network` | a socket; the way of its packets |
 //! | `paths` `pseudo_files` | what a path leads to; the files of `/dev`, `/etc`, `/proc` and `/sys` |
+//! | `overlay` `rules` | directories of the host that guests can change; the device for their own rules |
 //! | `disk` `mapped` | changes of the simulated disk; files that are mapped into memory |
 //! | `status` `locks` | what `stat` shows of a file; locks on files |
 //! | `epoll` `segments` | instances of `epoll`; the shared memory of System V |
@@ -25,16 +26,19 @@ pub mod locks;
 pub mod log;
 pub mod mapped;
 pub mod network;
+mod overlay;
 pub mod paths;
 pub mod pipe;
 pub mod process;
 pub mod pseudo_files;
+pub mod rules;
 mod scheduler;
 pub mod segments;
 pub mod signals;
 mod slice;
 pub mod socket;
 pub mod status;
+mod stops;
 pub mod thread;
 pub mod timers;
 
@@ -42,14 +46,16 @@ pub use mapped::Unwritten;
 
 use crate::abi::*;
 use crate::real::{Core, Memory, Shared};
-use crate::{Clocks, End, Host, ThreadReport, Turn};
+use crate::{Clocks, End, Host, Signal, ThreadReport, Turn};
 use clock::Clock;
 use locks::Lock;
 use log::Log;
 use mapped::Mapped;
 use network::Network;
+use overlay::Overlay;
 use pipe::Pipe;
 use process::Process;
+use rules::Rules;
 use scheduler::Scheduler;
 use segments::Segment;
 use sim_core::Rng;
@@ -87,6 +93,10 @@ pub struct Kernel {
     main: Option<Id>,
     /// The other running jobs, each with the first failure of a process that nothing waited for.
     jobs: BTreeMap<Id, Option<End>>,
+    /// The running jobs that end with their first process. They are not in `jobs`.
+    tests: BTreeSet<Id>,
+    /// The signals for the next turn.
+    pub job_signals: Vec<(Id, Signal)>,
     last_id: Id,
     pub timers: BTreeMap<TimerKey, Timer>,
     pub locks: Vec<Lock>,
@@ -104,6 +114,8 @@ pub struct Kernel {
     mapped: BTreeMap<FileId, Mapped>,
     /// If the program lies below `/data` on the host: the entry of `/data` that contains it.
     own_folder: Option<String>,
+    pub overlay: Overlay,
+    rules: Rules,
     /// The simulated inode of each file of the host.
     pub inodes: BTreeMap<(u64, u64), u64>,
     pub host_files: BTreeSet<String>,
@@ -133,6 +145,8 @@ impl Kernel {
             current: 0,
             main: None,
             jobs: BTreeMap::new(),
+            tests: BTreeSet::new(),
+            job_signals: Vec::new(),
             last_id: 0,
             timers: BTreeMap::new(),
             locks: Vec::new(),
@@ -145,6 +159,8 @@ impl Kernel {
             uncounted: 0,
             mapped: BTreeMap::new(),
             own_folder: None,
+            overlay: Overlay::default(),
+            rules: Rules::default(),
             inodes: BTreeMap::new(),
             host_files: BTreeSet::new(),
             refusals: BTreeSet::new(),
@@ -176,6 +192,10 @@ impl Kernel {
         std::mem::swap(&mut self.files, files);
         paths::WRITABLE.iter().for_each(|path| self.files.provide_directory(&path[1..]));
         let world = self.clock.follow(clocks);
+        self.rules.start_turn();
+        for (job, signal) in std::mem::take(&mut self.job_signals) {
+            self.signal_job(job, signal);
+        }
         let wake = self.schedule(world);
         self.write_back_in_time();
         std::mem::swap(&mut self.files, files);

@@ -46,6 +46,9 @@ pub const MOST_OUTPUT: usize = 64 << 20;
 /// The maximum memory of the [log of calls](Machine::log_calls) of a machine, in bytes.
 #[doc(hidden)]
 pub const MOST_CALL_LOG: usize = 8 << 20;
+/// The maximum length of a [line of rules](Turn::rules), in bytes. A longer line is cut to one byte more than this.
+#[doc(hidden)]
+pub const LONGEST_RULE: usize = 1 << 20;
 
 /// What a machine runs.
 #[derive(Clone, Debug)]
@@ -60,6 +63,21 @@ pub struct Command {
 
 /// A program of a machine, with the processes that it starts.
 pub type Job = i32;
+
+/// What an operator [sends](Machine::signal) to a job.
+#[doc(hidden)]
+#[non_exhaustive]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Signal {
+    /// `SIGTERM` for its first process. If that has ended: for its processes without a parent.
+    Terminate,
+    /// `SIGKILL` for all its processes.
+    Kill,
+    /// `SIGSTOP` for all its processes. The kernel still accepts their connections and buffers their data.
+    Stop,
+    /// `SIGCONT` for all its processes.
+    Continue,
+}
 
 /// The place of a machine in the simulated network.
 #[derive(Clone, Copy, Debug)]
@@ -88,6 +106,9 @@ pub struct Turn {
     pub logs: BTreeMap<Job, Vec<u8>>,
     /// Those of these jobs that have ended.
     pub exits: Vec<(Job, End)>,
+    /// The lines that its programs wrote to the files of `/dev/rules`, without their line ends.
+    #[doc(hidden)]
+    pub rules: Vec<Vec<u8>>,
     /// The packets for other machines.
     pub packets: Vec<(NodeId, Packet)>,
     /// Whether it has opened a port for other machines.

@@ -1,7 +1,8 @@
 //! A machine, as its adapter sees it.
 
 use crate::kernel::Kernel;
-use crate::{Clocks, Command, Host, Job, ThreadReport, Turn};
+use crate::kernel::network::host_name;
+use crate::{Clocks, Command, Host, Job, Signal, ThreadReport, Turn};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -29,7 +30,7 @@ impl Machine {
     ///
     /// As for [`start`](Machine::start).
     pub fn on_network(host: Host, seed: u64) -> Result<Machine, String> {
-        Kernel::new(&host.id.to_string(), Some(host), seed).map(Machine)
+        Kernel::new(&host_name(host.id), Some(host), seed).map(Machine)
     }
 
     /// Loads a program. The main one has the standard streams of the machine, which ends with it. Others have no input,
@@ -40,6 +41,36 @@ impl Machine {
     /// As for [`start`](Machine::start).
     pub fn spawn(&mut self, command: &Command, is_main: bool) -> Result<Job, String> {
         self.0.spawn(command, is_main)
+    }
+
+    /// Loads a program whose job ends with its first process, and with the status of that process. Its other processes
+    /// go on. It starts in `directory` of the host. From now on, all programs of the machine can change this directory:
+    /// their changes go to the simulated disk.
+    ///
+    /// # Errors
+    ///
+    /// As for [`start`](Machine::start).
+    #[doc(hidden)]
+    pub fn spawn_test(&mut self, command: &Command, directory: &str) -> Result<Job, String> {
+        self.0.spawn_test(command, directory)
+    }
+
+    /// Hides a path of the host from its programs, even if the path is created later.
+    #[doc(hidden)]
+    pub fn hide(&mut self, path: &str) {
+        self.0.overlay.hide(path);
+    }
+
+    /// Adds names to its `/etc/hosts`. A name with several nodes resolves to all their addresses.
+    #[doc(hidden)]
+    pub fn name_hosts(&mut self, names: &[(String, NodeId)]) {
+        self.0.network.aliases.extend_from_slice(names);
+    }
+
+    /// Sends a signal to a job at the start of the next turn.
+    #[doc(hidden)]
+    pub fn signal(&mut self, job: Job, signal: Signal) {
+        self.0.job_signals.push((job, signal));
     }
 
     /// Gives it a packet for its next turn.

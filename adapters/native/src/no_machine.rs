@@ -2,7 +2,7 @@
 
 #![allow(missing_docs)] // see `machine.rs`
 
-use crate::{Clocks, Command, Host, Job, ThreadReport, Turn};
+use crate::{Clocks, Command, Host, Job, Signal, ThreadReport, Turn};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -27,6 +27,16 @@ impl Machine {
     pub fn spawn(&mut self, _: &Command, _: bool) -> Result<Job, String> {
         Err(UNSUPPORTED.into())
     }
+    #[doc(hidden)]
+    pub fn spawn_test(&mut self, _: &Command, _: &str) -> Result<Job, String> {
+        Err(UNSUPPORTED.into())
+    }
+    #[doc(hidden)]
+    pub fn hide(&mut self, _: &str) {}
+    #[doc(hidden)]
+    pub fn name_hosts(&mut self, _: &[(String, NodeId)]) {}
+    #[doc(hidden)]
+    pub fn signal(&mut self, _: Job, _: Signal) {}
     pub fn receive(&mut self, _: NodeId, _: Packet) {}
     pub fn resets(&self) -> Vec<(NodeId, Packet)> {
         Vec::new()

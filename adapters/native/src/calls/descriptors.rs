@@ -9,6 +9,8 @@ use crate::kernel::{Kernel, Result, require};
 /// The flags that `F_SETFL` can change.
 const CHANGEABLE: c_int = O_APPEND | O_NONBLOCK | O_NOATIME | O_DIRECT;
 const LARGEST_PIPE: usize = 1 << 20;
+/// The size of a `struct termios` in the kernel.
+const TERMINAL_SETTINGS: usize = 36;
 
 fn set_flags(open_file: &OpenFile, which: c_int, flags: c_int) -> Result {
     open_file.flags.set(open_file.flags.get() & !which | flags & which);
@@ -110,6 +112,11 @@ impl Kernel {
             FIOASYNC => {
                 self.report("asked for SIGIO, which is not simulated and never arrives".into());
                 self.memory().int(argument).map(|_| 0)
+            }
+            // The C library flushes each line to a terminal, so a kill loses none. But on its standard output, a program
+            // such as `jq` would add colours.
+            TCGETS if open_file.is_for_rules() && fd.0 > STDERR_FILENO => {
+                self.memory().write(argument, &[0; TERMINAL_SETTINGS]).map(|()| 0)
             }
             FIONBIO => {
                 let flags = if self.memory().int(argument)? == 0 { 0 } else { O_NONBLOCK };

@@ -2,9 +2,9 @@
 
 use crate::abi::*;
 use crate::kernel::descriptor::{NamedFile, Source};
-use crate::kernel::paths::{Entry, Found, host_error};
+use crate::kernel::paths::{Entry, Found};
 use crate::kernel::status::inode_on_disk;
-use crate::kernel::{Kernel, Result, require};
+use crate::kernel::{Kernel, Result, require, rules};
 use crate::real::bytes_of;
 use sim_core::files::path::{check_removal, check_rename};
 use std::mem::offset_of;
@@ -34,8 +34,9 @@ impl Kernel {
 
     pub(super) fn unlinkat(&mut self, base: Fd, at: Address, flags: c_int) -> Result {
         require(flags & !AT_REMOVEDIR == 0, EINVAL)?;
-        let found = self.own_name(PathAt(base, at))?;
+        let mut found = self.own_name(PathAt(base, at))?;
         check_removal(self, &found, flags == AT_REMOVEDIR)?;
+        self.copy_up(&mut found, false)?;
         self.check_changeable(&found)?;
         self.files.remove(&found.path).map(|()| 0).map_err(|error| self.disk_error(error))
     }
@@ -45,9 +46,12 @@ impl Kernel {
             return Err(self.not_simulated("renameat2(RENAME_EXCHANGE)"));
         }
         require(flags & !RENAME_NOREPLACE == 0, EINVAL)?;
-        let from = self.own_name(from)?;
-        let to = self.own_name(to)?;
+        let mut from = self.own_name(from)?;
+        let mut to = self.own_name(to)?;
         check_rename(self, [&from, &to], flags == 0)?;
+        // As on Linux's overlayfs, programs then move the files of the directory one by one.
+        self.copy_up(&mut from, true).map_err(|it| if it == ENOTEMPTY { EXDEV } else { it })?;
+        self.copy_up(&mut to, true)?;
         self.check_changeable(&from)?;
         self.check_changeable(&to)?;
         self.files.rename(&from.path, &to.path).map_err(|error| self.disk_error(error))?;
@@ -63,10 +67,12 @@ impl Kernel {
 
     pub(super) fn linkat(&mut self, from: PathAt, to: PathAt, flags: c_int) -> Result {
         require(flags & !AT_SYMLINK_FOLLOW == 0, EINVAL)?;
-        let from = self.find(from.0, from.1, flags != 0)?.entry.ok_or(ENOENT)?;
+        let mut from = self.find(from.0, from.1, flags != 0)?;
+        require(from.entry.is_some(), ENOENT)?;
         let to = self.new_name(to)?;
         self.check_changeable(&to)?;
-        let Entry::Disk(id) = from else { return Err(EXDEV) };
+        self.copy_up(&mut from, true)?;
+        let Some(Entry::Disk(id)) = from.entry else { return Err(EXDEV) };
         require(!self.files.is_directory(id), EPERM)?;
         self.files.link(id, &to.path).map(|()| 0).map_err(|error| self.disk_error(error))
     }
@@ -112,25 +118,31 @@ impl Kernel {
 
     /// The entries of a directory with their types, in the order of their names.
     fn listing(&self, file: &NamedFile) -> Result<Vec<(String, u8)>> {
-        let kind = |is_directory| if is_directory { DT_DIR } else { DT_REG };
+        let on_disk = |id| {
+            let list = self.files.list(id).or(Err(ENOTDIR))?;
+            Ok(list.map(|(name, id)| (name.to_owned(), (self.kind_of(id) >> 12) as u8)))
+        };
         let mut entries =
             std::collections::BTreeMap::from([(".".to_owned(), DT_DIR), ("..".to_owned(), DT_DIR)]);
         match file.source {
             Source::Disk(id) => {
-                let list = self.files.list(id).or(Err(ENOTDIR))?;
-                entries.extend(
-                    list.map(|(name, id)| (name.to_owned(), (self.kind_of(id) >> 12) as u8)),
-                );
-                self.path_of(file).ok_or(ENOENT)?;
+                let own = on_disk(id)?;
+                let path = self.path_of(file).ok_or(ENOENT)?;
+                if self.overlay.covers(&path) {
+                    entries.extend(self.entries_on_host(&path).unwrap_or_default());
+                }
+                entries.extend(own);
             }
             Source::Host(_) => {
-                for entry in std::fs::read_dir(&file.path).map_err(host_error)?.flatten() {
-                    if let (Ok(name), Ok(it)) = (entry.file_name().into_string(), entry.file_type())
-                    {
-                        entries
-                            .insert(name, if it.is_symlink() { DT_LNK } else { kind(it.is_dir()) });
-                    }
+                entries.extend(self.entries_on_host(&file.path)?);
+                if self.overlay.covers(&file.path)
+                    && let Ok(mirror) = self.files.find(&file.path)
+                {
+                    entries.extend(on_disk(mirror)?);
                 }
+            }
+            Source::Directory if file.path == rules::DIRECTORY => {
+                entries.insert(rules::FILE.into(), DT_CHR);
             }
             Source::Directory if file.path == "/proc/self/fd" => {
                 entries.extend(

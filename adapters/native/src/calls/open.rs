@@ -40,10 +40,18 @@ impl Kernel {
         require(!has(O_TMPFILE), EOPNOTSUPP)?;
         require(!has(O_CREAT | O_DIRECTORY), EINVAL)?;
         let follows = !has(O_NOFOLLOW) && !has(O_CREAT | O_EXCL);
-        let Found { path, mut entry, is_on_disk, has_slash, .. } =
-            self.find(base, path_at, follows)?;
+        let mut found = self.find(base, path_at, follows)?;
         self.free_descriptor(0)?;
         let writes = flags & O_ACCMODE != O_RDONLY;
+        match &found.entry {
+            None if has(O_CREAT) && !found.has_slash => self.check_changeable(&found)?,
+            _ if has(O_CREAT | O_EXCL) || has(O_DIRECTORY) => {}
+            Some(Entry::Host(data)) if data.is_file() && (writes || has(O_TRUNC)) => {
+                self.copy_up(&mut found, !has(O_TRUNC))?
+            }
+            _ => {}
+        }
+        let Found { path, mut entry, is_on_disk, has_slash, .. } = found;
         // A real run of the program may have left a file in /tmp.
         entry.take_if(|it| {
             is_on_disk
@@ -61,8 +69,7 @@ impl Kernel {
         let source = match entry {
             None if !has(O_CREAT) => return Err(ENOENT),
             None if has_slash => return Err(EISDIR),
-            None if is_on_disk => Source::Disk(self.create(&path, false, mode)?),
-            None => return Err(self.read_only(&path)),
+            None => Source::Disk(self.create(&path, false, mode)?),
             Some(Entry::Disk(id)) if self.link_target(id).is_some() => return Err(ELOOP),
             Some(Entry::Disk(id)) if self.kind_of(id) == S_IFSOCK && !has(O_PATH) => {
                 return Err(ENXIO);

@@ -74,6 +74,7 @@ impl Kernel {
                 parent: Some(parent),
                 pending: Vec::new(),
                 orphan_signal: 0,
+                stop_status: None,
                 memory: 0,
                 work: 0,
                 ..copy
@@ -133,8 +134,8 @@ impl Kernel {
         Err(Error::NoReturn)
     }
 
-    /// A child that has ended, with its status. `which` is the first argument of `wait4`.
-    fn ended_child(&mut self, which: Id, options: c_int) -> Result<Option<(Id, c_int)>> {
+    /// A child that has ended, stopped or continued, with its status. `which` is the first argument of `wait4`.
+    fn changed_child(&mut self, which: Id, options: c_int) -> Result<Option<(Id, c_int)>> {
         let pid = self.pid();
         let group = self.process().group;
         let is_meant = |(id, child): &(&Id, &Process)| {
@@ -143,12 +144,22 @@ impl Kernel {
         };
         let mut children = self.processes.iter().filter(is_meant).peekable();
         children.peek().ok_or(ECHILD)?;
-        match children.find_map(|(id, child)| Some((*id, child.status?))) {
+        let status = |child: &Process| match child.status {
+            Some(status) => has(options, WEXITED).then_some(status),
+            None if child.is_stopped => child.stop_status.filter(|_| has(options, WSTOPPED)),
+            None => child.stop_status.filter(|_| has(options, WCONTINUED)),
+        };
+        match children.find_map(|(id, child)| Some((*id, status(child)?))) {
             None if options & WNOHANG == 0 => {
                 self.wait(Wait::Change, Deadline::Never, Ok(None), Error::Restart)
             }
-            Some((id, _)) if options & WNOWAIT == 0 => {
-                Ok(self.processes.remove(&id).and_then(|it| Some((id, it.status?))))
+            Some((id, status)) if options & WNOWAIT == 0 => {
+                let child = self.process_named(id)?;
+                child.stop_status = None;
+                if child.status.is_some() {
+                    self.processes.remove(&id);
+                }
+                Ok(Some((id, status)))
             }
             found => Ok(found),
         }
@@ -165,7 +176,9 @@ impl Kernel {
             options & !(WNOHANG | WUNTRACED | WCONTINUED | __WALL | __WCLONE | __WNOTHREAD) == 0,
             EINVAL,
         )?;
-        let Some((id, status)) = self.ended_child(which, options)? else { return Ok(0) };
+        let Some((id, status)) = self.changed_child(which, options | WEXITED)? else {
+            return Ok(0);
+        };
         self.memory().write_if_asked(status_at, &status.to_le_bytes())?;
         self.memory().write_if_asked(usage, &[0; size_of::<rusage>()]).map(|()| id.into())
     }
@@ -188,7 +201,7 @@ impl Kernel {
             P_PGID if id >= 0 => -id,
             _ => return Err(EINVAL),
         };
-        let child = self.ended_child(which, options)?;
+        let child = self.changed_child(which, options)?;
         let bytes = child.map_or([0; 128], |(id, status)| Signal::of_child(id, status).info());
         let end_of_status = offset_of!(SignalHead, value) + size_of::<c_int>();
         self.memory().write_if_asked(info, &bytes[..end_of_status]).map(|()| 0)

@@ -108,9 +108,8 @@ impl Kernel {
         require(!targets.is_empty(), ESRCH)?;
         require((0..=64).contains(&signal.number), EINVAL)?;
         let stops = |pid: &Id| !self.processes[pid].actions[signal.number as usize].has_handler();
-        if [SIGSTOP, SIGTSTP].contains(&signal.number) && targets.iter().any(|(pid, _)| stops(pid))
-        {
-            return Err(self.not_simulated("kill(SIGSTOP)"));
+        if signal.number == SIGTSTP && targets.iter().any(|(pid, _)| stops(pid)) {
+            return Err(self.not_simulated("kill(SIGTSTP)"));
         }
         for (pid, thread) in targets.iter().filter(|_| signal.number != 0) {
             self.send_signal(*pid, *thread, signal);

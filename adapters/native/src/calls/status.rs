@@ -5,10 +5,12 @@ use super::time::Unit;
 use crate::abi::*;
 use crate::kernel::clock::SECOND;
 use crate::kernel::paths::Entry;
+use crate::kernel::pseudo_files::Device;
 use crate::kernel::status::{BLOCK, HOST, Status};
 use crate::kernel::{Kernel, Result, require};
 use crate::real::USER;
 use sim_core::files::FileId;
+use std::os::unix::fs::MetadataExt as _;
 
 const PATH_FLAGS: c_int = AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH | AT_NO_AUTOMOUNT;
 
@@ -140,23 +142,49 @@ impl Kernel {
             EINVAL,
         )?;
         let status = self.status_at(base, path_at, flags)?;
-        require(!has(mode, W_OK) || status.device != HOST, EROFS)?;
+        let is_covered =
+            || self.find(base, path_at, true).is_ok_and(|it| self.overlay.covers(&it.path));
+        require(!has(mode, W_OK) || status.device != HOST || is_covered(), EROFS)?;
         require(!has(mode, X_OK) || status.mode & 0o111 != 0, EACCES).map(|()| 0)
     }
 
-    /// The file of the disk at a path, or else that of the descriptor.
-    pub(super) fn changeable(&mut self, base: Fd, path_at: Option<Address>) -> Result<FileId> {
-        let Some(at) = path_at else { return self.open_file(base)?.on_disk().ok_or(EROFS) };
-        let found = self.find(base, at, true)?;
-        if let Entry::Disk(id) = found.entry.ok_or(ENOENT)? {
-            Ok(id)
-        } else {
-            Err(self.read_only(&found.path))
+    /// The file of the disk at a path, or else that of the descriptor. None if a change succeeds without an effect.
+    pub(super) fn changeable(
+        &mut self,
+        base: Fd,
+        path_at: Option<Address>,
+    ) -> Result<Option<FileId>> {
+        let mut found = match path_at {
+            Some(at) => self.find(base, at, true)?,
+            None => {
+                let open_file = self.open_file(base)?;
+                if open_file.on_disk().is_some() || open_file.is_for_rules() {
+                    return Ok(open_file.on_disk());
+                }
+                let file = open_file.file().filter(|file| self.overlay.covers(&file.path));
+                self.find_text(base, &file.ok_or(EROFS)?.path, true)?
+            }
+        };
+        if !self.is_directory(found.entry.as_ref().ok_or(ENOENT)?) {
+            self.copy_up(&mut found, true)?;
+        }
+        match found.entry {
+            Some(Entry::Disk(id)) => Ok(Some(id)),
+            Some(Entry::Device(Device::Rules)) => Ok(None),
+            Some(Entry::Host(_)) if self.overlay.covers(&found.path) => Ok(None),
+            _ => Err(self.read_only(&found.path)),
         }
     }
 
     pub(super) fn chmod(&mut self, base: Fd, path_at: Option<Address>, mode: mode_t) -> Result {
-        let id = self.changeable(base, path_at)?;
+        // Scripts repeat `chmod +x`, and a copy on the disk could not be executed.
+        if let Some(Ok(found)) = path_at.map(|at| self.find(base, at, true))
+            && self.overlay.covers(&found.path)
+            && matches!(found.entry, Some(Entry::Host(data)) if (data.mode() ^ mode) & 0o7777 == 0)
+        {
+            return Ok(0);
+        }
+        let Some(id) = self.changeable(base, path_at)? else { return Ok(0) };
         self.files.attributes_mut(id).mode = Some(self.kind_of(id) | mode & 0o7777);
         Ok(0)
     }
@@ -188,7 +216,7 @@ impl Kernel {
         };
         let (accessed, modified) = times.split_at(size_of::<timespec>());
         require(!has(flags, !PATH_FLAGS), EINVAL)?;
-        let id = self.changeable(base, path_at.non_null())?;
+        let Some(id) = self.changeable(base, path_at.non_null())? else { return Ok(0) };
         let now = self.clock.wall();
         let time = |new: &[u8], old: u64| match field!(new, timespec.tv_nsec) {
             UTIME_NOW => Ok(now),

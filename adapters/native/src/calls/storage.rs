@@ -2,18 +2,22 @@
 
 use crate::abi::*;
 use crate::kernel::descriptor::Source;
+use crate::kernel::pseudo_files::Device;
 use crate::kernel::{Kernel, Result, require};
 
 impl Kernel {
     pub(super) fn truncate(&mut self, path_at: Address, length: i64) -> Result {
         require(length >= 0, EINVAL)?;
         let id = self.changeable(Fd::CWD, Some(path_at))?;
-        self.resize_file(id, length as u64)
+        id.map_or(Ok(0), |id| self.resize_file(id, length as u64))
     }
 
     pub(super) fn ftruncate(&mut self, fd: Fd, length: i64) -> Result {
         require(length >= 0, EINVAL)?;
         let open_file = self.open_file(fd)?;
+        if open_file.is_for_rules() && open_file.can_write() {
+            return Ok(0);
+        }
         self.resize_file(
             open_file.on_disk().filter(|_| open_file.can_write()).ok_or(EINVAL)?,
             length as u64,
@@ -39,7 +43,7 @@ impl Kernel {
     pub(super) fn fsync(&mut self, fd: Fd) -> Result {
         match self.open_file(fd)?.file().ok_or(EINVAL)?.source {
             Source::Disk(id) => self.sync_files(&[id], 0),
-            Source::Host(_) => Ok(0),
+            Source::Host(_) | Source::Device(Device::Rules) => Ok(0),
             _ => Err(EINVAL),
         }
     }

@@ -33,9 +33,9 @@ const OPTIONAL: &str = "Programs test for the feature, and run without it.";
 const SLEEP: &str = "A relative sleep takes 1 ms longer, or up to 5 ms for repeated sleeps of at \
     most 0.1 ms. No clocks of CPU time.";
 const CPU_TIMER: &str = "Timers on CPU time are refused.";
-const WAIT: &str = "Reports only children that have ended, without their use of resources.";
+const WAIT: &str = "Does not report a child's use of resources.";
 const SESSION: &str = "The process group stands for the session. Any change of group is allowed.";
-const STOP: &str = "A signal cannot stop a process: `SIGSTOP` is refused.";
+const STOP: &str = "Only `SIGSTOP` stops a process. `SIGTSTP` without a handler is refused.";
 const USAGE: &str = "Reports only the caller's own user time, which is virtual.";
 const LIMIT: &str = "Only `RLIMIT_NOFILE` has an effect.";
 const PRIORITY: &str = "The seed chooses which thread runs. Policies and priorities read as 0.";

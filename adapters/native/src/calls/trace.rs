@@ -54,6 +54,7 @@ impl Kernel {
         for (id, thread) in &self.threads {
             let activity = match thread.state {
                 State::Ended => continue,
+                _ if self.is_stopped(Some(thread.pid)) => "is stopped by SIGSTOP".into(),
                 State::Calls | State::Returns(_) | State::Ready | State::Waits(Wait::Processor) => {
                     "is running".into()
                 }

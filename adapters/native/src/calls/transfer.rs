@@ -223,7 +223,7 @@ impl Kernel {
                 parts.scatter(&bytes)
             }
             Source::Text(text) => part_of(text),
-            Source::Device(Device::Null) => Ok(0),
+            Source::Device(Device::Null | Device::Rules) => Ok(0),
             Source::Device(Device::Zero | Device::Full) => parts.scatter(&vec![0; most]),
             Source::Device(Device::Random) => parts.scatter(&self.random_bytes(most)),
             Source::Directory => Err(EISDIR),
@@ -311,6 +311,9 @@ impl Kernel {
         let id = match file.source {
             Source::Disk(id) if parts.length() > 0 => id,
             Source::Device(Device::Full) => return Err(ENOSPC),
+            Source::Device(Device::Rules) => {
+                return self.write_rules(open_file, &parts.gather(0, MOST_OUTPUT)?);
+            }
             _ => return Ok(parts.length() as i64),
         };
         // Linux appends even if the call has an offset.

@@ -101,6 +101,10 @@ impl OpenFile {
         if let Object::Socket(socket) = &self.object { Ok(socket) } else { Err(ENOTSOCK) }
     }
 
+    pub fn is_for_rules(&self) -> bool {
+        self.file().is_some_and(|file| matches!(file.source, Source::Device(Device::Rules)))
+    }
+
     pub fn on_disk(&self) -> Option<FileId> {
         if let Source::Disk(id) = self.file()?.source { Some(id) } else { None }
     }
@@ -159,6 +163,7 @@ impl Kernel {
         let Some(open_file) = Rc::into_inner(open_file) else { return };
         open_file.on_disk().into_iter().for_each(|id| self.files.close(id));
         match open_file.object {
+            Object::File(_) => self.finish_rule(open_file.id),
             Object::Stream(stream) => stream.close(self.wake_waiters()),
             Object::Socket(socket) => self.close_socket(&socket),
             Object::Timer => drop(self.timers.remove(&TimerKey::Descriptor(open_file.id))),

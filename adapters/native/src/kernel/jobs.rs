@@ -4,11 +4,11 @@ use super::descriptor::{NamedFile, Object, Output, Source};
 use super::pipe::Stream;
 use super::process::Process;
 use super::pseudo_files::Device;
-use super::signals::signal_name;
+use super::signals::{self, signal_name};
 use super::thread::Thread;
 use super::{Id, Kernel, paths};
 use crate::abi::*;
-use crate::{Command, End, real};
+use crate::{Command, End, Signal, real};
 
 impl Kernel {
     /// Loads a program. The main one has the standard streams of the machine, which ends with it.
@@ -46,6 +46,41 @@ impl Kernel {
         Ok(id)
     }
 
+    pub fn spawn_test(&mut self, command: &Command, directory: &str) -> Result<Id, String> {
+        let directory = self.overlay.add(directory)?;
+        let job = self.spawn(command, false)?;
+        self.process().directory = directory;
+        self.jobs.remove(&job);
+        self.tests.insert(job);
+        Ok(job)
+    }
+
+    /// The processes of a job that have not ended. Parents come before their children.
+    fn processes_of(&self, job: Id) -> Vec<Id> {
+        let own = self.processes.iter().filter(|(_, it)| it.job == job && it.status.is_none());
+        own.map(|(pid, _)| *pid).collect()
+    }
+
+    pub(super) fn signal_job(&mut self, job: Id, signal: Signal) {
+        let mut targets = self.processes_of(job);
+        let number = match signal {
+            Signal::Terminate if targets.contains(&job) => {
+                targets = vec![job];
+                SIGTERM
+            }
+            Signal::Terminate => {
+                targets.retain(|pid| self.processes[pid].parent.is_none());
+                SIGTERM
+            }
+            Signal::Kill => SIGKILL,
+            Signal::Stop => SIGSTOP,
+            Signal::Continue => SIGCONT,
+        };
+        // As in a container, a sender outside has the id 0.
+        let signal = signals::Signal { number, code: SI_USER, source: 0, value: 0 };
+        targets.into_iter().for_each(|pid| self.send_signal(pid, None, signal));
+    }
+
     /// Called at the end of a process without a parent. If the first process of a job succeeds, it may have left a
     /// daemon, so the job goes on until its last process has ended.
     pub(super) fn consider_end(&mut self, job: Id, pid: Id, status: c_int) {
@@ -57,12 +92,15 @@ impl Kernel {
             self.end(end);
             return;
         }
+        if self.tests.remove(&pid) {
+            self.turn.exits.push((job, end));
+            return;
+        }
         let Some(failure) = self.jobs.get_mut(&job) else { return };
         if status != 0 {
             failure.get_or_insert(end);
         }
-        let rest = self.processes.iter().filter(|(_, it)| it.job == job && it.status.is_none());
-        let rest = Vec::from_iter(rest.map(|(pid, _)| *pid));
+        let rest = self.processes_of(job);
         if rest.is_empty() || pid == job && status != 0 {
             self.turn.exits.push((job, self.jobs.remove(&job).flatten().unwrap_or(End::Exited(0))));
             rest.into_iter().for_each(|pid| self.end_process(pid, SIGKILL));

@@ -24,6 +24,8 @@ pub enum UnixName {
 pub struct Network {
     /// None if the machine has only Unix sockets.
     pub host: Option<Host>,
+    /// Further host names.
+    pub aliases: Vec<(String, NodeId)>,
     pub tcp: Tcp,
     pub udp: Udp,
     pub rng: Rng,
@@ -34,10 +36,25 @@ pub struct Network {
     pub arrived: Vec<(NodeId, Packet)>,
 }
 
+/// Such as `n1` or `c1`, whatever name the machine has in reports.
+pub fn host_name(id: NodeId) -> String {
+    let (letter, first) = if id.is_client() { ('c', 1) } else { ('n', sim_core::id::first_node()) };
+    format!("{letter}{}", id.index() + first as usize)
+}
+
 impl Network {
     pub fn new(host: Option<Host>, mut rng: Rng) -> Network {
         let (udp, bound, names, arrived) = Default::default();
-        Network { host, tcp: Tcp::new(&mut rng), udp, rng, bound, names, arrived }
+        Network {
+            host,
+            aliases: Vec::new(),
+            tcp: Tcp::new(&mut rng),
+            udp,
+            rng,
+            bound,
+            names,
+            arrived,
+        }
     }
 
     pub fn ip(&self) -> Ipv4Addr {

@@ -1,5 +1,5 @@
 //! What a path leads to. `/data` and `/tmp` are on the simulated disk. All else is the host's and read-only, or
-//! a [pseudo-file](super::pseudo_files).
+//! a [pseudo-file](super::pseudo_files), or part of an [overlay](super::overlay).
 //!
 //! We follow each link ourselves, so that none leads to a hidden file.
 
@@ -38,6 +38,11 @@ pub type Found = path::Found<Entry>;
 /// If a program lies below `/data` on the host: the entry of `/data` that contains it.
 pub(super) fn own_folder(program: &Path) -> Option<String> {
     Some(format!("{HOME}/{}", program.strip_prefix(HOME).ok()?.iter().next()?.to_str()?))
+}
+
+/// Whether a path is this directory, or lies below it.
+pub fn is_within(path: &str, directory: &str) -> bool {
+    path.strip_prefix(directory).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
 pub fn host_error(error: std::io::Error) -> Error {
@@ -98,22 +103,44 @@ impl Kernel {
     }
 
     fn entry(&self, path: &str, is_on_disk: bool) -> Result<Option<Entry>> {
-        if !is_on_disk && !WRITABLE.contains(&path) {
+        let from_host = || if self.overlay.hides(path) { Ok(None) } else { on_host(path) };
+        let is_writable = is_on_disk || WRITABLE.contains(&path);
+        let is_covered = self.overlay.covers(path);
+        if (is_writable || is_covered)
+            && let Some(id) = self.on_disk(path)
+        {
+            return Ok(Some(Entry::Disk(id)));
+        }
+        if !is_writable {
             return match self.pseudo_file(path) {
-                None if !is_hidden(path) => on_host(path),
+                None if !is_hidden(path) => from_host(),
                 entry => Ok(entry),
             };
         }
-        let in_tmp = path.strip_prefix("/tmp/").filter(|name| !name.contains('/'));
-        match (self.files.find(path), in_tmp) {
-            (Ok(id), _) => Ok(Some(Entry::Disk(id))),
+        match path.strip_prefix("/tmp/").filter(|name| !name.contains('/')) {
             // Java would find the counters of real processes here. It runs without this directory.
-            (_, Some(name)) if name.starts_with("hsperfdata_") => Err(EACCES),
+            Some(name) if name.starts_with("hsperfdata_") => Err(EACCES),
             // The program itself may lie here.
-            (_, Some(_)) => on_host(path),
-            _ if self.own_folder.as_deref() == Some(path) => on_host(path),
+            Some(_) => from_host(),
+            _ if self.own_folder.as_deref() == Some(path) => from_host(),
+            _ if is_covered || self.overlay.lies_within(path) => from_host(),
             _ => Ok(None),
         }
+    }
+
+    /// The names in a directory of the host that are not hidden, with their types.
+    pub fn entries_on_host(&self, directory: &str) -> Result<Vec<(String, u8)>> {
+        let entries = std::fs::read_dir(directory).map_err(host_error)?.flatten();
+        let visible = entries.filter_map(|entry| {
+            let kind = match entry.file_type().ok()? {
+                it if it.is_symlink() => DT_LNK,
+                it if it.is_dir() => DT_DIR,
+                _ => DT_REG,
+            };
+            let name = entry.file_name().into_string().ok()?;
+            (!self.overlay.hides(entry.path().to_str()?)).then_some((name, kind))
+        });
+        Ok(visible.collect())
     }
 
     /// Where it leads, if it is a symbolic link.
@@ -158,10 +185,13 @@ impl Kernel {
         self.refuse(what, EROFS)
     }
 
-    /// Fails unless a guest may change this name.
+    /// Fails unless a guest may change this name. After it, the disk has the directory of the name.
     pub fn check_changeable(&mut self, found: &Found) -> Result<()> {
         match found.entry {
             None | Some(Entry::Disk(_)) if found.is_on_disk => Ok(()),
+            None | Some(Entry::Disk(_)) if self.overlay.covers(&found.path) => {
+                self.mirror_parents(&found.path)
+            }
             _ => Err(self.read_only(&found.path)),
         }
     }

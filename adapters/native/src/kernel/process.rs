@@ -37,6 +37,9 @@ pub struct Process {
     pub memory: u64,
     /// The virtual time in which its threads have run.
     pub work: u64,
+    pub is_stopped: bool,
+    /// The status of its last stop or continuation, until `wait4` has reported it.
+    pub stop_status: Option<c_int>,
     /// After its end: the status for `wait4`.
     pub status: Option<c_int>,
 }
@@ -63,6 +66,8 @@ impl Process {
             limits,
             memory: 0,
             work: 0,
+            is_stopped: false,
+            stop_status: None,
             status: None,
         }
     }

@@ -2,8 +2,9 @@
 
 mod figures;
 
-use super::Kernel;
-use super::paths::Entry;
+use super::network::host_name;
+use super::paths::{Entry, is_within};
+use super::{Kernel, rules};
 use crate::abi::{Fd, FromWord as _};
 use crate::real::USER;
 use crate::{HOME, Host, MOST_MEMORY};
@@ -11,11 +12,21 @@ use sim_core::NodeId;
 use sockets::address::ip_of;
 
 /// Below these paths, only pseudo-files exist.
-const HIDDEN: [&str; 7] =
-    ["/dev", "/proc", "/run", "/sys", "/etc/localtime", "/etc/machine-id", "/etc/resolv.conf"];
-
-const DIRECTORIES: [&str; 9] = [
+const HIDDEN: [&str; 8] = [
     "/dev",
+    "/proc",
+    "/run",
+    "/sys",
+    "/etc/localtime",
+    "/etc/machine-id",
+    "/etc/resolv.conf",
+    // The Antithesis SDKs would report to this library, and not to the device for rules.
+    "/usr/lib/libvoidstar.so",
+];
+
+const DIRECTORIES: [&str; 10] = [
+    "/dev",
+    rules::DIRECTORY,
     "/proc",
     "/proc/self",
     "/proc/self/fd",
@@ -32,11 +43,11 @@ pub enum Device {
     Zero,
     Full,
     Random,
+    Rules,
 }
 
 pub fn is_hidden(path: &str) -> bool {
-    let is_inside = |rest: &str| rest.is_empty() || rest.starts_with('/');
-    HIDDEN.iter().any(|hidden| path.strip_prefix(hidden).is_some_and(is_inside))
+    HIDDEN.iter().any(|hidden| is_within(path, hidden))
 }
 
 impl Kernel {
@@ -45,7 +56,10 @@ impl Kernel {
             return format!("127.0.0.1 localhost {}\n", self.name);
         };
         let all = (0..nodes).map(NodeId).chain((0..clients).map(NodeId::client));
-        all.fold("127.0.0.1 localhost\n".into(), |text, id| text + &format!("{} {id}\n", ip_of(id)))
+        let names = all.map(|id| (host_name(id), id)).chain(self.network.aliases.iter().cloned());
+        names.fold("127.0.0.1 localhost\n".into(), |text, (name, id)| {
+            text + &format!("{} {name}\n", ip_of(id))
+        })
     }
 
     pub(super) fn pseudo_file(&self, path: &str) -> Option<Entry> {
@@ -67,6 +81,8 @@ impl Kernel {
             "/dev/stdout" => link("/proc/self/fd/1"),
             "/dev/stderr" => link("/proc/self/fd/2"),
             "/etc/group" => text(format!("user:x:{USER}:\n")),
+            // Without it, the C library returns only the first address of a name.
+            "/etc/host.conf" if !self.network.aliases.is_empty() => text("multi on\n".into()),
             "/etc/hostname" => text(format!("{name}\n")),
             "/etc/hosts" => text(self.hosts()),
             "/etc/nsswitch.conf" => text("passwd: files\ngroup: files\nhosts: files\n".into()),
@@ -86,6 +102,7 @@ impl Kernel {
                 text(format!("0-{}\n", self.processors() - 1))
             }
             _ if DIRECTORIES.contains(&path) => Entry::Directory,
+            _ if is_within(path, rules::DIRECTORY) => Entry::Device(Device::Rules),
             _ if path.strip_prefix("/proc/").is_some_and(|id| id.parse() == Ok(self.pid())) => {
                 link("self")
             }

@@ -136,7 +136,11 @@ impl Kernel {
         let Scheduler { runnable, slices, .. } = &mut self.scheduler;
         runnable.clear();
         let mut spinning = Vec::new();
+        let has_stopped = self.processes.values().any(|process| process.is_stopped);
         for (id, thread) in &mut self.threads {
+            if has_stopped && self.processes[&thread.pid].is_stopped {
+                continue;
+            }
             if let State::Waits(wait) = &thread.state {
                 let due = self.clock.due(thread.deadline.unwrap_or(Deadline::Never));
                 let is_due = due <= self.clock.now;
@@ -201,7 +205,7 @@ impl Kernel {
         }
         let thread = self.thread();
         thread.mask = thread.saved_mask.take().unwrap_or(thread.mask);
-        if self.deliver_signals() {
+        if self.deliver_signals() && !self.process().is_stopped {
             self.consider_rest(effect(call, result));
         }
     }

@@ -7,7 +7,7 @@ use crate::real::{SignalInfo, USER, words};
 
 /// The signals that cannot be blocked or handled.
 pub const UNBLOCKABLE: u64 = bit(SIGKILL) | bit(SIGSTOP);
-/// By default, these have no effect. Job control is not simulated.
+/// By default, their delivery has no effect. `SIGSTOP` and `SIGCONT` act when they are sent.
 const HARMLESS: [c_int; 8] =
     [SIGCHLD, SIGURG, SIGWINCH, SIGCONT, SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU];
 /// From this number on, equal signals do not merge.
@@ -60,6 +60,8 @@ impl Signal {
     pub fn of_child(child: Id, status: c_int) -> Signal {
         let (code, value) = match WIFEXITED(status) {
             true => (CLD_EXITED, WEXITSTATUS(status)),
+            false if WIFCONTINUED(status) => (CLD_CONTINUED, SIGCONT),
+            false if WIFSTOPPED(status) => (CLD_STOPPED, WSTOPSIG(status)),
             false => (CLD_KILLED, status),
         };
         Signal { number: SIGCHLD, code, source: child, value: value as u64 }
@@ -91,6 +93,9 @@ pub struct Pending {
 impl Kernel {
     pub fn send_signal(&mut self, pid: Id, thread: Option<Id>, signal: Signal) {
         let number = signal.number;
+        if number == SIGSTOP || number == SIGCONT {
+            self.set_stopped(pid, number == SIGSTOP);
+        }
         let Some(process) = self.processes.get(&pid).filter(|it| it.status.is_none()) else {
             return;
         };
@@ -142,7 +147,7 @@ impl Kernel {
     /// does not block it.
     pub fn next_signal(&self, id: Id) -> Option<usize> {
         let pid = self.threads[&id].pid;
-        let actions = &self.processes[&pid].actions;
+        let actions = &self.processes.get(&pid).filter(|it| !it.is_stopped)?.actions;
         let is_due = |(_, it): &(usize, &Pending)| {
             let number = it.signal.number;
             let is_open = |id: &Id| self.threads[id].mask & bit(number) == 0;

@@ -58,6 +58,8 @@ impl Kernel {
                 self.send_signal(pid, thread, signal);
             }
         }
-        self.timers.values().map(|timer| clock.due(timer.deadline)).min().unwrap_or(u64::MAX)
+        // The timers of a stopped process need no turn: they catch up when it continues.
+        let awaited = self.timers.iter().filter(|(key, _)| !self.is_stopped(key.process()));
+        awaited.map(|(_, timer)| clock.due(timer.deadline)).min().unwrap_or(u64::MAX)
     }
 }

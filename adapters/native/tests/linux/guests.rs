@@ -64,7 +64,7 @@ listed!(ALL:
         show!(SYS_open, c"/proc/self/status", O_RDONLY);
         show!(SYS_open, c"/proc/self/../cpuinfo", O_RDONLY);
         show!(SYS_kill, 1, 0);
-        show!(SYS_kill, pid(), SIGSTOP);
+        show!(SYS_kill, pid(), SIGTSTP);
         let (_pair, _pipe) = (pair(SOCK_STREAM), pipe(0));
         let _file = (file(c"f", "text"), open(&executable(), O_RDONLY));
         await_byte(0);

@@ -1,6 +1,6 @@
 //! Runs each sequence on Linux and in the simulation, and compares what they print.
 
-use crate::{guests, network, sequences, trace, world};
+use crate::{guests, jobs, network, sequences, trace, world};
 use libtest_mimic::{Arguments, Trial};
 use native::End;
 use std::process::{Command, ExitCode, Stdio};
@@ -42,7 +42,7 @@ pub fn main() -> ExitCode {
         ["--sequence", name] => {
             let mut all = sequences::all()
                 .into_iter()
-                .chain([guests::ALL, network::ALL, trace::ALL].concat());
+                .chain([guests::ALL, jobs::ALL, network::ALL, trace::ALL].concat());
             all.find(|(known, _)| *known == name).expect("a sequence").1();
         }
         _ => {
@@ -57,6 +57,7 @@ pub fn main() -> ExitCode {
                 .map(|(name, _)| trial(name, Box::new(move || compare(name))));
             let own = guests::TESTS
                 .iter()
+                .chain(jobs::TESTS)
                 .chain(network::TESTS)
                 .chain(trace::TESTS)
                 .map(|(name, test)| trial(name, Box::new(test)));

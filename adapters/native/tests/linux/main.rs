@@ -5,6 +5,7 @@
 //! | `sequences` | each prints the same on Linux and in the simulation |
 //! | `guests` | what only the simulation does: it repeats, it has limits, and it keeps guests from the host |
 //! | `network` | the same for sockets, several machines and jobs |
+//! | `jobs` | signals for jobs, tests in a folder of the host, host names, and the device for rules |
 //! | `trace` | the log of calls, and the reports on threads |
 
 #![allow(clippy::disallowed_methods, clippy::disallowed_types)] // guests use the threads and clocks that are simulated
@@ -13,6 +14,8 @@
 mod guests;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod harness;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod jobs;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod net;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]

@@ -58,6 +58,51 @@ sequences!(
         reap(parent);
     }
 
+    fn stop_and_continue() {
+        let ((input, to_child), (from_child, output)) = (pipe(0), pipe(0));
+        let child = fork(|| {
+            raise(SIGSTOP);
+            poke(output);
+            await_byte(input);
+        });
+        let (mut status, mut info) = ([0_i32], Info::default());
+        show!(SYS_waitid, P_PID, child, &mut info, WSTOPPED | WNOWAIT, NULL);
+        see!(info[2], info[6]);
+        see!(raw!(SYS_wait4, child, &mut status, WUNTRACED, NULL) == child, status);
+        show!(SYS_wait4, child, NULL, WUNTRACED | WCONTINUED | WNOHANG, NULL);
+        nap(20);
+        ready(from_child);
+        must!(SYS_kill, child, SIGCONT);
+        see!(raw!(SYS_wait4, child, &mut status, WCONTINUED, NULL) == child, status);
+        await_byte(from_child);
+        poke(to_child);
+        reap(child);
+    }
+
+    fn signals_for_a_stopped_process() {
+        for last in [SIGCONT, SIGKILL] {
+            let child = fork(|| raw!(SYS_pause));
+            must!(SYS_kill, child, SIGSTOP);
+            must!(SYS_wait4, child, NULL, WUNTRACED, NULL);
+            must!(SYS_kill, child, SIGTERM);
+            nap(20);
+            show!(SYS_wait4, child, NULL, WNOHANG, NULL);
+            must!(SYS_kill, child, last);
+            reap(child);
+        }
+    }
+
+    fn a_stop_interrupts_epoll() {
+        let epoll = must!(SYS_epoll_create1, 0);
+        let child = fork(|| show!(SYS_epoll_wait, epoll, &mut [0_u8; 12], 1, 20_000));
+        while raw!(SYS_wait4, child, NULL, WNOHANG, NULL) == 0 {
+            for signal in [SIGSTOP, SIGCONT] {
+                nap(10);
+                must!(SYS_kill, child, signal);
+            }
+        }
+    }
+
     fn exit_codes() {
         for code in [0, 1, 255, 256 + 3] {
             in_child(|| quit(code));

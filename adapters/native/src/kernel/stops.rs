@@ -1,0 +1,50 @@
+//! `SIGSTOP` and `SIGCONT`. The scheduler skips the threads of a stopped process, and its signals stay pending.
+
+use super::signals::Signal;
+use super::thread::{State, Wait};
+use super::{Id, Kernel};
+use crate::abi::*;
+
+/// The status of `wait4` for a child that has stopped, and for one that has continued.
+const STOPPED: c_int = W_STOPCODE(SIGSTOP);
+const CONTINUED: c_int = 0xffff;
+/// After a stop, these calls fail with `EINTR` even without a handler; see signal(7).
+const INTERRUPTED: [c_long; 4] =
+    [SYS_epoll_wait, SYS_epoll_pwait, SYS_epoll_pwait2, SYS_rt_sigtimedwait];
+
+impl Kernel {
+    pub(super) fn set_stopped(&mut self, pid: Id, is_stopped: bool) {
+        let changes = self.processes.get_mut(&pid).filter(|it| it.status.is_none());
+        let Some(process) = changes.filter(|it| it.is_stopped != is_stopped) else { return };
+        let status = if is_stopped { STOPPED } else { CONTINUED };
+        (process.is_stopped, process.stop_status) = (is_stopped, Some(status));
+        let parent = process.parent;
+        for thread in self.threads.values_mut().filter(|it| is_stopped && it.pid == pid) {
+            let is_interrupted = INTERRUPTED.contains(&(thread.registers.orig_rax as c_long));
+            thread.state = match thread.state {
+                State::Waits(Wait::Change) if is_interrupted => {
+                    State::Returns((-libc::EINTR).into())
+                }
+                // It leaves the queue, so that it takes no wake-up from a running process.
+                State::Waits(Wait::Futex(_)) => State::Calls,
+                // It would keep the machine from counting as idle.
+                State::Waits(Wait::Processor) => State::Ready,
+                _ => continue,
+            };
+        }
+        self.wake_waiters();
+        if let Some(parent) = parent
+            && !self.processes[&parent].actions[SIGCHLD as usize].has(SA_NOCLDSTOP)
+        {
+            self.send_signal(parent, None, Signal::of_child(pid, status));
+        }
+    }
+
+    /// Whether this process is stopped. None: whether all processes are.
+    pub fn is_stopped(&self, pid: Option<Id>) -> bool {
+        match pid {
+            Some(pid) => self.processes.get(&pid).is_some_and(|it| it.is_stopped),
+            None => self.processes.values().all(|it| it.is_stopped || it.status.is_some()),
+        }
+    }
+}
