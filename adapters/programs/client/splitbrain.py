@@ -1,4 +1,6 @@
-"""Turns a class into a client of the protocol `server`. Each client can import this module.
+"""Clients and rules for the protocol `server`.
+
+`run` turns a class into a client:
 
     class Client:
         def __init__(self, node): ...   # connects to this host
@@ -8,23 +10,34 @@
     splitbrain.run(Client)
 
 An exception means that the result is unknown, unless it is `Failed` or listed in `definite`.
+
+A client, a service or a test states its own rules with `always`, `sometimes`, `reachable` and `unreachable`:
+
+    splitbrain.always(charges <= 1, "no order is charged twice", {"order": order})
+
+The program continues after a failed rule. Outside of a simulation, rules do nothing.
 """
 
-import functools
-import json
+from __future__ import annotations
+
 import os
-import queue
-import re
 import sys
-import threading
-from collections.abc import Callable, Coroutine
-from typing import Any
+
+# A test script can start hundreds of times in a run, so other modules are imported only where they are needed.
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    import ast
+    from collections.abc import Callable
+    from types import FrameType, TracebackType
+    from typing import Any
+
+    _Json = dict[str, Any]
+    _Errors = tuple[type[BaseException], ...]
+    # A file, a function and a line.
+    _Place = tuple[str, str, int]
 
 NODES = os.environ.get("SPLITBRAIN_NODES", "").split(",")
 """The host names of all nodes that clients ask."""
-
-_Json = dict[str, Any]
-_Errors = tuple[type[BaseException], ...]
 
 # The fields of requests, in the order of the arguments.
 _ARGUMENTS = ("key", "value", "from", "to", "element", "delta", "message", "msg", "txn", "echo", "offsets", "keys")
@@ -32,6 +45,153 @@ _ARGUMENTS = ("key", "value", "from", "to", "element", "delta", "message", "msg"
 _RESULTS = {"read": "value", "txn": "txn", "send": "offset", "poll": "msgs", "list_committed_offsets": "offsets"}
 # The codes of Maelstrom's errors.
 _FAILED, _UNKNOWN, _MISMATCH = 11, 13, 22
+
+# The file for rules. Its lines have the format of the Antithesis SDKs.
+_RULES = os.environ.get("ANTITHESIS_SDK_LOCAL_OUTPUT")
+# For each kind of rule: the position of its message among the arguments.
+_KINDS = {"always": 1, "sometimes": 1, "reachable": 0, "unreachable": 0}
+# In characters. The simulator cannot read a line of more than 1 MiB.
+_LONGEST_DETAILS = 65_536
+
+_reported: set[tuple[str, str, bool | None]] = set()
+_declared_files: set[str] = set()
+_event_loops: list[Any] = []
+
+
+def always(condition: object, message: str, details: object = None) -> None:
+    """The condition must be true each time, and at least one run must get here."""
+    _hit("always", message, bool(condition), details)
+
+
+def sometimes(condition: object, message: str, details: object = None) -> None:
+    """The condition must be true at least once, in at least one run."""
+    _hit("sometimes", message, bool(condition), details)
+
+
+def reachable(message: str, details: object = None) -> None:
+    """At least one run must get here."""
+    _hit("reachable", message, True, details)
+
+
+def unreachable(message: str, details: object = None) -> None:
+    """No run may get here."""
+    _hit("unreachable", message, False, details)
+
+
+def _hit(kind: str, message: str, condition: bool, details: object) -> None:
+    if _RULES:
+        caller = sys._getframe(2)
+        code = caller.f_code
+        _report(kind, str(message), condition, (code.co_filename, code.co_name, caller.f_lineno), details)
+        # Python runs this module only for the first file that imports it.
+        _declare(code.co_filename)
+
+
+def _report(kind: str, message: str, condition: bool | None, place: _Place, details: object = None) -> None:
+    """Writes the first pass and the first failure of a rule. Without a condition, it only declares the rule."""
+    if not _RULES or (kind, message, condition) in _reported:
+        return
+    import json
+
+    file, function, line = place
+    rule = {
+        "id": message,
+        "message": message,
+        "assert_type": "reachability" if kind.endswith("reachable") else kind,
+        "display_type": kind.capitalize(),
+        "hit": condition is not None,
+        "must_hit": kind != "unreachable",
+        "condition": bool(condition),
+        "location": {"file": file, "function": function, "class": "", "begin_line": line, "begin_column": 0},
+        "details": _as_json(details),
+    }
+    # A lone surrogate, as from an undecodable file name, would make the line invalid.
+    text = json.dumps({"antithesis_assert": rule}, ensure_ascii=False).encode(errors="replace")
+    with open(_RULES, "ab", buffering=0) as rules:
+        rules.write(text + b"\n")
+    _reported.add((kind, message, condition))
+
+
+def _as_json(details: object) -> object:
+    import json
+
+    try:
+        text = json.dumps({} if details is None else details, default=repr, allow_nan=False)
+    except (TypeError, ValueError):
+        return repr(details)[:_LONGEST_DETAILS]
+    return json.loads(text) if len(text) <= _LONGEST_DETAILS else text[:_LONGEST_DETAILS]
+
+
+def _syntax(file: str, *words: str) -> list[ast.AST]:
+    """All nodes of a source file, if it can be read and contains one of the words."""
+    try:
+        with open(file, "rb") as opened:
+            source = opened.read()
+        if not any(word.encode() in source for word in words):
+            return []
+        import ast
+
+        return list(ast.walk(ast.parse(source)))
+    except (OSError, SyntaxError, ValueError):
+        return []
+
+
+def _declare(file: str) -> None:
+    """Declares the rules of a file that have a literal message, so that a report can name those that no run reached."""
+    if file in _declared_files:
+        return
+    _declared_files.add(file)
+    if not (nodes := _syntax(file, *_KINDS)):
+        return
+    import ast
+
+    kinds: dict[str, str] = {}
+    for node in nodes:
+        if isinstance(node, ast.Import):
+            modules = [it.asname or it.name for it in node.names if it.name == __name__]
+            kinds |= {f"{module}.{kind}": kind for module in modules for kind in _KINDS}
+        elif isinstance(node, ast.ImportFrom) and node.module == __name__:
+            kinds |= {it.asname or kind: kind for it in node.names for kind in _KINDS if it.name in (kind, "*")}
+    for node in nodes:
+        if isinstance(node, ast.Call) and (kind := kinds.get(ast.unparse(node.func))):
+            messages = node.args[_KINDS[kind] :] + [it.value for it in node.keywords if it.arg == "message"]
+            if messages and isinstance(messages[0], ast.Constant):
+                _report(kind, str(messages[0].value), None, (file, "", node.lineno))
+
+
+def _importer() -> str:
+    frame: FrameType | None = sys._getframe()
+    while frame and (frame.f_globals is globals() or frame.f_code.co_filename.startswith("<frozen importlib")):
+        frame = frame.f_back
+    return frame.f_code.co_filename if frame else ""
+
+
+def _origin(error: Exception) -> TracebackType | None:
+    trace = error.__traceback__
+    while trace and trace.tb_next:
+        trace = trace.tb_next
+    return trace
+
+
+def _report_assertion(error: Exception) -> bool:
+    """Reports a failed `assert` in the client, or in a module beside it, as a rule. Returns whether it was one."""
+    trace, main = _origin(error), sys.modules["__main__"]
+    if not (_RULES and trace and isinstance(error, AssertionError)):
+        return False
+    code, line = trace.tb_frame.f_code, trace.tb_lineno
+    folder = os.path.dirname(os.path.realpath(code.co_filename))
+    if trace.tb_frame.f_globals is not vars(main) and folder != os.path.realpath(sys.path[0]):
+        return False
+    import ast
+
+    # The message identifies the rule, so it must not vary with values.
+    message = f"the assertion in line {line} of {os.path.basename(code.co_filename)}"
+    for node in _syntax(code.co_filename, "assert"):
+        if isinstance(node, ast.Assert) and node.lineno <= line <= (node.end_lineno or node.lineno):
+            message = str(node.msg.value) if isinstance(node.msg, ast.Constant) else f"assert {ast.unparse(node.test)}"
+    details = {"error": str(error)} if error.args else None
+    _report("always", message, False, (code.co_filename, code.co_name, line), details)
+    return True
 
 
 class Failed(Exception):
@@ -47,24 +207,25 @@ def _plain(value: Any) -> Any:
     if isinstance(value, bytes | bytearray | memoryview):
         value = bytes(value).decode(errors="replace")
     if isinstance(value, str):
-        return int(value) if re.fullmatch(r"-?[0-9]+", value) else value
+        return int(value) if value.isascii() and value.removeprefix("-").isdigit() else value
     if isinstance(value, dict):
         return {str(_plain(key)): _plain(item) for key, item in value.items()}
     return [_plain(item) for item in value] if hasattr(value, "__iter__") else value
 
 
-@functools.cache
-def _event_loop() -> Callable[[Any], Any]:
-    """It also runs between requests, so that a library can keep its connections alive."""
-    import asyncio  # Only here, because it is slow to load.
-
-    loop = asyncio.new_event_loop()
-    threading.Thread(target=loop.run_forever, daemon=True).start()
-    return lambda work: asyncio.run_coroutine_threadsafe(work, loop).result()
-
-
 def _awaited(value: Any) -> Any:
-    return _event_loop()(value) if isinstance(value, Coroutine) else value
+    from collections.abc import Coroutine
+
+    if not isinstance(value, Coroutine):
+        return value
+    import asyncio
+    import threading
+
+    if not _event_loops:
+        # It also runs between requests, so that a library can keep its connections alive.
+        _event_loops.append(loop := asyncio.new_event_loop())
+        threading.Thread(target=loop.run_forever, daemon=True).start()
+    return asyncio.run_coroutine_threadsafe(value, _event_loops[0]).result()
 
 
 def _error(code: int, text: str) -> _Json:
@@ -94,6 +255,8 @@ class _Session:
     """One connection. It has a thread of its own, because a call can hang for longer than the timeout."""
 
     def __init__(self, connect: Callable[[str], Any], definite: _Errors, node: str) -> None:
+        import queue
+
         self.connect, self.definite, self.node = connect, definite, node
         self.client: Any = None
         self.requests: queue.SimpleQueue[_Json | None] = queue.SimpleQueue()
@@ -110,6 +273,7 @@ class _Session:
             if hasattr(self.client, "close"):
                 _awaited(self.client.close())
         except Exception as error:  # noqa: BLE001
+            _report_assertion(error)
             print(f"close: {error!r}")
 
     def execute(self, request: _Json) -> tuple[_Json, bool]:
@@ -123,7 +287,8 @@ class _Session:
             result = getattr(self.client, kind)(*(request[name] for name in _ARGUMENTS if name in request))
             return _reply(kind, _awaited(result)), True
         except Exception as error:
-            if self.is_mistake(error):
+            is_rule = AssertionError not in self.definite and _report_assertion(error)
+            if not is_rule and self.is_mistake(error):
                 raise
             text = f"{type(error).__name__}: {error}"
             print(f"{kind} at {self.node}: {' '.join(text.split())}")
@@ -133,9 +298,7 @@ class _Session:
 
     def is_mistake(self, error: Exception) -> bool:
         """Such an error must not pass as an unknown result: it can hide the very answer that is wrong."""
-        trace = error.__traceback__
-        while trace and trace.tb_next:
-            trace = trace.tb_next
+        trace = _origin(error)
         is_own = trace is not None and trace.tb_frame.f_globals.get("__name__") in ("__main__", __name__)
         kinds = (_Mistake, NameError, TypeError, AttributeError, KeyError, IndexError, ValueError, AssertionError)
         return is_own and type(error) in kinds and not isinstance(error, self.definite)
@@ -147,6 +310,10 @@ def run(connect: Callable[[str], Any], definite: _Errors | type[BaseException] =
     `connect(node)` returns an object with a method for each operation. `definite` lists the exceptions after which an
     operation certainly had no effect. After any other exception, and after a timeout, the object is closed and replaced.
     """
+    import json
+    import queue  # noqa: F401  # Otherwise its import would delay the first request.
+    import threading
+
     errors = (definite,) if isinstance(definite, type) else tuple(definite)
     replies, lock = os.fdopen(os.dup(1), "w"), threading.Lock()
     os.dup2(2, 1)
@@ -171,3 +338,7 @@ def run(connect: Callable[[str], Any], definite: _Errors | type[BaseException] =
             threading.Thread(target=serve, args=[session], daemon=True).start()
         session.is_free = False
         session.requests.put(request)
+
+
+if _RULES:
+    _declare(_importer())
