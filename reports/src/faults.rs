@@ -18,6 +18,9 @@ pub(crate) fn occurs(trace: &Trace, place: usize) -> String {
         None if is(kind, FaultKind::Pause) => {
             format!("{} {} paused", nodes(hit), if hit.len() == 1 { "is" } else { "are" })
         }
+        None if is(kind, FaultKind::Kill) => gets(hit, "SIGKILL"),
+        None if is(kind, FaultKind::Stop) => gets(hit, "SIGTERM"),
+        None if is(kind, FaultKind::Freeze) => gets(hit, "SIGSTOP"),
         None if is_crash(kind) => crashes(kind, hit, trace.details.kills.contains(id)),
         None => text.clone(),
     }
@@ -30,6 +33,10 @@ pub(crate) fn is_major(kind: &str) -> bool {
         it.disturbs() == Disturbs::Messages
             || [ClockDrift, ClockJump, SlowDisk, SlowNode].contains(&it)
     })
+}
+
+fn gets(hit: &[NodeId], signal: &str) -> String {
+    format!("{} get{} {signal}", nodes(hit), if hit.len() == 1 { "s" } else { "" })
 }
 
 fn separates(sides: &[Vec<NodeId>], is_one_way: bool) -> String {
@@ -83,7 +90,8 @@ pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
         FaultKind::Duplicate => "it duplicates no more messages".to_owned(),
         FaultKind::Corrupt => "it damages no more messages".to_owned(),
         _ if hit.is_empty() => text,
-        FaultKind::Pause => format!("{who} continue{s}"),
+        FaultKind::Stop => format!("{who} may start again"),
+        FaultKind::Pause | FaultKind::Freeze => format!("{who} continue{s}"),
         FaultKind::SlowNode => format!("{who} run{s} at normal speed again"),
         FaultKind::SlowDisk => format!("{who} {has} a disk with normal speed again"),
         FaultKind::FullDisk => format!("{who} {has} free disk space again"),

@@ -133,6 +133,7 @@ pub(crate) fn properties(summary: &Summary) -> Vec<Property> {
             why_not: Some(tally.why_not.clone())
                 .filter(|why| !why.is_empty() && tally.not_judged > 0),
             evidence: tally.evidence.clone(),
+            rule: tally.rule.clone(),
         })
         .collect()
 }

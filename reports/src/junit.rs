@@ -13,7 +13,7 @@ use crate::{Colour, checked};
 use results::Span;
 use results::explored::Exploration;
 use results::json::check::Checked;
-use results::outcome::Verdict;
+use results::outcome::{RuleKind, Verdict};
 use results::summary::{Expectation, PropertyTally, SeedViolation, Summary};
 use std::fmt::Write as _;
 
@@ -217,6 +217,12 @@ fn case(
     let class = escaped(&format!("{} {}", summary.protocol, summary.scenario));
     let property = escaped(&tally.property);
     let _ = write!(out, "    <testcase classname=\"{class}\" name=\"{property}\" time=\"{time}\"");
+    if let Some(rule) =
+        tally.rule.as_ref().filter(|it| it.kind != RuleKind::Test && !it.source.is_empty())
+    {
+        let _ = write!(out, " file=\"{}\"", escaped(&rule.source));
+        out.extend(rule.line.map(|line| format!(" line=\"{line}\"")));
+    }
     let runs = Runs::of(summary, tally);
     match verdict(summary, tally) {
         Verdict::Holds => out.push_str("/>\n"),

@@ -1,6 +1,7 @@
 //! How a violation happened: the property, the reason, the operations involved, and the steps that led to it.
 
 pub(crate) mod timeline;
+mod trail;
 
 use crate::colour::{BAD, DIM, NAME};
 use crate::diagram::draw;
@@ -173,7 +174,7 @@ fn head(breach: &SeedViolation, about: &str, is_ordered: bool, layout: Layout) -
     if is_ordered {
         place = " failed".to_owned();
     }
-    let property = cut(&breach.property, layout.width / 2);
+    let property = cut(&crate::verdict::named(&breach.property), layout.width);
     let is_long = width(&property) + width(&place) > layout.width;
     let mut out = layout.colour.paint(BAD, &property);
     match is_long {

@@ -5,7 +5,7 @@ use crate::text::{Runs, in_runs, is_general, of_runs};
 use crate::words::{counted, join};
 use results::CompactSort;
 use results::json::compared::{Standing, State};
-use results::outcome::{Finding, Outcome, Verdict};
+use results::outcome::{Finding, Outcome, RuleKind, Verdict};
 use results::summary::{Expectation, PropertyTally, Summary};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -31,7 +31,8 @@ pub(crate) fn of(summary: &Summary) -> Verdict {
 /// Why no run could judge anything, if that is so: with clients, or in a test that may have hung.
 fn untested(summary: &Summary) -> Option<&str> {
     let own = || summary.properties.iter().filter(|one| !BASIC.contains(&one.property.as_str()));
-    let with_clients = own().next().filter(|_| summary.operations > 0);
+    let with_clients =
+        own().next().filter(|_| summary.operations > 0 || own().any(|one| one.rule.is_some()));
     let is_untested = own().all(|one| one.not_judged == summary.seeds.run);
     with_clients
         .or(own().find(|one| one.property == "finishes"))
@@ -102,7 +103,7 @@ pub(crate) fn headline(summary: &Summary) -> String {
             parts.insert(0, format!("in {}, messages flooded the cluster", runs(seeds.unknown)))
         }
         _ if !meant.is_empty() => {
-            let names: Vec<String> = meant.iter().map(|one| one.text.clone()).collect();
+            let names: Vec<String> = meant.iter().map(|one| named(&one.text)).collect();
             parts.insert(0, format!("as expected, {} failed", listed(&names)));
         }
         _ if untested(summary).is_some() => {
@@ -110,7 +111,12 @@ pub(crate) fn headline(summary: &Summary) -> String {
         }
         _ if unpromised.is_some() => parts.push(counted(seeds.run, "run")),
         _ => {
-            let is_open = summary.properties.iter().any(|one| one.promised && one.not_judged > 0);
+            let is_open = summary.properties.iter().any(|one| {
+                // One run is enough for these.
+                let is_met =
+                    one.held > 0 && one.rule.as_ref().is_some_and(|it| it.kind > RuleKind::Always);
+                one.promised && one.not_judged > 0 && !is_met
+            });
             let judged = if is_open { " that was judged" } else { "" };
             parts.push(format!("{} kept every promise{judged}", runs(seeds.held)));
         }
@@ -132,8 +138,22 @@ pub(crate) fn headline(summary: &Summary) -> String {
     text
 }
 
+/// The name of a property inside a sentence. That of an application's rule is a sentence itself.
+pub(crate) fn named(property: &str) -> String {
+    let is_word =
+        !property.contains(' ') && !["drivers", "eventually", "finally"].contains(&property);
+    if is_word { property.to_owned() } else { format!("\"{property}\"") }
+}
+
 /// What the failures of real programs mean for their users.
 fn harm(summary: &Summary) -> String {
+    let own = summary.properties.iter().filter(|one| one.rule.is_some() && one.broken > 0);
+    let own = Vec::from_iter(
+        own.filter(|one| !is_meant(summary, &one.property)).map(|one| named(&one.property)),
+    );
+    if !own.is_empty() {
+        return format!(": {} did not hold", listed(&own));
+    }
     let lost = match summary.measure("lost-writes").map_or(0, |lost| lost.total) {
         0 => String::new(),
         1 => "1 acknowledged write was lost".to_owned(),
@@ -177,7 +197,7 @@ fn never_ended(summary: &Summary) -> String {
 /// The promises that no run judged. The most important one is first, with the reason.
 pub(crate) fn not_judged(summary: &Summary) -> Option<String> {
     let open = never_judged(summary);
-    let mut names: Vec<String> = open.iter().map(|one| one.property.clone()).collect();
+    let mut names: Vec<String> = open.iter().map(|one| named(&one.property)).collect();
     *names.first_mut()? += &format!(" ({})", open.first()?.why_not);
     Some(format!("not judged: {}", listed(&names)))
 }
@@ -195,7 +215,7 @@ fn never_judged(summary: &Summary) -> Vec<&PropertyTally> {
 /// What limits the worth of one run that kept its promises. Empty if nothing does.
 pub fn caveats(outcome: &Outcome) -> String {
     let with = |is_it: fn(&&Finding) -> bool| -> Vec<String> {
-        outcome.findings.iter().filter(is_it).map(|one| one.property.clone()).collect()
+        outcome.findings.iter().filter(is_it).map(|one| named(&one.property)).collect()
     };
     let unpromised = with(|one| one.verdict == Verdict::Broken && !one.promised);
     let unserved = outcome.open_waits.contains_key("recovery").into();
@@ -329,6 +349,7 @@ fn requests(summary: &Summary) -> String {
             }
             None => String::new(),
         },
+        0 if summary.properties.iter().any(|one| one.rule.is_some()) => String::new(),
         0 => ", without clients".to_owned(),
         _ => ", but the clients sent no requests".to_owned(),
     }

@@ -182,6 +182,44 @@ pub enum Fault {
         /// The links on which they wait.
         links: Links,
     },
+    /// The processes of a real server or client end at once, as with `kill -9`. Its disk keeps all writes.
+    #[non_exhaustive]
+    Kill {
+        /// The nodes or clients.
+        nodes: Targets,
+    },
+    /// A real server gets SIGTERM, and starts again when the fault heals.
+    #[non_exhaustive]
+    Stop {
+        /// The nodes.
+        nodes: Targets,
+        /// The time after which it is killed.
+        grace: Option<SpanRange>,
+    },
+    /// A real server gets SIGSTOP, and SIGCONT when the fault heals. Its kernel keeps working.
+    #[non_exhaustive]
+    Freeze {
+        /// The nodes.
+        nodes: Targets,
+    },
+    /// Real servers stop and start again, one after the other.
+    #[non_exhaustive]
+    Upgrade {
+        /// The nodes.
+        nodes: Targets,
+        /// The name of the version that they run from then on.
+        to: Option<String>,
+        /// The time after which a server is killed.
+        grace: Option<SpanRange>,
+    },
+    /// A command runs beside a real server.
+    #[non_exhaustive]
+    Command {
+        /// The nodes.
+        nodes: Targets,
+        /// The name of the action.
+        run: String,
+    },
 }
 
 /// What a Byzantine node does to its messages. Each behaviour is a kind of fault of its own, so that promises, random
@@ -363,6 +401,8 @@ impl Fault {
                 | ArgumentValue::Disk(_)
                 | ArgumentValue::Jump(..)
                 | ArgumentValue::Drift(_)
+                | ArgumentValue::Version(_)
+                | ArgumentValue::Action(_)
                 | ArgumentValue::Lie(_) => {}
             }
         }

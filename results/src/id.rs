@@ -2,7 +2,7 @@
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::fmt;
 use std::sync::OnceLock;
 
@@ -19,6 +19,15 @@ pub fn first_node() -> u32 {
 /// Sets [`first_node`].
 pub fn name_nodes_from(first: u32) {
     FIRST_NODE.set(first);
+    label_nodes(Vec::new());
+}
+
+thread_local!(static LABELS: RefCell<Vec<(NodeId, String)>> = const { RefCell::new(Vec::new()) });
+
+/// Prints these nodes with the names of their services, until the next call of [`name_nodes_from`].
+#[doc(hidden)]
+pub fn label_nodes(labels: Vec<(NodeId, String)>) {
+    LABELS.set(labels);
 }
 
 static SERVICES: OnceLock<&[&str]> = OnceLock::new();
@@ -60,6 +69,11 @@ impl NodeId {
     pub fn numbered(number: u32) -> Option<NodeId> {
         number.checked_sub(first_node()).map(NodeId)
     }
+    /// The node with this [label](label_nodes).
+    #[doc(hidden)]
+    pub fn labelled(word: &str) -> Option<NodeId> {
+        LABELS.with_borrow(|all| all.iter().find(|(_, label)| label == word).map(|(node, _)| *node))
+    }
     /// Whether this is the address of a client.
     #[inline]
     pub const fn is_client(self) -> bool {
@@ -88,6 +102,12 @@ impl fmt::Display for NodeId {
         }
         if let Some(name) = self.as_service().and_then(|index| SERVICES.get()?.get(index)) {
             return f.write_str(name);
+        }
+        // A thread that ends may still print names.
+        let label = LABELS
+            .try_with(|all| Some(f.write_str(&all.borrow().iter().find(|it| it.0 == *self)?.1)));
+        if let Ok(Some(written)) = label {
+            return written;
         }
         let (letter, first) = if self.is_client() { ('c', 1) } else { ('n', first_node()) };
         write!(f, "{letter}{}", self.index() + first as usize)

@@ -166,6 +166,9 @@ pub struct Property {
     /// How often all runs together put it to the test, if its check counts this.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub evidence: Option<Evidence>,
+    /// Its kind and its source, if an application states it itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rule: Option<crate::outcome::Rule>,
 }
 
 /// One property that failed in one seed.

@@ -40,6 +40,7 @@ pub mod measured;
 mod notes;
 pub mod outcome;
 pub mod reached;
+mod rule;
 mod sort;
 pub mod summary;
 pub mod time;

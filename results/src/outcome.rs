@@ -4,6 +4,7 @@ use crate::fault::{FaultId, FaultKind, Fired};
 use crate::measure::OwnMeasure;
 pub use crate::notes::Notes;
 use crate::reached::Reached;
+pub use crate::rule::{Rule, RuleKind};
 use crate::time::{Span, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -193,6 +194,9 @@ pub struct Outcome {
     /// By property: how often it was put to the test, if its check counts this.
     #[serde(default)]
     pub evidence: Vec<(String, Evidence)>,
+    /// By property: the rules and tests that an application states itself.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub rules: Vec<(String, Rule)>,
     /// The settings that the run did not use as they are written.
     #[serde(default)]
     pub warnings: Vec<SettingWarning>,

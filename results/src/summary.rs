@@ -272,6 +272,9 @@ pub struct PropertyTally {
     /// How often all seeds together put it to the test, if its check counts this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub evidence: Option<Evidence>,
+    /// Its kind and its source, if an application states it itself.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rule: Option<crate::outcome::Rule>,
     /// Whether it is a rule inside the protocol. Short reports only count such rules, unless they fail.
     #[serde(skip)]
     pub is_internal: bool,

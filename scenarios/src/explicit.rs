@@ -26,6 +26,7 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     scenario.faults = case.plan.strikes.iter().map(line).collect();
     scenario.messages = case.plan.messages.clone();
     (scenario.nemesis, scenario.keys.partitions) = (None, None);
+    scenario.keys.spared.clear();
     scenario.swarm = Swarm::default();
     let holds = std::mem::take(&mut scenario.expect.holds);
     scenario.expect = Expect { holds, ..Expect::default() };

@@ -321,7 +321,12 @@ pub fn file_stem(protocol: &str, scenario: &str, property: &str, fingerprint: &s
     let (file, variant) = if known { (file, variant) } else { (scenario, "") };
     let scenario = format!("{} {variant}", of_its_own(file));
     let scenario: String = scenario.trim().chars().map(plain).collect();
-    let parts = [protocol, scenario.trim_matches('-'), property, fingerprint];
+    // The message of a rule can be any text.
+    let words =
+        property.split(|letter: char| !letter.is_ascii_alphanumeric() && !"-_".contains(letter));
+    let mut property = Vec::from_iter(words.filter(|word| !word.is_empty())).join("-");
+    property.truncate(60);
+    let parts = [protocol, scenario.trim_matches('-'), &property, fingerprint];
     parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join("-")
 }
 

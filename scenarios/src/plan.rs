@@ -38,7 +38,7 @@ pub fn draw(
     if let Some(settings) = &scenario.nemesis {
         let cluster = nemesis::ClusterInfo::of(scenario, entry, options, nodes);
         let settings = &nemesis::long::nemesis(settings, scenario, &cluster, seed);
-        let first = first_random(scenario);
+        let (first, written) = (first_random(scenario), strikes.len());
         let has_cuts = || nemesis::allowed(settings, &cluster).contains(&FaultKind::Cut);
         match scenario.keys.partitions.filter(|_| has_cuts()) {
             None => strikes.extend(nemesis::draw(settings, &cluster, seed, first)),
@@ -50,6 +50,9 @@ pub fn draw(
                     .extend(cuts.into_iter().chain(nemesis::draw(&others, &cluster, seed, first)));
             }
         }
+        let mut random = strikes.split_off(written);
+        nemesis::spare::apply(&mut random, &scenario.keys.spared, &cluster, seed);
+        strikes.append(&mut random);
     }
     Plan { strikes, messages: scenario.messages.clone(), heal }
 }

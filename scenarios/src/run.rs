@@ -236,7 +236,7 @@ impl<'a> Runner<'a> {
             Some(variant) => format!("{name}@{}", variant.name),
             None => name.to_owned(),
         };
-        sim_core::id::name_nodes_from(entry.first_node());
+        scenario.name_nodes(entry, &options);
         let external = entry.external(&options).transpose()?;
         if let Some(why) =
             external.as_ref().and_then(|external| foreign::refusal(scenario, entry, external))
@@ -280,7 +280,7 @@ impl<'a> Runner<'a> {
 
     /// Lets this thread print the names of nodes as the protocol has them. Drawing a case does this, too.
     pub fn name_nodes(&self) {
-        sim_core::id::name_nodes_from(self.entry.first_node());
+        self.scenario.name_nodes(self.entry, &self.options);
     }
 
     /// The protocol.

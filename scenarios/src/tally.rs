@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use sim_core::drive::replay::stable_hash;
 use sim_core::fault::FaultKind;
 use sim_core::measure::with_own;
-use sim_core::outcome::{Evidence, Finding, Notes, Outcome, Samples, Verdict};
+use sim_core::outcome::{Evidence, Finding, Notes, Outcome, Rule, Samples, Verdict};
 use sim_core::reach::event_name;
 use sim_core::summary::{
     FiredSummary, Hunt, OpenWaits, PropertyTally, SeedViolation, Summary, Tally,
@@ -144,6 +144,7 @@ impl Collector {
         for (property, evidence) in &outcome.evidence {
             self.add_evidence(property, evidence);
         }
+        outcome.rules.iter().for_each(|(property, rule)| self.add_rule(property, rule));
         for (name, Samples(waits)) in &outcome.open_waits {
             OpenWaits::of(waits).into_iter().for_each(|waits| self.add_open_waits(name, waits));
         }
@@ -218,6 +219,13 @@ impl Collector {
         }
     }
 
+    /// Two places can state one rule. The order of the runs must not matter.
+    fn add_rule(&mut self, property: &str, rule: &Rule) {
+        if let Some(tally) = self.properties.get_mut(property) {
+            tally.rule = tally.rule.take().into_iter().chain([rule.clone()]).min();
+        }
+    }
+
     fn add_open_waits(&mut self, measure: &str, more: OpenWaits) {
         self.never_ended
             .entry(measure.to_owned())
@@ -284,6 +292,7 @@ impl Collector {
             mine.unpromised += theirs.unpromised;
             mine.unknown += theirs.unknown;
             mine.not_judged += theirs.not_judged;
+            theirs.rule.iter().for_each(|rule| self.add_rule(&name, rule));
             theirs.evidence.iter().for_each(|evidence| self.add_evidence(&name, evidence));
         }
         self.keep_undecided(other.undecided);
@@ -359,6 +368,12 @@ impl Collector {
         };
         for tally in &mut properties {
             tally.is_never_promised = !tally.promised && !is_promised(&tally.property);
+            if tally.rule.is_some() {
+                // Some runs may not even have declared it.
+                tally.not_judged = run
+                    .saturating_sub(tally.held + tally.broken + tally.unpromised + tally.unknown);
+                tally.why_not = "it was not reached".into();
+            }
             tally.is_internal = runner.entry().is_internal(&tally.property);
             if let Some((_, why)) = self.reasons.get(&tally.property) {
                 tally.why_not.clone_from(why);

@@ -261,6 +261,8 @@ pub struct Context<P: Process> {
     pub(crate) request_seal: Option<Seal>,
     /// The files of the machine, for foreign code.
     pub(crate) files: Option<Box<FileSystem>>,
+    /// The time of the world, for foreign code.
+    pub(crate) true_now: Time,
     pub(crate) added: Added,
 }
 
@@ -276,6 +278,7 @@ impl<P: Process> Context<P> {
             effects: Vec::new(),
             request_seal: None,
             files: None,
+            true_now: Time::ZERO,
             added: added.clone(),
         })
     }
@@ -408,6 +411,7 @@ impl<P: Process> Context<P> {
             effects: Vec::new(),
             request_seal: self.request_seal,
             files: None,
+            true_now: Time::ZERO,
             added: std::mem::take(&mut self.added),
         };
         let result = inner(&mut lent);
@@ -418,6 +422,11 @@ impl<P: Process> Context<P> {
 }
 
 impl<P: Foreign> Context<P> {
+    /// The time without the drift of this machine. It is for the adapter, not for the code under test.
+    #[doc(hidden)]
+    pub fn true_now(&self) -> Time {
+        self.true_now
+    }
     /// The files of this machine.
     pub fn files(&mut self) -> &mut Box<FileSystem> {
         self.files.get_or_insert_default()

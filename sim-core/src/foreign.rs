@@ -48,6 +48,28 @@ pub trait Foreign: Process {
         false
     }
 
+    /// Sees each start and end of a fault. The timer then expires at once at the nodes that it hits.
+    #[doc(hidden)]
+    fn on_fault(_step: &crate::FaultStep<'_>) -> Option<Self::Timer> {
+        None
+    }
+
+    /// Whether a log line is the event `logs PATTERN` of the fault with this index in the plan.
+    #[doc(hidden)]
+    fn is_awaited(_fault: u32, _line: &str) -> bool {
+        false
+    }
+
+    /// The last node, if it only runs tests. A fault hits it only by its name.
+    #[doc(hidden)]
+    fn tester() -> Option<NodeId> {
+        None
+    }
+
+    /// Whether the libraries of clients can be killed and started again.
+    #[doc(hidden)]
+    const LIBRARIES_CRASH: bool = false;
+
     /// The kind of a message, if it is known only at run time. None: [`Process::kind`] decides.
     fn kind_name(message: &Self::Message) -> Option<Cow<'static, str>>;
 
@@ -92,6 +114,10 @@ pub struct Hooks<P: Process> {
     pub(crate) on_pause: fn(&mut P),
     pub(crate) local_clients: bool,
     pub(crate) is_too_early: fn(&crate::fault::PlannedFault) -> bool,
+    pub(crate) on_fault: fn(&crate::FaultStep<'_>) -> Option<P::Timer>,
+    pub(crate) is_awaited: fn(u32, &str) -> bool,
+    pub(crate) tester: fn() -> Option<NodeId>,
+    pub(crate) libraries_crash: bool,
     describes_later: bool,
     shows_state: bool,
     pub(crate) local_arrival: fn(NodeId, Option<&P::Message>, Time) -> Time,
@@ -109,6 +135,10 @@ impl<P: Foreign> Hooks<P> {
         on_kill: P::on_kill,
         on_pause: P::on_pause,
         is_too_early: P::is_too_early,
+        on_fault: P::on_fault,
+        is_awaited: P::is_awaited,
+        tester: P::tester,
+        libraries_crash: P::LIBRARIES_CRASH,
         local_clients: P::LOCAL_CLIENTS,
         describes_later: P::DESCRIBES_LATER,
         shows_state: P::SHOWS_STATE,

@@ -13,17 +13,21 @@
 //! | [`servers`] | the protocol `server` |
 //! | [`phases`] | the start and the recovery of servers |
 //! | [`causes`] | what a report on servers shows of the cause |
+//! | [`applications`] | services, and the tests and rules of an application |
+//! | [`operation`] | kills, stops, upgrades and other faults of daily operation |
 //! | [`broken`] | programs that do not work |
 //! | [`safety`] | who may start a program, and that none outlives the command |
 
 #![allow(clippy::disallowed_methods)] // tests may look at their environment
 
+mod applications;
 mod broken;
 mod causes;
 mod commands;
 mod hardness;
 mod mistakes;
 mod native;
+mod operation;
 mod phases;
 mod reports;
 #[path = "../it/room.rs"]
@@ -146,6 +150,8 @@ fn main() -> ExitCode {
         servers::all(),
         phases::all(),
         causes::all(),
+        applications::all(),
+        operation::all(),
         broken::all(),
         safety::all(),
     ];

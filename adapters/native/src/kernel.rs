@@ -115,6 +115,9 @@ pub struct Kernel {
     /// If the program lies below `/data` on the host: the entry of `/data` that contains it.
     own_folder: Option<String>,
     pub overlay: Overlay,
+    /// The texts of further pseudo-files, by name.
+    pub provided: BTreeMap<&'static str, &'static str>,
+    pub ends_turns_at_lines: bool,
     rules: Rules,
     /// The simulated inode of each file of the host.
     pub inodes: BTreeMap<(u64, u64), u64>,
@@ -160,6 +163,8 @@ impl Kernel {
             mapped: BTreeMap::new(),
             own_folder: None,
             overlay: Overlay::default(),
+            provided: BTreeMap::new(),
+            ends_turns_at_lines: false,
             rules: Rules::default(),
             inodes: BTreeMap::new(),
             host_files: BTreeSet::new(),

@@ -39,6 +39,10 @@ pub const IS_SUPPORTED: bool = cfg!(all(target_os = "linux", target_arch = "x86_
 /// The directory in which a program starts. It is on the simulated disk.
 pub const HOME: &str = "/data";
 
+/// The directory of the files that [`Machine::provide`] adds.
+#[doc(hidden)]
+pub const PROVIDED: &str = "/run/splitbrain";
+
 /// The maximum memory of all processes of a machine, in bytes.
 pub const MOST_MEMORY: u64 = 1 << 30;
 /// The maximum number of bytes that one turn writes to standard output.

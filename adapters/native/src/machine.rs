@@ -73,6 +73,18 @@ impl Machine {
         self.0.job_signals.push((job, signal));
     }
 
+    /// Adds a read-only file to [`PROVIDED`](crate::PROVIDED).
+    #[doc(hidden)]
+    pub fn provide(&mut self, name: &'static str, text: &'static str) {
+        self.0.provided.insert(name, text);
+    }
+
+    /// Ends a turn as soon as a job has written a line, so that a fault can occur before its next call.
+    #[doc(hidden)]
+    pub fn end_turns_at_lines(&mut self, is_on: bool) {
+        self.0.ends_turns_at_lines = is_on;
+    }
+
     /// Gives it a packet for its next turn.
     pub fn receive(&mut self, from: NodeId, packet: Packet) {
         self.0.network.arrived.push((from, packet));

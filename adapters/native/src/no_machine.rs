@@ -37,6 +37,10 @@ impl Machine {
     pub fn name_hosts(&mut self, _: &[(String, NodeId)]) {}
     #[doc(hidden)]
     pub fn signal(&mut self, _: Job, _: Signal) {}
+    #[doc(hidden)]
+    pub fn provide(&mut self, _: &'static str, _: &'static str) {}
+    #[doc(hidden)]
+    pub fn end_turns_at_lines(&mut self, _: bool) {}
     pub fn receive(&mut self, _: NodeId, _: Packet) {}
     pub fn resets(&self) -> Vec<(NodeId, Packet)> {
         Vec::new()

@@ -4,21 +4,29 @@
 //! | module | its job |
 //! |---|---|
 //! | this file | what splitbrain demands of a server |
-//! | `options` `placeholders` | the section `[server]`; the names and addresses in its texts |
-//! | `installed` `roles` | its programs on the host; what each machine runs |
-//! | `process` `computer` | the events of the world; the machine that gets them |
-//! | `supervisor` `client` | what runs on the machine of a node; on that of a client |
+//! | `options` `groups` `placeholders` | the section `[server]`; the nodes of its services; the names in its texts |
+//! | `installed` `roles` `steps` | its programs on the host; what each machine runs; the commands of its tests |
+//! | `process` `computer` `log` | the events of the world; the machine that gets them; the output of a program |
+//! | `supervisor` `client` `tester` | what runs on the machine of a node; of a client; of the tests |
+//! | `operator` | the faults that need signals or commands |
+//! | `rules` | the rules that programs state |
 //! | `progress` | how far the cluster has started, and what a run reports if it cannot |
 
 mod client;
 mod computer;
+mod groups;
 mod installed;
+mod log;
+mod operator;
 mod options;
 mod placeholders;
 mod process;
 mod progress;
 mod roles;
+mod rules;
+mod steps;
 mod supervisor;
+mod tester;
 
 pub use installed::is_allowed;
 pub use process::Server;
@@ -44,7 +52,7 @@ impl Protocol for Server {
     fn describe(options: Configured<'_, Self>) -> Description<'_, Self> {
         // No server can keep what its disk has lost after a sync.
         let counts = |kind: &FaultKind| !kind.is_lie() && kind.disturbs() != Disturbs::SyncedData;
-        let kinds = Vec::from_iter(FaultKind::ALL.into_iter().filter(counts));
+        let kinds = Vec::from_iter(FaultKind::every().filter(counts));
         workload::with_workloads::<Self>(&kinds)
             .roles(&common::protocol::election_roles())
             .promise(&kinds, &[WRITES_AGAIN, NODES_RECOVER])
@@ -66,6 +74,7 @@ impl Protocol for Server {
                     is_untried.then(|| "the recovery time was too short to try everything".into())
                 };
                 adapter.starts_slowly = true;
+                adapter.services = Some(|options| groups::services(base_options(options)));
                 adapter.has_roles =
                     |options| base_options::<options::Options>(options).has_leaders();
                 adapter.first_files = &[
@@ -79,7 +88,7 @@ impl Protocol for Server {
                             .is_ok_and(|it| it.needs_proof())
                 };
                 adapter.around_run = |job, trace, go_on, simulate| {
-                    progress::around(job, || simulate(job, trace, go_on))
+                    progress::around(job, |job| simulate(job, trace, go_on))
                 };
             })
     }

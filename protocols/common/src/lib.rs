@@ -41,9 +41,9 @@ pub mod vector_clock;
 #[doc(hidden)]
 pub use catalogue::{AddedConfig, AddedOptions, Additions, Product};
 pub use catalogue::{Catalogue, Entry};
-#[doc(hidden)]
-pub use description::FirstRandom;
 pub use description::{Adapter, Configured, Description, PlantedBug};
+#[doc(hidden)]
+pub use description::{FirstRandom, Services};
 #[doc(hidden)]
 pub use lock_measures::lock_measures;
 #[doc(hidden)]

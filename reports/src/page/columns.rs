@@ -33,7 +33,7 @@ struct Lane {
 
 impl Lanes {
     pub fn new(nodes: u32, clients: u32, trace: &Trace) -> Lanes {
-        let mut services = Vec::new();
+        let (nodes, mut services) = (nodes + u32::from(trace.details.tester.is_some()), Vec::new());
         for effect in trace.steps.iter().flat_map(|step| &step.effects) {
             if let TraceEffect::Send { to: Some(to), .. } = effect
                 && to.as_service().is_some()

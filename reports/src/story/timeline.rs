@@ -1,6 +1,7 @@
 //! How a violation of real servers happened: faults, leaders and the operations involved, with log lines between them.
 
 use super::rest;
+use super::trail::Trail;
 use crate::colour::NAME;
 use crate::faults;
 use crate::layout::Layout;
@@ -65,7 +66,10 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     // The cause is most likely soon after the first operation involved, or else soon before the end.
     let focus =
         rows.iter().filter(|row| row.weight == Named).map(|row| row.at).fold(end, Time::min);
-    let all_events = rows.len();
+    let trail = Trail::of(breach, trace, &lines_of_servers(trace, steps.len()));
+    let (all_events, focus) = (rows.len(), trail.as_ref().map_or(focus, |it| it.from));
+    // All else that happened in a long run would only hide the way of the value.
+    rows.retain(|row| trail.as_ref().is_none_or(|it| it.is_near(row.at) || row.at == end));
     rows.compact_sort_by_key(|row| (row.weight, distance(focus, row.at), !row.at.0));
     rows.truncate(MAX_EVENTS);
     rows.compact_sort_by_key(|row| row.at);
@@ -95,8 +99,8 @@ fn values(why: &str) -> Vec<&str> {
 }
 
 /// Whether a line has this number, and not only in a time, an address or a version.
-fn has_value(line: &str, value: &str) -> bool {
-    let mut words = line.split(|it: char| !it.is_alphanumeric() && !".:-".contains(it));
+pub(super) fn has_value(line: &str, value: &str) -> bool {
+    let mut words = line.split(|it: char| !it.is_alphanumeric() && !".:-_".contains(it));
     words.any(|word| word.trim_matches(['.', ':']) == value)
 }
 
@@ -111,8 +115,17 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
     values.retain(|value| {
         lines.iter().filter(|line| has_value(&line.2, value)).count() <= MAX_WITH_VALUE
     });
-    let (mut log, all_lines) =
-        (log_lines(&lines, &rows, &values, &|at| distance(focus, at)), lines.len());
+    let (trail, all_lines, mut lines) = (Trail::of(breach, trace, &lines), lines.len(), lines);
+    let is_named = |text: &str| match &trail {
+        Some(trail) => trail.has(text),
+        None => values.iter().any(|value| has_value(text, value)),
+    };
+    if let Some(trail) = &trail {
+        lines.retain(|(at, _, text)| {
+            is_named(text) || trail.is_near(*at) && logs::weight(text) == logs::Weight::Error
+        });
+    }
+    let mut log = log_lines(&lines, &rows, &is_named, &|at| distance(focus, at));
     let heading = format!(
         "\n{} {} of {} events, and {} of {} log lines\n",
         layout.colour.paint(NAME, "How it happened:"),
@@ -124,7 +137,8 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
     log.append(&mut rows);
     log.compact_sort_by_key(|row| row.at);
     let lines = String::from_iter(log.iter().map(|row| line(row.at, &row.text, layout)));
-    heading
+    trail.map_or(String::new(), |it| it.text(trace, layout))
+        + &heading
         + &lines
         + "  All log lines are in the `.log` file beside the failure. The page of --report can filter them.\n"
 }
@@ -171,7 +185,7 @@ fn last_grant(steps: &[TraceStep], client: NodeId) -> Option<Row> {
     Some(Row { at: step.at, text: format!("{client} gets the lock"), weight: Named })
 }
 
-type Line<'a> = (Time, NodeId, Cow<'a, str>);
+pub(super) type Line<'a> = (Time, NodeId, Cow<'a, str>);
 
 /// The log lines in the first steps, without those of clients and setups.
 fn lines_of_servers(trace: &Trace, steps: usize) -> Vec<Line<'_>> {
@@ -196,7 +210,7 @@ fn lines_of_servers(trace: &Trace, steps: usize) -> Vec<Line<'_>> {
 fn log_lines(
     all: &[Line<'_>],
     events: &[Row],
-    values: &[&str],
+    is_named: &dyn Fn(&str) -> bool,
     distance: &dyn Fn(Time) -> u64,
 ) -> Vec<Row> {
     // Lines that differ only in their numbers say the same.
@@ -209,7 +223,7 @@ fn log_lines(
         all.iter().enumerate().filter(|(_, line)| !line.2.starts_with(['(', ' ']))
     {
         let (gap, weight) = (events.partition_point(|event| event.at < *at), logs::weight(text));
-        let is_other = !values.iter().any(|value| has_value(text, value));
+        let is_other = !is_named(text);
         let is_shown = events
             .iter()
             .any(|event| event.text.split_once(" | ").is_some_and(|it| it.1.starts_with(&**text)));

@@ -34,7 +34,10 @@ const PARTS: [(&str, &str); 4] = [
 /// All sections that have something to say.
 pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section> {
     let tallies = summary.properties.iter().filter(|tally| !is_meant(summary, &tally.property));
-    let (promised, mut others): (Vec<_>, Vec<_>) = tallies.partition(|tally| tally.promised);
+    let (own, tallies): (Vec<_>, Vec<_>) =
+        tallies.partition(|tally| tally.promised && tally.rule.is_some());
+    let (promised, mut others): (Vec<_>, Vec<_>) =
+        tallies.into_iter().partition(|tally| tally.promised);
     others.compact_sort_by_key(|tally| !is_general(&tally.property));
     let protocol = match summary.protocol.as_str() {
         "" => "the protocol",
@@ -50,6 +53,17 @@ pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section>
     if promised.is_empty() {
         sections[0].notes.push("none".to_owned());
     }
+    let mut rows = Vec::from_iter(own.iter().map(|tally| rule(summary, tally)));
+    rows.compact_sort_by_key(|row| (row.style == GOOD, row.style == WARN));
+    sections.insert(
+        0,
+        Section {
+            heading: "Your tests and rules".to_owned(),
+            rows,
+            notes: Vec::new(),
+            examples: Vec::new(),
+        },
+    );
     let mut rows: Vec<Row> =
         others.iter().filter_map(|one| beyond(summary, details, one)).collect();
     rows.compact_sort_by_key(|row| row.style != WARN);
@@ -99,6 +113,17 @@ fn promises(summary: &Summary, details: &Details<'_>, promised: &[&PropertyTally
     rows.compact_sort_by_key(|row| (row.style == GOOD, row.style == WARN));
     rows.extend([open, held].iter().filter_map(|rules| together(rules)));
     rows
+}
+
+/// A rule or a test of an application.
+fn rule(summary: &Summary, tally: &PropertyTally) -> Row {
+    let runs = Runs::of(summary, tally);
+    let ((result, style), mut about) =
+        (result(&runs), String::from_iter(tally.rule.iter().map(ToString::to_string)));
+    if runs.is_open() {
+        about += &format!("; {}", tally.why_not);
+    }
+    Row { cells: [tally.property.clone(), about, result], style }
 }
 
 /// One row for several rules inside the protocol, which all held or were all not judged.
@@ -174,6 +199,7 @@ fn examples(summary: &Summary, all: bool) -> Vec<(String, String)> {
 /// Whether users of a protocol can see a property fail. The others are rules inside the protocol.
 pub(crate) fn is_seen(tally: &PropertyTally) -> bool {
     is_general(&tally.property)
+        || tally.rule.is_some()
         || !tally.is_internal && (!tally.detail.is_empty() || tally.evidence.is_some())
 }
 

@@ -96,7 +96,7 @@ fn lesson(summary: &Summary, meant: &[&Expectation], planted: &[String]) -> Stri
     if meant.is_empty() {
         return String::new();
     }
-    let names: Vec<String> = meant.iter().map(|one| one.text.clone()).collect();
+    let names: Vec<String> = meant.iter().map(|one| crate::verdict::named(&one.text)).collect();
     let names = match names.len() {
         many @ 5.. => format!("{many} properties"),
         _ => join(&names),

@@ -48,6 +48,10 @@ pub enum ArgumentValue<'a> {
     Drift(&'a mut i32),
     /// The name of a Byzantine behaviour of the protocol. Optional.
     Lie(&'a mut Option<String>),
+    /// The name of another version of a real server. Optional.
+    Version(&'a mut Option<String>),
+    /// The name of a command for a real server.
+    Action(&'a mut String),
 }
 
 impl ArgumentValue<'_> {
@@ -59,6 +63,7 @@ impl ArgumentValue<'_> {
             | ArgumentValue::Share(..)
             | ArgumentValue::Later(_)
             | ArgumentValue::Disk(_)
+            | ArgumentValue::Version(_)
             | ArgumentValue::Lie(_) => true,
             ArgumentValue::One(_)
             | ArgumentValue::Some(_)
@@ -68,6 +73,7 @@ impl ArgumentValue<'_> {
             | ArgumentValue::Time(..)
             | ArgumentValue::Factor(..)
             | ArgumentValue::Jump(..)
+            | ArgumentValue::Action(_)
             | ArgumentValue::Drift(_) => false,
         }
     }
@@ -179,4 +185,18 @@ pub(super) fn spoiled(clients: &mut Targets) -> Argument<'_> {
 pub(super) fn rejected(at: &mut Targets) -> Argument<'_> {
     let about = "The nodes that reject the requests. Default: the seed draws them.";
     argument("at", about, ArgumentValue::Others(at))
+}
+
+pub(super) fn patience(grace: &mut Option<SpanRange>) -> Argument<'_> {
+    let about = "How long after SIGTERM a server is killed. Default: `\"10s\"`.";
+    argument("grace", about, ArgumentValue::Later(grace))
+}
+
+pub(super) fn version(to: &mut Option<String>) -> Argument<'_> {
+    let about = "A name in `[server.versions]`, or `original`. Default: the version that runs.";
+    argument("to", about, ArgumentValue::Version(to))
+}
+
+pub(super) fn action(run: &mut String) -> Argument<'_> {
+    argument("run", "A name in `[server.actions]`.", ArgumentValue::Action(run))
 }

@@ -51,7 +51,7 @@ pub enum Disturbs {
 /// How random faults use a kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Random {
-    /// Not at all, because another kind includes it.
+    /// Not at all, because another kind includes it, or because it needs settings.
     Never,
     /// Each fault occurs once.
     Once,
@@ -60,6 +60,31 @@ pub enum Random {
 }
 
 impl FaultKind {
+    /// All kinds that are not [only for real servers](Self::is_for_servers), in the order of their numbers.
+    pub const ALL: [FaultKind; 26] =
+        *FaultKind::WITH_SERVERS.first_chunk().expect("they are declared first");
+
+    /// The kinds of [`WITH_SERVERS`](Self::WITH_SERVERS).
+    #[doc(hidden)]
+    pub fn every() -> impl Iterator<Item = FaultKind> {
+        FaultKind::WITH_SERVERS.iter().copied()
+    }
+
+    /// Whether only real servers can take this fault.
+    pub fn is_for_servers(self) -> bool {
+        self as usize >= FaultKind::ALL.len()
+    }
+
+    /// The kind in [`ALL`](Self::ALL) of which this one is a form, or else itself.
+    #[doc(hidden)]
+    pub fn general(self) -> FaultKind {
+        match self {
+            FaultKind::Kill | FaultKind::Stop => FaultKind::Crash,
+            FaultKind::Freeze => FaultKind::Pause,
+            own => own,
+        }
+    }
+
     /// The name in scenario files and reports.
     pub fn name(self) -> &'static str {
         self.declared().name
@@ -67,7 +92,7 @@ impl FaultKind {
 
     /// The kind with this name.
     pub fn named(name: &str) -> Option<FaultKind> {
-        FaultKind::ALL.into_iter().find(|kind| kind.name() == name)
+        FaultKind::every().find(|kind| kind.name() == name)
     }
 
     /// What the fault does, in one sentence.
@@ -87,7 +112,7 @@ impl FaultKind {
 
     /// Whether this fault ends processes.
     pub fn is_crash(self) -> bool {
-        self.verb() == FaultKind::Crash
+        self.verb() == FaultKind::Crash || self == FaultKind::Kill
     }
 
     /// Whether the disk can lose synced data.
@@ -149,8 +174,20 @@ impl fmt::Display for FaultKind {
 /// How often each kind of fault occurred, and when for the first time.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fired {
-    counts: [u64; FaultKind::ALL.len()],
-    first: [Time; FaultKind::ALL.len()],
+    #[serde(deserialize_with = "padded")]
+    counts: ByKind<u64>,
+    #[serde(deserialize_with = "padded")]
+    first: ByKind<Time>,
+}
+
+type ByKind<T> = [T; FaultKind::WITH_SERVERS.len()];
+
+/// Earlier versions have fewer kinds.
+fn padded<'de, D: serde::Deserializer<'de>, T: Deserialize<'de> + Default>(
+    from: D,
+) -> Result<ByKind<T>, D::Error> {
+    let mut stored = Vec::deserialize(from)?.into_iter();
+    Ok(std::array::from_fn(|_| stored.next().unwrap_or_default()))
 }
 
 impl Fired {
@@ -169,7 +206,7 @@ impl Fired {
     }
     /// All kinds that occurred, with their counts.
     pub fn iter(&self) -> impl Iterator<Item = (FaultKind, u64)> + '_ {
-        FaultKind::ALL.into_iter().map(|kind| (kind, self.of(kind))).filter(|(_, n)| *n > 0)
+        FaultKind::every().map(|kind| (kind, self.of(kind))).filter(|(_, n)| *n > 0)
     }
     /// The kinds that had occurred by this time.
     pub fn by(&self, at: Time) -> impl Iterator<Item = FaultKind> + '_ {
@@ -185,7 +222,7 @@ mod tests {
 
     #[test]
     fn declarations_fit_their_faults() {
-        for kind in FaultKind::ALL {
+        for kind in FaultKind::every() {
             let mut fault = kind.fault();
             assert_eq!(fault.kind(), kind);
             assert_eq!(serde_json::to_value(kind).unwrap(), kind.name());

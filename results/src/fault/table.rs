@@ -2,8 +2,8 @@
 //! effect in `targets.rs` and `apply.rs` in `sim-core/src/injection`. The compiler names each place that is missing.
 
 use super::arguments::{
-    between, drift, jump, kept, later, lying, messages, named, on_links, one, rejected, several,
-    share, spoiled, time, times,
+    action, between, drift, jump, kept, later, lying, messages, named, on_links, one, patience,
+    rejected, several, share, spoiled, time, times, version,
 };
 use super::kind::{Declaration, Disturbs, Random};
 use super::{About, Argument, DiskLoss, Fault, Lie, Links, Messages, Sides};
@@ -29,8 +29,8 @@ macro_rules! kinds {
         pub enum FaultKind { $($kind,)+ }
 
         impl FaultKind {
-            /// All kinds, in the order of their numbers.
-            pub const ALL: [FaultKind; [$(FaultKind::$kind),+].len()] = [$(FaultKind::$kind),+];
+            /// [`ALL`](Self::ALL), and then the kinds that only real servers can take.
+            pub const WITH_SERVERS: &[FaultKind] = &[$(FaultKind::$kind),+];
 
             pub(super) const fn declared(self) -> &'static Declaration {
                 match self {
@@ -436,4 +436,69 @@ kinds! {
         default: Fault::Twins { nodes: Vec::new() },
     }
     Fault::Twins { nodes } => [one(nodes)];
+
+    Kill {
+        name: "kill",
+        about: "a real server gets SIGKILL; its connections are reset, and its disk keeps all writes",
+        text: "kill {nodes}",
+        disturbs: Disturbs::Process,
+        lasts: true,
+        takes_down: true,
+        random: Random::Repeated,
+        example: "kill = \"n1\"",
+        default: Fault::Kill { nodes: Vec::new() },
+    }
+    Fault::Kill { nodes } => [several(nodes)];
+
+    Stop {
+        name: "stop",
+        about: "a real server gets SIGTERM, and SIGKILL if it does not exit in time",
+        text: "stop {nodes} with SIGTERM",
+        disturbs: Disturbs::Process,
+        lasts: true,
+        takes_down: true,
+        random: Random::Once,
+        example: "stop = { nodes = \"n1\", grace = \"5s\" }",
+        default: Fault::Stop { nodes: Vec::new(), grace: None },
+    }
+    Fault::Stop { nodes, grace } => [several(nodes), patience(grace)];
+
+    Freeze {
+        name: "freeze",
+        about: "a real server gets SIGSTOP, while its kernel still accepts connections and data",
+        text: "freeze {nodes} with SIGSTOP",
+        disturbs: Disturbs::Process,
+        lasts: true,
+        takes_down: true,
+        random: Random::Repeated,
+        example: "freeze = \"leader\"",
+        default: Fault::Freeze { nodes: Vec::new() },
+    }
+    Fault::Freeze { nodes } => [several(nodes)];
+
+    Upgrade {
+        name: "upgrade",
+        about: "real servers restart one after the other, with another binary or other arguments",
+        text: "restart {nodes}{to}",
+        disturbs: Disturbs::Process,
+        lasts: false,
+        takes_down: false,
+        random: Random::Never,
+        example: "upgrade = { nodes = \"all\", to = \"new\" }",
+        default: Fault::Upgrade { nodes: Vec::new(), to: None, grace: None },
+    }
+    Fault::Upgrade { nodes, to, grace } => [several(nodes), version(to), patience(grace)];
+
+    Command {
+        name: "command",
+        about: "a command runs beside a real server",
+        text: "run the action {run} on {nodes}",
+        disturbs: Disturbs::Process,
+        lasts: false,
+        takes_down: false,
+        random: Random::Never,
+        example: "command = { nodes = \"leader\", run = \"compact\" }",
+        default: Fault::Command { nodes: Vec::new(), run: String::new() },
+    }
+    Fault::Command { nodes, run } => [several(nodes), action(run)];
 }

@@ -71,7 +71,9 @@ fn value(value: &ArgumentValue<'_>, hit: &[Vec<NodeId>]) -> String {
             let way = if **ppm < 0 { "slow" } else { "fast" };
             format!("{} ppm too {way}", ppm.unsigned_abs())
         }
-        ArgumentValue::Lie(None) => String::new(),
+        ArgumentValue::Lie(None) | ArgumentValue::Version(None) => String::new(),
+        ArgumentValue::Version(Some(name)) => format!(" with the version {name}"),
+        ArgumentValue::Action(name) => (*name).clone(),
         ArgumentValue::Lie(Some(name)) => format!(" ({name})"),
     }
 }

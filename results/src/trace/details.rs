@@ -27,6 +27,10 @@ pub struct Details {
     pub timers: Vec<(usize, String, Option<Span>)>,
     /// When the server of each node first started. Earlier log lines are those of its setup.
     pub started: BTreeMap<NodeId, Time>,
+    /// The node that runs the tests of an application. It follows the nodes of the scenario.
+    pub tester: Option<NodeId>,
+    /// By the message of a violated rule: the values in its details, each with its key.
+    pub values: BTreeMap<String, Vec<(String, String)>>,
     /// The operations as Jepsen writes them, if their service knows that form.
     pub recorded: BTreeMap<RequestId, Recorded>,
 }

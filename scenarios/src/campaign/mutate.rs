@@ -152,16 +152,23 @@ fn number_anew(strikes: &mut [PlannedFault]) {
 fn fitting(mut plan: Plan, case: &Case<'_>, runner: &Runner<'_>) -> Plan {
     let heal = Time(case.scenario.duration.0);
     let allowed = runner.allowed(case);
+    let has_tests = common::Services::of(runner.entry(), &case.drawn).has_tests;
     plan.heal = heal;
     plan.strikes.retain(|strike| strike.at < heal && allowed.contains(&strike.fault.kind()));
     for strike in &mut plan.strikes {
-        hit_who_is_there(strike, case.nodes);
+        hit_who_is_there(strike, case.nodes + u32::from(has_tests));
     }
     if let Some(most) = most_liars(runner.entry(), case) {
         bound_liars(&mut plan.strikes, runner.entry(), most as usize);
     }
     let cluster = runner.cluster(case);
     bound_spoilers(&mut plan.strikes, cluster.lying_clients() as usize);
+    crate::nemesis::spare::apply(
+        &mut plan.strikes,
+        &case.scenario.keys.spared,
+        &cluster,
+        case.seed,
+    );
     let beyond = case.scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.beyond);
     if !beyond {
         cluster.bound_drift(&mut plan.strikes);

@@ -7,7 +7,7 @@ use super::scenario::{Clients, Count, FaultKinds, Nemesis};
 use super::value::event_suggestion;
 use common::Entry;
 use sim_core::Span;
-use sim_core::fault::{FaultKind, Target};
+use sim_core::fault::{FaultKind, Random, Target};
 use sim_core::settings::{Costs, Delay, NetworkSettings};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -130,6 +130,14 @@ pub(super) fn nemesis(
         if let Some(wrong) = these.iter().find_map(|kind| refusal(&protocols, *kind)) {
             return found.say(Draft::at(kinds.clone(), wrong).help("remove it from the list"));
         }
+        if let Some(kind) =
+            these.iter().find(|kind| kind.is_for_servers() && kind.random() == Random::Never)
+        {
+            let wrong =
+                Draft::at(kinds.clone(), format!("`{kind}` needs settings, so it cannot be drawn"));
+            return found
+                .say(wrong.help("write it in [[faults]], with a range in `at` or `every`"));
+        }
         if !these.iter().any(drawn) {
             let wrong = Draft::at(kinds.clone(), "no kind of fault is left for the nemesis");
             found.say(
@@ -199,7 +207,9 @@ pub(super) fn partitions(
 /// Whether faults can wait for this event.
 pub(super) fn has_event(entry: &dyn Entry, event: &str) -> bool {
     let names_a_kind = event.starts_with("sends ") || event.starts_with("receives ");
-    (names_a_kind && entry.is_foreign()) || entry.events().iter().any(|known| known == event)
+    (names_a_kind && entry.is_foreign())
+        || (event.starts_with("logs ") && entry.adapter().services.is_some())
+        || entry.events().iter().any(|known| known == event)
 }
 
 /// Why one of the protocols cannot take a kind of fault.

@@ -62,12 +62,15 @@ const OWN: [&str; 10] = [
     "guests",
 ];
 
-/// Reads `[clients]`, with the options of the load for each protocol.
+/// Reads `[clients]`, with the options of the load for each protocol. Without the section, there are clients only
+/// `by_default`.
 pub(super) fn read(
     written: Option<Value<'_>>,
     protocols: &[&dyn Entry],
+    by_default: bool,
     found: &mut Diagnostics,
 ) -> (Clients, Vec<Option<Options>>) {
+    let are_wanted = by_default || written.is_some();
     let value = written.unwrap_or_else(nothing);
     let place = value.span();
     let (mut own, mut rest) = (DeTable::new(), DeTable::new());
@@ -87,7 +90,7 @@ pub(super) fn read(
     };
     let own = section("clients", Spanned::new(place.clone(), own), &[], parse::<Section>, found);
     let own = own.unwrap_or_default();
-    let serves = protocols.iter().all(|entry| !entry.loads().is_empty());
+    let serves = are_wanted && protocols.iter().all(|entry| !entry.loads().is_empty());
     let count = own.count.as_ref().map_or(if serves { 4 } else { 0 }, |count| *count.get_ref());
     if let Some(at) = own.count.as_ref().filter(|_| count > limits::CLIENTS) {
         let most = grouped(u64::from(limits::CLIENTS));

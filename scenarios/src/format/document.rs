@@ -14,7 +14,7 @@ use super::value::read as value;
 use super::variants::Variants;
 use super::written::Around;
 use crate::near::ABBREVIATED;
-use common::{Catalogue, Entry, Options};
+use common::{Catalogue, Entry, Options, Services};
 use sim_core::measure::with_own;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -192,13 +192,26 @@ fn document<'t>(
     let (protocols, names_at) = file.protocols(catalogue, found);
     sim_core::id::name_nodes_from(protocols.first().map_or(1, |entry| entry.first_node()));
     let subjects = file.options(&protocols, &names_at, found);
-    let nodes = file.nodes(&subjects, found);
+    let runs_servers = |entry: &dyn Entry| entry.adapter().services.is_some();
+    let services = match subjects.iter().find(|(entry, _)| runs_servers(*entry)) {
+        Some((entry, options)) => Some(Services::of(*entry, options)),
+        None if protocols.iter().any(|entry| runs_servers(*entry)) => None,
+        None => Some(Services::default()),
+    };
+    let nodes = file.nodes(&subjects, services.as_ref(), found);
+    let (has_names, services) = (services.is_some(), services.unwrap_or_default());
+    services.label_nodes(nodes.as_ref().map_or(0, |nodes| nodes.most));
     let network = file.network(&protocols, found);
     let costs = file.plain("costs", found);
     let clocks = file.plain("clocks", found);
     let explore = file.plain("explore", found);
     let clients = file.take("clients").map(|(_, clients)| clients);
-    let (clients, loads) = clients::read(clients, &protocols, found);
+    let (clients, loads) = clients::read(
+        clients,
+        &protocols,
+        services.has_client || !services.is_application(),
+        found,
+    );
     let own: Vec<_> = protocols.iter().flat_map(|entry| entry.own_measures()).collect();
     // Hints list only the first names.
     let mut measures = with_own(&own);
@@ -214,15 +227,20 @@ fn document<'t>(
             })
             .collect(),
         measures,
+        is_rule: &|name| {
+            let is_sentence =
+                name.contains(|letter: char| !letter.is_ascii_lowercase() && letter != '-');
+            protocols.iter().all(|entry| runs_servers(*entry))
+                && (is_sentence || services.is_application() || !has_names)
+        },
     };
-    let faults = file.faults(
-        text,
-        &protocols,
-        nodes.as_ref(),
-        (&clients, &network),
-        duration.clone(),
-        found,
-    );
+    let mut scope =
+        super::file::scope(text, (&protocols, &services), nodes.as_ref(), (&clients, &network));
+    if !has_names {
+        scope.protocols.clear();
+    }
+    let spared = file.spared(&scope, found).unwrap_or_default();
+    let faults = file.faults(scope, duration.clone(), found);
     let around = Around {
         nodes: nodes.as_ref(),
         clients: &clients,
@@ -263,7 +281,7 @@ fn document<'t>(
         expect: expect.unwrap_or_default(),
         variant,
         variants: Vec::new(),
-        keys: Keys { partitions: partitions.flatten(), explore, ..keys },
+        keys: Keys { partitions: partitions.flatten(), spared, explore, ..keys },
     })
 }
 

@@ -104,6 +104,8 @@ pub(super) struct Known<'a> {
     pub(super) closed_forms: Vec<(&'a str, Vec<&'a str>)>,
     /// What runs measure.
     pub(super) measures: Vec<&'static Measure>,
+    /// Whether a name can be the message of an application's own rule.
+    pub(super) is_rule: &'a dyn Fn(&str) -> bool,
 }
 
 /// Reads the section.
@@ -160,7 +162,10 @@ impl Known<'_> {
                 return false;
             }
             let name = property.get_ref().as_str();
-            let lacks = self.properties.iter().find(|(_, known)| !known.contains(&name));
+            let lacks = self
+                .properties
+                .iter()
+                .find(|(_, known)| !known.contains(&name) && !(self.is_rule)(name));
             if let Some((protocol, known)) = lacks {
                 let message = format!("{protocol} has no property `{}`", clip(name, 60));
                 found.say(Draft::at(property.span(), message).help(suggestion(name, known)));

@@ -12,10 +12,11 @@ use super::value::{
     TOP, Value, nothing, parse, plain, read as value, section, suggestion, unknown,
 };
 use common::catalogue::LIKE;
-use common::{Catalogue, Entry, Options};
-use sim_core::Span;
+use common::{Catalogue, Entry, Options, Services};
+use sim_core::fault::Target;
 use sim_core::settings::NetworkSettings;
 use sim_core::topology::{TOPOLOGIES, Topology};
+use sim_core::{NodeId, Span};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use toml::Spanned;
@@ -256,9 +257,18 @@ impl<'t> File<'t> {
         chosen
     }
 
-    /// The number of nodes.
-    pub(super) fn nodes(&mut self, subjects: &[Chosen], found: &mut Diagnostics) -> Option<Nodes> {
+    /// The number of nodes. `services` is None if their section has errors.
+    pub(super) fn nodes(
+        &mut self,
+        subjects: &[Chosen],
+        services: Option<&Services>,
+        found: &mut Diagnostics,
+    ) -> Option<Nodes> {
         let Some((_, written)) = self.take("nodes") else {
+            if let count @ 1.. = services?.nodes {
+                let place = self.places.get(subjects[0].0.name()).cloned().unwrap_or_default();
+                return Some(Nodes { count: Count::N(count), least: count, most: count, place });
+            }
             let help = "add nodes = 5, or nodes = { tolerate = 1 } to survive one faulty node";
             found.say(Draft::whole("`nodes` is missing").help(help));
             return None;
@@ -266,6 +276,16 @@ impl<'t> File<'t> {
         let place = written.span();
         let count: Count = value(written, found)?;
         let (least, most) = check::nodes(&count, &place, subjects, found)?;
+        if services.is_some_and(|it| it.is_application() && (least < it.nodes || least < most)) {
+            let wrong = Draft::at(
+                place.clone(),
+                "this number of nodes does not fit the services or their tests",
+            );
+            found.say(wrong.help(format!(
+                "remove `nodes`, or write one number of at least {}",
+                services?.nodes
+            )));
+        }
         Some(Nodes { count, least, most, place })
     }
 
@@ -311,10 +331,7 @@ impl<'t> File<'t> {
 
     pub(super) fn faults(
         &mut self,
-        text: &'t str,
-        protocols: &[&dyn Entry],
-        nodes: Option<&Nodes>,
-        (clients, network): (&Clients, &NetworkSettings),
+        mut scope: NameScope<'_>,
         duration: Option<(Span, Range<usize>)>,
         found: &mut Diagnostics,
     ) -> Vec<FaultLine> {
@@ -337,28 +354,9 @@ impl<'t> File<'t> {
             }
             lines.extend(line::read(id, table, found));
         }
-        let names = lines.iter().filter_map(|line| line.name.clone()).collect();
-        let (roles, foreign) = check::roles(protocols);
-        let kinds = protocols.iter().flat_map(|entry| entry.kinds()).map(ToString::to_string);
-        let lies = protocols.iter().flat_map(|entry| entry.lies()).map(|(lie, _)| lie.to_string());
-        let mut scope = NameScope {
-            kinds: kinds.collect(),
-            entries: protocols,
-            lies: lies.collect(),
-            text,
-            nodes: nodes.map(|nodes| nodes.least),
-            nodes_at: nodes.map(|nodes| nodes.place.clone()),
-            clients: clients.count,
-            topology: network.topology.as_deref().and_then(Topology::named),
-            roles,
-            foreign,
-            protocols: check::listed(protocols),
-            waits: false,
-            named: BTreeMap::new(),
-            givers: BTreeMap::new(),
-            names,
-        };
-        let mut bounds = Bounds { duration, protocols, strikes: 0, ids: BTreeMap::new() };
+        scope.names = lines.iter().filter_map(|line| line.name.clone()).collect();
+        let mut bounds =
+            Bounds { duration, protocols: scope.entries, strikes: 0, ids: BTreeMap::new() };
         let mut faults = Vec::new();
         for line in lines {
             if found.full() {
@@ -367,6 +365,34 @@ impl<'t> File<'t> {
             faults.extend(line.resolve(&mut scope, &mut bounds, found));
         }
         faults
+    }
+
+    /// Takes the key `spare` out of `[nemesis]`.
+    pub(super) fn spared(
+        &mut self,
+        scope: &NameScope<'_>,
+        found: &mut Diagnostics,
+    ) -> Option<Vec<NodeId>> {
+        let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
+        let written = table.remove("spare")?;
+        let (place, mut spared) = (written.span(), Vec::new());
+        for target in scope.nodes(&value(written, found)?, found)? {
+            match target {
+                Target::Node(node) => spared.push(node),
+                Target::Clients => spared.extend((0..scope.clients).map(NodeId::client)),
+                _ if scope.protocols.is_empty() => {}
+                _ => found.say(
+                    Draft::at(place.clone(), "`spare` needs fixed names")
+                        .help("name nodes, services or `clients`"),
+                ),
+            }
+        }
+        if (0..scope.nodes?).all(|node| spared.contains(&NodeId(node))) {
+            found.say(
+                Draft::at(place, "this leaves no node for random faults").help("spare fewer nodes"),
+            );
+        }
+        Some(spared)
     }
 
     /// `[nemesis]`, and its key `partitions`.
@@ -386,7 +412,7 @@ impl<'t> File<'t> {
             table.get(name).map(Spanned::span)
         };
         let places = ["kinds", "except", "every", "for", "at-once", "moments"].map(place);
-        let nemesis = section("nemesis", value, &["partitions"], parse::<Nemesis>, found)?;
+        let nemesis = section("nemesis", value, &["partitions", "spare"], parse::<Nemesis>, found)?;
         let places = places.map(|place| place.unwrap_or(key.clone()));
         let duration = duration.map(|(span, _)| span);
         check::nemesis(&nemesis, &places, subjects, duration, found);
@@ -409,4 +435,34 @@ pub(super) fn options_of(
     let [added, _] = entry.added_keys();
     let added: Vec<&str> = added.iter().map(String::as_str).collect();
     section(entry.name(), value, &added, |value| entry.read_options(value), found)
+}
+
+/// The names that faults can use.
+pub(super) fn scope<'t>(
+    text: &'t str,
+    (protocols, services): (&'t [&'t dyn Entry], &'t Services),
+    nodes: Option<&Nodes>,
+    (clients, network): (&Clients, &NetworkSettings),
+) -> NameScope<'t> {
+    let (roles, foreign) = check::roles(protocols);
+    let kinds = protocols.iter().flat_map(|entry| entry.kinds()).map(ToString::to_string);
+    let lies = protocols.iter().flat_map(|entry| entry.lies()).map(|(lie, _)| lie.to_string());
+    NameScope {
+        kinds: kinds.collect(),
+        entries: protocols,
+        lies: lies.collect(),
+        text,
+        nodes: nodes.map(|nodes| nodes.least),
+        nodes_at: nodes.map(|nodes| nodes.place.clone()),
+        clients: clients.count,
+        topology: network.topology.as_deref().and_then(Topology::named),
+        roles,
+        foreign,
+        protocols: check::listed(protocols),
+        waits: false,
+        named: BTreeMap::new(),
+        givers: BTreeMap::new(),
+        names: Default::default(),
+        services,
+    }
 }

@@ -17,6 +17,8 @@ pub struct Keys {
     pub(crate) drawn: BTreeSet<String>,
     /// The value of `nemesis.partitions`. `Nemesis` cannot get a field for it, because programs write it as a literal.
     pub(crate) partitions: Option<Span>,
+    /// The nodes of `nemesis.spare`.
+    pub(crate) spared: Vec<sim_core::NodeId>,
     /// The section `[explore]`. `Scenario` cannot get a field for it either.
     #[doc(hidden)]
     pub explore: super::Explore,
@@ -27,6 +29,7 @@ impl fmt::Debug for Keys {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut shown = f.debug_struct("Keys");
         self.partitions.iter().for_each(|interval| _ = shown.field("partitions", interval));
+        self.spared.iter().for_each(|node| _ = shown.field("spare", node));
         shown.finish_non_exhaustive()
     }
 }

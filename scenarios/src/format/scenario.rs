@@ -105,6 +105,19 @@ impl Scenario {
         fired(kind) || is_partition && fired(FaultKind::OneWayCut)
     }
 
+    /// Lets this thread print the names of nodes as a protocol has them with these options.
+    pub(crate) fn name_nodes(&self, entry: &dyn common::Entry, options: &Options) {
+        sim_core::id::name_nodes_from(entry.first_node());
+        if entry.is_foreign() {
+            common::Services::of(entry, options).label_nodes(crate::plan::nodes(
+                &self.nodes,
+                entry,
+                options,
+                0,
+            ));
+        }
+    }
+
     /// The scenarios to run: the variants, or this scenario if it has none.
     pub fn each(&self) -> &[Scenario] {
         match self.variants.as_slice() {
@@ -288,7 +301,8 @@ impl<'de> Deserialize<'de> for Kind {
             }
             fn visit_str<E: de::Error>(self, name: &str) -> Result<Kind, E> {
                 FaultKind::named(name).map(Kind).ok_or_else(|| {
-                    let known = FaultKind::ALL.map(|kind| format!("`{kind}`")).join(", ");
+                    let known = Vec::from_iter(FaultKind::every().map(|kind| format!("`{kind}`")))
+                        .join(", ");
                     E::custom(format!("unknown variant `{name}`, expected one of {known}"))
                 })
             }

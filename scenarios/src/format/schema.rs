@@ -113,6 +113,11 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
     keys.insert("swarm".into(), swarm);
     keys.insert("sweep".into(), sweep);
     keys.insert("variants".into(), variants);
+    let mut sized = vec![vec!["nodes", "duration"], vec!["variants"], vec!["sweep"]];
+    // The services of real servers give the number of nodes.
+    let with_services = catalogue.iter().filter(|entry| entry.adapter().services.is_some());
+    sized.extend(with_services.map(|entry| vec![entry.name(), "duration"]));
+    let sized = Vec::from_iter(sized.iter().map(|keys| json!({ "required": keys })));
     let mut whole = json!({
         "$schema": "http://json-schema.org/draft-07/schema#",
         "title": "A splitbrain scenario",
@@ -121,11 +126,7 @@ pub fn schema(catalogue: &(impl AsRef<Catalogue> + ?Sized)) -> Value {
         "required": ["title"],
         // Variants and sweeps may add these keys.
         "allOf": [
-            { "anyOf": [
-                { "required": ["nodes", "duration"] },
-                { "required": ["variants"] },
-                { "required": ["sweep"] }
-            ] },
+            { "anyOf": sized },
             { "anyOf": [
                 { "required": ["protocol"] },
                 { "required": ["protocols"] },
@@ -160,6 +161,8 @@ fn nemesis(generator: &mut SchemaGenerator) -> Value {
     let about = "Cuts come and go as in Jepsen, and not as `every` and `for` say: the mean time for \
                  which a partition lasts, and until the next one.";
     table["properties"]["partitions"] = described(of::<Span>(generator), about);
+    let about = "Nodes or services at which no random fault is aimed. Other nodes can still be cut off from them.";
+    table["properties"]["spare"] = described(of::<Nodes>(generator), about);
     generator.definitions_mut().insert("Nemesis".into(), table);
     json!({ "$ref": "#/definitions/Nemesis" })
 }
@@ -217,7 +220,9 @@ fn arguments(verb: Verb, generator: &mut SchemaGenerator) -> Value {
             ArgumentValue::Drift(_) => {
                 number((*limits::PPM.start()).into(), (*limits::PPM.end()).into())
             }
-            ArgumentValue::Lie(_) => of::<String>(generator),
+            ArgumentValue::Lie(_) | ArgumentValue::Version(_) | ArgumentValue::Action(_) => {
+                of::<String>(generator)
+            }
         };
         keys.insert(argument.key.to_string(), described(schema, argument.about));
     }

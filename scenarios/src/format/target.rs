@@ -2,7 +2,7 @@
 
 use super::problem::{Diagnostics, Draft, clip};
 use super::value::{plain, suggestion};
-use common::Entry;
+use common::{Entry, Services};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::{Deserialize, Deserializer, de};
 use sim_core::NodeId;
@@ -57,6 +57,8 @@ pub(super) struct NameScope<'t> {
     pub(super) protocols: String,
     /// The entries of the protocols.
     pub(super) entries: &'t [&'t dyn Entry],
+    /// The names in the options of real servers.
+    pub(super) services: &'t Services,
     /// The kinds of message that the protocols of the scenario have.
     pub(super) kinds: Vec<String>,
     /// The false messages that their Byzantine nodes can send.
@@ -174,10 +176,14 @@ impl NameScope<'_> {
         let mut at = start;
         for word in side.split(|letter: char| letter.is_whitespace() || letter == ',') {
             if !word.is_empty() {
-                let target = self.word(word, has_other);
+                // Stored scenarios can have a group with the name of a role or of a fault.
+                let target = self
+                    .word(word, has_other)
+                    .map(|one| vec![one])
+                    .or_else(|wrong| self.group(word).ok_or(wrong));
                 let problem = |wrong: Draft| wrong.relocate(place.span(at, word.len()));
                 match target {
-                    Ok(target) => targets.iter_mut().for_each(|all| all.push(target.clone())),
+                    Ok(target) => targets.iter_mut().for_each(|all| all.extend(target.clone())),
                     Err(wrong) => {
                         found.say(problem(wrong));
                         targets = None;
@@ -199,6 +205,15 @@ impl NameScope<'_> {
             return None;
         }
         targets
+    }
+
+    /// The nodes of a service, or one of them.
+    fn group(&self, word: &str) -> Option<Targets> {
+        let group = self.services.groups.iter().find(|(name, _)| plain(name) == plain(word));
+        let nodes = group
+            .map(|(_, nodes)| nodes.clone())
+            .or_else(|| Some(vec![NodeId::labelled(word)?]))?;
+        Some(nodes.into_iter().map(Target::Node).collect())
     }
 
     /// The target that one name stands for. The caller fills in the place of an error.
@@ -262,9 +277,23 @@ impl NameScope<'_> {
                 .fix(all, "for all"));
         }
         let shapes = SHAPES.iter().map(|(name, _)| *name);
-        let words = self.roles.keys().chain(self.named.keys()).map(String::as_str);
+        let services = self
+            .services
+            .groups
+            .iter()
+            .map(|it| &it.0)
+            .chain(self.services.labels.iter().map(|it| &it.1));
+        let words = BTreeSet::from_iter(services)
+            .into_iter()
+            .chain(self.roles.keys())
+            .chain(self.named.keys())
+            .map(String::as_str);
         let known: Vec<&str> = sites.iter().copied().chain(words).chain(shapes).collect();
-        let kinds = if sites.is_empty() { "node or role" } else { "node, role or site" };
+        let kinds = match () {
+            () if !self.services.groups.is_empty() => "node, role or service",
+            () if sites.is_empty() => "node or role",
+            () => "node, role or site",
+        };
         let message = format!("{} has no {kinds} `{}`", self.protocols, clip(written, 60));
         Err(self
             .site_elsewhere(word)
@@ -320,6 +349,7 @@ impl NameScope<'_> {
         }
         let taken = SHAPES.iter().any(|(shape, _)| *shape == name)
             || self.roles.contains_key(name) && !FREE_ROLES.contains(&name)
+            || NodeId::labelled(name).is_some()
             || numbered(name, 'n').is_some()
             || numbered(name, 'c').is_some();
         taken.then(|| format!("`{name}` already has a meaning; choose another name"))
@@ -419,7 +449,7 @@ impl JsonSchema for Nodes {
         json_schema!({
             "type": ["string", "array"],
             "title": "nodes",
-            "description": "Names with spaces between them: n1, c1, a role, a site, random, rest, \
+            "description": "Names with spaces between them: n1, c1, a role, a site, a service, random, rest, \
                             all, clients, majority, minority, doer, or a name given with `as`. \
                             `A | B`: the links between the two sides; `A > B`: only from A to B.",
             "pattern": r"^[A-Za-z0-9_ ,|>-]+$",

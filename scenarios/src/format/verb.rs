@@ -4,7 +4,7 @@
 use super::check::refusal;
 use super::fault::{Leap, What};
 use super::limits;
-use super::problem::{Diagnostics, Draft};
+use super::problem::{Diagnostics, Draft, clip};
 use super::target::{NameScope, Nodes, known};
 use super::value::{Value, explain, parse, unknown};
 use serde::Deserialize;
@@ -169,6 +169,12 @@ impl Reader<'_, '_> {
                 let wrong = "a clock runs at most 50% fast or slow";
                 *ppm = self.number(key, written, limits::PPM, wrong)?;
             }
+            ArgumentValue::Version(name) => {
+                *name = Some(self.entry("versions", &scope.services.versions, written)?)
+            }
+            ArgumentValue::Action(name) => {
+                *name = self.entry("actions", &scope.services.actions, written)?
+            }
             ArgumentValue::Lie(lie) => {
                 let name: Spanned<String> = self.parse(written)?;
                 known("lie", &name, &scope.lies, self.found)?;
@@ -176,6 +182,21 @@ impl Reader<'_, '_> {
             }
         }
         Some(())
+    }
+
+    /// A name in a table of the protocol's section.
+    fn entry(&mut self, table: &str, names: &[String], written: Value<'_>) -> Option<String> {
+        let name: Spanned<String> = self.parse(written)?;
+        if names.contains(name.get_ref()) || self.scope.protocols.is_empty() {
+            return Some(name.into_inner());
+        }
+        let wrong =
+            format!("[{}.{table}] has no `{}`", self.scope.protocols, clip(name.get_ref(), 60));
+        self.found.say(Draft::at(name.span(), wrong).help(match names {
+            [] => "add it there under a name, and write this name here".to_owned(),
+            _ => format!("add it there, or write one of {}", names.join(", ")),
+        }));
+        None
     }
 
     fn parse<'t, T: Deserialize<'t>>(&mut self, written: Value<'t>) -> Option<T> {
@@ -213,7 +234,17 @@ impl Reader<'_, '_> {
             Target::Node(id) => id.is_client(),
             _ => false,
         };
-        let wrong = match self.word.kind().verb().disturbs() {
+        let (kind, tester) =
+            (self.word.kind(), self.scope.nodes.and_then(|it| self.scope.services.tester(it)));
+        let wrong = match kind.verb().disturbs() {
+            _ if tester.is_some_and(|node| targets.contains(&Target::Node(node))) => {
+                Draft::at(place, "only faults of the network can hit the tests")
+                    .help("write cut = \"test | rest\"")
+            }
+            _ if kind.is_for_servers() && !kind.is_crash() && targets.iter().any(is_client) => {
+                Draft::at(place, "this fault affects nodes, not clients")
+                    .help("write `kill`, `crash` or `pause`")
+            }
             Disturbs::Disk | Disturbs::SyncedData if targets.iter().any(is_client) => {
                 Draft::at(place, "clients have no disk").help("name only nodes")
             }

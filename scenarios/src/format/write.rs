@@ -37,7 +37,7 @@ pub fn write(
             .push(entry.ok_or_else(|| format!("there is no protocol `{}`", subject.protocol))?);
     }
     let first = *protocols.first().ok_or("the scenario runs no protocol")?;
-    sim_core::id::name_nodes_from(first.first_node());
+    scenario.name_nodes(first, &scenario.subjects[0].options);
     let mut out = String::new();
     for line in comment {
         let _ = writeln!(out, "{}", format!("# {line}").trim_end());
@@ -57,7 +57,7 @@ pub fn write(
         fault(line, place, scenario.duration, &speaker, &mut out)?;
     }
     if let Some(nemesis) = &scenario.nemesis {
-        self::nemesis(nemesis, scenario.keys.partitions, &mut out);
+        self::nemesis(nemesis, &scenario.keys, &mut out);
     }
     if let Ok(serde_json::Value::Object(keys)) = serde_json::to_value(&scenario.keys.explore) {
         let mut block = Block::section("explore");
@@ -299,7 +299,7 @@ fn fault(
     Ok(())
 }
 
-fn nemesis(nemesis: &Nemesis, partitions: Option<Span>, out: &mut String) {
+fn nemesis(nemesis: &Nemesis, keys: &super::Keys, out: &mut String) {
     let Nemesis { kinds, except, every, lasts, at_once, beyond, moments, swarm } = nemesis;
     let first = Nemesis::default();
     let mut block = Block::section("nemesis");
@@ -313,7 +313,10 @@ fn nemesis(nemesis: &Nemesis, partitions: Option<Span>, out: &mut String) {
     if !except.is_empty() {
         block.value("except", list(except.iter().map(|kind| kind.name())));
     }
-    if let Some(interval) = partitions {
+    if !keys.spared.is_empty() {
+        block.text("spare", &Vec::from_iter(keys.spared.iter().map(ToString::to_string)).join(" "));
+    }
+    if let Some(interval) = keys.partitions {
         block.text("partitions", &interval.to_string());
     }
     if *every != first.every {

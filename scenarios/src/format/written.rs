@@ -138,6 +138,9 @@ impl Around<'_> {
         link: &Spanned<String>,
         found: &mut Diagnostics,
     ) -> Option<NodeId> {
+        if let Some(node) = NodeId::labelled(word) {
+            return Some(node);
+        }
         let nodes = self.nodes.map_or(u32::MAX, |nodes| nodes.least);
         let clients = self.clients.count;
         let (node, client) = (numbered(word, 'n'), numbered(word, 'c'));

@@ -13,6 +13,7 @@ pub(crate) mod long;
 pub(crate) mod partitions;
 mod patterns;
 mod sides;
+pub(crate) mod spare;
 mod style;
 
 use self::liars::Liars;
@@ -22,7 +23,7 @@ use self::patterns::Patterns;
 use self::style::NemesisStyle;
 pub(crate) use self::style::aim_at_doer;
 use crate::format::{FaultKinds, Nemesis, Scenario, limits};
-use common::{Entry, Options};
+use common::{Entry, Options, Services};
 use sim_core::fault::{
     Disturbs, Fault, FaultId, FaultKind, Lasts, PlannedFault, Random, Role, Target, Targets,
 };
@@ -67,6 +68,10 @@ impl<'a> ClusterInfo<'a> {
         let Scenario { duration, clocks, clients, .. } = scenario;
         let (duration, clients, drift_ppm) = (*duration, clients.count, clocks.drift_ppm);
         ClusterInfo { words: entry, options, nodes, duration, clients, drift_ppm }
+    }
+
+    fn services(&self) -> Services {
+        Services::of(self.words, self.options)
     }
 
     /// The roles that nodes can have.
@@ -165,7 +170,7 @@ pub fn draw(
         let hunt = Hunt { cluster, style: &style, nemesis, kinds: &kinds, liars: &liars, stream };
         let room = MOST.saturating_sub(strikes.len());
         let mut more = hunt.strikes(clock, &mut next, room);
-        if nemesis.swarm && which == 0 {
+        if nemesis.swarm && which == 0 && !cluster.services().is_application() {
             style.lose_one_for_good(&mut more, cluster, &mut Rng::named(stream, u64::MAX - 2));
         }
         strikes.append(&mut more);
@@ -178,6 +183,9 @@ pub fn draw(
         patterns.chains(nemesis, &mut rng(16));
         patterns.outcasts(&mut rng(17));
         patterns.power_failures(nemesis, &mut rng(18));
+        if cluster.words.adapter().services.is_some() {
+            patterns.lost_clients(nemesis, &mut rng(23));
+        }
         // A real server needs longer to start than these patterns let it live.
         if !cluster.words.adapter().starts_slowly {
             patterns.earlier_lives(&mut rng(20));
@@ -204,8 +212,11 @@ pub fn allowed(nemesis: &Nemesis, cluster: &ClusterInfo<'_>) -> Vec<FaultKind> {
         FaultKinds::These(these) => these.contains(kind),
     };
     let cuts = |kind: &FaultKind| kind.disturbs() == Disturbs::Links;
-    FaultKind::ALL
-        .into_iter()
+    // A server that cannot survive a crash must not get its other forms by default.
+    let is_listed = matches!(nemesis.kinds, FaultKinds::These(_));
+    FaultKind::every()
+        .filter(|kind| is_listed || !nemesis.except.contains(&kind.general()))
+        .filter(|kind| !kind.is_for_servers() || cluster.words.adapter().services.is_some())
         .filter(|kind| kind.random() != Random::Never && named(kind))
         .filter(|kind| nemesis.beyond || survives.contains(kind))
         .filter(|kind| !nemesis.except.contains(kind) && cluster.words.refuses(*kind).is_none())

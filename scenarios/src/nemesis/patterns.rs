@@ -12,6 +12,7 @@
 //!   first new requests, and can look like their answers.
 //! - **Torn steps**: a node crashes between the writes of one step, and sometimes again while it recovers.
 //! - **A long absence**: one node is away for most of the run, and then has much to catch up.
+//! - **Lost clients**: a client of real servers dies, or is cut off, so that it does not learn the result of a request.
 
 use super::{ClusterInfo, NAMED, UNBOUNDED, between, moments};
 use crate::format::Nemesis;
@@ -202,6 +203,35 @@ impl Patterns<'_> {
                 fault,
                 Lasts::For(rng.within(tenth * 5, tenth * 8)),
             );
+        }
+    }
+
+    /// In one of three seeds, during the whole run. The node of the tests is only cut off.
+    pub(super) fn lost_clients(&mut self, nemesis: &Nemesis, rng: &mut Rng) {
+        use FaultKind::{Crash, Cut, Kill, OneWayCut};
+        let ClusterInfo { nodes, clients, duration, .. } = *self.cluster;
+        let all = Vec::from_iter(
+            (0..clients).map(NodeId::client).chain(self.cluster.services().tester(nodes)),
+        );
+        // A single node can be cut off from its clients, too.
+        let allowed = super::allowed(nemesis, &ClusterInfo { nodes: nodes + 1, ..*self.cluster });
+        if all.is_empty() || rng.below(3) > 0 {
+            return;
+        }
+        let mut at = Time::ZERO + nemesis.every.draw(rng);
+        while at.0 < duration.0 {
+            let (node, lasts) = (all[rng.index(all.len())], nemesis.lasts.draw(rng));
+            let kind =
+                [Cut, OneWayCut, Crash, Kill][rng.index(if node.is_client() { 4 } else { 2 })];
+            let mut fault = kind.fault();
+            match fault.nodes() {
+                Some(nodes) => nodes.push(Target::Node(node)),
+                None => fault = cut(vec![Target::Node(node)], kind == OneWayCut),
+            }
+            if allowed.contains(&kind) {
+                self.add(at, None, fault, Lasts::For(lasts));
+            }
+            at = at + lasts + nemesis.every.draw(rng).max(Span(1));
         }
     }
 

@@ -24,6 +24,10 @@ impl Bench<'_> {
         }
         let Count::N(nodes) = self.best.nodes else { return };
         let Some(entry) = self.rig.catalogue.get(&self.best.subjects[0].protocol) else { return };
+        // Without one of its services, an application fails for another reason.
+        if self.is_application() {
+            return;
+        }
         let least = *entry.sizes().start();
         for fewer in least..nodes {
             let smaller = self.best.with_nodes(fewer);
@@ -31,6 +35,12 @@ impl Bench<'_> {
                 return;
             }
         }
+    }
+
+    pub(super) fn is_application(&self) -> bool {
+        let subject = &self.best.subjects[0];
+        let entry = self.rig.catalogue.get(&subject.protocol);
+        entry.is_some_and(|entry| common::Services::of(entry, &subject.options).is_application())
     }
 
     /// If much is left, a large part of it may cause something that another seed causes by chance.

@@ -49,7 +49,10 @@ impl Bench<'_> {
         self.keep_with(|s| s.clocks.skew = Span::ZERO);
         self.keep_with(|s| s.clocks.drift_ppm = 0);
         self.keep_with(|s| s.costs = Default::default());
-        self.keep_with(|s| s.settle = None);
+        // With less time, the tests of a correct application fail too.
+        if !self.is_application() {
+            self.keep_with(|s| s.settle = None);
+        }
         if self.best.operations.is_some() || self.best.clients.count == 0 {
             self.keep_with(|s| s.clients.operations = 0);
             self.keep_with(|s| s.clients.interval = None);

@@ -75,13 +75,13 @@ impl dyn Cluster + '_ {
         all: &[NodeId],
         rng: &mut Rng,
     ) -> String {
-        let (kind, crashes) = (fault.kind(), matches!(fault, Fault::Crash { .. }));
+        let (kind, crashes) = (fault.kind(), fault.kind().is_crash());
         let servers = || all.iter().filter(|node| !node.is_client());
         if crashes {
             servers().for_each(|node| self.lose_inbox(*node));
         }
-        if let Fault::Crash { disk: DiskLoss::Kept, .. } = fault {
-            servers().for_each(|node| self.kill(*node));
+        if let Fault::Crash { disk: DiskLoss::Kept, .. } | Fault::Kill { .. } = fault {
+            all.iter().for_each(|node| self.kill(*node));
         }
         self.apply_fault(fault, number, hit, all, rng);
         if kind.hurts_disks() && self.makes_liars(kind) {
@@ -125,18 +125,13 @@ impl dyn Cluster + '_ {
                 let links = self.env().between(hit, sides.one_way);
                 self.env().network.add_fault(number, links.into(), LinkFault::Cut);
             }
-            Fault::Crash { disk, .. } => {
-                for node in nodes {
-                    if node.is_client() {
-                        self.env().turn_client(node, false);
-                        self.stop_client(node);
-                    } else {
-                        self.stop(node.0);
-                        self.crash_disk(node, *disk, rng);
-                    }
-                }
-                self.env().faults.roles_changed = true;
-            }
+            Fault::Crash { disk, .. } => self.crash(all, *disk, rng),
+            Fault::Kill { .. } => self.crash(all, DiskLoss::Kept, rng),
+            // The adapter of real servers carries these out.
+            Fault::Stop { .. }
+            | Fault::Freeze { .. }
+            | Fault::Upgrade { .. }
+            | Fault::Command { .. } => {}
             Fault::Restart { .. } => {}
             Fault::Pause { .. } => nodes.for_each(|node| self.pause(node)),
             Fault::SlowNode { .. } | Fault::SlowDisk { .. } => self.slow_down(fault, all),
@@ -158,6 +153,19 @@ impl dyn Cluster + '_ {
         }
     }
 
+    fn crash(&mut self, all: &[NodeId], disk: DiskLoss, rng: &mut Rng) {
+        for &node in all {
+            if node.is_client() {
+                self.env().turn_client(node, false);
+                self.stop_client(node);
+            } else {
+                self.stop(node.0);
+                self.crash_disk(node, disk, rng);
+            }
+        }
+        self.env().faults.roles_changed = true;
+    }
+
     /// Heals a fault, if it is still active.
     pub fn heal(&mut self, number: u64) {
         let env = self.env();
@@ -175,7 +183,9 @@ impl dyn Cluster + '_ {
         let words = format!("healed: {}", active.words);
         self.report(id, fault.kind(), FaultPhase::Heals, &all, &words);
         match fault {
-            Fault::Crash { .. } => same.iter().for_each(|node| self.restart(*node)),
+            Fault::Crash { .. } | Fault::Kill { .. } => {
+                same.iter().for_each(|node| self.restart(*node))
+            }
             Fault::Pause { .. } => {
                 for node in same {
                     if *self.pauses(node) == 0 {
@@ -217,6 +227,11 @@ impl dyn Cluster + '_ {
             | Fault::Reorder { .. }
             | Fault::Corrupt { .. } => self.env().network.remove_fault(number),
             Fault::Crash { .. }
+            | Fault::Kill { .. }
+            | Fault::Stop { .. }
+            | Fault::Freeze { .. }
+            | Fault::Upgrade { .. }
+            | Fault::Command { .. }
             | Fault::Restart { .. }
             | Fault::BitRot { .. }
             | Fault::ClockJump { .. } => {}

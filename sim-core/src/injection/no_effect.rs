@@ -57,6 +57,8 @@ pub(super) fn changes_nothing(fault: &Fault, hit: &Hit) -> Option<&'static str> 
         | ArgumentValue::Kinds(_)
         | ArgumentValue::Later(_)
         | ArgumentValue::Disk(_)
+        | ArgumentValue::Version(_)
+        | ArgumentValue::Action(_)
         | ArgumentValue::Lie(_) => None,
     });
     // If there are several reasons, the one with the lowest number counts.

@@ -9,7 +9,7 @@ use crate::context::Effect;
 use crate::fact::Fact;
 use crate::fault::{FaultId, FaultKind, Moment, Plan, PlannedFault, Target};
 use crate::files::Change;
-use crate::foreign::{ForeignEffect, KindNames, is_foreign, kind_of};
+use crate::foreign::{ForeignEffect, KindNames, hooks, is_foreign, kind_of};
 use crate::nodes::Roster;
 use crate::observe::{Cause, Machine};
 use crate::process::{NodeId, Process};
@@ -27,14 +27,17 @@ pub(crate) enum Pattern {
     Receives(usize),
     Syncs,
     Boots,
+    /// A log line that the fault with this index waits for.
+    Logs(u32),
 }
 
 impl Pattern {
-    fn read(event: &str, kinds: KindNames) -> Option<Pattern> {
+    fn read(event: &str, kinds: KindNames, index: u32) -> Option<Pattern> {
         let kind = |name: &str| kinds.number(name);
         match event.split_once(' ') {
             Some(("sends", name)) => kind(name).map(Pattern::Sends),
             Some(("receives", name)) => kind(name).map(Pattern::Receives),
+            Some(("logs", _)) => Some(Pattern::Logs(index)),
             _ if event == "syncs" => Some(Pattern::Syncs),
             _ if event == "boots" => Some(Pattern::Boots),
             _ => Fact::EVENTS.iter().position(|name| *name == event).map(Pattern::Fact),
@@ -48,7 +51,7 @@ impl Pattern {
             Pattern::Sends(kind) => kind % 20,
             Pattern::Receives(kind) => 20 + kind % 20,
             Pattern::Fact(event) => 40 + event % 22,
-            Pattern::Syncs => 62,
+            Pattern::Syncs | Pattern::Logs(_) => 62,
             Pattern::Boots => 63,
         }
     }
@@ -69,6 +72,9 @@ impl Pattern {
                 (Pattern::Syncs, Effect::Sync) => true,
                 (Pattern::Syncs, Effect::Foreign(effect)) if const { is_foreign::<P>() } => {
                     matches!(**effect, ForeignEffect::File(Change::Sync { .. }))
+                }
+                (Pattern::Logs(fault), Effect::Foreign(effect)) if const { is_foreign::<P>() } => {
+                    matches!(&**effect, ForeignEffect::Log(line) if (hooks::<P>().is_awaited)(fault, line))
                 }
                 _ => false,
             });
@@ -104,6 +110,8 @@ pub(crate) struct Schedule {
     pub(super) key: u64,
     patterns: Vec<Option<Pattern>>,
     pub(super) topology: Option<&'static Topology>,
+    /// See [`Foreign::tester`](crate::foreign::Foreign::tester).
+    pub tester: Option<NodeId>,
     waiting: Vec<Trigger>,
     /// The bits of their patterns.
     awaited: u64,
@@ -128,8 +136,10 @@ pub(crate) struct Schedule {
 
 impl Schedule {
     pub fn new(plan: Plan, seed: u64, kinds: KindNames, settings: &Settings) -> Schedule {
-        let pattern = |fault: &PlannedFault| Pattern::read(&fault.on.as_ref()?.event, kinds);
-        let patterns = plan.strikes.iter().map(pattern).collect();
+        let pattern = |(index, fault): (u32, &PlannedFault)| {
+            Pattern::read(&fault.on.as_ref()?.event, kinds, index)
+        };
+        let patterns = (0..).zip(&plan.strikes).map(pattern).collect();
         let topology = settings.network.topology.as_deref().and_then(Topology::named);
         Schedule { key: key(seed, Stream::Fault), patterns, topology, plan, ..Schedule::default() }
     }
@@ -261,6 +271,10 @@ impl Schedule {
     /// Whether events of this machine count.
     fn waits_for(&self, on: &Moment, nodes: &dyn Roster, machine: Machine) -> bool {
         let me = nodes.identity(machine);
+        if self.tester == Some(me) {
+            return on.by.contains(&Target::Node(me))
+                || on.by.is_empty() && on.event.starts_with("logs ");
+        }
         on.by.is_empty()
             || on.by.iter().any(|target| match target {
                 Target::Node(node) => *node == me,

@@ -41,9 +41,12 @@ impl View<'_> {
                 self.find_nodes(nodes, is_down, "the node was not down", rng)
             }
             Fault::Pause { nodes } => self.find_nodes(nodes, Self::runs, DOWN, rng),
-            Fault::Crash { nodes, disk } => {
+            Fault::Stop { nodes, .. }
+            | Fault::Freeze { nodes, .. }
+            | Fault::Command { nodes, .. } => self.find_nodes(nodes, Self::is_up, DOWN, rng),
+            Fault::Crash { nodes, .. } | Fault::Kill { nodes, .. } => {
                 let mut hit = self.find_nodes(nodes, Self::runs, DOWN, rng)?;
-                if *disk == DiskLoss::Wiped {
+                if let Fault::Crash { disk: DiskLoss::Wiped, .. } = fault {
                     hit[0].retain(|node| !node.is_client());
                     if hit[0].is_empty() {
                         return Err(Miss::Immune("a client has no disk that can be wiped"));
@@ -62,6 +65,7 @@ impl View<'_> {
             }
             Fault::SlowNode { nodes, .. }
             | Fault::SlowDisk { nodes, .. }
+            | Fault::Upgrade { nodes, .. }
             | Fault::FullDisk { nodes }
             | Fault::LyingSync { nodes }
             | Fault::ClockJump { nodes, .. }
@@ -88,6 +92,11 @@ impl View<'_> {
         if node.is_client() { self.env.clients[node.index()].life } else { self.nodes.life(node) }
     }
 
+    /// The number of nodes that targets such as `all` cover.
+    fn count(&self) -> usize {
+        self.env.faults.tester.map_or(self.nodes.len(), NodeId::index)
+    }
+
     fn is_up(&self, node: NodeId) -> bool {
         !node.is_client() && self.nodes.role(node.0).is_some()
     }
@@ -100,7 +109,7 @@ impl View<'_> {
         rng: &mut Rng,
     ) -> Result<Hit, Miss> {
         let mut found = self.find_group(targets, &[], rng).ok_or(Miss::Absent)?;
-        found.retain(|node| fits(self, *node));
+        found.retain(|node| fits(self, *node) && self.env.faults.tester != Some(*node));
         if found.is_empty() { Err(Miss::Immune(unfit)) } else { Ok(vec![found]) }
     }
 
@@ -130,7 +139,7 @@ impl View<'_> {
                     None => found.extend(self.find_side(&vec![target.clone()], &taken, rng)?),
                 }
             }
-            let all = (0..self.nodes.len() as u32).map(NodeId);
+            let all = (0..self.count() as u32).map(NodeId);
             found.extend(all.filter(|node| !is_taken.has(node.index())));
             // The rest of a cut between sites is the other sites, with their clients.
             if sides.groups.iter().flatten().any(|target| matches!(target, Target::Site(_))) {
@@ -198,7 +207,7 @@ impl View<'_> {
         taken: &[NodeId],
         rng: &mut Rng,
     ) -> Option<Vec<NodeId>> {
-        let count = self.nodes.len();
+        let count = self.count();
         let mut found: Vec<NodeId> = Vec::new();
         let is_taken = self.env.network.addresses(taken);
         let is_taken = |node: &NodeId| is_taken.has(self.env.network.address(*node));

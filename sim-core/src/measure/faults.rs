@@ -106,7 +106,7 @@ impl Faults {
             let was_running = self.is_running(node);
             match step.kind {
                 FaultKind::Restart => drop(self.stopped.remove(&node)),
-                FaultKind::Pause => {
+                FaultKind::Pause | FaultKind::Freeze => {
                     let stop = self.stopped.entry(node).or_insert(Stop::Pauses(Vec::new()));
                     if let Stop::Pauses(pauses) = stop {
                         pauses.push(step.id);
@@ -126,7 +126,7 @@ impl Faults {
 
     fn heal(&mut self, step: &FaultStep<'_>) -> Option<Changes> {
         let mut changes = Changes::default();
-        if !step.kind.is_crash() && step.kind != FaultKind::Pause {
+        if !step.kind.is_crash() && step.kind.general() != FaultKind::Pause {
             let place = self.cuts.iter().position(|cut| cut.id == step.id);
             changes.healed_cut = place.map(|place| self.cuts.remove(place));
             return Some(changes);

@@ -305,7 +305,7 @@ impl<P: Process> World<P> {
     }
 
     #[inline]
-    fn set_timer(&mut self, node: Machine, timer: P::Timer, at: Time) {
+    pub(super) fn set_timer(&mut self, node: Machine, timer: P::Timer, at: Time) {
         let timers = &mut self.nodes.list[node as usize].timers;
         match timers.iter_mut().find(|alarm| alarm.timer == timer) {
             Some(alarm) => {

@@ -153,7 +153,7 @@ impl<P: Process> Cluster for Observed<'_, P> {
     fn kill(&mut self, node: NodeId) {
         if const { is_foreign::<P>() } {
             self.0.kill(node, self.1);
-        } else if P::HAS_CONNECTIONS {
+        } else if P::HAS_CONNECTIONS && !node.is_client() {
             self.0.reset_connections(node, self.1);
         }
     }
@@ -179,6 +179,9 @@ impl<P: Process> Cluster for Observed<'_, P> {
         }
     }
     fn boot(&mut self, node: NodeId) {
+        if const { is_foreign::<P>() } && node.is_client() {
+            self.0.boot_library(node, self.1);
+        }
         match node.is_client() {
             true => self.0.client_step(node.index() as u32, 0, None, self.1),
             false => self.0.boot(node.0, self.1),
@@ -257,6 +260,15 @@ impl<P: Process> Cluster for Observed<'_, P> {
     }
     fn observe_fault(&mut self, step: &FaultStep<'_>) {
         self.1.fault(&self.0.nodes, step);
+        if const { is_foreign::<P>() }
+            && let Some(timer) = (hooks::<P>().on_fault)(step)
+        {
+            for node in step.hit {
+                if !node.is_client() && self.0.nodes.process(node.0).is_some() {
+                    self.0.set_timer(node.0, timer, step.at);
+                }
+            }
+        }
     }
     fn observe_partition(&mut self, cut: &Partition<'_>) {
         self.1.partition(cut);

@@ -18,7 +18,7 @@ use crate::time::Time;
 
 #[derive(Clone, Debug)]
 pub(super) struct Library<P: Process> {
-    process: P,
+    pub process: P,
     rng: Rng,
     timers: Vec<Alarm<P::Timer>>,
     /// By the number of a request: the node that the client asked last.
@@ -78,7 +78,8 @@ impl<P: Process> Event<P> {
 impl<P: Process> World<P> {
     pub(super) fn boot_library(&mut self, client: NodeId, observer: &mut dyn Observer<P>) {
         // The library draws without changing the operations that the client draws.
-        let rng = Rng::named(self.env.client_streams[client.index()].position(), 0);
+        let life = self.env.clients[client.index()].life;
+        let rng = Rng::named(self.env.client_streams[client.index()].position(), life.into());
         let mut ctx = self.library_context(client, rng);
         let Some(process) = (hooks::<P>().boot_library)(&self.config, &mut ctx) else { return };
         let library =
@@ -139,7 +140,7 @@ impl<P: Process> World<P> {
             .take()
             .unwrap_or_else(|| Context::new(self.env.settings.nodes, &self.nodes.added));
         (ctx.id, ctx.now, ctx.wall) = (client, self.env.now, self.env.now + self.env.epoch);
-        ctx.rng = rng;
+        (ctx.rng, ctx.true_now) = (rng, self.env.now);
         ctx
     }
 

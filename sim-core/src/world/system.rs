@@ -12,7 +12,7 @@ impl<P: Process> World<P> {
     /// Moves the files of a machine into the context of its step.
     pub(super) fn lend_files(&mut self, machine: Machine, ctx: &mut Context<P>) {
         let disk = &mut self.nodes.list[machine as usize].extras().disk;
-        ctx.files = disk.system.files.take();
+        (ctx.files, ctx.true_now) = (disk.system.files.take(), self.env.now);
         ctx.files.get_or_insert_default().is_full = disk.faults.full > 0;
     }
 
@@ -64,7 +64,11 @@ impl<P: Process> World<P> {
 
     /// Sends the last messages of a process that is about to be killed.
     pub(super) fn kill(&mut self, node: NodeId, observer: &mut dyn Observer<P>) {
-        let Some(process) = &mut self.nodes.list[node.index()].process else { return };
+        let process = match node.is_client() {
+            true => self.clients[node.index()].library.as_mut().map(|library| &mut library.process),
+            false => self.nodes.list[node.index()].process.as_mut(),
+        };
+        let Some(process) = process else { return };
         let messages = (hooks::<P>().on_kill)(process);
         if !messages.is_empty() {
             self.send_for_process(node, 0, Cause::Killed, messages, observer);

@@ -152,6 +152,9 @@ impl Kernel {
                         .map(|fd| (fd.0.to_string(), DT_LNK)),
                 );
             }
+            Source::Directory if file.path == crate::PROVIDED => {
+                entries.extend(self.provided.keys().map(|name| ((*name).into(), DT_REG)));
+            }
             Source::Directory => {}
             Source::Text(_) | Source::Device(_) => return Err(ENOTDIR),
         }

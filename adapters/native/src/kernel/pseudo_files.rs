@@ -7,7 +7,7 @@ use super::paths::{Entry, is_within};
 use super::{Kernel, rules};
 use crate::abi::{Fd, FromWord as _};
 use crate::real::USER;
-use crate::{HOME, Host, MOST_MEMORY};
+use crate::{HOME, Host, MOST_MEMORY, PROVIDED};
 use sim_core::NodeId;
 use sockets::address::ip_of;
 
@@ -100,6 +100,10 @@ impl Kernel {
             }
             "/sys/devices/system/cpu/online" | "/sys/devices/system/cpu/possible" => {
                 text(format!("0-{}\n", self.processors() - 1))
+            }
+            PROVIDED => Entry::Directory,
+            _ if is_within(path, PROVIDED) => {
+                text((*self.provided.get(&path[PROVIDED.len() + 1..])?).into())
             }
             _ if DIRECTORIES.contains(&path) => Entry::Directory,
             _ if is_within(path, rules::DIRECTORY) => Entry::Device(Device::Rules),

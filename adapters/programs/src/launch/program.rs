@@ -281,6 +281,15 @@ fn with_interpreter(path: &Path, script: Option<(Language, &PathBuf)>) -> (PathB
     }
 }
 
+/// The folders of the interpreters that the scripts in this folder start.
+pub fn interpreters_behind(shims: &Path) -> Vec<PathBuf> {
+    let found =
+        [(Language::Python, "python3"), (Language::JavaScript, "node")].map(|(language, name)| {
+            Some(Interpreter::check(language, &shims.join(name)).ok()?.path.parent()?.to_owned())
+        });
+    found.into_iter().flatten().chain([shims.to_owned()]).collect()
+}
+
 /// How a server or its client starts.
 pub struct Launch {
     pub path: PathBuf,

@@ -1,6 +1,7 @@
 //! The program of a client. It reads one request in each line, asks the servers, and writes the reply.
 
-use super::computer::{Computer, Log, describe};
+use super::computer::{Computer, describe};
+use super::log::Log;
 use super::process::{Ctx, Step, Stop};
 use super::progress;
 use crate::json::{self, Json, quoted};

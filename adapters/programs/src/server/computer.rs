@@ -3,27 +3,17 @@
 use super::process::{Ctx, Stop, Wake};
 use super::progress;
 use super::roles::Start;
-use crate::json::printable;
-use crate::launch::output::{Lines, is_reason};
+use super::rules::Line;
 use crate::launch::{dump, threads};
 use crate::workload::run;
 use native::{Clocks, End, Host, Job, MOST_MEMORY, Machine, Turn};
-use sim_core::logs::{self, Weight};
-use sim_core::{NodeId, Time};
+use sim_core::{Highlight, NodeId, Time};
 use sockets::Packet;
-use std::collections::{BTreeMap, VecDeque};
 
 /// Wall clocks start with the year 2025, so that the times in a log are those of the run.
 const EPOCH: u64 = 1_735_689_600_000_000_000;
-/// The most characters of a log line, and of one in the last output.
-const LOGGED: usize = 4_000;
-const QUOTED: usize = 300;
-/// The number of lines that the last output has of the end, and of the beginning or from the reason of a crash on.
-const LAST_LINES: usize = 8;
-const FIRST_LINES: usize = 3;
-/// The number of other lines that are kept to look for errors, and of the errors that are quoted from each end.
-const KEPT: usize = 1_000;
-const ERRORS: usize = 2;
+/// The module that makes a client in Python short, and states rules.
+const PYTHON_MODULE: &str = include_str!("../../client/splitbrain.py");
 
 pub struct Computer {
     id: NodeId,
@@ -32,6 +22,8 @@ pub struct Computer {
     epoch: u64,
     /// When the timer of the process expires.
     pub alarm: Time,
+    /// Whether a program has reported `setup_complete` in the last turn.
+    pub has_reported_setup: bool,
 }
 
 impl Computer {
@@ -42,16 +34,42 @@ impl Computer {
             ctx.rng().bits(),
         )?;
         machine.log_calls(dump::wants_calls());
+        machine.provide("splitbrain.py", PYTHON_MODULE);
+        progress::with(|it| {
+            machine.name_hosts(&it.hosts);
+            machine.end_turns_at_lines(!it.awaited.is_empty());
+            it.installed.hidden.iter().for_each(|path| machine.hide(path));
+        });
         Ok(Computer {
             id: ctx.id(),
             machine,
             epoch: EPOCH + ctx.rng().below(100_000),
             alarm: Time::NEVER,
+            has_reported_setup: false,
         })
     }
 
     pub fn spawn(&mut self, start: &Start, is_main: bool) -> Result<Job, Stop> {
         Ok(self.machine.spawn(&progress::with(|it| it.installed.command(start)), is_main)?)
+    }
+
+    pub fn spawn_test(&mut self, start: &Start) -> Result<Job, Stop> {
+        let installed = progress::with(|it| it.installed.clone());
+        Ok(self.machine.spawn_test(&installed.command(start), &installed.here)?)
+    }
+
+    fn read_rule(&mut self, line: &[u8], ctx: &mut Ctx) {
+        match progress::with(|it| it.rules.read(line, self.id, ctx.true_now())) {
+            Line::Silent => {}
+            Line::SetUp => self.has_reported_setup = true,
+            Line::Event(text) => ctx.log(text),
+            Line::Violation(text) => highlight("violated rules", text, ctx),
+            Line::Ignored(why) => {
+                run::with(|run| run.notes.add(why, [self.id.to_string()]));
+                let start = String::from_utf8_lossy(&line[..line.len().min(1_000)]);
+                ctx.log(format!("({} {why}: {})", self.id, crate::json::quoted(&start)));
+            }
+        }
     }
 
     pub fn turn(&mut self, ctx: &mut Ctx) -> Turn {
@@ -62,6 +80,8 @@ impl Computer {
             ctx.files().wipe();
             (turn.packets, turn.wake) = Default::default();
         }
+        self.has_reported_setup = false;
+        turn.rules.iter().for_each(|line| self.read_rule(line, ctx));
         for refusal in &turn.refusals {
             run::with(|run| run.notes.add(refusal, [ctx.id().to_string()]));
             ctx.log(format!("({} {refusal})", ctx.id()));
@@ -120,76 +140,8 @@ pub fn describe(end: &End) -> String {
     }
 }
 
-/// The output of one program.
-#[derive(Default)]
-pub struct Log {
-    lines: Lines,
-    count: usize,
-    /// The kept lines, with their numbers. A wrong option comes before the usage, and a panic before the stacks.
-    first: Vec<(usize, String)>,
-    last: VecDeque<(usize, String)>,
-}
-
-impl Log {
-    /// Adds the lines that these bytes finish to the trace, and returns them.
-    pub fn add(&mut self, bytes: &[u8], ctx: &mut Ctx) -> Vec<String> {
-        let lines = self.lines.add(bytes).unwrap_or_default();
-        let lines =
-            Vec::from_iter(lines.iter().map(|line| printable(&without_colours(line), LOGGED)));
-        for line in &lines {
-            self.count += 1;
-            ctx.log(line.clone());
-            // The stack of Java or Node.js would push its cause out.
-            if line.trim_start().starts_with("at ") {
-                continue;
-            }
-            if is_reason(line) || line.contains("panicked at ") {
-                self.first.clear();
-            }
-            self.first.extend((self.first.len() < FIRST_LINES).then(|| (self.count, line.clone())));
-            self.last.push_back((self.count, line.clone()));
-            self.last.drain(..self.last.len().saturating_sub(KEPT));
-        }
-        lines
-    }
-
-    /// The end of a sentence about the program.
-    pub fn last_output(&self) -> String {
-        if self.last.is_empty() {
-            return ". It wrote nothing".into();
-        }
-        let errors = Vec::from_iter(
-            self.last.iter().filter(|(_, line)| logs::weight(line) == Weight::Error),
-        );
-        // Beside an error, the beginning is only a banner.
-        let first = self
-            .first
-            .iter()
-            .filter(|_| errors.is_empty() || self.first[0].0 > 1 || errors[0].0 == 1);
-        let last =
-            self.last.iter().rev().take(if errors.is_empty() { LAST_LINES } else { FIRST_LINES });
-        let errors = errors.iter().take(ERRORS).chain(errors.iter().rev().take(ERRORS)).copied();
-        let (mut text, mut next) = (". Its output:".to_owned(), 1);
-        for (number, line) in BTreeMap::from_iter(
-            first.chain(errors).chain(last).map(|(number, line)| (number, line)),
-        ) {
-            // Fingerprints leave out what stands in backticks.
-            let gap = if *number == next { "" } else { "… " };
-            text +=
-                &format!("\n`{gap}{}`", printable(&logs::message(line), QUOTED).replace('`', "'"));
-            next = number + 1;
-        }
-        text
-    }
-}
-
-fn without_colours(line: &str) -> String {
-    let mut parts = line.split("\x1b[");
-    let start = parts.next().unwrap_or_default().to_owned();
-    parts.fold(start, |text, part| {
-        text + part
-            .trim_start_matches(|c: char| c.is_ascii_digit() || c == ';')
-            .strip_prefix('m')
-            .unwrap_or(part)
-    })
+/// Adds an event to the log, and to the stories of the run.
+pub fn highlight(kind: &'static str, text: String, ctx: &mut Ctx) {
+    ctx.log(format!("({text})"));
+    progress::with(|it| it.highlights.push(Highlight { at: ctx.true_now(), text, kind }));
 }

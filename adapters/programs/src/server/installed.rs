@@ -2,17 +2,18 @@
 
 #![allow(clippy::disallowed_methods)] // Python finds its libraries through the environment
 
-use super::options::{Options, Texts};
+use super::options::{Options, Test, Texts};
 use super::roles::{Roles, Start};
+use super::steps::{self, TestCommand};
 use crate::launch::guest::native::files_at_start;
 use crate::launch::program::{self, Launch, permission, surroundings};
 use crate::workload::MOST_NODES;
 use common::External;
-use native::{Command, HOME, Host, Machine};
+use native::{Command, HOME, Host, Machine, PROVIDED};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -28,6 +29,11 @@ pub struct Installed {
     env: Texts,
     versions: Vec<(String, String)>,
     has_run_twice: AtomicBool,
+    pub template: Vec<TestCommand>,
+    /// The current directory, in which tests start.
+    pub here: String,
+    /// The folders of failures. They change between a run and its replay.
+    pub hidden: Vec<String>,
 }
 
 /// Whether the command line allows all programs of these options.
@@ -82,6 +88,9 @@ impl Installed {
         }
         crate::launch::guest::allow_many_pipes();
         let (mut installed, mut path) = (Installed::default(), String::new());
+        if let Some(test) = &options.test {
+            path = installed.prepare_tests(test)?;
+        }
         for name in options.programs() {
             let launch = program::launch(&permission::locate(name.as_ref()))?;
             // Commands find the tools that lie beside a server.
@@ -93,6 +102,41 @@ impl Installed {
         let env = Vec::from_iter(installed.env.values().map(Into::into));
         installed.versions.extend(surroundings::versions(&installed.libraries(options)?, &env));
         Ok(installed)
+    }
+
+    /// Returns the start of `PATH`: tests must find the same programs as in the user's shell.
+    fn prepare_tests(&mut self, test: &Test) -> Result<String, String> {
+        let text = |path: &Path| path.to_string_lossy().into_owned();
+        let here = std::env::current_dir()
+            .map_err(|why| format!("cannot find the current directory: {why}"))?;
+        let failures =
+            std::env::var_os("SPLITBRAIN_FAILURES").into_iter().chain(["failures".into()]);
+        self.hidden = failures
+            .map(|folder| here.join(folder))
+            .filter(|it| !here.starts_with(it))
+            .map(|it| text(&it))
+            .collect();
+        self.here = text(&here);
+        self.template = test.template.as_deref().map_or(Ok(Vec::new()), steps::read_template)?;
+        // Other folders of the host's `PATH` would only make runs differ between shells.
+        let words = test.commands().flat_map(|(_, command)| command.split([' ', '\n', ';', '(']));
+        let names = Vec::from_iter(
+            words.filter(|word| !word.contains('/')).chain(["python3", "node", "java"]),
+        );
+        let mut folders =
+            Vec::from_iter(std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default()));
+        let used = Vec::from_iter(
+            names
+                .iter()
+                .filter_map(|name| folders.iter().find(|it| it.join(name).is_file()).cloned()),
+        );
+        folders.retain(|folder| used.contains(folder));
+        // A manager of versions has only slow scripts there, which need the user's home.
+        let real = |folder: &PathBuf| match folder.ends_with("shims") {
+            true => program::interpreters_behind(folder),
+            false => vec![here.join(folder)],
+        };
+        Ok(folders.iter().flat_map(real).map(|folder| text(&folder) + ":").collect())
     }
 
     /// The files of the host that the programs load at their start.
@@ -123,10 +167,10 @@ impl Installed {
     pub fn command(&self, start: &Start) -> Command {
         let (Launch { path, args, .. }, mut env) = (&self.programs[&start.bin], self.env.clone());
         env.extend(start.env.clone());
-        // The module `splitbrain` lies there.
+        // The last folder has the module `splitbrain`.
         env.entry("PYTHONPATH".into())
-            .and_modify(|path| *path = format!("{HOME}:{path}"))
-            .or_insert(HOME.into());
+            .and_modify(|path| *path = format!("{HOME}:{path}:{PROVIDED}"))
+            .or_insert(format!("{HOME}:{PROVIDED}"));
         let env = env.iter().map(|(name, value)| format!("{name}={value}").into()).collect();
         Command { path: path.clone(), args: [&args[..], &start.args].concat(), env }
     }
@@ -143,6 +187,8 @@ impl Installed {
 
 fn environment(path: &str) -> Texts {
     let fixed = [
+        ("ANTITHESIS_OUTPUT_DIR", "/dev/rules"),
+        ("ANTITHESIS_SDK_LOCAL_OUTPUT", "/dev/rules/sdk.jsonl"),
         ("HOME", HOME),
         ("LANG", "C.UTF-8"),
         ("PATH", path),

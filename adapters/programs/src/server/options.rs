@@ -3,7 +3,7 @@
 use super::roles::Roles;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use sim_core::Span;
+use sim_core::{Span, SpanRange};
 use std::collections::BTreeMap;
 
 pub type Texts = BTreeMap<String, String>;
@@ -23,7 +23,8 @@ pub struct Options {
     pub files: Texts,
     /// A command of the shell that prepares a new disk, such as `initdb`.
     pub setup: Option<String>,
-    /// A regular expression for the log line after which the server is ready. Default: when it opens a port.
+    /// A regular expression for the log line after which the server is ready, or `"at-once"`. Default: when
+    /// it opens a port.
     pub ready: Option<String>,
     /// A regular expression for the log line of a new leader. `{epoch}` stands for the number of its term.
     pub leads: Option<String>,
@@ -33,8 +34,8 @@ pub struct Options {
     pub highlight: Option<String>,
     /// Whether random faults also occur before the cluster has served its first request.
     pub faults_at_start: bool,
-    /// What happens if a server exits: `fail` (the run violates `no-panic`), `restart` (after 1 s), or
-    /// `stay-down`.
+    /// What happens if a server exits: `fail` (the run violates `no-panic`), `restart` (after 1 s), `stay-down`,
+    /// or `done` (for a job: it must exit with 0, and is ready then).
     pub on_exit: OnExit,
     /// Whether any sync stores all earlier changes of names, like the journal of ext4. Otherwise a new name is safe
     /// only after a sync of its directory. Default: `true`.
@@ -52,18 +53,83 @@ pub struct Options {
     pub client_nodes: Option<String>,
     /// Your own placeholders, by name. Variants can then change a part of a text.
     pub values: Texts,
-    /// Groups of nodes that run something else, by name.
+    /// The services: groups of nodes that run something else, by name.
     pub groups: BTreeMap<String, Group>,
     /// Commands that run beside a server.
     pub commands: Vec<Command>,
+    /// Your own tests: commands that are judged by their exit codes.
+    pub test: Option<Test>,
+    /// What the fault `upgrade` can start, by name.
+    pub versions: BTreeMap<String, Version>,
+    /// The commands of the shell that the fault `command` can run, by name.
+    pub actions: Texts,
+}
+
+/// Commands for the shell. Each key takes one, or a list.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
+pub struct Test {
+    /// Runs once, when all services are ready. Random faults wait for it.
+    pub first: Option<Commands>,
+    /// Run again and again during the faults.
+    pub drivers: Option<Commands>,
+    /// Is repeated after the faults until it succeeds.
+    pub eventually: Option<Commands>,
+    /// Runs once at the end.
+    pub finally: Option<Commands>,
+    /// A folder of test commands in the layout of Antithesis.
+    pub template: Option<String>,
+    /// How many drivers run at once, from 1 to 32. Default: 1, or 2 with `template`.
+    pub count: Option<u32>,
+    /// The time between the end of a driver and the start of the next one. Default: `"100ms..1s"`.
+    pub pause: Option<SpanRange>,
+    /// The variables of their environment, by name.
+    pub env: Texts,
+    /// Exit codes that mean that a driver could not reach a service.
+    pub allowed_codes: Vec<u8>,
+    /// A regular expression for a line of output that means the same.
+    pub allowed_output: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(untagged, expecting = "expected a command for the shell as text, or a list of commands")]
+#[schemars(inline)]
+pub enum Commands {
+    One(String),
+    Several(Vec<String>),
+}
+
+impl Commands {
+    pub fn list(&self) -> &[String] {
+        match self {
+            Commands::One(one) => std::slice::from_ref(one),
+            Commands::Several(all) => all,
+        }
+    }
+}
+
+/// Another form of a server. A key that is left out has the value of its node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
+pub struct Version {
+    /// The server.
+    pub bin: Option<String>,
+    /// Its arguments.
+    pub args: Option<Vec<String>>,
+    /// Further variables.
+    pub env: Texts,
 }
 
 /// Nodes that run something else. A key that is left out has the value of `[server]`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
 pub struct Group {
-    /// Its nodes, such as `"n4 n5"`. Required.
-    pub nodes: String,
+    /// The number of its nodes. Default: `1`.
+    pub count: Option<u32>,
+    /// Fixed nodes instead, such as `"n4 n5"`. Reports then use these names.
+    pub nodes: Option<String>,
+    /// What happens if its server exits.
+    pub on_exit: Option<OnExit>,
     /// The earliest time of their first start.
     pub at: Option<Span>,
     /// The nodes or groups that must be ready before their first start.
@@ -106,6 +172,7 @@ pub enum OnExit {
     Fail,
     Restart,
     StayDown,
+    Done,
 }
 
 pub const SHELL: &str = "/bin/sh";
@@ -121,6 +188,7 @@ impl Options {
         if self.processors.is_some_and(|count| !(1..=32).contains(&count)) {
             return Err("`processors` must be from 1 to 32".into());
         }
+        super::groups::check(self)?;
         let bin = Some(self.bin.clone().unwrap_or_default());
         Roles::new(&Options { bin, ..self.clone() }, crate::workload::MOST_NODES, 1).map(drop)
     }
@@ -133,11 +201,14 @@ impl Options {
     /// The programs that it starts.
     pub fn programs(&self) -> Vec<&str> {
         let mut setups = self.groups.values().map(|group| &group.setup).chain([&self.setup]);
-        let shell = (!self.commands.is_empty() || setups.any(Option::is_some)).then_some(SHELL);
+        let has_commands =
+            !self.commands.is_empty() || !self.actions.is_empty() || self.test.is_some();
+        let shell = (has_commands || setups.any(Option::is_some)).then_some(SHELL);
         let named = self
             .bin
             .iter()
             .chain(self.groups.values().flat_map(|group| &group.bin))
+            .chain(self.versions.values().flat_map(|version| &version.bin))
             .chain(&self.client);
         let mut all = Vec::new();
         for program in named.map(String::as_str).chain(shell) {

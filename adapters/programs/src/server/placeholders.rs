@@ -3,6 +3,7 @@
 //! Scripts and files of settings have braces of their own. So a placeholder starts with a small letter, has no `$`
 //! before it, and is one word or a list.
 
+use super::groups::{name_of, nodes_named};
 use super::options::Options;
 use sim_core::NodeId;
 use sockets::address::ip_of;
@@ -18,39 +19,6 @@ pub struct Placeholders<'a> {
     pub own: NodeId,
     /// The nodes of a list that names none.
     pub listed: &'a [NodeId],
-}
-
-/// The name of a node or client, whichever protocol ran last.
-pub fn name_of(id: NodeId) -> String {
-    format!("{}{}", if id.is_client() { 'c' } else { 'n' }, id.index() + 1)
-}
-
-fn words(text: &str) -> impl Iterator<Item = &str> {
-    text.split([' ', ',']).filter(|word| !word.is_empty())
-}
-
-/// The nodes that these names of nodes and groups stand for.
-pub fn nodes_named(names: &str, options: &Options, count: u32) -> Result<Vec<NodeId>, String> {
-    let mut nodes = Vec::new();
-    for name in words(names)
-        .flat_map(|name| words(options.groups.get(name).map_or(name, |group| &group.nodes)))
-    {
-        match name.strip_prefix('n').and_then(|number| number.parse::<u32>().ok()) {
-            _ if name == "all" => nodes.extend((0..count).map(NodeId)),
-            Some(number @ 1..) if number <= count => nodes.push(NodeId(number - 1)),
-            Some(1..) => return Err(format!("there is no node {name}; the last one is n{count}")),
-            _ => {
-                return Err(format!(
-                    "there is no node or group {name:?}; the nodes are n1, n2, and so on"
-                ));
-            }
-        }
-    }
-    nodes.sort();
-    nodes.dedup();
-    Some(nodes)
-        .filter(|nodes| !nodes.is_empty())
-        .ok_or("it names no node; write names such as \"n1 n2\"".into())
 }
 
 /// The word between the braces at the start of a text, and the text behind them.
@@ -105,7 +73,7 @@ impl Placeholders<'_> {
     fn value(&self, name: &str) -> Result<String, String> {
         Ok(match (self.options.values.get(name), name) {
             (Some(value), _) => value.clone(),
-            (_, "name") => name_of(self.own),
+            (_, "name") => name_of(self.own, self.options),
             (_, "ip") => ip_of(self.own).to_string(),
             (_, "number") => (self.own.index() + 1).to_string(),
             (_, "count") => self.listed.len().to_string(),

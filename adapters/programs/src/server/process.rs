@@ -5,12 +5,13 @@ use super::computer::Computer;
 use super::options::Options;
 use super::progress;
 use super::supervisor::Supervisor;
+use super::tester::Tester;
 use crate::workload::run;
 use crate::workload::{Op, Requests};
 use serde::Serialize;
 use sim_core::fault::PlannedFault;
 use sim_core::foreign::{Foreign, Hooks, Shared};
-use sim_core::{Context, NodeId, Process, Reporting, Request, Time};
+use sim_core::{Context, FaultStep, NodeId, Process, Reporting, Request, Time};
 use sockets::Packet;
 use std::borrow::Cow;
 
@@ -21,6 +22,7 @@ pub struct Server(Option<Shared<(Computer, Software)>>);
 enum Software {
     Node(Box<Supervisor>),
     Client(Client),
+    Tests(Box<Tester>),
 }
 
 /// The only timer of a process.
@@ -61,9 +63,11 @@ impl Server {
     fn start(options: &Options, ctx: &mut Ctx) -> Result<(Computer, Software), Stop> {
         progress::with(|it| it.given_up.clone()).map_or(Ok(()), Err)?;
         let mut computer = Computer::new(options.processors, ctx)?;
-        let software = match ctx.id().is_client() {
-            true => Software::Client(Client::new(&mut computer, ctx)?),
-            false => Software::Node(Supervisor::new(options, ctx).into()),
+        let is_tester = Server::tester() == Some(ctx.id());
+        let software = match progress::with(|it| it.roles.test.clone().filter(|_| is_tester)) {
+            Some(steps) => Software::Tests(Tester::new(steps, ctx).into()),
+            None if ctx.id().is_client() => Software::Client(Client::new(&mut computer, ctx)?),
+            None => Software::Node(Supervisor::new(options, ctx).into()),
         };
         Ok((computer, software))
     }
@@ -75,6 +79,7 @@ impl Server {
         let step = match software {
             Software::Node(supervisor) => supervisor.step(computer, ctx),
             Software::Client(client) => client.step(computer, ctx),
+            Software::Tests(tester) => tester.step(computer, ctx),
         };
         step.unwrap_or_else(|stop| stop.end_run(ctx));
     }
@@ -85,7 +90,11 @@ impl Server {
     }
 
     pub(super) fn owed(&self) -> Option<String> {
-        self.as_node(|_, supervisor| supervisor.owed())?
+        match &self.0.as_ref()?.get().1 {
+            Software::Node(supervisor) => supervisor.owed(),
+            Software::Tests(tester) => tester.owed(),
+            Software::Client(_) => None,
+        }
     }
 
     pub(super) fn unready(&self) -> Option<String> {
@@ -93,7 +102,7 @@ impl Server {
     }
 
     pub(super) fn is_up(&self) -> bool {
-        self.as_node(|_, supervisor| supervisor.past(|past| past.stays_down)) == Some(false)
+        self.as_node(|_, supervisor| supervisor.is_up()) == Some(true)
     }
 }
 
@@ -144,6 +153,18 @@ impl Process for Server {
 }
 
 impl Foreign for Server {
+    const LIBRARIES_CRASH: bool = true;
+
+    fn tester() -> Option<NodeId> {
+        progress::with(|it| it.tester)
+    }
+    fn on_fault(step: &FaultStep<'_>) -> Option<Wake> {
+        progress::with(|it| it.see_fault(step));
+        step.kind.is_for_servers().then_some(Wake)
+    }
+    fn is_awaited(fault: u32, line: &str) -> bool {
+        progress::with(|it| it.is_awaited(fault, line))
+    }
     fn kind_name(_: &Packet) -> Option<Cow<'static, str>> {
         None
     }
@@ -161,11 +182,10 @@ impl Foreign for Server {
         self.step(ctx, &|computer, _| computer.machine.synced(sync));
     }
     fn on_kill(&mut self) -> Vec<(NodeId, Packet)> {
-        let resets = self.as_node(|Computer { machine, .. }, supervisor| {
-            supervisor.past(|past| past.unwritten = Some(machine.unwritten()));
-            machine.resets()
+        self.as_node(|it, supervisor| {
+            supervisor.past(|past| past.unwritten = Some(it.machine.unwritten()))
         });
-        resets.unwrap_or_default()
+        self.0.as_ref().map_or(Vec::new(), |running| running.get().0.machine.resets())
     }
     fn reject(packet: &Packet) -> Option<Packet> {
         packet.reset()

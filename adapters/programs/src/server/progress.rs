@@ -1,21 +1,26 @@
 //! How far the cluster of a run has started. A run that cannot follow its scenario has no verdict.
 
+mod verdict;
+
+use super::groups;
 use super::installed::{self, Installed};
+use super::operator::Operator;
 use super::roles::Roles;
-use crate::workload::{Cluster, FINAL_READS, NODES_RECOVER, run};
+use super::rules::Rules;
+use crate::workload::{Cluster, run};
 use common::catalogue::{added_options, base_options};
 use common::{FirstRandom, Job, RunOutput};
 use native::Unwritten;
-use sim_core::fault::{Disturbs, FaultId, FaultKind, PlannedFault};
+use regex_lite::Regex;
+use sim_core::fault::{Disturbs, Fault, FaultId, FaultKind, PlannedFault};
 use sim_core::observe::FaultPhase;
-use sim_core::outcome::{Finding, LIKELY_CAUSE, Verdict};
-use sim_core::{FaultStep, Highlight, NodeId, Time};
+use sim_core::{FaultStep, Highlight, NodeId, Span, Time};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
-const STARTED: &str = "started";
+/// A service needs some time after a fault, for example to connect again.
+const AFTERMATH: Span = Span::secs(3);
 
 #[derive(Default)]
 pub struct Progress {
@@ -24,6 +29,20 @@ pub struct Progress {
     pub(super) nodes: Vec<Past>,
     /// What the threads of each node did last.
     pub(super) threads: BTreeMap<NodeId, String>,
+    /// The further names of machines.
+    pub(super) hosts: Vec<(String, NodeId)>,
+    pub(super) rules: Rules,
+    pub(super) operator: Operator,
+    is_application: bool,
+    /// The node of the tests, and whether it has run their `first`.
+    pub(super) tester: Option<NodeId>,
+    is_prepared: bool,
+    faults: BTreeMap<FaultId, Fault>,
+    /// The log lines that faults wait for, by their places in the plan.
+    pub(super) awaited: BTreeMap<u32, Regex>,
+    /// The faults that can make a service unreachable, each with its end and in words.
+    disturbances: Vec<(FaultId, FaultKind, Time, String)>,
+    pub(super) settle: Span,
     pub(super) healed: Time,
     pub(super) has_faults: bool,
     /// The faults from this id on occur only after the start.
@@ -53,6 +72,9 @@ pub(super) struct Past {
     pub starts: u32,
     pub first_start: Option<Time>,
     pub was_ready: bool,
+    pub is_ready: bool,
+    /// The name of the version that its next start runs.
+    pub version: Option<String>,
     /// Whether its server has exited for good.
     pub stays_down: bool,
     /// The number of its commands that have succeeded.
@@ -70,12 +92,26 @@ pub(super) fn with<T>(work: impl FnOnce(&mut Progress) -> T) -> T {
 }
 
 /// Calls `simulate` with all that the machines and clients of this job share.
-pub(super) fn around(job: &Job<'_>, simulate: impl FnOnce() -> RunOutput) -> RunOutput {
+pub(super) fn around(job: &Job<'_>, simulate: impl FnOnce(&Job<'_>) -> RunOutput) -> RunOutput {
     sim_core::id::name_nodes_from(1);
     PROGRESS.set(Progress::new(job));
-    let mut output = run::around(job, &Servers, simulate);
+    let mut job = job.clone();
+    job.settings.nodes += u32::from(with(|it| it.tester.is_some()));
+    let mut output = run::around(&job, &Servers, || simulate(&job));
     PROGRESS.take().conclude(&mut output);
     output
+}
+
+fn awaited_lines(plan: &[PlannedFault]) -> Result<BTreeMap<u32, Regex>, String> {
+    let mut all = BTreeMap::new();
+    for (place, fault) in (0..).zip(plan) {
+        if let Some(text) = fault.on.as_ref().and_then(|on| on.event.strip_prefix("logs ")) {
+            let wrong =
+                |why| format!("in fault {}, {text:?} is no regular expression: {why}", fault.id);
+            all.insert(place, Regex::new(text).map_err(wrong)?);
+        }
+    }
+    Ok(all)
 }
 
 struct Servers;
@@ -93,9 +129,6 @@ impl Cluster for Servers {
     fn must_recover(&self) -> bool {
         true
     }
-    fn see_fault(&self, step: &FaultStep<'_>) {
-        with(|it| it.see_fault(step));
-    }
 }
 
 impl Progress {
@@ -110,7 +143,15 @@ impl Progress {
             }
             let roles = Roles::new(options, job.settings.nodes, clients)?;
             let nodes = roles.nodes.iter().map(|_| Past::default()).collect();
+            let services = groups::services(options);
+            services.label_nodes(job.settings.nodes);
             Ok(Progress {
+                hosts: groups::hosts(&services, job.settings.nodes),
+                is_application: services.is_application(),
+                tester: services.tester(job.settings.nodes),
+                faults: job.plan.strikes.iter().map(|it| (it.id, it.fault.clone())).collect(),
+                awaited: awaited_lines(&job.plan.strikes)?,
+                settle: job.settle.unwrap_or(run::RECOVERY),
                 installed,
                 roles,
                 nodes,
@@ -136,10 +177,48 @@ impl Progress {
 
     /// Whether clients may start. They do not wait for a server that a fault may hold up.
     pub fn is_open(&self) -> bool {
-        self.roles.nodes.iter().zip(&self.nodes).all(|(role, past)| {
-            (past.was_ready || role.at > Time::ZERO || self.has_faults)
-                && role.commands.get(past.commands).is_none_or(|(at, _)| at.is_some())
-        })
+        let mut all = self.roles.nodes.iter().zip(&self.nodes);
+        all.all(|(role, past)| past.was_ready || role.at > Time::ZERO || self.has_faults)
+            && self.have_commands_run()
+            && (self.is_prepared || self.tester.is_none())
+    }
+
+    /// Whether the commands without a time have succeeded.
+    pub(super) fn have_commands_run(&self) -> bool {
+        let mut all = self.roles.nodes.iter().zip(&self.nodes);
+        all.all(|(role, past)| role.commands.get(past.commands).is_none_or(|(at, _)| at.is_some()))
+    }
+
+    /// Whether the nodes that start by this time are ready now.
+    pub(super) fn are_all_ready(&self, by: Time) -> bool {
+        let mut all = self.roles.nodes.iter().zip(&self.nodes);
+        all.all(|(role, past)| past.is_ready || past.stays_down || role.at > by)
+            && !self.operator.is_upgrading()
+    }
+
+    pub(super) fn see_preparation(&mut self, at: Time) {
+        self.is_prepared = true;
+        if self.roles.clients.is_empty() {
+            self.see_success(at);
+        }
+    }
+
+    /// Our own lines stand in brackets.
+    pub(super) fn is_awaited(&self, fault: u32, line: &str) -> bool {
+        !(line.starts_with('(') && line.ends_with(')'))
+            && self.awaited.get(&fault).is_some_and(|it| it.is_match(line))
+    }
+
+    /// The fault that has most likely kept a service from answering since this time.
+    pub(super) fn disturbance_since(&self, start: Time) -> Option<String> {
+        let is_down = !self.are_all_ready(start);
+        let recent = self
+            .disturbances
+            .iter()
+            .filter(|(_, _, end, _)| is_down || start.since(*end) <= AFTERMATH);
+        let (id, .., words) =
+            recent.max_by_key(|(_, kind, end, _)| (*end >= start, kind.takes_down()))?;
+        Some(format!("fault {id} ({words})"))
     }
 
     /// Whether a random fault would hit the start. A drift keeps no cluster from forming, and often lasts a whole run.
@@ -156,7 +235,20 @@ impl Progress {
 
     pub fn see_fault(&mut self, step: &FaultStep<'_>) {
         self.active.retain(|id| *id != step.id);
+        self.faults.get(&step.id).into_iter().for_each(|fault| self.operator.see(step, fault));
+        if step.phase == FaultPhase::Heals
+            && let Some((_, _, end, _)) = self.disturbances.iter_mut().rfind(|it| it.0 == step.id)
+        {
+            *end = step.at;
+        }
         if step.phase == FaultPhase::Strikes {
+            if step.kind.disturbs() != Disturbs::Clock {
+                let end = if step.kind.lasts() { Time::NEVER } else { step.at };
+                self.disturbances.push((step.id, step.kind, end, step.words.to_owned()));
+            }
+            for node in step.hit.iter().filter(|node| !node.is_client() && step.kind.is_crash()) {
+                self.nodes[node.index()].is_ready = false;
+            }
             self.active.extend(step.kind.lasts().then_some(step.id));
             self.is_tested |= self.has_served;
             self.has_faults |= step.kind != FaultKind::ClockDrift;
@@ -172,100 +264,5 @@ impl Progress {
         for past in self.nodes.iter_mut().filter(|_| step.phase != FaultPhase::Idle) {
             past.is_disturbed = past.damage.is_some();
         }
-    }
-
-    /// Adds to the result what only the machines know.
-    pub fn conclude(self, RunOutput { outcome, trace, .. }: &mut RunOutput) {
-        if let Some(trace) = trace {
-            trace.is_of_servers = true;
-            let starts = (0..).map(NodeId).zip(&self.nodes);
-            trace.details.started =
-                starts.filter_map(|(node, past)| Some((node, past.first_start?))).collect();
-            for one in &self.highlights {
-                trace
-                    .highlights
-                    .insert(trace.highlights.partition_point(|it| it.at <= one.at), one.clone());
-            }
-        }
-        let is_hang = |one: &&mut Finding| {
-            one.verdict == Verdict::Broken
-                && [NODES_RECOVER.name, FINAL_READS].contains(&&*one.property)
-        };
-        for finding in outcome.findings.iter_mut().filter(is_hang) {
-            finding.why += self.threads_of_first(&finding.why);
-        }
-        if let Some(kind) = self.fatal_damage {
-            for finding in outcome.findings.iter_mut().filter(|one| one.property == "no-panic") {
-                (finding.promised, finding.beyond) = (false, vec![kind]);
-            }
-        }
-        if self.has_faults && !self.is_tested && self.has_served {
-            let is_vacuous =
-                |one: &&mut Finding| one.verdict == Verdict::Holds && one.property != "no-panic";
-            for finding in outcome.findings.iter_mut().filter(is_vacuous) {
-                (finding.verdict, finding.why) = (
-                    Verdict::NotJudged,
-                    "the faults were over before an operation succeeded".into(),
-                );
-            }
-        }
-        let Some(why) = self.given_up.clone().or(self.owed.clone()) else {
-            return self.notes().into_iter().for_each(|note| outcome.notes.add(note, None));
-        };
-        for finding in &mut outcome.findings {
-            let is_consequence = if finding.property == "no-panic" {
-                self.given_up.is_some()
-            } else {
-                !self.has_served
-            };
-            if finding.verdict != Verdict::Broken || is_consequence {
-                (finding.verdict, finding.why) =
-                    (Verdict::NotJudged, "the scenario did not run as written".into());
-                (finding.at, finding.step) = (None, None);
-            }
-        }
-        let (property, verdict) = (STARTED.into(), Verdict::Unknown);
-        outcome.findings.push(Finding {
-            property,
-            verdict,
-            promised: true,
-            why: format!("{why}{}", self.threads_of_first(&why)),
-            at: None,
-            step: None,
-            beyond: Vec::new(),
-        });
-    }
-
-    /// The threads of the first node that a sentence names outside of quotes and of its likely cause.
-    fn threads_of_first(&self, why: &str) -> &str {
-        let sentence = why.split(LIKELY_CAUSE).next().unwrap_or_default();
-        let mut words = sentence.split('`').step_by(2).flat_map(str::split_whitespace);
-        let found =
-            words.find_map(|word| self.threads.iter().find(|(node, _)| node.to_string() == word));
-        found.filter(|_| !sentence.contains("exited with code")).map_or("", |(_, threads)| threads)
-    }
-
-    /// What made the run gentler than its scenario looks.
-    fn notes(&self) -> Vec<&'static str> {
-        let Roles { nodes, clients, asked } = &self.roles;
-        let all = [
-            (
-                self.has_faults && !self.is_tested && self.has_served,
-                "a run was not judged, because its faults came too early; move them to a later time",
-            ),
-            (
-                self.epoch.is_none() && nodes.iter().any(|role| role.leads.is_some()),
-                "in a run, no log line matched `leads`",
-            ),
-            (
-                self.first_call.is_some_and(|at| at.0 > self.healed.0 / 2),
-                "in a run, the first operation started after half of `duration`",
-            ),
-            (
-                (1..asked.len()).contains(&clients.len()),
-                "each client keeps to one node, and some nodes had no client",
-            ),
-        ];
-        all.into_iter().filter_map(|(applies, note)| applies.then_some(note)).collect()
     }
 }

@@ -1,15 +1,18 @@
 //! What each machine of a run starts: the options, with their groups and placeholders resolved.
 
-use super::options::{Group, Options, SHELL, Texts};
-use super::placeholders::{Placeholders, name_of, nodes_named};
+use super::groups::{name_of, nodes_named};
+use super::options::{Group, OnExit, Options, SHELL, Texts};
+use super::placeholders::Placeholders;
+use super::steps::Steps;
 use native::HOME;
 use regex_lite::Regex;
 use sim_core::files::FileSystem;
 use sim_core::{NodeId, Span, Time};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
-/// The module that makes a client in Python short.
-const PYTHON_MODULE: &str = include_str!("../../client/splitbrain.py");
+/// The value of `ready` for a server that opens no port and writes no line.
+const AT_ONCE: &str = "at-once";
 
 #[derive(Default)]
 pub struct Roles {
@@ -17,10 +20,11 @@ pub struct Roles {
     pub clients: Vec<Start>,
     /// The nodes that clients ask.
     pub asked: Vec<NodeId>,
+    pub test: Option<Steps>,
 }
 
 /// A program as the scenario names it, with what it finds.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct Start {
     pub bin: String,
     pub args: Vec<String>,
@@ -31,6 +35,9 @@ pub struct Start {
 
 pub struct Role {
     pub server: Start,
+    pub versions: BTreeMap<String, Start>,
+    pub actions: Texts,
+    pub on_exit: OnExit,
     pub setup: Option<String>,
     pub at: Time,
     pub after: Vec<NodeId>,
@@ -64,11 +71,11 @@ impl Start {
     }
 }
 
-fn in_key<T>(key: &str, result: Result<T, String>) -> Result<T, String> {
+pub fn in_key<T>(key: &str, result: Result<T, String>) -> Result<T, String> {
     result.map_err(|why| format!("in `{key}`, {why}"))
 }
 
-fn pattern(text: &str, names: Placeholders<'_>) -> Result<Regex, String> {
+pub fn pattern(text: &str, names: Placeholders<'_>) -> Result<Regex, String> {
     let filled = names.fill(&text.replace("{epoch}", r"(?P<epoch>\d+)"))?;
     Regex::new(&filled).map_err(|why| format!("{text:?} is no regular expression: {why}"))
 }
@@ -85,7 +92,7 @@ fn arguments(texts: &[String], names: Placeholders<'_>) -> Result<Vec<String>, S
 }
 
 /// Later tables replace the entries of earlier ones.
-fn table(tables: &[&Texts], names: Placeholders<'_>) -> Result<Texts, String> {
+pub fn table(tables: &[&Texts], names: Placeholders<'_>) -> Result<Texts, String> {
     let mut all = Texts::new();
     for (name, text) in tables.iter().copied().flatten() {
         all.insert(name.strip_prefix("/data/").unwrap_or(name).to_owned(), names.fill(text)?);
@@ -94,6 +101,10 @@ fn table(tables: &[&Texts], names: Placeholders<'_>) -> Result<Texts, String> {
 }
 
 impl Role {
+    pub fn is_ready_at_once(&self) -> bool {
+        self.ready.as_ref().is_some_and(|pattern| pattern.as_str() == AT_ONCE)
+    }
+
     fn new(group: &Group, names: Placeholders<'_>) -> Result<Role, String> {
         let Placeholders { options, own, count, .. } = names;
         let either = |own: &Option<String>, common: &Option<String>| own.clone().or(common.clone());
@@ -102,8 +113,9 @@ impl Role {
             in_key(key, text.map(|text| pattern(&text, names)).transpose())
         };
         let server = Start {
-            bin: either(&group.bin, &options.bin)
-                .ok_or_else(|| format!("{} is in no group, and `bin` is missing", name_of(own)))?,
+            bin: either(&group.bin, &options.bin).ok_or_else(|| {
+                format!("{} is in no group, and `bin` is missing", name_of(own, options))
+            })?,
             args: in_key("args", arguments(group.args.as_ref().unwrap_or(&options.args), names))?,
             env: in_key("env", table(&[&options.env, &group.env], names))?,
             files: in_key("files", table(&[&options.files, &group.files], names))?,
@@ -129,8 +141,22 @@ impl Role {
                 commands.insert(place, (command.at, in_key("run", names.fill(&command.run))?));
             }
         }
+        let mut versions = BTreeMap::new();
+        for (name, version) in &options.versions {
+            let (key, mut start) = (format!("versions.{name}"), server.clone());
+            start.bin = version.bin.clone().unwrap_or(start.bin);
+            start.args = in_key(
+                &key,
+                version.args.as_ref().map_or(Ok(start.args), |args| arguments(args, names)),
+            )?;
+            start.env.extend(in_key(&key, table(&[&version.env], names))?);
+            versions.insert(name.clone(), start);
+        }
         Ok(Role {
             server,
+            versions,
+            actions: in_key("actions", table(&[&options.actions], names))?,
+            on_exit: group.on_exit.unwrap_or(options.on_exit),
             setup: in_key(
                 "setup",
                 either(&group.setup, &options.setup).map(|text| names.fill(&text)).transpose(),
@@ -161,7 +187,7 @@ impl Roles {
                 if let Some(other) = groups[node.index()].replace(name) {
                     return Err(format!(
                         "{} is in the groups {other:?} and {name:?}; keep one",
-                        name_of(node)
+                        name_of(node, options)
                     ));
                 }
             }
@@ -184,9 +210,11 @@ impl Roles {
                 bin,
                 args: in_key("client-args", arguments(&options.client_args, names))?,
                 env: in_key("client-env", table(&[&nodes, &options.client_env], names))?,
-                files: Texts::from([("splitbrain.py".into(), PYTHON_MODULE.into())]),
+                files: Texts::new(),
             });
         }
+        let names = Placeholders { options, count, own: NodeId(count), listed: &roles.asked };
+        roles.test = options.test.as_ref().map(|test| Steps::new(test, names)).transpose()?;
         Ok(roles)
     }
 }

@@ -1,6 +1,9 @@
 //! Runs the programs of a node, as systemd and an operator would: the setup, the server, and commands beside it.
 
-use super::computer::{Computer, Log, describe};
+mod orders;
+
+use super::computer::{Computer, describe, highlight};
+use super::log::Log;
 use super::options::{OnExit, Options};
 use super::process::{Ctx, Step, Stop};
 use super::progress::{self, Past};
@@ -24,7 +27,7 @@ const EXCUSE: Span = Span::secs(3);
 pub struct Supervisor {
     pub id: NodeId,
     role: Rc<Role>,
-    on_exit: OnExit,
+    orders: orders::Orders,
     has_journal: bool,
     has_one_processor: bool,
     /// The setup, and after it the server.
@@ -67,17 +70,12 @@ impl Task {
     }
 }
 
-fn highlight(kind: &'static str, text: String, ctx: &mut Ctx) {
-    ctx.log(format!("({text})"));
-    progress::with(|it| it.highlights.push(Highlight { at: ctx.now(), text, kind }));
-}
-
 impl Supervisor {
     pub fn new(options: &Options, ctx: &mut Ctx) -> Supervisor {
         let role = progress::with(|it| it.roles.nodes[ctx.id().index()].clone());
         let supervisor = Supervisor {
             id: ctx.id(),
-            on_exit: options.on_exit,
+            orders: Default::default(),
             has_journal: options.journal != Some(false),
             has_one_processor: options.processors == Some(1),
             service: Task { start: role.at, ..Task::default() },
@@ -100,6 +98,7 @@ impl Supervisor {
     }
 
     pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Step {
+        self.obey(computer, ctx)?;
         let turn = computer.turn(ctx);
         // A server reads its files while it starts.
         let finds_damage = self.past(|past| {
@@ -111,8 +110,12 @@ impl Supervisor {
         let serves = self.service.job.is_some() && self.past(|past| past.is_set_up);
         for (job, bytes) in &turn.logs {
             let is_service = Some(*job) == self.service.job;
-            let lines =
-                if is_service { &mut self.service } else { &mut self.command }.log.add(bytes, ctx);
+            let lines = match self.orders.actions.get_mut(job) {
+                Some((_, log)) => log.add(bytes, ctx),
+                None => if is_service { &mut self.service } else { &mut self.command }
+                    .log
+                    .add(bytes, ctx),
+            };
             lines
                 .iter()
                 .filter(|_| is_service && serves && turn.end.is_none())
@@ -121,11 +124,16 @@ impl Supervisor {
         if let Some(end) = &turn.end {
             return Err(self.stop(end, self.is_starting(ctx)));
         }
-        self.is_ready |= serves && turn.has_listened && self.role.ready.is_none();
+        let has_begun =
+            (turn.has_listened || computer.has_reported_setup) && self.role.on_exit != OnExit::Done;
+        self.is_ready |=
+            serves && (has_begun && self.role.ready.is_none() || self.role.is_ready_at_once());
+        self.is_ready &= self.orders.kill_at.is_none();
         self.past(|past| past.was_ready |= self.is_ready);
         // A service that may exit is not always ready.
         self.has_recovered |= self.is_ready
-            && ctx.now() >= progress::with(|it| it.healed).max(self.service.start + START);
+            && ctx.true_now() >= progress::with(|it| it.healed)
+            && ctx.now() >= self.service.start + START;
         if self.role.follows.is_none() && progress::with(|it| it.epoch > self.epoch) {
             self.step_down(ctx);
         }
@@ -133,9 +141,11 @@ impl Supervisor {
             match Some(*job) == self.service.job {
                 true if serves => self.server_ended(end, ctx)?,
                 true => self.setup_ended(end, computer, ctx)?,
-                false => self.command_ended(end, ctx),
+                false if Some(*job) == self.command.job => self.command_ended(end, ctx),
+                false => self.action_ended(*job, end, ctx)?,
             }
         }
+        self.past(|past| past.is_ready = self.is_ready);
         let next = self
             .start_service(computer, ctx)?
             .min(self.start_command(computer, ctx)?)
@@ -149,7 +159,7 @@ impl Supervisor {
         if highlight.as_ref().is_some_and(|pattern| pattern.is_match(line)) {
             let text = format!("{} | {}", self.id, printable(&logs::message(line), 300));
             progress::with(|it| {
-                it.highlights.push(Highlight { at: ctx.now(), text, kind: "log lines" })
+                it.highlights.push(Highlight { at: ctx.true_now(), text, kind: "log lines" })
             });
         }
         self.is_ready =
@@ -186,7 +196,7 @@ impl Supervisor {
     /// Starts the setup or the server if it is due. Returns when it needs the next step.
     fn start_service(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Result<Time, Stop> {
         match () {
-            () if self.service.job.is_some() || self.past(|past| past.stays_down) => {
+            () if self.service.job.is_some() || !self.is_up() => {
                 return Ok(Time::NEVER);
             }
             () if self.service.start > ctx.now() => return Ok(self.service.start),
@@ -207,7 +217,9 @@ impl Supervisor {
             }
         }
         self.past(|past| (past.is_set_up, past.starts) = (true, past.starts + 1));
-        self.past(|past| _ = past.first_start.get_or_insert(ctx.now()));
+        self.past(|past| _ = past.first_start.get_or_insert(ctx.true_now()));
+        let server =
+            self.past(|past| self.role.versions.get(past.version.as_ref()?)).unwrap_or(server);
         self.service.begin(computer.spawn(server, false)?, ctx.now());
         Ok(ctx.now())
     }
@@ -230,7 +242,7 @@ impl Supervisor {
     fn watch_start(&self, ctx: &Ctx) -> Result<Time, Stop> {
         match progress::with(|it| (!it.has_faults && !it.is_open()).then_some(it.healed)) {
             Some(end) if ctx.now() < end => Ok(end),
-            Some(_) if self.awaited().is_none() => {
+            Some(_) if self.awaited().is_none() && self.role.on_exit != OnExit::Done => {
                 self.owed().map_or(Ok(Time::NEVER), |why| Err(why.into()))
             }
             _ => Ok(Time::NEVER),
@@ -285,17 +297,31 @@ impl Supervisor {
 
     fn server_ended(&mut self, end: &End, ctx: &mut Ctx) -> Step {
         let is_starting = self.is_starting(ctx);
-        self.service.finish(end, ctx);
+        let has_succeeded = self.service.finish(end, ctx);
+        if self.orders.kill_at.take().is_some() {
+            (self.service.start, self.service.failure) = (ctx.now(), None);
+            highlight("exits of servers", format!("{} has stopped", self.id), ctx);
+            self.step_down(ctx);
+            return Ok(());
+        }
+        let is_job = self.role.on_exit == OnExit::Done;
+        if is_job && has_succeeded {
+            self.past(|past| (past.stays_down, past.was_ready) = (true, true));
+            return Ok(());
+        }
+        let is_starting = if is_job { matches!(end, End::Exited(126 | 127)) } else { is_starting };
         // To stop is a correct answer to a full or damaged disk.
         let is_excused = self.excused_until.take().is_some_and(|until| ctx.now() <= until);
         if !is_excused
-            && (self.on_exit == OnExit::Fail || is_starting && self.on_exit != OnExit::Restart)
+            && (is_job
+                || self.role.on_exit == OnExit::Fail
+                || is_starting && self.role.on_exit != OnExit::Restart)
         {
             let damage = self.past(|past| past.damage);
             progress::with(|it| it.fatal_damage = damage);
             return Err(self.stop(end, is_starting));
         }
-        let stays_down = self.on_exit == OnExit::StayDown && !is_excused;
+        let stays_down = self.role.on_exit == OnExit::StayDown && !is_excused;
         self.past(|past| past.stays_down = stays_down);
         let then = if stays_down { "stayed down" } else { "started again" };
         let cause = if is_excused { " after a fault of the disk" } else { "" };
@@ -312,10 +338,18 @@ impl Supervisor {
         Ok(())
     }
 
+    /// Whether its server should run.
+    pub fn is_up(&self) -> bool {
+        !self.past(|past| past.stays_down)
+            && progress::with(|it| it.operator.stop(self.id).is_none())
+    }
+
     /// That it was ready once, and is not now. A server in a new role may serve without the line of `ready`.
     pub fn unready(&self) -> Option<String> {
-        let has_served = run::with(|run| run.recovery.recovered.contains(&self.id));
-        let is_due = self.past(|past| past.was_ready && !past.stays_down) && !self.has_recovered;
+        let has_served = self.role.ready.is_some()
+            && self.orders.kill_at.is_none()
+            && run::with(|run| run.recovery.recovered.contains(&self.id));
+        let is_due = self.past(|past| past.was_ready) && self.is_up() && !self.has_recovered;
         (is_due && !self.is_ready && !has_served)
             .then(|| format!("{} did not become ready again", self.id))
     }
@@ -325,7 +359,11 @@ impl Supervisor {
         let (is_set_up, was_ready, done) =
             self.past(|past| (past.is_set_up, past.was_ready, past.commands));
         let (id, has_run) = (self.id, |task: &Task| task.job.is_some() || task.failure.is_some());
-        if was_ready {
+        if self.role.on_exit == OnExit::Done && is_set_up && self.is_up() {
+            return Some(format!("the job of {id} {}", self.service.state()));
+        } else if was_ready && progress::with(|it| it.operator.upgrade(id).is_some()) {
+            return Some(format!("the upgrade of {id} has not ended"));
+        } else if was_ready {
             let command = quoted(self.role.commands.get(done)?.1.trim());
             let state = if has_run(&self.command) {
                 self.command.state()
@@ -346,7 +384,8 @@ impl Supervisor {
             }
             (_, Some(_)) => format!("{id} wrote no line that matches `ready`{output}"),
             (_, None) => format!(
-                "{id} opened no port for other machines. It must listen on {{ip}} or 0.0.0.0{output}"
+                "{id} opened no port for other machines. It must listen on {{ip}} or 0.0.0.0. For a worker, write \
+                 ready = \"at-once\"{output}"
             ),
         })
     }

@@ -478,7 +478,7 @@ fn survives(mut promises: Vec<Promise>, of_service: &[ServicePromise]) -> Vec<Fa
     let conditional = of_service.iter().filter(|promise| !promise.except.is_empty());
     let conditional: Vec<&str> = conditional.map(|promise| promise.property).collect();
     promises.retain(|promise| !conditional.contains(&promise.property));
-    let all = FaultKind::ALL.into_iter();
+    let all = FaultKind::every().filter(|kind| !kind.is_for_servers() || !promises.is_empty());
     all.filter(|kind| promises.iter().all(|promise| promise.under.contains(kind))).collect()
 }
 

@@ -4,9 +4,9 @@ use super::Description;
 use crate::catalogue::additions;
 use crate::protocol::{External, Protocol};
 use crate::run::{Job, Options, RunOutput, Simulate};
-use sim_core::Time;
 use sim_core::fault::FaultKind;
 use sim_core::trace::Trace;
+use sim_core::{NodeId, Time};
 
 type Around = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool, Simulate) -> RunOutput;
 
@@ -39,6 +39,57 @@ pub struct Adapter {
     pub under_disk_faults: fn(&Options) -> Options,
     /// If the options must name a program: a scenario to start from, and then its programs. Each has its file name.
     pub first_files: &'static [(&'static str, &'static str)],
+    /// For real servers: what their options name. They take further faults, and can state rules of their own.
+    pub services: Option<fn(&Options) -> Services>,
+}
+
+/// What the options of real servers mean for the rest of a scenario.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+#[doc(hidden)]
+pub struct Services {
+    /// The number of nodes that they need. 0 if they do not say it.
+    pub nodes: u32,
+    /// The nodes of each group.
+    pub groups: Vec<(String, Vec<NodeId>)>,
+    /// The nodes that have the name of their service.
+    pub labels: Vec<(NodeId, String)>,
+    /// The nodes that cannot lead.
+    pub never_lead: Vec<NodeId>,
+    /// Whether a further node runs tests.
+    pub has_tests: bool,
+    /// Whether there is a program for clients.
+    pub has_client: bool,
+    /// The names that the faults `upgrade` and `command` can use.
+    pub versions: Vec<String>,
+    pub actions: Vec<String>,
+}
+
+impl Services {
+    /// The name of the node that runs tests.
+    pub const TESTER: &str = "test";
+
+    /// Empty unless the protocol runs real servers.
+    pub fn of(entry: &dyn crate::Entry, options: &Options) -> Services {
+        entry.adapter().services.map(|of| of(options)).unwrap_or_default()
+    }
+
+    /// Whether it has tests or named services. No service may then be missing at the end.
+    pub fn is_application(&self) -> bool {
+        self.has_tests || !self.labels.is_empty()
+    }
+
+    /// The node that runs tests beside this many others.
+    pub fn tester(&self, nodes: u32) -> Option<NodeId> {
+        self.has_tests.then_some(NodeId(nodes))
+    }
+
+    /// Lets this thread print nodes with their names.
+    pub fn label_nodes(&self, nodes: u32) {
+        let mut labels = self.labels.clone();
+        labels.extend(self.tester(nodes).map(|node| (node, Services::TESTER.to_owned())));
+        sim_core::id::label_nodes(labels);
+    }
 }
 
 /// The faults with this id or a higher one are random. The others are written in the scenario.
@@ -68,6 +119,7 @@ impl Default for Adapter {
             takes_only_named_faults: false,
             under_disk_faults: Options::clone,
             first_files: &[],
+            services: None,
         }
     }
 }

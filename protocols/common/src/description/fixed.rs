@@ -83,6 +83,15 @@ impl Fixed {
     }
 
     pub fn refuses(&self, kind: FaultKind, is_foreign: bool) -> Option<&'static str> {
+        if kind.is_for_servers() && self.adapter.services.is_none() {
+            return Some(match kind.general() {
+                FaultKind::Crash => {
+                    "it is for real servers; the nearest fault is `crash` with disk = \"kept\""
+                }
+                FaultKind::Pause => "it is for real servers; the nearest fault is `pause`",
+                _ => "it is for real servers",
+            });
+        }
         let twins = (is_foreign && kind == FaultKind::Twins).then_some(NO_TWINS);
         (self.adapter.refuses)(kind).or(twins)
     }

@@ -123,7 +123,10 @@ impl<'v> Speaker<'v> {
                 quoted(&jump(leap.unwrap_or(Leap { from: by, to: by })))
             }
             ArgumentValue::Drift(ppm) => ppm.to_string(),
-            ArgumentValue::Lie(name) => return Ok(name.as_deref().map(quoted)),
+            ArgumentValue::Action(name) => quoted(name),
+            ArgumentValue::Lie(name) | ArgumentValue::Version(name) => {
+                return Ok(name.as_deref().map(quoted));
+            }
         }))
     }
 }

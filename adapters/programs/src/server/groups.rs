@@ -1,0 +1,153 @@
+//! Which nodes a service has, and what they are called.
+
+use super::options::Options;
+use crate::workload::MOST_NODES;
+use common::Services;
+use sim_core::NodeId;
+
+/// The name of the version with which a node has started.
+pub const ORIGINAL: &str = "original";
+
+/// They already mean something as a target or a host.
+const RESERVED: &str = "all rest random clients majority minority doer leader a-follower followers candidate localhost";
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split([' ', ',']).filter(|word| !word.is_empty())
+}
+
+fn numbered(name: &str, count: u32) -> Result<Vec<NodeId>, String> {
+    match name.strip_prefix('n').and_then(|number| number.parse::<u32>().ok()) {
+        _ if name == "all" => Ok((0..count).map(NodeId).collect()),
+        Some(number @ 1..) if number <= count => Ok(vec![NodeId(number - 1)]),
+        Some(1..) => Err(format!("there is no node {name}; the last one is n{count}")),
+        _ => Err(format!(
+            "there is no node or group {name:?}; write the name of a group, or n1, n2, and so on"
+        )),
+    }
+}
+
+/// The nodes of the groups with a `count`, each with its group and its name. They get the lowest free numbers.
+fn counted(options: &Options) -> Vec<(NodeId, &str, String)> {
+    let fixed = options.groups.values().flat_map(|group| &group.nodes).flat_map(|text| words(text));
+    let taken = Vec::from_iter(fixed.flat_map(|name| numbered(name, MOST_NODES)).flatten());
+    let (mut free, mut all) = ((0..).map(NodeId).filter(|node| !taken.contains(node)), Vec::new());
+    for (name, group) in options.groups.iter().filter(|(_, group)| group.nodes.is_none()) {
+        let count = group.count.unwrap_or(1);
+        for (number, node) in (1..=count.min(MOST_NODES)).zip(&mut free) {
+            all.push((
+                node,
+                name.as_str(),
+                if count == 1 { name.clone() } else { format!("{name}-{number}") },
+            ));
+        }
+    }
+    all
+}
+
+/// The name of a node or client, whichever protocol ran last.
+pub fn name_of(id: NodeId, options: &Options) -> String {
+    let plain = || format!("{}{}", if id.is_client() { 'c' } else { 'n' }, id.index() + 1);
+    counted(options)
+        .into_iter()
+        .find(|(node, ..)| *node == id)
+        .map_or_else(plain, |(.., name)| name)
+}
+
+/// The nodes that these names of nodes and groups stand for.
+pub fn nodes_named(names: &str, options: &Options, count: u32) -> Result<Vec<NodeId>, String> {
+    let (counted, mut nodes) = (counted(options), Vec::new());
+    for name in words(names) {
+        let before = nodes.len();
+        nodes.extend(
+            counted.iter().filter(|(_, group, own)| *group == name || own == name).map(|it| it.0),
+        );
+        if nodes.len() == before {
+            for name in words(
+                options.groups.get(name).and_then(|group| group.nodes.as_deref()).unwrap_or(name),
+            ) {
+                nodes.extend(numbered(name, count)?);
+            }
+        }
+    }
+    nodes.sort();
+    nodes.dedup();
+    match nodes.last() {
+        None => Err("it names no node; write names such as \"n1 n2\"".into()),
+        Some(last) if last.0 >= count => Err(format!("the groups need more than {count} nodes")),
+        Some(_) => Ok(nodes),
+    }
+}
+
+pub fn check(options: &Options) -> Result<(), String> {
+    for (name, group) in &options.groups {
+        let is_letter = |letter: char| {
+            letter.is_ascii_lowercase() || letter.is_ascii_digit() || "-_".contains(letter)
+        };
+        let is_node =
+            name.strip_prefix(['n', 'c']).is_some_and(|number| number.parse::<u32>().is_ok());
+        let why = match (&group.nodes, group.count) {
+            _ if name == Services::TESTER && options.test.is_some() => {
+                "has the name of the tests; choose another"
+            }
+            (Some(_), None) => continue,
+            (Some(_), Some(_)) => "has both `nodes` and `count`; keep one",
+            (_, Some(count)) if !(1..=MOST_NODES).contains(&count) => {
+                "needs a `count` from 1 to 100"
+            }
+            _ if !name.starts_with(char::is_lowercase)
+                || !name.chars().all(is_letter)
+                || name.len() > 40 =>
+            {
+                "is no host name; start with a letter, and use at most 40 small letters, digits and hyphens"
+            }
+            _ if is_node || words(RESERVED).any(|word| word == name) => {
+                "has a name with another meaning; rename it"
+            }
+            _ => continue,
+        };
+        return Err(format!("the group {name:?} {why}"));
+    }
+    match counted(options)
+        .iter()
+        .find(|(_, group, own)| own != group && options.groups.contains_key(own))
+    {
+        Some((_, group, own)) => {
+            Err(format!("{own:?} is a group, and also a node of {group:?}; rename one"))
+        }
+        None => Ok(()),
+    }
+}
+
+/// What the rest of a scenario needs to know.
+pub fn services(options: &Options) -> Services {
+    let mut all = Services::default();
+    // The size of a group of all nodes is not known here.
+    for (name, group) in
+        options.groups.iter().filter(|(_, group)| group.nodes.as_deref() != Some("all"))
+    {
+        let nodes = nodes_named(name, options, MOST_NODES).unwrap_or_default();
+        all.nodes = nodes.last().map_or(0, |last| last.0 + 1).max(all.nodes);
+        if group.leads.as_ref().or(options.leads.as_ref()).is_none_or(String::is_empty) {
+            all.never_lead.extend(&nodes);
+        }
+        all.groups.push((name.clone(), nodes));
+    }
+    all.labels = counted(options).into_iter().map(|(node, _, name)| (node, name)).collect();
+    (all.has_tests, all.has_client) = (options.test.is_some(), options.client.is_some());
+    all.versions = options.versions.keys().cloned().chain([ORIGINAL.into()]).collect();
+    all.actions = options.actions.keys().cloned().collect();
+    all
+}
+
+/// The further names of the machines.
+pub fn hosts(services: &Services, count: u32) -> Vec<(String, NodeId)> {
+    let mut all = Vec::from_iter(services.labels.iter().map(|(node, name)| (name.clone(), *node)));
+    for (name, nodes) in &services.groups {
+        let is_free = numbered(name, count).is_err() && !name.contains(char::is_whitespace);
+        if is_free && all.iter().all(|(other, _)| other != name) {
+            all.extend(nodes.iter().map(|node| (name.clone(), *node)));
+        }
+    }
+    all.extend(services.tester(count).map(|node| (Services::TESTER.into(), node)));
+    all
+}

@@ -1,0 +1,131 @@
+//! The output of one program, and the part of it that reports quote.
+
+use super::process::Ctx;
+use super::rules::Values;
+use crate::json::printable;
+use crate::launch::output::{Lines, is_reason};
+use sim_core::logs::{self, Weight};
+use std::collections::{BTreeMap, VecDeque};
+
+/// The most characters of a log line, and of one in the last output.
+const LOGGED: usize = 4_000;
+const QUOTED: usize = 300;
+/// The number of lines that the last output has of the end, and of the beginning or from the reason of a crash on.
+const LAST_LINES: usize = 8;
+const FIRST_LINES: usize = 3;
+/// The number of other lines that are kept to look for errors, and of the errors that are quoted from each end.
+const KEPT: usize = 1_000;
+const ERRORS: usize = 2;
+
+/// What libraries write if they cannot reach a service, in small letters.
+const OUTAGES: &str = "connection refused|econnrefused|connection reset|econnreset|timed out|fetch failed|\
+    failed to connect|closed connection|closed the connection|empty reply|broken pipe|service unavailable|\
+    deadline exceeded|timeouterror";
+
+#[derive(Default)]
+pub struct Log {
+    lines: Lines,
+    count: usize,
+    /// The kept lines, with their numbers. A wrong option comes before the usage, and a panic before the stacks.
+    first: Vec<(usize, String)>,
+    last: VecDeque<(usize, String)>,
+}
+
+impl Log {
+    /// Adds the lines that these bytes finish to the trace, and returns them.
+    pub fn add(&mut self, bytes: &[u8], ctx: &mut Ctx) -> Vec<String> {
+        let lines = self.lines.add(bytes).unwrap_or_default();
+        let lines =
+            Vec::from_iter(lines.iter().map(|line| printable(&without_colours(line), LOGGED)));
+        for line in &lines {
+            self.count += 1;
+            ctx.log(line.clone());
+            // The stack of Java or Node.js would push its cause out.
+            if line.trim_start().starts_with("at ") {
+                continue;
+            }
+            if is_reason(line) || line.contains("panicked at ") {
+                self.first.clear();
+            }
+            self.first.extend((self.first.len() < FIRST_LINES).then(|| (self.count, line.clone())));
+            self.last.push_back((self.count, line.clone()));
+            self.last.drain(..self.last.len().saturating_sub(KEPT));
+        }
+        lines
+    }
+
+    /// The end of a sentence about the program.
+    pub fn last_output(&self) -> String {
+        self.quote(FIRST_LINES)
+    }
+
+    /// The same for a test, which ends with its summary.
+    pub fn output_of_test(&self) -> String {
+        self.quote(LAST_LINES)
+    }
+
+    /// The words with which it last said that it could not reach a service.
+    pub fn sign_of_outage(&self) -> Option<&str> {
+        self.last.iter().rev().find_map(|(_, line)| {
+            let small = line.to_ascii_lowercase();
+            OUTAGES.split('|').find_map(|sign| Some(&line[small.find(sign)?..][..sign.len()]))
+        })
+    }
+
+    /// The ids in its errors and in its last line, each with the word before it.
+    pub fn values(&self) -> Values {
+        let errors = self.last.iter().rev().filter(|(_, line)| logs::weight(line) == Weight::Error);
+        let mut all = Values::new();
+        for (_, line) in errors.take(ERRORS).chain(self.last.back()) {
+            let words = line.split(|it: char| !it.is_alphanumeric() && !"-_.".contains(it));
+            let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
+            let pairs =
+                words.windows(2).filter(|pair| pair[1].contains(|it: char| it.is_ascii_digit()));
+            all.extend(
+                pairs
+                    .take(2)
+                    .map(|pair| (pair[0].to_owned(), pair[1].trim_end_matches('.').to_owned())),
+            );
+        }
+        all
+    }
+
+    fn quote(&self, beside_errors: usize) -> String {
+        if self.last.is_empty() {
+            return ". It wrote nothing".into();
+        }
+        let errors = Vec::from_iter(
+            self.last.iter().filter(|(_, line)| logs::weight(line) == Weight::Error),
+        );
+        // Beside an error, the beginning is only a banner.
+        let first = self
+            .first
+            .iter()
+            .filter(|_| errors.is_empty() || self.first[0].0 > 1 || errors[0].0 == 1);
+        let last =
+            self.last.iter().rev().take(if errors.is_empty() { LAST_LINES } else { beside_errors });
+        let errors = errors.iter().take(ERRORS).chain(errors.iter().rev().take(ERRORS)).copied();
+        let (mut text, mut next) = (". Its output:".to_owned(), 1);
+        for (number, line) in BTreeMap::from_iter(
+            first.chain(errors).chain(last).map(|(number, line)| (number, line)),
+        ) {
+            // Fingerprints leave out what stands in backticks.
+            let gap = if *number == next { "" } else { "… " };
+            text +=
+                &format!("\n`{gap}{}`", printable(&logs::message(line), QUOTED).replace('`', "'"));
+            next = number + 1;
+        }
+        text
+    }
+}
+
+fn without_colours(line: &str) -> String {
+    let mut parts = line.split("\x1b[");
+    let start = parts.next().unwrap_or_default().to_owned();
+    parts.fold(start, |text, part| {
+        text + part
+            .trim_start_matches(|c: char| c.is_ascii_digit() || c == ';')
+            .strip_prefix('m')
+            .unwrap_or(part)
+    })
+}

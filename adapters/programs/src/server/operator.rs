@@ -1,0 +1,74 @@
+//! The faults of daily operation: what each node has been ordered to do. Its supervisor carries that out.
+
+use sim_core::fault::{Fault, FaultId};
+use sim_core::observe::FaultPhase;
+use sim_core::{FaultStep, NodeId, SpanRange};
+use std::collections::VecDeque;
+
+/// The time between SIGTERM and SIGKILL, as in Docker.
+const GRACE: SpanRange = SpanRange::millis(10_000, 10_000);
+
+#[derive(Default)]
+pub struct Operator {
+    stops: Vec<(FaultId, NodeId, SpanRange)>,
+    freezes: Vec<(FaultId, NodeId)>,
+    actions: Vec<(NodeId, String)>,
+    upgrades: Vec<Upgrade>,
+}
+
+pub struct Upgrade {
+    /// The nodes that are left. It is the turn of the first one.
+    pub nodes: VecDeque<NodeId>,
+    pub to: Option<String>,
+    pub grace: SpanRange,
+    /// How often that node had started when its turn began.
+    pub starts: Option<u32>,
+}
+
+impl Operator {
+    pub fn see(&mut self, step: &FaultStep<'_>, fault: &Fault) {
+        let strikes = step.phase == FaultPhase::Strikes;
+        // A crash ends what was done to the old processes.
+        let lasts = |id, node| {
+            id != step.id && !(strikes && step.kind.is_crash() && step.hit.contains(&node))
+        };
+        self.stops.retain(|(id, node, _)| lasts(*id, *node));
+        self.freezes.retain(|(id, node)| lasts(*id, *node));
+        let hit = step.hit.iter().copied();
+        match fault {
+            _ if !strikes => {}
+            Fault::Stop { grace, .. } => {
+                self.stops.extend(hit.map(|node| (step.id, node, grace.unwrap_or(GRACE))))
+            }
+            Fault::Freeze { .. } => self.freezes.extend(hit.map(|node| (step.id, node))),
+            Fault::Command { run, .. } => self.actions.extend(hit.map(|node| (node, run.clone()))),
+            Fault::Upgrade { to, grace, .. } => {
+                let (to, grace) = (to.clone(), grace.unwrap_or(GRACE));
+                self.upgrades.push(Upgrade { nodes: hit.collect(), to, grace, starts: None });
+            }
+            _ => {}
+        }
+    }
+
+    /// If the server of a node must be down: the time that it gets to exit.
+    pub fn stop(&self, node: NodeId) -> Option<SpanRange> {
+        self.stops.iter().find(|stop| stop.1 == node).map(|stop| stop.2)
+    }
+
+    pub fn is_frozen(&self, node: NodeId) -> bool {
+        self.freezes.iter().any(|freeze| freeze.1 == node)
+    }
+
+    pub fn next_action(&mut self, node: NodeId) -> Option<String> {
+        Some(self.actions.remove(self.actions.iter().position(|action| action.0 == node)?).1)
+    }
+
+    /// The oldest upgrade that a node has not finished.
+    pub fn upgrade(&mut self, node: NodeId) -> Option<&mut Upgrade> {
+        self.upgrades.iter_mut().find(|upgrade| upgrade.nodes.contains(&node))
+    }
+
+    pub fn is_upgrading(&self) -> bool {
+        self.upgrades.iter().any(|upgrade| !upgrade.nodes.is_empty())
+    }
+}

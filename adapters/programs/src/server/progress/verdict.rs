@@ -1,0 +1,121 @@
+//! Completes the result of a run with what only the machines know.
+
+use super::Progress;
+use crate::server::roles::Roles;
+use crate::workload::{FINAL_READS, NODES_RECOVER};
+use common::RunOutput;
+use sim_core::NodeId;
+use sim_core::outcome::{Finding, LIKELY_CAUSE, Verdict};
+
+/// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
+const STARTED: &str = "started";
+
+impl Progress {
+    pub fn conclude(mut self, RunOutput { outcome, trace, .. }: &mut RunOutput) {
+        outcome.nodes -= u32::from(self.tester.is_some());
+        if self.is_application && self.roles.clients.is_empty() {
+            outcome
+                .findings
+                .retain(|one| ["no-panic", NODES_RECOVER.name].contains(&&*one.property));
+        }
+        std::mem::take(&mut self.rules).report(outcome, trace.as_mut());
+        if let Some(trace) = trace {
+            (trace.is_of_servers, trace.details.tester) = (true, self.tester);
+            let starts = (0..).map(NodeId).zip(&self.nodes);
+            trace.details.started =
+                starts.filter_map(|(node, past)| Some((node, past.first_start?))).collect();
+            for one in &self.highlights {
+                trace
+                    .highlights
+                    .insert(trace.highlights.partition_point(|it| it.at <= one.at), one.clone());
+            }
+        }
+        let is_hang = |one: &&mut Finding| {
+            one.verdict == Verdict::Broken
+                && [NODES_RECOVER.name, FINAL_READS].contains(&&*one.property)
+        };
+        for finding in outcome.findings.iter_mut().filter(is_hang) {
+            finding.why += self.threads_of_first(&finding.why);
+        }
+        if let Some(kind) = self.fatal_damage {
+            for finding in outcome.findings.iter_mut().filter(|one| one.property == "no-panic") {
+                (finding.promised, finding.beyond) = (false, vec![kind]);
+            }
+        }
+        if self.has_faults && !self.is_tested && self.has_served {
+            let is_vacuous =
+                |one: &&mut Finding| one.verdict == Verdict::Holds && one.property != "no-panic";
+            for finding in outcome.findings.iter_mut().filter(is_vacuous) {
+                (finding.verdict, finding.why) = (
+                    Verdict::NotJudged,
+                    "the faults were over before an operation succeeded".into(),
+                );
+            }
+        }
+        // The exit of a server has ended the run before the tests.
+        let has_crashed =
+            outcome.finding("no-panic").is_some_and(|one| one.verdict == Verdict::Broken);
+        let owed = self.owed.clone().filter(|_| !(has_crashed && self.is_application));
+        let Some(why) = self.given_up.clone().or(owed) else {
+            return self.notes().into_iter().for_each(|note| outcome.notes.add(note, None));
+        };
+        for finding in &mut outcome.findings {
+            let is_consequence = if finding.property == "no-panic" {
+                self.given_up.is_some()
+            } else {
+                !self.has_served && outcome.rules.iter().all(|(name, _)| *name != finding.property)
+            };
+            if finding.verdict != Verdict::Broken || is_consequence {
+                (finding.verdict, finding.why) =
+                    (Verdict::NotJudged, "the scenario did not run as written".into());
+                (finding.at, finding.step) = (None, None);
+            }
+        }
+        let (property, verdict) = (STARTED.into(), Verdict::Unknown);
+        outcome.findings.push(Finding {
+            property,
+            verdict,
+            promised: true,
+            why: format!("{why}{}", self.threads_of_first(&why)),
+            at: None,
+            step: None,
+            beyond: Vec::new(),
+        });
+    }
+
+    /// The threads of the first node that a sentence names outside of quotes and of its likely cause.
+    fn threads_of_first(&self, why: &str) -> &str {
+        let sentence = why.split(LIKELY_CAUSE).next().unwrap_or_default();
+        let mut words = sentence.split('`').step_by(2).flat_map(str::split_whitespace);
+        let found = words.find_map(|word| {
+            self.threads
+                .iter()
+                .find(|(node, _)| node.to_string() == word && self.tester != Some(**node))
+        });
+        found.filter(|_| !sentence.contains("exited with code")).map_or("", |(_, threads)| threads)
+    }
+
+    /// What made the run gentler than its scenario looks.
+    fn notes(&self) -> Vec<&'static str> {
+        let Roles { nodes, clients, asked, .. } = &self.roles;
+        let all = [
+            (
+                self.has_faults && !self.is_tested && self.has_served,
+                "a run was not judged, because its faults came too early; move them to a later time",
+            ),
+            (
+                self.epoch.is_none() && nodes.iter().any(|role| role.leads.is_some()),
+                "in a run, no log line matched `leads`",
+            ),
+            (
+                self.first_call.is_some_and(|at| at.0 > self.healed.0 / 2),
+                "in a run, the first operation started after half of `duration`",
+            ),
+            (
+                (1..asked.len()).contains(&clients.len()),
+                "each client keeps to one node, and some nodes had no client",
+            ),
+        ];
+        all.into_iter().filter_map(|(applies, note)| applies.then_some(note)).collect()
+    }
+}

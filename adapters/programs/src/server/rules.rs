@@ -1,0 +1,336 @@
+//! The rules that programs report as lines of JSON, in the format of the Antithesis SDKs, and the results of tests.
+
+use crate::json::printable;
+use native::LONGEST_RULE;
+use serde::Deserialize;
+use serde_json::Value;
+use sim_core::outcome::{Finding, Outcome, Rule, RuleKind, Verdict};
+use sim_core::trace::Trace;
+use sim_core::{NodeId, Time};
+use std::collections::BTreeMap;
+
+/// The most rules of a run. Beyond it, as many violated ones are kept.
+const MOST_RULES: usize = 1_000;
+/// The most characters of a message or a file name, and of details.
+const LONGEST_NAME: usize = 200;
+const LONGEST_DETAILS: usize = 600;
+/// The most values of a violation that its story looks for in the logs.
+const MOST_VALUES: usize = 8;
+
+/// Values, each with its key.
+pub type Values = Vec<(String, String)>;
+
+#[derive(Default)]
+pub struct Rules {
+    by_name: BTreeMap<String, State>,
+    /// Whether a program has reported that the system is set up.
+    pub is_set_up: bool,
+}
+
+struct State {
+    rule: Rule,
+    is_reached: bool,
+    is_met: bool,
+    /// The first one.
+    violation: Option<(Time, String, Values)>,
+}
+
+#[derive(Deserialize)]
+struct Assertion {
+    assert_type: Type,
+    id: Option<String>,
+    message: Option<String>,
+    condition: Option<bool>,
+    hit: Option<bool>,
+    must_hit: Option<bool>,
+    #[serde(default)]
+    location: Value,
+    #[serde(default)]
+    details: Value,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "lowercase")]
+enum Type {
+    Always,
+    Sometimes,
+    Reachability,
+}
+
+/// What a line means besides its rule.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Line {
+    Silent,
+    SetUp,
+    /// An event for the log.
+    Event(String),
+    Violation(String),
+    /// Why it is left out, as the rest of a sentence about its machine.
+    Ignored(&'static str),
+}
+
+/// The name under which a report says that lines were left out. Any of them may have been a violation.
+const READABLE: &str = "readable-rules";
+
+impl Rules {
+    pub fn declare(&mut self, name: &str, rule: Rule) {
+        self.by_name.entry(name.into()).or_insert(State {
+            rule,
+            is_reached: false,
+            is_met: false,
+            violation: None,
+        });
+    }
+
+    pub fn meet(&mut self, name: &str) {
+        self.by_name.get_mut(name).into_iter().for_each(|state| state.is_met = true);
+    }
+
+    pub fn fail(&mut self, name: &str, why: String, values: Values, at: Time) {
+        if let Some(state) = self.by_name.get_mut(name) {
+            state.violation.get_or_insert((at, why, values));
+        }
+    }
+
+    pub fn read(&mut self, line: &[u8], node: NodeId, at: Time) -> Line {
+        let read = self.try_read(line, node, at);
+        if read.is_err() {
+            self.declare(
+                READABLE,
+                Rule::new(RuleKind::Test, "each line of rules can be read".into(), None),
+            );
+        }
+        read.unwrap_or_else(Line::Ignored)
+    }
+
+    fn try_read(&mut self, line: &[u8], node: NodeId, at: Time) -> Result<Line, &'static str> {
+        if line.len() > LONGEST_RULE {
+            return Err("wrote a line of rules with more than 1 MiB, which was ignored");
+        }
+        let text = String::from_utf8_lossy(line);
+        let text = text.trim_start_matches('\u{feff}').trim();
+        if text.is_empty() {
+            return Ok(Line::Silent);
+        }
+        // Python writes these numbers, which JSON does not have.
+        let finite = || {
+            ["-Infinity", "Infinity", "NaN"]
+                .iter()
+                .fold(text.to_owned(), |all, it| all.replace(it, "null"))
+        };
+        let Ok(Value::Object(mut line)) =
+            serde_json::from_str(text).or_else(|_| serde_json::from_str(&finite()))
+        else {
+            return Err("wrote a line of rules that is no JSON object, which was ignored");
+        };
+        if line.get("antithesis_setup").is_some_and(|it| it["status"] == "complete") {
+            self.is_set_up = true;
+            return Ok(Line::SetUp);
+        }
+        match line.remove("antithesis_assert") {
+            Some(assertion) => {
+                self.see(serde_json::from_value(assertion).map_err(|_| MALFORMED)?, node, at)
+            }
+            None if line.contains_key("assert_type") => Err(MALFORMED),
+            None if line.contains_key("antithesis_sdk")
+                || line.contains_key("antithesis_guidance") =>
+            {
+                Ok(Line::Silent)
+            }
+            None => Ok(Line::Event(printable(text, LONGEST_DETAILS))),
+        }
+    }
+
+    fn see(&mut self, it: Assertion, node: NodeId, at: Time) -> Result<Line, &'static str> {
+        let (is_hit, must_hit) = (it.hit != Some(false), it.must_hit != Some(false));
+        let condition = it.condition.or((!is_hit).then_some(false)).ok_or(MALFORMED);
+        let (kind, is_true) = match it.assert_type {
+            Type::Always => (RuleKind::Always, condition?),
+            Type::Sometimes => (RuleKind::Sometimes, condition?),
+            Type::Reachability if must_hit => (RuleKind::Reachable, true),
+            Type::Reachability => (RuleKind::Unreachable, false),
+        };
+        let name =
+            name_for(&it.message.filter(|text| !text.is_empty()).or(it.id).ok_or(MALFORMED)?);
+        let is_violation = is_hit && !is_true && kind != RuleKind::Sometimes;
+        if self.by_name.len() >= MOST_RULES * (1 + usize::from(is_violation))
+            && !self.by_name.contains_key(&name)
+        {
+            return Err(
+                "stated more than 1000 rules. The others were ignored; put values into the details",
+            );
+        }
+        let file =
+            printable(from_here(it.location["file"].as_str().unwrap_or_default()), LONGEST_NAME);
+        let rule =
+            Rule::new(kind, file, it.location["begin_line"].as_u64().filter(|line| *line > 0));
+        self.declare(&name, rule.clone());
+        let state = self.by_name.get_mut(&name).expect("it was declared");
+        state.is_reached |= is_hit;
+        state.is_met |= is_hit && is_true || !must_hit && kind != RuleKind::Sometimes;
+        if !is_violation || state.violation.is_some() {
+            return Ok(Line::Silent);
+        }
+        // All that can vary stands in backticks, so that a rule has one fingerprint.
+        let code = |text: &str| format!("`{}`", printable(text, LONGEST_DETAILS).replace('`', "'"));
+        let place = if rule.source.is_empty() { "an unknown place".into() } else { rule.place() };
+        let (mut why, mut values) =
+            (format!("`{node}` found a violation of this rule at {}", code(&place)), Vec::new());
+        if !it.details.is_null() && it.details.as_object().is_none_or(|all| !all.is_empty()) {
+            why += &format!("\n{}", code(&it.details.to_string()));
+            collect("", &it.details, &mut values);
+        }
+        (state.rule, state.violation) = (rule, Some((at, why, values)));
+        Ok(Line::Violation(format!("{node} finds a violation of \"{name}\"")))
+    }
+
+    /// Adds a finding for each rule.
+    pub fn report(self, outcome: &mut Outcome, mut trace: Option<&mut Trace>) {
+        for (property, State { rule, is_reached, is_met, violation }) in self.by_name {
+            let (verdict, at, why) = match violation {
+                Some((at, why, values)) => {
+                    if let Some(trace) = &mut trace {
+                        trace.details.values.insert(property.clone(), values);
+                    }
+                    (Verdict::Broken, Some(at), why)
+                }
+                None if is_met => (Verdict::Holds, None, String::new()),
+                None if property == READABLE => {
+                    (Verdict::NotJudged, None, "a line of rules was ignored".into())
+                }
+                None if is_reached => {
+                    (Verdict::NotJudged, None, "its condition was never true".into())
+                }
+                None if rule.kind == RuleKind::Test => {
+                    (Verdict::NotJudged, None, "the run ended before it".into())
+                }
+                None => (Verdict::NotJudged, None, "it was not reached".into()),
+            };
+            // No application can keep what a disk has lost after a sync.
+            let beyond = Vec::from_iter(
+                outcome.fired.by(at.unwrap_or(Time::NEVER)).filter(|kind| kind.hurts_disks()),
+            );
+            outcome.rules.push((property.clone(), rule));
+            outcome.findings.push(Finding {
+                property,
+                verdict,
+                promised: beyond.is_empty(),
+                why,
+                at,
+                step: None,
+                beyond,
+            });
+        }
+    }
+}
+
+const MALFORMED: &str = "wrote a rule without a valid `antithesis_assert`, `assert_type`, `message` or `condition`, \
+    which was ignored";
+
+/// A rule must not take the place of one of our properties.
+fn name_for(message: &str) -> String {
+    let name = printable(message.trim(), LONGEST_NAME);
+    let is_ours = || crate::servers().iter().any(|entry| entry.properties().contains(&&*name));
+    let own = [
+        "",
+        "started",
+        "deterministic",
+        "drivers",
+        "eventually",
+        "finally",
+        crate::WELL_FORMED,
+        READABLE,
+    ];
+    if !name.contains(' ') && (own.contains(&&*name) || is_ours()) {
+        format!("the rule '{name}'")
+    } else {
+        name
+    }
+}
+
+fn from_here(file: &str) -> &str {
+    let here = std::env::current_dir().unwrap_or_default();
+    std::path::Path::new(file)
+        .strip_prefix(here)
+        .ok()
+        .and_then(|path| path.to_str())
+        .unwrap_or(file)
+}
+
+/// Of a list, only the first item counts: one example explains a violation best.
+fn collect(key: &str, value: &Value, all: &mut Values) {
+    match value {
+        _ if all.len() == MOST_VALUES => {}
+        Value::Object(table) => table.iter().for_each(|(key, value)| collect(key, value, all)),
+        Value::Array(items) => items.iter().take(1).for_each(|item| collect(key, item, all)),
+        Value::Number(number) => all.push((printable(key, 40), number.to_string())),
+        Value::String(text) if (1..=64).contains(&text.len()) => {
+            all.push((printable(key, 40), text.clone()))
+        }
+        _ => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn line(kind: &str, rest: &str) -> String {
+        format!(r#"{{"antithesis_assert":{{"assert_type":"{kind}","message":"a rule",{rest}}}}}"#)
+    }
+
+    fn verdicts(lines: &[String]) -> Vec<Verdict> {
+        let (mut rules, mut outcome) = (Rules::default(), Outcome::default());
+        lines.iter().for_each(|line| _ = rules.read(line.as_bytes(), NodeId(0), Time::ZERO));
+        rules.report(&mut outcome, None);
+        outcome.findings.iter().map(|it| it.verdict).collect()
+    }
+
+    #[test]
+    fn each_form_of_a_rule_has_its_verdict() {
+        use Verdict::{Broken, Holds, NotJudged};
+        for (kind, rest, verdict) in [
+            ("always", r#""condition":true"#, Holds),
+            ("always", r#""condition":false"#, Broken),
+            ("always", r#""condition":false,"must_hit":false,"details":{"x":NaN}"#, Broken),
+            ("always", r#""condition":false,"hit":false"#, NotJudged),
+            ("always", r#""condition":false,"hit":false,"must_hit":false"#, Holds),
+            ("always", r#""condition":"no""#, NotJudged),
+            ("sometimes", r#""condition":false"#, NotJudged),
+            ("sometimes", r#""condition":true"#, Holds),
+            ("reachability", r#""condition":true,"hit":false"#, NotJudged),
+            ("reachability", r#""hit":true"#, Holds),
+            ("reachability", r#""hit":false,"must_hit":false"#, Holds),
+            ("reachability", r#""condition":true,"must_hit":false"#, Broken),
+        ] {
+            assert_eq!(verdicts(&[line(kind, rest)]), [verdict], "{kind} {rest}");
+        }
+    }
+
+    #[test]
+    fn a_violation_survives_later_passes_and_too_many_rules() {
+        let (pass, failure) =
+            (line("always", r#""condition":true"#), line("always", r#""condition":false"#));
+        let mut lines = Vec::from_iter(
+            (0..2_500).map(|number| pass.replace("a rule", &format!("rule {number}"))),
+        );
+        lines.extend([failure, pass]);
+        let all = verdicts(&lines);
+        assert_eq!((all[0], all.len()), (Verdict::Broken, MOST_RULES + 2));
+    }
+
+    #[test]
+    fn damaged_lines_never_panic() {
+        let whole = line(
+            "always",
+            r#""condition":false,"location":{"file":"é","begin_line":3},"details":[[1]]"#,
+        );
+        let (mut rng, mut rules) = (sim_core::Rng::at(1), Rules::default());
+        for _ in 0..5_000 {
+            let mut bytes = whole.clone().into_bytes();
+            bytes[rng.index(whole.len())] = rng.below(256) as u8;
+            rules.read(&bytes, NodeId(0), Time::ZERO);
+        }
+        assert!(rules.by_name["a rule"].violation.is_some());
+    }
+}

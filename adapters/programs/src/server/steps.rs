@@ -1,0 +1,160 @@
+//! The commands of `[server.test]`, and those of a template of Antithesis.
+
+use super::options::{Commands, Test};
+use super::placeholders::Placeholders;
+use super::roles::{Start, in_key, pattern, table};
+use crate::launch::program::permission::as_word;
+use regex_lite::Regex;
+use sim_core::{Rng, SpanRange};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stage {
+    First,
+    Drivers,
+    Eventually,
+    Finally,
+}
+
+impl Stage {
+    /// Its key, which is also the name of its property.
+    pub fn name(self) -> &'static str {
+        match self {
+            Stage::First => "first",
+            Stage::Drivers => "drivers",
+            Stage::Eventually => "eventually",
+            Stage::Finally => "finally",
+        }
+    }
+}
+
+/// Which other drivers may run beside a driver.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Company {
+    Parallel,
+    /// Only those for any time.
+    Serial,
+    /// The same, and it is the only driver of its run, once.
+    Singleton,
+    Anytime,
+}
+
+#[derive(Clone, Debug)]
+pub struct TestCommand {
+    pub stage: Stage,
+    pub company: Company,
+    pub text: String,
+}
+
+#[derive(Clone)]
+pub struct Steps {
+    pub commands: Vec<TestCommand>,
+    pub surroundings: Start,
+    pub count: usize,
+    pub pause: SpanRange,
+    pub allowed_codes: Vec<u8>,
+    pub allowed_output: Option<Regex>,
+    pub template: Option<String>,
+}
+
+/// The starts of the file names in a template. Its commands for the end repeat their checks by themselves.
+const PREFIXES: [(&str, Stage, Company); 7] = [
+    ("first_", Stage::First, Company::Serial),
+    ("parallel_driver_", Stage::Drivers, Company::Parallel),
+    ("serial_driver_", Stage::Drivers, Company::Serial),
+    ("singleton_driver_", Stage::Drivers, Company::Singleton),
+    ("anytime_", Stage::Drivers, Company::Anytime),
+    ("eventually_", Stage::Finally, Company::Serial),
+    ("finally_", Stage::Finally, Company::Serial),
+];
+
+impl Test {
+    pub fn commands(&self) -> impl Iterator<Item = (Stage, &String)> {
+        let all = [
+            (Stage::First, &self.first),
+            (Stage::Drivers, &self.drivers),
+            (Stage::Eventually, &self.eventually),
+            (Stage::Finally, &self.finally),
+        ];
+        all.into_iter().flat_map(|(stage, all)| {
+            all.iter().flat_map(Commands::list).map(move |text| (stage, text))
+        })
+    }
+}
+
+impl Steps {
+    pub fn new(test: &Test, names: Placeholders<'_>) -> Result<Steps, String> {
+        let mut commands = Vec::new();
+        for (stage, text) in test.commands() {
+            let text = in_key(&format!("test.{}", stage.name()), names.fill(text.trim()))?;
+            if text.is_empty() {
+                return Err(format!(
+                    "`test.{}` has an empty command; write one, or remove the key",
+                    stage.name()
+                ));
+            }
+            commands.push(TestCommand { stage, company: Company::Parallel, text });
+        }
+        let count = test.count.unwrap_or(1 + u32::from(test.template.is_some()));
+        let allowed_output = test.allowed_output.as_ref().map(|text| pattern(text, names));
+        let allowed_output = in_key("test.allowed-output", allowed_output.transpose())?;
+        if commands.is_empty() && test.template.is_none() {
+            return Err("`test` has no command; write one such as finally = \"pytest\"".into());
+        } else if !(1..=32).contains(&count) {
+            return Err("`test.count` must be from 1 to 32".into());
+        } else if allowed_output.as_ref().is_some_and(|pattern| pattern.is_match("")) {
+            return Err(
+                "`test.allowed-output` matches any output; write a text such as \"refused\"".into(),
+            );
+        }
+        Ok(Steps {
+            commands,
+            surroundings: Start {
+                env: in_key("test.env", table(&[&test.env], names))?,
+                ..Start::default()
+            },
+            count: count as usize,
+            pause: test.pause.unwrap_or(SpanRange::millis(100, 1_000)),
+            allowed_codes: test.allowed_codes.clone(),
+            allowed_output,
+            template: test.template.clone(),
+        })
+    }
+
+    /// Adds what one run uses of a template: one first command, and either one singleton or the other drivers.
+    pub fn draw_from(&mut self, template: &[TestCommand], rng: &mut Rng) {
+        let mut one_of = |fits: fn(&&TestCommand) -> bool| {
+            rng.choose(&Vec::from_iter(template.iter().filter(fits)), 1).pop()
+        };
+        let first = one_of(|it| it.stage == Stage::First);
+        let driver = one_of(|it| it.stage == Stage::Drivers && it.company != Company::Anytime);
+        let singleton = driver.filter(|it| it.company == Company::Singleton);
+        let others = template.iter().filter(|it| match (it.stage, it.company) {
+            (Stage::First, _) | (_, Company::Singleton) => false,
+            (Stage::Drivers, Company::Parallel | Company::Serial) => singleton.is_none(),
+            _ => true,
+        });
+        self.commands.extend(first.into_iter().chain(singleton).chain(others).cloned());
+    }
+}
+
+/// The commands in a folder, in the order of their names.
+pub fn read_template(folder: &str) -> Result<Vec<TestCommand>, String> {
+    let entries = std::fs::read_dir(folder)
+        .map_err(|why| format!("cannot read the template {folder:?}: {why}"))?;
+    let files = entries.flatten().filter(|entry| entry.path().is_file());
+    let mut names =
+        Vec::from_iter(files.map(|entry| entry.file_name().to_string_lossy().into_owned()));
+    names.sort();
+    let all = Vec::from_iter(names.iter().filter_map(|name| {
+        let (_, stage, company) = *PREFIXES.iter().find(|(prefix, ..)| name.starts_with(prefix))?;
+        Some(TestCommand {
+            stage,
+            company,
+            text: as_word(&format!("{}/{name}", folder.trim_end_matches('/'))),
+        })
+    }));
+    let prefixes = PREFIXES.map(|(prefix, ..)| prefix).join(", ");
+    Some(all).filter(|all| !all.is_empty()).ok_or(format!(
+        "the template {folder:?} has no test command; their names start with {prefixes}"
+    ))
+}

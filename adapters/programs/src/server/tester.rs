@@ -1,0 +1,323 @@
+//! Runs the tests of an application on a machine of their own, and judges them by their exit codes.
+
+use super::computer::{Computer, describe, highlight};
+use super::log::Log;
+use super::process::{Ctx, Step, Stop};
+use super::progress;
+use super::steps::{Company, Stage, Steps};
+use crate::json::{printable, quoted};
+use crate::launch::threads;
+use crate::workload::run;
+use native::{End, Job};
+use sim_core::outcome::{LIKELY_CAUSE, Rule, RuleKind};
+use sim_core::{Span, Time};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// How often it looks whether the next command is due.
+const POLL: Span = Span::millis(50);
+/// A service can open its port before it works. The last tests wait for this time, too.
+const CALM: Span = Span::secs(1);
+/// The shortest and the longest pause before a command is repeated.
+const RETRY: (Span, Span) = (Span::millis(250), Span::secs(4));
+
+pub struct Tester {
+    steps: Steps,
+    /// None after the last one.
+    stage: Option<Stage>,
+    /// The commands of this stage that have yet to pass, by their places.
+    pending: BTreeSet<usize>,
+    running: BTreeMap<Job, Running>,
+    /// When each free place for a command can be used.
+    free: Vec<Time>,
+    /// A driver that waits for others to end.
+    drawn: Option<usize>,
+    /// Since when the command that is repeated has been tried, and how it failed last.
+    attempts: Option<(Time, String)>,
+    /// Since when all services are ready after the faults.
+    ready_since: Option<Time>,
+    /// The output of processes that outlive their command.
+    background: Log,
+    healed: Time,
+    settle: Span,
+}
+
+struct Running {
+    command: usize,
+    start: Time,
+    log: Log,
+    /// Whether a line has matched `allowed-output`.
+    is_allowed: bool,
+}
+
+impl Tester {
+    pub fn new(mut steps: Steps, ctx: &mut Ctx) -> Tester {
+        let (healed, settle) = progress::with(|it| {
+            steps.draw_from(&it.installed.template, ctx.rng());
+            (it.healed, it.settle)
+        });
+        for stage in [Stage::Drivers, Stage::Eventually, Stage::Finally] {
+            let texts = Vec::from_iter(
+                steps.commands.iter().filter(|it| it.stage == stage).map(|it| &*it.text),
+            );
+            if !texts.is_empty() {
+                let source = printable(steps.template.as_ref().unwrap_or(&texts.join("; ")), 120);
+                let rule = Rule::new(RuleKind::Test, source, None);
+                progress::with(|it| {
+                    it.rules.declare(stage.name(), rule);
+                    it.runs_to_the_end &= stage == Stage::Drivers;
+                });
+            }
+        }
+        let (stage, pending, running, free, drawn, attempts, ready_since, background) =
+            Default::default();
+        let mut tester = Tester {
+            steps,
+            stage,
+            pending,
+            running,
+            free,
+            drawn,
+            attempts,
+            ready_since,
+            background,
+            healed,
+            settle,
+        };
+        tester.enter(Some(Stage::First));
+        tester
+    }
+
+    fn commands(&self) -> impl Iterator<Item = usize> {
+        (0..self.steps.commands.len())
+            .filter(|place| Some(self.steps.commands[*place].stage) == self.stage)
+    }
+
+    fn enter(&mut self, stage: Option<Stage>) {
+        (self.stage, self.attempts) = (stage, None);
+        self.pending = self.commands().collect();
+        self.free =
+            vec![Time::ZERO; if stage == Some(Stage::Drivers) { self.steps.count } else { 1 }];
+    }
+
+    pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Step {
+        let (turn, now) = (computer.turn(ctx), ctx.true_now());
+        turn.logs.iter().for_each(|(job, bytes)| self.read(*job, bytes, ctx));
+        if let Some(end) = &turn.end {
+            return Err(format!("the machine of the tests {}", describe(end)).into());
+        }
+        for (job, end) in &turn.exits {
+            self.read(*job, b"\n", ctx);
+            self.running.remove(job).map_or(Ok(()), |running| self.ended(&running, end, ctx))?;
+        }
+        let is_ready = now >= self.healed && progress::with(|it| it.are_all_ready(Time::NEVER));
+        self.ready_since = self.ready_since.or(Some(now)).filter(|_| is_ready);
+        while self.advance(computer, ctx)? {}
+        if now + POLL * 2 >= self.healed + self.settle {
+            self.judge_open(computer, now);
+        }
+        if self.stage.is_some() {
+            let pause =
+                self.free.iter().filter(|at| **at > now).map(|at| *at - now).fold(POLL, Span::min);
+            computer.wake_at(ctx.now() + pause, ctx);
+        }
+        Ok(())
+    }
+
+    fn read(&mut self, job: Job, bytes: &[u8], ctx: &mut Ctx) {
+        let Some(running) = self.running.get_mut(&job) else {
+            return drop(self.background.add(bytes, ctx));
+        };
+        for line in running.log.add(bytes, ctx) {
+            running.is_allowed |=
+                self.steps.allowed_output.as_ref().is_some_and(|pattern| pattern.is_match(&line));
+        }
+    }
+
+    /// Starts a command or the next stage, if one is due.
+    fn advance(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Result<bool, Stop> {
+        let (Some(stage), now) = (self.stage, ctx.true_now()) else { return Ok(false) };
+        let Some(place) = self.free.iter().position(|at| *at <= now) else { return Ok(false) };
+        let next = match stage {
+            Stage::Drivers if now < self.healed => self.next_driver(ctx),
+            _ if !self.running.is_empty() || !self.may_go_on(stage, now) => None,
+            _ if self.pending.is_empty() => {
+                self.leave(stage, now);
+                return Ok(true);
+            }
+            _ => self.pending.first().copied(),
+        };
+        let Some(command) = next else { return Ok(false) };
+        self.free.swap_remove(place);
+        ctx.log(format!("({} starts)", self.name(command)));
+        let job = computer
+            .spawn_test(&self.steps.surroundings.shell(&self.steps.commands[command].text))?;
+        self.running
+            .insert(job, Running { command, start: now, log: Log::default(), is_allowed: false });
+        computer.wake_at(ctx.now(), ctx);
+        Ok(true)
+    }
+
+    fn may_go_on(&self, stage: Stage, now: Time) -> bool {
+        if stage != Stage::First {
+            // A service that stays down must not keep the tests from running.
+            let is_late = now >= self.healed + Span(self.settle.0 / 2)
+                && !progress::with(|it| it.operator.is_upgrading());
+            return is_late || self.ready_since.is_some_and(|since| now >= since + CALM);
+        }
+        let awaits_setup =
+            self.steps.template.is_some() && !progress::with(|it| it.rules.is_set_up);
+        if awaits_setup && now.0 >= self.healed.0 / 4 {
+            let note = "no service reported `setup_complete`, so the template waited for a quarter of `duration`";
+            run::with(|run| run.notes.add(note, None));
+        } else if awaits_setup {
+            return false;
+        }
+        progress::with(|it| it.are_all_ready(Time::ZERO) && it.have_commands_run())
+    }
+
+    fn leave(&mut self, stage: Stage, now: Time) {
+        progress::with(|it| match stage {
+            Stage::First => it.see_preparation(now),
+            _ => it.rules.meet(stage.name()),
+        });
+        self.enter(match stage {
+            Stage::First => Some(Stage::Drivers),
+            Stage::Drivers => Some(Stage::Eventually),
+            Stage::Eventually => Some(Stage::Finally),
+            Stage::Finally => None,
+        });
+    }
+
+    fn next_driver(&mut self, ctx: &mut Ctx) -> Option<usize> {
+        let company = |place: usize| self.steps.commands[place].company;
+        let has = |wanted| self.running.values().any(|it| company(it.command) == wanted);
+        let is_left = |place: &usize| {
+            company(*place) != Company::Singleton
+                || self.pending.contains(place) && !has(Company::Singleton)
+        };
+        let next = self.drawn.or_else(|| {
+            ctx.rng().choose(&Vec::from_iter(self.commands().filter(is_left)), 1).pop()
+        })?;
+        let waits = match company(next) {
+            Company::Anytime => false,
+            own => {
+                has(Company::Serial)
+                    || has(Company::Singleton)
+                    || own != Company::Parallel && has(Company::Parallel)
+            }
+        };
+        self.drawn = waits.then_some(next);
+        (!waits).then_some(next)
+    }
+
+    /// Not in backticks, so that each command has its own fingerprint.
+    fn name(&self, command: usize) -> String {
+        format!(
+            "the test \"{}\"",
+            printable(&self.steps.commands[command].text, 80).replace('`', "'")
+        )
+    }
+
+    fn ended(&mut self, running: &Running, end: &End, ctx: &mut Ctx) -> Step {
+        let Running { command, start, .. } = *running;
+        let (stage, now) = (self.steps.commands[command].stage, ctx.true_now());
+        let is_drawn = stage == Stage::Drivers && now < self.healed;
+        self.free.push(if is_drawn { now + self.steps.pause.draw(ctx.rng()) } else { now });
+        self.pending.remove(&command);
+        let attempts = self.attempts.take();
+        let (what, output) =
+            (format!("{} {}", self.name(command), describe(end)), running.log.output_of_test());
+        let code = self.steps.allowed_codes.iter().any(|code| *end == End::Exited((*code).into()));
+        let is_allowed = stage == Stage::Drivers && (running.is_allowed || code);
+        match (end, stage) {
+            (End::Exited(0), _) => {}
+            (End::Exited(126 | 127), _) => {
+                return Err(format!(
+                    "{what}, so a program in it is missing or not executable{output}"
+                )
+                .into());
+            }
+            (_, Stage::First) => return Err(format!("in `first`, {what}{output}").into()),
+            _ if stage == Stage::Eventually || is_allowed && progress::with(|it| it.has_faults) => {
+                if is_allowed {
+                    run::with(|run| {
+                        run.notes
+                            .add(&format!("{what} after a fault, which the scenario allows"), None)
+                    });
+                }
+                self.pending.insert(command);
+                if !is_drawn {
+                    let since = attempts.map_or(start, |(since, _)| since);
+                    let left = (self.healed + self.settle).since(now);
+                    self.free
+                        .fill(now + Span((now - since).min(left).0 / 2).clamp(RETRY.0, RETRY.1));
+                    self.attempts =
+                        Some((since, format!("Its last attempt {}{output}", describe(end))));
+                }
+            }
+            _ => {
+                let why = format!("{what}{output}{}", self.advice(running, end));
+                progress::with(|it| it.rules.fail(stage.name(), why, running.log.values(), now));
+                highlight("failed tests", what, ctx);
+            }
+        }
+        Ok(())
+    }
+
+    /// What to do if a driver has failed only because it could not reach a service.
+    fn advice(&self, running: &Running, end: &End) -> String {
+        let is_driver = self.steps.commands[running.command].stage == Stage::Drivers;
+        let fault = progress::with(|it| it.disturbance_since(running.start)).filter(|_| is_driver);
+        let how = match (running.log.sign_of_outage(), end) {
+            (Some(text), _) => format!("allowed-output = \"{text}\""),
+            (None, End::Exited(code @ 2..)) => format!("allowed-codes = [{code}]"),
+            _ => "a part of that error as `allowed-output`".into(),
+        };
+        fault.map_or(String::new(), |fault| {
+            format!(
+                "{LIKELY_CAUSE}it ran during or soon after {fault}. If it only could not reach a service, let it \
+                 catch that error, or write {how} in [server.test]"
+            )
+        })
+    }
+
+    /// The recovery time is over. A command that has had less than a third of it stays undecided.
+    fn judge_open(&mut self, computer: &Computer, now: Time) {
+        let Some(stage) = self.stage.filter(|stage| *stage != Stage::First) else { return };
+        let within = format!("within {} after all faults had healed", self.settle);
+        let oldest = self.running.values().next();
+        let repeated = self.attempts.as_ref().zip(self.pending.first());
+        let hung = oldest.map(|it| {
+            let (output, threads) = (it.log.output_of_test(), threads::describe(&computer.machine));
+            let cause = "a service hangs, the test waits for a lost connection without a timeout, or `settle` is short";
+            (it.start, format!("{} did not end {within}{output}{threads}{LIKELY_CAUSE}{cause}", self.name(it.command)))
+        });
+        let failed = repeated.map(|((since, last), command)| {
+            (*since, format!("{} did not succeed {within}. {last}", self.name(*command)))
+        });
+        if let Some((_, why)) =
+            hung.into_iter().chain(failed).find(|(since, _)| (now - *since) * 3 >= self.settle)
+        {
+            progress::with(|it| {
+                it.rules.fail(stage.name(), why, Vec::new(), self.healed + self.settle)
+            });
+            self.running.clear();
+            self.enter(None);
+        }
+    }
+
+    /// What has not happened yet.
+    pub fn owed(&self) -> Option<String> {
+        let stage = self.stage?.name();
+        Some(match self.running.values().next() {
+            Some(Running { command, log, .. }) => format!(
+                "{} of `{stage}` had not ended when the run did. It may need a longer `settle`{}",
+                quoted(&self.steps.commands[*command].text),
+                log.output_of_test()
+            ),
+            None => format!(
+                "the run ended before the tests had passed `{stage}`. They may need a longer `settle`"
+            ),
+        })
+    }
+}

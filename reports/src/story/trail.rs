@@ -1,0 +1,112 @@
+//! Follows a value of a violated rule, such as an order, through the logs to the faults that met it.
+
+use super::timeline::{Line, has_value};
+use crate::colour::NAME;
+use crate::faults;
+use crate::layout::Layout;
+use results::fault::{Disturbs, FaultKind};
+use results::summary::SeedViolation;
+use results::trace::{Trace, TraceCause};
+use results::{CompactSort, NodeId, Span, Time};
+
+/// A value that more lines contain is no id.
+const MAX_LINES: usize = 60;
+/// A shorter value counts only in lines that have its key before it.
+const DISTINCT: usize = 5;
+const MAX_FAULTS: usize = 4;
+/// Work on a value can go on for this time after its last line.
+const SILENT_WORK: Span = Span::secs(1);
+
+pub(super) struct Trail {
+    key: String,
+    value: String,
+    /// The times of its first and its last line, and the nodes that wrote them.
+    pub from: Time,
+    to: Time,
+    nodes: Vec<NodeId>,
+}
+
+impl Trail {
+    pub fn of(breach: &SeedViolation, trace: &Trace, lines: &[Line<'_>]) -> Option<Trail> {
+        let trails =
+            trace.details.values.get(&breach.property)?.iter().filter_map(|(key, value)| {
+                let (key, value) = (key.clone(), value.clone());
+                let trail =
+                    Trail { key, value, from: Time::ZERO, to: Time::ZERO, nodes: Vec::new() };
+                // The last tests only quote it.
+                let found = Vec::from_iter(
+                    lines
+                        .iter()
+                        .filter(|it| trace.details.tester != Some(it.1) && trail.has(&it.2)),
+                );
+                let (from, to, nodes) =
+                    (found.first()?.0, found.last()?.0, found.iter().map(|line| line.1).collect());
+                (found.len() <= MAX_LINES).then_some(Trail { from, to, nodes, ..trail })
+            });
+        trails.max_by_key(|trail| trail.value.len())
+    }
+
+    pub fn has(&self, line: &str) -> bool {
+        let follows_key = |(at, _)| {
+            let before =
+                line[..at].trim_end_matches(|it: char| !it.is_alphanumeric()).to_lowercase();
+            !self.key.is_empty()
+                && before.ends_with(&self.key.to_lowercase())
+                && !line[at + self.value.len()..].starts_with(char::is_alphanumeric)
+        };
+        match self.value.len() {
+            DISTINCT.. => line.contains(&self.value) && has_value(line, &self.value),
+            _ => line.match_indices(&self.value).any(follows_key),
+        }
+    }
+
+    pub fn is_near(&self, at: Time) -> bool {
+        self.from <= at + SILENT_WORK && at <= self.to + SILENT_WORK * 2
+    }
+
+    /// The faults that lasted while the value was worked on. The most likely causes are chosen.
+    pub fn text(&self, trace: &Trace, layout: Layout) -> String {
+        let mut found = Vec::new();
+        for (place, step) in
+            trace.steps.iter().enumerate().take_while(|it| it.1.at <= self.to + SILENT_WORK)
+        {
+            let TraceCause::Fault { id, kind, phase, hit, .. } = &step.cause else { continue };
+            let Some(known) = FaultKind::named(kind) else { continue };
+            if *phase == "strikes" && (known.lasts() || self.is_near(step.at)) {
+                let is_elsewhere =
+                    !hit.is_empty() && !hit.iter().any(|node| self.nodes.contains(node));
+                let rank = (
+                    known.disturbs() == Disturbs::Clock,
+                    !faults::is_major(kind),
+                    step.at > self.to,
+                    is_elsewhere,
+                );
+                found.push((rank, place, id));
+            } else if step.at < self.from {
+                found.retain(|(.., other)| *other != id);
+            }
+        }
+        let all = found.len();
+        found.compact_sort_by(Ord::cmp);
+        found.truncate(MAX_FAULTS);
+        found.compact_sort_by_key(|(_, place, _)| *place);
+        let heading = format!(
+            "Faults around the log lines with {}",
+            format!("{} {}", self.key, self.value).trim()
+        );
+        let some =
+            if all > MAX_FAULTS { format!(": {MAX_FAULTS} of {all}") } else { String::new() };
+        let lines = String::from_iter(found.iter().map(|(_, place, id)| {
+            crate::typical::line(
+                trace.steps[*place].at,
+                &format!("fault {id}: {}", faults::occurs(trace, *place)),
+                layout,
+            )
+        }));
+        if lines.is_empty() {
+            lines
+        } else {
+            format!("\n{}{some}\n{lines}", layout.colour.paint(NAME, &heading))
+        }
+    }
+}

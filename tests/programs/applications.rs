@@ -1,0 +1,250 @@
+//! Services with names, and the tests and rules of an application. All programs are scripts for the shell.
+
+use crate::room::{Room, Said};
+use crate::{Test, has, tests};
+
+pub fn all() -> Vec<Test> {
+    tests![
+        Native tests_run_in_their_order_and_share_files_that_the_host_never_gets,
+        Native a_test_that_fails_or_never_ends_is_no_pass,
+        Native long_a_failure_of_a_driver_can_be_allowed_only_while_faults_explain_it,
+        Native long_a_template_runs_its_commands_by_their_names,
+        Native rules_are_rows_and_cases_and_their_text_stays_text,
+        Native long_lines_that_are_no_rules_give_a_note,
+        Native long_a_violated_rule_leads_to_its_fault_and_can_be_shrunk,
+        Native long_each_service_has_its_own_policy_for_exits,
+        Native mistakes_in_services_and_tests_are_named,
+        Python long_a_service_can_use_the_module_for_python,
+    ]
+}
+
+const SCENARIO: &str = r#"
+title    = "A test"
+protocol = "server"
+duration = "4s"
+settle   = "9s"
+seeds    = 1
+
+[server]
+bin    = "sh"
+args   = ["{here}/service.sh", "{name}"]
+ready  = "^up"
+groups = { db = {}, web = { count = 2 } }
+
+[variants.v]
+"#;
+
+/// `rule TYPE CONDITION MESSAGE [DETAILS]` states a rule.
+const RULE: &str = r#"rule() {
+    printf '{"antithesis_assert":{"assert_type":"%s","condition":%s,"message":"%s","details":%s,%s}}\n' \
+        "$1" "$2" "$3" "${4:-null}" '"location":{"file":"a<b.sh","begin_line":7}' >> $ANTITHESIS_OUTPUT_DIR/sdk.jsonl
+}"#;
+
+pub fn write(room: &Room, service: &str, changes: &[&str]) {
+    room.write("service.sh", format!("{RULE}\necho up\n{service}\nsleep 1000"));
+    room.write("s.toml", format!("{SCENARIO}{}", changes.join("\n")));
+}
+
+/// Runs the scenario with this script in each service, and with these changes.
+pub fn run(room: &Room, service: &str, changes: &[&str]) -> Said {
+    write(room, service, changes);
+    room.run("--allow sh run s.toml")
+}
+
+fn tests_run_in_their_order_and_share_files_that_the_host_never_gets() {
+    let room = Room::new();
+    room.write("order", "host\n");
+    let steps = [
+        "server.test.first = ['getent hosts db web web-2 n3', 'echo first >> order']",
+        "server.test.drivers = 'echo driver >> order'",
+        "server.test.eventually = 'echo late >> order; test $(grep -c late order) = 3'",
+        r#"server.test.finally = 'test "$(uniq order | xargs)" = "host first driver late"'"#,
+        "faults = [{ at = '1s', crash = 'all', for = '1s' }]",
+    ];
+    write(&room, "", &steps);
+    has(
+        &room.run("--allow sh run s.toml --strict").ended(0).out,
+        &["Your tests and rules", "3 nodes"],
+    );
+    assert_eq!(room.read("order"), "host\n");
+}
+
+fn a_test_that_fails_or_never_ends_is_no_pass() {
+    let room = Room::new();
+    for (step, code, text) in [
+        ("finally = 'echo order 7 is lost; exit 1'", 1, "`order 7 is lost`"),
+        ("finally = ['true', 'kill -9 $$']", 1, "SIGKILL"),
+        ("drivers = 'test -e seen || ! touch seen'", 1, "\"drivers\" did not hold"),
+        ("eventually = 'false'", 1, "did not succeed within 9s"),
+        ("drivers = 'sleep 1000'", 1, "did not end within 9s"),
+        ("finally = ['sleep 7', 'sleep 2']", 3, "a longer `settle`"),
+        ("first = 'sleep 1000'", 3, "had not ended"),
+        ("first = 'false'", 3, "in `first`"),
+        ("eventually = 'no-such-program'", 3, "missing or not executable"),
+    ] {
+        has(&run(&room, "", &[&format!("server.test.{step}")]).ended(code).out, &[text]);
+    }
+}
+
+fn long_a_failure_of_a_driver_can_be_allowed_only_while_faults_explain_it() {
+    let (room, kill) = (Room::new(), "faults = [{ at = '1s', kill = 'db', for = '2s' }]");
+    let failing = |seconds| {
+        format!(
+            "server.test.drivers = 'case $(date +%S) in {seconds}) echo Connection refused; exit 7; esac'"
+        )
+    };
+    let advice = ["fault 1 (kill db)", "allowed-output = \"Connection refused\""];
+    has(&run(&room, "", &[&failing("0[23]"), kill]).ended(1).out, &advice);
+    run(&room, "", &[&failing("0[23]"), kill, "server.test.allowed-codes = [8]"]).ended(1);
+    for allowed in ["server.test.allowed-codes = [7]", "server.test.allowed-output = 'refused'"] {
+        has(
+            &run(&room, "", &[&failing("0[2-6]"), kill, allowed]).ended(0).out,
+            &["which the scenario allows"],
+        );
+        run(&room, "", &[&failing("0[23]"), allowed]).ended(1);
+        has(
+            &run(&room, "", &[&failing("0[2-9]|1?"), kill, allowed]).ended(1).out,
+            &["did not succeed within"],
+        );
+    }
+}
+
+fn long_a_template_runs_its_commands_by_their_names() {
+    let room = Room::new();
+    let add = |name: &str, text: &str| {
+        room.write(&format!("suite/{name}"), format!("#!/bin/sh -e\n{text}"));
+        assert!(
+            std::process::Command::new("chmod")
+                .arg("+x")
+                .arg(room.path("suite").join(name))
+                .status()
+                .unwrap()
+                .success()
+        );
+    };
+    add("first_a", "mkdir busy");
+    add("first_b", "mkdir busy");
+    add("parallel_driver_a", "touch busy/$$ driven; sleep 0.5; rm busy/$$");
+    add("serial_driver_a", "rmdir busy; sleep 0.5; mkdir busy; touch driven");
+    add("singleton_driver_a", "mkdir driven");
+    add("helper_a", "false");
+    add("finally_a", "test -e driven");
+    let service =
+        r#"echo '{"antithesis_setup":{"status":"complete"}}' > $ANTITHESIS_SDK_LOCAL_OUTPUT"#;
+    let run = |service| {
+        write(&room, service, &["server.test = { template = 'suite', count = 3 }"]);
+        room.run("--allow sh run s.toml --seeds 10")
+    };
+    assert!(!run(service).ended(0).out.contains("setup_complete"));
+    add("eventually_a", "test -f driven");
+    has(&run("").ended(1).out, &["suite/eventually_a", "of 10 runs failed", "setup_complete"]);
+}
+
+fn rules_are_rows_and_cases_and_their_text_stays_text() {
+    let (room, rules) =
+        (Room::new(), "rule always true 'it is kept'; rule sometimes false 'it is retried'");
+    let rows = [
+        "it is kept always, at a<b.sh:7 1 of 1 run",
+        "not judged: \"it is retried\" (its condition was never true)",
+    ];
+    has(&run(&room, rules, &[]).ended(0).out, &rows);
+    room.run("--allow sh run s.toml --strict").ended(1);
+    let hostile = r#"rule always false '../</script><img src=x>\u001b[2J' '"]]><img src=y>"'; rule always false started"#;
+    write(&room, hostile, &[]);
+    let out = room.run("--allow sh run s.toml --junit j.xml").ended(1).out;
+    assert!(!out.contains('\x1b') && out.contains("the rule 'started'"), "{out}");
+    has(
+        &room.read("j.xml"),
+        &["name=\"../&lt;/script&gt;&lt;img", "file=\"a&lt;b.sh\" line=\"7\""],
+    );
+    room.run("--allow sh replay last --report p.html").ended(1);
+    assert!(!(room.read("p.html") + &room.read("j.xml")).contains("<img src="));
+    let expected = ["expect.breaks = ['it is kept']"];
+    run(&room, "rule always false 'it is kept'", &expected).ended(0);
+    run(&room, "rule always false 'it is kept'; sleep 1; rule always false other", &expected)
+        .ended(1);
+}
+
+fn long_lines_that_are_no_rules_give_a_note() {
+    let (room, lines) = (
+        Room::new(),
+        "(echo '{'; head -c 3000000 /dev/zero) > /dev/rules/sdk.jsonl; rule always 1 a",
+    );
+    let notes =
+        ["no JSON object", "more than 1 MiB", "without a valid", "not judged: readable-rules"];
+    has(&run(&room, lines, &[]).ended(0).out, &notes);
+    run(&room, &format!("{lines}; rule always false next"), &[]).ended(1);
+}
+
+fn long_a_violated_rule_leads_to_its_fault_and_can_be_shrunk() {
+    let room = Room::new();
+    let service = r#"if [ $1 = db ]; then
+        if [ -e begun ]; then rule always false 'no order is left' '{"order":7}'; fi
+        sleep 2; : > begun; echo took order 7; rm begun
+    fi"#;
+    let faults = "faults = [{ at = '100ms', cut = 'test | web', for = '100ms' }, { on = 'logs took', kill = 'doer', for = '1s' }]";
+    let story = [
+        "`db` found a violation of this rule at `a<b.sh:7`",
+        "lines with order 7",
+        "fault 2: db gets SIGKILL",
+    ];
+    has(&run(&room, service, &[faults, "server.test.finally = 'true'"]).ended(1).out, &story);
+    room.run("--allow sh shrink last --runs 20 -o small.toml").ended(0);
+    assert!(!room.read("small.toml").contains("cut ="));
+    has(&room.run("--allow sh run small.toml").ended(1).out, &story[..1]);
+}
+
+fn long_each_service_has_its_own_policy_for_exits() {
+    let room = Room::new();
+    let policies = ["server.groups.db.on-exit = 'done'", "server.groups.web.on-exit = 'restart'"];
+    for (job, code, text) in [
+        ("exit 0", 0, "started again"),
+        ("exit 1", 1, "db exited"),
+        ("sleep 99", 3, "has not ended"),
+    ] {
+        let service = format!("sleep 2; if [ $1 = db ]; then {job}; fi; exit 1");
+        has(&run(&room, &service, &policies).ended(code).out, &[text]);
+    }
+}
+
+fn mistakes_in_services_and_tests_are_named() {
+    let room = Room::new();
+    for (change, text) in [
+        ("faults = [{ at = '1s', kill = 'wep' }]", "did you mean `web`"),
+        (
+            "faults = [{ at = '1s', kill = 'test' }]\nserver.test.first = 'true'",
+            "only faults of the network",
+        ),
+        (
+            "faults = [{ at = '1s', command = { nodes = 'db', run = 'ls' } }]",
+            "[server.actions] has no `ls`",
+        ),
+        (
+            "faults = [{ at = '1s', upgrade = { nodes = 'db', to = 'v2' } }]",
+            "[server.versions] has no `v2`",
+        ),
+        ("nemesis.kinds = ['upgrade']", "needs settings"),
+        ("nemesis.spare = 'db web'", "leaves no node"),
+        ("nodes = 2", "at least 3"),
+        ("server.groups.db.count = 0", "from 1 to 100"),
+        ("server.groups.leader = {}", "another meaning"),
+        ("server.test.count = 2", "has no command"),
+        ("server.test.finaly = 'true'", "did you mean `finally`"),
+        ("server.test.template = '.'", "parallel_driver_"),
+    ] {
+        has(&run(&room, "", &[change]).ended(2).err, &[text]);
+    }
+}
+
+fn long_a_service_can_use_the_module_for_python() {
+    let room = Room::new();
+    room.write(
+        "job.py",
+        "from splitbrain import *\nalways(1 > 2, 'it adds up')\nif 0: reachable('a refund')",
+    );
+    if programs::runs_natively() {
+        write(&room, "", &["server.groups.db = { bin = 'job.py', on-exit = 'done' }"]);
+        let rows = ["always, at job.py:2", "reachable, at job.py:3; it was not reached"];
+        has(&room.run("--allow sh --allow job.py run s.toml").ended(1).out, &rows);
+    }
+}
