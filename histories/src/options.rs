@@ -23,6 +23,9 @@ pub struct Options {
     /// Whether explanations show times as they are. Otherwise they count from the first operation.
     #[doc(hidden)]
     pub keeps_times: bool,
+    /// Whether a queue at the level `eventual` must deliver each value only once.
+    #[doc(hidden)]
+    pub forbids_duplicates: bool,
 }
 
 /// The data type that the clients used.

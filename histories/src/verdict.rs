@@ -163,6 +163,9 @@ fn note_stored_level(task: &Task<'_>) {
         Vec::from_iter(test.isolation.iter().map(|one| format!("{:.60}", one.name))).join(" and ");
     let what = match test.isolation.as_slice() {
         _ if task.options.level.is_some() => return,
+        _ if task.model == Model::Queue && test.forbids_duplicates => {
+            "the stored test allows any order, but no duplicates".into()
+        }
         _ if task.level == Level::Eventual && test.is_eventual => {
             "the stored test allows stale reads".into()
         }

@@ -40,9 +40,31 @@ NODES = os.environ.get("SPLITBRAIN_NODES", "").split(",")
 """The host names of all nodes that clients ask."""
 
 # The fields of requests, in the order of the arguments.
-_ARGUMENTS = ("key", "value", "from", "to", "element", "delta", "message", "msg", "txn", "echo", "offsets", "keys")
+_ARGUMENTS = (
+    "key",
+    "value",
+    "from",
+    "to",
+    "element",
+    "delta",
+    "message",
+    "msg",
+    "txn",
+    "echo",
+    "offsets",
+    "keys",
+    "job",
+    "amount",
+)
 # The field of a reply that has the result.
-_RESULTS = {"read": "value", "txn": "txn", "send": "offset", "poll": "msgs", "list_committed_offsets": "offsets"}
+_RESULTS = {
+    "read": "value",
+    "txn": "txn",
+    "dequeue": "job",
+    "send": "offset",
+    "poll": "msgs",
+    "list_committed_offsets": "offsets",
+}
 # The codes of Maelstrom's errors.
 _FAILED, _UNKNOWN, _MISMATCH = 11, 13, 22
 
@@ -234,10 +256,10 @@ def _error(code: int, text: str) -> _Json:
 
 def _reply(kind: str, result: Any) -> _Json:
     reply: _Json = {"type": f"{kind}_ok"}
-    if kind == "cas":
+    if kind in ("cas", "transfer"):
         if result not in (True, False):
-            raise _Mistake(f"`cas` must return True or False, not {result!r}")
-        return reply if result else _error(_MISMATCH, "the key has another value")
+            raise _Mistake(f"`{kind}` must return True or False, not {result!r}")
+        return reply if result else _error(_MISMATCH, "the key has another value" if kind == "cas" else "declined")
     if kind == "acquire":
         if not result:
             return _error(_FAILED, "the lock is taken")

@@ -5,7 +5,7 @@
 //! | `operations` `demands` | the workloads as plain data; what they demand |
 //! | `run` `cluster` | what the clients of a run share; what they know of its nodes |
 //! | `caller` `pace` | one client; when its operations start |
-//! | `lock` | what the holder of a lock does |
+//! | `lock` `queue` | what the holder of a lock does; which jobs of a queue are missing |
 //! | `recovery` `acknowledged` `refusal` | what the clients of servers do after the faults |
 //! | `wire` `recorded` | operations as requests and replies; as events of a history |
 //! | `check` `history` | what clients see; the verdict of the checkers of `splitbrain check` on it |
@@ -22,6 +22,7 @@ mod history;
 mod lock;
 pub mod operations;
 mod pace;
+mod queue;
 mod recorded;
 mod recovery;
 mod refusal;
@@ -51,7 +52,7 @@ const SAME_STEPS: &str = "same-steps";
 pub const WELL_FORMED: &str = "well-formed";
 
 /// The properties of histories, with the names that `splitbrain check` has for them.
-const JUDGED: [(&str, &str); 13] = [
+const JUDGED: [(&str, &str); 16] = [
     ("same-value", "an echo returns what it was sent"),
     ("no-duplicates", "no two requests get the same id"),
     (
@@ -82,6 +83,12 @@ const JUDGED: [(&str, &str); 13] = [
     (
         "strong-session-snapshot-isolation",
         "snapshot isolation in which each snapshot has the earlier transactions of its client",
+    ),
+    ("at-least-once", "each enqueued job is delivered, and no other job is"),
+    ("exactly-once", "each enqueued job is delivered once, and no other job is"),
+    (
+        "constant-total",
+        "each read of all balances has the right total, and no forbidden negative balance",
     ),
 ];
 
@@ -155,6 +162,12 @@ impl Model for Requests {
             (clients.interval.is_none(), "clients.bursts", "it needs `interval`"),
             (workload != Workload::Broadcast, "clients.topology", unused),
             (workload != Workload::Lock, "clients.hold", unused),
+            (workload != Workload::Queue, "clients.delivery clients.acks", unused),
+            (
+                workload != Workload::Bank,
+                "clients.accounts clients.balance clients.allow-negative",
+                unused,
+            ),
             (run::cluster().has_libraries(), "clients.delay", "these clients use the network"),
             (!workload.has_keys(), "clients.key-count clients.max-writes-per-key", unused),
             (!workload.has_transactions(), "clients.consistency clients.max-txn-length", unused),

@@ -13,6 +13,7 @@ pub struct Test {
     pub(crate) is_eventual: bool,
     pub(crate) total: Option<i64>,
     pub(crate) allows_negative: bool,
+    pub(crate) forbids_duplicates: bool,
     pub(crate) has_results: bool,
     /// How the test failed, if the verdict of its workload does not say all of it.
     pub(crate) failure: Option<String>,
@@ -70,16 +71,19 @@ impl Test {
         }
     }
 
-    /// The levels that an exported run has demanded.
+    /// What an exported run has demanded.
     pub(super) fn of_export(levels: &Value) -> Test {
-        let names = levels.items().iter().map(Value::text);
-        let (eventual, others): (Vec<&str>, Vec<&str>) =
-            names.partition(|name| *name == "eventual");
-        Test {
-            isolation: others.into_iter().map(Isolation::named).collect(),
-            is_eventual: !eventual.is_empty(),
-            ..Test::default()
+        let mut test = Test::default();
+        for demand in levels.items() {
+            match (demand.text(), demand.items()) {
+                ("eventual", _) => test.is_eventual = true,
+                ("exactly-once", _) => test.forbids_duplicates = true,
+                ("allow-negative", _) => test.allows_negative = true,
+                (_, [name, total]) if name.text() == "total" => test.total = total.int(),
+                (name, _) => test.isolation.push(Isolation::named(name)),
+            }
         }
+        test
     }
 
     /// What a log says about its own test: it starts with the settings, and ends with the results.
@@ -109,6 +113,7 @@ impl Test {
             is_eventual: self.is_eventual || log.is_eventual,
             total: self.total.or(log.total),
             allows_negative: self.allows_negative || log.allows_negative,
+            forbids_duplicates: self.forbids_duplicates || log.forbids_duplicates,
             has_results: judged.has_results,
             failure: judged.failure.clone(),
             is_interrupted: log.is_interrupted && !judged.has_results,

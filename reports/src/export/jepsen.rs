@@ -87,6 +87,10 @@ fn levels(shown: &Shown<'_>, index: usize) -> Option<Value> {
     if index > 0 || shown.trace.details.recorded.is_empty() {
         return None;
     }
+    // A workload that demands more than a level records this under the number 0, which no request has.
+    if let Some((_, demands)) = shown.trace.details.recorded.iter().find(|(id, _)| id.number == 0) {
+        return Some(Value::of(&demands.values[0]));
+    }
     let is_level = |name: &&String| {
         ["eventual", "serializable", "isolation", "committed"].iter().any(|end| name.ends_with(end))
     };

@@ -1,8 +1,8 @@
 //! A client like those of Maelstrom: it keeps to one node, has one open request, and never sends a request again.
 
-use super::recovery::{Ended, Next, RETRY};
+use super::recovery::{Ended, Next, RETRY, final_read};
 use super::wire::{self, Offsets};
-use super::{Load, Op, Requests, Workload, lock, pace};
+use super::{Load, Op, Requests, Workload, lock, pace, queue};
 use crate::json::Json;
 use crate::workload::operations::Left;
 use crate::workload::run;
@@ -51,7 +51,7 @@ pub struct Caller {
 struct Open {
     id: RequestId,
     op: Op,
-    /// The result of a poll, while its offsets are committed.
+    /// The result of a poll, while its offsets are committed, or a job while it is acknowledged.
     polled: Option<Json>,
 }
 
@@ -192,7 +192,12 @@ impl Caller {
         self.set_left(None, ctx);
         if self.tasks == Tasks::Ahead {
             self.tasks = Tasks::Started(None);
-            let own = asked.iter().copied().skip(self.index as usize).step_by(self.count as usize);
+            // It also takes the nodes of the clients that stay down.
+            let down = run::with(|run| run.clients.down.clone());
+            let owners = (0..self.count).map(NodeId::client).cycle().zip(&asked);
+            let own = owners
+                .filter(|(owner, _)| *owner == ctx.id() || down.contains(owner))
+                .map(|(_, node)| *node);
             run::with(|run| run.recovery.join(ctx.id(), own, self.last_update + run.quiet));
             if self.agenda.is_none() {
                 run::with(|run| run.recovery.demand_write());
@@ -233,6 +238,7 @@ impl Caller {
             }
             (Phase::Recovery, _) => self.next_task(ctx)?,
             (Phase::Main, None) if is_late && is_kafka => Op::Poll,
+            (Phase::Main, None) if is_late && load.workload == Workload::Queue => Op::Dequeue,
             (Phase::Main, None) if is_late => Op::Read,
             (Phase::Main, None) => run::with(|run| {
                 run.clients.drawn.op(load, self.reads, !self.offsets.is_empty(), ctx.rng())
@@ -240,7 +246,7 @@ impl Caller {
             (Phase::FinalRead, _) if is_kafka => {
                 Op::FinalAssign(run::with(|run| run.clients.sent.keys().copied().collect()))
             }
-            (Phase::FinalRead, _) => Op::FinalRead,
+            (Phase::FinalRead, _) => final_read(load.workload),
             (Phase::FinalPolls(_), _) => Op::FinalPoll,
             (Phase::Done, _) => return None,
         })
@@ -290,6 +296,13 @@ impl Caller {
         run::with(|run| run.clients.asked.remove(&ctx.id()));
         let ending = match (ending, polled) {
             (Ending::Ok(_), Some(polled)) => Ending::Ok(polled),
+            (Ending::Ok(job), None)
+                if op.is_dequeue() && self.settings.load.acks && job.0 != queue::EMPTY =>
+            {
+                let ack = json!({ "type": "ack", "job": job.value() });
+                self.open = Some(Open { id, op, polled: Some(job) });
+                return self.ask(ack, ctx);
+            }
             (Ending::Ok(result), None) => {
                 let commits = self.follow_logs(&op, &result);
                 if !commits.is_empty() && op == Op::Poll {
@@ -301,13 +314,33 @@ impl Caller {
                 }
                 Ending::Ok(result)
             }
+            (ending, job) if op.is_dequeue() => {
+                // At the first failure, a job can have been on its way over the old connection.
+                let is_unsent = self.failures > 0
+                    && run::with(|run| {
+                        run.clients.exchanges.get(&ctx.id()).is_some_and(|it| it.is_unsent())
+                    });
+                queue::after_failure(&self.settings.load, ending, job, is_unsent)
+            }
             (ending, _) => ending,
         };
+        self.end(id, op, ending, ctx);
+    }
+
+    /// Handles the end of an operation.
+    fn end(&mut self, id: RequestId, op: Op, ending: Ending<Json>, ctx: &mut Ctx) {
+        let again = run::with(|run| match &ending {
+            Ending::Ok(result) => {
+                run.clients.jobs.see_success((id, &op, result), ctx.now(), run.last_try)
+            }
+            _ => None,
+        });
         if self.tasks != Tasks::Done {
             let node = self.node(ctx);
             let exchange =
                 &run::with(|run| run.clients.exchanges.remove(&ctx.id())).unwrap_or_default();
-            let ended = Ended { id, node, op: &op, ending: &ending, exchange, at: ctx.now() };
+            let ended =
+                Ended { id, node, op: &op, ending: &ending, exchange, at: ctx.now(), again };
             run::with(|run| run.recovery.see_end(&ended));
         }
         self.learn(&op, &ending);
@@ -319,7 +352,13 @@ impl Caller {
                 ctx.set_timer(TIMER, hold);
             }
             (op, _) if !op.is_final() || self.phase == Phase::Recovery => self.plan(ctx),
-            (Op::FinalRead, Ending::Ok(_)) => self.finish(ctx),
+            (Op::FinalRead | Op::FinalDequeue, Ending::Ok(_)) => match again {
+                Some(pause) => {
+                    self.set_left(Some(Left::Work), ctx);
+                    ctx.set_timer(TIMER, pause + Span::micros(1));
+                }
+                None => self.finish(ctx),
+            },
             (Op::FinalAssign(_), Ending::Ok(_)) => {
                 let (quiet, last_try) = run::with(|run| (run.quiet, run.last_try));
                 self.phase = Phase::FinalPolls(if run::cluster().must_recover() {
@@ -424,8 +463,8 @@ impl Client for Caller {
     const BACKS_OFF: bool = true;
 
     fn loads() -> Vec<(&'static str, Load)> {
-        let all = Workload::ALL.iter().map(|(_, workload)| *workload).chain([Workload::Lock]);
-        all.map(|workload| (workload.name(), Load::of(workload))).collect()
+        let all = Workload::ALL.into_iter().chain(Workload::OWN);
+        all.map(|(name, workload)| (name, Load::of(workload))).collect()
     }
     fn load_complaint(load: &Load) -> Option<String> {
         load.complaint()
@@ -456,6 +495,27 @@ impl Client for Caller {
     fn start(&mut self, ctx: &mut Ctx) {
         self.agenda.iter_mut().for_each(|agenda| agenda.start(ctx));
         self.plan(ctx);
+    }
+    fn can_crash(&self) -> bool {
+        run::cluster().has_libraries()
+    }
+    /// Only its program has crashed. It keeps its offsets, because the history has no event for their loss.
+    fn restart(&mut self, ctx: &mut Ctx) {
+        run::with(|run| run.clients.down.remove(&ctx.id()));
+        match self.phase {
+            _ if self.open.is_some() => self.on_ending(Ending::Unknown, ctx),
+            // The checker has seen the crash of a holder.
+            Phase::Main | Phase::Recovery | Phase::Holding(_) => {
+                self.phase = Phase::Main;
+                self.plan(ctx);
+            }
+            Phase::FinalRead | Phase::FinalPolls(_) => {
+                self.set_left(Some(Left::Work), ctx);
+                let start = self.last_update + run::with(|run| run.quiet);
+                ctx.set_timer(TIMER, start.since(ctx.now()));
+            }
+            Phase::Done => {}
+        }
     }
     fn on_answer(&mut self, _: NodeId, id: RequestId, answer: &Answer<Json>, ctx: &mut Ctx) {
         let asked = run::with(|run| {

@@ -163,7 +163,16 @@ impl Check {
 
     fn see_end(&mut self, ending: &Ending<Json>, act: &ClientAct<'_, Requests>) {
         let is_ok = matches!(ending, Ending::Ok(_));
-        let end = self.see_request_end(is_ok, act);
+        // A dequeue can succeed although its `ack` has failed.
+        let request = self.open.get(&act.client).and_then(|open| open.request.as_ref());
+        let is_served = match (request.filter(|(_, body, _)| body["type"] == "ack"), &act.cause) {
+            (None, _) => is_ok,
+            (Some((_, ack, _)), ClientCause::Answer(Answer::Done(reply))) => {
+                matches!(wire::ending(ack, &reply.value()), Ending::Ok(_))
+            }
+            _ => false,
+        };
+        let end = self.see_request_end(is_served, act);
         let Some(Open { id, op, called, .. }) = self.open.remove(&act.client) else { return };
         self.hardness.end();
         self.served.mismatches +=
@@ -201,6 +210,14 @@ impl ClientCheck<Requests> for Check {
         self.is_recovering |= step.phase != FaultPhase::Idle && run::cluster().must_recover();
         self.hardness.fault(step);
         self.holders.fault(step);
+        if step.phase == FaultPhase::Strikes && step.kind.is_crash() {
+            for client in step.hit.iter().filter(|hit| hit.is_client()) {
+                run::with(|run| {
+                    run.clients.down.insert(*client);
+                    run.clients.left.remove(client);
+                });
+            }
+        }
         run::cluster().see_fault(step);
     }
 

@@ -1,7 +1,8 @@
 //! Judges the history of a run with the checkers of `splitbrain check`.
 
+use super::operations::Delivery;
 use super::wire::FOUND_OTHER;
-use super::{Load, Op, Requests, run};
+use super::{Load, Op, Requests, Workload, run};
 use checkers::model::HistoryVerdict;
 use histories::read::{Builder, Call, Status};
 use histories::{Checked, Error, Figure, History, Options, Value};
@@ -22,6 +23,7 @@ pub fn judge(
         let all = operations
             .iter()
             .map(|one| (one.id, super::recorded::of(one, is_final(one))))
+            .chain(super::recorded::demands(load))
             .collect();
         run::with(|run| run.recorded = Some(all));
     }
@@ -38,6 +40,10 @@ pub fn judge(
     };
     let mut options = Options::default();
     (options.model, options.level, options.keeps_times) = (Some(model), level, true);
+    options.forbids_duplicates = load.delivery == Delivery::ExactlyOnce;
+    if load.workload == Workload::Bank {
+        (options.initial, options.allow_negative) = (load.total().into(), load.allow_negative);
+    }
     // The checkers ask after every few thousand steps, so this limit does not depend on the machine.
     let (asked, most) = (Cell::new(0), budget / 100 + verdict.operations);
     let watch = |_| match asked.replace(asked.get() + 1) {
@@ -60,12 +66,15 @@ pub fn judge(
     };
     (verdict.verdict, verdict.keys) = (checked.verdict, checked.keys);
     verdict.why = with_requests(&checked.why, load, operations);
+    if load.workload == Workload::Queue {
+        explain_missing_jobs(load, &checked, &mut verdict);
+    }
     // Without final reads, the checker takes the last reads for them.
     let has_ended = !load.workload.has_final_reads()
         || operations.iter().any(|one| {
             matches!(
                 (&one.op, &one.returned),
-                (Op::FinalRead | Op::FinalPoll, Some((_, Ending::Ok(_))))
+                (Op::FinalRead | Op::FinalPoll | Op::FinalDequeue, Some((_, Ending::Ok(_))))
             )
         });
     let is_certain = |name: &String| !name.starts_with("lost-") && name != "not-converged";
@@ -89,6 +98,25 @@ pub fn judge(
         verdict.at = verdict.blame.as_ref().map(|blame| blame.at);
     }
     (verdict, checked.figures)
+}
+
+/// Says why missing jobs do not count as lost.
+fn explain_missing_jobs(load: &Load, checked: &Checked, verdict: &mut HistoryVerdict) {
+    if checked.verdict == Verdict::Unknown && checked.why.contains("`drain`") {
+        verdict.why = "jobs are missing, but the clients could not empty the queue within the recovery time; \
+                       raise `settle`".into();
+    }
+    if checked.figures.iter().any(|figure| figure.name == "possibly-lost") {
+        let advice = match load.acks {
+            true => "clients.delivery = \"at-least-once\" checks each job",
+            false => "if the queue has acknowledgements, clients.acks = true checks each job",
+        };
+        let note = format!(
+            "jobs were never delivered, but do not count as lost, because dequeues with an unknown result can have \
+             taken them; {advice}"
+        );
+        run::with(|run| run.notes.add(&note, None));
+    }
 }
 
 /// A final read that a later one has replaced was only late.
@@ -119,7 +147,11 @@ fn history(operations: &[Operation<Requests>]) -> Result<History, Error> {
             call.key = key.into();
         }
         (call.start, call.is_final) = (one.invoked.0 as i64, is_final(one));
-        builder.push(one.op.name(), call, (status, end.map(|at| at.0 as i64)));
+        let mut name = one.op.name();
+        if run::with(|run| run.clients.jobs.is_drain(one.id)) {
+            (name, call.value) = ("drain", Value::List([].into()));
+        }
+        builder.push(name, call, (status, end.map(|at| at.0 as i64)));
     }
     Ok(builder.finish())
 }
@@ -133,6 +165,9 @@ fn value(op: &Op, result: Option<&str>) -> Option<Value> {
         Op::Generate | Op::Read | Op::FinalRead | Op::Get { .. } | Op::Wire(_) => returned()?,
         Op::Broadcast(value) | Op::Add(value) | Op::Write { value, .. } => Value::Int(*value),
         Op::Cas { from, to, .. } => list(vec![Value::Int(*from), Value::Int(*to)]),
+        Op::Enqueue(job) => Value::Int(*job),
+        Op::Dequeue | Op::FinalDequeue => returned()?,
+        Op::Transfer { from, to, amount } => list([*from, *to, *amount].map(Value::Int).into()),
         Op::Acquire | Op::Release => return None,
         Op::Txn(_) if result.is_some() => returned()?,
         Op::Txn(steps) => {
@@ -155,6 +190,8 @@ fn value(op: &Op, result: Option<&str>) -> Option<Value> {
 /// The reason with the names of requests in place of the numbers of lines and transactions, and without advice about
 /// the options of `check`.
 fn with_requests(why: &str, load: &Load, operations: &[Operation<Requests>]) -> String {
+    let why = why.replace("--allow-negative", "clients.allow-negative = true");
+    let why = why.replace("`drain → []`", "`final dequeue → nil`");
     let lines = why.lines().filter(|line| !line.starts_with("The history holds"));
     let rename = |text: String, prefix: &str, [before, after]: [&str; 2]| {
         let mut parts = text.split(prefix);

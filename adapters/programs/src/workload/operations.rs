@@ -14,6 +14,6 @@ mod op;
 mod topology;
 
 pub use clients::{Clients, FINAL_READS, Left};
-pub use load::{Consistency, Load, Workload};
+pub use load::{Consistency, Delivery, Load, Workload};
 pub use op::{Op, Step};
 pub use topology::Topology;

@@ -5,6 +5,7 @@ use super::acknowledged::Acknowledged;
 use super::demands::{NODES_RECOVER, WRITES_AGAIN};
 use super::operations::Step;
 use super::refusal::Exchange;
+use super::wire::FOUND_OTHER;
 use super::{FINAL_READS, Op, Workload};
 use crate::json::Json;
 use sim_core::{Ending, NodeId, RequestId, Span, Time};
@@ -24,7 +25,7 @@ enum Goal {
     Key(i64),
     /// This node answers, if only with a refusal.
     Answer(NodeId),
-    /// This node shows all updates of a set or a counter.
+    /// This node shows all updates of a set or a counter, or delivers the last jobs of a queue.
     FinalRead(NodeId),
 }
 
@@ -52,6 +53,8 @@ pub struct Ended<'a> {
     pub ending: &'a Ending<Json>,
     pub exchange: &'a Exchange,
     pub at: Time,
+    /// For a final dequeue: the pause before the next one.
+    pub again: Option<Span>,
 }
 
 #[derive(Default)]
@@ -66,6 +69,11 @@ pub struct Recovery {
     keys: BTreeSet<i64>,
     highest_key: i64,
     has_write: bool,
+    /// The accounts of a bank, and how many transfers of tasks have found too little money.
+    accounts: i64,
+    declined: i64,
+    /// The nodes that a client looks after.
+    assigned: BTreeSet<NodeId>,
     /// The nodes that have answered, each with whether an operation has succeeded there.
     answered: BTreeMap<NodeId, bool>,
     /// The nodes that have served a task themselves, and the last one that was asked with success.
@@ -81,9 +89,13 @@ pub struct Recovery {
     pub reads: u64,
 }
 
+pub fn final_read(workload: Workload) -> Op {
+    if workload == Workload::Queue { Op::FinalDequeue } else { Op::FinalRead }
+}
+
 impl Recovery {
-    pub fn new(workload: Workload, last_write: Time) -> Recovery {
-        Recovery { workload, last_write, ..Recovery::default() }
+    pub fn new(workload: Workload, accounts: u32, last_write: Time) -> Recovery {
+        Recovery { workload, accounts: accounts.into(), last_write, ..Recovery::default() }
     }
 
     fn add(&mut self, goal: Goal, owner: Option<NodeId>, due: Time) {
@@ -101,6 +113,7 @@ impl Recovery {
     pub fn join(&mut self, client: NodeId, nodes: impl Iterator<Item = NodeId>, quiet: Time) {
         for node in nodes {
             match self.workload {
+                _ if !self.assigned.insert(node) => {}
                 // Its clients poll the logs of each node by themselves.
                 Workload::Kafka => {}
                 other if other.has_final_reads() => {
@@ -163,7 +176,7 @@ impl Recovery {
             Goal::Write => Next::Ask(any, self.write()),
             Goal::Key(key) => Next::Ask(any, self.read(key)),
             Goal::Answer(node) => Next::Ask(node, self.read(self.highest_key)),
-            Goal::FinalRead(node) => Next::Ask(node, Op::FinalRead),
+            Goal::FinalRead(node) => Next::Ask(node, final_read(self.workload)),
         };
         self.reads += u64::from(matches!(task.goal, Goal::Key(_)));
         self.calls.insert((client, now));
@@ -182,6 +195,11 @@ impl Recovery {
             Workload::Kafka => Op::Send { key: self.highest_key, message: value },
             Workload::Broadcast => Op::Broadcast(self.acknowledged.new_element()),
             Workload::GSet => Op::Add(self.acknowledged.new_element()),
+            Workload::Queue => Op::Enqueue(value),
+            Workload::Bank => {
+                let from = self.declined % self.accounts;
+                Op::Transfer { from, to: (from + 1) % self.accounts, amount: 1 }
+            }
             _ => Op::Add(0),
         }
     }
@@ -193,13 +211,14 @@ impl Recovery {
             Workload::Echo => Op::Echo("Please echo".into()),
             Workload::UniqueIds => Op::Generate,
             Workload::Lock => Op::Acquire,
+            Workload::Bank => Op::Read,
             _ => Op::Txn(vec![Step::Read(key)]),
         }
     }
 
     /// For each operation until its client has no task left.
     pub fn see_end(&mut self, ended: &Ended<'_>) {
-        let Ended { id, node, op, ending, exchange, at } = *ended;
+        let Ended { id, node, op, ending, exchange, at, mut again } = *ended;
         let is_ok = matches!(ending, Ending::Ok(_));
         let is_refusal = !is_ok && exchange.is_refusal(node, at);
         let is_complete = self.acknowledged.see_end(self.workload, op, ending);
@@ -217,11 +236,16 @@ impl Recovery {
         self.recovered.extend((is_ok && exchange.received.contains_key(&node)).then_some(node));
         self.working = is_ok.then_some(node).or(self.working);
         let is_done = match task.goal {
+            Goal::Write if matches!(ending, Ending::Ok(result) if result.0 == FOUND_OTHER) => {
+                self.declined += 1;
+                again = Some(Span::millis(20));
+                false
+            }
             Goal::Write | Goal::Key(_) => is_ok,
             Goal::Answer(_) => is_ok || is_refusal,
             Goal::FinalRead(_) if is_ok => {
                 self.repeated.extend(self.final_reads.insert(node, id));
-                is_complete
+                if op.is_dequeue() { again.is_none() } else { is_complete }
             }
             // A node that has served may only be late, and may then show a loss.
             Goal::FinalRead(_) => {
@@ -229,7 +253,7 @@ impl Recovery {
             }
         };
         if !is_done {
-            let due = at + if is_ok { REPEAT } else { RETRY };
+            let due = at + again.unwrap_or(if is_ok { REPEAT } else { RETRY });
             self.open.push_back(Task {
                 failures: task.failures + 1,
                 was_refused: is_refusal,
@@ -249,6 +273,9 @@ impl Recovery {
             |task| match task.goal {
                 _ if task.failures == 0 => ("", String::new()),
                 Goal::Write => (WRITES_AGAIN.name, "no node took a write".into()),
+                Goal::Key(_) if self.workload == Workload::Bank => {
+                    (FINAL_READS, "no node could read the balances".into())
+                }
                 Goal::Key(key) => (
                     FINAL_READS,
                     format!("key {key} has an acknowledged write, but no node could read it"),

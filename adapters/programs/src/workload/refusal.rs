@@ -35,6 +35,11 @@ impl Exchange {
         self.error = is_error.then(|| reply["text"].as_str().unwrap_or_default().to_lowercase());
     }
 
+    /// Whether the library has given up before any data has passed.
+    pub fn is_unsent(&self) -> bool {
+        self.error.is_some() && self.sent.is_empty() && self.received.is_empty()
+    }
+
     pub fn is_refusal(&self, node: NodeId, now: Time) -> bool {
         let (Some(error), Some(received)) = (&self.error, self.received.get(&node)) else {
             return false;

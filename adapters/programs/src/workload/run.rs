@@ -59,13 +59,13 @@ pub fn around(
     cluster: &'static dyn Cluster,
     simulate: impl FnOnce() -> RunOutput,
 ) -> RunOutput {
-    let Load { workload, topology, .. } = load(job);
+    let Load { workload, topology, accounts, .. } = load(job);
     let settle = job.settle.unwrap_or(RECOVERY);
     let margin = job.clients.as_ref().map_or(0, |it| (it.timeout * 2).0).min(settle.0 / 4);
     let last_try = job.plan.heal + Span(settle.0 - margin);
     RUN.set(Run {
         last_try,
-        recovery: Recovery::new(workload, last_try),
+        recovery: Recovery::new(workload, accounts, last_try),
         recorded: job.show.then(BTreeMap::new),
         seed: job.seed,
         workload,

@@ -88,7 +88,7 @@ pub struct Served {
     kinds: BTreeMap<String, Tally>,
     /// Each answer counts as a success here, also an error.
     nodes: BTreeMap<NodeId, Tally>,
-    /// How often a `cas` has found another value.
+    /// How often a `cas` has found another value, or a transfer too little money.
     pub mismatches: u64,
     /// For each node, the timeouts since its last answer, and the ends of the first and the last one.
     silences: BTreeMap<NodeId, (Tally, Time, Time)>,
@@ -136,9 +136,10 @@ impl Served {
         tally.violation(EACH_KIND, &what)
     }
 
-    /// The successes of the kind that has the fewest. A `cas` counts only if it has changed a value.
+    /// The successes of the kind that has the fewest. A `cas` or a transfer counts only if it has changed a value.
     pub fn fewest(&self) -> u64 {
-        let idle = |kind: &str| if kind == "cas" { self.mismatches } else { 0 };
+        let idle =
+            |kind: &str| if matches!(kind, "cas" | "transfer") { self.mismatches } else { 0 };
         self.kinds.iter().map(|(kind, tally)| tally.succeeded - idle(kind)).min().unwrap_or(0)
     }
 

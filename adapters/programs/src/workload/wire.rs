@@ -17,14 +17,20 @@ const PERMANENT: [i64; 2] = [10, 12];
 const NO_SUCH_KEY: i64 = 20;
 const MISMATCH: i64 = 22;
 
-/// The result of a `cas` that found another value.
+/// The result of a `cas` that found another value, and of a transfer that found too little money.
 pub const FOUND_OTHER: &str = "mismatch";
 
 /// The body of the first request of an operation. None if it needs none.
 pub fn request(op: &Op, workload: Workload, offsets: &Offsets) -> Option<Value> {
     Some(match op {
         Op::Echo(text) => json!({ "type": "echo", "echo": text }),
-        Op::Generate | Op::Acquire | Op::Release => json!({ "type": op.name() }),
+        Op::Generate | Op::Acquire | Op::Release | Op::Dequeue | Op::FinalDequeue => {
+            json!({ "type": op.name() })
+        }
+        Op::Enqueue(job) => json!({ "type": "enqueue", "job": job }),
+        Op::Transfer { from, to, amount } => {
+            json!({ "type": "transfer", "from": from, "to": to, "amount": amount })
+        }
         Op::Broadcast(message) => json!({ "type": "broadcast", "message": message }),
         Op::Add(element) if workload == Workload::GSet => {
             json!({ "type": "add", "element": element })
@@ -59,6 +65,7 @@ fn result_field(request: &Value) -> Option<&'static str> {
         "read" => Some("value"),
         "txn" => Some("txn"),
         "acquire" => Some("token"),
+        "dequeue" => Some("job"),
         "send" => Some("offset"),
         "poll" => Some("msgs"),
         "list_committed_offsets" => Some("offsets"),
@@ -129,6 +136,12 @@ fn check_form(request: &Value, reply: &Value) -> Result<(), String> {
         ("read", Workload::GCounter | Workload::PnCounter) | ("send", _) => {
             (value.is_i64(), "a whole number")
         }
+        ("read", Workload::Bank) => {
+            let is_balance = |balance: &Value| balance.is_i64() || balance.is_null();
+            let fits =
+                !value.is_null() && (is_list(value, &is_balance) || is_map(value, &is_balance));
+            (fits, "a list of whole numbers, or a map from accounts to whole numbers")
+        }
         ("acquire", _) => (value.is_u64(), "a whole number from 0 on"),
         ("poll", _) => (
             is_map(value, &|log| is_list(log, &is_pair)),
@@ -178,7 +191,9 @@ pub fn ending(request: &Value, reply: &Value) -> Ending<Json> {
             result_field(request).map(|field| json::text(&reply[field])).unwrap_or_default()
         }
         (Some("read"), Some(NO_SUCH_KEY)) if has_key => "null".into(),
-        (Some("cas"), Some(NO_SUCH_KEY | MISMATCH)) => FOUND_OTHER.into(),
+        (Some("cas"), Some(NO_SUCH_KEY | MISMATCH)) | (Some("transfer"), Some(MISMATCH)) => {
+            FOUND_OTHER.into()
+        }
         (_, Some(code)) if DEFINITE.contains(&code) => return Ending::Fail,
         _ => return Ending::Unknown,
     }))

@@ -2,11 +2,12 @@
 
 use super::draw::Drawn;
 use crate::json::Json;
+use crate::workload::queue::Jobs;
 use crate::workload::refusal::Exchange;
 use checkers::model::TimedViolation;
 use serde_json::Value;
 use sim_core::NodeId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The property that the final reads end.
 pub const FINAL_READS: &str = "final-reads";
@@ -14,6 +15,9 @@ pub const FINAL_READS: &str = "final-reads";
 #[derive(Default)]
 pub struct Clients {
     pub drawn: Drawn,
+    pub jobs: Jobs,
+    /// The clients that have crashed, and have not restarted.
+    pub down: BTreeSet<NodeId>,
     /// For each log, the highest offset that a `send` got.
     pub sent: BTreeMap<i64, i64>,
     /// The body of the request that each client waits for.

@@ -84,7 +84,12 @@ impl Drawn {
                 let length = 1 + rng.below(load.max_txn_length.into());
                 Op::Txn((0..length).map(|_| self.step(load, rng)).collect())
             }
+            // The queue grows, so that it has jobs to lose when a fault occurs.
+            Workload::Queue if reads && rng.below(4) > 0 => Op::Dequeue,
+            // A client could mistake the job 0 for none.
+            Workload::Queue => Op::Enqueue(1 + self.values.next(rng)),
             _ if reads => Op::Read,
+            Workload::Bank => transfer(load, rng),
             Workload::Broadcast => Op::Broadcast(self.values.next(rng)),
             Workload::GSet => Op::Add(self.values.next(rng)),
             Workload::GCounter => Op::Add(rng.below(most) as i64),
@@ -186,6 +191,18 @@ impl Drawn {
         }
         self.keys[place].writes_left -= 1;
         &mut self.keys[place]
+    }
+}
+
+/// The amounts are large, so that an account often has too little.
+fn transfer(load: &Load, rng: &mut Rng) -> Op {
+    let accounts = u64::from(load.accounts);
+    let from = rng.below(accounts);
+    let to = (from + 1 + rng.below(accounts - 1)) % accounts;
+    Op::Transfer {
+        from: from as i64,
+        to: to as i64,
+        amount: 1 + rng.below(load.balance.into()) as i64,
     }
 }
 

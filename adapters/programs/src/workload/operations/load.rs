@@ -23,6 +23,8 @@ pub enum Workload {
     TxnListAppend,
     TxnRwRegister,
     Lock,
+    Queue,
+    Bank,
 }
 
 impl Workload {
@@ -40,9 +42,13 @@ impl Workload {
         ("txn-rw-register", Workload::TxnRwRegister),
     ];
 
+    /// The other workloads.
+    pub(crate) const OWN: [(&str, Workload); 3] =
+        [("lock", Workload::Lock), ("queue", Workload::Queue), ("bank", Workload::Bank)];
+
     /// Its name.
     pub fn name(self) -> &'static str {
-        if self == Workload::Lock { "lock" } else { Self::ALL[self as usize].0 }
+        Self::ALL.iter().chain(&Self::OWN).nth(self as usize).map_or("", |(name, _)| name)
     }
 
     /// Whether its operations are transactions.
@@ -67,7 +73,7 @@ impl Workload {
     /// Whether reads may be stale, so that only the reads after a quiet time must show all updates.
     pub(crate) fn has_final_reads(self) -> bool {
         use Workload::*;
-        matches!(self, Broadcast | GSet | GCounter | PnCounter | Kafka)
+        matches!(self, Broadcast | GSet | GCounter | PnCounter | Kafka | Queue)
     }
 }
 
@@ -146,6 +152,16 @@ impl Consistency {
     }
 }
 
+/// How often a queue must deliver each job.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+#[allow(missing_docs)] // the promises describe them
+pub enum Delivery {
+    AtLeastOnce,
+    ExactlyOnce,
+}
+
 /// The options of a workload.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case", default)]
@@ -173,6 +189,16 @@ pub struct Load {
     pub delay: SpanRange,
     /// How long a client holds the lock.
     pub hold: SpanRange,
+    /// How often a queue must deliver each job.
+    pub delivery: Delivery,
+    /// Whether clients send `ack` for each job that they get. The queue must keep a job until then.
+    pub acks: bool,
+    /// The number of accounts of a bank. The first one is 0.
+    pub accounts: u32,
+    /// The balance with which each account starts.
+    pub balance: u32,
+    /// Whether a balance may be negative.
+    pub allow_negative: bool,
 }
 
 impl Default for Load {
@@ -195,18 +221,30 @@ impl Load {
             bursts: true,
             delay: SpanRange::exactly(Span::ZERO),
             hold: SpanRange::millis(10, 200),
+            delivery: Delivery::AtLeastOnce,
+            acks: false,
+            accounts: 5,
+            balance: 100,
+            allow_negative: false,
         }
     }
 
     pub(crate) fn complaint(&self) -> Option<String> {
         let limits = [
-            ("key-count", self.key_count.unwrap_or(1), 10_000),
-            ("max-writes-per-key", self.max_writes_per_key.unwrap_or(1), 1_000_000),
-            ("max-txn-length", self.max_txn_length, 1_000),
+            ("key-count", self.key_count.unwrap_or(1), 1, 10_000),
+            ("max-writes-per-key", self.max_writes_per_key.unwrap_or(1), 1, 1_000_000),
+            ("max-txn-length", self.max_txn_length, 1, 1_000),
+            ("accounts", self.accounts, 2, 1_000),
+            ("balance", self.balance, 1, 1_000_000),
         ];
-        let (key, _, most) =
-            limits.into_iter().find(|(_, value, most)| !(1..=*most).contains(value))?;
-        Some(format!("`{key}` must be from 1 to {most}"))
+        let (key, _, least, most) =
+            limits.into_iter().find(|(_, value, least, most)| !(*least..=*most).contains(value))?;
+        Some(format!("`{key}` must be from {least} to {most}"))
+    }
+
+    /// The sum of all balances of a bank.
+    pub(crate) fn total(&self) -> i64 {
+        i64::from(self.accounts) * i64::from(self.balance)
     }
 
     /// The property of the history, and the model and level that judge it. Locks have their own checker.
@@ -215,6 +253,11 @@ impl Load {
         let isolated = |model| (self.consistency.name(), model, Some(self.consistency.level()));
         Some(match self.workload {
             Workload::Lock => return None,
+            Workload::Queue => match self.delivery {
+                Delivery::AtLeastOnce => ("at-least-once", Model::Queue, Some(Level::Eventual)),
+                Delivery::ExactlyOnce => ("exactly-once", Model::Queue, Some(Level::Eventual)),
+            },
+            Workload::Bank => ("constant-total", Model::Bank, None),
             Workload::LinKv => ("linearizable", Model::CasRegister, Some(Level::Linearizable)),
             Workload::Echo => ("same-value", Model::Echo, None),
             Workload::UniqueIds => ("no-duplicates", Model::UniqueIds, None),

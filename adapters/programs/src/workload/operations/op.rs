@@ -12,7 +12,7 @@ pub enum Op {
     Broadcast(i64),
     /// Adds an element to a set, or a number to a counter.
     Add(i64),
-    /// Reads a set or a counter.
+    /// Reads a set, a counter or all balances.
     Read,
     Get {
         key: i64,
@@ -46,6 +46,15 @@ pub enum Op {
     Acquire,
     /// It follows each `Acquire` that succeeds, so a scenario cannot name it.
     Release,
+    Enqueue(i64),
+    /// Takes a job, and then acknowledges it if the load has `acks`.
+    Dequeue,
+    FinalDequeue,
+    Transfer {
+        from: i64,
+        to: i64,
+        amount: i64,
+    },
 }
 
 /// A part of a transaction.
@@ -58,7 +67,11 @@ pub enum Step {
 
 impl Op {
     pub fn is_final(&self) -> bool {
-        matches!(self, Op::FinalRead | Op::FinalAssign(_) | Op::FinalPoll)
+        matches!(self, Op::FinalRead | Op::FinalAssign(_) | Op::FinalPoll | Op::FinalDequeue)
+    }
+
+    pub fn is_dequeue(&self) -> bool {
+        matches!(self, Op::Dequeue | Op::FinalDequeue)
     }
 
     pub fn is_read(&self) -> bool {
@@ -66,10 +79,11 @@ impl Op {
         self.is_final() || matches!(self, Read | Get { .. } | Poll | Assign(_) | Resume(_))
     }
 
-    /// The registers or lists that it changes.
+    /// The registers or lists that it changes. All accounts of a bank count as one.
     pub fn written_keys(&self) -> Vec<i64> {
         match self {
             Op::Write { key, .. } | Op::Cas { key, .. } => vec![*key],
+            Op::Transfer { .. } => vec![0],
             Op::Txn(steps) => {
                 steps.iter().filter_map(|step| step.parts().2.map(|_| step.parts().1)).collect()
             }
@@ -94,6 +108,9 @@ impl Op {
             Op::Wire(_) => "request",
             Op::Acquire => "acquire",
             Op::Release => "release",
+            Op::Enqueue(_) => "enqueue",
+            Op::Dequeue | Op::FinalDequeue => "dequeue",
+            Op::Transfer { .. } => "transfer",
         }
     }
 
@@ -112,6 +129,9 @@ impl Op {
             ("cas", Some(&[key, from, to])) => Op::Cas { key, from, to },
             ("send", Some(&[key, message])) => Op::Send { key, message },
             ("acquire", Some([])) => Op::Acquire,
+            ("enqueue", Some(&[job])) => Op::Enqueue(job),
+            ("dequeue", Some([])) => Op::Dequeue,
+            ("transfer", Some(&[from, to, amount])) => Op::Transfer { from, to, amount },
             ("poll", Some([])) => Op::Poll,
             ("assign", Some(keys)) => Op::Assign(keys.to_vec()),
             ("resume", Some(keys)) => Op::Resume(keys.to_vec()),
@@ -153,14 +173,17 @@ impl fmt::Display for Op {
         };
         let text = match self {
             Op::Echo(text) => format!("echo {text}"),
-            Op::Generate | Op::Read | Op::Poll | Op::Acquire | Op::Release => {
+            Op::Generate | Op::Read | Op::Poll | Op::Acquire | Op::Release | Op::Dequeue => {
                 self.name().to_owned()
             }
-            Op::Broadcast(one) | Op::Add(one) | Op::Get { key: one } => with(self.name(), &[*one]),
+            Op::Broadcast(one) | Op::Add(one) | Op::Enqueue(one) | Op::Get { key: one } => {
+                with(self.name(), &[*one])
+            }
             Op::Write { key, value } | Op::Send { key, message: value } => {
                 with(self.name(), &[*key, *value])
             }
             Op::Cas { key, from, to } => with("cas", &[*key, *from, *to]),
+            Op::Transfer { from, to, amount } => with("transfer", &[*from, *to, *amount]),
             Op::Txn(steps) => {
                 let steps = steps.iter().map(|step| step.parts());
                 let steps =
@@ -169,7 +192,9 @@ impl fmt::Display for Op {
             }
             Op::Assign(keys) => with("assign", keys),
             Op::Resume(keys) => with("resume", keys),
-            Op::FinalRead | Op::FinalAssign(_) | Op::FinalPoll => format!("final {}", self.name()),
+            Op::FinalRead | Op::FinalAssign(_) | Op::FinalPoll | Op::FinalDequeue => {
+                format!("final {}", self.name())
+            }
             Op::Wire(body) => shown(&body.to_string()),
         };
         f.write_str(&text)
@@ -183,7 +208,7 @@ mod tests {
     #[test]
     fn texts_are_read_as_they_are_written() {
         let texts = "echo Please echo 7;generate;broadcast 1;add -5;read;read 2;write 2 3;cas 2 3 4;send 1 2;poll;\
-                     assign 1 2;resume 3;txn r 1, w 1 2;txn append 1 2";
+                     assign 1 2;resume 3;txn r 1, w 1 2;txn append 1 2;enqueue 1;dequeue;transfer 0 1 5";
         for text in texts.split(';') {
             assert_eq!(Op::read(text).unwrap().to_string(), text);
         }
