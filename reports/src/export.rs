@@ -81,6 +81,17 @@ pub const FORMS: [Form; 8] = [
     },
 ];
 
+/// The format for the packets of real servers. It is no [`Form`], because a trace lacks most of their bytes.
+#[doc(hidden)]
+pub const PCAP: &str = "pcap";
+
+/// The name and the description of each format of the command line.
+#[doc(hidden)]
+pub fn all() -> impl Iterator<Item = (&'static str, &'static str)> + Clone {
+    let pcap = (PCAP, "the TCP and UDP packets of real servers, for Wireshark and tcpdump");
+    FORMS.iter().map(|form| (form.name, form.about)).chain([pcap])
+}
+
 fn story(shown: &Shown<'_>) -> String {
     match shown.breach.property.is_empty() {
         true => format!("{}: no property failed\n", shown.title),

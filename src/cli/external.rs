@@ -71,13 +71,25 @@ pub fn is_form_of_replies(property: &str) -> bool {
     property == programs::WELL_FORMED
 }
 
+/// Whether these are the options of real servers.
 #[cfg(feature = "programs")]
-pub use programs::{dump_calls, dump_files, is_building, is_stuck, seal};
+pub fn has_packets(options: &protocols::Options) -> bool {
+    programs::allows_servers(options).is_some()
+}
+
+#[cfg(feature = "programs")]
+pub use programs::{capture_packets, dump_calls, dump_files, is_building, is_stuck, seal};
 
 #[cfg(not(feature = "programs"))]
 mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
+    pub fn has_packets(_: &protocols::Options) -> bool {
+        false
+    }
+    pub fn capture_packets(_: &dyn Fn()) -> std::io::Result<Vec<u8>> {
+        Err(std::io::ErrorKind::Unsupported.into())
+    }
     pub fn dump_files(_: &std::path::Path, _: u64, _: impl FnOnce()) -> std::io::Result<()> {
         Ok(())
     }

@@ -3,7 +3,7 @@
 use crate::cli::app::App;
 use crate::cli::args::{Compare, Export};
 use crate::cli::files::write_whole;
-use crate::cli::{program, settings, terminal};
+use crate::cli::{external, program, settings, terminal};
 use crate::failures::story::{about_property, is_huge};
 use reports::export::{self, Shown};
 use reports::page::{About, page};
@@ -51,6 +51,19 @@ impl Wanted<'_> {
         Extras { trace: true, show: true, ..Extras::default() }
     }
 
+    /// Checks before a run that it has what these files need.
+    pub fn check(&self, runner: &Runner<'_>) -> Result<(), String> {
+        let wants_packets = self.exports.iter().any(|one| one.form == export::PCAP);
+        if wants_packets && !external::has_packets(&runner.case(0).options) {
+            return Err(format!(
+                "--export pcap is only for real servers (the protocol `server`), and this run has the protocol `{}`; \
+                 for its messages, use --export perfetto=FILE or --trace",
+                runner.entry().name()
+            ));
+        }
+        Ok(())
+    }
+
     /// Writes the files for a run. `name` turns a path of the command line into the path for this run.
     ///
     /// # Errors
@@ -76,9 +89,15 @@ impl Wanted<'_> {
         let breach = breach.unwrap_or_default();
         let shown = Shown { title: &title, outcome, trace, breach: &breach };
         for Export { form, path } in self.exports {
-            let write = export::form(form).map(|form| form.write);
-            let text = write.map_or_else(String::new, |write| write(&shown));
-            write_whole(&name(path), text.as_bytes())?;
+            let bytes = match export::form(form) {
+                Some(form) => (form.write)(&shown).into_bytes(),
+                // A trace has only the first bytes of each packet, so the seed runs again.
+                None => {
+                    external::capture_packets(&|| drop(runner.run_case(case, Extras::default())))
+                        .map_err(|why| format!("cannot export the packets: {why}"))?
+                }
+            };
+            write_whole(&name(path), &bytes)?;
         }
         Ok(())
     }

@@ -7,8 +7,10 @@
 //! | `guest` `stage` | a running program: natively, as WebAssembly, in lock step, or in real time; where it starts |
 //! | `output` | its lines |
 //! | `dump` | copies the simulated disks and the logs of calls into a folder |
+//! | `capture` | records the packets of servers as a pcap file |
 //! | `threads` | says where the threads of a machine wait |
 
+pub mod capture;
 pub mod dump;
 pub mod guest;
 pub mod options;

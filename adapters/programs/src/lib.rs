@@ -15,6 +15,8 @@ mod server;
 mod workload;
 
 #[doc(hidden)]
+pub use launch::capture::capture_packets;
+#[doc(hidden)]
 pub use launch::dump::{dump_calls, dump_files};
 pub use launch::guest::is_stuck;
 pub use launch::options::Options;
@@ -25,9 +27,9 @@ pub use launch::program::permission::{allow, is_allowed, seal};
 pub use launch::program::{as_recorded, engine_for_disk_faults, runs_natively};
 pub use launch::program::{is_building, needs_permission, note};
 pub use workload::WELL_FORMED;
-#[doc(hidden)]
-pub use workload::operations::Load;
 pub use workload::operations::{Consistency, Topology, Workload};
+#[doc(hidden)]
+pub use workload::operations::{Delivery, Load};
 
 /// The name of the protocol in scenario files.
 pub const NAME: &str = "program";

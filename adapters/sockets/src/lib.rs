@@ -22,5 +22,5 @@ mod wire;
 
 pub use address::{Binding, Endpoint, Route, Scope};
 pub use message::Message;
-pub use packet::Packet;
+pub use packet::{Body, Packet, Segment};
 pub use wire::{Waiters, Wire};

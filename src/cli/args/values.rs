@@ -1,7 +1,7 @@
 //! Values of options that have a form of their own: seeds, shards and exports.
 
 use crate::testing::seeds::Seeds;
-use reports::export::FORMS;
+use reports::export;
 use scenarios::near;
 use std::path::PathBuf;
 use std::str::FromStr;
@@ -38,7 +38,7 @@ impl FromStr for Shard {
 /// A file format of another tool, and the file to write.
 #[derive(Clone, Debug)]
 pub struct Export {
-    /// The name of one of [`FORMS`].
+    /// The name of one of [`export::all`].
     pub form: &'static str,
     /// The file.
     pub path: PathBuf,
@@ -47,7 +47,7 @@ pub struct Export {
 impl FromStr for Export {
     type Err = String;
     fn from_str(text: &str) -> Result<Export, String> {
-        let names = || FORMS.iter().map(|form| form.name);
+        let names = || export::all().map(|(name, _)| name);
         let all = || names().collect::<Vec<_>>().join(", ");
         let Some((name, path)) = text.split_once('=') else {
             return Err(format!("write FORM=FILE, for example shiviz=run.log; forms: {}", all()));

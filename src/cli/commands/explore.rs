@@ -124,6 +124,7 @@ fn stories(
     runs: Vec<(Case<'_>, Option<Failure>)>,
 ) -> Result<[String; 2], String> {
     let wanted = Wanted { page: args.report.as_deref(), exports: &args.export };
+    wanted.check(runner)?;
     if runs.is_empty() && !wanted.is_empty() {
         app.warn("there is no order to show, so --report and --export write nothing; try --reach");
     }

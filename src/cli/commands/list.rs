@@ -6,7 +6,7 @@ use crate::cli::{program, sources, terminal};
 use crate::failures::story::about_general;
 use clap::ValueEnum as _;
 use protocols::Entry;
-use reports::export::FORMS;
+use reports::export;
 use scenarios::library::{LIBRARY, TOPICS, topic};
 use serde_json::{Value, json};
 use sim_core::fault::Verb;
@@ -99,7 +99,7 @@ pub(super) fn rows(app: &App, args: &List, what: Kind) -> Vec<Value> {
             entry.products().iter().map(row).collect()
         }),
         Kind::Exports => {
-            FORMS.iter().map(|form| json!({ "name": form.name, "summary": form.about })).collect()
+            export::all().map(|(name, about)| json!({ "name": name, "summary": about })).collect()
         }
         Kind::Topologies => TOPOLOGIES
             .iter()

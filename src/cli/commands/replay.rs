@@ -84,6 +84,7 @@ fn show(
     report::warn_if_huge(app, case);
     warnings::of_retries(app, runner, case);
     let wanted = Wanted { page: args.report.as_deref(), exports: &args.export };
+    wanted.check(runner)?;
     let RunOutput { outcome, trace, .. } = runner.run_case(case, wanted.extras());
     let trace = trace.unwrap_or_default();
     if let Some(path) = &args.trace {

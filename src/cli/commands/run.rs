@@ -208,7 +208,9 @@ fn run_one(
                 .into(),
         );
     }
-    if args.trace.is_some() || args.report.is_some() || !args.export.is_empty() {
+    let wanted = Wanted { page: args.report.as_deref(), exports: &args.export };
+    wanted.check(runner)?;
+    if args.trace.is_some() || !wanted.is_empty() {
         report::warn_if_huge(app, &runner.case(seeds.start));
     }
     warnings::of_retries(app, runner, &runner.case(seeds.start));
@@ -263,7 +265,6 @@ fn run_one(
     if let Some(path) = args.trace.as_ref().filter(|_| !app.is_stopped()) {
         write_trace(runner, seeds.start, path)?;
     }
-    let wanted = Wanted { page: args.report.as_deref(), exports: &args.export };
     if !wanted.is_empty() && !app.is_stopped() {
         let seed = summary
             .broken
