@@ -1,6 +1,7 @@
 //! The violations of many runs in sentences. Violations with the same fingerprint are one group.
 
 use crate::text::{Runs, in_runs, is_general, is_seen, of_runs};
+use crate::verdict::named;
 use crate::words::{self, count, join};
 use results::CompactSort;
 use results::summary::{PropertyTally, SeedViolation, Summary};
@@ -54,8 +55,8 @@ pub(crate) fn others(summary: &Summary, has_story: bool) -> Vec<String> {
             continue;
         }
         let at = first.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
-        let why = first.why.lines().next().unwrap_or_default();
-        let (property, print) = (&first.property, &first.fingerprint);
+        let why = first.why.lines().next().unwrap_or_default().trim_end_matches(" Its output:");
+        let (property, print) = (named(&first.property), &first.fingerprint);
         let (all, seed) = (words::seeds(&seeds), first.seed);
         let first = if seeds.len() > 1 { format!("In seed {seed}{at}: ") } else { String::new() };
         sentences.push(format!("{property} failed in {all} (fingerprint {print}). {first}{why}"));
@@ -74,7 +75,7 @@ fn followed(groups: &[Vec<&SeedViolation>]) -> Vec<String> {
     let later = later.map(|breach| {
         let at = breach.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
         let why = breach.why.lines().next().unwrap_or_default();
-        format!("Later in the same run, {} failed{at}: {why}", breach.property)
+        format!("Later in the same run, {} failed{at}: {}", named(&breach.property), why.trim_end_matches(" Its output:"))
     });
     later.collect()
 }
@@ -93,7 +94,7 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
     let known = seeds_of(&first.property);
     let (mut whole, mut parts, mut open) = (0, Vec::new(), Vec::new());
     let mut runs_of_all = in_runs(summary.seeds.run, summary.seeds.run);
-    for tally in summary.properties.iter().filter(|tally| tally.promised) {
+    for tally in summary.properties.iter().filter(|tally| tally.promised && tally.rule.is_none()) {
         let runs = Runs::of(summary, tally);
         if tally.property == first.property {
             continue;
@@ -135,7 +136,10 @@ pub(crate) fn held(summary: &Summary) -> Option<String> {
 /// The properties that clients can see and that held in all runs, promised or not. A story leaves open whether a
 /// violation reached the clients.
 pub(crate) fn seen(summary: &Summary) -> Option<String> {
-    let seen = summary.properties.iter().filter(|one| is_seen(one) && one.property != "no-panic");
+    let seen = summary
+        .properties
+        .iter()
+        .filter(|one| is_seen(one) && one.property != "no-panic" && one.rule.is_none());
     let mut held: Vec<&PropertyTally> =
         seen.filter(|one| Runs::of(summary, one).held == summary.seeds.run).collect();
     held.compact_sort_by_key(|one| !is_general(&one.property));

@@ -67,10 +67,11 @@ pub fn report(summary: &Summary, details: &Details<'_>, layout: impl Into<Layout
     }
     let has_story = !details.stories.is_empty();
     if has_story && !details.verbose {
+        report.checked(true);
         report.others(true);
         report.missed();
     } else {
-        report.checked();
+        report.checked(false);
         report.faults();
         report.measured();
         report.others(has_story);
@@ -191,8 +192,9 @@ impl Report<'_> {
     }
 
     /// The properties and the expectations that were checked, in common columns.
-    fn checked(&mut self) {
-        let sections = checked::sections(self.summary, self.details);
+    fn checked(&mut self, only_own: bool) {
+        let mut sections = checked::sections(self.summary, self.details);
+        sections.retain(|section| !only_own || section.heading == checked::OWN);
         let columns = Columns::of(sections.iter().flat_map(|one| &one.rows), self.layout);
         for section in &sections {
             self.heading(&section.heading);

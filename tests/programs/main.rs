@@ -15,6 +15,9 @@
 //! | [`causes`] | what a report on servers shows of the cause |
 //! | [`applications`] | services, and the tests and rules of an application |
 //! | [`operation`] | kills, stops, upgrades and other faults of daily operation |
+//! | [`loads`] | the loads `queue` and `bank` |
+//! | [`capture`] | `--export pcap` |
+//! | [`python`] | the rules of the module for Python |
 //! | [`broken`] | programs that do not work |
 //! | [`safety`] | who may start a program, and that none outlives the command |
 
@@ -22,6 +25,9 @@
 
 mod applications;
 mod broken;
+mod capture;
+mod loads;
+mod python;
 mod causes;
 mod commands;
 mod hardness;
@@ -152,6 +158,7 @@ fn main() -> ExitCode {
         causes::all(),
         applications::all(),
         operation::all(),
+loads::all(), capture::all(), python::all(),
         broken::all(),
         safety::all(),
     ];

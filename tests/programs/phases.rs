@@ -6,6 +6,7 @@ use crate::{Test, has, tests};
 
 pub fn all() -> Vec<Test> {
     tests![
+        Native long_a_node_that_has_stopped_to_serve_is_named,
         Native a_cluster_must_take_a_write_again,
         Native long_acknowledged_data_must_be_readable_again,
         Native long_a_node_may_refuse_but_not_hang,
@@ -132,5 +133,15 @@ fn long_new_writes_servers_and_programs_that_run() {
         let command =
             said[said.find("--allow").expect("a command")..].lines().next().expect("a line");
         has(&room.run(&format!("{command} --seeds 1")).ended(0).out, &["HOLDS"]);
+    }
+}
+
+fn long_a_node_that_has_stopped_to_serve_is_named() {
+    let room = room();
+    for load in ["clients.load = 'g-set'", "clients.load = 'lin-kv'"] {
+        has(&run(&room, "follower-refuses", &[load]).ended(0).out, &["n2 had served, but only refused after"]);
+        let all = [load, "server.all-serve = true", POWER_CUT];
+        has(&run(&room, "follower-refuses", &all).ended(1).out, &["n2 had served before, but only refused"]);
+        run(&room, "", &all).ended(0);
     }
 }

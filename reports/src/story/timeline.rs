@@ -137,7 +137,7 @@ pub(super) fn text(breach: &SeedViolation, trace: &Trace, layout: Layout) -> Str
     log.append(&mut rows);
     log.compact_sort_by_key(|row| row.at);
     let lines = String::from_iter(log.iter().map(|row| line(row.at, &row.text, layout)));
-    trail.map_or(String::new(), |it| it.text(trace, layout))
+    trail.map_or(String::new(), |it| it.text(trace, until, layout))
         + &heading
         + &lines
         + "  All log lines are in the `.log` file beside the failure. The page of --report can filter them.\n"
@@ -206,6 +206,11 @@ fn lines_of_servers(trace: &Trace, steps: usize) -> Vec<Line<'_>> {
     all
 }
 
+/// Our own lines start with a bracket. An indented one continues another, unless it starts with a time.
+fn is_event(line: &str) -> bool {
+    !line.starts_with(['(', ' ']) || line.trim_start().starts_with(|it: char| it.is_ascii_digit())
+}
+
 /// The lines that are shown between these events.
 fn log_lines(
     all: &[Line<'_>],
@@ -219,9 +224,7 @@ fn log_lines(
         String::from_iter(words.filter(|word| word.chars().all(char::is_alphabetic)))
     };
     let (mut ranked, mut alike) = (Vec::new(), BTreeMap::<String, u64>::new());
-    for (place, (at, _, text)) in
-        all.iter().enumerate().filter(|(_, line)| !line.2.starts_with(['(', ' ']))
-    {
+    for (place, (at, _, text)) in all.iter().enumerate().filter(|(_, line)| is_event(&line.2)) {
         let (gap, weight) = (events.partition_point(|event| event.at < *at), logs::weight(text));
         let is_other = !is_named(text);
         let is_shown = events

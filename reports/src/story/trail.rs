@@ -65,10 +65,12 @@ impl Trail {
     }
 
     /// The faults that lasted while the value was worked on. The most likely causes are chosen.
-    pub fn text(&self, trace: &Trace, layout: Layout) -> String {
+    pub fn text(&self, trace: &Trace, steps: usize, layout: Layout) -> String {
         let mut found = Vec::new();
-        for (place, step) in
-            trace.steps.iter().enumerate().take_while(|it| it.1.at <= self.to + SILENT_WORK)
+        for (place, step) in trace.steps[..steps]
+            .iter()
+            .enumerate()
+            .take_while(|it| it.1.at <= self.to + SILENT_WORK)
         {
             let TraceCause::Fault { id, kind, phase, hit, .. } = &step.cause else { continue };
             let Some(known) = FaultKind::named(kind) else { continue };

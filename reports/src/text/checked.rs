@@ -13,6 +13,8 @@ use std::collections::BTreeSet;
 /// The maximum number of examples for properties that are not promised.
 const EXAMPLES: usize = 3;
 
+pub(super) const OWN: &str = "Your tests and rules";
+
 /// Rows under one heading.
 pub(super) struct Section {
     pub(super) heading: String,
@@ -57,12 +59,7 @@ pub(super) fn sections(summary: &Summary, details: &Details<'_>) -> Vec<Section>
     rows.compact_sort_by_key(|row| (row.style == GOOD, row.style == WARN));
     sections.insert(
         0,
-        Section {
-            heading: "Your tests and rules".to_owned(),
-            rows,
-            notes: Vec::new(),
-            examples: Vec::new(),
-        },
+        Section { heading: OWN.to_owned(), rows, notes: Vec::new(), examples: Vec::new() },
     );
     let mut rows: Vec<Row> =
         others.iter().filter_map(|one| beyond(summary, details, one)).collect();

@@ -425,7 +425,11 @@ impl Teller<'_> {
         for finding in broken {
             let why = finding.why.lines().next().unwrap_or_default();
             let promised = if finding.promised { "" } else { " (not promised)" };
-            let words = format!("violation of {}{promised}: {why}", finding.property);
+            let words = format!(
+                "violation of {}{promised}: {}",
+                crate::verdict::named(&finding.property),
+                why.trim_end_matches(". Its output:")
+            );
             self.add(finding.at.unwrap_or(end), VIOLATION, words);
         }
     }

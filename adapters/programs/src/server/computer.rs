@@ -4,14 +4,14 @@ use super::process::{Ctx, Stop, Wake};
 use super::progress;
 use super::roles::Start;
 use super::rules::Line;
-use crate::launch::{dump, threads};
+use crate::launch::{capture, dump, threads};
 use crate::workload::run;
 use native::{Clocks, End, Host, Job, MOST_MEMORY, Machine, Turn};
 use sim_core::{Highlight, NodeId, Time};
 use sockets::Packet;
 
 /// Wall clocks start with the year 2025, so that the times in a log are those of the run.
-const EPOCH: u64 = 1_735_689_600_000_000_000;
+pub const EPOCH: u64 = 1_735_689_600_000_000_000;
 /// The module that makes a client in Python short, and states rules.
 const PYTHON_MODULE: &str = include_str!("../../client/splitbrain.py");
 
@@ -86,6 +86,7 @@ impl Computer {
             run::with(|run| run.notes.add(refusal, [ctx.id().to_string()]));
             ctx.log(format!("({} {refusal})", ctx.id()));
         }
+        capture::see_sent(EPOCH + ctx.true_now().0, self.id, &turn.packets);
         dump::write_calls(&self.id, &mut self.machine);
         dump::write_lines(&self.id, "packets", || {
             turn.packets.iter().map(|(to, packet)| whole(ctx.now(), *to, packet)).collect()

@@ -1,11 +1,12 @@
 //! A machine as a process of the world: each event is followed by a turn.
 
 use super::client::Client;
-use super::computer::Computer;
+use super::computer::{Computer, EPOCH};
 use super::options::Options;
 use super::progress;
 use super::supervisor::Supervisor;
 use super::tester::Tester;
+use crate::launch::capture;
 use crate::workload::run;
 use crate::workload::{Op, Requests};
 use serde::Serialize;
@@ -125,6 +126,7 @@ impl Process for Server {
         server
     }
     fn on_message(&mut self, from: NodeId, packet: &Packet, ctx: &mut Ctx) {
+        capture::see_arrived(EPOCH + ctx.true_now().0, [from, ctx.id()], packet);
         if ctx.id().is_client() && packet.can_be_answer() {
             run::with(|run| {
                 _ = run

@@ -34,6 +34,7 @@ pub struct Progress {
     pub(super) rules: Rules,
     pub(super) operator: Operator,
     is_application: bool,
+    must_all_serve: bool,
     /// The node of the tests, and whether it has run their `first`.
     pub(super) tester: Option<NodeId>,
     is_prepared: bool,
@@ -94,6 +95,7 @@ pub(super) fn with<T>(work: impl FnOnce(&mut Progress) -> T) -> T {
 /// Calls `simulate` with all that the machines and clients of this job share.
 pub(super) fn around(job: &Job<'_>, simulate: impl FnOnce(&Job<'_>) -> RunOutput) -> RunOutput {
     sim_core::id::name_nodes_from(1);
+    crate::launch::capture::start_run();
     PROGRESS.set(Progress::new(job));
     let mut job = job.clone();
     job.settings.nodes += u32::from(with(|it| it.tester.is_some()));
@@ -126,6 +128,9 @@ impl Cluster for Servers {
     fn has_libraries(&self) -> bool {
         true
     }
+    fn must_all_serve(&self) -> bool {
+        with(|it| it.must_all_serve)
+    }
     fn must_recover(&self) -> bool {
         true
     }
@@ -147,6 +152,7 @@ impl Progress {
             services.label_nodes(job.settings.nodes);
             Ok(Progress {
                 hosts: groups::hosts(&services, job.settings.nodes),
+                must_all_serve: options.all_serve,
                 is_application: services.is_application(),
                 tester: services.tester(job.settings.nodes),
                 faults: job.plan.strikes.iter().map(|it| (it.id, it.fault.clone())).collect(),

@@ -240,10 +240,11 @@ impl Tester {
             (_, Stage::First) => return Err(format!("in `first`, {what}{output}").into()),
             _ if stage == Stage::Eventually || is_allowed && progress::with(|it| it.has_faults) => {
                 if is_allowed {
-                    run::with(|run| {
-                        run.notes
-                            .add(&format!("{what} after a fault, which the scenario allows"), None)
-                    });
+                    let note = format!(
+                        "{} sometimes failed in a way that the scenario allows",
+                        self.name(command)
+                    );
+                    run::with(|run| run.notes.add(&note, None));
                 }
                 self.pending.insert(command);
                 if !is_drawn {

@@ -218,7 +218,6 @@ impl ClientCheck<Requests> for Check {
                 });
             }
         }
-        run::cluster().see_fault(step);
     }
 
     fn see(&mut self, act: &ClientAct<'_, Requests>) {

@@ -2,7 +2,7 @@
 
 use super::Requests;
 use sim_core::history::Operation;
-use sim_core::{FaultStep, NodeId, RequestId};
+use sim_core::{NodeId, RequestId};
 
 /// The nodes of the current run. By default, clients ask each node directly, from the start.
 pub trait Cluster {
@@ -22,12 +22,15 @@ pub trait Cluster {
     fn must_recover(&self) -> bool {
         false
     }
+    /// Whether a node that has served must not refuse after the faults.
+    fn must_all_serve(&self) -> bool {
+        false
+    }
     /// The number of requests to services such as `lin-kv`.
     fn service_calls(&self) -> u64 {
         0
     }
     fn see_call(&self, _id: RequestId, _node: NodeId) {}
-    fn see_fault(&self, _step: &FaultStep<'_>) {}
     /// The history is wrong, because of the `cited` operations.
     fn see_blame(&self, _cited: &[RequestId], _is_lost: bool, _all: &[Operation<Requests>]) {}
 }

@@ -14,6 +14,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 /// The pause before a task that has failed is tried again, and before a final read that lacked an update.
 pub const RETRY: Span = Span::millis(200);
 const REPEAT: Span = Span::secs(1);
+/// How often a node that has served is asked before its refusal is accepted.
+const PATIENCE: u32 = 15;
 /// No random operation appends or sends a value from here on.
 const UNUSED: i64 = 1_000_000_000;
 
@@ -78,6 +80,11 @@ pub struct Recovery {
     answered: BTreeMap<NodeId, bool>,
     /// The nodes that have served a task themselves, and the last one that was asked with success.
     pub recovered: BTreeSet<NodeId>,
+    /// Those that had served, and have refused their last task. This is a violation only if all must serve.
+    pub refusing: BTreeSet<NodeId>,
+    pub must_all_serve: bool,
+    /// Those whose last error may have been a refusal that the client reported late.
+    pub doubtful: BTreeSet<NodeId>,
     working: Option<NodeId>,
     down: BTreeSet<NodeId>,
     /// The last final read of each node, and the earlier ones.
@@ -235,6 +242,12 @@ impl Recovery {
         };
         self.recovered.extend((is_ok && exchange.received.contains_key(&node)).then_some(node));
         self.working = is_ok.then_some(node).or(self.working);
+        if task.owner.is_some() || is_ok {
+            self.refusing.remove(&node);
+            self.refusing.extend((is_refusal && self.answered[&node]).then_some(node));
+            self.doubtful.remove(&node);
+            self.doubtful.extend((!is_refusal && exchange.may_be_refusal(node)).then_some(node));
+        }
         let is_done = match task.goal {
             Goal::Write if matches!(ending, Ending::Ok(result) if result.0 == FOUND_OTHER) => {
                 self.declined += 1;
@@ -242,6 +255,9 @@ impl Recovery {
                 false
             }
             Goal::Write | Goal::Key(_) => is_ok,
+            Goal::Answer(_) if self.refusing.contains(&node) => {
+                !self.must_all_serve && task.failures >= PATIENCE
+            }
             Goal::Answer(_) => is_ok || is_refusal,
             Goal::FinalRead(_) if is_ok => {
                 self.repeated.extend(self.final_reads.insert(node, id));
@@ -280,6 +296,12 @@ impl Recovery {
                     FINAL_READS,
                     format!("key {key} has an acknowledged write, but no node could read it"),
                 ),
+                Goal::Answer(node) | Goal::FinalRead(node)
+                    if self.must_all_serve && self.refusing.contains(&node) =>
+                {
+                    (NODES_RECOVER.name, format!("{node} had served before, but only refused"))
+                }
+                Goal::Answer(_) if task.was_refused => ("", String::new()),
                 Goal::Answer(node) => (
                     NODES_RECOVER.name,
                     format!("{node} is up and had answered before, but gave no answer"),

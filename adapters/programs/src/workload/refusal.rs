@@ -40,6 +40,15 @@ impl Exchange {
         self.error.is_some() && self.sent.is_empty() && self.received.is_empty()
     }
 
+    /// Whether the node had the last word before an error that names no silence.
+    pub fn may_be_refusal(&self, node: NodeId) -> bool {
+        self.sent.get(&node) < self.received.get(&node)
+            && self
+                .error
+                .as_ref()
+                .is_some_and(|error| !SILENCE.iter().any(|part| error.contains(part)))
+    }
+
     pub fn is_refusal(&self, node: NodeId, now: Time) -> bool {
         let (Some(error), Some(received)) = (&self.error, self.received.get(&node)) else {
             return false;

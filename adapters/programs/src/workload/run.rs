@@ -75,8 +75,19 @@ pub fn around(
         cluster: Some(cluster),
         ..Run::default()
     });
+    with(|run| run.recovery.must_all_serve = cluster.must_all_serve());
     let mut output = simulate();
-    let run = RUN.take();
+    let mut run = RUN.take();
+    for node in run.recovery.refusing.iter().filter(|_| !cluster.must_all_serve()) {
+        let note = "had served, but only refused after the faults. A former leader may do that; `all-serve = true` in \
+                    [server] forbids it";
+        run.notes.add(note, [node.to_string()]);
+    }
+    for node in &run.recovery.doubtful {
+        let note = "sent data, but the client's error came more than 20 ms later, so it counts as silence. If it is a \
+                    refusal, raise `splitbrain.Failed`";
+        run.notes.add(note, [node.to_string()]);
+    }
     explain(&mut output.outcome.findings, &run);
     if let Some(written) = &mut output.written {
         // Clients add the final reads and their other tasks by themselves, wherever a shorter run ends.
