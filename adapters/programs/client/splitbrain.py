@@ -330,7 +330,7 @@ def run(connect: Callable[[str], Any], definite: _Errors | type[BaseException] =
     """Answers requests until the run ends.
 
     `connect(node)` returns an object with a method for each operation. `definite` lists the exceptions after which an
-    operation certainly had no effect. After any other exception, and after a timeout, the object is closed and replaced.
+    operation certainly had no effect. After any other exception or a timeout, the object is closed and replaced.
     """
     import json
     import queue  # noqa: F401  # Otherwise its import would delay the first request.

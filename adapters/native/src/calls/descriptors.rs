@@ -113,7 +113,7 @@ impl Kernel {
                 self.report("asked for SIGIO, which is not simulated and never arrives".into());
                 self.memory().int(argument).map(|_| 0)
             }
-            // The C library flushes each line to a terminal, so a kill loses none. But on its standard output, a program
+            // The C library flushes each line to a terminal, so a kill loses none. But on standard output, a program
             // such as `jq` would add colours.
             TCGETS if open_file.is_for_rules() && fd.0 > STDERR_FILENO => {
                 self.memory().write(argument, &[0; TERMINAL_SETTINGS]).map(|()| 0)
