@@ -75,7 +75,11 @@ fn followed(groups: &[Vec<&SeedViolation>]) -> Vec<String> {
     let later = later.map(|breach| {
         let at = breach.at.map(|at| format!(" at {}", at.short())).unwrap_or_default();
         let why = breach.why.lines().next().unwrap_or_default();
-        format!("Later in the same run, {} failed{at}: {}", named(&breach.property), why.trim_end_matches(" Its output:"))
+        format!(
+            "Later in the same run, {} failed{at}: {}",
+            named(&breach.property),
+            why.trim_end_matches(" Its output:")
+        )
     });
     later.collect()
 }

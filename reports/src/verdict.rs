@@ -162,6 +162,8 @@ fn harm(summary: &Summary) -> String {
     let harms = [
         ("eventual", &*lost),
         ("ordered-logs", &*lost),
+        ("at-least-once", &*lost),
+        ("exactly-once", &*lost),
         ("nodes-recover", "a node did not recover"),
         ("writes-again", "the cluster took no write again"),
         ("final-reads", "the data could not be read again"),

@@ -9,7 +9,10 @@ use std::hash::Hasher;
 const REWORDED: &str = include_str!("fingerprints.txt");
 
 /// The properties whose reasons start with the name of an anomaly and a colon.
-const NAME_ANOMALIES: [&str; 12] = [
+const NAME_ANOMALIES: [&str; 15] = [
+    "at-least-once",
+    "exactly-once",
+    "constant-total",
     "serializable",
     "strong-snapshot-isolation",
     "strong-session-snapshot-isolation",

@@ -99,7 +99,7 @@ fn long_a_failure_of_a_driver_can_be_allowed_only_while_faults_explain_it() {
     for allowed in ["server.test.allowed-codes = [7]", "server.test.allowed-output = 'refused'"] {
         has(
             &run(&room, "", &[&failing("0[2-6]"), kill, allowed]).ended(0).out,
-            &["which the scenario allows"],
+            &["that the scenario allows"],
         );
         run(&room, "", &[&failing("0[23]"), allowed]).ended(1);
         has(

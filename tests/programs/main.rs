@@ -26,15 +26,15 @@
 mod applications;
 mod broken;
 mod capture;
-mod loads;
-mod python;
 mod causes;
 mod commands;
 mod hardness;
+mod loads;
 mod mistakes;
 mod native;
 mod operation;
 mod phases;
+mod python;
 mod reports;
 #[path = "../it/room.rs"]
 #[allow(dead_code)]
@@ -158,7 +158,9 @@ fn main() -> ExitCode {
         causes::all(),
         applications::all(),
         operation::all(),
-loads::all(), capture::all(), python::all(),
+        loads::all(),
+        capture::all(),
+        python::all(),
         broken::all(),
         safety::all(),
     ];

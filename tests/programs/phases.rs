@@ -139,9 +139,15 @@ fn long_new_writes_servers_and_programs_that_run() {
 fn long_a_node_that_has_stopped_to_serve_is_named() {
     let room = room();
     for load in ["clients.load = 'g-set'", "clients.load = 'lin-kv'"] {
-        has(&run(&room, "follower-refuses", &[load]).ended(0).out, &["n2 had served, but only refused after"]);
+        has(
+            &run(&room, "follower-refuses", &[load]).ended(0).out,
+            &["n2 had served, but only refused after"],
+        );
         let all = [load, "server.all-serve = true", POWER_CUT];
-        has(&run(&room, "follower-refuses", &all).ended(1).out, &["n2 had served before, but only refused"]);
+        has(
+            &run(&room, "follower-refuses", &all).ended(1).out,
+            &["n2 had served before, but only refused"],
+        );
         run(&room, "", &all).ended(0);
     }
 }

@@ -210,7 +210,10 @@ fn sections() -> Sections {
         if whole["properties"].get(name).is_none() {
             all.insert(name.clone(), rows(section, &stored, |_| false));
             for (key, one) in resolved(section, &stored)["properties"].as_object().expect("keys") {
-                let table = one.get("items").unwrap_or(&one["additionalProperties"]);
+                let table = one
+                    .get("items")
+                    .or(one["anyOf"].get(0))
+                    .unwrap_or(&one["additionalProperties"]);
                 all.insert(format!("{name}.{key}"), rows(table, &stored, |_| false));
             }
         }

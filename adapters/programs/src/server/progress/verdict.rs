@@ -52,6 +52,8 @@ impl Progress {
                 );
             }
         }
+        let has_started = self.has_served
+            || self.roles.clients.is_empty() && self.nodes.iter().all(|it| it.was_ready);
         // The exit of a server has ended the run before the tests.
         let has_crashed =
             outcome.finding("no-panic").is_some_and(|one| one.verdict == Verdict::Broken);
@@ -63,7 +65,7 @@ impl Progress {
             let is_consequence = if finding.property == "no-panic" {
                 self.given_up.is_some()
             } else {
-                !self.has_served && outcome.rules.iter().all(|(name, _)| *name != finding.property)
+                !has_started && outcome.rules.iter().all(|(name, _)| *name != finding.property)
             };
             if finding.verdict != Verdict::Broken || is_consequence {
                 (finding.verdict, finding.why) =
