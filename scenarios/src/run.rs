@@ -109,7 +109,7 @@ pub struct Extras {
     pub trace: bool,
     /// Also record the state of the nodes and what clients saw.
     pub show: bool,
-    /// Keep the digest after every step.
+    /// Keep the digest after every step. Real servers then use nothing of an earlier run.
     pub record: bool,
     /// Record which states the run reached.
     pub reach: bool,
@@ -549,8 +549,9 @@ impl<'a> Runner<'a> {
     /// Runs every seed twice and returns the first one whose two runs differ.
     pub fn run_twice(&self, seeds: Range<u64>, stop: &AtomicBool) -> Option<Unsteady> {
         let differs = |seed: &u64| {
-            let digest = || self.run(*seed, Extras::default()).outcome.digest;
-            !stop.load(Ordering::Relaxed) && digest() != digest()
+            let digest =
+                |record| self.run(*seed, Extras { record, ..Extras::default() }).outcome.digest;
+            !stop.load(Ordering::Relaxed) && digest(false) != digest(self.external.is_some())
         };
         seeds.into_par_iter().find_first(differs).map(|seed| self.unsteady(seed))
     }

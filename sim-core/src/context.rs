@@ -261,8 +261,9 @@ pub struct Context<P: Process> {
     pub(crate) request_seal: Option<Seal>,
     /// The files of the machine, for foreign code.
     pub(crate) files: Option<Box<FileSystem>>,
-    /// The time of the world, for foreign code.
+    /// The time of the world, and where its wall clocks start, for foreign code.
     pub(crate) true_now: Time,
+    pub(crate) epoch: Span,
     pub(crate) added: Added,
 }
 
@@ -279,6 +280,7 @@ impl<P: Process> Context<P> {
             request_seal: None,
             files: None,
             true_now: Time::ZERO,
+            epoch: Span::ZERO,
             added: added.clone(),
         })
     }
@@ -412,6 +414,7 @@ impl<P: Process> Context<P> {
             request_seal: self.request_seal,
             files: None,
             true_now: Time::ZERO,
+            epoch: Span::ZERO,
             added: std::mem::take(&mut self.added),
         };
         let result = inner(&mut lent);
@@ -426,6 +429,11 @@ impl<P: Foreign> Context<P> {
     #[doc(hidden)]
     pub fn true_now(&self) -> Time {
         self.true_now
+    }
+    /// Where all wall clocks start, so that no planned jump makes one negative.
+    #[doc(hidden)]
+    pub fn epoch(&self) -> Span {
+        self.epoch
     }
     /// The files of this machine.
     pub fn files(&mut self) -> &mut Box<FileSystem> {

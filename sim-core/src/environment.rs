@@ -118,6 +118,14 @@ impl Environment {
         }
     }
 
+    /// Lets links and disks draw from another seed.
+    pub(crate) fn reseed(&mut self, seed: u64) {
+        self.network.key = key(seed, Stream::Link);
+        for (machine, stream) in (0..).zip(&mut self.disk_streams) {
+            *stream = Rng::named(key(seed, Stream::Disk), machine);
+        }
+    }
+
     /// Draws the first clock of each node, unless all clocks are exact.
     pub(crate) fn draw_clocks(&mut self, seed: u64, set: &mut dyn FnMut(usize, Clock)) {
         let clocks = self.settings.clocks;

@@ -66,6 +66,12 @@ pub trait Foreign: Process {
         None
     }
 
+    /// Another seed for links and disks from now on, if it has just changed. Runs can then share their start.
+    #[doc(hidden)]
+    fn take_seed() -> Option<u64> {
+        None
+    }
+
     /// Whether the libraries of clients can be killed and started again.
     #[doc(hidden)]
     const LIBRARIES_CRASH: bool = false;
@@ -117,6 +123,7 @@ pub struct Hooks<P: Process> {
     pub(crate) on_fault: fn(&crate::FaultStep<'_>) -> Option<P::Timer>,
     pub(crate) is_awaited: fn(u32, &str) -> bool,
     pub(crate) tester: fn() -> Option<NodeId>,
+    pub(crate) take_seed: fn() -> Option<u64>,
     pub(crate) libraries_crash: bool,
     describes_later: bool,
     shows_state: bool,
@@ -138,6 +145,7 @@ impl<P: Foreign> Hooks<P> {
         on_fault: P::on_fault,
         is_awaited: P::is_awaited,
         tester: P::tester,
+        take_seed: P::take_seed,
         libraries_crash: P::LIBRARIES_CRASH,
         local_clients: P::LOCAL_CLIENTS,
         describes_later: P::DESCRIBES_LATER,

@@ -78,12 +78,17 @@ pub fn has_packets(options: &protocols::Options) -> bool {
 }
 
 #[cfg(feature = "programs")]
-pub use programs::{capture_packets, dump_calls, dump_files, is_building, is_stuck, seal};
+pub use programs::{
+    capture_packets, dump_calls, dump_files, is_building, is_stuck, seal, take_costs,
+};
 
 #[cfg(not(feature = "programs"))]
 mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
+    pub fn take_costs(_: u64) -> Option<String> {
+        None
+    }
     pub fn has_packets(_: &protocols::Options) -> bool {
         false
     }

@@ -5,6 +5,7 @@
 //! | `options` | which program runs, and with which engine |
 //! | `program` | finds out what a program is, builds it, and decides whether it may start |
 //! | `guest` `stage` | a running program: natively, as WebAssembly, in lock step, or in real time; where it starts |
+//! | `tape` | answers for machines from earlier runs, and copies to continue from |
 //! | `output` | its lines |
 //! | `dump` | copies the simulated disks and the logs of calls into a folder |
 //! | `capture` | records the packets of servers as a pcap file |
@@ -17,4 +18,5 @@ pub mod options;
 pub mod output;
 pub mod program;
 pub mod stage;
+pub mod tape;
 pub mod threads;

@@ -26,6 +26,8 @@ pub use launch::program::permission::{allow, is_allowed, seal};
 #[doc(hidden)]
 pub use launch::program::{as_recorded, engine_for_disk_faults, runs_natively};
 pub use launch::program::{is_building, needs_permission, note};
+#[doc(hidden)]
+pub use server::take_costs;
 pub use workload::WELL_FORMED;
 pub use workload::operations::{Consistency, Topology, Workload};
 #[doc(hidden)]

@@ -9,11 +9,13 @@
 //! | `process` `computer` `log` | the events of the world; the machine that gets them; the output of a program |
 //! | `supervisor` `client` `tester` | what runs on the machine of a node; of a client; of the tests |
 //! | `operator` | the faults that need signals or commands |
+//! | `start` `proof` `cost` | the start that seeds share; which runs are repeated; where the time goes |
 //! | `rules` | the rules that programs state |
 //! | `progress` | how far the cluster has started, and what a run reports if it cannot |
 
 mod client;
 mod computer;
+mod cost;
 mod groups;
 mod installed;
 mod log;
@@ -22,12 +24,15 @@ mod options;
 mod placeholders;
 mod process;
 mod progress;
+mod proof;
 mod roles;
 mod rules;
+mod start;
 mod steps;
 mod supervisor;
 mod tester;
 
+pub use cost::take_costs;
 pub use installed::is_allowed;
 pub use process::Server;
 
@@ -82,13 +87,12 @@ impl Protocol for Server {
                     ("store.py", include_str!("../templates/store.py")),
                     ("client.py", include_str!("../templates/client.py")),
                 ];
-                adapter.runs_twice = |job| {
-                    !job.brief
-                        && installed::load(base_options(job.options))
-                            .is_ok_and(|it| it.needs_proof())
+                adapter.must_repeat = |job, outcome| {
+                    let installed = installed::load(base_options(job.options));
+                    !job.record && installed.is_ok_and(|it| it.proofs.must_repeat(outcome))
                 };
                 adapter.around_run = |job, trace, go_on, simulate| {
-                    progress::around(job, |job| simulate(job, trace, go_on))
+                    progress::around(job, |job| simulate(job, trace.clone(), go_on))
                 };
             })
     }

@@ -115,7 +115,11 @@ impl<'a> FailureStore<'a> {
         if let Ok(mut candidates) = self.candidates.lock() {
             candidates
                 .insert(outcome.seed, (Candidate::of(outcome, &expect.breaks), outcome.steps));
-            if candidates.len() > MOST_CANDIDATES {
+            if self.runner.entry().adapter().services.is_some() {
+                // Only the first run and the first violation of real servers can be shown without executing them again.
+                let shown = candidates.values().map(|(it, _)| (it.violations == 0, it.seed)).min();
+                candidates.retain(|seed, _| shown.is_some_and(|it| it.1 == *seed));
+            } else if candidates.len() > MOST_CANDIDATES {
                 candidates.pop_last();
             }
         }

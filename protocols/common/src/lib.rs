@@ -14,6 +14,8 @@ pub mod catalogue;
 #[doc(hidden)]
 pub mod conduct;
 mod description;
+#[doc(hidden)]
+pub mod fingerprint;
 pub mod front;
 #[doc(hidden)]
 pub mod kinds;

@@ -234,7 +234,7 @@ pub fn run_into<P: Protocol>(
             |job, trace, go_on| (fixed::<P>().adapter.around_run)(job, trace, go_on, run_once::<P>);
         let adapter = &fixed::<P>().adapter;
         let twice = (adapter.runs_twice)(job);
-        return again::confirmed(once, (job, trace), go_on, twice, adapter.usual_causes);
+        return again::confirmed(once, (job, trace), go_on, twice, adapter);
     }
     run_once::<P>(job, trace, go_on)
 }

@@ -140,7 +140,8 @@ impl<P: Process> World<P> {
             .take()
             .unwrap_or_else(|| Context::new(self.env.settings.nodes, &self.nodes.added));
         (ctx.id, ctx.now, ctx.wall) = (client, self.env.now, self.env.now + self.env.epoch);
-        (ctx.rng, ctx.true_now) = (rng, self.env.now);
+        ctx.rng = rng;
+        self.prepare_foreign(&mut ctx);
         ctx
     }
 

@@ -9,10 +9,19 @@ use crate::process::{NodeId, Process};
 use crate::time::{Span, Time};
 
 impl<P: Process> World<P> {
+    /// Before each step of a node or of a client library.
+    pub(super) fn prepare_foreign(&mut self, ctx: &mut Context<P>) {
+        (ctx.true_now, ctx.epoch) = (self.env.now, self.env.epoch);
+        if let Some(seed) = (hooks::<P>().take_seed)() {
+            self.env.reseed(seed);
+        }
+    }
+
     /// Moves the files of a machine into the context of its step.
     pub(super) fn lend_files(&mut self, machine: Machine, ctx: &mut Context<P>) {
+        self.prepare_foreign(ctx);
         let disk = &mut self.nodes.list[machine as usize].extras().disk;
-        (ctx.files, ctx.true_now) = (disk.system.files.take(), self.env.now);
+        ctx.files = disk.system.files.take();
         ctx.files.get_or_insert_default().is_full = disk.faults.full > 0;
     }
 

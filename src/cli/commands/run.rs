@@ -228,7 +228,11 @@ fn run_one(
         store.see(case, outcome);
         store.see_undecided(case, outcome);
         if args.twice
-            && let Some(again) = runner.run_unless(case, Extras::default(), &|| app.is_stopped())
+            && let Some(again) = runner.run_unless(
+                case,
+                Extras { record: runner.external().is_some(), ..Extras::default() },
+                &|| app.is_stopped(),
+            )
             && again.outcome.digest != outcome.digest
             && let Ok(mut unsteady) = unsteady.lock()
         {

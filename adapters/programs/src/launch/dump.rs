@@ -89,9 +89,9 @@ impl<P: Process> Invariant<P> for Dump {
     const PROPERTIES: &'static [&'static str] = &[];
 
     fn check(&mut self, nodes: &Nodes<P>, step: &Step<'_, P>) -> Result<(), Violation> {
-        if let Some((_, folder)) =
-            WANTED.with_borrow_mut(|it| it.take_if(|(number, _)| *number <= step.number))
-        {
+        if let Some((_, folder)) = WANTED.with_borrow_mut(|it| {
+            it.take_if(|(number, _)| *number <= step.number && !super::tape::has_missed())
+        }) {
             let mut disks =
                 (0..nodes.len() as u32).filter_map(|node| Some((NodeId(node), nodes.files(node)?)));
             RESULT.set(disks.try_for_each(|(node, disk)| {

@@ -2,14 +2,18 @@
 
 use super::computer::{Computer, describe};
 use super::log::Log;
-use super::process::{Ctx, Step, Stop};
+use super::process::{Ctx, Step};
 use super::progress;
+use super::start::Phase;
 use crate::json::{self, Json, quoted};
 use crate::launch::output::Lines;
 use crate::workload::run;
 use serde_json::Value;
 use sim_core::files::FileSystem;
-use sim_core::{NodeId, RequestId};
+use sim_core::{NodeId, RequestId, Span};
+
+/// A client that needs no turn for this time has loaded its libraries.
+const REST: Span = Span::millis(5);
 
 #[derive(Default)]
 pub struct Client {
@@ -17,15 +21,15 @@ pub struct Client {
     disk: Box<FileSystem>,
     replies: Lines,
     log: Log,
+    has_started: bool,
 }
 
 impl Client {
-    pub fn new(computer: &mut Computer, ctx: &Ctx) -> Result<Client, Stop> {
-        let (mut start, mut client) =
-            (progress::with(|it| it.roles.clients[ctx.id().index()].clone()), Client::default());
+    fn start(&mut self, computer: &mut Computer, ctx: &Ctx) -> Step {
+        let mut start = progress::with(|it| it.roles.clients[ctx.id().index()].clone());
         start.env.insert("SPLITBRAIN_LOAD".into(), run::with(|run| run.workload).name().into());
-        start.provide(&mut client.disk)?;
-        computer.spawn(&start, true).map(|_| client)
+        start.provide(&mut self.disk)?;
+        computer.spawn(&start, true).map(drop)
     }
 
     pub fn call(node: NodeId, mut request: Value, computer: &mut Computer, ctx: &Ctx) {
@@ -35,8 +39,18 @@ impl Client {
     }
 
     pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Step {
+        // Many starts share one setup, but not the random numbers of their clients.
+        if progress::with(|it| it.start.phase == Phase::Setup) {
+            computer.wake_at(ctx.now() + REST, ctx);
+            return Ok(());
+        } else if !std::mem::replace(&mut self.has_started, true) {
+            self.start(computer, ctx)?;
+        }
         std::mem::swap(&mut self.disk, ctx.files());
         let turn = computer.turn(ctx);
+        if turn.wake.is_none_or(|at| at > (ctx.now() + REST).0) {
+            progress::with(|it| it.start.busy_clients.remove(&ctx.id()));
+        }
         std::mem::swap(&mut self.disk, ctx.files());
         for sync in self.disk.finish_syncs() {
             computer.machine.synced(sync);

@@ -1,13 +1,16 @@
 //! The machine of a node or client: its turns become packets, log lines and one timer.
 
+use super::cost::Cost;
 use super::process::{Ctx, Stop, Wake};
 use super::progress;
 use super::roles::Start;
 use super::rules::Line;
-use crate::launch::{capture, dump, threads};
+use super::start::Phase;
+use crate::launch::tape::Taped;
+use crate::launch::{capture, dump};
 use crate::workload::run;
 use native::{Clocks, End, Host, Job, MOST_MEMORY, Machine, Turn};
-use sim_core::{Highlight, NodeId, Time};
+use sim_core::{Highlight, NodeId, Rng, Time};
 use sockets::Packet;
 
 /// Wall clocks start with the year 2025, so that the times in a log are those of the run.
@@ -17,7 +20,10 @@ const PYTHON_MODULE: &str = include_str!("../../client/splitbrain.py");
 
 pub struct Computer {
     id: NodeId,
-    pub machine: Machine,
+    pub machine: Taped,
+    /// The phase from whose seed it draws.
+    phase: Phase,
+    cost: Cost,
     /// What its wall clock adds to that of the world. Programs seed generators with the time, so no two are equal.
     epoch: u64,
     /// When the timer of the process expires.
@@ -26,30 +32,67 @@ pub struct Computer {
     pub has_reported_setup: bool,
 }
 
+/// The seed of a machine, and how far its wall clock is ahead.
+fn draw(key: u64, id: NodeId) -> (u64, u64) {
+    let mut rng = Rng::named(key, id.0.into());
+    (rng.bits(), rng.below(100_000))
+}
+
 impl Computer {
     pub fn new(processors: Option<u32>, ctx: &mut Ctx) -> Result<Computer, Stop> {
-        let clients = progress::with(|it| it.roles.clients.len() as u32);
-        let mut machine = Machine::on_network(
-            Host { id: ctx.id(), nodes: ctx.nodes(), clients, processors },
-            ctx.rng().bits(),
-        )?;
-        machine.log_calls(dump::wants_calls());
-        machine.provide("splitbrain.py", PYTHON_MODULE);
         progress::with(|it| {
-            machine.name_hosts(&it.hosts);
-            machine.end_turns_at_lines(!it.awaited.is_empty());
-            it.installed.hidden.iter().for_each(|path| machine.hide(path));
-        });
-        Ok(Computer {
-            id: ctx.id(),
-            machine,
-            epoch: EPOCH + ctx.rng().below(100_000),
-            alarm: Time::NEVER,
-            has_reported_setup: false,
+            let (id, phase, awaits_lines) = (ctx.id(), it.start.phase, !it.awaited.is_empty());
+            let host =
+                Host { id, nodes: ctx.nodes(), clients: it.roles.clients.len() as u32, processors };
+            // Each life of a machine has its own numbers.
+            let key = if phase == Phase::Own { ctx.rng().bits() } else { it.start.seed(phase) };
+            let (seed, ahead) = draw(key, id);
+            let machine = Taped::new(&(host, seed, awaits_lines), || {
+                let mut machine = Machine::on_network(host, seed)?;
+                machine.log_calls(dump::wants_calls());
+                machine.provide("splitbrain.py", PYTHON_MODULE);
+                machine.name_hosts(&it.hosts);
+                machine.end_turns_at_lines(awaits_lines);
+                it.installed.hidden.iter().for_each(|path| machine.hide(path));
+                Ok(machine)
+            })?;
+            let cost = Cost::of(match it.roles.nodes.get(id.index()) {
+                _ if id.is_client() => "the clients".into(),
+                Some(role) if NodeId::labelled(&id.to_string()).is_none() => {
+                    role.server.bin.clone()
+                }
+                Some(_) => id.to_string(),
+                None => "the tests".into(),
+            });
+            let epoch = (EPOCH + ahead).saturating_sub(ctx.epoch().0);
+            Ok(Computer {
+                id,
+                machine,
+                phase,
+                cost,
+                epoch,
+                alarm: Time::NEVER,
+                has_reported_setup: false,
+            })
         })
     }
 
+    /// Goes over to the seed of the current phase.
+    fn follow_phase(&mut self) {
+        let (phase, key) = progress::with(|it| (it.start.phase, it.start.seed(it.start.phase)));
+        if std::mem::replace(&mut self.phase, phase) != phase {
+            let (seed, ahead) = draw(key, self.id);
+            self.machine.reseed(seed);
+            self.epoch += ahead;
+        }
+    }
+
+    pub fn threads(&self) -> String {
+        self.machine.threads(!progress::with(|it| it.is_attempt))
+    }
+
     pub fn spawn(&mut self, start: &Start, is_main: bool) -> Result<Job, Stop> {
+        self.follow_phase();
         Ok(self.machine.spawn(&progress::with(|it| it.installed.command(start)), is_main)?)
     }
 
@@ -73,8 +116,12 @@ impl Computer {
     }
 
     pub fn turn(&mut self, ctx: &mut Ctx) -> Turn {
+        self.follow_phase();
         let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
-        let mut turn = self.machine.turn(clocks, ctx.files());
+        let phase = progress::with(|it| it.phase(ctx.true_now()));
+        let (mut turn, took) =
+            self.cost.measure(phase, || self.machine.turn(self.id, clocks, ctx.files()));
+        progress::with(|it| it.uncopied += took);
         if turn.end.is_some() {
             // How far it came before a limit depends on the host, so nothing of it may reach the digest.
             ctx.files().wipe();
@@ -87,7 +134,6 @@ impl Computer {
             ctx.log(format!("({} {refusal})", ctx.id()));
         }
         capture::see_sent(EPOCH + ctx.true_now().0, self.id, &turn.packets);
-        dump::write_calls(&self.id, &mut self.machine);
         dump::write_lines(&self.id, "packets", || {
             turn.packets.iter().map(|(to, packet)| whole(ctx.now(), *to, packet)).collect()
         });
@@ -118,7 +164,8 @@ impl Computer {
 impl Drop for Computer {
     fn drop(&mut self) {
         if !self.id.is_client() && !std::thread::panicking() {
-            progress::with(|it| it.threads.insert(self.id, threads::describe(&self.machine)));
+            let threads = self.threads();
+            progress::with(|it| it.threads.insert(self.id, threads));
         }
     }
 }

@@ -14,7 +14,6 @@ use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 const SYSTEM_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -28,7 +27,7 @@ pub struct Installed {
     /// The variables of all machines. Those of the host would make runs differ, and could name a proxy.
     env: Texts,
     versions: Vec<(String, String)>,
-    has_run_twice: AtomicBool,
+    pub proofs: super::proof::Proofs,
     pub template: Vec<TestCommand>,
     /// The current directory, in which tests start.
     pub here: String,
@@ -173,11 +172,6 @@ impl Installed {
             .or_insert(format!("{HOME}:{PROVIDED}"));
         let env = env.iter().map(|(name, value)| format!("{name}={value}").into()).collect();
         Command { path: path.clone(), args: [&args[..], &start.args].concat(), env }
-    }
-
-    /// True for the first run, which must show that the programs have no other source of randomness than the seed.
-    pub fn needs_proof(&self) -> bool {
-        !self.has_run_twice.swap(true, Ordering::Relaxed)
     }
 
     pub fn external(&self) -> External {

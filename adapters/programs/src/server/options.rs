@@ -43,6 +43,8 @@ pub struct Options {
     /// The number of processors that a node sees, from 1 to 32. With 1, runs are faster and have fewer races.
     /// Default: the seed chooses 2 or 4.
     pub processors: Option<u32>,
+    /// The most seeds that have the same start. With 1, each seed starts all programs anew. Default: `32`.
+    pub seeds_per_start: Option<u32>,
     /// The program of the clients, named like `bin`. It is required if there are clients.
     pub client: Option<String>,
     /// The arguments of the client.
@@ -189,6 +191,9 @@ impl Options {
         }
         if self.processors.is_some_and(|count| !(1..=32).contains(&count)) {
             return Err("`processors` must be from 1 to 32".into());
+        }
+        if self.seeds_per_start == Some(0) {
+            return Err("`seeds-per-start` must be at least 1".into());
         }
         super::groups::check(self)?;
         let bin = Some(self.bin.clone().unwrap_or_default());

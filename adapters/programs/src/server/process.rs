@@ -6,7 +6,7 @@ use super::options::Options;
 use super::progress;
 use super::supervisor::Supervisor;
 use super::tester::Tester;
-use crate::launch::capture;
+use crate::launch::{capture, tape};
 use crate::workload::run;
 use crate::workload::{Op, Requests};
 use serde::Serialize;
@@ -63,11 +63,11 @@ impl Stop {
 impl Server {
     fn start(options: &Options, ctx: &mut Ctx) -> Result<(Computer, Software), Stop> {
         progress::with(|it| it.given_up.clone()).map_or(Ok(()), Err)?;
-        let mut computer = Computer::new(options.processors, ctx)?;
+        let computer = Computer::new(options.processors, ctx)?;
         let is_tester = Server::tester() == Some(ctx.id());
         let software = match progress::with(|it| it.roles.test.clone().filter(|_| is_tester)) {
             Some(steps) => Software::Tests(Tester::new(steps, ctx).into()),
-            None if ctx.id().is_client() => Software::Client(Client::new(&mut computer, ctx)?),
+            None if ctx.id().is_client() => Software::Client(Client::default()),
             None => Software::Node(Supervisor::new(options, ctx).into()),
         };
         Ok((computer, software))
@@ -83,6 +83,10 @@ impl Server {
             Software::Tests(tester) => tester.step(computer, ctx),
         };
         step.unwrap_or_else(|stop| stop.end_run(ctx));
+        progress::with(|it| it.see_step(ctx.true_now()));
+        if tape::has_missed() {
+            ctx.abort(String::new());
+        }
     }
 
     fn as_node<T>(&self, look: impl FnOnce(&Computer, &Supervisor) -> T) -> Option<T> {
@@ -138,7 +142,7 @@ impl Process for Server {
                     .insert(from, ctx.now())
             });
         }
-        self.step(ctx, &|computer, _| computer.machine.receive(from, packet.clone()));
+        self.step(ctx, &|computer, _| computer.machine.receive(from, packet));
     }
     fn on_timer(&mut self, _: Wake, ctx: &mut Ctx) {
         self.step(ctx, &|computer, _| computer.alarm = Time::NEVER);
@@ -159,6 +163,9 @@ impl Foreign for Server {
 
     fn tester() -> Option<NodeId> {
         progress::with(|it| it.tester)
+    }
+    fn take_seed() -> Option<u64> {
+        progress::with(|it| it.start.new_seed.take())
     }
     fn on_fault(step: &FaultStep<'_>) -> Option<Wake> {
         progress::with(|it| it.see_fault(step));

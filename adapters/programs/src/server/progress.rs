@@ -5,8 +5,12 @@ mod verdict;
 use super::groups;
 use super::installed::{self, Installed};
 use super::operator::Operator;
+use super::options::Options;
 use super::roles::Roles;
 use super::rules::Rules;
+use super::start::{Phase, SharedStart};
+use crate::launch::program::permission;
+use crate::launch::{capture, dump, tape};
 use crate::workload::{Cluster, run};
 use common::catalogue::{added_options, base_options};
 use common::{FirstRandom, Job, RunOutput};
@@ -18,7 +22,10 @@ use sim_core::{FaultStep, Highlight, NodeId, Span, Time};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
+/// The real time for each machine after which a copy saves more than it costs.
+const WORTH_A_COPY: Duration = Duration::from_millis(75);
 /// A service needs some time after a fault, for example to connect again.
 const AFTERMATH: Span = Span::secs(3);
 
@@ -31,6 +38,11 @@ pub struct Progress {
     pub(super) threads: BTreeMap<NodeId, String>,
     /// The further names of machines.
     pub(super) hosts: Vec<(String, NodeId)>,
+    pub(super) start: SharedStart,
+    /// Whether it is an attempt to shrink a failure. No report shows it, and the next one is almost the same.
+    pub(super) is_attempt: bool,
+    /// The real time that programs have taken since the last copy.
+    pub(super) uncopied: Duration,
     pub(super) rules: Rules,
     pub(super) operator: Operator,
     is_application: bool,
@@ -93,14 +105,25 @@ pub(super) fn with<T>(work: impl FnOnce(&mut Progress) -> T) -> T {
 }
 
 /// Calls `simulate` with all that the machines and clients of this job share.
-pub(super) fn around(job: &Job<'_>, simulate: impl FnOnce(&Job<'_>) -> RunOutput) -> RunOutput {
-    sim_core::id::name_nodes_from(1);
-    crate::launch::capture::start_run();
-    PROGRESS.set(Progress::new(job));
-    let mut job = job.clone();
-    job.settings.nodes += u32::from(with(|it| it.tester.is_some()));
-    let mut output = run::around(&job, &Servers, || simulate(&job));
-    PROGRESS.take().conclude(&mut output);
+pub(super) fn around(job: &Job<'_>, simulate: impl Fn(&Job<'_>) -> RunOutput) -> RunOutput {
+    let options: &Options = base_options(job.options);
+    let installed = installed::load(options).unwrap_or_default();
+    // A page stays open while its user edits the programs.
+    let is_page = permission::check_unsealed().is_err();
+    let is_cold = job.record || is_page || dump::wants_calls() || installed.proofs.is_unsteady();
+    let output = tape::around(&(options, format!("{:?}", job.settings.costs)), is_cold, || {
+        sim_core::id::name_nodes_from(1);
+        capture::start_run();
+        PROGRESS.set(Progress::new(job));
+        let mut job = job.clone();
+        job.settings.nodes += u32::from(with(|it| it.tester.is_some()));
+        let mut output = run::around(&job, &Servers, || simulate(&job));
+        PROGRESS.take().conclude(&mut output);
+        output
+    });
+    if job.record {
+        installed.proofs.see_cold_run(&output.outcome);
+    }
     output
 }
 
@@ -151,6 +174,8 @@ impl Progress {
             let services = groups::services(options);
             services.label_nodes(job.settings.nodes);
             Ok(Progress {
+                start: SharedStart::new(job, options, &roles),
+                is_attempt: !job.digest,
                 hosts: groups::hosts(&services, job.settings.nodes),
                 must_all_serve: options.all_serve,
                 is_application: services.is_application(),
@@ -183,6 +208,36 @@ impl Progress {
 
     /// Whether clients may start. They do not wait for a server that a fault may hold up.
     pub fn is_open(&self) -> bool {
+        self.start.phase == Phase::Own && self.is_ready()
+    }
+
+    /// After each step: ends the shared start, and makes the copies that later runs can use.
+    pub(super) fn see_step(&mut self, now: Time) {
+        if self.start.phase != Phase::Own {
+            self.uncopied = Duration::ZERO;
+            if self.is_ready() {
+                self.start.see_ready(now);
+            }
+        } else if self.is_attempt
+            && now < self.healed
+            && self.uncopied > WORTH_A_COPY * (self.nodes.len() as u32 + 1)
+        {
+            self.uncopied = Duration::ZERO;
+            tape::copy(tape::Purpose::Later);
+        }
+    }
+
+    /// The name of the phase in reports.
+    pub(super) fn phase(&self, now: Time) -> &'static str {
+        match self.start.phase {
+            Phase::Setup => "setup",
+            Phase::Start => "start",
+            Phase::Own if now < self.healed => "faults",
+            Phase::Own => "recovery",
+        }
+    }
+
+    fn is_ready(&self) -> bool {
         let mut all = self.roles.nodes.iter().zip(&self.nodes);
         all.all(|(role, past)| past.was_ready || role.at > Time::ZERO || self.has_faults)
             && self.have_commands_run()
@@ -227,11 +282,11 @@ impl Progress {
         Some(format!("fault {id} ({words})"))
     }
 
-    /// Whether a random fault would hit the start. A drift keeps no cluster from forming, and often lasts a whole run.
+    /// Whether a random fault would hit the start.
     pub(super) fn is_too_early(&self, planned: &PlannedFault) -> bool {
         let has_started = self.has_served || self.roles.clients.is_empty() && self.is_open();
         let is_random = self.first_random.is_some_and(|first| planned.id.fault >= first.0);
-        is_random && !has_started && planned.fault.kind() != FaultKind::ClockDrift
+        is_random && !has_started
     }
 
     pub(super) fn see_success(&mut self, at: Time) {
@@ -240,6 +295,16 @@ impl Progress {
     }
 
     pub fn see_fault(&mut self, step: &FaultStep<'_>) {
+        if step.phase != FaultPhase::Idle {
+            self.start.enter(Phase::Own);
+            // The others reach a machine only through its inputs.
+            if matches!(
+                step.kind.disturbs(),
+                Disturbs::Process | Disturbs::Disk | Disturbs::SyncedData
+            ) {
+                tape::mark(&(step.id, step.at, step.words));
+            }
+        }
         self.active.retain(|id| *id != step.id);
         self.faults.get(&step.id).into_iter().for_each(|fault| self.operator.see(step, fault));
         if step.phase == FaultPhase::Heals

@@ -121,12 +121,12 @@ impl Steps {
     }
 
     /// Adds what one run uses of a template: one first command, and either one singleton or the other drivers.
-    pub fn draw_from(&mut self, template: &[TestCommand], rng: &mut Rng) {
-        let mut one_of = |fits: fn(&&TestCommand) -> bool| {
+    pub fn draw_from(&mut self, template: &[TestCommand], start: u64, rng: &mut Rng) {
+        let one_of = |rng: &mut Rng, fits: fn(&&TestCommand) -> bool| {
             rng.choose(&Vec::from_iter(template.iter().filter(fits)), 1).pop()
         };
-        let first = one_of(|it| it.stage == Stage::First);
-        let driver = one_of(|it| it.stage == Stage::Drivers && it.company != Company::Anytime);
+        let first = one_of(&mut Rng::named(start, 0), |it| it.stage == Stage::First);
+        let driver = one_of(rng, |it| it.stage == Stage::Drivers && it.company != Company::Anytime);
         let singleton = driver.filter(|it| it.company == Company::Singleton);
         let others = template.iter().filter(|it| match (it.stage, it.company) {
             (Stage::First, _) | (_, Company::Singleton) => false,

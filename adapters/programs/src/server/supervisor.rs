@@ -216,6 +216,7 @@ impl Supervisor {
                 return Ok(ctx.now());
             }
         }
+        progress::with(|it| it.start.see_first_server());
         self.past(|past| (past.is_set_up, past.starts) = (true, past.starts + 1));
         self.past(|past| _ = past.first_start.get_or_insert(ctx.true_now()));
         let server =

@@ -4,9 +4,9 @@ use super::computer::{Computer, describe, highlight};
 use super::log::Log;
 use super::process::{Ctx, Step, Stop};
 use super::progress;
+use super::start::Phase;
 use super::steps::{Company, Stage, Steps};
 use crate::json::{printable, quoted};
-use crate::launch::threads;
 use crate::workload::run;
 use native::{End, Job};
 use sim_core::outcome::{LIKELY_CAUSE, Rule, RuleKind};
@@ -52,7 +52,7 @@ struct Running {
 impl Tester {
     pub fn new(mut steps: Steps, ctx: &mut Ctx) -> Tester {
         let (healed, settle) = progress::with(|it| {
-            steps.draw_from(&it.installed.template, ctx.rng());
+            steps.draw_from(&it.installed.template, it.start.seed(Phase::Start), ctx.rng());
             (it.healed, it.settle)
         });
         for stage in [Stage::Drivers, Stage::Eventually, Stage::Finally] {
@@ -138,6 +138,7 @@ impl Tester {
         let (Some(stage), now) = (self.stage, ctx.true_now()) else { return Ok(false) };
         let Some(place) = self.free.iter().position(|at| *at <= now) else { return Ok(false) };
         let next = match stage {
+            Stage::Drivers if !progress::with(|it| it.is_open()) => None,
             Stage::Drivers if now < self.healed => self.next_driver(ctx),
             _ if !self.running.is_empty() || !self.may_go_on(stage, now) => None,
             _ if self.pending.is_empty() => {
@@ -289,7 +290,7 @@ impl Tester {
         let oldest = self.running.values().next();
         let repeated = self.attempts.as_ref().zip(self.pending.first());
         let hung = oldest.map(|it| {
-            let (output, threads) = (it.log.output_of_test(), threads::describe(&computer.machine));
+            let (output, threads) = (it.log.output_of_test(), computer.threads());
             let cause = "a service hangs, the test waits for a lost connection without a timeout, or `settle` is short";
             (it.start, format!("{} did not end {within}{output}{threads}{LIKELY_CAUSE}{cause}", self.name(it.command)))
         });

@@ -5,6 +5,7 @@ use crate::catalogue::additions;
 use crate::protocol::{External, Protocol};
 use crate::run::{Job, Options, RunOutput, Simulate};
 use sim_core::fault::FaultKind;
+use sim_core::outcome::{Outcome, Verdict};
 use sim_core::trace::Trace;
 use sim_core::{NodeId, Time};
 
@@ -25,6 +26,8 @@ pub struct Adapter {
     pub around_run: Around,
     /// Whether to run a job twice even if it does not fail.
     pub runs_twice: fn(&Job<'_>) -> bool,
+    /// Whether a run with this outcome must show that it repeats. By default, each failure must.
+    pub must_repeat: fn(&Job<'_>, &Outcome) -> bool,
     /// Why a property that has not failed in the current run is not judged, or None if it holds.
     pub doubts: fn(&str) -> Option<String>,
     /// The versions of other software on which its runs depend, by name. Failure files record them.
@@ -112,6 +115,9 @@ impl Default for Adapter {
             refuses: |_| None,
             around_run: |job, trace, go_on, simulate| simulate(job, trace, go_on),
             runs_twice: |_| false,
+            must_repeat: |_, outcome| {
+                outcome.findings.iter().any(|one| one.verdict == Verdict::Broken)
+            },
             doubts: |_| None,
             versions: Vec::new,
             has_roles: |_| true,

@@ -1,6 +1,7 @@
 //! Runs a failure of foreign code again before it is reported. Such code can read what the seed does not decide.
 
 use super::{DETERMINISTIC, Job, RunOutput};
+use crate::description::Adapter;
 use sim_core::Time;
 use sim_core::drive::replay::departure;
 use sim_core::outcome::{Finding, Outcome, Verdict};
@@ -10,14 +11,13 @@ use std::cell::Cell;
 /// One run of a job.
 pub type Simulate = fn(&Job<'_>, Option<Trace>, &dyn Fn(Time) -> bool) -> RunOutput;
 
-/// Runs a job. If it fails, or `always`, it runs again, and `deterministic` fails if that run differs. `causes` ends
-/// this finding.
+/// Runs a job. If it must repeat, or `always`, it runs again, and `deterministic` fails if that run differs.
 pub(super) fn confirmed(
     simulate: Simulate,
     (job, trace): (&Job<'_>, Option<Trace>),
     go_on: &dyn Fn(Time) -> bool,
     always: bool,
-    causes: &str,
+    Adapter { must_repeat, usual_causes: causes, .. }: &Adapter,
 ) -> RunOutput {
     let was_stopped = Cell::new(false);
     let go_on = |at| {
@@ -25,13 +25,12 @@ pub(super) fn confirmed(
         !was_stopped.get()
     };
     let mut output = simulate(job, trace, &go_on);
-    let fails = output.outcome.findings.iter().any(|one| one.verdict == Verdict::Broken);
     // Brief runs are the attempts of shrinking, which are not reported.
-    if !(fails || always)
-        || !job.digest
+    if !job.digest
         || job.brief
         || output.outcome.is_real_time
         || was_stopped.get()
+        || !(must_repeat(job, &output.outcome) || always)
     {
         return output;
     }

@@ -1,0 +1,192 @@
+//! Executes no program twice with the same input.
+//!
+//! A run records what its machines answered on a *tape*. A later run starts at the time 0 like any other, but gets the
+//! answers from a tape for as long as its inputs are the same. At the first other input, it continues from the last
+//! *copy* of the machines before this place, or else from nothing. So tapes and copies never change a run.
+
+mod copies;
+mod machine;
+mod store;
+
+pub use copies::Purpose;
+pub use machine::Taped;
+pub use store::keep_last;
+
+use copies::Copied;
+use native::{Edits, Job, Machine, Turn, Unwritten};
+use sim_core::NodeId;
+use sim_core::drive::replay::Fold;
+use sockets::Packet;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{Hash, Hasher};
+use std::rc::Rc;
+use std::sync::Arc;
+
+/// A machine has the number of the input that created it.
+type Slot = usize;
+type Machines = BTreeMap<Slot, Machine>;
+
+enum Answer {
+    Job(Result<Job, String>),
+    /// A turn without any other effect, as most are.
+    Wake(Option<u64>),
+    Turn(Box<(Turn, Edits)>),
+    Pages(Unwritten),
+    Resets(Vec<(NodeId, Packet)>),
+}
+
+impl Answer {
+    /// An estimate of its memory.
+    fn bytes(&self) -> usize {
+        let content = match self {
+            Answer::Turn(both) => {
+                let Turn { stdout, stderr, logs, rules, packets, .. } = &both.0;
+                let texts = logs.values().chain(rules).chain([stdout, stderr]).map(Vec::len);
+                let packets = packets
+                    .iter()
+                    .map(|(_, packet)| 4 * size_of::<Packet>() + packet.size() as usize);
+                size_of::<(Turn, Edits)>() + texts.chain(packets).sum::<usize>() + both.1.bytes()
+            }
+            Answer::Pages(pages) => pages.bytes(),
+            _ => 0,
+        };
+        size_of::<Answer>() + content
+    }
+}
+
+#[derive(Clone, Default)]
+struct Tape {
+    /// For each input: the hash of it and of all before it, and its answer.
+    entries: Vec<(u64, Option<Arc<Answer>>)>,
+    /// Where the threads of a machine waited after this many inputs. To look at them is no input.
+    threads: BTreeMap<(usize, Slot), String>,
+    bytes: usize,
+}
+
+impl Tape {
+    fn has(&self, place: usize, hash: u64) -> bool {
+        self.entries.get(place).is_some_and(|entry| entry.0 == hash)
+    }
+}
+
+enum State {
+    /// With the tape that has fitted so far, and the machines that exist.
+    Playing(Arc<Tape>, BTreeSet<Slot>),
+    /// With the new tape, unless it has grown too large.
+    Live(Machines, Option<Tape>),
+    /// No tape fits, and the last copy lies behind. The run must start again.
+    Missed,
+}
+
+struct Player {
+    state: State,
+    /// The number of inputs so far, and their hash.
+    place: usize,
+    hash: Fold,
+    last_copy: Option<Rc<Copied>>,
+    /// It plays no input from this place on.
+    limit: usize,
+}
+
+thread_local!(static PLAYER: RefCell<Player> = RefCell::new(Player::new(State::Live(Machines::new(), None), 0)));
+
+/// Calls `run`, and again if it has missed. A run that `is_cold` neither uses nor leaves anything. `key` has all that
+/// machines can notice besides their inputs.
+pub fn around<T>(key: &impl Hash, is_cold: bool, run: impl Fn() -> T) -> T {
+    let (cold, mut limit) = (|| State::Live(Machines::new(), None), usize::MAX);
+    loop {
+        let state = if is_cold { cold() } else { State::Playing(Arc::default(), BTreeSet::new()) };
+        PLAYER.set(Player::new(state, limit));
+        mark(key);
+        let result = run();
+        let Player { state, last_copy, .. } = PLAYER.replace(Player::new(cold(), 0));
+        match state {
+            State::Missed => {
+                // Another thread may have dropped the tape, so only a lower limit ensures an end.
+                limit =
+                    last_copy.map(|copy| copy.place()).filter(|place| *place < limit).unwrap_or(0);
+                continue;
+            }
+            State::Playing(tape, _) => store::add(tape),
+            State::Live(_, Some(tape)) => store::add(tape.into()),
+            State::Live(_, None) => {}
+        }
+        return result;
+    }
+}
+
+/// Whether the machines give no real answers any more, so that the run should end at once.
+pub fn has_missed() -> bool {
+    PLAYER.with_borrow(|it| matches!(it.state, State::Missed))
+}
+
+/// Adds an event that machines can notice only on their disks.
+pub fn mark(event: &impl Hash) {
+    PLAYER.with_borrow_mut(|it| it.ask(event, |_| None));
+}
+
+/// Copies all machines, so that later runs can continue from here.
+pub fn copy(purpose: Purpose) {
+    PLAYER.with_borrow_mut(|it| {
+        if let State::Live(machines, Some(tape)) = &mut it.state {
+            copies::add(purpose, machines, tape);
+        }
+    });
+}
+
+impl Player {
+    fn new(state: State, limit: usize) -> Player {
+        Player { state, place: 0, hash: Fold::from(1), last_copy: None, limit }
+    }
+
+    /// The answer to an input: from a tape, or else from `execute`.
+    fn ask(
+        &mut self,
+        input: &impl Hash,
+        execute: impl FnOnce(&mut Machines) -> Option<Answer>,
+    ) -> Option<Arc<Answer>> {
+        let before = self.hash.finish();
+        input.hash(&mut self.hash);
+        self.choose_source(before);
+        self.place += 1;
+        match &mut self.state {
+            State::Playing(tape, _) => tape.entries[self.place - 1].1.clone(),
+            State::Missed => None,
+            State::Live(machines, recording) => {
+                let answer = execute(machines).map(Arc::new);
+                record(recording, (self.hash.finish(), answer.clone()));
+                answer
+            }
+        }
+    }
+
+    fn choose_source(&mut self, before: u64) {
+        let State::Playing(tape, alive) = &mut self.state else { return };
+        let (place, hash) = (self.place, self.hash.finish());
+        let copy = copies::at(place, before);
+        self.last_copy = copy.clone().or(self.last_copy.take());
+        if place < self.limit {
+            let fits = |tape: &Tape| tape.has(place, hash);
+            if fits(tape) {
+                return;
+            } else if let Some(other) = store::find(&fits).or_else(|| copies::tape(&fits)) {
+                return *tape = other;
+            }
+        }
+        self.state = match copy {
+            _ if place == 0 => State::Live(Machines::new(), Some(Tape::default())),
+            Some(copy) => copy
+                .restore(alive)
+                .map_or(State::Missed, |(all, tape)| State::Live(all, Some(tape))),
+            None => State::Missed,
+        };
+    }
+}
+
+fn record(recording: &mut Option<Tape>, entry: (u64, Option<Arc<Answer>>)) {
+    let Some(tape) = recording else { return };
+    tape.bytes += 2 * size_of_val(&entry) + entry.1.as_deref().map_or(0, Answer::bytes);
+    tape.entries.push(entry);
+    recording.take_if(|tape| tape.bytes > store::LONGEST);
+}

@@ -1,0 +1,98 @@
+//! Copies of all machines of a run. Only the thread that traces a process can use it, so each thread has its own.
+
+#![allow(clippy::disallowed_methods)] // the limit of memory changes no run
+
+use super::{Machines, Slot, Tape};
+use native::Snapshot;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, LazyLock};
+
+/// The most copies of a thread that lie after the start.
+const LATER: usize = 12;
+
+/// The most bytes of the copies of all threads.
+static MOST: LazyLock<u64> = LazyLock::new(|| {
+    let written =
+        std::env::var("SPLITBRAIN_COPIES").map(|text| text.trim().parse::<u64>().unwrap_or(0));
+    written.unwrap_or(4_096).saturating_mul(1 << 20)
+});
+static USED: AtomicU64 = AtomicU64::new(0);
+
+thread_local! {
+    /// The one that was used last is last.
+    static COPIES: RefCell<Vec<Rc<Copied>>> = const { RefCell::new(Vec::new()) };
+}
+
+/// Where in its run a copy is made.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Purpose {
+    AfterSetup,
+    AfterStart,
+    Later,
+}
+
+pub(super) struct Copied {
+    purpose: Purpose,
+    /// All that led to it.
+    tape: Arc<Tape>,
+    machines: BTreeMap<Slot, Snapshot>,
+    bytes: u64,
+}
+
+impl Copied {
+    pub fn place(&self) -> usize {
+        self.tape.entries.len()
+    }
+
+    pub fn restore(&self, alive: &BTreeSet<Slot>) -> Option<(Machines, Tape)> {
+        let machines = alive.iter().map(|slot| Some((*slot, self.machines.get(slot)?.restore()?)));
+        Some((machines.collect::<Option<_>>()?, Tape::clone(&self.tape)))
+    }
+}
+
+impl Drop for Copied {
+    fn drop(&mut self) {
+        USED.fetch_sub(self.bytes, Ordering::Relaxed);
+    }
+}
+
+/// Does nothing if a machine cannot be copied, or if there is no room.
+pub(super) fn add(purpose: Purpose, machines: &mut Machines, tape: &Tape) {
+    if *MOST == 0
+        || tape.entries.last().is_none_or(|(hash, _)| at(tape.entries.len(), *hash).is_some())
+    {
+        return;
+    }
+    let snapshots = machines.iter_mut().map(|(slot, machine)| Some((*slot, machine.snapshot()?)));
+    let Some(machines) = snapshots.collect::<Option<BTreeMap<_, _>>>() else { return };
+    let bytes = tape.bytes as u64 + machines.values().map(Snapshot::bytes).sum::<u64>();
+    USED.fetch_add(bytes, Ordering::Relaxed);
+    COPIES.with_borrow_mut(|all| {
+        all.retain(|other| other.purpose != purpose || purpose == Purpose::Later);
+        all.push(Rc::new(Copied { purpose, tape: tape.clone().into(), machines, bytes }));
+        let is_later = |it: &Rc<Copied>| it.purpose == Purpose::Later;
+        while !all.is_empty()
+            && (all.iter().filter(|it| is_later(it)).count() > LATER
+                || USED.load(Ordering::Relaxed) > *MOST)
+        {
+            all.remove(all.iter().position(is_later).unwrap_or(all.len() - 1));
+        }
+    });
+}
+
+/// The copy after this many inputs with this hash.
+pub(super) fn at(place: usize, hash: u64) -> Option<Rc<Copied>> {
+    COPIES.with_borrow_mut(|all| {
+        let found =
+            all.iter().position(|it| it.place() == place && it.tape.has(place - 1, hash))?;
+        all[found..].rotate_left(1);
+        all.last().cloned()
+    })
+}
+
+pub(super) fn tape(fits: &dyn Fn(&Tape) -> bool) -> Option<Arc<Tape>> {
+    COPIES.with_borrow(|all| all.iter().find(|it| fits(&it.tape)).map(|it| it.tape.clone()))
+}

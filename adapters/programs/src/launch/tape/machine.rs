@@ -1,0 +1,157 @@
+//! A machine whose answers may come from a tape. Each method names its input completely.
+
+use super::{Answer, PLAYER, Slot, State, Tape, store};
+use crate::launch::{dump, threads};
+use native::{Clocks, Command, Job, Machine, Signal, Turn, Unwritten};
+use sim_core::NodeId;
+use sim_core::files::FileSystem;
+use sockets::Packet;
+use std::hash::{Hash, Hasher as _};
+use std::sync::Arc;
+
+pub struct Taped(Slot);
+
+fn job(answer: Option<Arc<Answer>>) -> Result<Job, String> {
+    if let Some(Answer::Job(job)) = answer.as_deref() { job.clone() } else { Ok(0) }
+}
+
+impl Taped {
+    /// `input` has all that `create` depends on.
+    pub fn new(
+        input: &impl Hash,
+        create: impl FnOnce() -> Result<Machine, String>,
+    ) -> Result<Taped, String> {
+        PLAYER.with_borrow_mut(|player| {
+            let slot = player.place;
+            job(player.ask(input, |all| {
+                create().map(|it| all.insert(slot, it)).err().map(|why| Answer::Job(Err(why)))
+            }))?;
+            if let State::Playing(_, alive) = &mut player.state {
+                alive.insert(slot);
+            }
+            Ok(Taped(slot))
+        })
+    }
+
+    fn ask(
+        &self,
+        input: impl Hash,
+        execute: impl FnOnce(&mut Machine) -> Option<Answer>,
+    ) -> Option<Arc<Answer>> {
+        PLAYER.with_borrow_mut(|it| {
+            it.ask(&(self.0, input), |all| execute(all.get_mut(&self.0).expect("it exists")))
+        })
+    }
+
+    fn tell(&self, input: impl Hash, execute: impl FnOnce(&mut Machine)) {
+        self.ask(input, |machine| {
+            execute(machine);
+            None
+        });
+    }
+
+    pub fn spawn(&self, command: &Command, is_main: bool) -> Result<Job, String> {
+        job(self
+            .ask(("spawn", command, is_main), |it| Some(Answer::Job(it.spawn(command, is_main)))))
+    }
+
+    pub fn spawn_test(&self, command: &Command, directory: &str) -> Result<Job, String> {
+        job(self.ask(("test", command, directory), |it| {
+            Some(Answer::Job(it.spawn_test(command, directory)))
+        }))
+    }
+
+    pub fn receive(&self, from: NodeId, packet: &Packet) {
+        self.tell(("receive", from, packet), |it| it.receive(from, packet.clone()));
+    }
+
+    pub fn feed(&self, bytes: &[u8]) {
+        self.tell(("feed", bytes), |it| it.feed(bytes));
+    }
+
+    pub fn synced(&self, sync: u64) {
+        self.tell(("synced", sync), |it| it.synced(sync));
+    }
+
+    pub fn signal(&self, job: Job, signal: Signal) {
+        self.tell(("signal", job, signal), |it| it.signal(job, signal));
+    }
+
+    pub fn reseed(&self, seed: u64) {
+        self.tell(("reseed", seed), |it| it.reseed(seed));
+    }
+
+    pub fn turn(&self, id: NodeId, clocks: Clocks, files: &mut FileSystem) -> Turn {
+        let mut is_played = true;
+        let answer = self.ask(("turn", clocks.now, clocks.wall), |machine| {
+            is_played = false;
+            let (turn, edits) = machine.turn_with_edits(clocks, files);
+            dump::write_calls(&id, machine);
+            Some(
+                match edits.bytes() == 0 && turn == (Turn { wake: turn.wake, ..Turn::default() }) {
+                    true => Answer::Wake(turn.wake),
+                    false => Answer::Turn((turn, edits).into()),
+                },
+            )
+        });
+        match answer.as_deref() {
+            Some(Answer::Turn(both)) => {
+                if is_played {
+                    both.1.apply(files);
+                }
+                both.0.clone()
+            }
+            Some(Answer::Wake(wake)) => Turn { wake: *wake, ..Turn::default() },
+            _ => Turn::default(),
+        }
+    }
+
+    pub fn unwritten(&self) -> Unwritten {
+        let answer = self.ask("unwritten", |it| Some(Answer::Pages(it.unwritten())));
+        if let Some(Answer::Pages(pages)) = answer.as_deref() {
+            pages.clone()
+        } else {
+            Unwritten::default()
+        }
+    }
+
+    pub fn resets(&self) -> Vec<(NodeId, Packet)> {
+        let answer = self.ask("resets", |it| Some(Answer::Resets(it.resets())));
+        if let Some(Answer::Resets(all)) = answer.as_deref() { all.clone() } else { Vec::new() }
+    }
+
+    /// Where its threads wait. Unless this `is_needed`, no program is executed only to learn it.
+    pub fn threads(&self, is_needed: bool) -> String {
+        PLAYER.with_borrow_mut(|player| {
+            let key = (player.place, self.0);
+            let found = match &mut player.state {
+                State::Live(machines, tape) => {
+                    let text = threads::describe(&machines[&self.0]);
+                    tape.iter_mut().for_each(|tape| _ = tape.threads.insert(key, text.clone()));
+                    Some(text)
+                }
+                State::Playing(tape, _) => tape.threads.get(&key).cloned().or_else(|| {
+                    let fits = |it: &Tape| {
+                        it.has(key.0 - 1, player.hash.finish()) && it.threads.contains_key(&key)
+                    };
+                    Some(store::find(&fits)?.threads[&key].clone())
+                }),
+                State::Missed => None,
+            };
+            if found.is_none() && is_needed {
+                player.state = State::Missed;
+            }
+            found.unwrap_or_default()
+        })
+    }
+}
+
+impl Drop for Taped {
+    fn drop(&mut self) {
+        PLAYER.with_borrow_mut(|player| match &mut player.state {
+            State::Playing(_, alive) => drop(alive.remove(&self.0)),
+            State::Live(machines, _) => drop(machines.remove(&self.0)),
+            State::Missed => {}
+        });
+    }
+}

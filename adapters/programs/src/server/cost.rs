@@ -1,0 +1,83 @@
+//! Where the real time of the runs goes. It changes no run.
+
+#![allow(clippy::disallowed_types, clippy::disallowed_methods)] // it measures real time
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+/// The most programs that a report names.
+const NAMED: usize = 4;
+
+/// By program and phase.
+static SPENT: Mutex<BTreeMap<(String, &str), Duration>> = Mutex::new(BTreeMap::new());
+
+/// The time of one machine.
+pub struct Cost {
+    program: String,
+    phases: BTreeMap<&'static str, Duration>,
+}
+
+impl Cost {
+    pub fn of(program: String) -> Cost {
+        Cost { program, phases: BTreeMap::new() }
+    }
+
+    /// Returns the result of the work, and its time.
+    pub fn measure<T>(&mut self, phase: &'static str, work: impl FnOnce() -> T) -> (T, Duration) {
+        let (start, result) = (Instant::now(), work());
+        let took = start.elapsed();
+        *self.phases.entry(phase).or_default() += took;
+        (result, took)
+    }
+}
+
+impl Drop for Cost {
+    fn drop(&mut self) {
+        let mut all = SPENT.lock().unwrap_or_else(PoisonError::into_inner);
+        for (phase, time) in &self.phases {
+            *all.entry((self.program.clone(), phase)).or_default() += *time;
+        }
+    }
+}
+
+/// Which programs and phases have taken the time since the last call, if these runs were slow.
+pub fn take_costs(runs: u64) -> Option<String> {
+    describe(std::mem::take(&mut SPENT.lock().unwrap_or_else(PoisonError::into_inner)), runs)
+}
+
+fn describe(spent: BTreeMap<(String, &str), Duration>, runs: u64) -> Option<String> {
+    let total: Duration = spent.values().sum();
+    let shares = |key: fn(&(String, &str)) -> String| {
+        let mut sums = BTreeMap::<String, Duration>::new();
+        spent.iter().for_each(|(own, time)| *sums.entry(key(own)).or_default() += *time);
+        let mut sums = Vec::from_iter(sums);
+        sums.sort_by_key(|(_, time)| std::cmp::Reverse(*time));
+        let share = |(name, time): &(String, Duration)| {
+            format!("{name} {:.0} %", 100.0 * time.div_duration_f64(total))
+        };
+        Vec::from_iter(sums.iter().take(NAMED).map(share)).join(", ")
+    };
+    (total.as_secs() >= runs.clamp(3, 30)).then(|| {
+        format!(
+            "Time by program: {}. By phase: {}",
+            shares(|it| it.0.clone()),
+            shares(|it| it.1.into())
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_slow_runs_get_their_shares() {
+        let spent = [("db", "start", 1), ("db", "faults", 2), ("web", "start", 7)];
+        let spent = spent
+            .map(|(name, phase, seconds)| ((name.to_owned(), phase), Duration::from_secs(seconds)));
+        let text = "Time by program: web 70 %, db 30 %. By phase: start 80 %, faults 20 %";
+        assert_eq!(describe(spent.clone().into(), 2).unwrap(), text);
+        assert_eq!(describe(spent.into(), 20), None);
+    }
+}

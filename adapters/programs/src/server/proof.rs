@@ -1,0 +1,54 @@
+//! Which runs must show that the programs have no other source of randomness than the seed. They run once more, cold.
+
+use common::fingerprint::fingerprint;
+use sim_core::outcome::{Outcome, Verdict};
+use std::cell::Cell;
+use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, PoisonError};
+
+thread_local! {
+    /// The digest of the run that is being repeated.
+    static EXPECTED: Cell<Option<u64>> = const { Cell::new(None) };
+}
+
+#[derive(Default)]
+pub struct Proofs {
+    has_run: AtomicBool,
+    /// The lowest seed of each fingerprint, which is the one that reports show.
+    failures: Mutex<BTreeMap<String, u64>>,
+    is_unsteady: AtomicBool,
+}
+
+impl Proofs {
+    /// True for the first run, and for the first failure of each fingerprint.
+    pub fn must_repeat(&self, outcome: &Outcome) -> bool {
+        let mut known = self.failures.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut must = !self.has_run.swap(true, Ordering::Relaxed) || self.is_unsteady();
+        let mut is_shown = must;
+        for finding in outcome.findings.iter().filter(|one| one.verdict >= Verdict::Unknown) {
+            let print = fingerprint(&finding.property, &finding.why);
+            if known.get(&print).is_none_or(|lowest| outcome.seed < *lowest) {
+                known.insert(print, outcome.seed);
+                (must, is_shown) = (must || finding.verdict == Verdict::Broken, true);
+            }
+        }
+        if is_shown {
+            crate::launch::tape::keep_last();
+        }
+        EXPECTED.set(must.then_some(outcome.digest));
+        must
+    }
+
+    /// For the run that follows `must_repeat`.
+    pub fn see_cold_run(&self, outcome: &Outcome) {
+        if EXPECTED.take().is_some_and(|digest| digest != outcome.digest) {
+            self.is_unsteady.store(true, Ordering::Relaxed);
+        }
+    }
+
+    /// Whether two runs of a seed have differed. A tape would hide that.
+    pub fn is_unsteady(&self) -> bool {
+        self.is_unsteady.load(Ordering::Relaxed)
+    }
+}

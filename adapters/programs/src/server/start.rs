@@ -1,0 +1,118 @@
+//! Neighbouring seeds share the start of their programs, so that it can be copied. Until it ends, machines, links and
+//! disks draw from a common seed. The faults and the operations always come from the seed of the run.
+
+use super::options::Options;
+use super::roles::Roles;
+use crate::launch::tape::{self, Purpose};
+use common::Job;
+use sim_core::drive::replay::stable_hash;
+use sim_core::{NodeId, Span, Time};
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+/// The most seeds with one start, unless the scenario says it, and how many times as many have one setup.
+const SEEDS_PER_START: u32 = 32;
+const STARTS_PER_SETUP: u64 = 8;
+/// How long ready servers wait for a client that never rests.
+const PATIENCE: Span = Span::secs(1);
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Phase {
+    /// Until the first server starts.
+    Setup,
+    /// Until all programs are ready, or until the first fault.
+    Start,
+    #[default]
+    Own,
+}
+
+#[derive(Default)]
+pub struct SharedStart {
+    pub phase: Phase,
+    /// By phase.
+    seeds: [u64; 3],
+    is_worth_a_copy: bool,
+    /// The seed that the world has yet to take over.
+    pub new_seed: Option<u64>,
+    /// The clients that still load their libraries, and since when the servers have waited for them.
+    pub busy_clients: BTreeSet<NodeId>,
+    waits_since: Option<Time>,
+}
+
+/// The seeds that have the same start as this one. The first ranges are short, so that a short search has many starts.
+fn family(seed: u64, most: u64) -> Range<u64> {
+    let size = if seed < most { 1 << seed.max(1).ilog2() } else { most };
+    let first = seed - seed % size;
+    first..first.saturating_add(size)
+}
+
+impl SharedStart {
+    pub fn new(job: &Job<'_>, options: &Options, roles: &Roles) -> SharedStart {
+        // No two of these runs would have the same start anyway.
+        let differs = options.faults_at_start || job.settings.clocks != Default::default();
+        let most =
+            u64::from(if differs { 1 } else { options.seeds_per_start.unwrap_or(SEEDS_PER_START) });
+        let mut first = roles
+            .nodes
+            .iter()
+            .filter(|role| role.at == Time::ZERO && role.after.is_empty())
+            .peekable();
+        let has_setup =
+            most > 1 && first.peek().is_some() && first.all(|role| role.setup.is_some());
+        let (phase, family) =
+            (if has_setup { Phase::Setup } else { Phase::Start }, family(job.seed, most));
+        let seeds = [
+            stable_hash(&("setup", job.seed / (most * STARTS_PER_SETUP))),
+            stable_hash(&family.start),
+            job.seed,
+        ];
+        SharedStart {
+            phase,
+            seeds,
+            is_worth_a_copy: family.end - family.start > 1 || !job.digest,
+            new_seed: Some(seeds[phase as usize]),
+            busy_clients: (0..roles.clients.len() as u32).map(NodeId::client).collect(),
+            waits_since: None,
+        }
+    }
+
+    pub fn seed(&self, phase: Phase) -> u64 {
+        self.seeds[phase as usize]
+    }
+
+    pub fn enter(&mut self, phase: Phase) {
+        if self.phase < phase {
+            (self.phase, self.new_seed) = (phase, Some(self.seed(phase)));
+            tape::mark(&self.new_seed);
+        }
+    }
+
+    pub fn see_first_server(&mut self) {
+        if self.phase == Phase::Setup {
+            tape::copy(Purpose::AfterSetup);
+            self.enter(Phase::Start);
+        }
+    }
+
+    pub fn see_ready(&mut self, now: Time) {
+        if self.busy_clients.is_empty() || now >= *self.waits_since.get_or_insert(now) + PATIENCE {
+            if self.is_worth_a_copy {
+                tape::copy(Purpose::AfterStart);
+            }
+            self.enter(Phase::Own);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::family;
+
+    #[test]
+    fn families_grow_up_to_their_limit() {
+        let mut starts = Vec::from_iter((0..100).map(|seed| family(seed, 32).start));
+        starts.dedup();
+        assert_eq!(starts, [0, 1, 2, 4, 8, 16, 32, 64, 96]);
+        assert!([0, 7, u64::MAX].into_iter().all(|seed| family(seed, 1).start == seed));
+    }
+}

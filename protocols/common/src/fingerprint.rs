@@ -1,0 +1,158 @@
+//! Fingerprints: how one kind of failure is distinguished from another.
+
+use sim_core::drive::replay::Fold;
+use std::hash::Hasher;
+
+/// Fingerprints of sentences that were reworded since users stored failures: property, fingerprint of today's sentence,
+/// and the fingerprint that the failure keeps. Names of files and stored campaigns contain them. CONTRIBUTING.md says
+/// how to add lines.
+const REWORDED: &str = include_str!("fingerprints.txt");
+
+/// The properties whose reasons start with the name of an anomaly and a colon.
+const NAME_ANOMALIES: [&str; 15] = [
+    "at-least-once",
+    "exactly-once",
+    "constant-total",
+    "serializable",
+    "strong-snapshot-isolation",
+    "strong-session-snapshot-isolation",
+    "strict-serializable",
+    "strong-session-serializable",
+    "snapshot-isolation",
+    "read-committed",
+    "read-uncommitted",
+    "eventual",
+    "ordered-logs",
+    "no-duplicates",
+    "same-value",
+];
+
+/// The fingerprint of a violation. It depends on the property and on the words of the reason, but not on numbers and
+/// names of nodes. For a history that no order explains, only the first operation counts, and for an anomaly only its
+/// name.
+pub fn fingerprint(property: &str, why: &str) -> String {
+    const BLAMES: &str = ", which no order";
+    let why = &*without_circumstances(property, why);
+    let reason = match (why.split_once(BLAMES), property) {
+        (Some((operation, _)), _) => operation,
+        (None, property) if NAME_ANOMALIES.contains(&property) => {
+            why.split(':').next().unwrap_or(why)
+        }
+        _ => why,
+    };
+    let reason_without_values = without_values(reason);
+    let words = reason_without_values.split(|c: char| !c.is_alphanumeric() && c != '.');
+    let mut words: Vec<String> = words.filter(|word| !word.is_empty()).map(shape_of).collect();
+    words.dedup();
+    let today = format!("{:06x}", hash_of(property, &words, reason.len() < why.len()) >> 40);
+    kept(property, &today).map_or(today, str::to_owned)
+}
+
+/// Likely causes, waiting threads and lasting faults differ between runs that show the same failure.
+fn without_circumstances(property: &str, why: &str) -> String {
+    let why = why.split(sim_core::outcome::LIKELY_CAUSE).next().unwrap_or(why);
+    let why = why.split("\n`thread \"").next().unwrap_or(why);
+    match (why.split_once(", while fault "), property) {
+        (Some((what, _)), "leaders-agree") => {
+            format!("{what}, long after the last fault or restart")
+        }
+        (Some((what, _)), "highest-leads") => what.to_owned(),
+        // Stored fingerprints have one word for the epochs of all protocols.
+        _ if why.contains(" had decided ") => ["term", "ballot", "view", "round"]
+            .iter()
+            .fold(why.to_owned(), |why, word| why.replace(&format!(" in {word} "), " in epoch ")),
+        _ => why.to_owned(),
+    }
+}
+
+/// The reason with a number in place of each value in backticks.
+fn without_values(reason: &str) -> String {
+    let parts = reason.split('`').enumerate();
+    parts.map(|(place, part)| if place % 2 == 1 { "0" } else { part }).collect()
+}
+
+/// Stored fingerprints depend on this hash, so it must never change. Each text ends with a byte that no text contains.
+fn hash_of(property: &str, words: &[String], is_cut: bool) -> u64 {
+    let mut fold = Fold::from(1);
+    let text = |text: &str, fold: &mut Fold| {
+        fold.write(text.as_bytes());
+        fold.write_u8(0xff);
+    };
+    text(property, &mut fold);
+    fold.write_usize(words.len());
+    words.iter().for_each(|word| text(word, &mut fold));
+    fold.write_u8(is_cut.into());
+    fold.finish()
+}
+
+/// The fingerprint that a failure had before its sentence was reworded.
+fn kept(property: &str, today: &str) -> Option<&'static str> {
+    REWORDED.lines().find_map(|line| {
+        let mut fields = line.split(' ');
+        (fields.next() == Some(property) && fields.next() == Some(today))
+            .then(|| fields.next())
+            .flatten()
+    })
+}
+
+/// A word without its number: `n3` is any node, `6.3s` any time, and `nil` or a hash any value.
+fn shape_of(word: &str) -> String {
+    let is_hash = word.len() >= 8
+        && word.chars().any(|c| c.is_ascii_digit())
+        && word.chars().all(|c| c.is_ascii_hexdigit());
+    match is_hash || word == "nil" || word.starts_with(|c: char| c.is_ascii_digit()) {
+        true => "#".to_owned(),
+        false => word.chars().filter(|c| !c.is_ascii_digit()).collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::fingerprint;
+
+    #[test]
+    fn a_fingerprint_ignores_numbers_and_names() {
+        let same = [
+            ("live-again", "nothing within 6s after all", "nothing within 6.3s after all"),
+            ("live-again", "nothing within 6s after all", "nothing within 500ms after all"),
+            ("live-again", "nothing within 6s", "nothing within 6s; likely cause: a slow disk"),
+            (
+                "leaders-agree",
+                "n1 leads, but n2 leads, long after the last fault or restart",
+                "n1 leads, but n2 leads, while fault 1 (cut) has lasted for 2s",
+            ),
+            ("final-reads", "n1 hung", "n1 hung\n`thread \"main\" (7) waits in pause()`"),
+            ("monotonicity", "n1 went from 7 to 4", "n12 went from 19 to 3"),
+            ("agreement", "n2 decides c75b22d79f7c2527", "n4 decides 1edda248dfa24904"),
+            ("linearizable", "c1's get x returned 1 5 7, but", "c2's get x returned nil, but"),
+            (
+                "linearizable",
+                "c1's get x returned 1, which no order allows after c2's put x 3 = done",
+                "c4's get x returned 1 2, which no order of it and 9 other operations allows",
+            ),
+            ("serializable", "lost update: T1 read 3", "lost update: T4 wrote 3, which T2 read"),
+        ];
+        for (property, one, other) in same {
+            assert_eq!(fingerprint(property, one), fingerprint(property, other), "{one}; {other}");
+        }
+        let different = [
+            ("monotonicity", "n1 went from 7 to 4", "n1 went back"),
+            ("linearizable", "c1's get x returned 1", "c1's get x returned 1, which no order"),
+            ("serializable", "lost update: T1 read 3", "dirty read: T1 read 3"),
+        ];
+        for (property, one, other) in different {
+            assert_ne!(fingerprint(property, one), fingerprint(property, other), "{one}; {other}");
+        }
+        assert_ne!(fingerprint("one", "why"), fingerprint("other", "why"));
+    }
+
+    #[test]
+    fn reworded_sentences_keep_their_fingerprint() {
+        let lost = "n4 restarted and lost its vote for n3 in term 3";
+        assert_eq!(fingerprint("monotonicity", lost), "65edc3");
+        let lines: Vec<Vec<&str>> =
+            super::REWORDED.lines().map(|line| line.split(' ').collect()).collect();
+        assert!(lines.iter().all(|fields| fields.len() == 3), "property, today's, kept");
+        assert!(lines.windows(2).all(|two| two[0][..2] < two[1][..2]), "sorted, and none twice");
+    }
+}
