@@ -56,7 +56,7 @@ fn tests_run_in_their_order_and_share_files_that_the_host_never_gets() {
     room.write("order", "host\n");
     let steps = [
         "server.test.first = ['getent hosts db web web-2 n3', 'echo first >> order']",
-        "server.test.drivers = 'echo driver >> order'",
+        "server.test.drivers = 'echo driver >> order; until getent ahosts web | head -1 | grep 0.0.3; do :; done'",
         "server.test.eventually = 'echo late >> order; test $(grep -c late order) = 3'",
         r#"server.test.finally = 'test "$(uniq order | xargs)" = "host first driver late"'"#,
         "faults = [{ at = '1s', crash = 'all', for = '1s' }]",
@@ -79,6 +79,10 @@ fn a_test_that_fails_or_never_ends_is_no_pass() {
         ("drivers = 'sleep 1000'", 1, "did not end within 9s"),
         ("finally = ['sleep 7', 'sleep 2']", 3, "a longer `settle`"),
         ("first = 'sleep 1000'", 3, "had not ended"),
+        ("drivers = 'test $(date +%S) -lt 5'", 1, "\"drivers\" did not hold"),
+        ("finally = 'echo === 2 skipped in 0.1s ==='", 3, "skipped all its cases"),
+        ("drivers = 'echo \"# pass 0\"'", 3, "or found none"),
+        ("finally = 'false | tee log'", 0, "the shell hides a failure"),
         ("first = 'false'", 3, "in `first`"),
         ("eventually = 'no-such-program'", 3, "missing or not executable"),
     ] {
@@ -136,6 +140,11 @@ fn long_a_template_runs_its_commands_by_their_names() {
         room.run("--allow sh run s.toml --seeds 10")
     };
     assert!(!run(service).ended(0).out.contains("setup_complete"));
+    add("final_check", "false");
+    has(
+        &room.run("--allow sh run s.toml --strict").ended(1).out,
+        &["runs: it was not reached", "`final_check`"],
+    );
     add("eventually_a", "test -f driven");
     has(&run("").ended(1).out, &["suite/eventually_a", "of 10 runs failed", "setup_complete"]);
 }

@@ -28,7 +28,9 @@ pub struct Installed {
     env: Texts,
     versions: Vec<(String, String)>,
     pub proofs: super::proof::Proofs,
+    /// The commands of the template, and a note on its other files.
     pub template: Vec<TestCommand>,
+    pub unused: Option<String>,
     /// The current directory, in which tests start.
     pub here: String,
     /// The folders of failures. They change between a run and its replay.
@@ -116,7 +118,8 @@ impl Installed {
             .map(|it| text(&it))
             .collect();
         self.here = text(&here);
-        self.template = test.template.as_deref().map_or(Ok(Vec::new()), steps::read_template)?;
+        (self.template, self.unused) =
+            test.template.as_deref().map_or(Ok(Default::default()), steps::read_template)?;
         // Other folders of the host's `PATH` would only make runs differ between shells.
         let words = test.commands().flat_map(|(_, command)| command.split([' ', '\n', ';', '(']));
         let names = Vec::from_iter(

@@ -17,6 +17,18 @@ const FIRST_LINES: usize = 3;
 const KEPT: usize = 1_000;
 const ERRORS: usize = 2;
 
+/// How pytest, Node.js and Go start the lines about a failed case.
+const RESULTS: [&str; 9] = [
+    "E  ",
+    "FAILED ",
+    "not ok ",
+    "✖ ",
+    "error: ",
+    "expected:",
+    "actual:",
+    "AssertionError",
+    "--- FAIL",
+];
 /// What libraries write if they cannot reach a service, in small letters.
 const OUTAGES: &str = "connection refused|econnrefused|connection reset|econnreset|timed out|fetch failed|\
     failed to connect|closed connection|closed the connection|empty reply|broken pipe|service unavailable|\
@@ -56,12 +68,30 @@ impl Log {
 
     /// The end of a sentence about the program.
     pub fn last_output(&self) -> String {
-        self.quote(FIRST_LINES)
+        self.quote(|line| logs::weight(line) == Weight::Error, ERRORS)
     }
 
-    /// The same for a test, which ends with its summary.
+    /// The same for a test. The lines of a known framework say more than other errors.
     pub fn output_of_test(&self) -> String {
-        self.quote(LAST_LINES)
+        let is_result =
+            |line: &str| RESULTS.iter().any(|start| line.trim_start().starts_with(start));
+        match self.last.iter().any(|(_, line)| is_result(line)) {
+            true => self.quote(is_result, 2 * ERRORS),
+            false => self.last_output(),
+        }
+    }
+
+    /// Whether it ends with the summary of Node.js, pytest or unittest for a run without any executed case.
+    pub fn has_passed_no_test(&self) -> bool {
+        self.last.iter().rev().take(LAST_LINES).any(|(_, line)| {
+            let words = Vec::from_iter(
+                line.trim_matches(['=', ' ']).split([' ', ',']).filter(|it| !it.is_empty()),
+            );
+            matches!(
+                words[..],
+                ["#" | "ℹ", "pass", "0"] | ["Ran", "0", "tests", ..] | [_, "skipped", .., "in", _]
+            )
+        })
     }
 
     /// The words with which it last said that it could not reach a service.
@@ -90,21 +120,19 @@ impl Log {
         all
     }
 
-    fn quote(&self, beside_errors: usize) -> String {
+    fn quote(&self, is_error: fn(&str) -> bool, most: usize) -> String {
         if self.last.is_empty() {
             return ". It wrote nothing".into();
         }
-        let errors = Vec::from_iter(
-            self.last.iter().filter(|(_, line)| logs::weight(line) == Weight::Error),
-        );
+        let errors = Vec::from_iter(self.last.iter().filter(|(_, line)| is_error(line)));
         // Beside an error, the beginning is only a banner.
         let first = self
             .first
             .iter()
             .filter(|_| errors.is_empty() || self.first[0].0 > 1 || errors[0].0 == 1);
         let last =
-            self.last.iter().rev().take(if errors.is_empty() { LAST_LINES } else { beside_errors });
-        let errors = errors.iter().take(ERRORS).chain(errors.iter().rev().take(ERRORS)).copied();
+            self.last.iter().rev().take(if errors.is_empty() { LAST_LINES } else { FIRST_LINES });
+        let errors = errors.iter().take(most).chain(errors.iter().rev().take(most)).copied();
         let (mut text, mut next) = (". Its output:".to_owned(), 1);
         for (number, line) in BTreeMap::from_iter(
             first.chain(errors).chain(last).map(|(number, line)| (number, line)),

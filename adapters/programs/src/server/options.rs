@@ -53,7 +53,7 @@ pub struct Options {
     pub client_env: Texts,
     /// The nodes or groups that clients ask. Default: all nodes.
     pub client_nodes: Option<String>,
-    /// Whether each node that has served must serve again after the faults. Otherwise it may refuse, like a follower.
+    /// Whether each node that has served clients must serve a read again after the faults. Otherwise it may refuse.
     pub all_serve: bool,
     /// Your own placeholders, by name. Variants can then change a part of a text.
     pub values: Texts,

@@ -45,6 +45,31 @@ pub struct TestCommand {
     pub text: String,
 }
 
+impl TestCommand {
+    /// Whether a run of a template can leave it out.
+    pub fn is_drawn(&self) -> bool {
+        matches!(self.stage, Stage::First | Stage::Drivers) && self.company != Company::Anytime
+    }
+
+    /// The rule that names it if all runs have left it out.
+    pub fn rule(&self) -> String {
+        format!("{} runs", self.text)
+    }
+
+    /// A note, if the shell would not report that its test has failed.
+    pub fn hidden_failure(&self) -> Option<String> {
+        let last = self.text.rsplit_once('|').and_then(|(_, last)| last.split_whitespace().next());
+        let is_hidden = last.is_some_and(|it| ["tee", "tail", "head", "cat"].contains(&it))
+            || self.text.ends_with('&');
+        (is_hidden && self.stage != Stage::First).then(|| {
+            format!(
+                "the shell hides a failure of {}; remove its last pipe or `&`",
+                crate::json::quoted(&self.text)
+            )
+        })
+    }
+}
+
 #[derive(Clone)]
 pub struct Steps {
     pub commands: Vec<TestCommand>,
@@ -137,11 +162,11 @@ impl Steps {
     }
 }
 
-/// The commands in a folder, in the order of their names.
-pub fn read_template(folder: &str) -> Result<Vec<TestCommand>, String> {
+/// The commands in a folder, in the order of their names, and a note on the other entries.
+pub fn read_template(folder: &str) -> Result<(Vec<TestCommand>, Option<String>), String> {
     let entries = std::fs::read_dir(folder)
         .map_err(|why| format!("cannot read the template {folder:?}: {why}"))?;
-    let files = entries.flatten().filter(|entry| entry.path().is_file());
+    let files = entries.flatten();
     let mut names =
         Vec::from_iter(files.map(|entry| entry.file_name().to_string_lossy().into_owned()));
     names.sort();
@@ -154,7 +179,15 @@ pub fn read_template(folder: &str) -> Result<Vec<TestCommand>, String> {
         })
     }));
     let prefixes = PREFIXES.map(|(prefix, ..)| prefix).join(", ");
-    Some(all).filter(|all| !all.is_empty()).ok_or(format!(
+    names.retain(|name| {
+        !name.starts_with(['.', '_'])
+            && !name.starts_with("helper")
+            && PREFIXES.iter().all(|it| !name.starts_with(it.0))
+    });
+    let unused = crate::json::quoted(&names.join(" "));
+    let note = (!names.is_empty())
+        .then(|| format!("in the template, these have no name of a test or helper: {unused}"));
+    Some((all, note)).filter(|(all, _)| !all.is_empty()).ok_or(format!(
         "the template {folder:?} has no test command; their names start with {prefixes}"
     ))
 }

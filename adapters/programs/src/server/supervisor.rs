@@ -300,8 +300,13 @@ impl Supervisor {
         let is_starting = self.is_starting(ctx);
         let has_succeeded = self.service.finish(end, ctx);
         if self.orders.kill_at.take().is_some() {
+            let how = if let End::Exited(code) = end {
+                format!(" with exit code {code}")
+            } else {
+                String::new()
+            };
             (self.service.start, self.service.failure) = (ctx.now(), None);
-            highlight("exits of servers", format!("{} has stopped", self.id), ctx);
+            highlight("exits of servers", format!("{} has stopped{how}", self.id), ctx);
             self.step_down(ctx);
             return Ok(());
         }

@@ -29,6 +29,8 @@ pub struct Tester {
     running: BTreeMap<Job, Running>,
     /// When each free place for a command can be used.
     free: Vec<Time>,
+    /// The shortest time in which each driver has passed. It is emptied for their last round.
+    lengths: BTreeMap<usize, Span>,
     /// A driver that waits for others to end.
     drawn: Option<usize>,
     /// Since when the command that is repeated has been tried, and how it failed last.
@@ -53,6 +55,14 @@ impl Tester {
     pub fn new(mut steps: Steps, ctx: &mut Ctx) -> Tester {
         let (healed, settle) = progress::with(|it| {
             steps.draw_from(&it.installed.template, it.start.seed(Phase::Start), ctx.rng());
+            for command in it.installed.template.iter().filter(|it| it.is_drawn()) {
+                it.rules
+                    .declare(&command.rule(), Rule::new(RuleKind::Reachable, String::new(), None));
+            }
+            let hidden = steps.commands.iter().filter_map(|it| it.hidden_failure());
+            hidden
+                .chain(it.installed.unused.clone())
+                .for_each(|note| run::with(|run| run.notes.add(&note, None)));
             (it.healed, it.settle)
         });
         for stage in [Stage::Drivers, Stage::Eventually, Stage::Finally] {
@@ -77,6 +87,7 @@ impl Tester {
             running,
             free,
             drawn,
+            lengths: BTreeMap::new(),
             attempts,
             ready_since,
             background,
@@ -141,6 +152,10 @@ impl Tester {
             Stage::Drivers if !progress::with(|it| it.is_open()) => None,
             Stage::Drivers if now < self.healed => self.next_driver(ctx),
             _ if !self.running.is_empty() || !self.may_go_on(stage, now) => None,
+            Stage::Drivers if !self.lengths.is_empty() => {
+                self.plan_last_round(now);
+                return Ok(true);
+            }
             _ if self.pending.is_empty() => {
                 self.leave(stage, now);
                 return Ok(true);
@@ -149,6 +164,7 @@ impl Tester {
         };
         let Some(command) = next else { return Ok(false) };
         self.free.swap_remove(place);
+        progress::with(|it| it.rules.meet(&self.steps.commands[command].rule()));
         ctx.log(format!("({} starts)", self.name(command)));
         let job = computer
             .spawn_test(&self.steps.surroundings.shell(&self.steps.commands[command].text))?;
@@ -156,6 +172,25 @@ impl Tester {
             .insert(job, Running { command, start: now, log: Log::default(), is_allowed: false });
         computer.wake_at(ctx.now(), ctx);
         Ok(true)
+    }
+
+    /// A driver may have passed only before the last fault. So each runs again, within a third of the time left.
+    fn plan_last_round(&mut self, now: Time) {
+        let mut end = now;
+        for (command, length) in std::mem::take(&mut self.lengths) {
+            if self.steps.commands[command].company == Company::Singleton {
+                continue;
+            } else if (end + length - now) * 3 <= (self.healed + self.settle).since(now) {
+                end = end + length;
+                self.pending.insert(command);
+            } else if !self.pending.contains(&command) {
+                let note = format!(
+                    "{} did not run again after the faults, because `settle` is short",
+                    self.name(command)
+                );
+                run::with(|run| run.notes.add(&note, None));
+            }
+        }
     }
 
     fn may_go_on(&self, stage: Stage, now: Time) -> bool {
@@ -231,6 +266,21 @@ impl Tester {
         let code = self.steps.allowed_codes.iter().any(|code| *end == End::Exited((*code).into()));
         let is_allowed = stage == Stage::Drivers && (running.is_allowed || code);
         match (end, stage) {
+            (End::Exited(0), _) if running.log.has_passed_no_test() && stage != Stage::First => {
+                match is_drawn {
+                    true => _ = self.pending.insert(command),
+                    false => {
+                        return Err(format!(
+                            "{what}, but it skipped all its cases, or found none{output}"
+                        )
+                        .into());
+                    }
+                }
+            }
+            (End::Exited(0), Stage::Drivers) if start < self.healed => {
+                let shortest = self.lengths.entry(command).or_insert(now - start);
+                *shortest = (now - start).min(*shortest);
+            }
             (End::Exited(0), _) => {}
             (End::Exited(126 | 127), _) => {
                 return Err(format!(
@@ -273,12 +323,13 @@ impl Tester {
         let how = match (running.log.sign_of_outage(), end) {
             (Some(text), _) => format!("allowed-output = \"{text}\""),
             (None, End::Exited(code @ 2..)) => format!("allowed-codes = [{code}]"),
+            _ if running.log.output_of_test().contains("AssertionError") => return String::new(),
             _ => "a part of that error as `allowed-output`".into(),
         };
         fault.map_or(String::new(), |fault| {
             format!(
-                "{LIKELY_CAUSE}it ran during or soon after {fault}. If it only could not reach a service, let it \
-                 catch that error, or write {how} in [server.test]"
+                "{LIKELY_CAUSE}it ran during or soon after {fault}. If it only could not reach a service, and you accept \
+                 that, let it catch that error, or write {how} in [server.test]"
             )
         })
     }

@@ -113,7 +113,8 @@ fn explain(findings: &mut Vec<Finding>, run: &Run) {
         match (finding.property.as_str(), &run.last_output, error) {
             ("no-panic", Some(output), _) => finding.why += output,
             (name, _, Some(error))
-                if ["live-again", FINAL_READS, WRITES_AGAIN.name].contains(&name) =>
+                if ["live-again", FINAL_READS, WRITES_AGAIN.name].contains(&name)
+                    || name == super::NODES_RECOVER.name && !run.recovery.refusing.is_empty() =>
             {
                 let has_cause = finding.why.contains(sim_core::outcome::LIKELY_CAUSE);
                 finding.why += if has_cause { "; " } else { sim_core::outcome::LIKELY_CAUSE };
