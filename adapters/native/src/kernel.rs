@@ -14,11 +14,13 @@
 //! | `disk` `mapped` | changes of the simulated disk; files that are mapped into memory |
 //! | `status` `locks` | what `stat` shows of a file; locks on files |
 //! | `epoll` `segments` | instances of `epoll`; the shared memory of System V |
+//! | `snapshot` `edits` | copies of the machine; the record of what a turn does to the disk |
 //! | `log` | the log of system calls |
 
 pub mod clock;
 pub mod descriptor;
 mod disk;
+mod edits;
 pub mod epoll;
 mod instructions;
 mod jobs;
@@ -36,18 +38,22 @@ mod scheduler;
 pub mod segments;
 pub mod signals;
 mod slice;
+mod snapshot;
 pub mod socket;
 pub mod status;
 mod stops;
 pub mod thread;
 pub mod timers;
 
+pub use edits::Edits;
 pub use mapped::Unwritten;
+pub use snapshot::Snapshot;
 
 use crate::abi::*;
 use crate::real::{Core, Memory, Shared};
 use crate::{Clocks, End, Host, Signal, ThreadReport, Turn};
 use clock::Clock;
+use edits::Files;
 use locks::Lock;
 use log::Log;
 use mapped::Mapped;
@@ -108,7 +114,7 @@ pub struct Kernel {
     has_changed: bool,
     stdin: Rc<RefCell<Pipe>>,
     /// The simulated disk during a turn.
-    pub files: FileSystem,
+    pub files: Files,
     /// The bytes that the disk has taken since its room was counted.
     uncounted: u64,
     mapped: BTreeMap<FileId, Mapped>,
@@ -158,7 +164,7 @@ impl Kernel {
             stamps: 0,
             has_changed: false,
             stdin: Pipe::new(usize::MAX, false),
-            files: FileSystem::default(),
+            files: Files::default(),
             uncounted: 0,
             mapped: BTreeMap::new(),
             own_folder: None,
@@ -194,8 +200,13 @@ impl Kernel {
     }
 
     pub fn turn(&mut self, clocks: Clocks, files: &mut FileSystem) -> Turn {
-        std::mem::swap(&mut self.files, files);
-        paths::WRITABLE.iter().for_each(|path| self.files.provide_directory(&path[1..]));
+        self.files.swap(files);
+        for path in paths::WRITABLE {
+            // Most turns then have no edits.
+            if self.files.find(path).is_err() {
+                self.files.provide_directory(&path[1..]);
+            }
+        }
         let world = self.clock.follow(clocks);
         self.rules.start_turn();
         for (job, signal) in std::mem::take(&mut self.job_signals) {
@@ -203,7 +214,7 @@ impl Kernel {
         }
         let wake = self.schedule(world);
         self.write_back_in_time();
-        std::mem::swap(&mut self.files, files);
+        self.files.swap(files);
         let ended = Turn { end: self.turn.end.clone(), ..Turn::default() };
         Turn { wake: wake.and_then(Clock::in_world), ..std::mem::replace(&mut self.turn, ended) }
     }

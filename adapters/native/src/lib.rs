@@ -31,6 +31,8 @@ use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::PathBuf;
 
+#[doc(hidden)]
+pub use machine::{Edits, Snapshot};
 pub use machine::{Machine, Unwritten, check};
 
 /// Whether machines can start on this platform.
@@ -55,7 +57,7 @@ pub const MOST_CALL_LOG: usize = 8 << 20;
 pub const LONGEST_RULE: usize = 1 << 20;
 
 /// What a machine runs.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Hash)]
 pub struct Command {
     /// The absolute path of an executable, or of a script with an interpreter in its first line.
     pub path: PathBuf,
@@ -71,7 +73,7 @@ pub type Job = i32;
 /// What an operator [sends](Machine::signal) to a job.
 #[doc(hidden)]
 #[non_exhaustive]
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Signal {
     /// `SIGTERM` for its first process. If that has ended: for its processes without a parent.
     Terminate,
@@ -84,7 +86,7 @@ pub enum Signal {
 }
 
 /// The place of a machine in the simulated network.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Hash)]
 pub struct Host {
     /// Its node or client.
     pub id: NodeId,

@@ -8,10 +8,26 @@ use sim_core::files::FileSystem;
 use sockets::Packet;
 use std::collections::BTreeSet;
 
-pub use crate::kernel::Unwritten;
+pub use crate::kernel::{Edits, Unwritten};
 
 /// A simulated computer. Its processes end when it is dropped.
 pub struct Machine(Kernel);
+
+/// A machine at one moment. It has real processes that never run, and that end when it is dropped.
+#[doc(hidden)]
+pub struct Snapshot(crate::kernel::Snapshot);
+
+impl Snapshot {
+    /// A new machine that continues from this moment. None if the host allows no further process, file or memory.
+    pub fn restore(&self) -> Option<Machine> {
+        self.0.restore().map(Machine)
+    }
+
+    /// An estimate of its real memory. It includes the pages that it still shares with machines and other snapshots.
+    pub fn bytes(&self) -> u64 {
+        self.0.bytes()
+    }
+}
 
 impl Machine {
     /// Loads the program on a machine with this host name. Its first instruction runs in the first turn.
@@ -109,6 +125,27 @@ impl Machine {
     /// Runs the machine until all threads wait, or until its own clock is a little ahead of `clocks`.
     pub fn turn(&mut self, clocks: Clocks, files: &mut FileSystem) -> Turn {
         self.0.turn(clocks, files)
+    }
+
+    /// Like [`turn`](Machine::turn), and records what it does to the files.
+    #[doc(hidden)]
+    pub fn turn_with_edits(&mut self, clocks: Clocks, files: &mut FileSystem) -> (Turn, Edits) {
+        self.0.files.edits = Some(Edits::default());
+        (self.0.turn(clocks, files), self.0.files.edits.take().unwrap_or_default())
+    }
+
+    /// Saves its state, apart from the file system. This does not change its run. None if it cannot be copied now: during
+    /// a `vfork`, after its end, or if the host is short of resources.
+    #[doc(hidden)]
+    pub fn snapshot(&mut self) -> Option<Snapshot> {
+        self.0.snapshot().map(Snapshot)
+    }
+
+    /// Draws all later random choices from this seed. The number of processors and the next process id change only if
+    /// it has no process.
+    #[doc(hidden)]
+    pub fn reseed(&mut self, seed: u64) {
+        self.0.reseed(seed);
     }
 
     /// What the program has written to mapped files, and the file system may not have yet. It survives if only the

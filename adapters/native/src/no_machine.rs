@@ -11,9 +11,35 @@ use std::collections::BTreeSet;
 const UNSUPPORTED: &str = "executables run in virtual time only on Linux with x86-64";
 
 pub struct Machine(BTreeSet<String>);
+#[derive(Clone, Default)]
 pub struct Unwritten(());
+#[doc(hidden)]
+pub struct Snapshot(());
+#[doc(hidden)]
+#[derive(Clone, Debug, Default)]
+pub struct Edits(());
+
+impl Snapshot {
+    pub fn restore(&self) -> Option<Machine> {
+        None
+    }
+    pub fn bytes(&self) -> u64 {
+        0
+    }
+}
+
+impl Edits {
+    pub fn apply(&self, _: &mut FileSystem) {}
+    pub fn bytes(&self) -> usize {
+        0
+    }
+}
 
 impl Unwritten {
+    #[doc(hidden)]
+    pub fn bytes(&self) -> usize {
+        0
+    }
     pub fn write_to(&self, _: &mut FileSystem) {}
 }
 
@@ -50,6 +76,16 @@ impl Machine {
     pub fn turn(&mut self, _: Clocks, _: &mut FileSystem) -> Turn {
         Turn::default()
     }
+    #[doc(hidden)]
+    pub fn turn_with_edits(&mut self, _: Clocks, _: &mut FileSystem) -> (Turn, Edits) {
+        Default::default()
+    }
+    #[doc(hidden)]
+    pub fn snapshot(&mut self) -> Option<Snapshot> {
+        None
+    }
+    #[doc(hidden)]
+    pub fn reseed(&mut self, _: u64) {}
     pub fn unwritten(&self) -> Unwritten {
         Unwritten(())
     }

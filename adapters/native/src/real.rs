@@ -7,12 +7,15 @@
 //! | `tracee` `memory` | a traced thread; the memory of its process |
 //! | `shared` `vdso` | the memory that guests share with us; the code in it, with the clock functions |
 //! | `spin` | proves that a loop without calls only waits |
+//! | `copy` `regions` | copies of processes; copies of the memory that they share |
 //! | `core` | keeps us and our guests on one core |
 
+mod copy;
 mod core;
 mod filter;
 mod launch;
 mod memory;
+mod regions;
 mod shared;
 mod spin;
 #[allow(unsafe_code)]
@@ -20,6 +23,7 @@ mod sys;
 mod tracee;
 mod vdso;
 
+pub use copy::{Caller, Image};
 pub use core::Core;
 #[cfg(test)]
 pub use filter::OWN_MEMORY;

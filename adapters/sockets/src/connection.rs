@@ -54,6 +54,7 @@ pub struct Ends {
     pub route: Option<Route>,
 }
 
+#[derive(Clone)]
 pub struct Connection {
     pub ends: Ends,
     outgoing: Outgoing,
@@ -68,7 +69,7 @@ pub struct Connection {
     pub(crate) queued: Time,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Outgoing {
     sent: u32,
     /// The last segments that were sent.
@@ -82,7 +83,7 @@ struct Outgoing {
     writers: Waiters,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Incoming {
     received: u32,
     acknowledged: u32,

@@ -7,7 +7,7 @@ use sim_core::NodeId;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::net::SocketAddr;
-use std::rc::Rc;
+use std::sync::Arc;
 
 /// A TCP segment or a UDP datagram.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -41,7 +41,7 @@ impl<T: Hash> Hash for Extra<T> {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Bytes(pub Rc<[u8]>);
+pub struct Bytes(pub Arc<[u8]>);
 
 impl Serialize for Bytes {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {

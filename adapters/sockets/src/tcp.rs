@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BinaryHeap, VecDeque};
 use std::io::{self, ErrorKind};
 use std::task::{Poll, Waker};
 
+#[derive(Clone)]
 pub struct Tcp {
     last_id: SocketId,
     /// For the choice of ports.
@@ -24,7 +25,7 @@ pub struct Tcp {
     timers: BinaryHeap<Reverse<(Time, SocketId)>>,
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Listener {
     pub backlog: VecDeque<Ends>,
     /// It ignores new connections while its backlog is longer than this. Their clients try again.

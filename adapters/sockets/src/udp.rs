@@ -18,10 +18,10 @@ const OVERHEAD: usize = 832;
 /// A socket drops datagrams while this many wait.
 const WAITING: usize = 1_024;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Udp(BTreeMap<Binding, Socket>);
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Socket {
     /// If it is connected: the only sender that it accepts.
     pub peer: Option<SocketAddr>,

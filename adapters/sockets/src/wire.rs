@@ -32,7 +32,7 @@ impl<'a> Wire<'a> {
 }
 
 /// The tasks that wait for one thing.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Waiters {
     tasks: Vec<Waker>,
     /// The stamp of the last event that woke them. Edge-triggered `epoll` needs it.

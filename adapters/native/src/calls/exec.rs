@@ -63,6 +63,7 @@ impl Kernel {
     fn forget_old_program(&mut self) {
         let pid = self.pid();
         let process = self.process();
+        process.borrows_memory = false;
         for action in &mut process.actions {
             let handler = if action.has_handler() { SIG_DFL as u64 } else { action.handler };
             *action = Action { handler, ..Action::default() };

@@ -95,7 +95,7 @@ impl Kernel {
             Some(Entry::Host(data)) => {
                 let file = std::fs::File::open(&path).map_err(host_error)?;
                 self.host_files.extend(data.is_file().then(|| path.clone()));
-                Source::Host(file)
+                Source::Host(file.into())
             }
         };
         let file = NamedFile::new(source, path);

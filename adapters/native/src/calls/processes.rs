@@ -76,6 +76,7 @@ impl Kernel {
                 orphan_signal: 0,
                 stop_status: None,
                 memory: 0,
+                borrows_memory: has(flags, CLONE_VM),
                 work: 0,
                 ..copy
             };

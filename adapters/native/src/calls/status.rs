@@ -185,7 +185,8 @@ impl Kernel {
             return Ok(0);
         }
         let Some(id) = self.changeable(base, path_at)? else { return Ok(0) };
-        self.files.attributes_mut(id).mode = Some(self.kind_of(id) | mode & 0o7777);
+        let kind = self.kind_of(id);
+        self.files.change_attributes(id, |it| it.mode = Some(kind | mode & 0o7777));
         Ok(0)
     }
 
@@ -223,8 +224,9 @@ impl Kernel {
             UTIME_OMIT => Ok(old),
             _ => Unit::Nano.decode(new),
         };
-        let it = self.files.attributes_mut(id);
+        let mut it = self.files.attributes(id);
         (it.accessed, it.modified) = (time(accessed, it.accessed)?, time(modified, it.modified)?);
+        self.files.set_attributes(id, it);
         Ok(0)
     }
 }

@@ -19,12 +19,14 @@ pub struct Descriptor {
 }
 
 /// What all duplicates of a descriptor share.
+#[derive(Clone)]
 pub struct OpenFile {
     pub id: u64,
     pub object: Object,
     pub flags: Cell<c_int>,
 }
 
+#[derive(Clone)]
 pub enum Object {
     File(NamedFile),
     Stream(Stream),
@@ -47,7 +49,7 @@ pub enum Output {
 }
 
 /// An `eventfd`.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Counter {
     pub value: Cell<u64>,
     pub is_semaphore: bool,
@@ -56,6 +58,7 @@ pub struct Counter {
 }
 
 /// A file, directory or device that was opened by its path.
+#[derive(Clone)]
 pub struct NamedFile {
     pub source: Source,
     /// The path when it was opened, without links.
@@ -71,9 +74,10 @@ impl NamedFile {
     }
 }
 
+#[derive(Clone)]
 pub enum Source {
     Disk(FileId),
-    Host(std::fs::File),
+    Host(Rc<std::fs::File>),
     Text(Vec<u8>),
     Device(Device),
     /// A directory of pseudo-files.

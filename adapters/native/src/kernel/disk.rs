@@ -67,9 +67,9 @@ impl Kernel {
             if is_directory { self.files.create_directory(path) } else { self.files.create(path) };
         let id = made.map_err(|error| self.disk_error(error))?;
         let mode = Some(mode & 0o7777 & !self.process().umask);
-        let attributes = self.files.attributes_mut(id);
-        (attributes.mode, attributes.accessed, attributes.modified) =
-            (mode, self.clock.wall(), self.clock.wall());
+        let now = self.clock.wall();
+        self.files
+            .change_attributes(id, |it| (it.mode, it.accessed, it.modified) = (mode, now, now));
         Ok(id)
     }
 
@@ -77,7 +77,7 @@ impl Kernel {
     pub fn create_special(&mut self, found: &Found, kind: mode_t, content: &str) -> Result<FileId> {
         self.check_changeable(found)?;
         let id = self.create(&found.path, false, 0)?;
-        self.files.attributes_mut(id).mode = Some(kind | 0o777);
+        self.files.change_attributes(id, |it| it.mode = Some(kind | 0o777));
         self.write_file(id, 0, &bytes_of(content))?;
         self.files.store(id);
         Ok(id)
@@ -99,7 +99,7 @@ impl Kernel {
     pub fn write_file(&mut self, id: FileId, offset: u64, bytes: &[u8]) -> Result<()> {
         self.take_room(bytes.len() as u64)?;
         self.files.write(id, offset, bytes).map_err(|error| self.disk_error(error))?;
-        self.files.attributes_mut(id).modified = self.clock.wall();
+        self.files.change_attributes(id, |it| it.modified = self.clock.wall());
         self.repeat_write(id, offset, bytes);
         Ok(())
     }
@@ -107,7 +107,7 @@ impl Kernel {
     pub fn resize_file(&mut self, id: FileId, length: u64) -> Result {
         let before = self.length_of(id);
         self.files.resize(id, length).map_err(|error| self.disk_error(error))?;
-        self.files.attributes_mut(id).modified = self.clock.wall();
+        self.files.change_attributes(id, |it| it.modified = self.clock.wall());
         self.repeat_cut(id, before.min(length));
         Ok(0)
     }

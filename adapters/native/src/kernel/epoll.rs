@@ -13,9 +13,10 @@ const DEEPEST: usize = 4;
 /// The descriptor with which an open file was added, and the id of that open file.
 pub type Key = (Fd, u64);
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Epoll(pub RefCell<BTreeMap<Key, Interest>>);
 
+#[derive(Clone)]
 pub struct Interest {
     pub open_file: Weak<OpenFile>,
     pub events: c_int,

@@ -12,6 +12,7 @@ const PAGE: usize = 4_096;
 /// The time between two comparisons for each byte that they compare, in nanoseconds.
 const PAUSE_PER_BYTE: u64 = 100;
 
+#[derive(Clone)]
 pub struct Mapped {
     /// The place of the copy.
     start: u64,
@@ -21,12 +22,26 @@ pub struct Mapped {
 }
 
 /// The pages of mapped files at the end of a program.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Unwritten(Vec<(FileId, u64, Vec<u8>)>);
 
 impl Unwritten {
     /// Writes what differs from the files.
     pub fn write_to(&self, files: &mut FileSystem) {
+        for (id, offset, bytes) in self.differences(files) {
+            // A write inside a file cannot fail.
+            let _ = files.write(id, offset, bytes);
+        }
+    }
+
+    /// The memory that they take.
+    #[doc(hidden)]
+    pub fn bytes(&self) -> usize {
+        self.0.iter().map(|(_, _, bytes)| bytes.len()).sum()
+    }
+
+    fn differences(&self, files: &FileSystem) -> Vec<(FileId, u64, &[u8])> {
+        let mut differences = Vec::new();
         for (id, start, bytes) in &self.0 {
             for (offset, page) in (*start..).step_by(PAGE).zip(bytes.chunks(PAGE)) {
                 let old = files
@@ -41,11 +56,11 @@ impl Unwritten {
                     let last = (0..length).rfind(differs);
                     let first = first.unwrap_or(0);
                     let last = last.unwrap_or(0);
-                    // A write inside a file cannot fail.
-                    let _ = files.write(*id, offset + first as u64, &page[first..=last]);
+                    differences.push((*id, offset + first as u64, &page[first..=last]));
                 }
             }
         }
+        differences
     }
 }
 
@@ -101,7 +116,10 @@ impl Kernel {
     /// Gives a part of a file what guests have written to its copy.
     pub fn write_back_range(&mut self, id: FileId, offset: u64, length: u64) {
         let end = offset.saturating_add(length).min(self.length_of(id));
-        self.pages_of(id, offset.min(end)..end).write_to(&mut self.files);
+        for (id, offset, bytes) in self.pages_of(id, offset.min(end)..end).differences(&self.files)
+        {
+            let _ = self.files.write(id, offset, bytes);
+        }
     }
 
     pub(super) fn write_back(&mut self, id: FileId) {

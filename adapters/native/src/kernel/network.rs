@@ -15,12 +15,13 @@ use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::rc::Weak;
 
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum UnixName {
     File(FileId),
     Abstract(Vec<u8>),
 }
 
+#[derive(Clone)]
 pub struct Network {
     /// None if the machine has only Unix sockets.
     pub host: Option<Host>,

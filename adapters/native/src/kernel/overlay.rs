@@ -16,7 +16,7 @@ use std::path::{Path, PathBuf};
 /// The mode of a mirror. It has a bit that no guest can set.
 const MIRROR: u32 = 1 << 16 | S_IFDIR | 0o755;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Overlay {
     /// Without a final slash, so the root is empty.
     directories: BTreeSet<String>,
@@ -82,7 +82,7 @@ impl Kernel {
         for parent in parents(path) {
             if self.files.find(parent).is_err() {
                 let id = self.create(parent, true, 0)?;
-                self.files.attributes_mut(id).mode = Some(MIRROR);
+                self.files.change_attributes(id, |it| it.mode = Some(MIRROR));
             }
         }
         Ok(())
@@ -128,9 +128,10 @@ impl Kernel {
             self.files.store(id);
         }
         let status = self.status_on_host(data);
-        let attributes = self.files.attributes_mut(id);
-        attributes.mode = Some(status.mode);
-        [attributes.accessed, attributes.modified] = status.times;
+        self.files.change_attributes(id, |attributes| {
+            attributes.mode = Some(status.mode);
+            [attributes.accessed, attributes.modified] = status.times;
+        });
         Ok(id)
     }
 }

@@ -13,6 +13,7 @@ pub const SOCKET_CAPACITY: usize = 212_992;
 /// A write of at most this many bytes is never split.
 pub const ATOMIC: usize = 4_096;
 
+#[derive(Clone)]
 pub struct Pipe {
     pub bytes: VecDeque<u8>,
     pub capacity: usize,

@@ -35,6 +35,8 @@ pub struct Process {
     pub limits: [[u64; 2]; 16],
     /// Its real memory at its last tick, in bytes.
     pub memory: u64,
+    /// Whether it runs in the memory of another process, as after `vfork`.
+    pub borrows_memory: bool,
     /// The virtual time in which its threads have run.
     pub work: u64,
     pub is_stopped: bool,
@@ -65,6 +67,7 @@ impl Process {
             signalled: 0,
             limits,
             memory: 0,
+            borrows_memory: false,
             work: 0,
             is_stopped: false,
             stop_status: None,

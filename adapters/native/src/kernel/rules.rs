@@ -13,7 +13,7 @@ pub const FILE: &str = "sdk.jsonl";
 /// The bytes that a line needs besides its text.
 const LINE_OVERHEAD: usize = 64;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Rules {
     /// The unfinished line of each open file.
     unfinished: BTreeMap<u64, Vec<u8>>,

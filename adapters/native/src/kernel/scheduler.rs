@@ -46,6 +46,7 @@ pub(super) enum Effect {
     Other,
 }
 
+#[derive(Clone)]
 pub struct Scheduler {
     rng: Rng,
     /// At each call, the thread is drawn again with a chance of one in this number.
@@ -77,6 +78,15 @@ impl Scheduler {
             ticks: (0, 0),
             runnable: Vec::new(),
         }
+    }
+
+    /// A running program has already counted the processors, so a machine with one `keeps_processors`.
+    pub fn reseed(&mut self, rng: Rng, is_calm: bool, keeps_processors: bool) {
+        let Scheduler { rng, switch, mut policy, .. } = Scheduler::new(rng, is_calm);
+        if keeps_processors {
+            policy.processors = self.policy.processors;
+        }
+        (self.rng, self.switch, self.policy) = (rng, switch, policy);
     }
 }
 

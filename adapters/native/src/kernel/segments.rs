@@ -5,6 +5,7 @@ use crate::MOST_MEMORY;
 use crate::abi::*;
 use crate::real::Memory;
 
+#[derive(Clone)]
 pub struct Segment {
     /// None after its removal.
     pub key: Option<key_t>,

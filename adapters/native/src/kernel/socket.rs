@@ -38,6 +38,7 @@ pub enum Role {
     Mailbox(Queue<Vec<u8>>),
 }
 
+#[derive(Clone)]
 pub struct Socket {
     pub family: c_int,
     pub kind: c_int,

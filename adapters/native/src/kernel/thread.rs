@@ -8,6 +8,7 @@ use crate::ThreadReport;
 use crate::abi::*;
 use crate::real::{Registers, Spin, Tracee};
 
+#[derive(Clone)]
 pub struct Thread {
     pub real: Tracee,
     pub pid: Id,
@@ -39,7 +40,7 @@ pub struct Thread {
     pub logged_arguments: Option<Vec<String>>,
 }
 
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum State {
     /// Its call must be tried, or tried again.
     Calls,
@@ -52,7 +53,7 @@ pub enum State {
     Ended,
 }
 
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Wait {
     /// For a change of a descriptor, a lock or a child, or for a blocked signal.
     Change,

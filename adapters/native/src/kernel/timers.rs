@@ -22,6 +22,7 @@ impl TimerKey {
     }
 }
 
+#[derive(Clone)]
 pub struct Timer {
     /// Whether its absolute times are those of the wall clock.
     pub is_wall: bool,

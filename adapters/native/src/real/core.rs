@@ -18,6 +18,11 @@ fn taken() -> MutexGuard<'static, Vec<usize>> {
     TAKEN.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
+/// Lets a process use the same cores as this thread.
+pub(super) fn share_with(process: Pid) {
+    let _ = sched_getaffinity(THIS_THREAD).and_then(|cores| sched_setaffinity(process, &cores));
+}
+
 /// While it exists, this thread and its new children use only one core.
 pub struct Core {
     number: usize,

@@ -24,6 +24,24 @@ pub struct Mapping {
     pub is_stack: bool,
 }
 
+impl Mapping {
+    pub(super) fn parse(line: &str) -> Option<Mapping> {
+        let number = |digits: &str| u64::from_str_radix(digits, 16).ok();
+        let mut fields = line.split_whitespace();
+        let (start, end) = fields.next()?.split_once('-')?;
+        let access = fields.next()?;
+        let offset = number(fields.next()?);
+        let name = fields.nth(2);
+        Some(Mapping {
+            addresses: number(start)?..number(end)?,
+            is_writable: access.contains('w'),
+            is_shared: access.contains('s'),
+            offset: offset.filter(|_| name == Some("/memfd:splitbrain")),
+            is_stack: name == Some("[stack]"),
+        })
+    }
+}
+
 #[derive(Clone, Copy)]
 pub struct Memory(pub Tracee);
 
@@ -53,6 +71,16 @@ impl Memory {
 
     pub fn write(self, at: Address, bytes: &[u8]) -> Result<()> {
         (bytes.is_empty() || self.write_some(at, bytes) == bytes.len()).then_some(()).ok_or(EFAULT)
+    }
+
+    /// Makes the pages at these addresses resident.
+    pub(super) fn touch(self, addresses: &[u64]) {
+        let mut bytes = [0; libc::UIO_MAXIOV as usize];
+        for batch in addresses.chunks(bytes.len()) {
+            let remote =
+                Vec::from_iter(batch.iter().map(|at| RemoteIoVec { base: *at as usize, len: 1 }));
+            let _ = process_vm_readv(self.0.pid(), &mut [IoSliceMut::new(&mut bytes)], &remote);
+        }
     }
 
     /// Changes a byte of code, which is read-only.
@@ -95,22 +123,7 @@ impl Memory {
 
     pub fn mappings(self) -> Vec<Mapping> {
         let text = std::fs::read(format!("/proc/{}/maps", self.0.0)).unwrap_or_default();
-        let number = |digits: &str| u64::from_str_radix(digits, 16).ok();
-        let mapping = |line: &str| {
-            let mut fields = line.split_whitespace();
-            let (start, end) = fields.next()?.split_once('-')?;
-            let access = fields.next()?;
-            let offset = number(fields.next()?);
-            let name = fields.nth(2);
-            Some(Mapping {
-                addresses: number(start)?..number(end)?,
-                is_writable: access.contains('w'),
-                is_shared: access.contains('s'),
-                offset: offset.filter(|_| name == Some("/memfd:splitbrain")),
-                is_stack: name == Some("[stack]"),
-            })
-        };
-        String::from_utf8_lossy(&text).lines().filter_map(mapping).collect()
+        String::from_utf8_lossy(&text).lines().filter_map(Mapping::parse).collect()
     }
 
     /// Whether a shared mapping could be made writable. See `VmFlags` in proc_pid_smaps(5).

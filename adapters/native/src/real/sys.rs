@@ -1,4 +1,4 @@
-//! All unsafe code: the start of a guest, the requests for which `nix` knows too few signals, and the clock page.
+//! All unsafe code: the start of a guest, the requests of `ptrace` that `nix` lacks, and the clock page.
 
 use libc::*;
 use nix::errno::Errno;
@@ -148,6 +148,24 @@ pub fn request(thread: pid_t, request: Request<'_>) -> Result<(), Errno> {
     };
     // SAFETY: These requests write nothing to our memory, and read only the value that `data` points to.
     Errno::result(unsafe { ptrace(request, thread, address, data) }).map(drop)
+}
+
+/// The set of all registers for numbers and vectors.
+const NT_X86_XSTATE: usize = 0x202;
+
+pub fn vector_registers(thread: pid_t) -> Result<Vec<u8>, Errno> {
+    let mut bytes = [0_u8; 16 << 10];
+    let mut buffer = iovec { iov_base: bytes.as_mut_ptr().cast(), iov_len: bytes.len() };
+    // SAFETY: The request writes only to `buffer`, and to the bytes that it describes.
+    Errno::result(unsafe { ptrace(PTRACE_GETREGSET, thread, NT_X86_XSTATE, &raw mut buffer) })?;
+    Ok(bytes[..buffer.iov_len].to_vec())
+}
+
+pub fn set_vector_registers(thread: pid_t, bytes: &[u8]) -> Result<(), Errno> {
+    let mut buffer = iovec { iov_base: bytes.as_ptr().cast_mut().cast(), iov_len: bytes.len() };
+    // SAFETY: The request only reads `bytes`, and writes only to `buffer`.
+    let result = unsafe { ptrace(PTRACE_SETREGSET, thread, NT_X86_XSTATE, &raw mut buffer) };
+    Errno::result(result).map(drop)
 }
 
 /// The first words of a page of a file, which other processes map too.

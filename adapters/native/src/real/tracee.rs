@@ -103,6 +103,18 @@ impl Tracee {
         }
     }
 
+    /// Makes it stop again at the call at which it had these registers.
+    pub fn repeat_call(self, at_call: &Registers) -> Option<()> {
+        self.set_registers(&Registers { rip: at_call.rip - 2, rax: at_call.orig_rax, ..*at_call });
+        loop {
+            match self.run() {
+                Stop::Call => return Some(()),
+                Stop::Signal(signal) if !self.has_faulted(signal) => {}
+                _ => return None,
+            }
+        }
+    }
+
     /// Lets the `rt_sigreturn` at which it is stopped happen, and returns the registers after it.
     pub fn leave_handler(self) -> Option<Registers> {
         (self.go(Request::FinishCall) == Stop::Event).then_some(())?;

@@ -1,6 +1,6 @@
 //! Runs each sequence on Linux and in the simulation, and compares what they print.
 
-use crate::{guests, jobs, network, sequences, trace, world};
+use crate::{copies, guests, jobs, network, sequences, trace, world};
 use libtest_mimic::{Arguments, Trial};
 use native::End;
 use std::process::{Command, ExitCode, Stdio};
@@ -42,11 +42,11 @@ pub fn main() -> ExitCode {
         ["--sequence", name] => {
             let mut all = sequences::all()
                 .into_iter()
-                .chain([guests::ALL, jobs::ALL, network::ALL, trace::ALL].concat());
+                .chain([copies::ALL, guests::ALL, jobs::ALL, network::ALL, trace::ALL].concat());
             all.find(|(known, _)| *known == name).expect("a sequence").1();
         }
         _ => {
-            let trial = |name: &'static str, test: Box<dyn FnOnce() + Send>| {
+            let trial = |name: &str, test: Box<dyn FnOnce() + Send>| {
                 Trial::test(name, move || {
                     test();
                     Ok(())
@@ -55,8 +55,13 @@ pub fn main() -> ExitCode {
             let same = sequences::all()
                 .into_iter()
                 .map(|(name, _)| trial(name, Box::new(move || compare(name))));
+            let copied = support::one_in(8, sequences::all()).map(|(name, _)| {
+                let test = move || assert_eq!(copies::compare(name), on_linux(name));
+                trial(&format!("copied::{name}"), Box::new(test))
+            });
             let own = guests::TESTS
                 .iter()
+                .chain(copies::TESTS)
                 .chain(jobs::TESTS)
                 .chain(network::TESTS)
                 .chain(trace::TESTS)
@@ -64,7 +69,7 @@ pub fn main() -> ExitCode {
             // Some containers forbid tracing. CI must not.
             let is_ignored =
                 native::check().is_err() && std::env::var_os("SPLITBRAIN_ALL_PROGRAMS").is_none();
-            let trials = same.chain(own).map(|trial| {
+            let trials = same.chain(copied).chain(own).map(|trial| {
                 let is_skipped = trial.name().starts_with("long_") && !support::is_full();
                 trial.with_ignored_flag(is_ignored || is_skipped)
             });

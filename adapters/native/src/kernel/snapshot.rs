@@ -1,0 +1,192 @@
+//! The state of a machine between two turns, and copies that continue from it.
+
+use super::descriptor::{Object, OpenFile};
+use super::edits::Files;
+use super::pipe::{Pipe, Stream};
+use super::socket::Role;
+use super::thread::{State, Thread};
+use super::{Id, Kernel};
+use crate::abi::*;
+use crate::real::{Caller, Core, Image, Shared};
+use sim_core::Rng;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::rc::{Rc, Weak};
+
+/// Linux executes these calls at the stop at which the thread has made them.
+const PASSED_ON: [c_long; 2] = [SYS_rt_sigaction, SYS_rt_sigreturn];
+
+pub struct Snapshot {
+    /// It has no threads, so it owns no real process.
+    kernel: Kernel,
+    /// In the order of the image.
+    threads: Vec<(Id, Thread)>,
+    image: Image,
+}
+
+impl Snapshot {
+    pub fn restore(&self) -> Option<Kernel> {
+        let mut kernel = self.kernel.without_threads(Core::take())?;
+        for ((id, thread), real) in self.threads.iter().zip(self.image.copy(&kernel.shared)?) {
+            kernel.threads.insert(*id, Thread { real, ..thread.clone() });
+            kernel.processes.entry(*id).and_modify(|process| process.real = real);
+        }
+        kernel.return_to_stops().map(|()| kernel)
+    }
+
+    pub fn bytes(&self) -> u64 {
+        self.image.bytes
+    }
+}
+
+impl Kernel {
+    pub fn snapshot(&mut self) -> Option<Snapshot> {
+        let has_failed = self.turn.end.is_some() && !self.threads.is_empty();
+        if has_failed || self.processes.values().any(|it| it.borrows_memory && it.status.is_none())
+        {
+            return None;
+        }
+        if self.threads.iter().any(|(id, it)| *id == it.pid && it.real.unexpected_stop().is_some())
+        {
+            self.lose();
+            return None;
+        }
+        let kernel = self.without_threads(None)?;
+        let mut threads = Vec::from_iter(self.threads.clone());
+        threads.sort_by_key(|(id, thread)| (thread.pid, *id));
+        let callers = |threads: &[(Id, Thread)]| {
+            Vec::from_iter(threads.iter().map(|(_, it)| Caller(it.real, it.registers)))
+        };
+        let processes = Vec::from_iter(threads.chunk_by(|a, b| a.1.pid == b.1.pid).map(callers));
+        let image = Image::of(&processes, &self.shared, &kernel.shared);
+        if self.return_to_stops().is_none() {
+            self.lose();
+            return None;
+        }
+        Some(Snapshot { kernel, threads, image: image? })
+    }
+
+    pub fn reseed(&mut self, seed: u64) {
+        // A new machine uses other streams, so its own seed repeats none of its random numbers.
+        let [entropy, scheduler, network, ports] = [3, 4, 5, 6].map(|it| Rng::named(seed, it));
+        let is_calm = self.network.host.is_some_and(|host| host.id.is_client());
+        self.scheduler.reseed(scheduler, is_calm, !self.processes.is_empty());
+        (self.entropy, self.network.rng, self.network.tcp.rng) = (entropy, network, ports);
+        if self.processes.is_empty() {
+            self.last_id = 0;
+        }
+    }
+
+    /// Most threads can continue from any real stop. This leads the others back to theirs.
+    fn return_to_stops(&self) -> Option<()> {
+        for Thread { real, registers, state, spin, pid, .. } in self.threads.values() {
+            if *state == State::Calls && PASSED_ON.contains(&(registers.orig_rax as c_long)) {
+                real.repeat_call(registers)?;
+            } else if spin.is_some() {
+                // From the stop at a call, the first step through its loop would run no instruction.
+                real.set_registers(registers);
+                real.raise(self.processes[pid].real, SIGSTOP, &[0; 128])?;
+            }
+        }
+        Some(())
+    }
+
+    /// A copy with empty shared memory.
+    fn without_threads(&self, core: Option<Rc<Core>>) -> Option<Kernel> {
+        let mut copy = Kernel {
+            name: self.name.clone(),
+            entropy: self.entropy.clone(),
+            scheduler: self.scheduler.clone(),
+            threads: BTreeMap::new(),
+            processes: self.processes.clone(),
+            jobs: self.jobs.clone(),
+            tests: self.tests.clone(),
+            job_signals: self.job_signals.clone(),
+            timers: self.timers.clone(),
+            locks: self.locks.clone(),
+            segments: self.segments.clone(),
+            network: self.network.clone(),
+            stdin: self.stdin.clone(),
+            files: Files::default(),
+            mapped: self.mapped.clone(),
+            own_folder: self.own_folder.clone(),
+            overlay: self.overlay.clone(),
+            provided: self.provided.clone(),
+            rules: self.rules.clone(),
+            inodes: self.inodes.clone(),
+            host_files: self.host_files.clone(),
+            refusals: self.refusals.clone(),
+            turn: self.turn.clone(),
+            log: self.log.clone(),
+            busy_thread: self.busy_thread.clone(),
+            shared: Shared::new().ok()?,
+            _core: core,
+            ..*self
+        };
+        Copier::default().separate(&mut copy);
+        Some(copy)
+    }
+}
+
+/// Replaces open files and pipes by copies, and copies each of them once.
+#[derive(Default)]
+struct Copier {
+    open_files: BTreeMap<*const OpenFile, Rc<OpenFile>>,
+    pipes: BTreeMap<*const RefCell<Pipe>, Rc<RefCell<Pipe>>>,
+    /// The new pipes that still carry the original descriptors. They come last, because a socket can carry itself.
+    unfinished: Vec<Rc<RefCell<Pipe>>>,
+}
+
+impl Copier {
+    fn separate(mut self, kernel: &mut Kernel) {
+        let descriptors = kernel.processes.values_mut().flat_map(|it| it.descriptors.values_mut());
+        descriptors.for_each(|it| it.open_file = self.open_file(&it.open_file));
+        self.pipe(&mut kernel.stdin);
+        let network = &mut kernel.network;
+        network.bound.iter_mut().chain(network.names.values_mut()).for_each(|it| self.weak(it));
+        while let Some(pipe) = self.unfinished.pop() {
+            pipe.borrow_mut().passed.iter_mut().for_each(|(_, it)| *it = self.open_file(it));
+        }
+    }
+
+    fn pipe(&mut self, pipe: &mut Rc<RefCell<Pipe>>) {
+        let copy = self.pipes.entry(Rc::as_ptr(pipe)).or_insert_with(|| {
+            let copy = Rc::new(RefCell::clone(pipe));
+            self.unfinished.push(copy.clone());
+            copy
+        });
+        *pipe = copy.clone();
+    }
+
+    fn stream(&mut self, stream: &mut Stream) {
+        stream.reads.iter_mut().chain(&mut stream.writes).for_each(|pipe| self.pipe(pipe));
+    }
+
+    fn weak(&mut self, weak: &mut Weak<OpenFile>) {
+        *weak = weak.upgrade().map_or(Weak::new(), |it| Rc::downgrade(&self.open_file(&it)));
+    }
+
+    fn open_file(&mut self, original: &Rc<OpenFile>) -> Rc<OpenFile> {
+        if let Some(copy) = self.open_files.get(&Rc::as_ptr(original)) {
+            return copy.clone();
+        }
+        let mut copy = OpenFile::clone(original);
+        match &mut copy.object {
+            Object::Stream(stream) => self.stream(stream),
+            Object::Epoll(epoll) => {
+                epoll.0.get_mut().values_mut().for_each(|it| self.weak(&mut it.open_file));
+            }
+            Object::Socket(socket) => match socket.role.get_mut() {
+                Role::Pair(stream) => self.stream(stream),
+                Role::Mailbox(queue) => _ = Rc::make_mut(queue),
+                Role::UnixListener(queue) => {
+                    Rc::make_mut(queue).get_mut().0.iter_mut().for_each(|(_, it)| self.stream(it));
+                }
+                Role::Fresh | Role::TcpListener(_) | Role::Tcp(_) | Role::Udp(_) => {}
+            },
+            Object::File(_) | Object::Output(_) | Object::Counter(_) => {}
+            Object::Timer | Object::Signals(_) => {}
+        }
+        self.open_files.entry(Rc::as_ptr(original)).or_insert(Rc::new(copy)).clone()
+    }
+}
