@@ -86,7 +86,7 @@ pub use programs::{
 mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
-    pub fn take_costs(_: u64) -> Option<String> {
+    pub fn take_costs() -> Option<String> {
         None
     }
     pub fn has_packets(_: &protocols::Options) -> bool {

@@ -18,6 +18,7 @@
 //! | [`loads`] | the loads `queue` and `bank` |
 //! | [`capture`] | `--export pcap` |
 //! | [`python`] | the rules of the module for Python |
+//! | [`starts`] | tapes, copies of machines, and shared starts |
 //! | [`broken`] | programs that do not work |
 //! | [`safety`] | who may start a program, and that none outlives the command |
 
@@ -41,6 +42,7 @@ mod reports;
 mod room;
 mod safety;
 mod servers;
+mod starts;
 mod workloads;
 
 use libtest_mimic::{Arguments, Trial};
@@ -161,6 +163,7 @@ fn main() -> ExitCode {
         loads::all(),
         capture::all(),
         python::all(),
+        starts::all(),
         broken::all(),
         safety::all(),
     ];

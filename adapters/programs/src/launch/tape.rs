@@ -22,6 +22,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 /// A machine has the number of the input that created it.
 type Slot = usize;
@@ -101,6 +102,9 @@ pub fn around<T>(key: &impl Hash, is_cold: bool, run: impl Fn() -> T) -> T {
         mark(key);
         let result = run();
         let Player { state, last_copy, .. } = PLAYER.replace(Player::new(cold(), 0));
+        if let State::Live(..) = state {
+            EXECUTIONS[usize::from(last_copy.is_some())].fetch_add(1, Ordering::Relaxed);
+        }
         match state {
             State::Missed => {
                 // Another thread may have dropped the tape, so only a lower limit ensures an end.
@@ -114,6 +118,13 @@ pub fn around<T>(key: &impl Hash, is_cold: bool, run: impl Fn() -> T) -> T {
         }
         return result;
     }
+}
+
+static EXECUTIONS: [AtomicU64; 2] = [AtomicU64::new(0), AtomicU64::new(0)];
+
+/// Since the last call: how many runs have executed programs from the beginning, and how many from a copy.
+pub fn take_executions() -> [u64; 2] {
+    EXECUTIONS.each_ref().map(|count| count.swap(0, Ordering::Relaxed))
 }
 
 /// Whether the machines give no real answers any more, so that the run should end at once.

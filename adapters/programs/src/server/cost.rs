@@ -41,9 +41,16 @@ impl Drop for Cost {
     }
 }
 
-/// Which programs and phases have taken the time since the last call, if these runs were slow.
-pub fn take_costs(runs: u64) -> Option<String> {
-    describe(std::mem::take(&mut SPENT.lock().unwrap_or_else(PoisonError::into_inner)), runs)
+/// The executions since the last call, if any. If they were slow, also the programs and phases that took the time.
+pub fn take_costs() -> Option<String> {
+    let [cold, copied] = crate::launch::tape::take_executions();
+    let shares = describe(
+        std::mem::take(&mut SPENT.lock().unwrap_or_else(PoisonError::into_inner)),
+        cold + copied,
+    );
+    let shares = shares.map_or(String::new(), |text| format!("\n{text}"));
+    (cold + copied > 0)
+        .then(|| format!("Executions: {cold} from the beginning, {copied} from a copy{shares}"))
 }
 
 fn describe(spent: BTreeMap<(String, &str), Duration>, runs: u64) -> Option<String> {
