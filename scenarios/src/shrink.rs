@@ -24,12 +24,14 @@
 //! | `lists` | fewer faults, operations and messages, alone and together |
 //! | `fewer` | fewer nodes and clients, and other seeds |
 //! | `simpler` | rounder numbers, fewer keys |
+//! | `servers` | fewer steps in another order, for real servers |
 
 pub mod ddmin;
 
 mod bench;
 mod fewer;
 mod lists;
+mod servers;
 mod simpler;
 
 pub use bench::Breaks;
@@ -37,7 +39,7 @@ pub use bench::Breaks;
 use crate::explicit::as_it_ran;
 use crate::format::{Count, LineLasts, Scenario, What};
 use crate::run::{Case, Extras, Runner};
-use bench::Bench;
+use bench::{Bench, Code};
 use common::{Catalogue, Job};
 use rayon::prelude::*;
 use sim_core::fault::Fault;
@@ -171,8 +173,8 @@ pub struct Task<'a> {
     pub budget: u64,
 }
 
-/// Reduces a failure. `seen` gets each smaller scenario and the number of runs so far. If `stop` is set, the result is
-/// the smallest scenario found until then.
+/// Reduces a failure. `seen` gets each smaller scenario and the number of runs so far; for real programs, it is called
+/// before each attempt too. If `stop` is set, the result is the smallest scenario found until then.
 ///
 /// # Errors
 ///
@@ -183,11 +185,15 @@ pub fn shrink(
     seen: ProgressCallback<'_>,
 ) -> Result<Shrunk, String> {
     let Task { course: runner, case, property, .. } = *task;
-    let found = bench::EFFORTS.into_iter().find_map(|effort| {
-        let job = case.job(Extras { write_out: true, ..Extras::default() });
-        let ran = runner.entry().run(&Job { budget: effort, ..job });
-        Some((effort, Breaks::of(&ran.outcome, property)?, ran.written))
-    });
+    let runs_servers = Code::of(runner) == Code::Servers;
+    let find = |brief| {
+        bench::EFFORTS.into_iter().find_map(|effort| {
+            let job = case.job(Extras { write_out: true, brief, ..Extras::default() });
+            let ran = runner.entry().run(&Job { budget: effort, ..job });
+            Some((effort, Breaks::of(&ran.outcome, property)?, ran.written))
+        })
+    };
+    let found = runs_servers.then(|| find(true)).flatten().or_else(|| find(false));
     let (effort, wanted, written) = found.ok_or_else(|| {
         format!("seed {} of {} does not violate {property}", case.seed, runner.name)
     })?;
@@ -202,7 +208,7 @@ pub fn shrink(
     };
     let mut shrunk = shrink_one(task, first, (&wanted, effort), (stop, seen))?;
     let is_worth_it = shrunk.after.elements() > MANY && shrunk.runs + ALIKE < task.budget;
-    if is_worth_it && !stop.load(Ordering::Relaxed) {
+    if is_worth_it && !runs_servers && !stop.load(Ordering::Relaxed) {
         let alike = others(task, (&wanted, effort), stop);
         shrunk.runs += ALIKE;
         for seed in alike {
@@ -259,7 +265,15 @@ fn shrink_one(
 ) -> Result<Shrunk, String> {
     let Task { catalogue, property, budget, .. } = *task;
     let before = Size::of(&first);
-    let mut bench = Bench::new(catalogue, first.clone(), wanted.clone(), budget, stop, seen);
+    let mut bench = Bench::new(
+        catalogue,
+        Code::of(task.course),
+        first.clone(),
+        wanted.clone(),
+        budget,
+        stop,
+        seen,
+    );
     bench.said(&first)?;
     if !bench.begin(effort) {
         return Err(format!(
@@ -301,6 +315,11 @@ fn shrink_one(
 impl Bench<'_> {
     /// Removes as much as possible, round after round.
     fn rounds(&mut self) -> End {
+        match self.rig.code {
+            Code::Model => {}
+            Code::Program => self.fewer_faults_and_less_time(),
+            Code::Servers => return self.rounds_for_servers(),
+        }
         self.cut_time();
         self.write_operations();
         let wild = self.best.clone();

@@ -371,6 +371,9 @@ pub struct Shrink {
     #[arg(long, value_name = "N", default_value_t = scenarios::shrink::BUDGET)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=10_000_000))]
     pub runs: u64,
+    /// Stop after this time, for example `90s` or `2h`, and keep the best result [default: 10m for real programs]
+    #[arg(long, value_name = "T")]
+    pub max_time: Option<Span>,
     /// The bugs of the failure: accepted because `run` and `replay` have this option. The failure file names them
     #[arg(long, value_name = "ID", value_delimiter = ',', alias = "bugs", hide = true)]
     pub bug: Vec<String>,

@@ -5,7 +5,7 @@
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)] // the command may look at the real clock
 
 use crate::cli::terminal;
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use indicatif::{ProgressBar, ProgressDrawTarget, ProgressState, ProgressStyle};
 use reports::words::count;
 use sim_core::Span;
 use std::sync::Mutex;
@@ -14,6 +14,46 @@ use std::time::{Duration, Instant};
 
 /// The time between two lines if there is no terminal.
 const NOW_AND_THEN: Duration = Duration::from_secs(10);
+/// The time between two drawings of a bar. It moves even while no part ends.
+const REDRAW: Duration = Duration::from_millis(200);
+
+/// A time as an estimate, such as `40 s`, `12 min` or `2.5 h`.
+pub fn rough(time: Duration) -> String {
+    match time.as_secs() {
+        seconds @ ..100 => format!("{} s", seconds.max(1)),
+        seconds @ ..6_000 => format!("{} min", (seconds + 30) / 60),
+        seconds => format!("{:.1} h", seconds as f64 / 3_600.0),
+    }
+}
+
+/// When work ends.
+#[derive(Clone, Copy)]
+enum Goal {
+    Parts(u64),
+    Time(Duration),
+}
+
+impl Goal {
+    /// The speed and the time left. They follow from the average since the start, because slow parts end in bursts.
+    fn outlook(self, done: u64, elapsed: Duration) -> String {
+        let speed = done as f64 / elapsed.as_secs_f64().max(0.001);
+        let so_far = match speed {
+            _ if done == 0 => format!("running for {}", rough(elapsed)),
+            ..10.0 => format!("{:.1}/min", 60.0 * speed),
+            _ => format!("{}/s", count(speed as u64)),
+        };
+        match self {
+            Goal::Parts(all) if done == 0 || done >= all => so_far,
+            Goal::Parts(all) => {
+                let left = Duration::from_secs(((all - done) as f64 / speed).round() as u64);
+                format!("{so_far}, about {} left", rough(left))
+            }
+            Goal::Time(most) => {
+                format!("{so_far}, at most {} left", rough(most.saturating_sub(elapsed)))
+            }
+        }
+    }
+}
 
 /// Progress of work that has a known number of parts, or ends after some time.
 pub struct Progress {
@@ -24,24 +64,40 @@ pub struct Progress {
     done: AtomicU64,
     failures: AtomicU64,
     said: Mutex<Instant>,
-    all: u64,
+    goal: Goal,
 }
 
 impl Progress {
     /// Starts work with `all` parts.
     pub fn new(what: &str, all: u64, quiet: bool) -> Progress {
+        Progress::towards(Goal::Parts(all), what, quiet)
+    }
+
+    /// Starts work that ends after this time at the latest.
+    pub fn timed(what: &str, most: Span, quiet: bool) -> Progress {
+        Progress::towards(Goal::Time(Duration::from_nanos(most.0)), what, quiet)
+    }
+
+    fn towards(goal: Goal, what: &str, quiet: bool) -> Progress {
         let is_terminal = terminal::redraws() && !quiet;
-        let bar = if is_terminal { ProgressBar::new(all) } else { ProgressBar::hidden() };
+        let bar = ProgressBar::hidden().with_prefix(what.to_owned());
+        let template = match goal {
+            Goal::Parts(all) => {
+                bar.set_length(all);
+                "{prefix} {bar:20} {human_pos} of {human_len}  {outlook}  {msg}"
+            }
+            Goal::Time(_) => "{prefix} {spinner} {human_pos}  {outlook}  {msg}",
+        };
+        let outlook = move |state: &ProgressState, to: &mut dyn std::fmt::Write| {
+            let _ = to.write_str(&goal.outlook(state.pos(), state.elapsed()));
+        };
+        if let Ok(style) = ProgressStyle::with_template(template) {
+            bar.set_style(style.with_key("outlook", outlook));
+        }
         if is_terminal {
             bar.set_draw_target(ProgressDrawTarget::stderr_with_hz(10));
+            bar.enable_steady_tick(REDRAW);
         }
-        let style = ProgressStyle::with_template(
-            "{prefix} {bar:30} {human_pos} of {human_len}  {per_sec}  {msg}  {eta} left",
-        );
-        if let Ok(style) = style {
-            bar.set_style(style);
-        }
-        bar.set_prefix(what.to_owned());
         let now = Instant::now();
         Progress {
             bar,
@@ -51,19 +107,8 @@ impl Progress {
             done: AtomicU64::new(0),
             failures: AtomicU64::new(0),
             said: Mutex::new(now),
-            all,
+            goal,
         }
-    }
-
-    /// Starts work with an unknown number of parts.
-    pub fn endless(what: &str, quiet: bool) -> Progress {
-        let progress = Progress::new(what, 0, quiet);
-        if let Ok(style) = ProgressStyle::with_template(
-            "{prefix} {spinner} {human_pos}  {per_sec}  {msg}  {elapsed}",
-        ) {
-            progress.bar.set_style(style);
-        }
-        progress
     }
 
     /// The time since the start.
@@ -88,11 +133,12 @@ impl Progress {
         if !self.quiet && said.elapsed() >= NOW_AND_THEN {
             *said = Instant::now();
             let failures = self.failures.load(Ordering::Relaxed);
-            let (done, all) = (count(done), count(self.all));
-            match self.all {
-                0 => terminal::note(&format!("{done} runs, {failures} failed")),
-                _ => terminal::note(&format!("{done} of {all} runs, {failures} failed")),
-            }
+            let runs = match self.goal {
+                Goal::Parts(all) => format!("{} of {}", count(done), count(all)),
+                Goal::Time(_) => count(done),
+            };
+            let outlook = self.goal.outlook(done, self.begun.elapsed());
+            terminal::note(&format!("{runs} runs, {failures} failed, {outlook}"));
         }
     }
 
@@ -199,6 +245,25 @@ impl Counter {
         if !self.quiet {
             let real = self.begun.elapsed().as_secs_f64();
             terminal::note(&format!("{} runs in {real:.1} s on 1 core", count(runs)));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_outlook_has_the_speed_and_the_time_left() {
+        let minute = Duration::from_secs(60);
+        for (goal, done, text) in [
+            (Goal::Parts(64), 0, "running for 60 s"),
+            (Goal::Parts(64), 4, "4.0/min, about 15 min left"),
+            (Goal::Parts(64), 64, "64.0/min"),
+            (Goal::Parts(9_000), 6_000, "100/s, about 30 s left"),
+            (Goal::Time(151 * minute), 2, "2.0/min, at most 2.5 h left"),
+        ] {
+            assert_eq!(goal.outlook(done, minute), text);
         }
     }
 }

@@ -44,9 +44,28 @@ impl Breaks {
     }
 }
 
+/// What runs on the nodes. It decides which steps are worth their runs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Code {
+    Model,
+    Program,
+    Servers,
+}
+
+impl Code {
+    pub fn of(runner: &Runner<'_>) -> Code {
+        match (runner.entry().adapter().services, runner.external()) {
+            (Some(_), _) => Code::Servers,
+            (None, Some(_)) => Code::Program,
+            (None, None) => Code::Model,
+        }
+    }
+}
+
 /// Runs candidates. It never changes, so several threads can use it at once.
 pub(super) struct Rig {
     pub catalogue: Catalogue,
+    pub code: Code,
     pub wanted: Breaks,
     /// The maximum number of events in the run of a candidate.
     limit: u64,
@@ -98,7 +117,8 @@ impl Rig {
         };
         let settle = scenario.settle.map_or(afterwards, |settle| settle.min(afterwards));
         let short = Scenario { settle: Some(settle), ..scenario.clone() };
-        self.run_with(self.effort, &short, extras)
+        // Only brief runs continue from copies of machines.
+        self.run_with(self.effort, &short, Extras { brief: self.code == Code::Servers, ..extras })
     }
 
     /// Runs a scenario in full with its own seed.
@@ -124,6 +144,7 @@ impl Rig {
 impl<'a> Bench<'a> {
     pub fn new(
         catalogue: Catalogue,
+        code: Code,
         best: Scenario,
         wanted: Breaks,
         budget: u64,
@@ -131,7 +152,14 @@ impl<'a> Bench<'a> {
         seen: &'a dyn Fn(&Scenario, u64),
     ) -> Self {
         Bench {
-            rig: Rig { catalogue, wanted, limit: LIMIT, afterwards: None, effort: run::BUDGET },
+            rig: Rig {
+                catalogue,
+                code,
+                wanted,
+                limit: LIMIT,
+                afterwards: None,
+                effort: run::BUDGET,
+            },
             best,
             best_name: 0,
             outcome: Outcome::default(),
@@ -146,6 +174,10 @@ impl<'a> Bench<'a> {
     /// The number of elements that are left.
     pub fn size(&self) -> usize {
         Size::of(&self.best).elements()
+    }
+
+    pub fn runs_servers(&self) -> bool {
+        self.rig.code == Code::Servers
     }
 
     /// The best scenario so far, for a later return to it.
@@ -170,12 +202,12 @@ impl<'a> Bench<'a> {
 
     /// Runs the best scenario in full. Returns false if the violation is gone.
     pub fn breaks_in_full(&mut self) -> bool {
-        self.breaks_with(run::BUDGET)
+        self.breaks_with(run::BUDGET, false)
     }
 
-    fn breaks_with(&mut self, effort: u64) -> bool {
+    fn breaks_with(&mut self, effort: u64, brief: bool) -> bool {
         self.runs += 1;
-        let ran = self.rig.run_with(effort, &self.best, Extras::default());
+        let ran = self.rig.run_with(effort, &self.best, Extras { brief, ..Extras::default() });
         let Some(ran) = ran else { return false };
         self.outcome = ran.outcome;
         self.rig.is_wanted(&self.outcome)
@@ -185,7 +217,8 @@ impl<'a> Bench<'a> {
     /// violation.
     pub fn begin(&mut self, effort: u64) -> bool {
         self.rig.effort = effort;
-        let breaks = self.breaks_with(effort);
+        let breaks = self.runs_servers() && self.breaks_with(effort, true)
+            || self.breaks_with(effort, false);
         // A run with fewer faults is rarely longer, and a run without an end would waste time.
         self.rig.limit = self.outcome.steps.saturating_mul(4).saturating_add(100_000).min(LIMIT);
         self.best_name = self.name(&mut self.best.clone());
@@ -225,6 +258,9 @@ impl<'a> Bench<'a> {
         if name == self.best_name || !self.tried.insert(name) {
             return false;
         }
+        if self.rig.code != Code::Model {
+            (self.seen)(&self.best, self.runs);
+        }
         self.runs += 1;
         let Some(ran) = self.rig.try_out(&candidate, Extras::default()) else { return false };
         if !self.rig.is_wanted(&ran.outcome) || !self.is_sound(&candidate) {
@@ -244,6 +280,10 @@ impl<'a> Bench<'a> {
     /// Keeps a candidate with its own seed, or with the first of several other seeds that has the violation. The seeds
     /// run on all cores, but the result and the number of runs are the same as one after the other.
     pub fn keep_on_some_seed(&mut self, mut candidate: Scenario, others: u64) -> bool {
+        // Each other seed would start the servers again.
+        if self.runs_servers() {
+            return self.is_sound(&candidate) && self.keep(candidate);
+        }
         let name = hash_of(&(self.name(&mut candidate), others));
         if self.is_spent() || !self.tried.insert(name) || !self.is_sound(&candidate) {
             return false;

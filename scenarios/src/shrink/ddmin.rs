@@ -46,6 +46,29 @@ pub fn ddmin_in<T: Clone>(
     left
 }
 
+/// Removes halves, then quarters, and at last single items, each from the end of the list to its start. It needs fewer
+/// attempts than [`ddmin`], because it does not start again after a success. A second call may therefore remove more.
+pub(super) fn from_the_end<T: Clone>(
+    mut left: Vec<T>,
+    mut happens: impl FnMut(&[T]) -> bool,
+) -> Vec<T> {
+    let mut size = usize::MAX;
+    while size > 1 {
+        size = size.min(left.len()).div_ceil(2);
+        let mut to = left.len();
+        while to > 0 {
+            let from = to.saturating_sub(size);
+            let rest = [&left[..from], &left[to..]].concat();
+            // The empty list is tried only once, at the end.
+            if (size == 1 || !rest.is_empty()) && happens(&rest) {
+                left = rest;
+            }
+            to = from;
+        }
+    }
+    left
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -64,6 +87,9 @@ mod tests {
             let mut asked = 0;
             assert_eq!(ddmin(items.clone(), needs(needed, &mut asked)), needed);
             assert!(asked < 200, "{asked} for {needed:?}");
+            asked = 0;
+            assert_eq!(from_the_end(items.clone(), needs(needed, &mut asked)), needed);
+            assert!(asked <= 20 * needed.len().max(1) as u32, "{asked} for {needed:?}");
         }
     }
 

@@ -18,7 +18,9 @@ type Names = BTreeMap<NodeId, NodeId>;
 impl Bench<'_> {
     /// Removes clients without requests, then nodes, starting with the smallest cluster.
     pub(super) fn fewer_nodes_and_clients(&mut self) {
-        self.keep_with(|scenario| scenario.set_clients(0));
+        if !self.runs_servers() || self.best.operations.as_ref().is_none_or(Vec::is_empty) {
+            self.keep_with(|scenario| scenario.set_clients(0));
+        }
         if let Some(fewer) = self.best.with_used_clients() {
             self.keep_on_some_seed(fewer, SEEDS);
         }

@@ -98,7 +98,7 @@ impl Bench<'_> {
     }
 
     /// Clients that draw their requests may at least send fewer.
-    fn ask_less(&mut self) {
+    pub(super) fn ask_less(&mut self) {
         while self.best.operations.is_none() && self.best.clients.count > 0 {
             let (count, limit) = (self.best.clients.count, self.best.clients.operations);
             let fewer = if limit == 0 { 64 } else { limit / 2 };

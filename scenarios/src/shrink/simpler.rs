@@ -22,12 +22,17 @@ const STEPS: [Span; 9] = [
 ];
 /// Up to this number of operations or messages, their numbers are rounded one by one.
 const FEW: usize = 16;
+/// The same two for real servers.
+const STEPS_FOR_SERVERS: [Span; 3] = [Span::secs(1), Span::millis(100), Span::millis(10)];
+const FEW_FOR_SERVERS: usize = 4;
 
 impl Bench<'_> {
     /// Everything that fewer or simpler keys can express.
     pub(super) fn simpler(&mut self) {
-        self.default_settings();
-        self.default_options();
+        if !self.runs_servers() {
+            self.default_settings();
+            self.default_options();
+        }
         self.plain_draws();
         for place in 0..self.best.faults.len() {
             self.simpler_fault(place);
@@ -36,6 +41,21 @@ impl Bench<'_> {
         self.rounder_messages();
         self.keep_with(Scenario::number_faults);
         self.shorter();
+        if self.runs_servers() {
+            self.default_settings_together();
+        }
+    }
+
+    fn few(&self) -> usize {
+        if self.runs_servers() { FEW_FOR_SERVERS } else { FEW }
+    }
+
+    /// Other settings need a new start of real servers, so they get only two runs.
+    fn default_settings_together(&mut self) {
+        self.keep_with(|s| (s.network, s.clocks, s.costs) = Default::default());
+        if self.best.operations.is_some() || self.best.clients.count == 0 {
+            self.keep_with(|s| (s.clients.operations, s.clients.interval) = (0, None));
+        }
     }
 
     /// Default settings for the network, disks and clocks.
@@ -95,7 +115,7 @@ impl Bench<'_> {
             scenario.operations.iter_mut().flatten().for_each(|written| written.draws = None);
         };
         let count = self.best.operations.as_ref().map_or(0, Vec::len);
-        if self.keep_with(plain) || count > FEW {
+        if self.keep_with(plain) || count > self.few() {
             return;
         }
         for place in 0..count {
@@ -171,7 +191,7 @@ impl Bench<'_> {
 
     fn rounder_operations(&mut self) {
         let operations = self.best.operations.clone().unwrap_or_default();
-        if operations.len() > FEW {
+        if operations.len() > self.few() {
             return;
         }
         for (place, written) in operations.iter().enumerate() {
@@ -186,7 +206,7 @@ impl Bench<'_> {
     }
 
     fn rounder_messages(&mut self) {
-        if self.best.messages.len() > FEW {
+        if self.best.messages.len() > self.few() {
             return;
         }
         for place in 0..self.best.messages.len() {
@@ -201,7 +221,8 @@ impl Bench<'_> {
 
     /// The roundest number near this one that keeps the violation.
     fn roundest(&mut self, span: Span, set: &dyn Fn(&mut Scenario, Span)) {
-        for step in STEPS {
+        let steps = if self.runs_servers() { &STEPS_FOR_SERVERS[..] } else { &STEPS };
+        for &step in steps {
             if span.0.is_multiple_of(step.0) {
                 return;
             }
@@ -216,7 +237,8 @@ impl Bench<'_> {
 
     /// A shorter and rounder time that keeps the violation.
     fn shortest(&mut self, mut span: Span, set: &dyn Fn(&mut Scenario, Span)) {
-        while span > Span::millis(1) && self.keep_with(|scenario| set(scenario, Span(span.0 / 2))) {
+        let least = Span::millis(if self.runs_servers() { 200 } else { 1 });
+        while span > least && self.keep_with(|scenario| set(scenario, Span(span.0 / 2))) {
             span = Span(span.0 / 2);
         }
         self.roundest(span, set);
@@ -224,7 +246,7 @@ impl Bench<'_> {
 
     /// The shortest time, in tenths of a second, that keeps the violation.
     fn shorter(&mut self) {
-        let last = self.best.faults.iter().map(|line| line.at.to).max().unwrap_or_default();
+        let last = self.best.last_fault().unwrap_or_default();
         let end = self.best.duration;
         let ends = [last.in_tenths(), Span(end.0 / 4).in_tenths(), Span(end.0 / 2).in_tenths()];
         for end in ends.into_iter().filter(|shorter| *shorter < end) {

@@ -184,7 +184,7 @@ fn progress(app: &App, args: &Fuzz, targets: &[Target<'_>]) -> Progress {
     let quiet = app.manner.quiet || app.is_json();
     let count = |target: &Target<'_>| target.portion.count_by(Search::from(args.search).division());
     match args.max_time {
-        Some(_) => Progress::endless("fuzz", quiet),
+        Some(most) => Progress::timed("fuzz", most, quiet),
         None => Progress::new("fuzz", targets.iter().map(count).sum(), quiet),
     }
 }

@@ -7,21 +7,29 @@ use crate::cli::error::Error;
 use crate::cli::failure_file::{Kept, kept};
 use crate::cli::files::write_whole;
 use crate::cli::program;
-use crate::cli::progress::Counter;
+use crate::cli::progress::{Counter, rough};
 use crate::failures::story::about_property;
 use protocols::RunOutput;
 use reports::story;
-use scenarios::failure::Failure;
+use scenarios::failure::{Failure, Replayed};
 use scenarios::format::{self, Scenario};
 use scenarios::run::{Extras, Runner};
 use scenarios::shrink::{Breaks, End, ROUNDS, Shrunk, Size, Task, Without, shrink};
 use scenarios::tally;
+use sim_core::Span;
 use sim_core::fault::FaultId;
 use sim_core::summary::SeedViolation;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
 
 /// The width of the comments in the scenario, which does not depend on the terminal.
 const WIDTH: usize = 100;
+/// The default of `--max-time` for real programs. Models have none, so their result is the same on every machine.
+const TIME_FOR_PROGRAMS: Span = Span::secs(600);
+/// The time between two looks at the clock and at Ctrl-C.
+const POLL: Duration = Duration::from_millis(50);
 
 /// Shrinks a failure.
 pub fn run(app: &App, args: &Shrink) -> Exit {
@@ -45,8 +53,15 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
         return Err("this program runs in real time; `shrink` needs runs that repeat".into());
     }
     let case = kept.case(&runner)?;
-    let again = runner.run_case(&case, Extras::default());
-    if departs(app, &runner, failure, &again.outcome) {
+    let limit = args.max_time.or(runner.external().map(|_| TIME_FOR_PROGRAMS));
+    let counter = Counter::new(app.manner.quiet || app.is_json());
+    // A brief run of servers usually equals the full one, and later runs continue from its copies of machines.
+    let repeats_briefly = runner.entry().adapter().services.is_some() && {
+        let brief = runner.run_case(&case, Extras { brief: true, ..Extras::default() });
+        !matches!(failure.compare(&brief.outcome), Replayed::Departs(_))
+    };
+    let in_full = || runner.run_case(&case, Extras::default()).outcome;
+    if !repeats_briefly && departs(app, &runner, failure, &in_full()) {
         return Ok(Exit::Unsteady);
     }
     let task = Task {
@@ -56,18 +71,53 @@ fn reduce(app: &App, args: &Shrink) -> Result<Exit, Error> {
         property: &failure.verdict.property,
         budget: args.runs,
     };
-    let counter = Counter::new(app.manner.quiet || app.is_json());
-    let seen = |scenario: &Scenario, runs: u64| {
-        let Size { faults, operations, messages, .. } = Size::of(scenario);
-        counter.show(|| {
-            format!("{runs} runs: {faults} faults, {operations} operations, {messages} messages")
-        });
-    };
-    let shrunk = shrink(&task, &app.stop, &seen)?;
+    let shrunk = watched(app, &task, limit, &counter);
     counter.clear();
+    let shrunk = shrunk?;
     counter.tell_end(shrunk.runs);
     write(app, args, failure, &shrunk)?;
     Ok(if app.is_stopped() { Exit::Interrupted } else { Exit::Held })
+}
+
+/// Shrinks on this thread. A second one shows the progress, and ends the search at the time limit or after Ctrl-C.
+fn watched(
+    app: &App,
+    task: &Task<'_>,
+    limit: Option<Span>,
+    counter: &Counter,
+) -> Result<Shrunk, String> {
+    let stop = &AtomicBool::new(app.is_stopped());
+    let (sender, states) = mpsc::channel();
+    let watch = move || {
+        let mut state = "repeating the failure".to_owned();
+        loop {
+            match states.recv_timeout(POLL) {
+                Ok(newer) => state = newer,
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => return,
+            }
+            let left = limit.map(|it| Duration::from_nanos(it.0).saturating_sub(counter.elapsed()));
+            let is_over = app.is_stopped() || left == Some(Duration::ZERO);
+            stop.store(is_over, Ordering::Relaxed);
+            counter.show(|| match left {
+                _ if is_over => format!("{state}; checking this result"),
+                Some(left) => format!("{state}; at most {} left", rough(left)),
+                None => state.clone(),
+            });
+        }
+    };
+    std::thread::scope(|scope| {
+        scope.spawn(watch);
+        shrink(task, stop, &move |best, runs| _ = sender.send(remains(best, runs)))
+    })
+}
+
+/// What is left after this many runs.
+fn remains(best: &Scenario, runs: u64) -> String {
+    let Size { faults, operations, messages, clients, .. } = Size::of(best);
+    let are_drawn = best.operations.is_none() && clients > 0;
+    let operations = if are_drawn { "random".into() } else { operations.to_string() };
+    format!("{runs} runs: {faults} faults, {operations} operations, {messages} messages")
 }
 
 /// What to type instead of a failure together with a bug that was not planted in it.
@@ -87,7 +137,7 @@ fn write(app: &App, args: &Shrink, failure: &Failure, shrunk: &Shrunk) -> Result
     scenario.claim = None;
     let finding = shrunk.outcome.finding(&failure.verdict.property);
     let why = finding.map(|finding| finding.why.as_str()).unwrap_or_default();
-    let mut notes = taken_away(shrunk);
+    let mut notes = taken_away(shrunk, app.is_stopped());
     notes.push(it_takes(shrunk));
     let comment = comment(failure, why, &notes, scenario.own_seeds().start);
     let text = format::write(&scenario, &app.catalogue, &comment)?;
@@ -141,7 +191,7 @@ fn wrap(text: &str) -> Vec<String> {
 }
 
 /// How much smaller the scenario is, in a line or two.
-fn taken_away(shrunk: &Shrunk) -> Vec<String> {
+fn taken_away(shrunk: &Shrunk, is_interrupted: bool) -> Vec<String> {
     let (before, after) = (shrunk.before, shrunk.after);
     let became = |what: &str, before: String, after: String| {
         (before != after).then(|| format!("{what} {before} → {after}"))
@@ -176,6 +226,9 @@ fn taken_away(shrunk: &Shrunk) -> Vec<String> {
             "the last of {ROUNDS} rounds still removed something; run this scenario and shrink its \
              failure to reduce it further"
         )),
+        End::Stopped if !is_interrupted => {
+            Some("the time limit was reached; a higher --max-time may reduce it further".to_owned())
+        }
         End::Stopped => Some("interrupted; it can perhaps be reduced further".to_owned()),
     });
     lines
