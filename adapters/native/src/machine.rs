@@ -134,8 +134,8 @@ impl Machine {
         (self.0.turn(clocks, files), self.0.files.edits.take().unwrap_or_default())
     }
 
-    /// Saves its state, apart from the file system. This does not change its run. None if it cannot be copied now: during
-    /// a `vfork`, after its end, or if the host is short of resources.
+    /// Saves its state, apart from the file system. This does not change its run. None if it cannot be copied now:
+    /// during a `vfork`, after its end, or if the host is short of resources.
     #[doc(hidden)]
     pub fn snapshot(&mut self) -> Option<Snapshot> {
         self.0.snapshot().map(Snapshot)

@@ -1,7 +1,8 @@
 //! The order of the steps for real servers, whose runs take seconds.
 //!
-//! A brief run continues from a copy of the machines, at the last moment at which it equals an earlier run of its thread.
-//! So candidates run one at a time, keep their seed, and change late events first. Those that need a new start come last.
+//! A brief run continues from a copy of the machines, at the last moment at which it equals an earlier run of its
+//! thread. So candidates run one at a time, keep their seed, and change late events first. Those that need a new start
+//! come last.
 
 use super::bench::Bench;
 use super::ddmin::from_the_end;

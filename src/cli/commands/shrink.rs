@@ -86,7 +86,9 @@ fn watched(
     limit: Option<Span>,
     counter: &Counter,
 ) -> Result<Shrunk, String> {
-    let stop = &AtomicBool::new(app.is_stopped());
+    let left = move || limit.map(|it| Duration::from_nanos(it.0).saturating_sub(counter.elapsed()));
+    let is_over = move || app.is_stopped() || left() == Some(Duration::ZERO);
+    let stop = &AtomicBool::new(is_over());
     let (sender, states) = mpsc::channel();
     let watch = move || {
         let mut state = "repeating the failure".to_owned();
@@ -96,11 +98,9 @@ fn watched(
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return,
             }
-            let left = limit.map(|it| Duration::from_nanos(it.0).saturating_sub(counter.elapsed()));
-            let is_over = app.is_stopped() || left == Some(Duration::ZERO);
-            stop.store(is_over, Ordering::Relaxed);
-            counter.show(|| match left {
-                _ if is_over => format!("{state}; checking this result"),
+            stop.store(is_over(), Ordering::Relaxed);
+            counter.show(|| match left() {
+                _ if is_over() => format!("{state}; checking this result"),
                 Some(left) => format!("{state}; at most {} left", rough(left)),
                 None => state.clone(),
             });

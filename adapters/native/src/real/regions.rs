@@ -254,7 +254,7 @@ impl Contents {
         Contents { parts, ranges: BTreeMap::new() }
     }
 
-    /// Adds the anonymous shared memory of a process. Reading an unused page would allocate it, so `mincore` goes first.
+    /// Adds the anonymous shared memory of a process. It skips unused pages, because a read would allocate them.
     pub fn add(&mut self, process: &Caller, layout: &Layout) -> Option<()> {
         for region in &layout.regions {
             let Some(backing @ Backing::Anonymous(inode)) = region.backing else { continue };

@@ -14,6 +14,7 @@ pub const ALL: &[(&str, fn())] = &[
     ("copies::advised", advised),
     ("copies::spinning", spinning),
     ("copies::sharing", sharing),
+    ("copies::large", large),
     ("copies::random", random),
     ("copies::supervisor", supervisor),
 ];
@@ -179,6 +180,25 @@ fn follow_a_new_seed() {
     assert!(runs[0] == runs[1] && runs[1] != runs[2]);
 }
 
+/// The memory of our children that counts towards the limit of a machine, in KiB.
+fn memory_of_children() -> u64 {
+    let parent = format!("\nPPid:\t{}\n", std::process::id());
+    let processes = std::fs::read_dir("/proc").expect("a list").flatten();
+    let texts = processes.filter_map(|it| std::fs::read_to_string(it.path().join("status")).ok());
+    let text = String::from_iter(texts.filter(|text| text.contains(&parent)));
+    let lines = text.lines().filter(|it| it.starts_with("RssAnon") || it.starts_with("RssShmem"));
+    lines.filter_map(|line| line.split_whitespace().nth(1)?.parse::<u64>().ok()).sum()
+}
+
+/// Uses 16 MiB of private and of shared memory, and maps twice as much.
+fn large() {
+    for kind in [MAP_PRIVATE, MAP_SHARED] {
+        let start = map(8_192, READ_WRITE, kind, -1);
+        (0..4_096).for_each(|page| store(start + page * PAGE, "X"));
+    }
+    nap();
+}
+
 /// Runs on Linux, in a process without the descriptors and children of other tests.
 fn supervisor() {
     thread_local!(static KEPT: RefCell<Option<Snapshot>> = const { RefCell::new(None) });
@@ -188,6 +208,12 @@ fn supervisor() {
     assert_eq!(raw!(SYS_prctl, PR_SET_CHILD_SUBREAPER, 1), 0);
     let worker = std::thread::spawn(move || {
         let all_cores = cores();
+        let mut machine = napping("copies::large").0;
+        let memory = memory_of_children();
+        machine = copy_of(&mut machine);
+        // Linux counts pages in batches.
+        assert!(memory > 24_000 && memory.abs_diff(memory_of_children()) < 4_000);
+        drop(machine);
         let mut machine = napping("copies::sharing").0;
         (0..30).for_each(|_| machine = copy_of(&mut machine));
         KEPT.set(Some(machine.snapshot().expect("a snapshot")));
