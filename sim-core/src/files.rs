@@ -195,7 +195,7 @@ impl FileSystem {
         let (number, length) = (self.tick(), bytes.len() as u64);
         self.with_room(id, offset.saturating_add(length))?.write(number, offset as usize, bytes);
         let mut hash = Fold::default();
-        hash.write(bytes);
+        hash.write_long(bytes);
         let path = self.path(id);
         self.changes.push(Change::Write { path, offset, length, hash: hash.finish() });
         Ok(())

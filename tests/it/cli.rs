@@ -337,6 +337,8 @@ fn runs_are_written_in_the_forms_that_are_listed() {
         .expect("a list")
         .iter()
         .filter_map(|form| form["name"].as_str())
+        // Only real servers have packets.
+        .filter(|name| *name != "pcap")
         .collect();
     let wanted: Vec<String> =
         names.iter().map(|name| format!("--export {name}=run.{name}")).collect();

@@ -158,7 +158,8 @@ fn rules_are_rows_and_cases_and_their_text_stays_text() {
     ];
     has(&run(&room, rules, &[]).ended(0).out, &rows);
     room.run("--allow sh run s.toml --strict").ended(1);
-    let hostile = r#"rule always false '../</script><img src=x>\u001b[2J' '"]]><img src=y>"'; rule always false started"#;
+    let hostile = r#"rule always false '../</script><img src=x>\u001b[2J' '"]]><img src=y>"'
+        rule always false started"#;
     write(&room, hostile, &[]);
     let out = room.run("--allow sh run s.toml --junit j.xml").ended(1).out;
     assert!(!out.contains('\x1b') && out.contains("the rule 'started'"), "{out}");
@@ -191,7 +192,8 @@ fn long_a_violated_rule_leads_to_its_fault_and_can_be_shrunk() {
         if [ -e begun ]; then rule always false 'no order is left' '{"order":7}'; fi
         sleep 2; : > begun; echo took order 7; rm begun
     fi"#;
-    let faults = "faults = [{ at = '100ms', cut = 'test | web', for = '100ms' }, { on = 'logs took', kill = 'doer', for = '1s' }]";
+    let faults = "faults = [{ at = '100ms', cut = 'test | web', for = '100ms' },
+        { on = 'logs took', kill = 'doer', for = '1s' }]";
     let story = [
         "`db` found a violation of this rule at `a<b.sh:7`",
         "lines with order 7",

@@ -76,7 +76,8 @@ fn a_fault_at_a_log_line_comes_before_the_next_call() {
 
 fn long_a_frozen_server_still_accepts_connections() {
     let room = servers::room();
-    room.write("ask.sh", "sleep 2; exec 3<> /dev/tcp/n1/7000; connected=$(date +%S); cat <&3; echo $connected $(date +%S)");
+    let ask = "sleep 2; exec 3<> /dev/tcp/n1/7000; connected=$(date +%S); cat <&3; echo $connected $(date +%S)";
+    room.write("ask.sh", ask);
     for (kind, times) in [("freeze", "`02 04`"), ("pause", "`04 04`")] {
         let fault = format!("faults = [{{ at = '1s', {kind} = 'n1', for = '3s' }}]");
         let changes = [
@@ -106,7 +107,7 @@ fn long_the_swarm_draws_new_kinds_and_spares_a_service() {
         "if [ $1 = db ] && [ $(date +%S) != 00 ]; then rule always false 'db stays up'; fi";
     let json = |nemesis, code| {
         write(&room, service, &["nemesis.swarm = true", "server.test.finally = 'true'", nemesis]);
-        room.run("--allow sh run s.toml --seeds 25 --format json").ended(code).json()["faults"]
+        room.run("--allow sh run s.toml --seeds 25 --format json").ended(code).json()["fired"]
             .to_string()
     };
     json("", 1);

@@ -30,7 +30,7 @@ fn a_failing_seed_is_executed_twice_whatever_is_shown_of_it() {
         &with_copies(&room, "0", all).ended(1).err,
         &["Executions: 2 from the beginning, 0 from a copy"],
     );
-    let family = with_copies(&room, "500", "run s.toml --seeds 7..16 -j 1").ended(1);
+    let family = with_copies(&room, "500", "run s.toml --seeds 7..16 -j 1 --failures new").ended(1);
     has(&family.out, &["all 9 runs failed"]);
     has(&family.err, &["Executions: 3 from the beginning, 7 from a copy"]);
 }
@@ -50,7 +50,7 @@ fn long_a_seed_gives_the_same_run_with_and_without_copies() {
     assert_eq!([&cold.out; 3], [&copied.out, &json("500", 3).out, &json("1", 1).out]);
     has(
         &with_copies(&room, "500", "run s.toml --seeds 4..10 -j 1 --twice").ended(0).err,
-        &["9 from the beginning, 4 from a copy"],
+        &["8 from the beginning, 5 from a copy"],
     );
 }
 
@@ -112,6 +112,6 @@ fn long_randomness_in_a_start_is_found() {
             std::fs::rename(room.path("next"), room.path("changing")).unwrap();
             std::thread::sleep(std::time::Duration::from_millis(1));
         }
-        has(&run.join().unwrap().ended(1).out, &["not deterministic"]);
+        has(&run.join().unwrap().ended(4).out, &["not deterministic"]);
     });
 }

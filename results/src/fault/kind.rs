@@ -61,7 +61,7 @@ pub enum Random {
 
 impl FaultKind {
     /// All kinds that are not [only for real servers](Self::is_for_servers), in the order of their numbers.
-    pub const ALL: [FaultKind; 26] =
+    pub const ALL: [FaultKind; 27] =
         *FaultKind::WITH_SERVERS.first_chunk().expect("they are declared first");
 
     /// The kinds of [`WITH_SERVERS`](Self::WITH_SERVERS).
@@ -225,6 +225,7 @@ mod tests {
         for kind in FaultKind::every() {
             let mut fault = kind.fault();
             assert_eq!(fault.kind(), kind);
+            assert_eq!(kind.is_for_servers(), kind.about().contains("real server"), "{kind}");
             assert_eq!(serde_json::to_value(kind).unwrap(), kind.name());
             assert_eq!(fault.messages().is_some(), kind.is_about_messages(), "{kind}");
             assert!(kind.example().starts_with(&format!("{} = ", kind.verb())), "{kind}");

@@ -329,6 +329,12 @@ fn the_defaults_of_the_page_are_those_of_the_reader() {
     for row in of(&rows, "Argument") {
         let Some(default) = row.default() else { continue };
         for fault in of(&rows, "Fault").filter(|it| codes(&it.cells[2]).contains(&row.name())) {
+            // Only the command has real servers.
+            if sim_core::fault::FaultKind::named(fault.name())
+                .is_some_and(|kind| kind.is_for_servers())
+            {
+                continue;
+            }
             let by = if codes(&fault.cells[1]).contains(&"by") { ", by = \"5ms\"" } else { "" };
             let (fault, argument) = (fault.name(), row.name());
             let without = format!("{fault} = {{ nodes = \"n1\"{by} }}");

@@ -18,6 +18,18 @@ use std::hash::{Hash, Hasher};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fold(u64);
 
+impl Fold {
+    /// The same as `write`, but faster for the contents of files.
+    #[doc(hidden)]
+    pub fn write_long(&mut self, mut bytes: &[u8]) {
+        while let [a, b, c, d, e, f, g, h, rest @ ..] = bytes {
+            self.write_u64(u64::from_le_bytes([*a, *b, *c, *d, *e, *f, *g, *h]));
+            bytes = rest;
+        }
+        self.write(bytes);
+    }
+}
+
 impl Hasher for Fold {
     #[inline]
     fn write(&mut self, bytes: &[u8]) {

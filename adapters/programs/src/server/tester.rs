@@ -328,8 +328,8 @@ impl Tester {
         };
         fault.map_or(String::new(), |fault| {
             format!(
-                "{LIKELY_CAUSE}it ran during or soon after {fault}. If it only could not reach a service, and you accept \
-                 that, let it catch that error, or write {how} in [server.test]"
+                "{LIKELY_CAUSE}it ran during or soon after {fault}. If it only could not reach a service, and you \
+                 accept that, let it catch that error, or write {how} in [server.test]"
             )
         })
     }

@@ -12,7 +12,7 @@ const MOST_ENTRIES: usize = 2_000;
 
 pub fn of_bytes(bytes: &[u8]) -> String {
     let mut hash = Fold::default();
-    hash.write(bytes);
+    hash.write_long(bytes);
     format!("{:016x}", hash.finish())
 }
 
