@@ -191,5 +191,7 @@ pub fn on_cores<T: Send>(
         .stack_size(16 << 20)
         .build()
         .map_err(|e| format!("cannot start threads: {e}"))?;
-    Ok(pool.install(|| work(pool.current_num_threads())))
+    let result = pool.install(|| work(pool.current_num_threads()));
+    pool.broadcast(|_| crate::cli::external::free_copies());
+    Ok(result)
 }

@@ -79,13 +79,14 @@ pub fn has_packets(options: &protocols::Options) -> bool {
 
 #[cfg(feature = "programs")]
 pub use programs::{
-    capture_packets, dump_calls, dump_files, is_building, is_stuck, seal, take_costs,
+    capture_packets, dump_calls, dump_files, free_copies, is_building, is_stuck, seal, take_costs,
 };
 
 #[cfg(not(feature = "programs"))]
 mod without_programs {
     pub fn allow(_: &super::Cli) {}
     pub fn seal() {}
+    pub fn free_copies() {}
     pub fn take_costs() -> Option<String> {
         None
     }

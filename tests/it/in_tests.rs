@@ -167,3 +167,20 @@ fn all_orders_of_events_need_a_crash_to_show_a_missing_sync() {
             .contains("nothing but no-panic")
     );
 }
+
+#[test]
+fn the_name_of_a_protocol_changes_no_fault() {
+    let catalogue =
+        protocols::catalogue! { "book" => Notebook<false>, "server" => Notebook<false> };
+    let [book, server] = ["book", "server"].map(|name| {
+        let head = format!("title = ''\nprotocol = '{name}'\nnodes = 1\nduration = '5s'");
+        let text =
+            head + "\nnemesis = { swarm = true, kinds = ['crash', 'delay', 'cut'], beyond = true }";
+        let scenario = scenarios::format::read(text.as_bytes(), "", &catalogue).unwrap();
+        let (entry, options) = (catalogue.get(name).unwrap(), &scenario.subjects[0].options);
+        Vec::from_iter(
+            (0..40).map(|seed| scenarios::plan::draw(&scenario, entry, options, seed, 3)),
+        )
+    });
+    assert!(book == server);
+}

@@ -13,6 +13,7 @@ pub fn all() -> Vec<Test> {
         Native long_lines_that_are_no_rules_give_a_note,
         Native long_a_violated_rule_leads_to_its_fault_and_can_be_shrunk,
         Native long_each_service_has_its_own_policy_for_exits,
+        Native long_neither_another_replica_nor_a_passed_test_hides_a_failure,
         Native mistakes_in_services_and_tests_are_named,
         Python long_a_service_can_use_the_module_for_python,
     ]
@@ -56,7 +57,7 @@ fn tests_run_in_their_order_and_share_files_that_the_host_never_gets() {
     room.write("order", "host\n");
     let steps = [
         "server.test.first = ['getent hosts db web web-2 n3', 'echo first >> order']",
-        "server.test.drivers = 'echo driver >> order; until getent ahosts web | head -1 | grep 0.0.3; do :; done'",
+        "server.test.drivers = 'echo driver >> order'",
         "server.test.eventually = 'echo late >> order; test $(grep -c late order) = 3'",
         r#"server.test.finally = 'test "$(uniq order | xargs)" = "host first driver late"'"#,
         "faults = [{ at = '1s', crash = 'all', for = '1s' }]",
@@ -83,6 +84,7 @@ fn a_test_that_fails_or_never_ends_is_no_pass() {
         ("finally = 'echo === 2 skipped in 0.1s ==='", 3, "skipped all its cases"),
         ("drivers = 'echo \"# pass 0\"'", 3, "or found none"),
         ("finally = 'false | tee log'", 0, "the shell hides a failure"),
+        ("drivers = 'sleep 4'", 0, "not judged: \"drivers\" (`settle` is too short"),
         ("first = 'false'", 3, "in `first`"),
         ("eventually = 'no-such-program'", 3, "missing or not executable"),
     ] {
@@ -216,6 +218,22 @@ fn long_each_service_has_its_own_policy_for_exits() {
         let service = format!("sleep 2; if [ $1 = db ]; then {job}; fi; exit 1");
         has(&run(&room, &service, &policies).ended(code).out, &[text]);
     }
+}
+
+fn long_neither_another_replica_nor_a_passed_test_hides_a_failure() {
+    let (room, kill) = (Room::new(), "faults = [{ at = '1s', kill = 'db', for = '1s' }]");
+    for dead in [2, 3] {
+        let ask =
+            format!("test $(date +%S) -lt 2 || getent ahosts web | head -1 | grep -v 0.0.{dead}");
+        let test = format!("server.test = {{ drivers = '{ask}', allowed-codes = [1] }}");
+        has(&run(&room, "", &[&test, kill]).ended(1).out, &["did not succeed within"]);
+    }
+    run(&room, "sleep 11; exit 1", &["server.test.finally = 'true'"]).ended(1);
+    let locks = "if [ $1 = db ] && mkdir lock; then sleep 2; exit; fi";
+    has(
+        &run(&room, locks, &["server.groups.db.on-exit = 'done'", kill]).ended(1).out,
+        &["started again, but did not end"],
+    );
 }
 
 fn mistakes_in_services_and_tests_are_named() {

@@ -83,6 +83,12 @@ impl Machine {
         self.0.network.aliases.extend_from_slice(names);
     }
 
+    /// Puts the addresses of these nodes first, where a name has several.
+    #[doc(hidden)]
+    pub fn prefer_hosts(&mut self, nodes: &[NodeId]) {
+        self.0.network.preferred = nodes.to_vec();
+    }
+
     /// Sends a signal to a job at the start of the next turn.
     #[doc(hidden)]
     pub fn signal(&mut self, job: Job, signal: Signal) {

@@ -67,6 +67,8 @@ impl Machine {
     pub fn provide(&mut self, _: &'static str, _: &'static str) {}
     #[doc(hidden)]
     pub fn end_turns_at_lines(&mut self, _: bool) {}
+    #[doc(hidden)]
+    pub fn prefer_hosts(&mut self, _: &[NodeId]) {}
     pub fn receive(&mut self, _: NodeId, _: Packet) {}
     pub fn resets(&self) -> Vec<(NodeId, Packet)> {
         Vec::new()

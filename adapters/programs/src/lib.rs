@@ -26,12 +26,12 @@ pub use launch::program::permission::{allow, is_allowed, seal};
 #[doc(hidden)]
 pub use launch::program::{as_recorded, engine_for_disk_faults, runs_natively};
 pub use launch::program::{is_building, needs_permission, note};
-#[doc(hidden)]
-pub use server::take_costs;
 pub use workload::WELL_FORMED;
 pub use workload::operations::{Consistency, Topology, Workload};
 #[doc(hidden)]
 pub use workload::operations::{Delivery, Load};
+#[doc(hidden)]
+pub use {launch::tape::free_copies, server::take_costs};
 
 /// The name of the protocol in scenario files.
 pub const NAME: &str = "program";

@@ -100,7 +100,10 @@ fn setting(compared: &Compared) -> String {
         }
         None => "The durations differ, so totals such as `ok` are left out.".to_owned(),
     };
-    format!("{runs} of each, with the same seeds, in {}{title}. {totals}", join(&scenarios))
+    format!(
+        "{runs} of each, with the same seeds, in {}{title}. {totals}",
+        join(&subject::once(scenarios.iter().map(String::as_str)))
+    )
 }
 
 /// The name of a measure's value in each run, or of its median there.

@@ -227,7 +227,12 @@ fn general(property: &str) -> Option<&'static str> {
 /// What a property means, with the numbers that belong to it.
 fn meaning(tally: &PropertyTally, summary: &Summary, details: &Details<'_>) -> String {
     let about = (details.about)(&tally.property);
-    let about = general(&tally.property).unwrap_or(about);
+    let about = match &*tally.property {
+        "nodes-recover" if summary.most_clients() == 0 => {
+            "each node is ready again after the faults"
+        }
+        name => general(name).unwrap_or(about),
+    };
     let has_operations = tally.property == "linearizable" && summary.operations > 0;
     let detail = match tally.detail.is_empty() && has_operations {
         true => {

@@ -60,6 +60,7 @@ pub fn run(catalogue: Catalogue, cli: Cli) -> ExitCode {
     // If the code of a protocol panics, the report of the run says so. The usual message would repeat it.
     std::panic::set_hook(Box::new(|_| {}));
     let done = catch_unwind(AssertUnwindSafe(|| app.after_printing(dispatch(&app, command))));
+    external::free_copies();
     if let Some(costs) = external::take_costs().filter(|_| !app.manner.quiet) {
         crate::cli::terminal::note(&costs);
     }

@@ -27,6 +27,8 @@ pub struct Network {
     pub host: Option<Host>,
     /// Further host names.
     pub aliases: Vec<(String, NodeId)>,
+    /// The nodes that come first among those of one name.
+    pub preferred: Vec<NodeId>,
     pub tcp: Tcp,
     pub udp: Udp,
     pub rng: Rng,
@@ -49,6 +51,7 @@ impl Network {
         Network {
             host,
             aliases: Vec::new(),
+            preferred: Vec::new(),
             tcp: Tcp::new(&mut rng),
             udp,
             rng,

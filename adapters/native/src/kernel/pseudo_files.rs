@@ -58,8 +58,12 @@ impl Kernel {
         let all = (0..nodes).map(NodeId).chain((0..clients).map(NodeId::client));
         // Like a name server, it changes the order. Otherwise clients would ask only the first node of a service.
         let mut aliases = self.network.aliases.clone();
-        aliases
-            .sort_by_cached_key(|(_, id)| sim_core::Rng::named(self.clock.now, id.0.into()).bits());
+        aliases.sort_by_cached_key(|(_, id)| {
+            (
+                !self.network.preferred.contains(id),
+                sim_core::Rng::named(self.clock.now, id.0.into()).bits(),
+            )
+        });
         let names = all.map(|id| (host_name(id), id)).chain(aliases);
         names.fold("127.0.0.1 localhost\n".into(), |text, (name, id)| {
             text + &format!("{} {name}\n", ip_of(id))

@@ -8,7 +8,7 @@ mod copies;
 mod machine;
 mod store;
 
-pub use copies::Purpose;
+pub use copies::{Purpose, free_copies};
 pub use machine::Taped;
 pub use store::keep_last;
 

@@ -91,6 +91,9 @@ impl Installed {
         let (mut installed, mut path) = (Installed::default(), String::new());
         if let Some(test) = &options.test {
             path = installed.prepare_tests(test)?;
+            installed
+                .versions
+                .push(("the PATH of its tests".into(), path.trim_end_matches(':').into()));
         }
         for name in options.programs() {
             let launch = program::launch(&permission::locate(name.as_ref()))?;

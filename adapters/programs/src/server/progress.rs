@@ -38,6 +38,8 @@ pub struct Progress {
     pub(super) threads: BTreeMap<NodeId, String>,
     /// The further names of machines.
     pub(super) hosts: Vec<(String, NodeId)>,
+    /// The nodes of each service.
+    pub(super) groups: Vec<Vec<NodeId>>,
     pub(super) start: SharedStart,
     /// Whether it is an attempt to shrink a failure. No report shows it, and the next one is almost the same.
     pub(super) is_attempt: bool,
@@ -176,6 +178,7 @@ impl Progress {
             Ok(Progress {
                 start: SharedStart::new(job, options, &roles),
                 is_attempt: !job.digest,
+                groups: services.groups.iter().map(|(_, nodes)| nodes.clone()).collect(),
                 hosts: groups::hosts(&services, job.settings.nodes),
                 must_all_serve: options.all_serve,
                 is_application: services.is_application(),

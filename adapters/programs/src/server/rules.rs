@@ -29,7 +29,8 @@ pub struct Rules {
 
 struct State {
     rule: Rule,
-    is_reached: bool,
+    /// Why it is not judged, unless it is met or violated.
+    doubt: &'static str,
     is_met: bool,
     /// The first one.
     violation: Option<(Time, String, Values)>,
@@ -74,9 +75,14 @@ const READABLE: &str = "readable-rules";
 
 impl Rules {
     pub fn declare(&mut self, name: &str, rule: Rule) {
+        let doubt = if rule.kind == RuleKind::Test {
+            "the run ended before it"
+        } else {
+            "it was not reached"
+        };
         self.by_name.entry(name.into()).or_insert(State {
             rule,
-            is_reached: false,
+            doubt,
             is_met: false,
             violation: None,
         });
@@ -84,6 +90,10 @@ impl Rules {
 
     pub fn meet(&mut self, name: &str) {
         self.by_name.get_mut(name).into_iter().for_each(|state| state.is_met = true);
+    }
+
+    pub fn doubt(&mut self, name: &str, why: &'static str) {
+        self.by_name.get_mut(name).into_iter().for_each(|state| state.doubt = why);
     }
 
     pub fn fail(&mut self, name: &str, why: String, values: Values, at: Time) {
@@ -99,6 +109,7 @@ impl Rules {
                 READABLE,
                 Rule::new(RuleKind::Test, "each line of rules can be read".into(), None),
             );
+            self.doubt(READABLE, "a line of rules was ignored");
         }
         read.unwrap_or_else(Line::Ignored)
     }
@@ -166,7 +177,9 @@ impl Rules {
             Rule::new(kind, file, it.location["begin_line"].as_u64().filter(|line| *line > 0));
         self.declare(&name, rule.clone());
         let state = self.by_name.get_mut(&name).expect("it was declared");
-        state.is_reached |= is_hit;
+        if is_hit {
+            state.doubt = "its condition was never true";
+        }
         state.is_met |= is_hit && is_true || !must_hit && kind != RuleKind::Sometimes;
         if !is_violation || state.violation.is_some() {
             return Ok(Line::Silent);
@@ -186,7 +199,7 @@ impl Rules {
 
     /// Adds a finding for each rule.
     pub fn report(self, outcome: &mut Outcome, mut trace: Option<&mut Trace>) {
-        for (property, State { rule, is_reached, is_met, violation }) in self.by_name {
+        for (property, State { rule, doubt, is_met, violation }) in self.by_name {
             let (verdict, at, why) = match violation {
                 Some((at, why, values)) => {
                     if let Some(trace) = &mut trace {
@@ -195,16 +208,7 @@ impl Rules {
                     (Verdict::Broken, Some(at), why)
                 }
                 None if is_met => (Verdict::Holds, None, String::new()),
-                None if property == READABLE => {
-                    (Verdict::NotJudged, None, "a line of rules was ignored".into())
-                }
-                None if is_reached => {
-                    (Verdict::NotJudged, None, "its condition was never true".into())
-                }
-                None if rule.kind == RuleKind::Test => {
-                    (Verdict::NotJudged, None, "the run ended before it".into())
-                }
-                None => (Verdict::NotJudged, None, "it was not reached".into()),
+                None => (Verdict::NotJudged, None, doubt.into()),
             };
             // No application can keep what a disk has lost after a sync.
             let beyond = Vec::from_iter(

@@ -352,6 +352,9 @@ impl Supervisor {
 
     /// That it was ready once, and is not now. A server in a new role may serve without the line of `ready`.
     pub fn unready(&self) -> Option<String> {
+        if self.role.on_exit == OnExit::Done && self.is_up() && self.past(|past| past.starts > 1) {
+            return Some(format!("the job of {} started again, but did not end", self.id));
+        }
         let has_served = self.role.ready.is_some()
             && self.orders.kill_at.is_none()
             && run::with(|run| run.recovery.recovered.contains(&self.id));

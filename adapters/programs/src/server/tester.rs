@@ -10,7 +10,7 @@ use crate::json::{printable, quoted};
 use crate::workload::run;
 use native::{End, Job};
 use sim_core::outcome::{LIKELY_CAUSE, Rule, RuleKind};
-use sim_core::{Span, Time};
+use sim_core::{NodeId, Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How often it looks whether the next command is due.
@@ -29,8 +29,12 @@ pub struct Tester {
     running: BTreeMap<Job, Running>,
     /// When each free place for a command can be used.
     free: Vec<Time>,
-    /// The shortest time in which each driver has passed. It is emptied for their last round.
+    /// The shortest time in which each driver has passed.
     lengths: BTreeMap<usize, Span>,
+    /// The rounds of all drivers that are left after the faults: one for each node of the largest service.
+    rounds: usize,
+    /// Whether the time was too short for one of them.
+    is_hurried: bool,
     /// A driver that waits for others to end.
     drawn: Option<usize>,
     /// Since when the command that is repeated has been tried, and how it failed last.
@@ -74,7 +78,6 @@ impl Tester {
                 let rule = Rule::new(RuleKind::Test, source, None);
                 progress::with(|it| {
                     it.rules.declare(stage.name(), rule);
-                    it.runs_to_the_end &= stage == Stage::Drivers;
                 });
             }
         }
@@ -88,6 +91,8 @@ impl Tester {
             free,
             drawn,
             lengths: BTreeMap::new(),
+            rounds: progress::with(|it| it.groups.iter().map(Vec::len).fold(1, usize::max)),
+            is_hurried: false,
             attempts,
             ready_since,
             background,
@@ -152,11 +157,12 @@ impl Tester {
             Stage::Drivers if !progress::with(|it| it.is_open()) => None,
             Stage::Drivers if now < self.healed => self.next_driver(ctx),
             _ if !self.running.is_empty() || !self.may_go_on(stage, now) => None,
-            Stage::Drivers if !self.lengths.is_empty() => {
-                self.plan_last_round(now);
+            Stage::Drivers if self.rounds > 0 && self.pending.is_empty() => {
+                self.plan_round(computer, now);
                 return Ok(true);
             }
             _ if self.pending.is_empty() => {
+                computer.machine.prefer_hosts(&[]);
                 self.leave(stage, now);
                 return Ok(true);
             }
@@ -174,21 +180,23 @@ impl Tester {
         Ok(true)
     }
 
-    /// A driver may have passed only before the last fault. So each runs again, within a third of the time left.
-    fn plan_last_round(&mut self, now: Time) {
-        let mut end = now;
-        for (command, length) in std::mem::take(&mut self.lengths) {
-            if self.steps.commands[command].company == Company::Singleton {
+    /// A driver may have passed only before the last fault, or only at one node of a service. So it runs again, if that
+    /// leaves time for the later steps.
+    fn plan_round(&mut self, computer: &Computer, now: Time) {
+        self.rounds -= 1;
+        let next = |nodes: &Vec<NodeId>| nodes.get(self.rounds).copied();
+        let mut first = progress::with(|it| Vec::from_iter(it.groups.iter().filter_map(next)));
+        first.retain(|node| progress::with(|it| it.nodes[node.index()].is_ready));
+        computer.machine.prefer_hosts(&first);
+        let (mut needed, left) = (Span::ZERO, (self.healed + self.settle).since(now));
+        for (command, length) in &self.lengths {
+            if self.steps.commands[*command].company == Company::Singleton {
                 continue;
-            } else if (end + length - now) * 3 <= (self.healed + self.settle).since(now) {
-                end = end + length;
-                self.pending.insert(command);
-            } else if !self.pending.contains(&command) {
-                let note = format!(
-                    "{} did not run again after the faults, because `settle` is short",
-                    self.name(command)
-                );
-                run::with(|run| run.notes.add(&note, None));
+            } else if (needed + *length) * 3 <= left {
+                needed += *length;
+                self.pending.insert(*command);
+            } else {
+                self.is_hurried = true;
             }
         }
     }
@@ -214,6 +222,10 @@ impl Tester {
     fn leave(&mut self, stage: Stage, now: Time) {
         progress::with(|it| match stage {
             Stage::First => it.see_preparation(now),
+            Stage::Drivers if self.is_hurried => it.rules.doubt(
+                stage.name(),
+                "`settle` is too short to run each driver again after the faults",
+            ),
             _ => it.rules.meet(stage.name()),
         });
         self.enter(match stage {
@@ -277,7 +289,7 @@ impl Tester {
                     }
                 }
             }
-            (End::Exited(0), Stage::Drivers) if start < self.healed => {
+            (End::Exited(0), Stage::Drivers) => {
                 let shortest = self.lengths.entry(command).or_insert(now - start);
                 *shortest = (now - start).min(*shortest);
             }

@@ -96,3 +96,8 @@ pub(super) fn at(place: usize, hash: u64) -> Option<Rc<Copied>> {
 pub(super) fn tape(fits: &dyn Fn(&Tape) -> bool) -> Option<Arc<Tape>> {
     COPIES.with_borrow(|all| all.iter().find(|it| fits(&it.tape)).map(|it| it.tape.clone()))
 }
+
+/// Frees the copies of this thread. At the end of splitbrain, their processes would become zombies.
+pub fn free_copies() {
+    COPIES.take();
+}

@@ -77,6 +77,10 @@ impl Taped {
         self.tell(("signal", job, signal), |it| it.signal(job, signal));
     }
 
+    pub fn prefer_hosts(&self, nodes: &[NodeId]) {
+        self.tell(("prefer", nodes), |it| it.prefer_hosts(nodes));
+    }
+
     pub fn reseed(&self, seed: u64) {
         self.tell(("reseed", seed), |it| it.reseed(seed));
     }

@@ -53,7 +53,8 @@ impl Progress {
             }
         }
         let has_started = self.has_served
-            || self.roles.clients.is_empty() && self.nodes.iter().all(|it| it.was_ready);
+            || self.roles.clients.is_empty()
+                && self.nodes.iter().all(|it| it.was_ready || it.starts > 1);
         // The exit of a server has ended the run before the tests.
         let has_crashed =
             outcome.finding("no-panic").is_some_and(|one| one.verdict == Verdict::Broken);
