@@ -66,6 +66,7 @@ use scheduler::Scheduler;
 use segments::Segment;
 use sim_core::Rng;
 use sim_core::files::{FileId, FileSystem};
+use sim_core::sorted::{VecMap, VecSet};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -91,20 +92,20 @@ pub struct Kernel {
     /// The random numbers that guests get.
     pub entropy: Rng,
     scheduler: Scheduler,
-    pub threads: BTreeMap<Id, Thread>,
-    pub processes: BTreeMap<Id, Process>,
+    pub threads: VecMap<Id, Thread>,
+    pub processes: VecMap<Id, Process>,
     /// The thread that runs, or whose call is being answered.
     pub current: Id,
     /// The process with which the machine ends.
     main: Option<Id>,
     /// The other running jobs, each with the first failure of a process that nothing waited for.
-    jobs: BTreeMap<Id, Option<End>>,
+    jobs: VecMap<Id, Option<End>>,
     /// The running jobs that end with their first process. They are not in `jobs`.
-    tests: BTreeSet<Id>,
+    tests: VecSet<Id>,
     /// The signals for the next turn.
     pub job_signals: Vec<(Id, Signal)>,
     last_id: Id,
-    pub timers: BTreeMap<TimerKey, Timer>,
+    pub timers: VecMap<TimerKey, Timer>,
     pub locks: Vec<Lock>,
     pub segments: Vec<Segment>,
     pub network: Network,
@@ -117,12 +118,12 @@ pub struct Kernel {
     pub files: Files,
     /// The bytes that the disk has taken since its room was counted.
     uncounted: u64,
-    mapped: BTreeMap<FileId, Mapped>,
+    mapped: VecMap<FileId, Mapped>,
     /// If the program lies below `/data` on the host: the entry of `/data` that contains it.
     own_folder: Option<String>,
     pub overlay: Overlay,
     /// The texts of further pseudo-files, by name.
-    pub provided: BTreeMap<&'static str, &'static str>,
+    pub provided: VecMap<&'static str, &'static str>,
     pub ends_turns_at_lines: bool,
     rules: Rules,
     /// The simulated inode of each file of the host.
@@ -149,15 +150,15 @@ impl Kernel {
                 Rng::named(seed, 1),
                 host.is_some_and(|host| host.id.is_client()),
             ),
-            threads: BTreeMap::new(),
-            processes: BTreeMap::new(),
+            threads: VecMap::new(),
+            processes: VecMap::new(),
             current: 0,
             main: None,
-            jobs: BTreeMap::new(),
-            tests: BTreeSet::new(),
+            jobs: VecMap::new(),
+            tests: VecSet::new(),
             job_signals: Vec::new(),
             last_id: 0,
-            timers: BTreeMap::new(),
+            timers: VecMap::new(),
             locks: Vec::new(),
             segments: Vec::new(),
             network: Network::new(host, Rng::named(seed, 2)),
@@ -166,10 +167,10 @@ impl Kernel {
             stdin: Pipe::new(usize::MAX, false),
             files: Files::default(),
             uncounted: 0,
-            mapped: BTreeMap::new(),
+            mapped: VecMap::new(),
             own_folder: None,
             overlay: Overlay::default(),
-            provided: BTreeMap::new(),
+            provided: VecMap::new(),
             ends_turns_at_lines: false,
             rules: Rules::default(),
             inodes: BTreeMap::new(),

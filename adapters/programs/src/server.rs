@@ -41,8 +41,8 @@ use crate::workload::{self, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, run};
 use common::catalogue::base_options;
 use common::{Configured, Description, Protocol};
 use sim_core::fault::{Disturbs, FaultKind};
+use sim_core::sorted::VecSet;
 use sim_core::{NodeId, Nodes};
-use std::collections::BTreeSet;
 
 const USUAL_CAUSES: &str =
     "The usual causes are the instruction `rdrand`, and files of the host that change";
@@ -101,7 +101,7 @@ impl Protocol for Server {
 /// What keeps a run going after the faults. An entry with a property violates it at the end of the recovery time.
 fn unfinished(nodes: &Nodes<Server>) -> Vec<(&'static str, String)> {
     let is_down = |node: &NodeId| !nodes.process(node.0).is_some_and(Server::is_up);
-    let down = BTreeSet::from_iter((0..nodes.len() as u32).map(NodeId).filter(is_down));
+    let down = VecSet::from_iter((0..nodes.len() as u32).map(NodeId).filter(is_down));
     let unready = nodes.live().filter_map(|(_, node)| node.unready());
     let mut all = Vec::from_iter(unready.map(|why| (NODES_RECOVER.name, why)));
     run::with(|run| {

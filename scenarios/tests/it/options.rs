@@ -212,7 +212,7 @@ fn sections() -> Sections {
             for (key, one) in resolved(section, &stored)["properties"].as_object().expect("keys") {
                 let table = one
                     .get("items")
-                    .or(one["anyOf"].get(0))
+                    .or(one.get("$ref").or(one.get("allOf")).map(|_| one))
                     .unwrap_or(&one["additionalProperties"]);
                 all.insert(format!("{name}.{key}"), rows(table, &stored, |_| false));
             }

@@ -88,7 +88,7 @@ impl Kernel {
             })?;
         }
         // Linux looks only at its table of descriptors, which grows in steps.
-        let highest = self.process().descriptors.keys().last().map_or(0, |fd| fd.0) as usize;
+        let highest = self.process().descriptors.keys().next_back().map_or(0, |fd| fd.0) as usize;
         let count =
             usize::try_from(count).or(Err(EINVAL))?.min((highest + 1).next_power_of_two().max(64));
         let mut results = Vec::new();

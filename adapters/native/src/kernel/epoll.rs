@@ -3,8 +3,8 @@
 use super::Kernel;
 use super::descriptor::{Object, OpenFile};
 use crate::abi::*;
+use sim_core::sorted::VecMap;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::{Rc, Weak};
 
 /// Instances can contain each other up to this depth.
@@ -14,7 +14,7 @@ const DEEPEST: usize = 4;
 pub type Key = (Fd, u64);
 
 #[derive(Clone, Default)]
-pub struct Epoll(pub RefCell<BTreeMap<Key, Interest>>);
+pub struct Epoll(pub RefCell<VecMap<Key, Interest>>);
 
 #[derive(Clone)]
 pub struct Interest {

@@ -5,13 +5,13 @@ use super::{Kernel, Result};
 use crate::Host;
 use crate::abi::*;
 use sim_core::files::FileId;
+use sim_core::sorted::VecMap;
 use sim_core::{NodeId, Rng, Time};
 pub use sockets::address::{LOOPBACK, address_of};
 use sockets::address::{ip_of, machine_at};
 use sockets::tcp::{Connection, SocketId, Tcp};
 use sockets::udp::Udp;
 use sockets::{Endpoint, Packet, Wire};
-use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::rc::Weak;
 
@@ -34,7 +34,7 @@ pub struct Network {
     pub rng: Rng,
     /// The sockets that have taken a port, and those that have taken a name.
     pub bound: Vec<Weak<OpenFile>>,
-    pub names: BTreeMap<UnixName, Weak<OpenFile>>,
+    pub names: VecMap<UnixName, Weak<OpenFile>>,
     /// The packets for the next turn, with their senders.
     pub arrived: Vec<(NodeId, Packet)>,
 }

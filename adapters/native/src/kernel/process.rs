@@ -7,7 +7,7 @@ use super::{Id, Kernel};
 use crate::HOME;
 use crate::abi::*;
 use crate::real::Tracee;
-use std::collections::BTreeMap;
+use sim_core::sorted::VecMap;
 
 /// The most descriptors of a process.
 pub const MOST_DESCRIPTORS: u64 = 4_096;
@@ -25,7 +25,7 @@ pub struct Process {
     pub executable: String,
     pub directory: String,
     pub umask: u32,
-    pub descriptors: BTreeMap<Fd, Descriptor>,
+    pub descriptors: VecMap<Fd, Descriptor>,
     /// By the number of the signal.
     pub actions: Vec<Action>,
     pub pending: Vec<Pending>,
@@ -61,7 +61,7 @@ impl Process {
             executable: String::new(),
             directory: HOME.to_owned(),
             umask: 0o022,
-            descriptors: BTreeMap::new(),
+            descriptors: VecMap::new(),
             actions: vec![Action::default(); 65],
             pending: Vec::new(),
             signalled: 0,

@@ -5,7 +5,7 @@
 use super::descriptor::OpenFile;
 use super::{Kernel, Result};
 use crate::{End, LONGEST_RULE, MOST_OUTPUT};
-use std::collections::BTreeMap;
+use sim_core::sorted::VecMap;
 
 pub const DIRECTORY: &str = "/dev/rules";
 /// The only name that the directory lists. Any other name works alike.
@@ -16,7 +16,7 @@ const LINE_OVERHEAD: usize = 64;
 #[derive(Clone, Default)]
 pub struct Rules {
     /// The unfinished line of each open file.
-    unfinished: BTreeMap<u64, Vec<u8>>,
+    unfinished: VecMap<u64, Vec<u8>>,
     /// The memory of these lines, and of those in the current turn.
     bytes: usize,
 }

@@ -9,8 +9,8 @@ use super::{Id, Kernel};
 use crate::abi::*;
 use crate::real::{Caller, Core, Image, Shared};
 use sim_core::Rng;
+use sim_core::sorted::VecMap;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::{Rc, Weak};
 
 /// Linux executes these calls at the stop at which the thread has made them.
@@ -97,7 +97,7 @@ impl Kernel {
             name: self.name.clone(),
             entropy: self.entropy.clone(),
             scheduler: self.scheduler.clone(),
-            threads: BTreeMap::new(),
+            threads: VecMap::new(),
             processes: self.processes.clone(),
             jobs: self.jobs.clone(),
             tests: self.tests.clone(),
@@ -131,8 +131,8 @@ impl Kernel {
 /// Replaces open files and pipes by copies, and copies each of them once.
 #[derive(Default)]
 struct Copier {
-    open_files: BTreeMap<*const OpenFile, Rc<OpenFile>>,
-    pipes: BTreeMap<*const RefCell<Pipe>, Rc<RefCell<Pipe>>>,
+    open_files: VecMap<*const OpenFile, Rc<OpenFile>>,
+    pipes: VecMap<*const RefCell<Pipe>, Rc<RefCell<Pipe>>>,
     /// The new pipes that still carry the original descriptors. They come last, because a socket can carry itself.
     unfinished: Vec<Rc<RefCell<Pipe>>>,
 }

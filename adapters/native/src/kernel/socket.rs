@@ -4,11 +4,12 @@ use super::Kernel;
 use super::descriptor::OpenFile;
 use super::pipe::Stream;
 use crate::abi::*;
+use sim_core::sorted::VecMap;
 use sockets::ports::Usage;
 use sockets::tcp::{Connection, SocketId};
 use sockets::{Binding, Scope};
 use std::cell::{Cell, RefCell};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::io::ErrorKind;
 use std::net::{Ipv4Addr, SocketAddrV4};
 use std::rc::Rc;
@@ -46,7 +47,7 @@ pub struct Socket {
     pub local: RefCell<SocketAddress>,
     pub peer: RefCell<Option<SocketAddress>>,
     /// The values of `setsockopt`, by level and name.
-    pub options: RefCell<BTreeMap<(c_int, c_int), [u64; 2]>>,
+    pub options: RefCell<VecMap<(c_int, c_int), [u64; 2]>>,
     /// Whether no `connect` has reported the result of its attempt yet.
     pub is_connecting: Cell<bool>,
     /// Whether its last datagram went to a closed port of this machine.

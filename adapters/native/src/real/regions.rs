@@ -10,7 +10,7 @@ use super::tracee::Tracee;
 use crate::abi::Address;
 use libc::*;
 use rustix::fs::{MemfdFlags, memfd_create};
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::sorted::{VecMap, VecSet};
 use std::fs::File;
 use std::os::fd::AsRawFd as _;
 use std::os::unix::fs::FileExt as _;
@@ -229,7 +229,7 @@ impl Layout {
 /// The files that the processes of one copy map.
 pub struct MemoryFiles<'a> {
     shared: &'a Shared,
-    anonymous: BTreeMap<u64, File>,
+    anonymous: VecMap<u64, File>,
 }
 
 impl MemoryFiles<'_> {
@@ -243,15 +243,15 @@ impl MemoryFiles<'_> {
 
 /// The bytes of all shared memory of a machine.
 pub struct Contents {
-    parts: BTreeMap<Backing, Parts>,
+    parts: VecMap<Backing, Parts>,
     /// The ranges of anonymous memory that were read, by its inode. Many processes map the same one.
-    ranges: BTreeMap<u64, BTreeSet<(u64, u64)>>,
+    ranges: VecMap<u64, VecSet<(u64, u64)>>,
 }
 
 impl Contents {
     pub fn of(shared: &Shared) -> Contents {
-        let parts = BTreeMap::from([(Backing::SharedFile, shared.used(0..u64::MAX))]);
-        Contents { parts, ranges: BTreeMap::new() }
+        let parts = VecMap::from([(Backing::SharedFile, shared.used(0..u64::MAX))]);
+        Contents { parts, ranges: VecMap::new() }
     }
 
     /// Adds the anonymous shared memory of a process. It skips unused pages, because a read would allocate them.
@@ -289,7 +289,7 @@ impl Contents {
     }
 
     pub fn empty_files<'a>(&self, shared: &'a Shared) -> Option<MemoryFiles<'a>> {
-        let mut anonymous = BTreeMap::new();
+        let mut anonymous = VecMap::new();
         for (inode, ranges) in &self.ranges {
             let file = File::from(memfd_create(ANONYMOUS, MemfdFlags::CLOEXEC).ok()?);
             file.set_len(ranges.iter().map(|(_, end)| *end).max()?).ok()?;

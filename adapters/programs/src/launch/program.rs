@@ -24,6 +24,7 @@ use common::External;
 use common::catalogue::{added_options, base_options};
 use kind::Kind;
 use sim_core::fault::{Disturbs, FaultKind};
+use sim_core::sorted::VecMap;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -33,7 +34,7 @@ use wasi_host::Module;
 /// The maximum size of a WASI module, in bytes.
 const LARGEST_MODULE: u64 = 256 << 20;
 
-static LOADED: Mutex<BTreeMap<(Options, Engine), Arc<Program>>> = Mutex::new(BTreeMap::new());
+static LOADED: Mutex<VecMap<(Options, Engine), Arc<Program>>> = Mutex::new(VecMap::new());
 
 /// A program that is ready to start.
 pub struct Program {

@@ -4,7 +4,7 @@ use crate::launch::guest::{Child, DirtyPages, Guest, LockStep, Pace, RealTime, W
 use crate::launch::options::{Machine, Options};
 use crate::launch::program::{self, Form, Program};
 use sim_core::NodeId;
-use std::collections::BTreeMap;
+use sim_core::sorted::VecMap;
 use std::path::PathBuf;
 use std::process::Command;
 use std::rc::Rc;
@@ -21,7 +21,7 @@ pub struct Stage {
     /// For a run in real time.
     pace: Option<Rc<Pace>>,
     /// What each killed program has left for the next start of its node.
-    pub dirty_pages: BTreeMap<NodeId, DirtyPages>,
+    pub dirty_pages: VecMap<NodeId, DirtyPages>,
 }
 
 impl Default for Stage {
@@ -31,7 +31,7 @@ impl Default for Stage {
             name: 0,
             directory: None,
             pace: None,
-            dirty_pages: BTreeMap::new(),
+            dirty_pages: VecMap::new(),
         }
     }
 }

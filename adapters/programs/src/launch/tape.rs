@@ -16,9 +16,9 @@ use copies::Copied;
 use native::{Edits, Job, Machine, Turn, Unwritten};
 use sim_core::NodeId;
 use sim_core::drive::replay::Fold;
+use sim_core::sorted::{VecMap, VecSet};
 use sockets::Packet;
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -26,7 +26,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 /// A machine has the number of the input that created it.
 type Slot = usize;
-type Machines = BTreeMap<Slot, Machine>;
+type Machines = VecMap<Slot, Machine>;
 
 enum Answer {
     Job(Result<Job, String>),
@@ -61,7 +61,7 @@ struct Tape {
     /// For each input: the hash of it and of all before it, and its answer.
     entries: Vec<(u64, Option<Arc<Answer>>)>,
     /// Where the threads of a machine waited after this many inputs. To look at them is no input.
-    threads: BTreeMap<(usize, Slot), String>,
+    threads: VecMap<(usize, Slot), String>,
     bytes: usize,
 }
 
@@ -73,7 +73,7 @@ impl Tape {
 
 enum State {
     /// With the tape that has fitted so far, and the machines that exist.
-    Playing(Arc<Tape>, BTreeSet<Slot>),
+    Playing(Arc<Tape>, VecSet<Slot>),
     /// With the new tape, unless it has grown too large.
     Live(Machines, Option<Tape>),
     /// No tape fits, and the last copy lies behind. The run must start again.
@@ -97,7 +97,7 @@ thread_local!(static PLAYER: RefCell<Player> = RefCell::new(Player::new(State::L
 pub fn around<T>(key: &impl Hash, is_cold: bool, run: impl Fn() -> T) -> T {
     let (cold, mut limit) = (|| State::Live(Machines::new(), None), usize::MAX);
     loop {
-        let state = if is_cold { cold() } else { State::Playing(Arc::default(), BTreeSet::new()) };
+        let state = if is_cold { cold() } else { State::Playing(Arc::default(), VecSet::new()) };
         PLAYER.set(Player::new(state, limit));
         mark(key);
         let result = run();

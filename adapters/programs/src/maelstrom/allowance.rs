@@ -1,8 +1,8 @@
 //! The limit on the messages of a node.
 
 use crate::maelstrom::message::Message;
+use sim_core::sorted::VecMap;
 use sim_core::{Span, Time};
-use std::collections::BTreeMap;
 
 /// How many messages a node may still send. Only the speed of a real processor limits nodes that answer each answer,
 /// so their run would never end in virtual time.
@@ -11,7 +11,7 @@ pub struct Allowance {
     /// In billionths of a message, so that each nanosecond adds a whole number.
     left: u64,
     updated: Time,
-    sent: BTreeMap<String, u64>,
+    sent: VecMap<String, u64>,
 }
 
 impl Allowance {
@@ -30,7 +30,7 @@ impl Allowance {
             per_second,
             left: per_second * Self::MESSAGE,
             updated: now,
-            sent: BTreeMap::new(),
+            sent: VecMap::new(),
         }
     }
 

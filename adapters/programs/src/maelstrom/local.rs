@@ -6,6 +6,7 @@ use crate::maelstrom::message::Message;
 use sim_core::foreign::Delays;
 use sim_core::random::{Stream, key};
 use sim_core::settings::{NetworkSettings, Transport};
+use sim_core::sorted::VecMap;
 use sim_core::{NodeId, Rng, Span, SpanRange, Time};
 use std::collections::BTreeMap;
 
@@ -16,7 +17,7 @@ pub struct Local {
     is_ordered: bool,
     of_clients: SpanRange,
     /// Each sender has its own random numbers.
-    rngs: BTreeMap<NodeId, Rng>,
+    rngs: VecMap<NodeId, Rng>,
     /// When the last message from one address to another arrives.
     last: BTreeMap<(Address, Address), Time>,
 }
@@ -35,7 +36,7 @@ impl Local {
             delays: Delays::of(network),
             is_ordered: network.transport != Transport::Datagram,
             of_clients,
-            rngs: BTreeMap::new(),
+            rngs: VecMap::new(),
             last: BTreeMap::new(),
         }
     }

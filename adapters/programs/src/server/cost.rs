@@ -2,7 +2,7 @@
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)] // it measures real time
 
-use std::collections::BTreeMap;
+use sim_core::sorted::VecMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -10,17 +10,17 @@ use std::time::{Duration, Instant};
 const NAMED: usize = 4;
 
 /// By program and phase.
-static SPENT: Mutex<BTreeMap<(String, &str), Duration>> = Mutex::new(BTreeMap::new());
+static SPENT: Mutex<VecMap<(String, &str), Duration>> = Mutex::new(VecMap::new());
 
 /// The time of one machine.
 pub struct Cost {
     program: String,
-    phases: BTreeMap<&'static str, Duration>,
+    phases: VecMap<&'static str, Duration>,
 }
 
 impl Cost {
     pub fn of(program: String) -> Cost {
-        Cost { program, phases: BTreeMap::new() }
+        Cost { program, phases: VecMap::new() }
     }
 
     /// Returns the result of the work, and its time.
@@ -53,10 +53,10 @@ pub fn take_costs() -> Option<String> {
         .then(|| format!("Executions: {cold} from the beginning, {copied} from a copy{shares}"))
 }
 
-fn describe(spent: BTreeMap<(String, &str), Duration>, runs: u64) -> Option<String> {
+fn describe(spent: VecMap<(String, &str), Duration>, runs: u64) -> Option<String> {
     let total: Duration = spent.values().sum();
     let shares = |key: fn(&(String, &str)) -> String| {
-        let mut sums = BTreeMap::<String, Duration>::new();
+        let mut sums = VecMap::<String, Duration>::new();
         spent.iter().for_each(|(own, time)| *sums.entry(key(own)).or_default() += *time);
         let mut sums = Vec::from_iter(sums);
         sums.sort_by_key(|(_, time)| std::cmp::Reverse(*time));

@@ -12,7 +12,7 @@ use common::External;
 use native::{Command, HOME, Host, Machine, PROVIDED};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
-use std::collections::BTreeMap;
+use sim_core::sorted::VecMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -23,7 +23,7 @@ static LOADED: Mutex<Vec<(Options, Arc<Installed>)>> = Mutex::new(Vec::new());
 #[derive(Default)]
 pub struct Installed {
     /// By their names in the scenario.
-    programs: BTreeMap<String, Launch>,
+    programs: VecMap<String, Launch>,
     /// The variables of all machines. Those of the host would make runs differ, and could name a proxy.
     env: Texts,
     versions: Vec<(String, String)>,

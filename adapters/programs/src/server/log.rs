@@ -5,7 +5,8 @@ use super::rules::Values;
 use crate::json::printable;
 use crate::launch::output::{Lines, is_reason};
 use sim_core::logs::{self, Weight};
-use std::collections::{BTreeMap, VecDeque};
+use sim_core::sorted::VecMap;
+use std::collections::VecDeque;
 
 /// The most characters of a log line, and of one in the last output.
 const LOGGED: usize = 4_000;
@@ -134,9 +135,9 @@ impl Log {
             self.last.iter().rev().take(if errors.is_empty() { LAST_LINES } else { FIRST_LINES });
         let errors = errors.iter().take(most).chain(errors.iter().rev().take(most)).copied();
         let (mut text, mut next) = (". Its output:".to_owned(), 1);
-        for (number, line) in BTreeMap::from_iter(
-            first.chain(errors).chain(last).map(|(number, line)| (number, line)),
-        ) {
+        for (number, line) in
+            VecMap::from_iter(first.chain(errors).chain(last).map(|(number, line)| (number, line)))
+        {
             // Fingerprints leave out what stands in backticks.
             let gap = if *number == next { "" } else { "… " };
             text +=

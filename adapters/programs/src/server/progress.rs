@@ -18,9 +18,9 @@ use native::Unwritten;
 use regex_lite::Regex;
 use sim_core::fault::{Disturbs, Fault, FaultId, FaultKind, PlannedFault};
 use sim_core::observe::FaultPhase;
+use sim_core::sorted::VecMap;
 use sim_core::{FaultStep, Highlight, NodeId, Span, Time};
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -35,7 +35,7 @@ pub struct Progress {
     pub(super) roles: Roles,
     pub(super) nodes: Vec<Past>,
     /// What the threads of each node did last.
-    pub(super) threads: BTreeMap<NodeId, String>,
+    pub(super) threads: VecMap<NodeId, String>,
     /// The further names of machines.
     pub(super) hosts: Vec<(String, NodeId)>,
     /// The nodes of each service.
@@ -52,9 +52,9 @@ pub struct Progress {
     /// The node of the tests, and whether it has run their `first`.
     pub(super) tester: Option<NodeId>,
     is_prepared: bool,
-    faults: BTreeMap<FaultId, Fault>,
+    faults: VecMap<FaultId, Fault>,
     /// The log lines that faults wait for, by their places in the plan.
-    pub(super) awaited: BTreeMap<u32, Regex>,
+    pub(super) awaited: VecMap<u32, Regex>,
     /// The faults that can make a service unreachable, each with its end and in words.
     disturbances: Vec<(FaultId, FaultKind, Time, String)>,
     pub(super) settle: Span,
@@ -129,8 +129,8 @@ pub(super) fn around(job: &Job<'_>, simulate: impl Fn(&Job<'_>) -> RunOutput) ->
     output
 }
 
-fn awaited_lines(plan: &[PlannedFault]) -> Result<BTreeMap<u32, Regex>, String> {
-    let mut all = BTreeMap::new();
+fn awaited_lines(plan: &[PlannedFault]) -> Result<VecMap<u32, Regex>, String> {
+    let mut all = VecMap::new();
     for (place, fault) in (0..).zip(plan) {
         if let Some(text) = fault.on.as_ref().and_then(|on| on.event.strip_prefix("logs ")) {
             let wrong =

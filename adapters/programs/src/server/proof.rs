@@ -2,8 +2,8 @@
 
 use common::fingerprint::fingerprint;
 use sim_core::outcome::{Outcome, Verdict};
+use sim_core::sorted::VecMap;
 use std::cell::Cell;
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
@@ -16,7 +16,7 @@ thread_local! {
 pub struct Proofs {
     has_run: AtomicBool,
     /// The lowest seed of each fingerprint, which is the one that reports show.
-    failures: Mutex<BTreeMap<String, u64>>,
+    failures: Mutex<VecMap<String, u64>>,
     is_unsteady: AtomicBool,
 }
 

@@ -7,8 +7,8 @@ use super::steps::Steps;
 use native::HOME;
 use regex_lite::Regex;
 use sim_core::files::FileSystem;
+use sim_core::sorted::VecMap;
 use sim_core::{NodeId, Span, Time};
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// The value of `ready` for a server that opens no port and writes no line.
@@ -35,7 +35,7 @@ pub struct Start {
 
 pub struct Role {
     pub server: Start,
-    pub versions: BTreeMap<String, Start>,
+    pub versions: VecMap<String, Start>,
     pub actions: Texts,
     pub on_exit: OnExit,
     pub setup: Option<String>,
@@ -141,7 +141,7 @@ impl Role {
                 commands.insert(place, (command.at, in_key("run", names.fill(&command.run))?));
             }
         }
-        let mut versions = BTreeMap::new();
+        let mut versions = VecMap::new();
         for (name, version) in &options.versions {
             let (key, mut start) = (format!("versions.{name}"), server.clone());
             start.bin = version.bin.clone().unwrap_or(start.bin);

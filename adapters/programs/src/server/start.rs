@@ -6,8 +6,8 @@ use super::roles::Roles;
 use crate::launch::tape::{self, Purpose};
 use common::Job;
 use sim_core::drive::replay::stable_hash;
+use sim_core::sorted::VecSet;
 use sim_core::{NodeId, Span, Time};
-use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// The most seeds with one start, unless the scenario says it, and how many times as many have one setup.
@@ -35,7 +35,7 @@ pub struct SharedStart {
     /// The seed that the world has yet to take over.
     pub new_seed: Option<u64>,
     /// The clients that still load their libraries, and since when the servers have waited for them.
-    pub busy_clients: BTreeSet<NodeId>,
+    pub busy_clients: VecSet<NodeId>,
     waits_since: Option<Time>,
 }
 

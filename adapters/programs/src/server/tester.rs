@@ -10,8 +10,8 @@ use crate::json::{printable, quoted};
 use crate::workload::run;
 use native::{End, Job};
 use sim_core::outcome::{LIKELY_CAUSE, Rule, RuleKind};
+use sim_core::sorted::{VecMap, VecSet};
 use sim_core::{NodeId, Span, Time};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// How often it looks whether the next command is due.
 const POLL: Span = Span::millis(50);
@@ -25,12 +25,12 @@ pub struct Tester {
     /// None after the last one.
     stage: Option<Stage>,
     /// The commands of this stage that have yet to pass, by their places.
-    pending: BTreeSet<usize>,
-    running: BTreeMap<Job, Running>,
+    pending: VecSet<usize>,
+    running: VecMap<Job, Running>,
     /// When each free place for a command can be used.
     free: Vec<Time>,
     /// The shortest time in which each driver has passed.
-    lengths: BTreeMap<usize, Span>,
+    lengths: VecMap<usize, Span>,
     /// The rounds of all drivers that are left after the faults: one for each node of the largest service.
     rounds: usize,
     /// Whether the time was too short for one of them.
@@ -90,7 +90,7 @@ impl Tester {
             running,
             free,
             drawn,
-            lengths: BTreeMap::new(),
+            lengths: VecMap::new(),
             rounds: progress::with(|it| it.groups.iter().map(Vec::len).fold(1, usize::max)),
             is_hurried: false,
             attempts,

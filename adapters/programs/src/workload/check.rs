@@ -15,19 +15,19 @@ use serde_json::Value;
 use sim_core::fault::FaultKind;
 use sim_core::history::History;
 use sim_core::observe::FaultPhase;
+use sim_core::sorted::VecMap;
 use sim_core::{
     Answer, Chance, ClientCause, ClientEffect, Ending, Evidence, Fact, FaultStep, Highlight,
     NodeId, Request, RequestId, Settings, Time, Violation,
 };
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub struct Check {
     load: Load,
     healed: Time,
     /// The open operation of each client.
-    open: BTreeMap<NodeId, Open>,
+    open: VecMap<NodeId, Open>,
     served: Served,
     hardness: Hardness,
     /// The operations that sent a request, and those of them that started before all faults had healed.

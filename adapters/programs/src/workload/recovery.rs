@@ -8,8 +8,9 @@ use super::refusal::Exchange;
 use super::wire::FOUND_OTHER;
 use super::{FINAL_READS, Op, Workload};
 use crate::json::Json;
+use sim_core::sorted::{VecMap, VecSet};
 use sim_core::{Ending, NodeId, RequestId, Span, Time};
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeSet, VecDeque};
 
 /// The pause before a task that has failed is tried again, and before a final read that lacked an update.
 pub const RETRY: Span = Span::millis(200);
@@ -65,7 +66,7 @@ pub struct Recovery {
     /// No write starts after this time, so that the final reads can still follow.
     last_write: Time,
     open: VecDeque<Task>,
-    taken: BTreeMap<NodeId, Task>,
+    taken: VecMap<NodeId, Task>,
     acknowledged: Acknowledged,
     /// The keys that have or had a task, and the highest key of any write.
     keys: BTreeSet<i64>,
@@ -75,23 +76,23 @@ pub struct Recovery {
     accounts: i64,
     declined: i64,
     /// The nodes that a client looks after.
-    assigned: BTreeSet<NodeId>,
+    assigned: VecSet<NodeId>,
     /// The nodes that have answered, each with whether an operation has succeeded there.
-    answered: BTreeMap<NodeId, bool>,
+    answered: VecMap<NodeId, bool>,
     /// The nodes that have served a task themselves, and the last one that was asked with success.
-    pub recovered: BTreeSet<NodeId>,
+    pub recovered: VecSet<NodeId>,
     /// Those that had served, and have refused their last task. This is a violation only if all must serve.
-    pub refusing: BTreeSet<NodeId>,
+    pub refusing: VecSet<NodeId>,
     pub must_all_serve: bool,
     /// Those whose last error may have been a refusal that the client reported late.
-    pub doubtful: BTreeSet<NodeId>,
+    pub doubtful: VecSet<NodeId>,
     working: Option<NodeId>,
-    down: BTreeSet<NodeId>,
+    down: VecSet<NodeId>,
     /// The last final read of each node, and the earlier ones.
-    final_reads: BTreeMap<NodeId, RequestId>,
-    pub repeated: BTreeSet<RequestId>,
+    final_reads: VecMap<NodeId, RequestId>,
+    pub repeated: VecSet<RequestId>,
     /// The client and the time of each call, and the numbers of writes and of reads of keys among them.
-    pub calls: BTreeSet<(NodeId, Time)>,
+    pub calls: VecSet<(NodeId, Time)>,
     pub writes: u64,
     pub reads: u64,
 }
@@ -280,7 +281,7 @@ impl Recovery {
     }
 
     /// The open tasks. Those with a property violate it if the recovery time ends now.
-    pub fn unfinished(&mut self, down: BTreeSet<NodeId>) -> Vec<(&'static str, String)> {
+    pub fn unfinished(&mut self, down: VecSet<NodeId>) -> Vec<(&'static str, String)> {
         self.down = down;
         let all = self.open.iter().filter(|task| task.failures > 0).chain(self.taken.values());
         let untried =

@@ -1,8 +1,8 @@
 //! Tells the refusal of a node from its silence. A library reports both as errors, and may ask other nodes.
 
 use serde_json::Value;
+use sim_core::sorted::VecMap;
 use sim_core::{NodeId, Span, Time};
-use std::collections::BTreeMap;
 
 /// A later error is more likely a timeout of the library.
 const AT_ONCE: Span = Span::millis(20);
@@ -23,8 +23,8 @@ const SILENCE: [&str; 9] = [
 #[derive(Default)]
 pub struct Exchange {
     /// When the client has last received data from each node, and last sent data to it.
-    pub received: BTreeMap<NodeId, Time>,
-    pub sent: BTreeMap<NodeId, Time>,
+    pub received: VecMap<NodeId, Time>,
+    pub sent: VecMap<NodeId, Time>,
     /// The text of its error, in small letters.
     error: Option<String>,
 }

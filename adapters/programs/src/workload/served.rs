@@ -2,8 +2,8 @@
 
 use super::{AVAILABLE, EACH_KIND};
 use checkers::model::TimedViolation;
+use sim_core::sorted::VecMap;
 use sim_core::{Chance, NodeId, Span, Time, Violation};
-use std::collections::BTreeMap;
 
 /// A kind of request is not served if it never succeeds in this many calls, or in this much waiting.
 const CALLS: u64 = 10;
@@ -85,13 +85,13 @@ impl Tally {
 #[derive(Default)]
 pub struct Served {
     /// By the `type` of the request.
-    kinds: BTreeMap<String, Tally>,
+    kinds: VecMap<String, Tally>,
     /// Each answer counts as a success here, also an error.
-    nodes: BTreeMap<NodeId, Tally>,
+    nodes: VecMap<NodeId, Tally>,
     /// How often a `cas` has found another value, or a transfer too little money.
     pub mismatches: u64,
     /// For each node, the timeouts since its last answer, and the ends of the first and the last one.
-    silences: BTreeMap<NodeId, (Tally, Time, Time)>,
+    silences: VecMap<NodeId, (Tally, Time, Time)>,
 }
 
 impl Served {

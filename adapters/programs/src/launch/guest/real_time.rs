@@ -8,8 +8,8 @@
 use super::Guest;
 use super::child::Child;
 use sim_core::files::FileSystem;
+use sim_core::sorted::VecMap;
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -25,7 +25,7 @@ const LONGEST_START: Duration = Duration::from_secs(5);
 const KEPT: [usize; 2] = [20, 200];
 
 /// The tapes of a program, by the hash of the inputs of their runs.
-pub type Tapes = Arc<Mutex<BTreeMap<u64, Arc<[Turn]>>>>;
+pub type Tapes = Arc<Mutex<VecMap<u64, Arc<[Turn]>>>>;
 
 /// The clock and the tape of one run.
 pub struct Pace {

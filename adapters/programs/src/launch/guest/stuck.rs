@@ -5,7 +5,7 @@
 
 use super::{DirtyPages, Guest};
 use sim_core::files::FileSystem;
-use std::collections::BTreeMap;
+use sim_core::sorted::VecMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use wasi_host::{Clocks, End, Input, Turn};
@@ -14,9 +14,9 @@ use wasi_host::{Clocks, End, Input, Turn};
 type Process = (u64, u64);
 
 /// The number and the result of the turn in which a process reached a limit.
-static ENDS: Mutex<BTreeMap<Process, (u64, Turn)>> = Mutex::new(BTreeMap::new());
+static ENDS: Mutex<VecMap<Process, (u64, Turn)>> = Mutex::new(VecMap::new());
 /// When the running turns started.
-static RUNNING: Mutex<BTreeMap<Process, Instant>> = Mutex::new(BTreeMap::new());
+static RUNNING: Mutex<VecMap<Process, Instant>> = Mutex::new(VecMap::new());
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)

@@ -4,8 +4,8 @@
 
 use super::{Machines, Slot, Tape};
 use native::Snapshot;
+use sim_core::sorted::{VecMap, VecSet};
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, LazyLock};
@@ -38,7 +38,7 @@ pub(super) struct Copied {
     purpose: Purpose,
     /// All that led to it.
     tape: Arc<Tape>,
-    machines: BTreeMap<Slot, Snapshot>,
+    machines: VecMap<Slot, Snapshot>,
     bytes: u64,
 }
 
@@ -47,7 +47,7 @@ impl Copied {
         self.tape.entries.len()
     }
 
-    pub fn restore(&self, alive: &BTreeSet<Slot>) -> Option<(Machines, Tape)> {
+    pub fn restore(&self, alive: &VecSet<Slot>) -> Option<(Machines, Tape)> {
         let machines = alive.iter().map(|slot| Some((*slot, self.machines.get(slot)?.restore()?)));
         Some((machines.collect::<Option<_>>()?, Tape::clone(&self.tape)))
     }
@@ -67,7 +67,7 @@ pub(super) fn add(purpose: Purpose, machines: &mut Machines, tape: &Tape) {
         return;
     }
     let snapshots = machines.iter_mut().map(|(slot, machine)| Some((*slot, machine.snapshot()?)));
-    let Some(machines) = snapshots.collect::<Option<BTreeMap<_, _>>>() else { return };
+    let Some(machines) = snapshots.collect::<Option<VecMap<_, _>>>() else { return };
     let bytes = tape.bytes as u64 + machines.values().map(Snapshot::bytes).sum::<u64>();
     USED.fetch_add(bytes, Ordering::Relaxed);
     COPIES.with_borrow_mut(|all| {

@@ -8,8 +8,8 @@ use crate::server::progress;
 use crate::workload::run;
 use native::{End, Job, Signal};
 use sim_core::outcome::{Rule, RuleKind};
+use sim_core::sorted::VecMap;
 use sim_core::{Span, SpanRange, Time};
-use std::collections::BTreeMap;
 
 /// The most actions that run on a node at once. Further ones wait.
 const MOST_ACTIONS: usize = 4;
@@ -20,7 +20,7 @@ pub struct Orders {
     pub kill_at: Option<Time>,
     frozen: Option<Job>,
     /// The actions that run, with their names.
-    pub actions: BTreeMap<Job, (String, Log)>,
+    pub actions: VecMap<Job, (String, Log)>,
 }
 
 fn property(action: &str) -> String {

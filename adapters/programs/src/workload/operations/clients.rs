@@ -7,7 +7,8 @@ use crate::workload::refusal::Exchange;
 use checkers::model::TimedViolation;
 use serde_json::Value;
 use sim_core::NodeId;
-use std::collections::{BTreeMap, BTreeSet};
+use sim_core::sorted::{VecMap, VecSet};
+use std::collections::BTreeMap;
 
 /// The property that the final reads end.
 pub const FINAL_READS: &str = "final-reads";
@@ -17,23 +18,23 @@ pub struct Clients {
     pub drawn: Drawn,
     pub jobs: Jobs,
     /// The clients that have crashed, and have not restarted.
-    pub down: BTreeSet<NodeId>,
+    pub down: VecSet<NodeId>,
     /// For each log, the highest offset that a `send` got.
     pub sent: BTreeMap<i64, i64>,
     /// The body of the request that each client waits for.
-    pub asked: BTreeMap<NodeId, Value>,
+    pub asked: VecMap<NodeId, Value>,
     /// The node for which a client has just given this request to its library. The step shows no effect for that.
     pub handed_over: Option<NodeId>,
     /// The current request of each client that has a library.
-    pub exchanges: BTreeMap<NodeId, Exchange>,
+    pub exchanges: VecMap<NodeId, Exchange>,
     /// The highest token that the system behind the lock has seen. It refuses writes with lower ones.
     pub fence: u64,
     /// For each client that has not finished, its node and what is left.
-    pub left: BTreeMap<NodeId, (NodeId, Left)>,
+    pub left: VecMap<NodeId, (NodeId, Left)>,
     /// For each kind of operation that clients can still draw, whether it has succeeded.
-    pub has_succeeded: BTreeMap<&'static str, bool>,
+    pub has_succeeded: VecMap<&'static str, bool>,
     /// For each client, a reply to its request that it ignores, because it has no `in_reply_to`.
-    pub unnumbered: BTreeMap<NodeId, Json>,
+    pub unnumbered: VecMap<NodeId, Json>,
     /// The first reply that had a wrong form.
     pub malformed: Option<TimedViolation>,
     /// The last error or wrong reply after all faults had healed.
