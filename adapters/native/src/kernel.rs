@@ -15,9 +15,10 @@
 //! | `status` `locks` | what `stat` shows of a file; locks on files |
 //! | `epoll` `segments` | instances of `epoll`; the shared memory of System V |
 //! | `snapshot` `edits` | copies of the machine; the record of what a turn does to the disk |
-//! | `log` | the log of system calls |
+//! | `log` `crash_points` | the log of system calls; the moments at which a crash is worth trying |
 
 pub mod clock;
+pub mod crash_points;
 pub mod descriptor;
 mod disk;
 mod edits;
@@ -51,8 +52,9 @@ pub use snapshot::Snapshot;
 
 use crate::abi::*;
 use crate::real::{Core, Memory, Shared};
-use crate::{Clocks, End, Host, Signal, ThreadReport, Turn};
+use crate::{Choice, Clocks, End, Host, Signal, ThreadReport, Turn};
 use clock::Clock;
+use crash_points::CrashPoints;
 use edits::Files;
 use locks::Lock;
 use log::Log;
@@ -70,7 +72,7 @@ use sim_core::sorted::{VecMap, VecSet};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
-use thread::{State, Thread, Wait};
+use thread::Thread;
 use timers::{Timer, TimerKey};
 
 /// The result of a call, or why it has none.
@@ -118,6 +120,8 @@ pub struct Kernel {
     pub files: Files,
     /// The bytes that the disk has taken since its room was counted.
     uncounted: u64,
+    /// The syncs that have ended since the last turn.
+    pub synced: Vec<u64>,
     mapped: VecMap<FileId, Mapped>,
     /// If the program lies below `/data` on the host: the entry of `/data` that contains it.
     own_folder: Option<String>,
@@ -125,6 +129,9 @@ pub struct Kernel {
     /// The texts of further pseudo-files, by name.
     pub provided: VecMap<&'static str, &'static str>,
     pub ends_turns_at_lines: bool,
+    pub crash_points: CrashPoints,
+    /// What it may do, and whether it has done it.
+    pub choices: VecMap<Choice, bool>,
     rules: Rules,
     /// The simulated inode of each file of the host.
     pub inodes: BTreeMap<(u64, u64), u64>,
@@ -167,11 +174,14 @@ impl Kernel {
             stdin: Pipe::new(usize::MAX, false),
             files: Files::default(),
             uncounted: 0,
+            synced: Vec::new(),
             mapped: VecMap::new(),
             own_folder: None,
             overlay: Overlay::default(),
             provided: VecMap::new(),
             ends_turns_at_lines: false,
+            crash_points: CrashPoints::default(),
+            choices: VecMap::new(),
             rules: Rules::default(),
             inodes: BTreeMap::new(),
             host_files: BTreeSet::new(),
@@ -189,25 +199,16 @@ impl Kernel {
         self.stdin.borrow_mut().push(bytes, stamp);
     }
 
-    pub fn synced(&mut self, sync: u64) {
-        for thread in self.threads.values_mut() {
-            if let State::Waits(Wait::Syncs(syncs, result)) = &mut thread.state {
-                syncs.retain(|number| *number != sync);
-                if syncs.is_empty() {
-                    thread.state = State::Returns(*result);
-                }
-            }
-        }
+    /// Whether it may do this. Ask only where that changes an answer, because reports then name the choice.
+    pub fn takes(&mut self, choice: Choice) -> bool {
+        let Some(is_taken) = self.choices.get_mut(&choice) else { return false };
+        self.turn.choices.extend((!std::mem::replace(is_taken, true)).then_some(choice));
+        true
     }
 
     pub fn turn(&mut self, clocks: Clocks, files: &mut FileSystem) -> Turn {
         self.files.swap(files);
-        for path in paths::WRITABLE {
-            // Most turns then have no edits.
-            if self.files.find(path).is_err() {
-                self.files.provide_directory(&path[1..]);
-            }
-        }
+        self.prepare_disk();
         let world = self.clock.follow(clocks);
         self.rules.start_turn();
         for (job, signal) in std::mem::take(&mut self.job_signals) {

@@ -16,6 +16,7 @@
 mod abi;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod calls;
+mod choice;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod kernel;
 #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "no_machine.rs")]
@@ -23,6 +24,8 @@ mod machine;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod real;
 
+#[doc(hidden)]
+pub use choice::Choice;
 pub use sim_core::foreign::guest::{Clocks, End};
 
 use sim_core::NodeId;
@@ -119,8 +122,14 @@ pub struct Turn {
     pub packets: Vec<(NodeId, Packet)>,
     /// Whether it has opened a port for other machines.
     pub has_listened: bool,
-    /// Whether a call has failed because a fault has filled the disk.
+    /// Whether a call has failed because of a fault of the disk.
     pub found_disk_full: bool,
+    /// The [crash point](Machine::end_turns_at_crash_points) at which it ended, such as "after sync log-*".
+    #[doc(hidden)]
+    pub crash_point: Option<String>,
+    /// The choices that have changed an answer for the first time.
+    #[doc(hidden)]
+    pub choices: Vec<Choice>,
     /// When it needs the next turn even without input, on its monotonic clock.
     pub wake: Option<u64>,
     /// Why it gets no further turn.

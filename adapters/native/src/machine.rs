@@ -2,7 +2,7 @@
 
 use crate::kernel::Kernel;
 use crate::kernel::network::host_name;
-use crate::{Clocks, Command, Host, Job, Signal, ThreadReport, Turn};
+use crate::{Choice, Clocks, Command, Host, Job, Signal, ThreadReport, Turn};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -107,6 +107,18 @@ impl Machine {
         self.0.ends_turns_at_lines = is_on;
     }
 
+    /// From now on, a turn ends before and after each call that changes a file or uses a connection.
+    #[doc(hidden)]
+    pub fn end_turns_at_crash_points(&mut self) {
+        self.0.crash_points.is_on = true;
+    }
+
+    /// From now on, it may do these things.
+    #[doc(hidden)]
+    pub fn choose(&mut self, choices: &[Choice]) {
+        self.0.choices = choices.iter().map(|choice| (*choice, false)).collect();
+    }
+
     /// Gives it a packet for its next turn.
     pub fn receive(&mut self, from: NodeId, packet: Packet) {
         self.0.network.arrived.push((from, packet));
@@ -125,7 +137,7 @@ impl Machine {
 
     /// Reports the end of a [sync](FileSystem::sync).
     pub fn synced(&mut self, sync: u64) {
-        self.0.synced(sync);
+        self.0.synced.push(sync);
     }
 
     /// Runs the machine until all threads wait, or until its own clock is a little ahead of `clocks`.

@@ -2,7 +2,7 @@
 
 #![allow(missing_docs)] // see `machine.rs`
 
-use crate::{Clocks, Command, Host, Job, Signal, ThreadReport, Turn};
+use crate::{Choice, Clocks, Command, Host, Job, Signal, ThreadReport, Turn};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -67,6 +67,14 @@ impl Machine {
     pub fn provide(&mut self, _: &'static str, _: &'static str) {}
     #[doc(hidden)]
     pub fn end_turns_at_lines(&mut self, _: bool) {}
+
+    /// From now on, a turn ends before and after each call that changes a file or uses a connection.
+    #[doc(hidden)]
+    pub fn end_turns_at_crash_points(&mut self) {}
+
+    /// From now on, it may do these things.
+    #[doc(hidden)]
+    pub fn choose(&mut self, _: &[Choice]) {}
     #[doc(hidden)]
     pub fn prefer_hosts(&mut self, _: &[NodeId]) {}
     pub fn receive(&mut self, _: NodeId, _: Packet) {}

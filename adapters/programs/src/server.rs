@@ -13,6 +13,7 @@
 //! | `rules` | the rules that programs state |
 //! | `progress` | how far the cluster has started, and what a run reports if it cannot |
 
+mod choices;
 mod client;
 mod computer;
 mod cost;

@@ -1,7 +1,7 @@
 //! Changes of the simulated disk: its room, the times of its files, and their mapped copies.
 
-use super::paths::Found;
-use super::thread::Wait;
+use super::paths::{Found, WRITABLE};
+use super::thread::{State, Wait};
 use super::{Kernel, Result};
 use crate::abi::*;
 use crate::real::{bytes_of, text_of};
@@ -33,6 +33,28 @@ pub(super) fn errno(error: ErrorKind) -> Error {
 }
 
 impl Kernel {
+    /// At the start of a turn.
+    pub(super) fn prepare_disk(&mut self) {
+        for path in WRITABLE {
+            // Most turns then have no edits.
+            if self.files.find(path).is_err() {
+                self.files.provide_directory(&path[1..]);
+            }
+        }
+        std::mem::take(&mut self.synced).into_iter().for_each(|sync| self.end_sync(sync));
+    }
+
+    fn end_sync(&mut self, sync: u64) {
+        for thread in self.threads.values_mut() {
+            if let State::Waits(Wait::Syncs(syncs, result)) = &mut thread.state {
+                syncs.retain(|number| *number != sync);
+                if syncs.is_empty() {
+                    thread.state = State::Returns(*result);
+                }
+            }
+        }
+    }
+
     /// The number of an error of the disk.
     pub fn disk_error(&mut self, error: ErrorKind) -> Error {
         match error {

@@ -103,7 +103,10 @@ impl Kernel {
     pub(super) fn schedule(&mut self, world: u64) -> Option<u64> {
         while self.turn.end.is_none() {
             let next = self.fire_timers().min(self.serve_network()).min(self.wake_threads());
-            if self.ends_turns_at_lines && self.turn.logs.values().any(|log| log.ends_with(b"\n")) {
+            if self.turn.crash_point.is_some()
+                || self.ends_turns_at_lines
+                    && self.turn.logs.values().any(|log| log.ends_with(b"\n"))
+            {
                 return Some(self.clock.now);
             }
             let Scheduler { rng, runnable, switch, work, .. } = &mut self.scheduler;

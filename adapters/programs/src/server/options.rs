@@ -40,6 +40,8 @@ pub struct Options {
     /// Whether any sync stores all earlier changes of names, like the journal of ext4. Otherwise a new name is safe
     /// only after a sync of its directory. Default: `true`.
     pub journal: Option<bool>,
+    /// The [choices of Linux](machine.md#choices) that no seed makes, such as `["thread-switches"]`, or `["all"]`.
+    pub never: Vec<String>,
     /// The number of processors that a node sees, from 1 to 32. With 1, runs are faster and have fewer races.
     /// Default: the seed chooses 2 or 4.
     pub processors: Option<u32>,
@@ -195,6 +197,7 @@ impl Options {
         if self.seeds_per_start == Some(0) {
             return Err("`seeds-per-start` must be at least 1".into());
         }
+        super::choices::check(self)?;
         super::groups::check(self)?;
         let bin = Some(self.bin.clone().unwrap_or_default());
         Roles::new(&Options { bin, ..self.clone() }, crate::workload::MOST_NODES, 1).map(drop)

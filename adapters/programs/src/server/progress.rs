@@ -2,6 +2,7 @@
 
 mod verdict;
 
+use super::choices::Choices;
 use super::groups;
 use super::installed::{self, Installed};
 use super::operator::Operator;
@@ -45,6 +46,7 @@ pub struct Progress {
     pub(super) is_attempt: bool,
     /// The real time that programs have taken since the last copy.
     pub(super) uncopied: Duration,
+    pub(super) choices: Choices,
     pub(super) rules: Rules,
     pub(super) operator: Operator,
     is_application: bool,
@@ -177,6 +179,7 @@ impl Progress {
             services.label_nodes(job.settings.nodes);
             Ok(Progress {
                 start: SharedStart::new(job, options, &roles),
+                choices: Choices::new(job.seed, options, &[]),
                 is_attempt: !job.digest,
                 groups: services.groups.iter().map(|(_, nodes)| nodes.clone()).collect(),
                 hosts: groups::hosts(&services, job.settings.nodes),

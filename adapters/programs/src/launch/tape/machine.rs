@@ -81,6 +81,10 @@ impl Taped {
         self.tell(("prefer", nodes), |it| it.prefer_hosts(nodes));
     }
 
+    pub fn end_turns_at_crash_points(&self) {
+        self.tell("crash points", Machine::end_turns_at_crash_points);
+    }
+
     pub fn reseed(&self, seed: u64) {
         self.tell(("reseed", seed), |it| it.reseed(seed));
     }
