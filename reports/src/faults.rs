@@ -95,6 +95,7 @@ pub(crate) fn ends(kind: &str, hit: &[NodeId], text: &str) -> String {
         FaultKind::SlowNode => format!("{who} run{s} at normal speed again"),
         FaultKind::SlowDisk => format!("{who} {has} a disk with normal speed again"),
         FaultKind::FullDisk => format!("{who} {has} free disk space again"),
+        FaultKind::IoError => format!("the syncs of {who} succeed again"),
         FaultKind::ClockDrift => format!("{who} {has} a clock with normal speed again"),
         kind if kind.makes_liars() => format!("{who} follow{s} the protocol again"),
         _ => text,

@@ -66,7 +66,11 @@ pub fn tale(
         out.push_str(&order(breach, trace, layout));
     }
     if trace.is_of_servers {
-        return out + &timeline::text(breach, trace, layout);
+        out += &timeline::text(breach, trace, layout);
+        for (_, sentence) in trace.details.needs.iter().filter(|it| it.0 == breach.property) {
+            let _ = writeln!(out, "\n{}", wrap(sentence, layout.width).join("\n"));
+        }
+        return out;
     }
     let (shown, steps) = (relevant.rows.len() as u64, trace.steps[end].number);
     let heading = layout.colour.paint(NAME, "How it happened:");

@@ -220,6 +220,24 @@ pub enum Fault {
         /// The name of the action.
         run: String,
     },
+    /// The syncs of files fail. Their pages then count as clean, but are not on the disk.
+    #[non_exhaustive]
+    IoError {
+        /// The nodes.
+        nodes: Targets,
+        /// A pattern for the files, such as `*.wal`.
+        files: Option<String>,
+    },
+    /// The stored bytes of one file change. It counts as bit rot.
+    #[non_exhaustive]
+    Damage {
+        /// The nodes.
+        nodes: Targets,
+        /// A pattern for the files, such as `*.wal`.
+        files: Option<String>,
+        /// `flip` for a bit, which is the default, `zero` for a sector, or `truncate`.
+        how: Option<String>,
+    },
 }
 
 /// What a Byzantine node does to its messages. Each behaviour is a kind of fault of its own, so that promises, random
@@ -403,6 +421,7 @@ impl Fault {
                 | ArgumentValue::Drift(_)
                 | ArgumentValue::Version(_)
                 | ArgumentValue::Action(_)
+                | ArgumentValue::Text(..)
                 | ArgumentValue::Lie(_) => {}
             }
         }

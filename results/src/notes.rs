@@ -7,19 +7,50 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The most notes, and the most nodes that one of them names.
 const MOST_NOTES: usize = 10;
 const MOST_NODES: usize = 3;
+/// These two entries list crash points in the place of nodes. They come before all sentences.
+const REACHED: &str = " reached crash points";
+const TRIED: &str = " tried crash points";
 
 /// Each text with the nodes that it is about. The result does not depend on the order in which they are added.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Notes(BTreeMap<String, BTreeSet<String>>);
 
+fn is_of_points(text: &str) -> bool {
+    text == REACHED || text == TRIED
+}
+
 impl Notes {
     /// Adds a sentence without its full stop. With nodes, it continues a sentence that starts with their names.
     pub fn add(&mut self, text: &str, nodes: impl IntoIterator<Item = String>) {
         self.0.entry(text.to_owned()).or_default().extend(nodes);
-        if self.0.len() > MOST_NOTES {
+        if self.0.len() > MOST_NOTES + self.0.keys().filter(|it| is_of_points(it)).count() {
             self.0.pop_last();
         }
+    }
+
+    /// Counts a moment that a program has reached, and whether a crash has hit it there.
+    #[doc(hidden)]
+    pub fn add_crash_point(&mut self, name: &str, is_tried: bool) {
+        self.add(REACHED, Some(name.to_owned()));
+        self.add(TRIED, is_tried.then(|| name.to_owned()));
+    }
+
+    fn crash_points(&self) -> Option<String> {
+        let (reached, tried) = (self.0.get(REACHED)?, self.0.get(TRIED)?);
+        let left = reached.iter().filter(|it| !tried.contains(*it));
+        let left = Vec::from_iter(left.take(MOST_NODES).map(|name| format!("`{name}`")));
+        let (reached, tried) = (reached.len(), tried.len());
+        let such = if reached > tried + MOST_NODES { "points such as " } else { "" };
+        Some(match left.is_empty() {
+            true => format!(
+                "crashes were tried at all {reached} crash points that the programs reached"
+            ),
+            false => format!(
+                "crashes were tried at {tried} of {reached} crash points, but not at {such}{}",
+                join(&left)
+            ),
+        })
     }
 
     /// Adds those of other runs.
@@ -44,6 +75,11 @@ impl Notes {
             }
             format!("{} {text}", join(&names)).trim_start().to_owned()
         };
-        self.0.iter().map(sentence).collect()
+        self.0
+            .iter()
+            .filter(|(text, _)| !is_of_points(text))
+            .map(sentence)
+            .chain(self.crash_points())
+            .collect()
     }
 }

@@ -177,6 +177,10 @@ pub struct Outcome {
     /// The same faults, with their kinds and the reasons.
     #[serde(default)]
     pub no_effect: Vec<NoEffect>,
+    /// The faults whose crash points the seed has chosen, each with the time, the node and the name of its point.
+    #[serde(skip)]
+    #[doc(hidden)]
+    pub crash_points: Vec<(FaultId, Time, crate::NodeId, String)>,
     /// Measures with one number, by name.
     pub counts: BTreeMap<String, u64>,
     /// Those of them that depend on the length of a run, with their values at the end of `duration`.

@@ -16,7 +16,10 @@ use sim_core::{Span, SpanRange};
 pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     let mut scenario = case.scenario.clone().into_owned();
     let protocol = runner.entry().name().to_owned();
-    let (options, load) = (case.options.clone(), case.load.clone());
+    let (mut options, load) = (case.options.clone(), case.load.clone());
+    if runner.scenario.nemesis.as_ref().is_some_and(|it| it.swarm) {
+        options = (runner.entry().adapter().under_swarm)(&options);
+    }
     scenario.subjects = vec![Subject { protocol, options, load }];
     scenario.clients.load = runner.load().map(str::to_owned);
     (scenario.variant, scenario.variants) = (None, Vec::new());
@@ -27,6 +30,7 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     scenario.messages = case.plan.messages.clone();
     (scenario.nemesis, scenario.keys.partitions) = (None, None);
     scenario.keys.spared.clear();
+    scenario.keys.crash_points = None;
     scenario.swarm = Swarm::default();
     let holds = std::mem::take(&mut scenario.expect.holds);
     scenario.expect = Expect { holds, ..Expect::default() };
@@ -39,10 +43,12 @@ pub fn explicit(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
 pub fn as_it_ran(runner: &Runner<'_>, case: &Case<'_>) -> Scenario {
     let mut case = case.clone();
     if runner.entry().adapter().starts_slowly && case.scenario.nemesis.is_some() {
-        let idle = runner.run_case(&case, Default::default()).outcome.no_effect;
+        let outcome = runner.run_case(&case, Default::default()).outcome;
+        let idle = &outcome.no_effect;
         case.plan.strikes.retain(|fault| {
             !idle.iter().any(|one| one.id == fault.id && one.why == sim_core::foreign::TOO_EARLY)
         });
+        crate::nemesis::crash_points::name(&mut case.plan.strikes, &outcome);
     }
     explicit(runner, &case)
 }

@@ -51,6 +51,12 @@ pub fn draw(
             }
         }
         let mut random = strikes.split_off(written);
+        nemesis::crash_points::add(
+            &mut random,
+            (settings, scenario.keys.crash_points),
+            &cluster,
+            (seed, first),
+        );
         nemesis::spare::apply(&mut random, &scenario.keys.spared, &cluster, seed);
         strikes.append(&mut random);
     }

@@ -10,6 +10,7 @@ use crate::fault::DiskLoss;
 use crate::files::FileSystem;
 use crate::random::Rng;
 use crate::sorted::VecMap;
+use crate::time::Time;
 
 #[derive(Clone, Debug)]
 enum Write<R> {
@@ -47,6 +48,8 @@ pub(crate) struct System {
     pub files: Option<Box<FileSystem>>,
     /// Whether the operating system survived the last crash.
     pub is_up: bool,
+    /// The faults that let syncs fail: the number of each, and its pattern for files.
+    pub io_errors: Vec<(u64, Option<String>)>,
 }
 
 impl System {
@@ -55,12 +58,23 @@ impl System {
         self.files.iter_mut().for_each(|files| files.crash(loss, rng));
     }
 
-    fn rot(&mut self, rng: &mut Rng) {
-        self.files.iter_mut().for_each(|files| files.rot(rng));
+    pub fn advance(&mut self, now: Time) {
+        self.files.iter_mut().for_each(|files| files.advance(now));
     }
 
-    pub fn has_data(&self) -> bool {
-        self.files.as_ref().is_some_and(|files| !files.stored().is_empty())
+    pub fn damage(&mut self, pattern: Option<&str>, how: Option<&str>, rng: &mut Rng) {
+        self.files.iter_mut().for_each(|files| files.damage(pattern, how, rng));
+    }
+
+    pub fn has_data(&self, pattern: Option<&str>) -> bool {
+        self.files.as_ref().is_some_and(|files| !files.stored(pattern).is_empty())
+    }
+
+    /// Returns false if the sync was not running.
+    pub fn end_sync(&mut self, sync: u64, lies: bool) -> bool {
+        let Some(files) = &mut self.files else { return false };
+        self.io_errors.iter().for_each(|(_, pattern)| files.fail_sync(sync, pattern.as_deref()));
+        files.end_sync(sync, lies)
     }
 }
 
@@ -192,7 +206,7 @@ impl<R: Clone> Disk<R> {
 
     /// Makes a random synced record unreadable. Returns false if there is none.
     pub fn rot(&mut self, rng: &mut Rng) -> bool {
-        self.system.rot(rng);
+        self.system.damage(None, None, rng);
         let mut files = Vec::new();
         for (name, file) in &self.files {
             if !file.records.is_empty() {

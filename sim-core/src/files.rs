@@ -1,15 +1,15 @@
 //! The file system of a machine, for [foreign code](crate::foreign).
 //!
-//! **The fault model** is the weakest one that POSIX allows (Pillai and others, "All File Systems Are Not Created
-//! Equal", OSDI 2014):
+//! **The fault model** is by default the weakest one that POSIX allows (Pillai and others, "All File Systems Are Not
+//! Created Equal", OSDI 2014). [`DiskRules`] has the others.
 //!
 //! - The content of a file is safe when a sync *of this file* has ended that started after the write.
 //! - A name is safe when a sync *of its directory* has ended. This includes new files, new directories, renames and
-//!   removals. A rename is atomic. With [a journal](FileSystem::use_journal), any sync is enough.
+//!   removals. A rename is atomic.
 //! - A power loss undoes everything else. A torn crash keeps a random part of it.
 //! - A killed process loses nothing, but its writes do not become safe either.
-//! - On a full disk, whatever needs new space fails. A lying sync stores nothing. Bit rot flips one stored bit, which
-//!   shows after the next power loss.
+//! - On a full disk, whatever needs new space fails. A lying sync stores nothing. After a failed sync, the pages count
+//!   as clean, so the next sync does not store them. Damage to stored bytes shows after the next restart.
 //!
 //! There are no owners, and permissions have no effect. Relative paths start at the root.
 
@@ -17,18 +17,25 @@ mod bytes;
 mod change;
 mod content;
 mod crash;
+mod damage;
+mod journal;
 #[doc(hidden)]
 pub mod path;
+mod space;
+mod sync;
+mod write_back;
 
 pub use change::Change;
 
 use crate::drive::replay::Fold;
 use crate::sorted::{VecMap, VecSet};
-use content::Content;
+use crate::time::Time;
+use content::{Content, Edit};
+use journal::{InodeChange, Name, Relink};
 use std::hash::Hasher;
 use std::io::ErrorKind;
-use std::ops::Range;
 use std::sync::Arc;
+use sync::Running;
 
 /// The maximum size of a file in bytes. The simulation keeps each file in memory twice, apart from its holes.
 pub const LARGEST_FILE: u64 = 256 << 20;
@@ -47,6 +54,28 @@ impl FileId {
 
 const ROOT: FileId = FileId(0);
 
+/// What a file system guarantees.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[non_exhaustive]
+pub enum DiskRules {
+    /// Only what POSIX demands: nothing is safe without its own sync, and unsynced changes have no order.
+    #[default]
+    Posix,
+    /// The same, but names are stored in order, and any sync stores all earlier changes of names.
+    #[doc(hidden)]
+    Journal,
+    /// ext4 with its defaults. Names and lengths are stored in order, within 5 s, or by a sync of a changed file.
+    /// Contents are stored within 35 s, and before a rename that replaces a file.
+    Ext4,
+}
+
+/// The place of a change in the order of all changes, and its time.
+#[derive(Clone, Copy, Debug)]
+struct Stamp {
+    number: u64,
+    at: Time,
+}
+
 /// What an adapter stores about a file or a directory. It needs no sync.
 #[derive(Clone, Copy, Debug, Default)]
 #[doc(hidden)]
@@ -60,6 +89,10 @@ pub struct Attributes {
     pub accessed: u64,
     /// Whether it has ever had several names.
     pub was_linked: bool,
+    /// Whether it lies in a directory like `/dev/shm`, which a power loss empties, or is one.
+    pub is_in_memory: bool,
+    /// For the root: what determines the order in which directories list their names.
+    pub hash_key: Option<u64>,
 }
 
 /// The result of an operation, with the error that Linux would give.
@@ -73,41 +106,32 @@ pub struct FileSystem {
     /// The latest path of each file and directory, for people.
     paths: VecMap<FileId, Arc<str>>,
     attributes: VecMap<FileId, Attributes>,
-    /// Whether each sync stores all earlier changes of names.
-    has_journal: bool,
+    rules: DiskRules,
     /// The changes of names that are not safe yet, in order.
     journal: Vec<Relink>,
-    /// The syncs that are running, by their numbers. Each has its range, unless it covers the whole file.
-    syncs: VecMap<u64, (FileId, Option<Range<usize>>)>,
+    /// On ext4: the other changes that the journal keeps in order.
+    inodes: Vec<(Stamp, FileId, InodeChange)>,
+    /// The journal has stored the changes with lower numbers.
+    committed: u64,
+    /// The syncs that are running, by their numbers, and those that have failed.
+    syncs: VecMap<u64, Running>,
+    failed: VecSet<u64>,
+    now: Time,
+    /// The memory that changes have taken since it was last counted.
+    uncounted: usize,
     /// Numbers files, writes and syncs. A sync covers the writes with lower numbers.
     clock: u64,
     /// What observers have not seen yet.
     pub(crate) changes: Vec<Change>,
-    pub(crate) is_full: bool,
+    is_full: bool,
+    /// Whether a write has used up the last bytes of a full disk.
+    is_used_up: bool,
 }
 
 #[derive(Clone, Debug, Default)]
 struct Directory {
     visible: VecMap<String, FileId>,
     durable: VecMap<String, FileId>,
-}
-
-/// A name in a directory.
-type Name = (FileId, String);
-
-/// An atomic change of names.
-#[derive(Clone, Debug)]
-struct Relink {
-    number: u64,
-    removes: Option<Name>,
-    adds: Option<(Name, FileId)>,
-    change: Change,
-}
-
-impl Relink {
-    fn directories(&self) -> impl Iterator<Item = FileId> {
-        self.removes.iter().chain(self.adds.iter().map(|(name, _)| name)).map(|name| name.0)
-    }
 }
 
 impl Default for FileSystem {
@@ -117,7 +141,13 @@ impl Default for FileSystem {
             directories: VecMap::from([(ROOT, Directory::default())]),
             paths: VecMap::from([(ROOT, ".".into())]),
             attributes: VecMap::new(),
-            has_journal: false,
+            rules: DiskRules::Posix,
+            inodes: Vec::new(),
+            committed: 0,
+            failed: VecSet::new(),
+            now: Time::ZERO,
+            uncounted: 0,
+            is_used_up: false,
             journal: Vec::new(),
             syncs: VecMap::new(),
             clock: 0,
@@ -176,7 +206,7 @@ impl FileSystem {
     /// Creates an empty file under a new name.
     pub fn create(&mut self, path: &str) -> Result<FileId> {
         let id = self.add(path)?;
-        self.files.insert(id, Content::default());
+        self.files.insert(id, Content::new(self.clock));
         Ok(id)
     }
 
@@ -189,26 +219,44 @@ impl FileSystem {
 
     /// Writes all bytes at an offset. A gap before it is filled with zeros.
     pub fn write(&mut self, id: FileId, offset: u64, bytes: &[u8]) -> Result<()> {
-        if bytes.is_empty() {
-            return Ok(());
+        if !bytes.is_empty() && self.room(id, offset, bytes.len())? < bytes.len() {
+            return Err(ErrorKind::StorageFull);
         }
-        let (number, length) = (self.tick(), bytes.len() as u64);
-        self.with_room(id, offset.saturating_add(length))?.write(number, offset as usize, bytes);
-        let mut hash = Fold::default();
-        hash.write_long(bytes);
-        let path = self.path(id);
-        self.changes.push(Change::Write { path, offset, length, hash: hash.finish() });
+        self.write_anyway(id, offset, bytes);
         Ok(())
+    }
+
+    /// The same without a look at the space, for bytes that a process has already put into a mapped file.
+    #[doc(hidden)]
+    pub fn write_anyway(&mut self, id: FileId, offset: u64, bytes: &[u8]) {
+        if !bytes.is_empty() {
+            self.edit(id, Edit::Write(offset as usize, bytes.to_vec()));
+            let mut hash = Fold::default();
+            hash.write_long(bytes);
+            let (path, length) = (self.path(id), bytes.len() as u64);
+            self.changes.push(Change::Write { path, offset, length, hash: hash.finish() });
+        }
     }
 
     /// Cuts a file, or extends it with zeros.
     pub fn resize(&mut self, id: FileId, length: u64) -> Result<()> {
         if self.read(id)?.len() as u64 != length {
-            let number = self.tick();
-            self.with_room(id, length)?.resize(number, length as usize);
+            self.check_length(id, length)?;
+            self.edit(id, Edit::Resize(length as usize));
             self.changes.push(Change::Resize { path: self.path(id), length });
         }
         Ok(())
+    }
+
+    fn edit(&mut self, id: FileId, edit: Edit) {
+        let (stamp, memory) = (self.stamp(), edit.memory());
+        if !matches!(edit, Edit::Write(..)) {
+            self.log_inode(id, InodeChange::Length);
+        }
+        if let Some(file) = self.files.get_mut(&id) {
+            file.edit(stamp, edit);
+        }
+        self.count_memory(memory);
     }
 
     /// Removes the name of a file or of an empty directory.
@@ -237,6 +285,9 @@ impl FileSystem {
         self.paths.insert(id, normal(to));
         let change = Change::Rename { from: normal(from), to: normal(to) };
         self.relink(Some(old), Some((new, id)), change);
+        if self.is_directory(id) {
+            self.name_all();
+        }
         Ok(())
     }
 
@@ -254,6 +305,9 @@ impl FileSystem {
     /// The number of names that a file has.
     #[doc(hidden)]
     pub fn links(&self, id: FileId) -> usize {
+        if let Some(file) = self.files.get(&id) {
+            return file.links as usize;
+        }
         let names = self.directories.values().flat_map(|it| it.visible.values());
         names.filter(|named| **named == id).count()
     }
@@ -269,29 +323,21 @@ impl FileSystem {
         file.handles = file.handles.saturating_sub(1);
         if file.is_removed {
             self.forget_unless_named(id);
+        } else if std::mem::take(&mut file.was_emptied) {
+            self.log_inode(id, InodeChange::Flush);
         }
     }
 
-    /// Starts a sync of one file or directory, and returns its number. Nothing waits for it. When it has ended, the
-    /// world calls [`on_synced`](crate::foreign::Foreign::on_synced).
-    pub fn sync(&mut self, id: FileId) -> u64 {
-        self.sync_part(id, None)
-    }
-
-    /// The same. With a range, it stores only these bytes and the length, as `msync` does.
+    /// Sets what it guarantees. Call it before the first change.
     #[doc(hidden)]
-    pub fn sync_part(&mut self, id: FileId, range: Option<Range<usize>>) -> u64 {
-        let number = self.tick();
-        self.syncs.insert(number, (id, range));
-        self.changes.push(Change::Sync { path: self.path(id), number });
-        number
+    pub fn follow(&mut self, rules: DiskRules) {
+        self.rules = rules;
     }
 
-    /// From now on, a sync of any file or directory also stores all earlier changes of names, as the journal of ext4
-    /// does.
+    /// Follows [`DiskRules::Journal`].
     #[doc(hidden)]
     pub fn use_journal(&mut self) {
-        self.has_journal = true;
+        self.follow(DiskRules::Journal);
     }
 
     /// Makes sure that the root has this directory, as if it had been there from the start.
@@ -307,26 +353,11 @@ impl FileSystem {
         }
     }
 
-    /// Stores the content of a file at once.
-    #[doc(hidden)]
-    pub fn store(&mut self, id: FileId) {
-        self.files.get_mut(&id).into_iter().for_each(|file| file.store_until(u64::MAX));
-    }
-
-    /// Stores all contents and names at once, as if they had been written long ago.
-    #[doc(hidden)]
-    pub fn store_all(&mut self) {
-        self.files.values_mut().for_each(|file| file.store_until(u64::MAX));
-        let had_journal = std::mem::replace(&mut self.has_journal, true);
-        self.store_names(ROOT, u64::MAX);
-        self.has_journal = had_journal;
-    }
-
     /// Replaces the disk by an empty one.
     #[doc(hidden)]
     pub fn wipe(&mut self) {
         // The numbers of syncs stay unique: the queue may still have the end of an old one.
-        *self = FileSystem { clock: self.clock, ..FileSystem::default() };
+        *self = FileSystem { clock: self.clock, now: self.now, ..FileSystem::default() };
     }
 
     #[doc(hidden)]
@@ -339,71 +370,8 @@ impl FileSystem {
         self.attributes.entry(id).or_default()
     }
 
-    /// The number of files and directories, and their bytes without holes.
-    #[doc(hidden)]
-    pub fn usage(&self) -> (usize, u64) {
-        (self.files.len() + self.directories.len(), self.files.values().map(Content::used).sum())
-    }
-
-    /// Ends all running syncs, and returns their numbers. This is for tests of adapters without a world.
-    #[doc(hidden)]
-    pub fn finish_syncs(&mut self) -> Vec<u64> {
-        self.running().into_iter().filter(|number| self.end_sync(*number, false)).collect()
-    }
-
-    /// The numbers of the syncs that are running.
-    pub(crate) fn running(&self) -> Vec<u64> {
-        self.syncs.keys().copied().collect()
-    }
-
-    /// Ends a sync. Returns false if it was not running.
-    pub(crate) fn end_sync(&mut self, number: u64, lies: bool) -> bool {
-        let Some((id, range)) = self.syncs.remove(&number) else { return false };
-        if !lies {
-            match (self.files.get_mut(&id), range) {
-                (Some(file), Some(range)) => file.store_range(number, range),
-                (Some(file), None) => file.store_until(number),
-                (None, _) => {}
-            }
-            if self.has_journal || self.is_directory(id) {
-                self.store_names(id, number);
-            }
-        }
-        true
-    }
-
-    /// Stores the names of a directory. A rename also needs the earlier changes of its other directory.
-    fn store_names(&mut self, directory: FileId, until: u64) {
-        let (mut needed, mut stored) = (VecSet::new(), Vec::new());
-        needed.insert(directory);
-        for place in (0..self.journal.len()).rev() {
-            let relink = &self.journal[place];
-            let is_needed = self.has_journal || relink.directories().any(|id| needed.contains(&id));
-            if relink.number < until && is_needed {
-                needed.extend(relink.directories());
-                stored.push(self.journal.remove(place));
-            }
-        }
-        let mut displaced = Vec::new();
-        for relink in stored.iter().rev() {
-            displaced.extend(self.apply(relink, |it| &mut it.durable));
-        }
-        displaced.into_iter().for_each(|id| self.forget_unless_named(id));
-    }
-
-    /// Frees the memory of a file that no process and no crash can bring back.
-    fn forget_unless_named(&mut self, id: FileId) {
-        let mut names = self.directories.values().flat_map(|it| it.durable.values());
-        let mut new_names = self.journal.iter().filter_map(|relink| relink.adds.as_ref());
-        if names.any(|named| *named == id) || new_names.any(|(_, named)| *named == id) {
-            return;
-        }
-        match self.files.get_mut(&id) {
-            Some(file) if file.handles > 0 => file.is_removed = true,
-            _ => {
-                drop((self.files.remove(&id), self.paths.remove(&id), self.attributes.remove(&id)))
-            }
-        }
+    fn stamp(&mut self) -> Stamp {
+        Stamp { number: self.tick(), at: self.now }
     }
 
     fn tick(&mut self) -> u64 {
@@ -440,44 +408,14 @@ impl FileSystem {
             return Err(ErrorKind::AlreadyExists);
         }
         let (name, id) = (self.name(path)?, FileId(self.tick()));
-        if self.is_full {
+        if self.attributes(name.0).is_in_memory {
+            self.attributes_mut(id).is_in_memory = true;
+        } else if self.is_full {
             return Err(ErrorKind::StorageFull);
         }
         self.paths.insert(id, normal(path));
         self.relink(None, Some((name, id)), Change::Create { path: normal(path) });
         Ok(id)
-    }
-
-    /// A file, if it may have at least this length.
-    fn with_room(&mut self, id: FileId, length: u64) -> Result<&mut Content> {
-        let file = self.files.get_mut(&id).ok_or(ErrorKind::IsADirectory)?;
-        match length {
-            _ if length > LARGEST_FILE => Err(ErrorKind::FileTooLarge),
-            _ if self.is_full && length > file.visible().len() as u64 => {
-                Err(ErrorKind::StorageFull)
-            }
-            _ => Ok(file),
-        }
-    }
-
-    fn relink(&mut self, removes: Option<Name>, adds: Option<(Name, FileId)>, change: Change) {
-        let relink = Relink { number: self.tick(), removes, adds, change: change.clone() };
-        self.apply(&relink, |it| &mut it.visible);
-        self.journal.push(relink);
-        self.changes.push(change);
-    }
-
-    /// Returns the file that has lost its name by this, if any.
-    fn apply(
-        &mut self,
-        relink: &Relink,
-        view: fn(&mut Directory) -> &mut VecMap<String, FileId>,
-    ) -> Option<FileId> {
-        let removed = relink.removes.as_ref().and_then(|(directory, name)| {
-            view(self.directories.entry(*directory).or_default()).remove(name)
-        });
-        let Some(((directory, name), id)) = &relink.adds else { return removed };
-        view(self.directories.entry(*directory).or_default()).insert(name.clone(), *id)
     }
 }
 

@@ -60,6 +60,12 @@ pub trait Foreign: Process {
         false
     }
 
+    /// Whether the last step has ended at a crash point for the fault with this index in the plan.
+    #[doc(hidden)]
+    fn is_at_crash_point(_fault: u32) -> bool {
+        false
+    }
+
     /// The last node, if it only runs tests. A fault hits it only by its name.
     #[doc(hidden)]
     fn tester() -> Option<NodeId> {
@@ -122,6 +128,7 @@ pub struct Hooks<P: Process> {
     pub(crate) is_too_early: fn(&crate::fault::PlannedFault) -> bool,
     pub(crate) on_fault: fn(&crate::FaultStep<'_>) -> Option<P::Timer>,
     pub(crate) is_awaited: fn(u32, &str) -> bool,
+    pub(crate) is_at_crash_point: fn(u32) -> bool,
     pub(crate) tester: fn() -> Option<NodeId>,
     pub(crate) take_seed: fn() -> Option<u64>,
     pub(crate) libraries_crash: bool,
@@ -144,6 +151,7 @@ impl<P: Foreign> Hooks<P> {
         is_too_early: P::is_too_early,
         on_fault: P::on_fault,
         is_awaited: P::is_awaited,
+        is_at_crash_point: P::is_at_crash_point,
         tester: P::tester,
         take_seed: P::take_seed,
         libraries_crash: P::LIBRARIES_CRASH,
@@ -286,3 +294,7 @@ impl<T> Serialize for Shared<T> {
 /// Why a fault has no effect that [`Foreign::is_too_early`] leaves out.
 #[doc(hidden)]
 pub const TOO_EARLY: &str = "the cluster had not served yet";
+
+/// The event of [`Foreign::is_at_crash_point`]. A part of the name of a point can follow it.
+#[doc(hidden)]
+pub const CRASH_POINT: &str = "crash-point";

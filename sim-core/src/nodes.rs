@@ -8,7 +8,7 @@ mod intent;
 use crate::added::Added;
 use crate::clock::Clock;
 use crate::context::Effect;
-use crate::disk::Disk;
+use crate::disk::{Disk, System};
 use crate::fault::Role;
 use crate::files::FileSystem;
 use crate::observe::Machine;
@@ -245,6 +245,7 @@ pub(crate) trait Roster {
     fn role(&self, machine: Machine) -> Option<(Role, u64)>;
     fn can_lead(&self, machine: Machine) -> bool;
     fn has_records(&self, machine: Machine) -> bool;
+    fn system(&self, machine: Machine) -> Option<&System>;
     fn life(&self, node: NodeId) -> u32;
 }
 
@@ -277,7 +278,12 @@ impl<P: Process> Roster for Nodes<P> {
     }
     fn has_records(&self, machine: Machine) -> bool {
         let extras = self.list[machine as usize].extras.as_ref();
-        extras.is_some_and(|extras| !extras.disk.read().is_empty() || extras.disk.system.has_data())
+        extras.is_some_and(|extras| {
+            !extras.disk.read().is_empty() || extras.disk.system.has_data(None)
+        })
+    }
+    fn system(&self, machine: Machine) -> Option<&System> {
+        Some(&self.list[machine as usize].extras.as_ref()?.disk.system)
     }
     fn life(&self, node: NodeId) -> u32 {
         self.list[node.index()].life

@@ -34,7 +34,7 @@ mod timers;
 mod trace;
 mod transfer;
 
-use crate::abi::{Error, c_int};
+use crate::abi::{EIO, Error, c_int};
 use crate::kernel::thread::State;
 use crate::kernel::{Kernel, Result};
 use crate::real::Registers;
@@ -116,13 +116,18 @@ fn has(argument: c_int, flags: c_int) -> bool {
 impl Kernel {
     /// Handles the system call at which the current thread is stopped.
     pub fn call(&mut self) -> Result {
-        if self.log.is_on { self.dispatch_and_log() } else { self.dispatch() }
+        let handle = if self.log.is_on { Kernel::dispatch_and_log } else { Kernel::dispatch };
+        if !self.crash_points.is_on {
+            return handle(self);
+        }
+        let Request { number, arguments } = Request::of(&self.thread().registers);
+        self.pass_crash_points(number, &arguments, handle)
     }
 
     fn dispatch(&mut self) -> Result {
         let thread = self.thread();
         if let State::Returns(value) = thread.state {
-            return Ok(value);
+            return if value == -i64::from(libc::EIO) { Err(EIO) } else { Ok(value) };
         }
         let request = Request::of(&thread.registers);
         match request.row() {

@@ -80,6 +80,9 @@ impl Protocol for Server {
                     is_untried.then(|| "the recovery time was too short to try everything".into())
                 };
                 adapter.starts_slowly = true;
+                adapter.under_swarm = |options| {
+                    std::sync::Arc::new(base_options::<options::Options>(options).under_swarm())
+                };
                 adapter.services = Some(|options| groups::services(base_options(options)));
                 adapter.has_roles =
                     |options| base_options::<options::Options>(options).has_leaders();

@@ -4,6 +4,7 @@ use crate::{Client, Message, Node, Tokio, served};
 use checkers::Model;
 use common::{BugAbout, Description, Promise};
 use sim_core::fault::FaultKind;
+use sim_core::files::DiskRules;
 use sim_core::{Config, NodeId, Safety, Span};
 use std::any::TypeId;
 use std::borrow::Cow;
@@ -48,6 +49,8 @@ pub trait App: Sized + 'static {
     const NODES: RangeInclusive<u32> = 1..=1_000;
     /// The kinds of fault that it must tolerate.
     const FAULTS: &'static [FaultKind] = DEFAULT_FAULTS;
+    /// What the file system of a node guarantees.
+    const DISK: DiskRules = DiskRules::Posix;
     /// The maximum time, after all faults have healed, until it answers again. Random faults last up to this time.
     const RECOVERY: Span = Span::secs(10);
     /// Whether it recognises a repeated request by its id. Clients then repeat a write until it is answered.

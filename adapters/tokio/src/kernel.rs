@@ -115,8 +115,12 @@ impl Kernel {
         self.finish_due_writes();
     }
 
-    pub fn poll_sync(&mut self, sync: u64, waker: &Waker) -> Poll<()> {
-        self.syncs.get_mut(&sync).map_or(Poll::Ready(()), |waiters| waiters.wait(waker))
+    pub fn poll_sync(&mut self, sync: u64, waker: &Waker) -> Poll<sim_core::files::Result<()>> {
+        match self.syncs.get_mut(&sync) {
+            Some(waiters) => waiters.wait(waker),
+            None if self.files.has_failed(sync) => Poll::Ready(Err(std::io::ErrorKind::Other)),
+            None => Poll::Ready(Ok(())),
+        }
     }
 
     pub fn end_sync(&mut self, sync: u64) {

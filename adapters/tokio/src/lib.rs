@@ -33,5 +33,6 @@ pub use client::{Call, Client, Refused};
 pub use node::{Node, Request, claim, claim_members, claim_quorums};
 pub use process::Tokio;
 pub use published::{difference, publish};
+pub use sim_core::files::DiskRules;
 #[doc(inline)]
 pub use sockets::Message;

@@ -52,6 +52,7 @@ impl<A: App> Tokio<A> {
     ) -> Self {
         let (requests, received) = mpsc::unbounded_channel();
         let mut machine = Machine::new(ctx.id(), ctx.nodes(), ctx.rng());
+        ctx.files().follow(A::DISK);
         machine.kernel().host_names = A::host_names;
         let (id, is_watched) = (ctx.id(), run::with(|run| run.finishes.has_only_assertions));
         let process =
@@ -230,9 +231,11 @@ impl<A: App> Protocol for Tokio<A> {
         // Random faults that aim at a leader would be wasted on a service without one.
         let elects = A::Safety::properties().contains(&SINGLE_LEADER.name);
         // A promise with fewer kinds than the app's own would take these from the random faults.
-        let mut faults = Vec::from(FaultKind::ALL);
+        let mut faults = [&FaultKind::ALL[..], &[FaultKind::IoError]].concat();
         faults.retain(|kind| {
-            A::FAULTS.contains(kind) || promises.iter().all(|one| one.under.contains(kind))
+            A::FAULTS.contains(kind)
+                || (!kind.is_for_servers() || !promises.is_empty())
+                    && promises.iter().all(|one| one.under.contains(kind))
         });
         let usual = Description::<Self>::new()
             .only_if(promises.iter().any(|one| one.property == CATCH_UP.name), &[CATCH_UP])
@@ -256,6 +259,7 @@ impl<A: App> Protocol for Tokio<A> {
             .only_when(|setup| has_client::<A>() && setup.clients.is_some(), &[served::SERVED])
             .adapter(|adapter| {
                 adapter.usual_causes = USUAL_CAUSES;
+                adapter.takes_io_errors = true;
                 adapter.versions = || linked::VERSIONS.clone();
                 adapter.around_run = run::isolated::<A>;
                 adapter.doubts =

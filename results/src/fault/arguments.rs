@@ -52,6 +52,8 @@ pub enum ArgumentValue<'a> {
     Version(&'a mut Option<String>),
     /// The name of a command for a real server.
     Action(&'a mut String),
+    /// One of these words, or a pattern for files if there are none. Optional.
+    Text(&'a mut Option<String>, &'static [&'static str]),
 }
 
 impl ArgumentValue<'_> {
@@ -64,6 +66,7 @@ impl ArgumentValue<'_> {
             | ArgumentValue::Later(_)
             | ArgumentValue::Disk(_)
             | ArgumentValue::Version(_)
+            | ArgumentValue::Text(..)
             | ArgumentValue::Lie(_) => true,
             ArgumentValue::One(_)
             | ArgumentValue::Some(_)
@@ -199,4 +202,14 @@ pub(super) fn version(to: &mut Option<String>) -> Argument<'_> {
 
 pub(super) fn action(run: &mut String) -> Argument<'_> {
     argument("run", "A name in `[server.actions]`.", ArgumentValue::Action(run))
+}
+
+pub(super) fn pattern(files: &mut Option<String>) -> Argument<'_> {
+    let about = "A pattern for the end of a path, such as `*.log` or `wal/*`. Default: any file.";
+    argument("files", about, ArgumentValue::Text(files, &[]))
+}
+
+pub(super) fn manner(how: &mut Option<String>) -> Argument<'_> {
+    let about = "`flip` changes a bit, `zero` clears a sector, and `truncate` cuts the file. Default: `\"flip\"`.";
+    argument("how", about, ArgumentValue::Text(how, &["flip", "zero", "truncate"]))
 }

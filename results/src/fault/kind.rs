@@ -70,7 +70,7 @@ impl FaultKind {
         FaultKind::WITH_SERVERS.iter().copied()
     }
 
-    /// Whether only real servers can take this fault.
+    /// Whether this fault is for real servers. Models cannot take it.
     pub fn is_for_servers(self) -> bool {
         self as usize >= FaultKind::ALL.len()
     }
@@ -81,6 +81,7 @@ impl FaultKind {
         match self {
             FaultKind::Kill | FaultKind::Stop => FaultKind::Crash,
             FaultKind::Freeze => FaultKind::Pause,
+            FaultKind::IoError => FaultKind::FullDisk,
             own => own,
         }
     }
@@ -172,15 +173,21 @@ impl fmt::Display for FaultKind {
 }
 
 /// How often each kind of fault occurred, and when for the first time.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fired {
-    #[serde(deserialize_with = "padded")]
+    #[serde(serialize_with = "<[_]>::serialize", deserialize_with = "padded")]
     counts: ByKind<u64>,
-    #[serde(deserialize_with = "padded")]
+    #[serde(serialize_with = "<[_]>::serialize", deserialize_with = "padded")]
     first: ByKind<Time>,
 }
 
 type ByKind<T> = [T; FaultKind::WITH_SERVERS.len()];
+
+impl Default for Fired {
+    fn default() -> Fired {
+        Fired { counts: [0; _], first: [Time::ZERO; _] }
+    }
+}
 
 /// Earlier versions have fewer kinds.
 fn padded<'de, D: serde::Deserializer<'de>, T: Deserialize<'de> + Default>(

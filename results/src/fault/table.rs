@@ -2,8 +2,8 @@
 //! effect in `targets.rs` and `apply.rs` in `sim-core/src/injection`. The compiler names each place that is missing.
 
 use super::arguments::{
-    action, between, drift, jump, kept, later, lying, messages, named, on_links, one, patience,
-    rejected, several, share, spoiled, time, times, version,
+    action, between, drift, jump, kept, later, lying, manner, messages, named, on_links, one,
+    patience, pattern, rejected, several, share, spoiled, time, times, version,
 };
 use super::kind::{Declaration, Disturbs, Random};
 use super::{About, Argument, DiskLoss, Fault, Lie, Links, Messages, Sides};
@@ -46,6 +46,7 @@ macro_rules! kinds {
                 match self {
                     $($fault => FaultKind::$kind,)+
                     Fault::Hold { .. } => FaultKind::Delay,
+                    Fault::Damage { .. } => FaultKind::BitRot,
                 }
             }
 
@@ -56,6 +57,7 @@ macro_rules! kinds {
                 match self {
                     $($fault => Vec::from($arguments),)+
                     Fault::Hold { links } => vec![on_links(links)],
+                    Fault::Damage { nodes, files, how } => vec![one(nodes), pattern(files), manner(how)],
                 }
             }
         }
@@ -74,6 +76,19 @@ pub(super) static HOLD: Declaration = Declaration {
     random: Random::Never,
     example: "hold = \"n1 > n2\"",
     default: Fault::Hold { links: Links::All },
+};
+
+/// A form of bit rot.
+pub(super) static DAMAGE: Declaration = Declaration {
+    name: "damage",
+    about: "the stored bytes of one file of a program change; it counts as `bit-rot`",
+    text: "damage a file{files} on {nodes}{how}",
+    disturbs: Disturbs::SyncedData,
+    lasts: false,
+    takes_down: false,
+    random: Random::Never,
+    example: "damage = { nodes = \"n1\", files = \"*.log\", how = \"truncate\" }",
+    default: Fault::Damage { nodes: Vec::new(), files: None, how: None },
 };
 
 kinds! {
@@ -439,7 +454,7 @@ kinds! {
 
     Kill {
         name: "kill",
-        about: "a real server gets SIGKILL; its connections are reset, and its disk keeps all writes",
+        about: "a real server gets SIGKILL; its connections are closed, and its disk keeps all writes",
         text: "kill {nodes}",
         disturbs: Disturbs::Process,
         lasts: true,
@@ -501,4 +516,17 @@ kinds! {
         default: Fault::Command { nodes: Vec::new(), run: String::new() },
     }
     Fault::Command { nodes, run } => [several(nodes), action(run)];
+
+    IoError {
+        name: "io-error",
+        about: "the syncs of a real server or tokio node fail, and later syncs do not store what they missed",
+        text: "let the syncs of files{files} on {nodes} fail",
+        disturbs: Disturbs::Disk,
+        lasts: true,
+        takes_down: true,
+        random: Random::Once,
+        example: "io-error = { nodes = \"n1\", files = \"*.log\" }",
+        default: Fault::IoError { nodes: Vec::new(), files: None },
+    }
+    Fault::IoError { nodes, files } => [several(nodes), pattern(files)];
 }

@@ -71,10 +71,13 @@ fn value(value: &ArgumentValue<'_>, hit: &[Vec<NodeId>]) -> String {
             let way = if **ppm < 0 { "slow" } else { "fast" };
             format!("{} ppm too {way}", ppm.unsigned_abs())
         }
-        ArgumentValue::Lie(None) | ArgumentValue::Version(None) => String::new(),
+        ArgumentValue::Lie(None) | ArgumentValue::Version(None) | ArgumentValue::Text(None, _) => {
+            String::new()
+        }
         ArgumentValue::Version(Some(name)) => format!(" with the version {name}"),
         ArgumentValue::Action(name) => (*name).clone(),
-        ArgumentValue::Lie(Some(name)) => format!(" ({name})"),
+        ArgumentValue::Text(Some(pattern), []) => format!(" like `{pattern}`"),
+        ArgumentValue::Lie(Some(name)) | ArgumentValue::Text(Some(name), _) => format!(" ({name})"),
     }
 }
 

@@ -1,17 +1,17 @@
 //! The words with which scenario files start a fault.
 
 use super::kind::Declaration;
-use super::table::HOLD;
+use super::table::{DAMAGE, HOLD};
 use super::{Fault, FaultKind};
 
-/// A word for a fault: the name of a kind, or `hold`, which belongs to the kind `delay`.
+/// A word for a fault: the name of a kind, or `hold` or `damage`, which belong to `delay` and `bit-rot`.
 #[derive(Clone, Copy)]
 pub struct Verb(pub(super) &'static Declaration);
 
 impl Verb {
     /// All words.
     pub fn all() -> impl Iterator<Item = Verb> {
-        FaultKind::every().map(FaultKind::declared).chain([&HOLD]).map(Verb)
+        FaultKind::every().map(FaultKind::declared).chain([&HOLD, &DAMAGE]).map(Verb)
     }
 
     /// The words that do not stand for another one with a certain argument.
@@ -28,6 +28,7 @@ impl Verb {
     pub fn of(fault: &Fault) -> Verb {
         match fault {
             Fault::Hold { .. } => Verb(&HOLD),
+            Fault::Damage { .. } => Verb(&DAMAGE),
             other => Verb(other.kind().verb().declared()),
         }
     }

@@ -29,6 +29,8 @@ pub struct Details {
     pub started: BTreeMap<NodeId, Time>,
     /// The node that runs the tests of an application. It follows the nodes of the scenario.
     pub tester: Option<NodeId>,
+    /// By violated property: sentences on what the same seed does on a kinder machine.
+    pub needs: Vec<(String, String)>,
     /// By the message of a violated rule: the values in its details, each with its key.
     pub values: BTreeMap<String, Vec<(String, String)>>,
     /// The operations as Jepsen writes them, if their service knows that form.

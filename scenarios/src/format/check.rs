@@ -208,7 +208,9 @@ pub(super) fn partitions(
 pub(super) fn has_event(entry: &dyn Entry, event: &str) -> bool {
     let names_a_kind = event.starts_with("sends ") || event.starts_with("receives ");
     (names_a_kind && entry.is_foreign())
-        || (event.starts_with("logs ") && entry.adapter().services.is_some())
+        || ((event.starts_with("logs ")
+            || event.split(' ').next() == Some(sim_core::foreign::CRASH_POINT))
+            && entry.adapter().services.is_some())
         || entry.events().iter().any(|known| known == event)
 }
 

@@ -11,6 +11,7 @@ use super::target::NameScope;
 use super::value::{
     TOP, Value, nothing, parse, plain, read as value, section, suggestion, unknown,
 };
+use crate::nemesis::crash_points::CrashPoints;
 use common::catalogue::LIKE;
 use common::{Catalogue, Entry, Options, Services};
 use sim_core::fault::Target;
@@ -367,6 +368,24 @@ impl<'t> File<'t> {
         faults
     }
 
+    /// Takes the key `crash-points` out of `[nemesis]`.
+    pub(super) fn crash_points(
+        &mut self,
+        scope: &NameScope<'_>,
+        found: &mut Diagnostics,
+    ) -> Option<CrashPoints> {
+        let DeValue::Table(table) = self.known.get_mut("nemesis")?.1.get_mut() else { return None };
+        let written = table.remove("crash-points")?;
+        if let Some(entry) = scope.entries.iter().find(|entry| entry.adapter().services.is_none()) {
+            let wrong = format!("{} has no crash points: they are for real servers", entry.name());
+            found.say(
+                Draft::at(written.span(), wrong)
+                    .help("write swarm = true, which aims faults at syncs"),
+            );
+        }
+        value(written, found)
+    }
+
     /// Takes the key `spare` out of `[nemesis]`.
     pub(super) fn spared(
         &mut self,
@@ -412,7 +431,13 @@ impl<'t> File<'t> {
             table.get(name).map(Spanned::span)
         };
         let places = ["kinds", "except", "every", "for", "at-once", "moments"].map(place);
-        let nemesis = section("nemesis", value, &["partitions", "spare"], parse::<Nemesis>, found)?;
+        let nemesis = section(
+            "nemesis",
+            value,
+            &["partitions", "spare", "crash-points"],
+            parse::<Nemesis>,
+            found,
+        )?;
         let places = places.map(|place| place.unwrap_or(key.clone()));
         let duration = duration.map(|(span, _)| span);
         check::nemesis(&nemesis, &places, subjects, duration, found);

@@ -19,6 +19,8 @@ pub struct Keys {
     pub(crate) partitions: Option<Span>,
     /// The nodes of `nemesis.spare`.
     pub(crate) spared: Vec<sim_core::NodeId>,
+    /// The value of `nemesis.crash-points`.
+    pub(crate) crash_points: Option<crate::nemesis::crash_points::CrashPoints>,
     /// The section `[explore]`. `Scenario` cannot get a field for it either.
     #[doc(hidden)]
     pub explore: super::Explore,
@@ -30,6 +32,7 @@ impl fmt::Debug for Keys {
         let mut shown = f.debug_struct("Keys");
         self.partitions.iter().for_each(|interval| _ = shown.field("partitions", interval));
         self.spared.iter().for_each(|node| _ = shown.field("spare", node));
+        self.crash_points.iter().for_each(|how| _ = shown.field("crash-points", how));
         shown.finish_non_exhaustive()
     }
 }

@@ -163,6 +163,10 @@ fn nemesis(generator: &mut SchemaGenerator) -> Value {
     table["properties"]["partitions"] = described(of::<Span>(generator), about);
     let about = "Nodes or services at which no random fault is aimed. Other nodes can still be cut off from them.";
     table["properties"]["spare"] = described(of::<Nodes>(generator), about);
+    let about = "Crashes of real servers at their [crash points](machine.md#crash-points): `none`, `some` in each \
+                 seed, or `all` and no other random fault. Default: some in half of the seeds of a swarm.";
+    table["properties"]["crash-points"] =
+        described(of::<crate::nemesis::crash_points::CrashPoints>(generator), about);
     generator.definitions_mut().insert("Nemesis".into(), table);
     json!({ "$ref": "#/definitions/Nemesis" })
 }
@@ -220,9 +224,11 @@ fn arguments(verb: Verb, generator: &mut SchemaGenerator) -> Value {
             ArgumentValue::Drift(_) => {
                 number((*limits::PPM.start()).into(), (*limits::PPM.end()).into())
             }
-            ArgumentValue::Lie(_) | ArgumentValue::Version(_) | ArgumentValue::Action(_) => {
-                of::<String>(generator)
-            }
+            ArgumentValue::Lie(_)
+            | ArgumentValue::Version(_)
+            | ArgumentValue::Action(_)
+            | ArgumentValue::Text(_, []) => of::<String>(generator),
+            ArgumentValue::Text(_, words) => json!({ "enum": words }),
         };
         keys.insert(argument.key.to_string(), described(schema, argument.about));
     }

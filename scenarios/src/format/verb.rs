@@ -51,6 +51,13 @@ impl<'t> Verb<'t> {
             found.say(Draft::at(self.key, wrong).help("remove this fault"));
             return None;
         }
+        if let (Fault::Damage { .. }, Some(entry)) =
+            (word.fault(), scope.entries.iter().find(|it| !it.is_foreign()))
+        {
+            let wrong = format!("{} has records on its disk, and no files", entry.name());
+            found.say(Draft::at(self.key, wrong).help(format!("write {}", kind.example())));
+            return None;
+        }
         let place = self.value.span();
         let mut fault = word.fault();
         let mut arguments = fault.arguments();
@@ -174,6 +181,14 @@ impl Reader<'_, '_> {
             }
             ArgumentValue::Action(name) => {
                 *name = self.entry("actions", &scope.services.actions, written)?
+            }
+            ArgumentValue::Text(text, words) => {
+                let word: Spanned<String> = self.parse(written)?;
+                if !words.is_empty() && !words.contains(&word.get_ref().as_str()) {
+                    self.found.say(unknown(word.span(), "value", word.get_ref(), words.to_vec()));
+                    return None;
+                }
+                *text = Some(word.into_inner());
             }
             ArgumentValue::Lie(lie) => {
                 let name: Spanned<String> = self.parse(written)?;

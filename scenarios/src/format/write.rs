@@ -313,6 +313,9 @@ fn nemesis(nemesis: &Nemesis, keys: &super::Keys, out: &mut String) {
     if !except.is_empty() {
         block.value("except", list(except.iter().map(|kind| kind.name())));
     }
+    if let Some(how) = keys.crash_points {
+        block.text("crash-points", &format!("{how:?}").to_lowercase());
+    }
     if !keys.spared.is_empty() {
         block.text("spare", &Vec::from_iter(keys.spared.iter().map(ToString::to_string)).join(" "));
     }

@@ -77,8 +77,13 @@ impl Hunt<'_> {
                 *rate = if rng.below(2) == 0 { Chance::ALWAYS } else { percent(range, rng) };
             }
             (ArgumentValue::Time(by, range), _) => *by = millis(range, rng),
-            (ArgumentValue::Later(_) | ArgumentValue::Version(_) | ArgumentValue::Action(_), _) => {
-            }
+            (
+                ArgumentValue::Later(_)
+                | ArgumentValue::Version(_)
+                | ArgumentValue::Action(_)
+                | ArgumentValue::Text(..),
+                _,
+            ) => {}
             (ArgumentValue::Factor(factor, range), _) => {
                 *factor = between(*range.start(), *range.end(), rng);
             }

@@ -8,6 +8,7 @@
 //! its number selects. So the faults of the file do not influence them.
 
 mod arguments;
+pub(crate) mod crash_points;
 mod liars;
 pub(crate) mod long;
 pub(crate) mod partitions;
@@ -185,6 +186,8 @@ pub fn draw(
         patterns.power_failures(nemesis, &mut rng(18));
         if cluster.words.adapter().services.is_some() {
             patterns.lost_clients(nemesis, &mut rng(23));
+            patterns.restless_clocks(&mut rng(24));
+            patterns.failing_disks(&mut rng(25));
         }
         // A real server needs longer to start than these patterns let it live.
         if !cluster.words.adapter().starts_slowly {
@@ -216,7 +219,10 @@ pub fn allowed(nemesis: &Nemesis, cluster: &ClusterInfo<'_>) -> Vec<FaultKind> {
     let is_listed = matches!(nemesis.kinds, FaultKinds::These(_));
     FaultKind::every()
         .filter(|kind| is_listed || !nemesis.except.contains(&kind.general()))
-        .filter(|kind| !kind.is_for_servers() || cluster.words.adapter().services.is_some())
+        .filter(|kind| {
+            let adapter = cluster.words.adapter();
+            !kind.is_for_servers() || adapter.services.is_some() || adapter.takes_io_errors
+        })
         .filter(|kind| kind.random() != Random::Never && named(kind))
         .filter(|kind| nemesis.beyond || survives.contains(kind))
         .filter(|kind| !nemesis.except.contains(kind) && cluster.words.refuses(*kind).is_none())

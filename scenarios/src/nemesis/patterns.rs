@@ -13,6 +13,9 @@
 //! - **Torn steps**: a node crashes between the writes of one step, and sometimes again while it recovers.
 //! - **A long absence**: one node is away for most of the run, and then has much to catch up.
 //! - **Lost clients**: a client of real servers dies, or is cut off, so that it does not learn the result of a request.
+//! - **Restless clocks**: the wall clock of a real server jumps often, so that some jumps fall into a short lease.
+//! - **Failing disks**: the disk of a real server is full or fails, and soon afterwards the power fails. Only the
+//!   restart shows what the server has made of the error.
 
 use super::{ClusterInfo, NAMED, UNBOUNDED, between, moments};
 use crate::format::Nemesis;
@@ -232,6 +235,52 @@ impl Patterns<'_> {
                 self.add(at, None, fault, Lasts::For(lasts));
             }
             at = at + lasts + nemesis.every.draw(rng).max(Span(1));
+        }
+    }
+
+    /// In one of five seeds, for a part of the run. Each jump is soon undone.
+    pub(super) fn restless_clocks(&mut self, rng: &mut Rng) {
+        if !self.allowed.contains(&FaultKind::ClockJump) || rng.below(5) > 0 {
+            return;
+        }
+        let (node, mut at) = (self.node(rng), Time(rng.below(self.cluster.duration.0 / 2 + 1)));
+        for _ in 0..20 {
+            let (by, first) = (rng.within(Span::secs(1), Span::secs(5)), rng.below(2) == 0);
+            for back in [first, !first] {
+                at = at + rng.within(Span::millis(10), Span::millis(250));
+                self.add(
+                    at,
+                    None,
+                    Fault::ClockJump { nodes: vec![node.clone()], by, back },
+                    Lasts::UntilHealed,
+                );
+            }
+        }
+    }
+
+    /// In one of three seeds, twice.
+    pub(super) fn failing_disks(&mut self, rng: &mut Rng) {
+        if !self.allowed.contains(&FaultKind::Crash) || rng.below(3) > 0 {
+            return;
+        }
+        for kind in [FaultKind::IoError, FaultKind::FullDisk]
+            .into_iter()
+            .filter(|it| self.allowed.contains(it))
+        {
+            let (nodes, mut fault) = (vec![self.node(rng)], kind.fault());
+            fault.nodes().into_iter().for_each(|targets| targets.clone_from(&nodes));
+            let (at, lasts) = (
+                Time(rng.below(self.cluster.duration.0 / 4 * 3 + 1)),
+                rng.within(Span::millis(100), Span::secs(1)),
+            );
+            self.add(at, None, fault, Lasts::For(lasts));
+            let later = [Span::ZERO, rng.within(Span::ZERO, Span::secs(2))][rng.index(2)];
+            self.add(
+                at + lasts + later,
+                None,
+                Fault::Crash { nodes, disk: DiskLoss::Synced },
+                Lasts::For(Span::millis(20)),
+            );
         }
     }
 

@@ -51,6 +51,9 @@ pub(super) fn fitted(mut options: Options, entry: &dyn Entry, scenario: &Scenari
     if draws_faults || named(scenario).iter().any(touches_disk) {
         options = (entry.adapter().under_disk_faults)(&options);
     }
+    if scenario.nemesis.as_ref().is_some_and(|it| it.swarm) {
+        options = (entry.adapter().under_swarm)(&options);
+    }
     match entry.adapter().starts_slowly {
         true => FirstRandom(crate::plan::first_random(scenario)).added_to(&options),
         false => options,

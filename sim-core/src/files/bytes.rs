@@ -51,6 +51,16 @@ impl Bytes {
         self.length = length;
     }
 
+    /// Replaces these bytes by zeros. Whole pages become holes.
+    pub fn punch(&mut self, bytes: &Range<usize>) {
+        for page in self.written.range(bytes.start / PAGE..bytes.end.div_ceil(PAGE)) {
+            self.buffer[bytes.start.max(page * PAGE)..bytes.end.min((page + 1) * PAGE)].fill(0);
+        }
+        for page in bytes.start.div_ceil(PAGE)..bytes.end / PAGE {
+            self.written.remove(&page);
+        }
+    }
+
     pub fn write(&mut self, offset: usize, bytes: &[u8]) {
         if !bytes.is_empty() {
             let end = offset + bytes.len();

@@ -1,18 +1,34 @@
-//! The bytes of one file: those that a process reads, and those on the disk.
+//! The bytes of one file: the pages that a process reads, and the blocks on the disk.
 
+mod faults;
+
+use super::Stamp;
 use super::bytes::{Bytes, PAGE};
-use crate::random::Rng;
+use crate::time::Time;
+use std::collections::BTreeSet;
 use std::ops::Range;
-
-/// A disk overwrites this many bytes atomically.
-const SECTOR: usize = 512;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Content {
     visible: Bytes,
     durable: Bytes,
-    /// The edits that only `visible` has, with their numbers.
-    unsynced: Vec<(u64, Edit)>,
+    /// The edits that only `visible` has. A crash can leave a page in any of the states between them.
+    unsynced: Vec<(Stamp, Edit)>,
+    /// The pages that count as clean although their sync has failed, and the time of their first write.
+    failed: BTreeSet<usize>,
+    failed_since: Option<Time>,
+    /// Whether the disk has damage that the cached pages still hide.
+    is_damaged: bool,
+    pub is_spared: bool,
+    /// The pages that have a block even without data.
+    pub reserved: BTreeSet<usize>,
+    /// The numbers of the last change of its inode that `fsync` must store, and of the last one for `fdatasync`.
+    pub touched: u64,
+    pub resized: u64,
+    /// Whether it was cut to the length 0 since it was last closed.
+    pub was_emptied: bool,
+    /// The number of names that the process sees.
+    pub links: u32,
     /// How often the process has it open.
     pub handles: u32,
     /// Whether only these handles keep it.
@@ -20,9 +36,10 @@ pub(super) struct Content {
 }
 
 #[derive(Clone, Debug)]
-enum Edit {
+pub(super) enum Edit {
     Write(usize, Vec<u8>),
     Resize(usize),
+    Hole(Range<usize>),
 }
 
 impl Edit {
@@ -30,11 +47,55 @@ impl Edit {
         match self {
             Edit::Write(offset, bytes) => file.write(*offset, bytes),
             Edit::Resize(length) => file.resize(*length),
+            Edit::Hole(bytes) => file.punch(bytes),
+        }
+    }
+
+    /// The bytes whose old values it removes.
+    fn range(&self) -> Range<usize> {
+        match self {
+            Edit::Write(offset, bytes) => *offset..offset + bytes.len(),
+            Edit::Resize(length) => *length..usize::MAX,
+            Edit::Hole(bytes) => bytes.clone(),
+        }
+    }
+
+    pub fn memory(&self) -> usize {
+        size_of::<(Stamp, Edit)>() + if let Edit::Write(_, bytes) = self { bytes.len() } else { 0 }
+    }
+}
+
+/// Returns the part of a write that lies in a range. Its other parts, or any other edit, are added to `rest`.
+fn split(
+    (stamp, edit): (Stamp, Edit),
+    range: &Range<usize>,
+    rest: &mut Vec<(Stamp, Edit)>,
+) -> Option<Edit> {
+    let whole = edit.range();
+    let [start, end] = [range.start, range.end].map(|at| at.clamp(whole.start, whole.end));
+    match &edit {
+        Edit::Write(..) if whole == (start..end) => Some(edit),
+        Edit::Write(at, bytes) if start < end => {
+            let part = |from: usize, to: usize| {
+                (from < to).then(|| Edit::Write(from, bytes[from - at..to - at].into()))
+            };
+            rest.extend(part(whole.start, start).map(|it| (stamp, it)));
+            rest.extend(part(end, whole.end).map(|it| (stamp, it)));
+            part(start, end)
+        }
+        _ => {
+            rest.push((stamp, edit));
+            None
         }
     }
 }
 
 impl Content {
+    /// A file that the change with this number has created.
+    pub fn new(number: u64) -> Content {
+        Content { links: 1, touched: number, resized: number, ..Content::default() }
+    }
+
     pub fn visible(&self) -> &[u8] {
         &self.visible
     }
@@ -43,105 +104,93 @@ impl Content {
         &self.durable
     }
 
+    /// Its length on the disk, and the number of its written blocks there.
+    pub fn stored_size(&self) -> (usize, usize) {
+        (self.durable.len(), self.durable.pages().len())
+    }
+
+    pub fn is_dirty(&self) -> bool {
+        !self.unsynced.is_empty()
+    }
+
+    pub fn takes_space(&self) -> bool {
+        self.links > 0 || self.handles > 0
+    }
+
+    pub fn has_data(&self, page: usize) -> bool {
+        self.visible.pages().contains(&page)
+    }
+
     /// The bytes of its pages that are no holes.
     pub fn used(&self) -> u64 {
         (self.visible.pages().len() * PAGE) as u64
     }
 
-    pub fn write(&mut self, number: u64, offset: usize, bytes: &[u8]) {
-        self.visible.write(offset, bytes);
-        self.unsynced.push((number, Edit::Write(offset, bytes.to_vec())));
+    pub fn allocated(&self) -> u64 {
+        match self.reserved.is_empty() {
+            true => self.used(),
+            false => (self.visible.pages().union(&self.reserved).count() * PAGE) as u64,
+        }
     }
 
-    pub fn resize(&mut self, number: u64, length: usize) {
-        self.visible.resize(length);
-        self.unsynced.push((number, Edit::Resize(length)));
+    pub fn edit(&mut self, stamp: Stamp, edit: Edit) {
+        let Range { start, end } = edit.range();
+        (self.touched, self.is_spared) = (stamp.number, false);
+        if let Edit::Write(..) = edit {
+            self.dirty_failed_pages(stamp, start / PAGE..end.div_ceil(PAGE));
+        } else {
+            self.resized = stamp.number;
+            self.was_emptied |= matches!(edit, Edit::Resize(0));
+            if start < self.visible.len() {
+                for pages in [&mut self.reserved, &mut self.failed] {
+                    pages.retain(|page| !(start.div_ceil(PAGE)..end / PAGE).contains(page));
+                }
+            }
+        }
+        edit.apply(&mut self.visible);
+        self.unsynced.push((stamp, edit));
     }
 
     /// Stores the edits with lower numbers.
     pub fn store_until(&mut self, until: u64) {
-        let count = self.unsynced.partition_point(|(number, _)| *number < until);
+        self.store_while(&|stamp| stamp.number < until);
+    }
+
+    pub fn store_while(&mut self, is_due: &dyn Fn(&Stamp) -> bool) {
+        let count = self.unsynced.partition_point(|(stamp, _)| is_due(stamp));
         self.unsynced.drain(..count).for_each(|(_, edit)| edit.apply(&mut self.durable));
     }
 
-    /// Stores the length, and what the edits with lower numbers have written into a range.
+    /// Stores the length, the holes, and what the edits with lower numbers have written into a range.
     pub fn store_range(&mut self, until: u64, range: Range<usize>) {
-        let count = self.unsynced.partition_point(|(number, _)| *number < until);
-        let mut rest = Vec::<(u64, usize, Vec<u8>)>::new();
-        for (number, edit) in self.unsynced.drain(..count) {
-            match edit {
-                Edit::Resize(length) => {
-                    self.durable.resize(length);
-                    rest.iter_mut()
-                        .for_each(|(_, at, bytes)| bytes.truncate(length.saturating_sub(*at)));
-                }
-                Edit::Write(at, bytes) => {
-                    let [start, end] =
-                        [range.start, range.end].map(|it| it.saturating_sub(at).min(bytes.len()));
-                    self.durable.write(at + start, &bytes[start..end]);
-                    rest.extend([
-                        (number, at, bytes[..start].to_vec()),
-                        (number, at + end, bytes[end..].to_vec()),
-                    ]);
-                }
-            }
-        }
-        let rest = rest.into_iter().filter(|(_, _, bytes)| !bytes.is_empty());
-        self.unsynced.splice(..0, rest.map(|(number, at, bytes)| (number, Edit::Write(at, bytes))));
-    }
-
-    /// Stores a random part of the unsynced edits.
-    pub fn tear(&mut self, rng: &mut Rng) {
-        if rng.below(3) == 0 { self.store_some_sectors(rng.bits()) } else { self.store_first(rng) }
-    }
-
-    /// Stores the first edits, and the beginning of the next one. An append can end at any byte.
-    fn store_first(&mut self, rng: &mut Rng) {
-        let (whole, rest) = self.unsynced.split_at(rng.index(self.unsynced.len() + 1));
-        whole.iter().for_each(|(_, edit)| edit.apply(&mut self.durable));
-        if let Some((_, Edit::Write(offset, bytes))) = rest.first() {
-            let end = offset + rng.index(bytes.len());
-            let end = if end < self.durable.len() { end / SECTOR * SECTOR } else { end };
-            self.durable.write(*offset, &bytes[..end.saturating_sub(*offset)]);
-        }
-    }
-
-    /// Stores the new length, and each sector with a probability of one half. The others have old bytes or zeros.
-    fn store_some_sectors(&mut self, key: u64) {
-        if self.unsynced.is_empty() {
-            return;
-        }
-        // What a truncation has removed does not come back.
-        for (_, edit) in &self.unsynced {
-            if let Edit::Resize(length) = edit {
-                self.durable.resize(self.durable.len().min(*length));
-            }
-        }
-        self.durable.resize(self.visible.len());
-        for page in self.durable.pages_with(&self.visible) {
-            for (start, new) in (page * PAGE..)
-                .step_by(SECTOR)
-                .zip(self.visible[page * PAGE..].chunks(SECTOR))
-                .take(PAGE / SECTOR)
-            {
-                if Rng::named(key, (start / SECTOR) as u64).below(2) == 0 {
-                    self.durable.write(start, new);
+        for (stamp, edit) in std::mem::take(&mut self.unsynced) {
+            if stamp.number >= until {
+                self.unsynced.push((stamp, edit));
+            } else if let Edit::Write(..) = edit {
+                split((stamp, edit), &range, &mut self.unsynced)
+                    .inspect(|it| it.apply(&mut self.durable));
+            } else {
+                edit.apply(&mut self.durable);
+                for earlier in std::mem::take(&mut self.unsynced) {
+                    let end = earlier.1.range().end;
+                    // A write inside a hole has still made the file longer.
+                    if split(earlier, &edit.range(), &mut self.unsynced).is_some()
+                        && matches!(edit, Edit::Hole(_))
+                    {
+                        self.durable.resize(end.max(self.durable.len()));
+                    }
                 }
             }
         }
     }
 
-    /// Forgets what is not on the disk. Returns whether that changes the file.
-    pub fn lose_unsynced(&mut self) -> bool {
-        let loses = !self.unsynced.is_empty() && self.visible != self.durable;
-        self.unsynced.clear();
-        self.visible.clone_from(&self.durable);
-        loses
-    }
-
-    /// Flips a random bit on the disk.
-    pub fn rot(&mut self, rng: &mut Rng) {
-        let place = rng.index(self.durable.len());
-        self.durable.write(place, &[self.durable[place] ^ 1 << rng.below(8)]);
+    /// The number below which edits must be stored, so that the others take only this much more memory than the file.
+    pub fn excess(&self, allowed: usize) -> Option<u64> {
+        let mut memory = 0;
+        let last = self.unsynced.iter().rfind(|(_, edit)| {
+            memory += edit.memory();
+            memory > allowed + self.used() as usize
+        });
+        last.map(|(stamp, _)| stamp.number + 1)
     }
 }

@@ -1,69 +1,147 @@
-//! What crashes and bit rot do to a file system.
+//! What a crash leaves of a file system.
 
-use super::{Change, FileId, FileSystem, ROOT, Relink};
+use super::{Change, DiskRules, FileId, FileSystem, ROOT, Relink};
 use crate::fault::DiskLoss;
 use crate::random::Rng;
 use crate::sorted::VecSet;
+use crate::time::Time;
 
 impl FileSystem {
     /// The process ends. The next one finds what the disk has kept.
     pub(crate) fn crash(&mut self, loss: DiskLoss, rng: &mut Rng) {
-        self.syncs.clear();
+        let syncing = Vec::from_iter(std::mem::take(&mut self.syncs).values().map(|it| it.id));
+        self.failed.clear();
         self.files.retain(|_, file| !file.is_removed);
         self.files.values_mut().for_each(|file| file.handles = 0);
+        self.write_back();
         match loss {
-            DiskLoss::Kept => {}
-            DiskLoss::Synced => self.lose_power(),
+            DiskLoss::Kept => self.show_damage(),
+            DiskLoss::Synced => self.lose_power(&syncing),
             DiskLoss::Torn => {
-                let kept: Vec<_> =
-                    self.journal.drain(..rng.index(self.journal.len() + 1)).collect();
-                for relink in &kept {
-                    self.apply(relink, |it| &mut it.durable);
-                }
-                self.files.values_mut().for_each(|file| file.tear(rng));
-                self.lose_power();
+                self.tear(rng.bits());
+                self.lose_power(&syncing);
             }
             DiskLoss::Wiped => self.wipe(),
         }
     }
 
-    fn lose_power(&mut self) {
-        let journal = std::mem::take(&mut self.journal);
-        let mut known = VecSet::new();
-        let what = journal.iter().map(|relink| self.describe(relink));
-        let mut what: Vec<String> = what.filter(|one| known.insert(one.clone())).collect();
-        self.directories.values_mut().for_each(|it| it.visible.clone_from(&it.durable));
-        let named = self.name_all();
-        self.directories.retain(|id, _| named.contains(id));
-        self.files.retain(|id, _| named.contains(id));
-        self.paths.retain(|id, _| named.contains(id));
-        self.attributes.retain(|id, _| named.contains(id));
+    /// Each file has its own random numbers, so that other rules tear it in a similar way.
+    fn tear(&mut self, key: u64) {
+        let (rng, waiting) = (&mut Rng::named(key, 0), self.uncommitted());
+        let (way, place) = (rng.below(3), rng.index(waiting.len() + 1));
+        let until = waiting.get(place).filter(|_| way > 0).map_or(u64::MAX, |it| it.number);
+        if way == 1 && self.rules == DiskRules::Posix {
+            self.store_any_names(rng);
+        } else {
+            self.commit(until);
+        }
         for (id, file) in &mut self.files {
-            if file.lose_unsynced() {
-                what.push(format!("unsynced writes to `{}`", self.paths[id]));
+            file.tear((self.rules == DiskRules::Ext4).then_some(until), &mut Rng::named(key, id.0));
+        }
+    }
+
+    /// Only the changes of one name keep their order.
+    fn store_any_names(&mut self, rng: &mut Rng) {
+        let (mut stored, mut missing, mut is_over) = (Vec::new(), VecSet::new(), false);
+        for relink in std::mem::take(&mut self.journal) {
+            let depends = relink.names().any(|name| missing.contains(name))
+                || relink.moves_directory && !missing.is_empty();
+            if is_over || depends || rng.below(3) == 0 {
+                missing.extend(relink.names().cloned());
+                is_over |= relink.moves_directory;
+                self.journal.push(relink);
+            } else {
+                stored.push(relink);
             }
         }
+        self.store_relinks(stored);
+    }
+
+    fn lose_power(&mut self, syncing: &[FileId]) {
+        let (mut known, mut what) = (VecSet::new(), Vec::new());
+        for relink in std::mem::take(&mut self.journal) {
+            let is_on_disk = relink.directories().all(|id| !self.attributes(id).is_in_memory);
+            if is_on_disk && known.insert(relink.change.to_string()) {
+                what.push(self.describe(&relink, syncing));
+            }
+        }
+        (self.inodes, self.committed) = (Vec::new(), self.clock + 1);
+        let in_memory = self.lose_names();
+        for id in Vec::from_iter(self.files.keys().copied()) {
+            let Some(loss) = self.files.get_mut(&id).and_then(|file| file.lose_unsynced()) else {
+                continue;
+            };
+            let why = match () {
+                () if loss.has_sync_failed => {
+                    "its sync had failed, and later syncs skipped these pages"
+                }
+                () if syncing.contains(&id) => "its sync had not ended",
+                () => "the file was not synced",
+            };
+            let (path, age, s) =
+                (self.path(id), self.age(loss.since), if loss.bytes == 1 { "" } else { "s" });
+            what.push(format!(
+                "unsynced writes to `{path}` ({} byte{s}, up to {age}; {why})",
+                loss.bytes
+            ));
+        }
+        what.extend(
+            in_memory
+                .map(|name| format!("`{name}` and all else in `/dev/shm`, which is only memory")),
+        );
         if !what.is_empty() {
             self.changes.push(Change::Lost { what });
         }
     }
 
-    fn describe(&self, relink: &Relink) -> String {
+    /// Keeps only what has a stored name. Returns one of the names that were only in memory.
+    fn lose_names(&mut self) -> Option<String> {
+        let mut in_memory = None;
+        for (id, directory) in &mut self.directories {
+            if self.attributes.get(id).is_some_and(|it| it.is_in_memory) {
+                in_memory = in_memory.or(directory.visible.keys().next().cloned());
+                directory.durable.clear();
+            }
+            directory.visible.clone_from(&directory.durable);
+        }
+        let named = self.name_all();
+        self.directories.retain(|id, _| named.contains(id));
+        self.files.retain(|id, _| named.contains(id));
+        self.paths.retain(|id, _| named.contains(id));
+        self.attributes.retain(|id, _| named.contains(id));
+        self.files.values_mut().for_each(|file| file.links = 0);
+        for id in self.directories.values().flat_map(|it| it.visible.values()) {
+            self.files.get_mut(id).into_iter().for_each(|file| file.links += 1);
+        }
+        in_memory
+    }
+
+    fn age(&self, since: Time) -> String {
+        format!("{} old", self.now.since(since).short())
+    }
+
+    fn describe(&self, relink: &Relink, syncing: &[FileId]) -> String {
         let what = match &relink.change {
             Change::Create { path } => format!("`{path}`"),
             Change::Rename { from, to } => format!("the rename of `{from}` to `{to}`"),
             Change::Remove { path } => format!("the removal of `{path}`"),
             other => other.to_string(),
         };
-        if self.has_journal {
-            return format!("{what} (nothing was synced after it)");
-        }
-        let directory = self.path(relink.directories().last().unwrap_or(ROOT));
-        format!("{what} (the directory `{directory}` was not synced)")
+        let id = relink.directories().last().unwrap_or(ROOT);
+        let why = match self.rules {
+            _ if syncing.contains(&id) => {
+                format!("the sync of the directory `{}` had not ended", self.path(id))
+            }
+            DiskRules::Journal => "nothing was synced after it".into(),
+            DiskRules::Posix | DiskRules::Ext4 => {
+                format!("the directory `{}` was not synced", self.path(id))
+            }
+        };
+        format!("{what} ({}; {why})", self.age(relink.stamp.at))
     }
 
     /// Sets the paths to the current names. Returns everything that has a name.
-    fn name_all(&mut self) -> VecSet<FileId> {
+    pub(super) fn name_all(&mut self) -> VecSet<FileId> {
         let (mut named, mut open) = (VecSet::from_iter([ROOT]), vec![(ROOT, String::new())]);
         while let Some((id, prefix)) = open.pop() {
             for (name, id) in self.directories.get(&id).into_iter().flat_map(|it| &it.visible) {
@@ -74,19 +152,5 @@ impl FileSystem {
             }
         }
         named
-    }
-
-    /// The files that have a name and bytes on the disk.
-    pub(crate) fn stored(&self) -> Vec<FileId> {
-        let named = self.directories.values().flat_map(|it| it.durable.values().copied());
-        named.filter(|id| self.files.get(id).is_some_and(|it| !it.durable().is_empty())).collect()
-    }
-
-    /// Flips one stored bit, if there is one.
-    pub(crate) fn rot(&mut self, rng: &mut Rng) {
-        let chosen = rng.choose(&self.stored(), 1);
-        if let Some(file) = chosen.first().and_then(|id| self.files.get_mut(id)) {
-            file.rot(rng);
-        }
     }
 }

@@ -99,7 +99,7 @@ fn a_rename_is_atomic_but_can_overtake_the_content() {
     assert_eq!(torn(&files), [b"new".to_vec(), b"old".to_vec()].into());
     let lost = files.after(DiskLoss::Synced, 0).changes.pop().unwrap().to_string();
     assert!(
-        lost.ends_with("the rename of `b` to `a` (the directory `.` was not synced)"),
+        lost.ends_with("the rename of `b` to `a` (0s old; the directory `.` was not synced)"),
         "{lost}"
     );
     files.sync_now(".");
@@ -167,9 +167,10 @@ fn a_full_disk_refuses_only_what_needs_space() {
 }
 
 #[test]
-fn bit_rot_shows_after_a_power_loss() {
+fn bit_rot_shows_after_any_restart() {
     let (mut files, _) = with_safe(&[0; 8]);
-    files.rot(&mut Rng::named(1, 1));
+    files.damage(None, None, &mut Rng::named(1, 1));
+    assert_eq!(files.after(DiskLoss::Kept, 0).get("a"), files.survivor("a"));
     assert_eq!(files.get("a").unwrap(), [0; 8]);
     assert_eq!(files.survivor("a").unwrap().iter().map(|byte| byte.count_ones()).sum::<u32>(), 1);
     assert_eq!(files.after(DiskLoss::Wiped, 0).get("a"), None);
@@ -226,4 +227,193 @@ fn a_sync_of_a_range_stores_only_that_range_and_a_torn_crash_keeps_it() {
     );
     files.sync_now("a");
     assert_eq!(files.survivor("a").unwrap(), b"abcDefg");
+}
+
+/// What the torn crashes of many seeds leave of two files.
+fn torn(files: &FileSystem, paths: [&str; 2]) -> BTreeSet<[Option<Vec<u8>>; 2]> {
+    (0..400)
+        .map(|seed| files.after(DiskLoss::Torn, seed))
+        .map(|left| paths.map(|it| left.get(it)))
+        .collect()
+}
+
+/// The safe file `a` under each set of rules, and whether they are those of ext4.
+fn both(bytes: &[u8]) -> [(FileSystem, FileId, bool); 2] {
+    [DiskRules::Ext4, DiskRules::Posix].map(|rules| {
+        let (mut files, id) = with_safe(bytes);
+        files.store_all();
+        files.follow(rules);
+        (files, id, rules == DiskRules::Ext4)
+    })
+}
+
+#[test]
+fn only_ext4_stores_the_content_before_a_rename_that_replaces_a_file() {
+    for (mut files, _, is_ext4) in both(b"old") {
+        for (from, to) in [("b", "a"), ("c", "new")] {
+            files.put(from, b"new");
+            files.rename(from, to).unwrap();
+        }
+        let left = torn(&files, ["a", "new"]);
+        assert_eq!(
+            left.iter().all(|[a, _]| matches!(a.as_deref(), Some(b"old" | b"new"))),
+            is_ext4
+        );
+        assert!(left.iter().any(|[_, new]| *new == Some(Vec::new())));
+    }
+}
+
+#[test]
+fn only_ext4_keeps_names_and_lengths_in_order() {
+    for removes in [false, true] {
+        for (mut files, log, is_ext4) in both(b"log") {
+            files.put("b", b"");
+            if removes { files.remove("a") } else { files.resize(log, 0) }.unwrap();
+            let left = torn(&files, ["a", "b"]);
+            assert_eq!(
+                left.iter().all(|[a, b]| a.as_deref() == Some(b"log") || b.is_some()),
+                is_ext4
+            );
+        }
+    }
+}
+
+#[test]
+fn on_ext4_a_sync_stores_other_names_only_if_the_inode_has_changed() {
+    for (offset, is_data, stores) in [
+        (None, false, false),
+        (Some(0), true, false),
+        (Some(0), false, true),
+        (Some(1), true, true),
+    ] {
+        let [(mut files, id, _), _] = both(b"1");
+        files.put("b", b"");
+        offset.into_iter().for_each(|at| files.write(id, at, b"2").unwrap());
+        files.sync_part(id, is_data.then_some(0..usize::MAX));
+        files.finish_syncs();
+        assert_eq!(files.survivor("b").is_some(), stores, "{offset:?} {is_data}");
+    }
+}
+
+#[test]
+fn only_ext4_writes_old_changes_back() {
+    for (mut files, _, is_ext4) in both(b"") {
+        files.put("b", b"1");
+        for (second, left) in [(4, None), (5, Some(&b""[..])), (34, Some(b"")), (35, Some(b"1"))] {
+            files.advance(Time(second * 1_000_000_000));
+            assert_eq!(files.survivor("b").as_deref(), left.filter(|_| is_ext4));
+        }
+    }
+}
+
+#[test]
+fn after_a_failed_sync_only_a_page_that_is_written_again_is_stored() {
+    let (mut files, id) = with_safe(&[1; 8_192]);
+    files.write(id, 0, &[2; 8_192]).unwrap();
+    let number = files.sync(id);
+    files.fail_sync(number, Some("*.log"));
+    assert!(!files.has_failed(number));
+    files.fail_sync(number, Some("a*"));
+    assert!(files.end_sync(number, false) && files.has_failed(number));
+    files.write(id, 8_191, &[2]).unwrap();
+    files.sync_now("a");
+    files.advance(Time(2_000_000_000));
+    assert_eq!(files.after(DiskLoss::Kept, 0).get("a").unwrap(), [2; 8_192]);
+    assert_eq!(files.survivor("a").unwrap(), [[1; 4_096], [2; 4_096]].concat());
+    let lost = files.after(DiskLoss::Synced, 0).changes.pop().unwrap().to_string();
+    assert!(lost.contains("(4096 bytes, up to 2s old; its sync had failed"), "{lost}");
+}
+
+#[test]
+fn a_full_disk_takes_what_has_a_block() {
+    for (mut files, id, is_ext4) in both(b"1") {
+        let sparse = files.put("b", b"");
+        files.resize(sparse, 20_000).unwrap();
+        files.reserve(sparse, 0..8_192).unwrap();
+        files.set_full(true);
+        assert_eq!(files.write_some(id, 1, &[2; 5_000]), Ok(if is_ext4 { 4_095 } else { 2_500 }));
+        assert_eq!(files.write_some(sparse, 0, &[2; 9_000]), Ok(8_192));
+        assert_eq!(files.write_some(sparse, 8_192, &[2]), Err(ErrorKind::StorageFull));
+    }
+}
+
+#[test]
+fn overwrites_and_removed_files_take_no_space_and_bounded_memory() {
+    let block = vec![1; 1 << 20];
+    for (mut files, id, _) in both(b"") {
+        for _ in 0..80 {
+            files.write(id, 0, &block).unwrap();
+            files.put("b", &block);
+            files.remove("b").unwrap();
+        }
+        assert_eq!(files.usage(), (2, 1 << 20));
+        assert!(
+            files.files.len() < 40
+                && files.files[&id].excess(write_back::MOST_PAST * 5 / 4).is_none()
+        );
+    }
+}
+
+#[test]
+fn damage_hits_the_files_of_its_pattern_and_otherwise_no_spared_file() {
+    let (mut files, config) = with_safe(b"1");
+    files.spare_files();
+    files.create_directory("d").unwrap();
+    let block = files.put("d/1.blk", b"12");
+    files.store_all();
+    for pattern in [None, Some("*.blk"), Some("/d/*"), Some("1*.*k")] {
+        assert_eq!(files.stored(pattern), [block]);
+    }
+    assert_eq!(
+        [Some("a"), Some("e/*.blk"), Some("*.b")].map(|it| files.stored(it)),
+        [vec![config], vec![], vec![]]
+    );
+    files.damage(None, Some("truncate"), &mut Rng::named(1, 1));
+    assert!(files.after(DiskLoss::Kept, 0).get("d/1.blk").unwrap().len() < 2);
+}
+
+/// The oracle keeps each state of the file since its last full sync.
+#[test]
+fn after_random_edits_each_byte_survives_with_a_value_that_it_had_since_its_sync() {
+    for seed in 0..60 {
+        for (mut files, id, _) in both(b"") {
+            let (rng, mut states) = (&mut Rng::named(seed, 7), vec![Vec::new()]);
+            for value in 1..25 {
+                let (at, length) = (rng.index(12_000), 1 + rng.index(6_000));
+                let mut plain = states.last().unwrap().clone();
+                match rng.below(8) {
+                    0 => {
+                        files.sync_now("a");
+                        states.clear();
+                    }
+                    1 => {
+                        files.sync_part(id, Some(at..at + length));
+                        files.finish_syncs();
+                    }
+                    2 => {
+                        files.resize(id, at as u64).unwrap();
+                        plain.resize(at, 0);
+                    }
+                    3 => {
+                        files.punch_hole(id, at as u64..(at + length) as u64);
+                        plain.iter_mut().skip(at).take(length).for_each(|byte| *byte = 0);
+                    }
+                    _ => {
+                        files.write(id, at as u64, &vec![value; length]).unwrap();
+                        plain.resize(plain.len().max(at + length), 0);
+                        plain[at..at + length].fill(value);
+                    }
+                }
+                assert_eq!(files.get("a").unwrap(), plain);
+                states.push(plain);
+                let left = files.after(DiskLoss::Torn, rng.bits()).get("a").unwrap();
+                let had = |(at, byte)| states.iter().any(|it| it.get(at).unwrap_or(&0) == byte);
+                assert!(left.iter().enumerate().step_by(7).all(had), "seed {seed}, step {value}");
+                assert!(
+                    states.iter().any(|it| it.len() <= left.len()),
+                    "seed {seed}, step {value}"
+                );
+            }
+        }
+    }
 }

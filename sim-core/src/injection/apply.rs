@@ -138,6 +138,12 @@ impl dyn Cluster + '_ {
             Fault::FullDisk { .. } => self.each(all, |it| it.disk.full += 1),
             Fault::LyingSync { .. } => self.each(all, |it| it.disk.lying += 1),
             Fault::BitRot { .. } => nodes.for_each(|node| self.rot(node, rng)),
+            Fault::Damage { files, how, .. } => nodes.for_each(|node| {
+                self.hardware(node).system.damage(files.as_deref(), how.as_deref(), rng)
+            }),
+            Fault::IoError { files, .. } => {
+                self.each(all, |it| it.system.io_errors.push((number, files.clone())))
+            }
             Fault::ClockJump { by, back, .. } => {
                 let by = by.0.min(i64::MAX as u64) as i64;
                 self.each(all, |it| it.clock.jump(if *back { -by } else { by }));
@@ -218,6 +224,9 @@ impl dyn Cluster + '_ {
             }
             Fault::FullDisk { .. } => self.each(all, |it| it.disk.full -= 1),
             Fault::LyingSync { .. } => self.each(all, |it| it.disk.lying -= 1),
+            Fault::IoError { .. } => {
+                self.each(all, |it| it.system.io_errors.retain(|one| one.0 != number))
+            }
             Fault::ClockDrift { ppm, .. } => self.change_rates(all, -i64::from(*ppm)),
             Fault::Cut { .. }
             | Fault::Hold { .. }
@@ -234,6 +243,7 @@ impl dyn Cluster + '_ {
             | Fault::Command { .. }
             | Fault::Restart { .. }
             | Fault::BitRot { .. }
+            | Fault::Damage { .. }
             | Fault::ClockJump { .. } => {}
             Fault::Lie { .. } | Fault::Twins { .. } => self.end_lies(number),
             Fault::BigMac { .. } => all.iter().for_each(|one| self.spoil(*one, Spoiled::default())),

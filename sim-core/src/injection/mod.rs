@@ -22,7 +22,7 @@ pub(crate) use liars::{Behaviour, Liars};
 pub(crate) use schedule::{Pattern, Schedule};
 
 use crate::clock::Clock;
-use crate::disk::DiskFaults;
+use crate::disk::{DiskFaults, System};
 use crate::environment::Environment;
 use crate::fault::{DiskLoss, FaultKind};
 use crate::nodes::Roster;
@@ -46,6 +46,7 @@ pub(crate) struct Hardware<'a> {
     /// How many times slower the node is.
     pub slow: &'a mut u32,
     pub disk: &'a mut DiskFaults,
+    pub system: &'a mut System,
     pub clock: &'a mut Clock,
 }
 

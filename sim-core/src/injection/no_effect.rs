@@ -59,6 +59,7 @@ pub(super) fn changes_nothing(fault: &Fault, hit: &Hit) -> Option<&'static str> 
         | ArgumentValue::Disk(_)
         | ArgumentValue::Version(_)
         | ArgumentValue::Action(_)
+        | ArgumentValue::Text(..)
         | ArgumentValue::Lie(_) => None,
     });
     // If there are several reasons, the one with the lowest number counts.

@@ -9,7 +9,7 @@ use crate::context::Effect;
 use crate::fact::Fact;
 use crate::fault::{FaultId, FaultKind, Moment, Plan, PlannedFault, Target};
 use crate::files::Change;
-use crate::foreign::{ForeignEffect, KindNames, hooks, is_foreign, kind_of};
+use crate::foreign::{CRASH_POINT, ForeignEffect, KindNames, hooks, is_foreign, kind_of};
 use crate::nodes::Roster;
 use crate::observe::{Cause, Machine};
 use crate::process::{NodeId, Process};
@@ -29,6 +29,8 @@ pub(crate) enum Pattern {
     Boots,
     /// A log line that the fault with this index waits for.
     Logs(u32),
+    /// The same for a crash point.
+    CrashPoint(u32),
 }
 
 impl Pattern {
@@ -38,6 +40,7 @@ impl Pattern {
             Some(("sends", name)) => kind(name).map(Pattern::Sends),
             Some(("receives", name)) => kind(name).map(Pattern::Receives),
             Some(("logs", _)) => Some(Pattern::Logs(index)),
+            _ if event.starts_with(CRASH_POINT) => Some(Pattern::CrashPoint(index)),
             _ if event == "syncs" => Some(Pattern::Syncs),
             _ if event == "boots" => Some(Pattern::Boots),
             _ => Fact::EVENTS.iter().position(|name| *name == event).map(Pattern::Fact),
@@ -51,13 +54,18 @@ impl Pattern {
             Pattern::Sends(kind) => kind % 20,
             Pattern::Receives(kind) => 20 + kind % 20,
             Pattern::Fact(event) => 40 + event % 22,
-            Pattern::Syncs | Pattern::Logs(_) => 62,
+            Pattern::Syncs | Pattern::Logs(_) | Pattern::CrashPoint(_) => 62,
             Pattern::Boots => 63,
         }
     }
 
     /// How often the event occurs in a step.
     pub fn count<P: Process>(self, cause: &Cause<'_, P>, effects: &[Effect<P>]) -> u32 {
+        if const { is_foreign::<P>() }
+            && let Pattern::CrashPoint(fault) = self
+        {
+            return (hooks::<P>().is_at_crash_point)(fault).into();
+        }
         let mut count = u32::from(match cause {
             Cause::Message { message, .. } => self == Pattern::Receives(kind_of::<P>(message)),
             Cause::Boot => self == Pattern::Boots,

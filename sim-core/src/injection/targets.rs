@@ -38,14 +38,14 @@ impl View<'_> {
             },
             Fault::Restart { nodes } => {
                 let is_down = |view: &Self, n: NodeId| !view.runs(n);
-                self.find_nodes(nodes, is_down, "the node was not down", rng)
+                self.find_nodes(nodes, &is_down, "the node was not down", rng)
             }
-            Fault::Pause { nodes } => self.find_nodes(nodes, Self::runs, DOWN, rng),
+            Fault::Pause { nodes } => self.find_nodes(nodes, &Self::runs, DOWN, rng),
             Fault::Stop { nodes, .. }
             | Fault::Freeze { nodes, .. }
-            | Fault::Command { nodes, .. } => self.find_nodes(nodes, Self::is_up, DOWN, rng),
+            | Fault::Command { nodes, .. } => self.find_nodes(nodes, &Self::is_up, DOWN, rng),
             Fault::Crash { nodes, .. } | Fault::Kill { nodes, .. } => {
-                let mut hit = self.find_nodes(nodes, Self::runs, DOWN, rng)?;
+                let mut hit = self.find_nodes(nodes, &Self::runs, DOWN, rng)?;
                 if let Fault::Crash { disk: DiskLoss::Wiped, .. } = fault {
                     hit[0].retain(|node| !node.is_client());
                     if hit[0].is_empty() {
@@ -61,23 +61,36 @@ impl View<'_> {
             Fault::BitRot { nodes } => {
                 let has_records =
                     |view: &Self, n: NodeId| !n.is_client() && view.nodes.has_records(n.0);
-                self.find_nodes(nodes, has_records, "the disk had no records", rng)
+                self.find_nodes(nodes, &has_records, "the disk had no records", rng)
+            }
+            Fault::Damage { nodes, files, .. } => {
+                let has_file = |view: &Self, n: NodeId| {
+                    !n.is_client()
+                        && view.nodes.system(n.0).is_some_and(|it| it.has_data(files.as_deref()))
+                };
+                self.find_nodes(
+                    nodes,
+                    &has_file,
+                    "the disk had no such file with stored bytes",
+                    rng,
+                )
             }
             Fault::SlowNode { nodes, .. }
+            | Fault::IoError { nodes, .. }
             | Fault::SlowDisk { nodes, .. }
             | Fault::Upgrade { nodes, .. }
             | Fault::FullDisk { nodes }
             | Fault::LyingSync { nodes }
             | Fault::ClockJump { nodes, .. }
             | Fault::ClockDrift { nodes, .. } => {
-                self.find_nodes(nodes, |_, n| !n.is_client(), "it affects nodes only", rng)
+                self.find_nodes(nodes, &|_, n| !n.is_client(), "it affects nodes only", rng)
             }
             Fault::Twins { .. } if self.env.kinds.is_foreign() => Err(Miss::Immune(NO_TWINS)),
             Fault::Lie { nodes, .. } | Fault::Twins { nodes } => {
-                self.find_nodes(nodes, Self::is_up, DOWN, rng)
+                self.find_nodes(nodes, &Self::is_up, DOWN, rng)
             }
             Fault::BigMac { clients, .. } => {
-                self.find_nodes(clients, |_, n| n.is_client(), "it affects clients only", rng)
+                self.find_nodes(clients, &|_, n| n.is_client(), "it affects clients only", rng)
             }
         }
     }
@@ -104,7 +117,7 @@ impl View<'_> {
     fn find_nodes(
         &self,
         targets: &Targets,
-        fits: fn(&Self, NodeId) -> bool,
+        fits: &dyn Fn(&Self, NodeId) -> bool,
         unfit: &'static str,
         rng: &mut Rng,
     ) -> Result<Hit, Miss> {

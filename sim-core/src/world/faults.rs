@@ -120,7 +120,7 @@ impl<P: Process> Cluster for Observed<'_, P> {
     }
     fn hardware(&mut self, node: NodeId) -> Hardware<'_> {
         let NodeExtras { slow, disk, clock, .. } = self.extras(node);
-        Hardware { slow, disk: &mut disk.faults, clock }
+        Hardware { slow, disk: &mut disk.faults, system: &mut disk.system, clock }
     }
     fn pauses(&mut self, node: NodeId) -> &mut u16 {
         match node.is_client() {
@@ -175,6 +175,7 @@ impl<P: Process> Cluster for Observed<'_, P> {
     }
     fn crash_disk(&mut self, node: NodeId, loss: DiskLoss, rng: &mut Rng) {
         if let Some(extras) = &mut self.0.nodes.list[node.index()].extras {
+            extras.disk.system.advance(self.0.env.now);
             extras.disk.crash(loss, rng);
         }
     }

@@ -22,7 +22,9 @@ impl<P: Process> World<P> {
         self.prepare_foreign(ctx);
         let disk = &mut self.nodes.list[machine as usize].extras().disk;
         ctx.files = disk.system.files.take();
-        ctx.files.get_or_insert_default().is_full = disk.faults.full > 0;
+        let files = ctx.files.get_or_insert_default();
+        files.set_full(disk.faults.full > 0);
+        files.advance(self.env.now);
     }
 
     /// Takes the files back, and adds their changes to the effects.
@@ -66,7 +68,7 @@ impl<P: Process> World<P> {
     ) {
         let disk = &mut self.nodes.list[node as usize].extras().disk;
         let lies = disk.faults.lying > 0;
-        if disk.system.files.as_mut().is_some_and(|files| files.end_sync(sync, lies)) {
+        if disk.system.end_sync(sync, lies) {
             self.arrive(node, event_id, Event::FileSynced { node, sync }, observer);
         }
     }

@@ -1,11 +1,14 @@
 //! The calls on directories and on the names in them.
 
+use crate::Choice;
 use crate::abi::*;
 use crate::kernel::descriptor::{NamedFile, Source};
 use crate::kernel::paths::{Entry, Found};
 use crate::kernel::status::inode_on_disk;
 use crate::kernel::{Kernel, Result, require, rules};
 use crate::real::bytes_of;
+use sim_core::CompactSort;
+use sim_core::drive::replay::stable_hash;
 use sim_core::files::path::{check_removal, check_rename};
 use std::mem::offset_of;
 
@@ -38,7 +41,9 @@ impl Kernel {
         check_removal(self, &found, flags == AT_REMOVEDIR)?;
         self.copy_up(&mut found, false)?;
         self.check_changeable(&found)?;
-        self.files.remove(&found.path).map(|()| 0).map_err(|error| self.disk_error(error))
+        self.files.remove(&found.path).map_err(|error| self.disk_error(error))?;
+        self.touch_directory(&found.path);
+        Ok(0)
     }
 
     pub(super) fn renameat(&mut self, from: PathAt, to: PathAt, flags: u32) -> Result {
@@ -48,6 +53,7 @@ impl Kernel {
         require(flags & !RENAME_NOREPLACE == 0, EINVAL)?;
         let mut from = self.own_name(from)?;
         let mut to = self.own_name(to)?;
+        self.check_same_device(&from.path, &to.path)?;
         check_rename(self, [&from, &to], flags == 0)?;
         // As on Linux's overlayfs, programs then move the files of the directory one by one.
         self.copy_up(&mut from, true).map_err(|it| if it == ENOTEMPTY { EXDEV } else { it })?;
@@ -55,6 +61,7 @@ impl Kernel {
         self.check_changeable(&from)?;
         self.check_changeable(&to)?;
         self.files.rename(&from.path, &to.path).map_err(|error| self.disk_error(error))?;
+        [&from, &to].iter().for_each(|it| self.touch_directory(&it.path));
         for process in self.processes.values_mut() {
             if let Some(rest) =
                 format!("{}/", process.directory).strip_prefix(&format!("{}/", from.path))
@@ -74,7 +81,10 @@ impl Kernel {
         self.copy_up(&mut from, true)?;
         let Some(Entry::Disk(id)) = from.entry else { return Err(EXDEV) };
         require(!self.files.is_directory(id), EPERM)?;
-        self.files.link(id, &to.path).map(|()| 0).map_err(|error| self.disk_error(error))
+        self.check_same_device(&from.path, &to.path)?;
+        self.files.link(id, &to.path).map_err(|error| self.disk_error(error))?;
+        self.touch_directory(&to.path);
+        Ok(0)
     }
 
     pub(super) fn symlinkat(&mut self, target_at: Address, name: PathAt) -> Result {
@@ -167,7 +177,16 @@ impl Kernel {
         let mut position = file.position.get();
         let mut bytes = Vec::new();
         if position == 0 || file.listing.borrow().is_empty() {
-            file.listing.replace(self.listing(file)?);
+            let mut listing = self.listing(file)?;
+            if listing.len() > 3
+                && open_file.on_disk().is_some()
+                && self.takes(Choice::UnsortedListings)
+            {
+                // As on ext4, the order is that of a hash, whose key differs from disk to disk.
+                let salt = self.hash_key();
+                listing.compact_sort_by_key(|(name, _)| stable_hash(&(salt, name)));
+            }
+            file.listing.replace(listing);
         }
         for (name, kind) in file.listing.borrow().iter().skip(position as usize) {
             let start = bytes.len();

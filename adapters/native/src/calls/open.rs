@@ -2,7 +2,7 @@
 
 use crate::abi::*;
 use crate::kernel::descriptor::{NamedFile, Object, Source};
-use crate::kernel::paths::{Entry, Found, host_error};
+use crate::kernel::paths::{Entry, Found, SHARED_MEMORY, host_error};
 use crate::kernel::{Kernel, Result, require};
 
 /// The C library calls it 0, but Linux sets this flag for each file.
@@ -11,11 +11,11 @@ const LARGE_FILE: c_int = 0o100_000;
 const ONLY_AT_OPEN: c_int = O_CREAT | O_EXCL | O_NOCTTY | O_TRUNC;
 
 impl Kernel {
-    /// It is a file of the disk without a name.
+    /// It is a file of `/dev/shm` without a name.
     pub(super) fn memfd_create(&mut self, name_at: Address, flags: u32) -> Result<Fd> {
         require(flags & !(MFD_CLOEXEC | MFD_ALLOW_SEALING) == 0, EINVAL)?;
         self.memory().path(name_at)?;
-        let path = format!("/tmp/memfd:{}", self.stamp());
+        let path = format!("{SHARED_MEMORY}/memfd:{}", self.stamp());
         let file = NamedFile::new(Source::Disk(self.create(&path, false, 0o777)?), path.clone());
         let fd = self.open(
             Object::File(file),
@@ -75,12 +75,7 @@ impl Kernel {
                 return Err(ENXIO);
             }
             Some(Entry::Disk(id)) if has(O_TRUNC) => {
-                let had_bytes = self.length_of(id) > 0;
                 self.resize_file(id, 0)?;
-                // File systems can store the new length before the new content, so a power loss can empty the file.
-                if had_bytes && self.entropy.below(2) == 0 {
-                    self.files.store(id);
-                }
                 Source::Disk(id)
             }
             Some(Entry::Disk(id)) => Source::Disk(id),

@@ -4,6 +4,7 @@ use crate::abi::*;
 use crate::kernel::descriptor::Source;
 use crate::kernel::pseudo_files::Device;
 use crate::kernel::{Kernel, Result, require};
+use sim_core::files::LARGEST_FILE;
 
 impl Kernel {
     pub(super) fn truncate(&mut self, path_at: Address, length: i64) -> Result {
@@ -24,19 +25,42 @@ impl Kernel {
         )
     }
 
-    /// The new part is a hole.
     pub(super) fn fallocate(&mut self, fd: Fd, mode: c_int, offset: i64, length: i64) -> Result {
         let open_file = self.open_file(fd)?;
         require(offset >= 0 && length > 0, EINVAL)?;
-        require(mode & !FALLOC_FL_KEEP_SIZE == 0, EOPNOTSUPP)?;
+        let (kind, keeps_size) = (mode & !FALLOC_FL_KEEP_SIZE, mode & FALLOC_FL_KEEP_SIZE != 0);
+        match kind {
+            0 | FALLOC_FL_ZERO_RANGE => {}
+            FALLOC_FL_PUNCH_HOLE if keeps_size => {}
+            FALLOC_FL_COLLAPSE_RANGE | FALLOC_FL_INSERT_RANGE => {
+                return Err(self.refuse("tried to move bytes with `fallocate`".into(), EOPNOTSUPP));
+            }
+            _ => return Err(EOPNOTSUPP),
+        }
         require(open_file.can_write(), EBADF)?;
         open_file.file().ok_or(ESPIPE)?;
         let id = open_file.on_disk().ok_or(ENODEV)?;
-        let end = offset.checked_add(length).ok_or(EFBIG)?;
-        if mode == 0 && end as u64 > self.length_of(id) {
-            self.resize_file(id, end as u64)
+        let bytes = offset as u64..offset.checked_add(length).ok_or(EFBIG)? as u64;
+        if kind != 0 {
+            self.punch_hole(id, bytes.clone());
+        }
+        // Programs reserve more than they will ever write.
+        let reserved =
+            if keeps_size { bytes.start..bytes.end.min(LARGEST_FILE) } else { bytes.clone() };
+        if kind != FALLOC_FL_PUNCH_HOLE && !reserved.is_empty() {
+            self.files.reserve(id, reserved).map_err(|error| self.disk_error(error))?;
+        }
+        if !keeps_size && bytes.end > self.length_of(id) {
+            self.resize_file(id, bytes.end)
         } else {
             Ok(0)
+        }
+    }
+
+    pub(super) fn fdatasync(&mut self, fd: Fd) -> Result {
+        match self.open_file(fd)?.on_disk() {
+            Some(id) => self.sync_parts(vec![(id, Some(0..usize::MAX))], 0),
+            None => self.fsync(fd),
         }
     }
 

@@ -18,7 +18,7 @@ const FALLBACK: &str = "Programs then use an older call.";
 const SEND: &str = "No `MSG_OOB`, `MSG_FASTOPEN` or broadcast. The only control data is \
     `SCM_RIGHTS`, on Unix connections.";
 const RECEIVE: &str = "No `MSG_OOB` or error queue. The only control data is `SCM_RIGHTS`.";
-const OPEN: &str = "`O_TMPFILE` gives `EOPNOTSUPP`, and `O_DIRECT` has no effect. `O_PATH` cannot \
+const OPEN: &str = "`O_TMPFILE` gives `EOPNOTSUPP`, and `O_DIRECT` only checks the alignment. `O_PATH` cannot \
     open a symbolic link itself.";
 const STAT: &str = "The times of status change and birth equal that of modification. Holes count \
     as blocks.";
@@ -226,10 +226,10 @@ pub const TABLE: &[Group] = table! {
         truncate(path: Path, length: Long) Full => k.truncate(path, length);
         ftruncate(fd: Fd, length: Long) Full => k.ftruncate(fd, length);
         fallocate(fd: Fd, mode: Flags, offset: Long, length: Long)
-            Partial("Reserves no space. Modes other than `FALLOC_FL_KEEP_SIZE` give `EOPNOTSUPP`.")
+            Partial("The modes that collapse or insert a range give `EOPNOTSUPP`.")
             => k.fallocate(fd, mode, offset, length);
         fsync(fd: Fd) Full => k.fsync(fd);
-        fdatasync(fd: Fd) Full => k.fsync(fd);
+        fdatasync(fd: Fd) Full => k.fdatasync(fd);
         sync() Full => k.sync();
         syncfs(fd: Fd) Full => k.open_file(fd).and_then(|_| k.sync());
         sync_file_range(fd: Fd, offset: Long, length: Long, flags: Bits)

@@ -63,6 +63,13 @@ impl Parts {
         self.list.iter().map(|it| it.length).sum::<u64>().min(LARGEST_TRANSFER) as usize
     }
 
+    /// `O_DIRECT` moves only whole sectors.
+    fn check_alignment(&self, open_file: &OpenFile, offset: u64) -> Result<()> {
+        let is_aligned =
+            |it: &Buffer| it.length == 0 || (it.at.0 | it.length | offset).is_multiple_of(512);
+        require(!open_file.has(O_DIRECT) || self.list.iter().all(is_aligned), EINVAL)
+    }
+
     /// The same without the first bytes.
     pub fn behind(&self, skipped: usize) -> Parts {
         let mut left = skipped as u64;
@@ -188,6 +195,9 @@ impl Kernel {
         match &open_file.object {
             Object::File(file) => {
                 let start = offset.unwrap_or(file.position.get());
+                if open_file.on_disk().is_some_and(|id| start < self.length_of(id)) {
+                    parts.check_alignment(&open_file, start)?;
+                }
                 let count = self.read_file(file, start, &parts)?;
                 file.position.set(offset.map_or(start + count as u64, |_| file.position.get()));
                 Ok(count as i64)
@@ -326,8 +336,9 @@ impl Kernel {
             start.checked_add(parts.length() as u64).is_some_and(|end| end as i64 >= 0),
             EINVAL,
         )?;
-        let bytes = parts.gather(0, parts.length())?;
-        self.write_file(id, start, &bytes)?;
+        parts.check_alignment(open_file, start)?;
+        let mut bytes = parts.gather(0, parts.length())?;
+        bytes.truncate(self.write_file(id, start, &bytes)?);
         file.position.set(offset.map_or(start + bytes.len() as u64, |_| file.position.get()));
         // Linux then stores only the pages that the call has written to.
         let syncs = open_file.has(O_DSYNC) || flags & (RWF_DSYNC | RWF_SYNC) != 0;

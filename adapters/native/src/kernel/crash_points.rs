@@ -1,6 +1,185 @@
-//! The moments at which a crash is worth trying.
+//! The moments at which a crash is worth trying: before and after each call that changes a file or uses a connection.
+//! A point has the name of what the call does, such as `after rename log-*.tmp`.
+
+use super::descriptor::OpenFile;
+use super::paths::{SHARED_MEMORY, is_within};
+use super::socket::{Role, SocketAddress};
+use super::{Id, Kernel, Result};
+use crate::HOME;
+use crate::abi::*;
+use sim_core::sorted::VecMap;
+use syscalls::Sysno;
+
+/// The words that tell a request which changes something from the others on its connection.
+const VERBS: [&str; 8] = ["COMMIT", "INSERT", "UPDATE", "DELETE", "EXEC", "POST", "PUT", "PATCH"];
 
 #[derive(Clone, Default)]
 pub struct CrashPoints {
     pub is_on: bool,
+    /// What each thread does that has passed the point before its call.
+    running: VecMap<Id, String>,
+}
+
+/// A path with `*` for its numbers and random parts.
+fn pattern(path: &str) -> String {
+    let path = path.strip_prefix(HOME).map_or(path, |rest| rest.strip_prefix('/').unwrap_or("."));
+    let mut pattern = String::new();
+    for part in path.split_inclusive(['/', '.', '-']) {
+        let word = part.trim_end_matches(['/', '.', '-']);
+        let has = |class: fn(&u8) -> bool| word.bytes().skip(1).any(|byte| class(&byte));
+        let stem = word.trim_end_matches(|it: char| it.is_ascii_digit() || it == '_');
+        let is_random = has(u8::is_ascii_uppercase) && has(u8::is_ascii_lowercase)
+            || stem.contains(|it: char| it.is_ascii_digit())
+            || word.len() >= 4 && word.bytes().all(|byte| byte.is_ascii_hexdigit());
+        let kept = if word.starts_with("tmp") {
+            "tmp"
+        } else if is_random {
+            ""
+        } else {
+            stem
+        };
+        pattern.extend([kept, if kept == word { "" } else { "*" }, &part[word.len()..]]);
+    }
+    pattern.replace(|it: char| it.is_control() || it == '`', "?")
+}
+
+impl Kernel {
+    /// Handles a call, and ends the turn at its points.
+    pub fn pass_crash_points(
+        &mut self,
+        number: u64,
+        arguments: &[u64; 6],
+        call: fn(&mut Kernel) -> Result,
+    ) -> Result {
+        let (id, number) = (self.current, Sysno::new(number as usize));
+        if !self.crash_points.running.contains_key(&id)
+            && let Some(action) = number.and_then(|it| self.action(it, arguments))
+        {
+            self.reach(format!("before {action}"));
+            self.crash_points.running.insert(id, action);
+            return Err(Error::Blocked);
+        }
+        let result = call(self);
+        let action = match (number, result) {
+            (_, Err(Error::Blocked)) => None,
+            (Some(Sysno::read | Sysno::readv | Sysno::recvfrom | Sysno::recvmsg), Ok(1..)) => {
+                let connection = self
+                    .open_file(Fd(arguments[0] as c_int))
+                    .ok()
+                    .and_then(|it| self.service_port(&it));
+                connection.map(|(port, is_own)| match is_own {
+                    true => format!("request at port {port}"),
+                    false => format!("answer from port {port}"),
+                })
+            }
+            _ => self.crash_points.running.remove(&id).filter(|_| matches!(result, Ok(0..))),
+        };
+        action.into_iter().for_each(|action| self.reach(format!("after {action}")));
+        result
+    }
+
+    fn reach(&mut self, point: String) {
+        // Each point has its own time, so that a scenario can name it.
+        self.clock.now += 10;
+        self.turn.crash_point = Some(point);
+    }
+
+    /// What a call is about to change.
+    fn action(&self, call: Sysno, arguments: &[u64; 6]) -> Option<String> {
+        use Sysno::*;
+        let descriptor = |place: usize| Fd(arguments[place] as c_int);
+        let named = |verb: &str, path: &str| {
+            (!is_within(path, SHARED_MEMORY)).then(|| format!("{verb} {}", pattern(path)))
+        };
+        let by_path = |verb, base, place: usize, exists: bool| {
+            let found = self.find(base, Address(arguments[place]), false).ok()?;
+            named(verb, &found.path).filter(|_| found.is_on_disk && found.entry.is_some() == exists)
+        };
+        let by_descriptor = |verb| {
+            let open_file =
+                self.open_file(descriptor(0)).ok().filter(|it| it.on_disk().is_some())?;
+            named(verb, &self.path_of(open_file.file()?)?)
+        };
+        let opens = |base, place: usize| {
+            let with = |flag, verb, exists| {
+                (arguments[place + 1] as c_int & flag != 0)
+                    .then(|| by_path(verb, base, place, exists))
+                    .flatten()
+            };
+            with(O_CREAT, "create", false).or_else(|| with(O_TRUNC, "truncate", true))
+        };
+        match call {
+            write | sendto => by_descriptor("write")
+                .or_else(|| self.sending(descriptor(0), arguments[1], arguments[2])),
+            writev | pwrite64 | pwritev | pwritev2 | sendmsg | sendfile => {
+                by_descriptor("write").or_else(|| self.sending(descriptor(0), 0, 0))
+            }
+            fsync | fdatasync => by_descriptor("sync"),
+            msync => Some("sync of a mapped file".into()),
+            sync | syncfs => Some("sync of all files".into()),
+            ftruncate => by_descriptor("truncate"),
+            fallocate => by_descriptor("allocate"),
+            truncate => by_path("truncate", Fd::CWD, 0, true),
+            open => opens(Fd::CWD, 0),
+            openat => opens(descriptor(0), 1),
+            creat => by_path("create", Fd::CWD, 0, false)
+                .or_else(|| by_path("truncate", Fd::CWD, 0, true)),
+            mkdir => by_path("create", Fd::CWD, 0, false),
+            mkdirat => by_path("create", descriptor(0), 1, false),
+            link | symlink => by_path("link", Fd::CWD, 1, false),
+            symlinkat => by_path("link", descriptor(1), 2, false),
+            linkat => by_path("link", descriptor(2), 3, false),
+            rename => by_path("rename", Fd::CWD, 0, true),
+            renameat | renameat2 => by_path("rename", descriptor(0), 1, true),
+            unlink | rmdir => by_path("remove", Fd::CWD, 0, true),
+            unlinkat => by_path("remove", descriptor(0), 1, true),
+            _ => None,
+        }
+    }
+
+    fn sending(&self, fd: Fd, at: u64, length: u64) -> Option<String> {
+        let (port, is_own) = self.service_port(&*self.open_file(fd).ok()?)?;
+        if is_own {
+            return Some(format!("answer at port {port}"));
+        }
+        let start = self.memory().read(Address(at), length.min(24) as usize).unwrap_or_default();
+        let is_there = |verb: &&str| {
+            start.windows(verb.len()).any(|it| it.eq_ignore_ascii_case(verb.as_bytes()))
+        };
+        Some(format!("{} to port {port}", VERBS.into_iter().find(is_there).unwrap_or("request")))
+    }
+
+    /// For a TCP connection to another machine: the port that has accepted it, and whether that is one of ours.
+    fn service_port(&self, open_file: &OpenFile) -> Option<(u16, bool)> {
+        let socket = open_file.socket().ok().filter(|it| matches!(it.role(), Role::Tcp(_)))?;
+        let (own, Some(SocketAddress::Inet(peer))) = (socket.inet(), socket.peer.borrow().clone())
+        else {
+            return None;
+        };
+        let mut bound = self.network.bound.iter().filter_map(|it| it.upgrade());
+        // A server may have closed its port already. Linux chooses the ports of clients from 32 768 on.
+        let is_own = own.port() < 32_768
+            || bound.any(|it| {
+                it.socket().is_ok_and(|it| it.listens() && it.inet().port() == own.port())
+            });
+        (own.ip() != peer.ip()).then_some((if is_own { own.port() } else { peer.port() }, is_own))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn numbers_and_random_parts_of_a_path_do_not_make_new_points() {
+        for (path, pattern) in [
+            ("/data", "."),
+            ("/data/db.sqlite-wal", "db.sqlite-wal"),
+            ("/data/pg_wal/0000000100000000000000A1", "pg_wal/*"),
+            ("/data/MANIFEST-000012", "MANIFEST-*"),
+            ("/data/segment_7.log", "segment*.log"),
+            ("/data/state.xKqTwe", "state.*"),
+            ("/tmp/tmpab_cdxyz", "/tmp/tmp*"),
+        ] {
+            assert_eq!(super::pattern(path), pattern);
+        }
+    }
 }

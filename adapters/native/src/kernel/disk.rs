@@ -1,8 +1,8 @@
 //! Changes of the simulated disk: its room, the times of its files, and their mapped copies.
 
-use super::paths::{Found, WRITABLE};
+use super::paths::{Found, SHARED_MEMORY, WRITABLE};
 use super::thread::{State, Wait};
-use super::{Kernel, Result};
+use super::{Kernel, Result, require};
 use crate::abi::*;
 use crate::real::{bytes_of, text_of};
 use sim_core::files::{FileId, LARGEST_FILE};
@@ -14,7 +14,7 @@ const CAPACITY: u64 = 512 << 20;
 const MOST_FILES: usize = 10_000;
 /// The room is counted again after this many written bytes.
 const UNCOUNTED: u64 = 1 << 20;
-/// A write can fill this much more than its length, and a new file counts as this much.
+/// A new file counts as this much.
 const BLOCK: u64 = 4_096;
 
 /// The number of an error about a path.
@@ -39,6 +39,9 @@ impl Kernel {
             // Most turns then have no edits.
             if self.files.find(path).is_err() {
                 self.files.provide_directory(&path[1..]);
+                if let (SHARED_MEMORY, Ok(id)) = (path, self.files.find(path)) {
+                    self.files.change_attributes(id, |it| it.is_in_memory = true);
+                }
             }
         }
         std::mem::take(&mut self.synced).into_iter().for_each(|sync| self.end_sync(sync));
@@ -47,6 +50,13 @@ impl Kernel {
     fn end_sync(&mut self, sync: u64) {
         for thread in self.threads.values_mut() {
             if let State::Waits(Wait::Syncs(syncs, result)) = &mut thread.state {
+                if syncs.contains(&sync) && self.files.has_failed(sync) {
+                    // `sync` cannot report an error.
+                    if thread.registers.orig_rax != SYS_sync as u64 {
+                        *result = (-libc::EIO).into();
+                    }
+                    self.turn.found_disk_full = true;
+                }
                 syncs.retain(|number| *number != sync);
                 if syncs.is_empty() {
                     thread.state = State::Returns(*result);
@@ -67,6 +77,12 @@ impl Kernel {
             }
             _ => errno(error),
         }
+    }
+
+    /// It shows 32 GiB, because some servers refuse to work with the little that we can keep in memory.
+    pub fn free_blocks(&mut self) -> u64 {
+        self.turn.found_disk_full |= self.files.is_full();
+        if self.files.is_full() { 0 } else { (1 << 23) - self.files.usage().1 / BLOCK }
     }
 
     fn take_room(&mut self, bytes: u64) -> Result<()> {
@@ -92,7 +108,35 @@ impl Kernel {
         let now = self.clock.wall();
         self.files
             .change_attributes(id, |it| (it.mode, it.accessed, it.modified) = (mode, now, now));
+        self.touch_directory(path);
         Ok(id)
+    }
+
+    /// The key with which this disk hashes names.
+    pub fn hash_key(&mut self) -> u64 {
+        let Ok(root) = self.files.find("/") else { return 0 };
+        let key =
+            self.files.attributes(root).hash_key.unwrap_or_else(|| self.entropy.clone().bits());
+        self.files.change_attributes(root, |it| it.hash_key = Some(key));
+        key
+    }
+
+    fn directory_of(&self, path: &str) -> Option<FileId> {
+        self.files.find(&format!("{path}/..")).ok()
+    }
+
+    /// The time of a directory changes with its entries.
+    pub fn touch_directory(&mut self, entry: &str) {
+        if let Some(id) = self.directory_of(entry) {
+            self.files.change_attributes(id, |it| it.modified = self.clock.wall());
+        }
+    }
+
+    /// No rename and no link leads from the disk to `/dev/shm`, or back.
+    pub fn check_same_device(&self, from: &str, to: &str) -> Result<()> {
+        let is_in_memory =
+            |path| self.directory_of(path).is_some_and(|id| self.files.attributes(id).is_in_memory);
+        require(is_in_memory(from) == is_in_memory(to), EXDEV)
     }
 
     /// Creates a symbolic link, or the name of a socket. Its content is as safe as its name.
@@ -118,20 +162,37 @@ impl Kernel {
         (self.kind_of(id) == S_IFLNK).then(|| text_of(self.files.read(id).unwrap_or_default()))
     }
 
-    pub fn write_file(&mut self, id: FileId, offset: u64, bytes: &[u8]) -> Result<()> {
-        self.take_room(bytes.len() as u64)?;
-        self.files.write(id, offset, bytes).map_err(|error| self.disk_error(error))?;
+    /// Returns the number of bytes that the disk had room for.
+    pub fn write_file(&mut self, id: FileId, offset: u64, bytes: &[u8]) -> Result<usize> {
+        if let growth @ 1.. = self.files.growth(id, offset, bytes.len()) {
+            self.take_room(growth)?;
+        }
+        let count =
+            self.files.write_some(id, offset, bytes).map_err(|error| self.disk_error(error))?;
+        self.turn.found_disk_full |= count < bytes.len();
         self.files.change_attributes(id, |it| it.modified = self.clock.wall());
-        self.repeat_write(id, offset, bytes);
-        Ok(())
+        self.repeat_write(id, offset, &bytes[..count]);
+        Ok(count)
     }
 
     pub fn resize_file(&mut self, id: FileId, length: u64) -> Result {
         let before = self.length_of(id);
         self.files.resize(id, length).map_err(|error| self.disk_error(error))?;
         self.files.change_attributes(id, |it| it.modified = self.clock.wall());
-        self.repeat_cut(id, before.min(length));
+        self.repeat_cut(id, before.min(length)..u64::MAX);
+        // File systems can store the new length before the new content, so a power loss can empty the file.
+        if length < before && self.entropy.below(2) == 0 {
+            self.files.store_length(id);
+        }
         Ok(0)
+    }
+
+    pub fn punch_hole(&mut self, id: FileId, bytes: Range<u64>) {
+        if bytes.start < self.length_of(id) {
+            self.files.punch_hole(id, bytes.clone());
+            self.files.change_attributes(id, |it| it.modified = self.clock.wall());
+            self.repeat_cut(id, bytes);
+        }
     }
 
     pub fn length_of(&self, id: FileId) -> u64 {

@@ -29,8 +29,7 @@ impl Unwritten {
     /// Writes what differs from the files.
     pub fn write_to(&self, files: &mut FileSystem) {
         for (id, offset, bytes) in self.differences(files) {
-            // A write inside a file cannot fail.
-            let _ = files.write(id, offset, bytes);
+            files.write_anyway(id, offset, bytes);
         }
     }
 
@@ -94,11 +93,10 @@ impl Kernel {
         self.mapped.get(&id).into_iter().for_each(|it| self.shared.write(it.start + offset, bytes));
     }
 
-    pub(super) fn repeat_cut(&self, id: FileId, length: u64) {
-        self.mapped
-            .get(&id)
-            .into_iter()
-            .for_each(|it| self.shared.clear(it.start + length..it.start + SLOT));
+    pub(super) fn repeat_cut(&self, id: FileId, bytes: std::ops::Range<u64>) {
+        self.mapped.get(&id).into_iter().for_each(|it| {
+            self.shared.clear(it.start + bytes.start..it.start + bytes.end.min(SLOT))
+        });
     }
 
     fn pages_of(&self, id: FileId, range: std::ops::Range<u64>) -> Unwritten {
@@ -118,7 +116,7 @@ impl Kernel {
         let end = offset.saturating_add(length).min(self.length_of(id));
         for (id, offset, bytes) in self.pages_of(id, offset.min(end)..end).differences(&self.files)
         {
-            let _ = self.files.write(id, offset, bytes);
+            self.files.write_anyway(id, offset, bytes);
         }
     }
 

@@ -3,7 +3,6 @@
 use super::Kernel;
 use super::clock::{FOR_EVER, SECOND};
 use super::descriptor::{Object, OpenFile, Source};
-use super::paths::SHARED_MEMORY;
 use super::pseudo_files::Device;
 use crate::abi::*;
 use sim_core::files::FileId;
@@ -25,6 +24,8 @@ pub struct Status {
     pub mode: u32,
     pub links: u64,
     pub size: u64,
+    /// The bytes of its blocks.
+    pub allocated: u64,
     /// The time of the last access, and of the last change.
     pub times: [u64; 2],
 }
@@ -43,7 +44,7 @@ impl Status {
     }
 
     pub fn blocks(&self) -> u64 {
-        self.size.next_multiple_of(BLOCK) / 512
+        self.allocated.next_multiple_of(BLOCK) / 512
     }
 }
 
@@ -61,9 +62,16 @@ impl Kernel {
         let mode = kind | attributes.mode.unwrap_or(usual);
         let times = [attributes.accessed, attributes.modified];
         let links = if attributes.was_linked { self.files.links(id) as u64 } else { 1 };
-        let device =
-            if kind == S_IFDIR && self.files.find(SHARED_MEMORY) == Ok(id) { MEMORY } else { DISK };
-        Status { device, inode: inode_on_disk(id), mode, links, size, times }
+        let device = if attributes.is_in_memory { MEMORY } else { DISK };
+        Status {
+            device,
+            inode: inode_on_disk(id),
+            mode,
+            links,
+            size,
+            allocated: self.files.allocated(id),
+            times,
+        }
     }
 
     /// The loader tells libraries apart by their inodes. Python and Java compare the time with that of their caches.
@@ -72,7 +80,15 @@ impl Kernel {
         let inode = *self.inodes.entry((data.dev(), data.ino())).or_insert(next);
         let modified = (data.mtime().max(0) as u64).saturating_mul(SECOND).min(FOR_EVER);
         let (size, modified) = if data.is_dir() { (BLOCK, 0) } else { (data.len(), modified) };
-        Status { device: HOST, inode, mode: data.mode(), links: 1, size, times: [modified; 2] }
+        Status {
+            device: HOST,
+            inode,
+            mode: data.mode(),
+            links: 1,
+            size,
+            allocated: size,
+            times: [modified; 2],
+        }
     }
 
     pub fn status_of(&mut self, open_file: &OpenFile) -> Status {

@@ -3,6 +3,7 @@
 use super::roles::Roles;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use sim_core::files::DiskRules;
 use sim_core::{Span, SpanRange};
 use std::collections::BTreeMap;
 
@@ -37,8 +38,11 @@ pub struct Options {
     /// What happens if a server exits: `fail` (the run violates `no-panic`), `restart` (after 1 s), `stay-down`,
     /// or `done` (for a job: it must exit with 0, and is ready then).
     pub on_exit: OnExit,
-    /// Whether any sync stores all earlier changes of names, like the journal of ext4. Otherwise a new name is safe
-    /// only after a sync of its directory. Default: `true`.
+    /// The [rules of the disk](machine.md#disk): `ext4`, the weakest that `posix` allows, or `both` (ext4 in even
+    /// seeds). Default: `"both"` with `nemesis.swarm`, otherwise `"ext4"`.
+    pub file_system: Option<FileSystem>,
+    /// Instead of `file-system`. With `true`, any sync stores all earlier changes of names, and nothing is stored
+    /// without a sync. `false` means `"posix"`.
     pub journal: Option<bool>,
     /// The [choices of Linux](machine.md#choices) that no seed makes, such as `["thread-switches"]`, or `["all"]`.
     pub never: Vec<String>,
@@ -69,6 +73,14 @@ pub struct Options {
     pub versions: BTreeMap<String, Version>,
     /// The commands of the shell that the fault `command` can run, by name.
     pub actions: Texts,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum FileSystem {
+    Ext4,
+    Posix,
+    Both,
 }
 
 /// Commands for the shell. Each key takes one, or a list.
@@ -197,10 +209,30 @@ impl Options {
         if self.seeds_per_start == Some(0) {
             return Err("`seeds-per-start` must be at least 1".into());
         }
+        if self.journal.is_some() && self.file_system.is_some() {
+            return Err(
+                "`journal` and `file-system` both set the rules of the disk; remove `journal`"
+                    .into(),
+            );
+        }
         super::choices::check(self)?;
         super::groups::check(self)?;
         let bin = Some(self.bin.clone().unwrap_or_default());
         Roles::new(&Options { bin, ..self.clone() }, crate::workload::MOST_NODES, 1).map(drop)
+    }
+
+    pub fn under_swarm(&self) -> Options {
+        let file_system = self.file_system.or(self.journal.is_none().then_some(FileSystem::Both));
+        Options { file_system, ..self.clone() }
+    }
+
+    pub fn disk_rules(&self, seed: u64) -> DiskRules {
+        match (self.journal, self.file_system) {
+            (Some(true), _) => DiskRules::Journal,
+            (Some(false), _) | (_, Some(FileSystem::Posix)) => DiskRules::Posix,
+            (_, Some(FileSystem::Both)) if seed % 2 == 1 => DiskRules::Posix,
+            _ => DiskRules::Ext4,
+        }
     }
 
     /// Without a pattern for the log line of a leader, faults would wait for one in vain.

@@ -174,6 +174,9 @@ impl Foreign for Server {
     fn is_awaited(fault: u32, line: &str) -> bool {
         progress::with(|it| it.is_awaited(fault, line))
     }
+    fn is_at_crash_point(fault: u32) -> bool {
+        progress::with(|it| it.crash_points.is_due(fault))
+    }
     fn kind_name(_: &Packet) -> Option<Cow<'static, str>> {
         None
     }

@@ -1,5 +1,7 @@
 //! How far the cluster of a run has started. A run that cannot follow its scenario has no verdict.
 
+mod crash_points;
+mod kinder;
 mod verdict;
 
 use super::choices::Choices;
@@ -15,9 +17,12 @@ use crate::launch::{capture, dump, tape};
 use crate::workload::{Cluster, run};
 use common::catalogue::{added_options, base_options};
 use common::{FirstRandom, Job, RunOutput};
+use crash_points::CrashPoints;
+use kinder::Harshness;
 use native::Unwritten;
 use regex_lite::Regex;
 use sim_core::fault::{Disturbs, Fault, FaultId, FaultKind, PlannedFault};
+use sim_core::files::DiskRules;
 use sim_core::observe::FaultPhase;
 use sim_core::sorted::VecMap;
 use sim_core::{FaultStep, Highlight, NodeId, Span, Time};
@@ -41,12 +46,17 @@ pub struct Progress {
     pub(super) hosts: Vec<(String, NodeId)>,
     /// The nodes of each service.
     pub(super) groups: Vec<Vec<NodeId>>,
+    group_names: Vec<String>,
     pub(super) start: SharedStart,
     /// Whether it is an attempt to shrink a failure. No report shows it, and the next one is almost the same.
     pub(super) is_attempt: bool,
     /// The real time that programs have taken since the last copy.
     pub(super) uncopied: Duration,
     pub(super) choices: Choices,
+    pub(super) crash_points: CrashPoints,
+    pub(super) disk_rules: DiskRules,
+    /// Whether a fault has occurred whose effect depends on them.
+    has_tested_disk: bool,
     pub(super) rules: Rules,
     pub(super) operator: Operator,
     is_application: bool,
@@ -115,18 +125,26 @@ pub(super) fn around(job: &Job<'_>, simulate: impl Fn(&Job<'_>) -> RunOutput) ->
     // A page stays open while its user edits the programs.
     let is_page = permission::check_unsealed().is_err();
     let is_cold = job.record || is_page || dump::wants_calls() || installed.proofs.is_unsteady();
-    let output = tape::around(&(options, format!("{:?}", job.settings.costs)), is_cold, || {
-        sim_core::id::name_nodes_from(1);
-        capture::start_run();
-        PROGRESS.set(Progress::new(job));
-        let mut job = job.clone();
-        job.settings.nodes += u32::from(with(|it| it.tester.is_some()));
-        let mut output = run::around(&job, &Servers, || simulate(&job));
-        PROGRESS.take().conclude(&mut output);
-        output
-    });
+    let key = (options, format!("{:?}", job.settings.costs));
+    let run = |without: &Harshness| {
+        tape::around(&key, is_cold, || {
+            sim_core::id::name_nodes_from(1);
+            capture::start_run();
+            PROGRESS.set(Progress::new(job, without));
+            let mut job = job.clone();
+            job.settings.nodes += u32::from(with(|it| it.tester.is_some()));
+            let mut output = run::around(&job, &Servers, || simulate(&job));
+            let harshness = with(|it| it.harshness());
+            PROGRESS.take().conclude(&mut output);
+            (output, harshness)
+        })
+    };
+    let (mut output, harshness) = run(&Harshness::default());
     if job.record {
         installed.proofs.see_cold_run(&output.outcome);
+    } else if !is_cold && let Some(trace) = &mut output.trace {
+        trace.details.needs =
+            kinder::needs(&output.outcome, &harshness, &|without| run(without).0.outcome);
     }
     output
 }
@@ -164,7 +182,7 @@ impl Cluster for Servers {
 }
 
 impl Progress {
-    pub(super) fn new(job: &Job<'_>) -> Progress {
+    fn new(job: &Job<'_>, without: &Harshness) -> Progress {
         let (options, clients) =
             (base_options(job.options), job.clients.as_ref().map_or(0, |_| job.settings.clients));
         let prepared = installed::load(options).and_then(|installed| {
@@ -179,9 +197,16 @@ impl Progress {
             services.label_nodes(job.settings.nodes);
             Ok(Progress {
                 start: SharedStart::new(job, options, &roles),
-                choices: Choices::new(job.seed, options, &[]),
+                choices: Choices::new(job.seed, options, &without.choices),
                 is_attempt: !job.digest,
                 groups: services.groups.iter().map(|(_, nodes)| nodes.clone()).collect(),
+                group_names: services.groups.iter().map(|(name, _)| name.clone()).collect(),
+                crash_points: CrashPoints::new(job),
+                disk_rules: if without.disk {
+                    DiskRules::Ext4
+                } else {
+                    options.disk_rules(job.seed)
+                },
                 hosts: groups::hosts(&services, job.settings.nodes),
                 must_all_serve: options.all_serve,
                 is_application: services.is_application(),
@@ -205,6 +230,16 @@ impl Progress {
             given_up: Some(format!("[server]: {why}")),
             ..Progress::default()
         })
+    }
+
+    /// A shared start must be the same with and without them.
+    pub(super) fn wants_crash_points(&self) -> bool {
+        self.crash_points.is_awaited()
+            && (self.start.phase == Phase::Own || self.first_random.is_none())
+    }
+
+    pub(super) fn service_of(&self, node: NodeId) -> Option<&str> {
+        Some(&self.group_names[self.groups.iter().position(|nodes| nodes.contains(&node))?])
     }
 
     /// The nodes that clients ask.
@@ -308,7 +343,7 @@ impl Progress {
                 step.kind.disturbs(),
                 Disturbs::Process | Disturbs::Disk | Disturbs::SyncedData
             ) {
-                tape::mark(&(step.id, step.at, step.words));
+                tape::mark(&(step.id, step.at, step.words, self.disk_rules));
             }
         }
         self.active.retain(|id| *id != step.id);
@@ -319,6 +354,10 @@ impl Progress {
             *end = step.at;
         }
         if step.phase == FaultPhase::Strikes {
+            self.highlights.extend(self.crash_points.see_fault(step));
+            self.has_tested_disk |= step.hit.iter().any(|node| !node.is_client())
+                && [FaultKind::Crash, FaultKind::TornCrash, FaultKind::FullDisk]
+                    .contains(&step.kind);
             if step.kind.disturbs() != Disturbs::Clock {
                 let end = if step.kind.lasts() { Time::NEVER } else { step.at };
                 self.disturbances.push((step.id, step.kind, end, step.words.to_owned()));

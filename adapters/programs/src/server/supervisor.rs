@@ -21,14 +21,14 @@ const POLL: Span = Span::millis(10);
 /// A server can open its port before it has checked all its settings. This time still belongs to its start.
 const START: Span = Span::secs(1);
 
-/// A full or damaged disk excuses an exit for this time.
+/// A full, failing or damaged disk excuses an exit for this time.
 const EXCUSE: Span = Span::secs(3);
 
 pub struct Supervisor {
     pub id: NodeId,
     role: Rc<Role>,
     orders: orders::Orders,
-    has_journal: bool,
+    sees_crash_points: bool,
     has_one_processor: bool,
     /// The setup, and after it the server.
     service: Task,
@@ -76,7 +76,7 @@ impl Supervisor {
         let supervisor = Supervisor {
             id: ctx.id(),
             orders: Default::default(),
-            has_journal: options.journal != Some(false),
+            sees_crash_points: false,
             has_one_processor: options.processors == Some(1),
             service: Task { start: role.at, ..Task::default() },
             command: Task::default(),
@@ -99,6 +99,10 @@ impl Supervisor {
 
     pub fn step(&mut self, computer: &mut Computer, ctx: &mut Ctx) -> Step {
         self.obey(computer, ctx)?;
+        if !self.sees_crash_points && progress::with(|it| it.wants_crash_points()) {
+            self.sees_crash_points = true;
+            computer.machine.end_turns_at_crash_points();
+        }
         let turn = computer.turn(ctx);
         // A server reads its files while it starts.
         let finds_damage = self.past(|past| {
@@ -146,12 +150,25 @@ impl Supervisor {
             }
         }
         self.past(|past| past.is_ready = self.is_ready);
+        let point = turn.crash_point.filter(|_| serves).map(|point| self.name_crash_point(point));
+        progress::with(|it| it.crash_points.reach(self.id, ctx.true_now(), point));
         let next = self
             .start_service(computer, ctx)?
             .min(self.start_command(computer, ctx)?)
             .min(self.watch_start(ctx)?);
         computer.wake_at(next, ctx);
         Ok(())
+    }
+
+    /// The same call is another point in another service, and in the code that recovers or shuts down.
+    fn name_crash_point(&self, point: String) -> String {
+        let when = match () {
+            () if self.orders.kill_at.is_some() => " while it stops",
+            () if !self.is_ready && self.role.on_exit != OnExit::Done => " while it starts",
+            () => "",
+        };
+        let service = progress::with(|it| it.service_of(self.id).map(|name| format!(" in {name}")));
+        point + &service.unwrap_or_default() + when
     }
 
     fn read(&mut self, line: &str, ctx: &mut Ctx) {
@@ -207,15 +224,15 @@ impl Supervisor {
         // A setup that was interrupted starts again from nothing, as an operator would do it.
         if !self.past(|past| past.is_set_up) {
             ctx.files().wipe();
+            ctx.files().follow(progress::with(|it| it.disk_rules));
             server.provide(ctx.files())?;
-            if self.has_journal {
-                ctx.files().use_journal();
-            }
+            ctx.files().spare_files();
             if let Some(setup) = setup {
                 self.service.begin(computer.spawn(&server.shell(setup), false)?, ctx.now());
                 return Ok(ctx.now());
             }
         }
+        ctx.files().show_damage();
         progress::with(|it| it.start.see_first_server());
         self.past(|past| (past.is_set_up, past.starts) = (true, past.starts + 1));
         self.past(|past| _ = past.first_start.get_or_insert(ctx.true_now()));

@@ -69,7 +69,10 @@ impl File {
             kernel.syncs.entry(sync).or_default();
             sync
         })?;
-        poll_fn(|cx| kernel::poll(cx, |kernel, waker| kernel.poll_sync(sync, waker).map(Ok))).await
+        poll_fn(|cx| {
+            kernel::poll(cx, |kernel, waker| kernel.poll_sync(sync, waker).map_err(|_| io_error()))
+        })
+        .await
     }
 
     /// The same as [`sync_all`](File::sync_all).
@@ -145,6 +148,10 @@ impl Drop for File {
     fn drop(&mut self) {
         let _ = kernel::with(|kernel| kernel.files.close(self.handle.id));
     }
+}
+
+fn io_error() -> io::Error {
+    io::Error::other("Input/output error")
 }
 
 fn not_open(kind: ErrorKind, what: &str) -> io::Error {

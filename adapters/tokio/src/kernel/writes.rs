@@ -66,8 +66,11 @@ impl Handle {
         }
         let end = files.read(self.id)?.len() as u64;
         let offset = if self.appends { end } else { self.position.load(Relaxed) };
-        files.write(self.id, offset, bytes)?;
-        self.position.store(offset + bytes.len() as u64, Relaxed);
+        let count = files.write_some(self.id, offset, bytes)?;
+        self.position.store(offset + count as u64, Relaxed);
+        if count < bytes.len() {
+            return Err(ErrorKind::StorageFull);
+        }
         Ok(self.syncs.then(|| files.sync(self.id)))
     }
 }
@@ -95,7 +98,7 @@ impl Kernel {
 
     pub fn poll_write(&mut self, ticket: &Ticket, waker: &Waker) -> Poll<Result<()>> {
         if let Some(outcome) = ticket.outcome.get() {
-            return (*outcome)?.map_or(Poll::Ready(()), |sync| self.poll_sync(sync, waker)).map(Ok);
+            return (*outcome)?.map_or(Poll::Ready(Ok(())), |sync| self.poll_sync(sync, waker));
         }
         let (running, awaited) = (&mut self.writes.running, (ticket.awaited_due, ticket.number));
         if let Some(write) = running.remove(&(ticket.due, ticket.number)) {

@@ -40,6 +40,10 @@ pub struct Adapter {
     pub takes_only_named_faults: bool,
     /// The options for a scenario whose faults can touch a disk.
     pub under_disk_faults: fn(&Options) -> Options,
+    /// The options for a scenario with `nemesis.swarm`.
+    pub under_swarm: fn(&Options) -> Options,
+    /// Whether its syncs can fail, although it runs no real servers.
+    pub takes_io_errors: bool,
     /// If the options must name a program: a scenario to start from, and then its programs. Each has its file name.
     pub first_files: &'static [(&'static str, &'static str)],
     /// For real servers: what their options name. They take further faults, and can state rules of their own.
@@ -124,6 +128,8 @@ impl Default for Adapter {
             starts_slowly: false,
             takes_only_named_faults: false,
             under_disk_faults: Options::clone,
+            under_swarm: Options::clone,
+            takes_io_errors: false,
             first_files: &[],
             services: None,
         }

@@ -83,7 +83,8 @@ impl Fixed {
     }
 
     pub fn refuses(&self, kind: FaultKind, is_foreign: bool) -> Option<&'static str> {
-        if kind.is_for_servers() && self.adapter.services.is_none() {
+        let is_taken = kind == FaultKind::IoError && self.adapter.takes_io_errors;
+        if kind.is_for_servers() && !is_taken && self.adapter.services.is_none() {
             return Some(match kind.general() {
                 FaultKind::Crash => {
                     "it is for real servers; the nearest fault is `crash` with disk = \"kept\""

@@ -124,7 +124,9 @@ impl<'v> Speaker<'v> {
             }
             ArgumentValue::Drift(ppm) => ppm.to_string(),
             ArgumentValue::Action(name) => quoted(name),
-            ArgumentValue::Lie(name) | ArgumentValue::Version(name) => {
+            ArgumentValue::Lie(name)
+            | ArgumentValue::Version(name)
+            | ArgumentValue::Text(name, _) => {
                 return Ok(name.as_deref().map(quoted));
             }
         }))

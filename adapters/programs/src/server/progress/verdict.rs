@@ -18,6 +18,7 @@ impl Progress {
                 .findings
                 .retain(|one| ["no-panic", NODES_RECOVER.name].contains(&&*one.property));
         }
+        std::mem::take(&mut self.crash_points).report(outcome);
         std::mem::take(&mut self.rules).report(outcome, trace.as_mut());
         if let Some(trace) = trace {
             (trace.is_of_servers, trace.details.tester) = (true, self.tester);

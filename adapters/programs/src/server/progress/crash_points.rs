@@ -1,0 +1,121 @@
+//! Chooses the crash points of the faults that wait for one. A program reveals its points only by passing them, so each
+//! pass is a draw. Its chance is the lower the more often the point occurs, which gives all points the same share.
+
+use common::Job;
+use sim_core::drive::replay::stable_hash;
+use sim_core::fault::{FaultId, FaultKind};
+use sim_core::foreign::CRASH_POINT;
+use sim_core::outcome::Outcome;
+use sim_core::sorted::VecMap;
+use sim_core::{FaultStep, Highlight, NodeId, Rng, Span, Time};
+
+/// The mean time for which a fault waits. Several then wait at once, so that one is ready for a rare point.
+const WAIT: Span = Span::millis(1_500);
+/// How often a run tries a point with one kind of crash. Each torn crash leaves other bytes.
+const TORN_TRIES: usize = 3;
+/// Names of files that we cannot recognise as random would make ever more points.
+const MOST_POINTS: usize = 1_000;
+
+struct Waiting {
+    id: FaultId,
+    kind: FaultKind,
+    /// A part of the name of its point. If it is empty, the seed chooses.
+    wanted: String,
+    found: Option<Pass>,
+}
+
+#[derive(Clone)]
+struct Pass {
+    node: NodeId,
+    at: Time,
+    name: String,
+}
+
+#[derive(Default)]
+struct Point {
+    passes: u64,
+    tried: Vec<FaultKind>,
+}
+
+#[derive(Default)]
+pub struct CrashPoints {
+    seed: u64,
+    /// The time of the first pass, and the time at which faults end.
+    since: Option<Time>,
+    until: Time,
+    /// By their places in the plan.
+    faults: VecMap<u32, Waiting>,
+    points: VecMap<String, Point>,
+    /// Where the last step has ended.
+    current: Option<Pass>,
+    chosen: Vec<(FaultId, Time, NodeId, String)>,
+}
+
+impl CrashPoints {
+    pub fn new(job: &Job<'_>) -> CrashPoints {
+        let mut faults = VecMap::new();
+        for (place, one) in (0..).zip(&job.plan.strikes) {
+            if let Some(wanted) = one.on.as_ref().and_then(|on| on.event.strip_prefix(CRASH_POINT))
+            {
+                let (kind, wanted) = (one.fault.kind(), wanted.trim().to_owned());
+                faults.insert(place, Waiting { id: one.id, kind, wanted, found: None });
+            }
+        }
+        CrashPoints { seed: job.seed, until: job.plan.heal, faults, ..CrashPoints::default() }
+    }
+
+    pub fn is_awaited(&self) -> bool {
+        !self.faults.is_empty()
+    }
+
+    /// After each step of a node.
+    pub fn reach(&mut self, node: NodeId, at: Time, name: Option<String>) {
+        self.current = name.filter(|_| at < self.until).map(|name| Pass { node, at, name });
+        let Some(Pass { name, .. }) = &mut self.current else { return };
+        if self.points.len() >= MOST_POINTS && !self.points.contains_key(name) {
+            *name = Vec::from_iter(name.split(' ').take(2).chain(["*"])).join(" ");
+        }
+        self.since.get_or_insert(at);
+        self.points.entry(name.clone()).or_default().passes += 1;
+    }
+
+    /// Whether the fault at this place of the plan takes the current point.
+    pub fn is_due(&mut self, place: u32) -> bool {
+        let (Some(pass), Some(fault)) = (&self.current, self.faults.get_mut(&place)) else {
+            return false;
+        };
+        if !fault.wanted.is_empty() {
+            let fits = pass.name.contains(&fault.wanted);
+            fault.found = fits.then(|| pass.clone());
+            return fits;
+        }
+        let Point { passes, tried } = &self.points[&pass.name];
+        let most = if fault.kind == FaultKind::TornCrash { TORN_TRIES } else { 1 };
+        let interval = pass.at.since(self.since.unwrap_or_default()).0 / passes;
+        let (all, mut rng) = (
+            WAIT.0 * self.points.len() as u64,
+            Rng::named(self.seed, stable_hash(&(fault.id, pass.at))),
+        );
+        let is_due = tried.iter().filter(|kind| **kind == fault.kind).count() < most
+            && rng.below(all) < (interval / (1 + tried.len() as u64)).min(all / 2);
+        fault.found = self.current.take_if(|_| is_due);
+        is_due
+    }
+
+    /// For a fault that occurs: the line of the story that names its point.
+    pub fn see_fault(&mut self, step: &FaultStep<'_>) -> Option<Highlight> {
+        let fault = self.faults.values_mut().find(|it| it.id == step.id)?;
+        let Pass { node, at, name } = fault.found.take()?;
+        self.points.get_mut(&name)?.tried.push(fault.kind);
+        let text = format!("fault {} has hit {node} at the crash point `{name}`", step.id);
+        self.chosen.extend(fault.wanted.is_empty().then_some((step.id, at, node, name)));
+        Some(Highlight { at: step.at, text, kind: "crash points" })
+    }
+
+    pub fn report(self, outcome: &mut Outcome) {
+        self.points
+            .iter()
+            .for_each(|(name, it)| outcome.notes.add_crash_point(name, !it.tried.is_empty()));
+        outcome.crash_points = self.chosen;
+    }
+}

@@ -1,0 +1,86 @@
+//! Runs a failing seed again on kinder machines, so that its story can say what the failure needs.
+
+use super::Progress;
+use native::Choice;
+use sim_core::files::DiskRules;
+use sim_core::outcome::{Outcome, Verdict};
+
+/// If a failure disappears without any one of more choices than this, they have only changed its timing.
+const MOST_NEEDED: usize = 2;
+
+/// What a machine has done in a run, although it need not.
+#[derive(Default)]
+pub struct Harshness {
+    /// Whether a fault has met a disk with other rules than those of ext4.
+    pub disk: bool,
+    /// The same for a disk with these rules.
+    ext4: bool,
+    pub choices: Vec<Choice>,
+}
+
+impl Progress {
+    pub(super) fn harshness(&self) -> Harshness {
+        let (is_tested, is_ext4) = (self.has_tested_disk, self.disk_rules == DiskRules::Ext4);
+        let choices = self.choices.taken.iter().copied().collect();
+        Harshness { disk: is_tested && !is_ext4, ext4: is_tested && is_ext4, choices }
+    }
+}
+
+/// Sentences, by violated property. `run` leaves something out. It has a tape for what it has run before.
+pub fn needs(
+    outcome: &Outcome,
+    harshness: &Harshness,
+    run: &dyn Fn(&Harshness) -> Outcome,
+) -> Vec<(String, String)> {
+    let mut all = Vec::new();
+    for finding in outcome.findings.iter().filter(|it| it.verdict == Verdict::Broken) {
+        let fails_without = |disk, choices: &[Choice]| {
+            let outcome =
+                run(&Harshness { disk, choices: choices.to_vec(), ..Harshness::default() });
+            outcome.finding(&finding.property).is_some_and(|it| it.verdict == Verdict::Broken)
+        };
+        let disk = match harshness {
+            Harshness { ext4: true, .. } => Some("This occurs with the rules of ext4."),
+            Harshness { disk: false, .. } => None,
+            _ if fails_without(true, &[]) => Some("This also occurs with the rules of ext4."),
+            _ => Some(
+                "The disk had weaker rules than ext4, which POSIX allows. On ext4, this seed does not fail so. To \
+                 search only there, write file-system = \"ext4\" in [server].",
+            ),
+        };
+        let choices = needed(&harshness.choices, &|some| fails_without(false, some));
+        all.extend(
+            disk.map(str::to_owned)
+                .into_iter()
+                .chain(choices)
+                .map(|it| (finding.property.clone(), it)),
+        );
+    }
+    all
+}
+
+fn needed(taken: &[Choice], fails_without: &dyn Fn(&[Choice]) -> bool) -> Vec<String> {
+    if taken.is_empty() || fails_without(taken) {
+        return Vec::new();
+    }
+    let needed =
+        Vec::from_iter(taken.iter().filter(|one| !fails_without(&[**one])).take(MOST_NEEDED + 1));
+    let describe = |it: &Choice| format!("`{}`: on Linux, {}", it.name(), it.about());
+    match needed.len() {
+        0 => {
+            let others =
+                |one: &Choice| Vec::from_iter(taken.iter().copied().filter(|it| it != one));
+            let enough = taken.iter().find(|one| fails_without(&others(one)));
+            Vec::from_iter(
+                enough.map(|it| {
+                    format!("This seed fails only with a choice such as {}.", describe(it))
+                }),
+            )
+        }
+        1..=MOST_NEEDED => needed
+            .iter()
+            .map(|it| format!("This seed fails only with the choice {}.", describe(it)))
+            .collect(),
+        _ => Vec::new(),
+    }
+}

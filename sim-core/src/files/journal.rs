@@ -1,0 +1,146 @@
+//! The changes of names, and the order in which they reach the disk.
+
+use super::bytes::PAGE;
+use super::{Change, Directory, DiskRules, FileId, FileSystem, Stamp};
+use crate::sorted::{VecMap, VecSet};
+
+/// A name in a directory.
+pub(super) type Name = (FileId, String);
+
+/// An atomic change of names.
+#[derive(Clone, Debug)]
+pub(super) struct Relink {
+    pub stamp: Stamp,
+    removes: Option<Name>,
+    adds: Option<(Name, FileId)>,
+    /// Whether it moves or removes a directory, which concerns all names below it.
+    pub moves_directory: bool,
+    pub change: Change,
+}
+
+impl Relink {
+    pub fn names(&self) -> impl Iterator<Item = &Name> {
+        self.removes.iter().chain(self.adds.iter().map(|(name, _)| name))
+    }
+
+    pub fn directories(&self) -> impl Iterator<Item = FileId> {
+        self.names().map(|name| name.0)
+    }
+}
+
+/// What a commit of ext4's journal does for a file.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum InodeChange {
+    /// It stores a truncation, an extension or a hole.
+    Length,
+    /// It stores the content, because the file has replaced another, or was emptied and closed (`auto_da_alloc`).
+    Flush,
+}
+
+impl FileSystem {
+    pub(super) fn relink(
+        &mut self,
+        removes: Option<Name>,
+        adds: Option<(Name, FileId)>,
+        change: Change,
+    ) {
+        let named =
+            |(directory, name): &Name| self.directories.get(directory)?.visible.get(name).copied();
+        let (old, new) = (removes.as_ref().and_then(named), adds.as_ref().map(|(_, id)| *id));
+        let replaced = adds.as_ref().and_then(|(name, _)| named(name));
+        let (moves_directory, stamp) = (old.is_some_and(|id| self.is_directory(id)), self.stamp());
+        for (id, links) in [(new, 1), (old, -1), (replaced, -1)] {
+            if let Some(file) = id.and_then(|id| self.files.get_mut(&id)) {
+                (file.links, file.touched) =
+                    (file.links.saturating_add_signed(links), stamp.number);
+            }
+        }
+        if let Some(id) = replaced.and(new) {
+            self.log_inode(id, InodeChange::Flush);
+        }
+        let relink = Relink { stamp, removes, adds, moves_directory, change: change.clone() };
+        self.apply(&relink, |it| &mut it.visible);
+        self.journal.push(relink);
+        self.changes.push(change);
+        self.count_memory(PAGE);
+    }
+
+    /// It is stored together with the last change.
+    pub(super) fn log_inode(&mut self, id: FileId, change: InodeChange) {
+        if self.rules == DiskRules::Ext4 {
+            self.inodes.push((Stamp { number: self.clock, at: self.now }, id, change));
+        }
+    }
+
+    /// The changes that wait for a commit.
+    pub(super) fn uncommitted(&self) -> Vec<Stamp> {
+        self.journal.iter().map(|it| it.stamp).chain(self.inodes.iter().map(|it| it.0)).collect()
+    }
+
+    /// Stores those of them that have lower numbers.
+    pub(super) fn commit(&mut self, until: u64) {
+        self.committed = self.committed.max(until.min(self.clock + 1));
+        let count = self.inodes.partition_point(|(stamp, ..)| stamp.number < until);
+        for (stamp, id, change) in self.inodes.drain(..count) {
+            match (self.files.get_mut(&id), change) {
+                (Some(file), InodeChange::Length) => file.store_range(stamp.number + 1, 0..0),
+                (Some(file), InodeChange::Flush) => file.store_until(stamp.number + 1),
+                (None, _) => {}
+            }
+        }
+        let count = self.journal.partition_point(|relink| relink.stamp.number < until);
+        let stored = self.journal.drain(..count).collect();
+        self.store_relinks(stored);
+    }
+
+    /// Stores the names of one directory. A rename also needs the earlier changes of its other directory.
+    pub(super) fn store_names(&mut self, directory: FileId, until: u64) {
+        let (mut needed, mut stored) = (VecSet::new(), Vec::new());
+        needed.insert(directory);
+        for place in (0..self.journal.len()).rev() {
+            let relink = &self.journal[place];
+            if relink.stamp.number < until && relink.directories().any(|id| needed.contains(&id)) {
+                needed.extend(relink.directories());
+                stored.push(self.journal.remove(place));
+            }
+        }
+        stored.reverse();
+        self.store_relinks(stored);
+    }
+
+    pub(super) fn store_relinks(&mut self, stored: Vec<Relink>) {
+        let mut displaced = Vec::new();
+        for relink in &stored {
+            displaced.extend(self.apply(relink, |it| &mut it.durable));
+        }
+        displaced.into_iter().for_each(|id| self.forget_unless_named(id));
+    }
+
+    /// Frees the memory of a file that no process and no crash can bring back.
+    pub(super) fn forget_unless_named(&mut self, id: FileId) {
+        let mut names = self.directories.values().flat_map(|it| it.durable.values());
+        let mut new_names = self.journal.iter().filter_map(|relink| relink.adds.as_ref());
+        if names.any(|named| *named == id) || new_names.any(|(_, named)| *named == id) {
+            return;
+        }
+        match self.files.get_mut(&id) {
+            Some(file) if file.handles > 0 => file.is_removed = true,
+            _ => {
+                drop((self.files.remove(&id), self.paths.remove(&id), self.attributes.remove(&id)))
+            }
+        }
+    }
+
+    /// Returns the file that has lost its name by this, if any.
+    fn apply(
+        &mut self,
+        relink: &Relink,
+        view: fn(&mut Directory) -> &mut VecMap<String, FileId>,
+    ) -> Option<FileId> {
+        let removed = relink.removes.as_ref().and_then(|(directory, name)| {
+            view(self.directories.entry(*directory).or_default()).remove(name)
+        });
+        let Some(((directory, name), id)) = &relink.adds else { return removed };
+        view(self.directories.entry(*directory).or_default()).insert(name.clone(), *id)
+    }
+}

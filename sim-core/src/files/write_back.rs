@@ -1,0 +1,83 @@
+//! What reaches the disk without a sync.
+
+use super::{Content, DiskRules, FileId, FileSystem};
+use crate::time::{Span, Time};
+
+/// ext4's `commit`.
+const COMMIT: Span = Span::secs(5);
+/// Linux's `dirty_expire_centisecs`, and one `dirty_writeback_centisecs`.
+const EXPIRY: Span = Span::secs(35);
+/// The memory for overwritten bytes that a crash could bring back, and as much for removed files.
+pub(super) const MOST_PAST: usize = 32 << 20;
+const MOST_UNCOMMITTED: usize = 20_000;
+
+impl FileSystem {
+    /// Lets the time pass.
+    pub(crate) fn advance(&mut self, now: Time) {
+        let second = |time: Time| time.0 / Span::secs(1).0;
+        if second(std::mem::replace(&mut self.now, now)) != second(now) {
+            self.write_back();
+        }
+    }
+
+    pub(super) fn write_back(&mut self) {
+        let now = self.now;
+        if self.rules == DiskRules::Ext4 {
+            let old = self.uncommitted().into_iter().filter(|it| now.since(it.at) >= COMMIT);
+            self.commit(old.map(|it| it.number + 1).max().unwrap_or(0));
+            self.files
+                .values_mut()
+                .for_each(|file| file.store_while(&|it| now.since(it.at) >= EXPIRY));
+        }
+    }
+
+    /// Any file system may store a change early. We do that with the oldest ones if they take too much memory.
+    pub(super) fn count_memory(&mut self, bytes: usize) {
+        self.uncounted += bytes;
+        if self.uncounted < MOST_PAST / 8 {
+            return;
+        }
+        self.uncounted = 0;
+        let removed: u64 =
+            self.files.values().filter(|it| !it.takes_space()).map(Content::used).sum();
+        let waiting = self.uncommitted();
+        if removed > MOST_PAST as u64 || waiting.len() > MOST_UNCOMMITTED {
+            self.commit(waiting.get(waiting.len() / 2).map_or(0, |it| it.number + 1));
+        }
+        let dirty =
+            Vec::from_iter(self.files.iter().filter(|(_, it)| it.is_dirty()).map(|(id, _)| *id));
+        for id in &dirty {
+            let Some(until) = self.files.get(id).and_then(|it| it.excess(MOST_PAST / dirty.len()))
+            else {
+                continue;
+            };
+            if self.rules == DiskRules::Ext4 {
+                self.commit(until);
+            }
+            self.files.get_mut(id).into_iter().for_each(|file| file.store_until(until));
+        }
+    }
+
+    /// Stores the content of a file at once.
+    #[doc(hidden)]
+    pub fn store(&mut self, id: FileId) {
+        self.files.get_mut(&id).into_iter().for_each(|file| file.store_until(u64::MAX));
+    }
+
+    /// Stores the truncations of a file at once, with all that must be stored before them.
+    #[doc(hidden)]
+    pub fn store_length(&mut self, id: FileId) {
+        match (self.rules, self.files.get_mut(&id)) {
+            (DiskRules::Ext4, _) => self.commit(u64::MAX),
+            (_, Some(file)) => file.store_range(u64::MAX, 0..0),
+            (_, None) => {}
+        }
+    }
+
+    /// Stores all contents and names at once, as if they had been written long ago.
+    #[doc(hidden)]
+    pub fn store_all(&mut self) {
+        self.files.values_mut().for_each(|file| file.store_until(u64::MAX));
+        self.commit(u64::MAX);
+    }
+}
