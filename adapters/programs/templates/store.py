@@ -4,14 +4,16 @@ import os
 import socket
 import sys
 
+DIRECTORY = os.open(".", os.O_RDONLY)
+
 
 def serve(link: socket.socket) -> None:
     link.settimeout(0.2)
     request = link.makefile().readline()
     if request.startswith("add ") and request.endswith("\n"):
-        # Each element is an empty file.
-        with open(request.split()[1], "w") as file:
-            os.fsync(file.fileno())
+        # Each element is an empty file. Its name is safe after a sync of the directory.
+        with open(request.split()[1], "w"):
+            os.fsync(DIRECTORY)
         link.sendall(b"ok\n")
     elif request == "read\n":
         link.sendall(" ".join(os.listdir()).encode() + b"\n")

@@ -262,6 +262,42 @@ sequences!(
         content(c"f");
     }
 
+    fn holes_and_reserved_blocks() {
+        let fd = file(c"f", "abcdef");
+        show!(SYS_fallocate, fd, FALLOC_FL_PUNCH_HOLE, 1, 2);
+        show!(SYS_fallocate, fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 1, 2);
+        content(c"f");
+        show!(SYS_ftruncate, fd, 1 << 20);
+        see!(status(fd).st_blocks < 100);
+        show!(SYS_fallocate, fd, 0, 0, 1 << 20);
+        see!(status(fd).st_blocks >= 2_048);
+        show!(SYS_fallocate, fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, 2 << 20);
+        see!((status(fd).st_blocks < 100, status(fd).st_size));
+    }
+
+    fn a_directory_has_the_time_of_its_last_entry() {
+        let folder = directory(c"d");
+        let changes = |action: &dyn Fn() -> i64| {
+            let before = status(folder);
+            nap(20);
+            action();
+            see!(
+                (status(folder).st_mtime, status(folder).st_mtime_nsec)
+                    > (before.st_mtime, before.st_mtime_nsec)
+            );
+        };
+        changes(&|| file(c"d/a", ""));
+        changes(&|| open(c"d/a", O_WRONLY | O_TRUNC));
+        changes(&|| show!(SYS_link, c"d/a", c"d/b"));
+        changes(&|| show!(SYS_rename, c"d/a", c"a"));
+        changes(&|| show!(SYS_unlink, c"d/b"));
+    }
+
+    fn shared_memory_is_another_device() {
+        file(c"f", "");
+        show!(SYS_rename, c"f", c"/dev/shm/never-created");
+    }
+
     fn allocate_errors() {
         let fd = file(c"f", "");
         show!(SYS_fallocate, fd, 0, 0, 0);
