@@ -13,6 +13,7 @@
 //! | [`servers`] | the protocol `server` |
 //! | [`phases`] | the start and the recovery of servers |
 //! | [`causes`] | what a report on servers shows of the cause |
+//! | [`collection`] | servers with one typical mistake each, under the default swarm |
 //! | [`applications`] | services, and the tests and rules of an application |
 //! | [`operation`] | kills, stops, upgrades and other faults of daily operation |
 //! | [`loads`] | the loads `queue` and `bank` |
@@ -28,6 +29,7 @@ mod applications;
 mod broken;
 mod capture;
 mod causes;
+mod collection;
 mod commands;
 mod hardness;
 mod loads;
@@ -63,6 +65,8 @@ enum Needs {
     Native,
     /// The same, with Redis and its library for the Python of the system.
     Redis,
+    /// `Native`, with a C compiler and the Python of the system.
+    Collection,
 }
 
 const GOPATH: &str = "/usr/share/gocode";
@@ -81,6 +85,11 @@ impl Needs {
                 Needs::Native.is_met()
                     && runs(&["redis-server", "--version"])
                     && runs(&["/usr/bin/python3", "-c", "import redis"])
+            }
+            Needs::Collection => {
+                Needs::Native.is_met()
+                    && runs(&["cc", "--version"])
+                    && runs(&["/usr/bin/python3", "-c", "import ctypes, mmap, zlib"])
             }
             Needs::Python => {
                 runs(&["python3", "-B", "adapters/programs/launchers/lockstep.py", "--check"])
@@ -136,6 +145,7 @@ fn main() -> ExitCode {
         Needs::Go,
         Needs::Native,
         Needs::Redis,
+        Needs::Collection,
     ]
     .map(Needs::is_met);
     let trial = |(name, needs, test): Test| {
@@ -158,6 +168,7 @@ fn main() -> ExitCode {
         servers::all(),
         phases::all(),
         causes::all(),
+        collection::all(),
         applications::all(),
         operation::all(),
         loads::all(),
