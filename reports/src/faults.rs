@@ -3,16 +3,27 @@
 use crate::lives::is_crash;
 use crate::words::{count, join};
 use results::fault::{Disturbs, FaultKind};
-use results::trace::{Trace, TraceCause};
+use results::trace::{Highlight, Trace, TraceCause};
 use results::{CompactSort, NodeId};
 use std::collections::BTreeSet;
+
+/// A highlight of this kind has the id of a fault, and then the point at which it occurred.
+const CRASH_POINTS: &str = "crash points";
+
+/// The highlights that are events of their own.
+pub(crate) fn other_highlights(trace: &Trace) -> impl Iterator<Item = &Highlight> {
+    trace.highlights.iter().filter(|it| it.kind != CRASH_POINTS)
+}
 
 /// What happens in the step at this place, in which a fault occurs.
 pub(crate) fn occurs(trace: &Trace, place: usize) -> String {
     let TraceCause::Fault { id, kind, hit, text, .. } = &trace.steps[place].cause else {
         return String::new();
     };
-    match trace.details.sides.get(&place) {
+    let points = trace.highlights.iter().filter(|it| it.kind == CRASH_POINTS);
+    let point = points.filter_map(|it| it.text.split_once(' ')).find(|(fault, _)| fault == id);
+    let at = point.map_or(String::new(), |(_, name)| format!("at the crash point {name}, "));
+    at + &match trace.details.sides.get(&place) {
         Some(sides) => separates(sides, is(kind, FaultKind::OneWayCut)),
         None if hit.is_empty() => text.clone(),
         None if is(kind, FaultKind::Pause) => {

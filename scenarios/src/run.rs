@@ -401,7 +401,12 @@ impl<'a> Runner<'a> {
         let mut kinds: Vec<FaultKind> =
             scenario.faults.iter().map(|line| line.what.kind()).collect();
         if let Some(nemesis) = &scenario.nemesis {
-            kinds.extend(nemesis::allowed(nemesis, &self.cluster(case)));
+            let has_others =
+                scenario.keys.crash_points != Some(nemesis::crash_points::CrashPoints::All);
+            let allowed = nemesis::allowed(nemesis, &self.cluster(case)).into_iter();
+            kinds.extend(
+                allowed.filter(|kind| has_others || nemesis::crash_points::KINDS.contains(kind)),
+            );
         }
         kinds
     }

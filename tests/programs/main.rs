@@ -16,6 +16,7 @@
 //! | [`collection`] | servers with one typical mistake each, under the default swarm |
 //! | [`applications`] | services, and the tests and rules of an application |
 //! | [`operation`] | kills, stops, upgrades and other faults of daily operation |
+//! | [`disk`] | the rules and faults of the disk, and crash points |
 //! | [`loads`] | the loads `queue` and `bank` |
 //! | [`capture`] | `--export pcap` |
 //! | [`python`] | the rules of the module for Python |
@@ -31,6 +32,7 @@ mod capture;
 mod causes;
 mod collection;
 mod commands;
+mod disk;
 mod hardness;
 mod loads;
 mod mistakes;
@@ -171,6 +173,7 @@ fn main() -> ExitCode {
         collection::all(),
         applications::all(),
         operation::all(),
+        disk::all(),
         loads::all(),
         capture::all(),
         python::all(),

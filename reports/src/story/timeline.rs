@@ -61,7 +61,7 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     rows.extend(
         words::named(&breach.why).into_iter().filter_map(|client| last_grant(steps, client)),
     );
-    let highlights = trace.highlights.iter().filter(|one| one.at <= end);
+    let highlights = faults::other_highlights(trace).filter(|one| one.at <= end);
     rows.extend(folded(highlights.map(|one| (one.at, &one.text))));
     // The cause is most likely soon after the first operation involved, or else soon before the end.
     let focus =

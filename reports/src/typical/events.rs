@@ -73,7 +73,7 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
         lives: Lives::default(),
         events: Vec::new(),
         changed: BTreeSet::new(),
-        reported: trace.highlights.iter().map(|one| one.kind).collect(),
+        reported: crate::faults::other_highlights(trace).map(|one| one.kind).collect(),
         details,
         faults_of_nodes: Vec::new(),
         heard: BTreeMap::new(),
@@ -87,7 +87,8 @@ pub(super) fn events(trace: &Trace, outcome: &Outcome, details: bool) -> Vec<Eve
     {
         teller.end_candidacy(node, trace.steps.last().map_or(Time::ZERO, |step| step.at));
     }
-    trace.highlights.iter().for_each(|one| teller.add_subject(one.at, one.kind, one.text.clone()));
+    crate::faults::other_highlights(trace)
+        .for_each(|one| teller.add_subject(one.at, one.kind, one.text.clone()));
     teller.outages(outcome);
     teller.decisions();
     teller.no_leader(outcome);

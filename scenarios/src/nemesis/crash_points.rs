@@ -9,8 +9,11 @@ use sim_core::fault::{FaultKind, Lasts, Moment, PlannedFault, Target};
 use sim_core::foreign::CRASH_POINT;
 use sim_core::outcome::Outcome;
 use sim_core::random::{Rng, Stream, key};
-use sim_core::{Span, Time};
+use sim_core::{NodeId, Span, Time};
 
+/// Torn crashes have the most results, so they get half of the tries.
+pub(crate) const KINDS: [FaultKind; 4] =
+    [FaultKind::TornCrash, FaultKind::TornCrash, FaultKind::Crash, FaultKind::Kill];
 /// The most of these crashes in a run.
 const MOST: u64 = 1_000;
 
@@ -30,16 +33,13 @@ pub(crate) fn add(
     cluster: &ClusterInfo<'_>,
     (seed, first): (u64, u32),
 ) {
-    use FaultKind::{Crash, Kill, TornCrash};
     let how = written.unwrap_or(if nemesis.swarm { CrashPoints::Some } else { CrashPoints::None });
     if how == CrashPoints::None || cluster.words.adapter().services.is_none() {
         return;
     }
     let (rng, allowed) =
         (&mut Rng::named(key(seed, Stream::Nemesis), u64::MAX - 34), allowed(nemesis, cluster));
-    let kinds = Vec::from_iter(
-        [TornCrash, TornCrash, Crash, Kill].into_iter().filter(|it| allowed.contains(it)),
-    );
+    let kinds = Vec::from_iter(KINDS.into_iter().filter(|it| allowed.contains(it)));
     // Two seeds in a row get them, so that both sets of rules for the disk do.
     if kinds.is_empty() || written.is_none() && seed % 4 >= 2 {
         return;
@@ -58,13 +58,16 @@ pub(crate) fn add(
     }
     let (every, mut at) = (every.max(duration.0 / MOST).max(2), Time(start));
     let mut next = faults.iter().map(|it| it.id.fault + 1).fold(first, u32::max);
+    // If they all hit one node, the others keep what they believe about it.
+    let victim = Target::Node(NodeId(rng.below(cluster.nodes.into()) as u32));
+    let by = Vec::from_iter((how != CrashPoints::All && rng.below(2) == 0).then_some(victim));
     while at.0 < duration.0 {
         let mut fault = kinds[rng.index(kinds.len())].fault();
         fault.nodes().into_iter().for_each(|nodes| nodes.push(Target::Doer));
         let down = rng.within(Span::millis(1), Span((every / 4).max(Span::millis(2).0)));
         let on = Moment {
             event: CRASH_POINT.into(),
-            by: Vec::new(),
+            by: by.clone(),
             nth: 1,
             after: Span::ZERO,
             before: false,

@@ -137,6 +137,21 @@ const UNBOUNDED: u32 = 1_000_000;
 /// fraction of the runs that one needs. Bugs that prevent recovery show best if little else fails.
 const SEVERAL: [u32; 4] = [1, 2, 4, 8];
 
+/// Real servers recover slowly, and serve little under many nemeses. Some of their seeds have only patterns, so that
+/// no later restart hides a server that hangs.
+fn several(cluster: &ClusterInfo<'_>, allowed: &[FaultKind], rng: &mut Rng) -> u32 {
+    let counts: &[u32] = match cluster.nodes {
+        _ if cluster.words.adapter().services.is_none()
+            || patterns::troubles(allowed).is_empty() =>
+        {
+            &SEVERAL
+        }
+        ..3 => &[0, 0, 1, 1, 2, 4],
+        _ => &[0, 1, 2, 2, 4, 8],
+    };
+    counts[rng.index(counts.len())]
+}
+
 /// The random faults of a seed, numbered from `first`.
 pub fn draw(
     nemesis: &Nemesis,
@@ -148,7 +163,7 @@ pub fn draw(
     let allowed = allowed(nemesis, cluster);
     let liars = Liars::draw(cluster, nemesis.beyond, &mut Rng::named(stream, u64::MAX));
     let several = match nemesis.swarm {
-        true => SEVERAL[Rng::named(stream, u64::MAX - 5).index(SEVERAL.len())],
+        true => several(cluster, &allowed, &mut Rng::named(stream, u64::MAX - 5)),
         false => 1,
     };
     let mut strikes = Vec::new();
@@ -187,7 +202,7 @@ pub fn draw(
         if cluster.words.adapter().services.is_some() {
             patterns.lost_clients(nemesis, &mut rng(23));
             patterns.restless_clocks(&mut rng(24));
-            patterns.failing_disks(&mut rng(25));
+            patterns.troubled_machine(several == 0, &mut rng(25));
         }
         // A real server needs longer to start than these patterns let it live.
         if !cluster.words.adapter().starts_slowly {

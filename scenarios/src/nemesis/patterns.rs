@@ -14,8 +14,8 @@
 //! - **A long absence**: one node is away for most of the run, and then has much to catch up.
 //! - **Lost clients**: a client of real servers dies, or is cut off, so that it does not learn the result of a request.
 //! - **Restless clocks**: the wall clock of a real server jumps often, so that some jumps fall into a short lease.
-//! - **Failing disks**: the disk of a real server is full or fails, and soon afterwards the power fails. Only the
-//!   restart shows what the server has made of the error.
+//! - **A troubled machine**: a real server hangs, or its disk is full or fails, and then it loses power. Only the restart
+//!   shows what it has made of an error, and its peers wait for answers that will never come.
 
 use super::{ClusterInfo, NAMED, UNBOUNDED, between, moments};
 use crate::format::Nemesis;
@@ -238,9 +238,9 @@ impl Patterns<'_> {
         }
     }
 
-    /// In one of five seeds, for a part of the run. Each jump is soon undone.
+    /// In one of four seeds, for a part of the run. Each jump is soon undone.
     pub(super) fn restless_clocks(&mut self, rng: &mut Rng) {
-        if !self.allowed.contains(&FaultKind::ClockJump) || rng.below(5) > 0 {
+        if !self.allowed.contains(&FaultKind::ClockJump) || rng.below(4) > 0 {
             return;
         }
         let (node, mut at) = (self.node(rng), Time(rng.below(self.cluster.duration.0 / 2 + 1)));
@@ -258,29 +258,24 @@ impl Patterns<'_> {
         }
     }
 
-    /// In one of three seeds, twice.
-    pub(super) fn failing_disks(&mut self, rng: &mut Rng) {
-        if !self.allowed.contains(&FaultKind::Crash) || rng.below(3) > 0 {
+    /// In one of three seeds, and whenever it `is_alone`: up to six times.
+    pub(super) fn troubled_machine(&mut self, is_alone: bool, rng: &mut Rng) {
+        if rng.below(3) > 0 && !is_alone {
             return;
         }
-        for kind in [FaultKind::IoError, FaultKind::FullDisk]
-            .into_iter()
-            .filter(|it| self.allowed.contains(it))
-        {
-            let (nodes, mut fault) = (vec![self.node(rng)], kind.fault());
+        let kinds = troubles(self.allowed).repeat(if is_alone { 2 } else { 1 });
+        let (nodes, slot) =
+            (vec![self.node(rng)], Span(self.cluster.duration.0 / (kinds.len() as u64 + 1)));
+        let (first, longest) = (rng.index(kinds.len().max(1)), Span(slot.0 / 3).min(Span::secs(2)));
+        for (place, kind) in (1..).zip(kinds.iter().cycle().skip(first).take(kinds.len())) {
+            let at = Time::ZERO + slot * place + rng.within(Span::ZERO, longest);
+            let (lasts, mut fault) = (rng.within(Span(longest.0 / 3), longest), kind.fault());
             fault.nodes().into_iter().for_each(|targets| targets.clone_from(&nodes));
-            let (at, lasts) = (
-                Time(rng.below(self.cluster.duration.0 / 4 * 3 + 1)),
-                rng.within(Span::millis(100), Span::secs(1)),
-            );
-            self.add(at, None, fault, Lasts::For(lasts));
-            let later = [Span::ZERO, rng.within(Span::ZERO, Span::secs(2))][rng.index(2)];
-            self.add(
-                at + lasts + later,
-                None,
-                Fault::Crash { nodes, disk: DiskLoss::Synced },
-                Lasts::For(Span::millis(20)),
-            );
+            self.add(at, None, fault, Lasts::For(lasts + Span::millis(1)));
+            let later =
+                if rng.below(2) == 0 || *kind == FaultKind::Freeze { Span::ZERO } else { longest };
+            let crash = Fault::Crash { nodes: nodes.clone(), disk: DiskLoss::Synced };
+            self.add(at + lasts + later, None, crash, Lasts::For(Span::millis(20)));
         }
     }
 
@@ -313,4 +308,10 @@ fn cut(nodes: Vec<Target>, is_deaf: bool) -> Fault {
         false => vec![nodes, vec![Target::Rest]],
     };
     Fault::Cut { sides: Sides { groups, one_way: is_deaf } }
+}
+
+/// What can happen to a troubled machine.
+pub(super) fn troubles(allowed: &[FaultKind]) -> Vec<FaultKind> {
+    let all = [FaultKind::IoError, FaultKind::FullDisk, FaultKind::Freeze].into_iter();
+    all.filter(|kind| allowed.contains(kind) && allowed.contains(&FaultKind::Crash)).collect()
 }

@@ -4,6 +4,8 @@ mod crash_points;
 mod kinder;
 mod verdict;
 
+pub(super) use crash_points::STARTS;
+
 use super::choices::Choices;
 use super::groups;
 use super::installed::{self, Installed};

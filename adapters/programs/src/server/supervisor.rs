@@ -164,7 +164,7 @@ impl Supervisor {
     fn name_crash_point(&self, point: String) -> String {
         let when = match () {
             () if self.orders.kill_at.is_some() => " while it stops",
-            () if !self.is_ready && self.role.on_exit != OnExit::Done => " while it starts",
+            () if !self.is_ready && self.role.on_exit != OnExit::Done => progress::STARTS,
             () => "",
         };
         let service = progress::with(|it| it.service_of(self.id).map(|name| format!(" in {name}")));

@@ -151,11 +151,34 @@ fn a_kill_can_lose_a_write_without_flush() {
 }
 
 #[test]
+fn a_sync_after_a_failed_one_stores_only_what_was_written_again() {
+    async fn store(writes_again: bool) -> std::io::Result<()> {
+        if fs::try_exists("a").await? {
+            return check("a").await;
+        }
+        let mut file = save("a", true).await?;
+        while file.sync_all().await.is_err() {
+            sleep(300).await;
+            if writes_again {
+                file = save("a", true).await?;
+            }
+        }
+        File::open(".").await?.sync_all().await
+    }
+    app!(Wrong, |_| { store(false).await? });
+    app!(Right, |_| { store(true).await? });
+    let faults = "nodes = 1\n\
+        faults = [{ at = '0s', for = '100ms', io-error = 'n1' }, { at = '1s', for = '1ms', crash = 'n1' }]";
+    only_the_first_fails::<Wrong, Right>(faults, "the value is lost");
+}
+
+#[test]
 fn a_sync_does_not_report_the_error_of_a_write() {
     async fn store(flushes: bool) -> std::io::Result<()> {
         let mut file = File::create("a").await?;
         sleep(1_500).await;
-        while file.write_all(b"value").await.is_err()
+        while file.rewind().await.is_err()
+            || file.write_all(b"value").await.is_err()
             || flushes && file.flush().await.is_err()
             || file.sync_all().await.is_err()
         {

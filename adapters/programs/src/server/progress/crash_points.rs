@@ -16,6 +16,9 @@ const TORN_TRIES: usize = 3;
 /// Names of files that we cannot recognise as random would make ever more points.
 const MOST_POINTS: usize = 1_000;
 
+/// The end of the name of a point that a server passes before it is ready.
+pub const STARTS: &str = " while it starts";
+
 struct Waiting {
     id: FaultId,
     kind: FaultKind,
@@ -49,6 +52,14 @@ pub struct CrashPoints {
     /// Where the last step has ended.
     current: Option<Pass>,
     chosen: Vec<(FaultId, Time, NodeId, String)>,
+}
+
+/// A torn crash differs from the others where bytes are unsynced. And each crash leads to the points of a start, so
+/// these would take most faults before the program has any data.
+fn weighted(chance: u64, point: &str, kind: FaultKind) -> u64 {
+    let can_tear = kind == FaultKind::TornCrash
+        && (point.starts_with("before sync") || point.starts_with("after write"));
+    chance * if can_tear { 3 } else { 1 } / if point.ends_with(STARTS) { 4 } else { 1 }
 }
 
 impl CrashPoints {
@@ -91,23 +102,25 @@ impl CrashPoints {
         }
         let Point { passes, tried } = &self.points[&pass.name];
         let most = if fault.kind == FaultKind::TornCrash { TORN_TRIES } else { 1 };
-        let interval = pass.at.since(self.since.unwrap_or_default()).0 / passes;
+        let interval = pass.at.since(self.since.unwrap_or_default()).0 / (passes + 1);
         let (all, mut rng) = (
             WAIT.0 * self.points.len() as u64,
             Rng::named(self.seed, stable_hash(&(fault.id, pass.at))),
         );
         let is_due = tried.iter().filter(|kind| **kind == fault.kind).count() < most
-            && rng.below(all) < (interval / (1 + tried.len() as u64)).min(all / 2);
+            && rng.below(all)
+                < (weighted(interval, &pass.name, fault.kind) / (1 + tried.len() as u64))
+                    .min(all / 2);
         fault.found = self.current.take_if(|_| is_due);
         is_due
     }
 
-    /// For a fault that occurs: the line of the story that names its point.
+    /// For a fault that occurs: its id and its point, which reports add to its sentence.
     pub fn see_fault(&mut self, step: &FaultStep<'_>) -> Option<Highlight> {
         let fault = self.faults.values_mut().find(|it| it.id == step.id)?;
         let Pass { node, at, name } = fault.found.take()?;
         self.points.get_mut(&name)?.tried.push(fault.kind);
-        let text = format!("fault {} has hit {node} at the crash point `{name}`", step.id);
+        let text = format!("{} `{name}`", step.id);
         self.chosen.extend(fault.wanted.is_empty().then_some((step.id, at, node, name)));
         Some(Highlight { at: step.at, text, kind: "crash points" })
     }

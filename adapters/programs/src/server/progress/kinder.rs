@@ -44,7 +44,7 @@ pub fn needs(
             Harshness { disk: false, .. } => None,
             _ if fails_without(true, &[]) => Some("This also occurs with the rules of ext4."),
             _ => Some(
-                "The disk had weaker rules than ext4, which POSIX allows. On ext4, this seed does not fail so. To \
+                "The disk had weaker rules than ext4, which POSIX allows. On ext4, this seed keeps the property. To \
                  search only there, write file-system = \"ext4\" in [server].",
             ),
         };

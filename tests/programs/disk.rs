@@ -1,0 +1,111 @@
+//! The rules and faults of the disk, and crash points.
+
+use crate::applications::{run, write};
+use crate::room::Room;
+use crate::{Test, has, tests};
+
+pub fn all() -> Vec<Test> {
+    tests![
+        Native a_failure_says_what_was_lost_and_whether_ext4_loses_it,
+        Native a_sync_after_a_failed_one_stores_nothing,
+        Native damage_hits_a_file_of_its_pattern_and_shows_after_a_kill,
+        Native long_all_crash_points_are_tried_and_a_shrunk_failure_names_its_own,
+        Nothing models_refuse_what_is_for_files,
+    ]
+}
+
+const POWER_CUT: &str = "faults = [{ at = '2s', crash = 'db', for = '1s' }]";
+
+/// A service that does this work once, and demands at each later start that `a` has the line `new`.
+fn once(work: &str) -> String {
+    format!(
+        "if [ -e seen ]; then grep -qx new a || rule always false kept; else : > seen; sync; {work}; fi"
+    )
+}
+
+fn a_failure_says_what_was_lost_and_whether_ext4_loses_it() {
+    let (room, posix, service) =
+        (Room::new(), "server.file-system = 'posix'", once("echo new > a; sync a"));
+    let parts = [
+        "has lost `data/a` (2s old; the directory `data` was not synced)",
+        "weaker rules than ext4",
+    ];
+    for rules in
+        [posix, "server.journal = false", "seed = 1\nnemesis = { swarm = true, kinds = ['delay'] }"]
+    {
+        has(&run(&room, &service, &[POWER_CUT, rules]).ended(1).out, &parts);
+    }
+    for rules in ["", "server.journal = true"] {
+        run(&Room::new(), &service, &[POWER_CUT, rules]).ended(0);
+    }
+    let said = run(&room, &once("echo new > a; sync ."), &[POWER_CUT, posix]).ended(1);
+    has(
+        &said.out,
+        &["(4 bytes, up to 2s old; the file was not synced)", "also occurs with the rules of ext4"],
+    );
+}
+
+fn a_sync_after_a_failed_one_stores_nothing() {
+    let faults = "faults = [{ at = '0.5s', io-error = 'db', for = '1s' }, { at = '3s', crash = 'db', for = '1ms' }]";
+    let wrong = once("sleep 1; echo new > a; until sync a .; do sleep 1; done");
+    has(
+        &run(&Room::new(), &wrong, &[faults]).ended(1).out,
+        &["Input/output error", "its sync had failed"],
+    );
+    run(&Room::new(), &once("sleep 1; until echo new > a; sync a .; do sleep 1; done"), &[faults])
+        .ended(0);
+}
+
+fn damage_hits_a_file_of_its_pattern_and_shows_after_a_kill() {
+    let service = once("echo new > a; echo other > b; sync");
+    for (pattern, part) in
+        [("a*", "of `data/a`, in which a bit has flipped"), ("b", "HOLDS"), ("c", "no such file")]
+    {
+        let damage = format!("{{ at = '1s', damage = {{ nodes = 'db', files = '{pattern}' }} }}");
+        let faults = format!("faults = [{damage}, {{ at = '2s', kill = 'db', for = '1s' }}]");
+        has(
+            &run(&Room::new(), &service, &[&faults]).ended(i32::from(pattern == "a*")).out,
+            &[part],
+        );
+    }
+}
+
+fn long_all_crash_points_are_tried_and_a_shrunk_failure_names_its_own() {
+    let (room, changes) =
+        (Room::new(), ["nemesis.crash-points = 'all'", "server.files.a = 'first'"]);
+    let service = |mistake: &str| {
+        format!(
+            "[ -s a ] || rule always false kept
+            while [ $1 = db ] && sleep 0.03; do echo new > a.$$; sync a.$$; {mistake} mv a.$$ a; sync .; done"
+        )
+    };
+    write(&room, &service(""), &changes);
+    has(
+        &room.run("--allow sh run s.toml --seeds 2 --strict").ended(0).out,
+        &["tried at all 10 crash points"],
+    );
+    has(&run(&room, &service("rm -f a;"), &changes).ended(1).out, &["at the crash point `"]);
+    room.run("--allow sh shrink last -o small.toml").ended(0);
+    let small = room.read("small.toml");
+    assert_eq!(small.matches("\"crash-point ").count(), 1, "{small}");
+    assert!(
+        small.contains("after remove a in db") || small.contains("before rename a.* in db"),
+        "{small}"
+    );
+    room.run("--allow sh run small.toml").ended(1);
+}
+
+fn models_refuse_what_is_for_files() {
+    for (line, part) in [
+        ("nemesis.crash-points = 'all'", "raft has no crash points"),
+        ("faults = [{ at = '1s', damage = 'n1' }]", "no files"),
+        ("faults = [{ at = '1s', io-error = 'n1' }]", "cannot take the fault `io-error`"),
+    ] {
+        let room = Room::new();
+        room.write(
+            "s.toml",
+            format!("title = 'A test'\nprotocol = 'raft'\nnodes = 3\nduration = '2s'\n{line}"),
+        );
+        has(&room.run("run s.toml").ended(2).err, &[part]);
+    }
+}
