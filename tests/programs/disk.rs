@@ -10,6 +10,8 @@ pub fn all() -> Vec<Test> {
         Native a_sync_after_a_failed_one_stores_nothing,
         Native damage_hits_a_file_of_its_pattern_and_shows_after_a_kill,
         Native long_all_crash_points_are_tried_and_a_shrunk_failure_names_its_own,
+        Native a_repair_runs_before_each_later_start,
+        Collection a_store_behind_a_mapped_file_and_unaligned_direct_writes_fail,
         Nothing models_refuse_what_is_for_files,
     ]
 }
@@ -93,6 +95,25 @@ fn long_all_crash_points_are_tried_and_a_shrunk_failure_names_its_own() {
         "{small}"
     );
     room.run("--allow sh run small.toml").ended(1);
+}
+
+fn a_repair_runs_before_each_later_start() {
+    run(
+        &Room::new(),
+        &once("test -e a && exit"),
+        &[POWER_CUT, "server.repair = 'echo new > a; false'"],
+    )
+    .ended(0);
+}
+
+fn a_store_behind_a_mapped_file_and_unaligned_direct_writes_fail() {
+    let mapped = "m = mmap.mmap(f, 0); os.ftruncate(f, 1); m[5000] = 1; os.fsync(f)";
+    for (action, part) in [(mapped, "SIGBUS"), ("os.write(f, b'1')", "Invalid argument")] {
+        let open = "f = os.open('a', os.O_RDWR | os.O_CREAT | os.O_DIRECT); os.ftruncate(f, 8192)";
+        let service =
+            format!("sleep 2; /usr/bin/python3 -Sc \"import mmap, os; {open}; {action}\" || exit");
+        has(&run(&Room::new(), &service, &[]).ended(1).out, &[part]);
+    }
 }
 
 fn models_refuse_what_is_for_files() {

@@ -176,6 +176,7 @@ impl Kernel {
     }
 
     pub fn resize_file(&mut self, id: FileId, length: u64) -> Result {
+        self.check_end(id);
         let before = self.length_of(id);
         self.files.resize(id, length).map_err(|error| self.disk_error(error))?;
         self.files.change_attributes(id, |it| it.modified = self.clock.wall());

@@ -4,6 +4,7 @@
 //! before the file is read or synced, and from time to time, as Linux writes pages back.
 
 use super::Kernel;
+use crate::End;
 use sim_core::files::{FileId, FileSystem};
 
 /// The room of one file in the shared memory. Databases map much more than their file has.
@@ -120,7 +121,16 @@ impl Kernel {
         }
     }
 
+    /// Linux sends SIGBUS at once for a store behind the last page of a file. We notice it only later.
+    pub(super) fn check_end(&mut self, id: FileId) {
+        let behind = self.pages_of(id, self.length_of(id).next_multiple_of(PAGE as u64)..SLOT);
+        if behind.0.iter().any(|(_, _, bytes)| bytes.iter().any(|byte| *byte != 0)) {
+            self.end(End::Crashed("SIGBUS: it has written behind the end of a mapped file".into()));
+        }
+    }
+
     pub(super) fn write_back(&mut self, id: FileId) {
+        self.check_end(id);
         let length = self.length_of(id);
         let now = self.clock.now;
         self.write_back_range(id, 0, length);

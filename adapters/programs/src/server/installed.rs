@@ -180,6 +180,14 @@ impl Installed {
         Command { path: path.clone(), args: [&args[..], &start.args].concat(), env }
     }
 
+    /// A shell that runs a command, and then becomes the server.
+    pub fn after(&self, command: &str, server: &Start) -> Start {
+        let mut shell = server.shell(r#"sh -c "$0" || true; exec "$@""#);
+        let Command { path, args, .. } = self.command(server);
+        shell.args.extend([command.into(), path.to_string_lossy().into()].into_iter().chain(args));
+        shell
+    }
+
     pub fn external(&self) -> External {
         External { versions: self.versions.clone(), is_real_time: false, refused: Vec::new() }
     }

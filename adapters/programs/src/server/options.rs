@@ -24,6 +24,8 @@ pub struct Options {
     pub files: Texts,
     /// A command of the shell that prepares a new disk, such as `initdb`.
     pub setup: Option<String>,
+    /// A command of the shell that runs before each later start, for example to remove a lock file. It may fail.
+    pub repair: Option<String>,
     /// A regular expression for the log line after which the server is ready, or `"at-once"`. Default: when
     /// it opens a port.
     pub ready: Option<String>,
@@ -162,6 +164,8 @@ pub struct Group {
     pub files: Texts,
     /// The command that prepares a new disk.
     pub setup: Option<String>,
+    /// The command that runs before each later start.
+    pub repair: Option<String>,
     /// The log line after which it is ready.
     pub ready: Option<String>,
     /// The log line of a new leader.
@@ -242,7 +246,11 @@ impl Options {
 
     /// The programs that it starts.
     pub fn programs(&self) -> Vec<&str> {
-        let mut setups = self.groups.values().map(|group| &group.setup).chain([&self.setup]);
+        let mut setups = self
+            .groups
+            .values()
+            .flat_map(|it| [&it.setup, &it.repair])
+            .chain([&self.setup, &self.repair]);
         let has_commands =
             !self.commands.is_empty() || !self.actions.is_empty() || self.test.is_some();
         let shell = (has_commands || setups.any(Option::is_some)).then_some(SHELL);

@@ -39,6 +39,7 @@ pub struct Role {
     pub actions: Texts,
     pub on_exit: OnExit,
     pub setup: Option<String>,
+    pub repair: Option<String>,
     pub at: Time,
     pub after: Vec<NodeId>,
     pub ready: Option<Regex>,
@@ -152,15 +153,16 @@ impl Role {
             start.env.extend(in_key(&key, table(&[&version.env], names))?);
             versions.insert(name.clone(), start);
         }
+        let command = |key, own, common| {
+            in_key(key, either(own, common).map(|text| names.fill(&text)).transpose())
+        };
         Ok(Role {
             server,
             versions,
             actions: in_key("actions", table(&[&options.actions], names))?,
             on_exit: group.on_exit.unwrap_or(options.on_exit),
-            setup: in_key(
-                "setup",
-                either(&group.setup, &options.setup).map(|text| names.fill(&text)).transpose(),
-            )?,
+            setup: command("setup", &group.setup, &options.setup)?,
+            repair: command("repair", &group.repair, &options.repair)?,
             at: Time::ZERO + group.at.unwrap_or_default(),
             after: in_key(
                 "after",

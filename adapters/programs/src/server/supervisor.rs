@@ -238,7 +238,10 @@ impl Supervisor {
         self.past(|past| _ = past.first_start.get_or_insert(ctx.true_now()));
         let server =
             self.past(|past| self.role.versions.get(past.version.as_ref()?)).unwrap_or(server);
-        self.service.begin(computer.spawn(server, false)?, ctx.now());
+        let repair = self.role.repair.as_ref().filter(|_| self.past(|past| past.starts > 1));
+        let repaired =
+            repair.map(|command| progress::with(|it| it.installed.after(command, server)));
+        self.service.begin(computer.spawn(repaired.as_ref().unwrap_or(server), false)?, ctx.now());
         Ok(ctx.now())
     }
 
