@@ -1,20 +1,45 @@
 //! Where Linux has several legal answers.
 
+use sim_core::Rng;
+use sim_core::drive::replay::stable_hash;
+
 /// Something that Linux may do, and that a machine does only if it was [chosen](crate::Machine::choose).
 #[doc(hidden)]
 #[non_exhaustive]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Choice {
     UnsortedListings,
+    SmallSegments,
+    SmallBuffers,
+    ShortReads,
+    TimeWait,
+    ShortUptime,
 }
 
 impl Choice {
-    pub const ALL: &[Choice] = &[Choice::UnsortedListings];
+    pub const ALL: &[Choice] = &[
+        Choice::UnsortedListings,
+        Choice::SmallSegments,
+        Choice::SmallBuffers,
+        Choice::ShortReads,
+        Choice::TimeWait,
+        Choice::ShortUptime,
+    ];
+
+    /// Its own random numbers.
+    pub fn stream(self, seed: u64) -> Rng {
+        Rng::named(seed, stable_hash(&self.name()))
+    }
 
     /// Its name in scenario files.
     pub fn name(self) -> &'static str {
         match self {
             Choice::UnsortedListings => "unsorted-listings",
+            Choice::SmallSegments => "small-segments",
+            Choice::SmallBuffers => "small-buffers",
+            Choice::ShortReads => "short-reads",
+            Choice::TimeWait => "time-wait",
+            Choice::ShortUptime => "short-uptime",
         }
     }
 
@@ -22,6 +47,21 @@ impl Choice {
     pub fn about(self) -> &'static str {
         match self {
             Choice::UnsortedListings => "a directory lists its names in any order",
+            Choice::SmallSegments => {
+                "a write of more than 1448 bytes to a connection arrives in several parts"
+            }
+            Choice::SmallBuffers => {
+                "a connection has a small send buffer, so a write waits or takes only a part of its bytes"
+            }
+            Choice::ShortReads => {
+                "a read from a connection returns only a part of what the peer has written"
+            }
+            Choice::TimeWait => {
+                "a closed connection keeps its port for 60 s (TIME_WAIT), so `bind` needs SO_REUSEADDR"
+            }
+            Choice::ShortUptime => {
+                "after a power cut, the monotonic clock starts again at a few seconds"
+            }
         }
     }
 }

@@ -13,10 +13,12 @@
 //! | `overlay` `rules` | directories of the host that guests can change; the device for their own rules |
 //! | `disk` `mapped` | changes of the simulated disk; files that are mapped into memory |
 //! | `status` `locks` | what `stat` shows of a file; locks on files |
+//! | `choices` | which of Linux's legal answers the machine may give |
 //! | `epoll` `segments` | instances of `epoll`; the shared memory of System V |
 //! | `snapshot` `edits` | copies of the machine; the record of what a turn does to the disk |
 //! | `log` `crash_points` | the log of system calls; the moments at which a crash is worth trying |
 
+mod choices;
 pub mod clock;
 pub mod crash_points;
 pub mod descriptor;
@@ -131,7 +133,8 @@ pub struct Kernel {
     pub ends_turns_at_lines: bool,
     pub crash_points: CrashPoints,
     /// What it may do, and whether it has done it.
-    pub choices: VecMap<Choice, bool>,
+    pub choices: VecMap<Choice, choices::Chosen>,
+    seed: u64,
     rules: Rules,
     /// The simulated inode of each file of the host.
     pub inodes: BTreeMap<(u64, u64), u64>,
@@ -182,6 +185,7 @@ impl Kernel {
             ends_turns_at_lines: false,
             crash_points: CrashPoints::default(),
             choices: VecMap::new(),
+            seed,
             rules: Rules::default(),
             inodes: BTreeMap::new(),
             host_files: BTreeSet::new(),
@@ -199,13 +203,6 @@ impl Kernel {
         self.stdin.borrow_mut().push(bytes, stamp);
     }
 
-    /// Whether it may do this. Ask only where that changes an answer, because reports then name the choice.
-    pub fn takes(&mut self, choice: Choice) -> bool {
-        let Some(is_taken) = self.choices.get_mut(&choice) else { return false };
-        self.turn.choices.extend((!std::mem::replace(is_taken, true)).then_some(choice));
-        true
-    }
-
     pub fn turn(&mut self, clocks: Clocks, files: &mut FileSystem) -> Turn {
         self.files.swap(files);
         self.prepare_disk();
@@ -218,7 +215,10 @@ impl Kernel {
         self.write_back_in_time();
         self.files.swap(files);
         let ended = Turn { end: self.turn.end.clone(), ..Turn::default() };
-        Turn { wake: wake.and_then(Clock::in_world), ..std::mem::replace(&mut self.turn, ended) }
+        Turn {
+            wake: wake.and_then(|it| self.clock.in_world(it)),
+            ..std::mem::replace(&mut self.turn, ended)
+        }
     }
 
     pub fn thread(&mut self) -> &mut Thread {

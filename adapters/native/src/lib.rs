@@ -48,6 +48,10 @@ pub const HOME: &str = "/data";
 #[doc(hidden)]
 pub const PROVIDED: &str = "/run/splitbrain";
 
+/// The monotonic clock of a new machine, in nanoseconds. Programs subtract timeouts from it.
+#[doc(hidden)]
+pub const UPTIME: u64 = 1_000_000_000_000;
+
 /// The maximum memory of all processes of a machine, in bytes.
 pub const MOST_MEMORY: u64 = 1 << 30;
 /// The maximum number of bytes that one turn writes to standard output.

@@ -6,6 +6,7 @@ use crate::{Choice, Clocks, Command, Host, Job, Signal, ThreadReport, Turn};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
+use sockets::tcp::Tcp;
 use std::collections::BTreeSet;
 
 pub use crate::kernel::{Edits, Unwritten};
@@ -116,7 +117,25 @@ impl Machine {
     /// From now on, it may do these things.
     #[doc(hidden)]
     pub fn choose(&mut self, choices: &[Choice]) {
-        self.0.choices = choices.iter().map(|choice| (*choice, false)).collect();
+        self.0.choose(choices);
+    }
+
+    /// Before its first turn: its monotonic clock showed `uptime`, at least a second, when [`Clocks::now`] was `at`.
+    #[doc(hidden)]
+    pub fn set_uptime(&mut self, at: u64, uptime: u64) {
+        self.0.clock.origin = Some((at, uptime));
+    }
+
+    /// If all its programs were killed now: the connections that Linux would keep, and the packets that it would send.
+    #[doc(hidden)]
+    pub fn remains(&self) -> (Tcp, Vec<(NodeId, Packet)>) {
+        self.0.remains()
+    }
+
+    /// Before its first turn: takes over the [remains](Machine::remains) of a machine with the same uptime.
+    #[doc(hidden)]
+    pub fn inherit(&mut self, connections: Tcp) {
+        self.0.network.tcp.inherit(connections);
     }
 
     /// Gives it a packet for its next turn.

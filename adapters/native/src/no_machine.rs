@@ -6,6 +6,7 @@ use crate::{Choice, Clocks, Command, Host, Job, Signal, ThreadReport, Turn};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
+use sockets::tcp::Tcp;
 use std::collections::BTreeSet;
 
 const UNSUPPORTED: &str = "executables run in virtual time only on Linux with x86-64";
@@ -75,6 +76,14 @@ impl Machine {
     /// From now on, it may do these things.
     #[doc(hidden)]
     pub fn choose(&mut self, _: &[Choice]) {}
+    #[doc(hidden)]
+    pub fn set_uptime(&mut self, _: u64, _: u64) {}
+    #[doc(hidden)]
+    pub fn remains(&self) -> (Tcp, Vec<(NodeId, Packet)>) {
+        (Tcp::new(&mut sim_core::Rng::at(0)), Vec::new())
+    }
+    #[doc(hidden)]
+    pub fn inherit(&mut self, _: Tcp) {}
     #[doc(hidden)]
     pub fn prefer_hosts(&mut self, _: &[NodeId]) {}
     pub fn receive(&mut self, _: NodeId, _: Packet) {}

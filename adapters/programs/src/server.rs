@@ -8,6 +8,7 @@
 //! | `installed` `roles` `steps` | its programs on the host; what each machine runs; the commands of its tests |
 //! | `process` `computer` `log` | the events of the world; the machine that gets them; the output of a program |
 //! | `supervisor` `client` `tester` | what runs on the machine of a node; of a client; of the tests |
+//! | `choices` `lives` | which of Linux's legal answers a run gets; what a machine keeps after a kill |
 //! | `operator` | the faults that need signals or commands |
 //! | `start` `proof` `cost` | the start that seeds share; which runs are repeated; where the time goes |
 //! | `rules` | the rules that programs state |
@@ -19,6 +20,7 @@ mod computer;
 mod cost;
 mod groups;
 mod installed;
+mod lives;
 mod log;
 mod operator;
 mod options;

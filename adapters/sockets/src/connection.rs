@@ -1,7 +1,12 @@
 //! One end of a TCP connection: numbered segments, acknowledgements, repetitions and a window (after RFC 9293).
 
+mod buffer;
+
+pub use buffer::{MSS, Tuning};
+
 use crate::packet::{Body, Bytes, Extra, Packet, Segment, SocketId};
 use crate::{Route, Waiters, Wire};
+use buffer::Buffer;
 use sim_core::{NodeId, Span, Time};
 use std::cell::Cell;
 use std::collections::{BTreeMap, VecDeque};
@@ -59,6 +64,9 @@ pub struct Connection {
     pub ends: Ends,
     outgoing: Outgoing,
     incoming: Incoming,
+    buffer: Option<Box<Buffer>>,
+    /// Whether this end has ended its stream before the other one.
+    pub(crate) has_closed_first: bool,
     error: Option<ErrorKind>,
     /// Whether a call has reported the error. Linux does so once.
     has_reported: Cell<bool>,
@@ -101,7 +109,7 @@ struct Incoming {
 
 impl Connection {
     /// Sends the first segment of this end.
-    pub(crate) fn new(ends: Ends, wire: &mut Wire<'_>) -> Connection {
+    pub(crate) fn new(ends: Ends, is_buffered: bool, wire: &mut Wire<'_>) -> Connection {
         let incoming = Incoming {
             received: u32::from(ends.is_server),
             heard: wire.now,
@@ -113,6 +121,8 @@ impl Connection {
             ends,
             outgoing,
             incoming,
+            buffer: is_buffered.then(Box::default),
+            has_closed_first: false,
             error: None,
             has_reported: Cell::new(false),
             timeouts,
@@ -137,7 +147,7 @@ impl Connection {
     /// Whether the kernel can forget it.
     #[inline]
     pub(crate) fn is_over(&self) -> bool {
-        !self.is_open && self.outgoing.unacknowledged.is_empty()
+        !self.is_open && self.outgoing.unacknowledged.is_empty() && !self.has_unsent()
     }
 
     #[inline]
@@ -149,6 +159,10 @@ impl Connection {
     #[inline]
     fn probe_at(&self) -> Option<Time> {
         let is_idle = self.error.is_none() && self.outgoing.unacknowledged.is_empty();
+        // Without a probe, a full window would hide that the peer has lost the connection.
+        if is_idle && self.has_unsent() {
+            return Some(self.incoming.heard + RESEND * 8);
+        }
         Some(self.incoming.heard + self.timeouts.keepalive.filter(|_| is_idle)?.idle)
     }
 
@@ -156,7 +170,7 @@ impl Connection {
         let is_probing = self.outgoing.unacknowledged.iter().all(|body| *body == PROBE);
         self.timeouts
             .keepalive
-            .filter(|_| is_probing)
+            .filter(|_| is_probing && !self.has_unsent())
             .map_or(self.timeouts.patience, |it| it.patience)
     }
 
@@ -197,9 +211,12 @@ impl Connection {
         self.incoming.bytes.len()
     }
 
-    /// The number of bytes that the next segment can have.
+    /// The number of bytes that the next write can have.
     #[inline]
     pub fn room(&self) -> usize {
+        if let Some(buffer) = &self.buffer {
+            return buffer.room();
+        }
         let is_open = self.outgoing.unacknowledged.len() < UNACKNOWLEDGED;
         if is_open { LARGEST.min(WINDOW - self.outgoing.unread) } else { 0 }
     }
@@ -227,13 +244,13 @@ impl Connection {
                 if is_refused { ErrorKind::ConnectionRefused } else { ErrorKind::ConnectionReset };
             return self.fail(why, wire);
         }
-        if self.ends.peer_id == 0 || self.room() == 0 {
+        if self.ends.peer_id == 0 || !self.is_writable() {
             self.outgoing.writers.wake(wire);
         }
         (self.ends.peer_id, self.incoming.heard) = (segment.from, wire.now);
         self.acknowledge(segment.ack, wire);
         if segment.body == Body::Ack {
-            return;
+            return self.flush(false, wire);
         }
         if segment.number > self.incoming.received {
             self.incoming.early.insert(segment.number, segment.body.clone());
@@ -244,13 +261,15 @@ impl Connection {
             }
         }
         let incoming = &mut self.incoming;
-        let is_urgent =
-            segment.body == Body::Accept || incoming.received - incoming.acknowledged >= ACK_EVERY;
+        let is_urgent = segment.body == Body::Accept
+            || incoming.received - incoming.acknowledged >= ACK_EVERY
+            || self.buffer.as_ref().is_some_and(|it| it.must_acknowledge());
         let due = if is_urgent { wire.now } else { wire.now + ACK_DELAY };
         incoming.ack_at = Some(incoming.ack_at.map_or(due, |earlier| earlier.min(due)));
         if self.outgoing.is_closed && !self.is_open && !self.incoming.bytes.is_empty() {
             self.reset(wire);
         }
+        self.flush(false, wire);
     }
 
     fn acknowledge(&mut self, ack: u32, wire: &mut Wire<'_>) {
@@ -258,7 +277,11 @@ impl Connection {
         let left = outgoing.sent.saturating_sub(ack) as usize;
         if left < outgoing.unacknowledged.len() {
             while outgoing.unacknowledged.len() > left {
-                outgoing.unacknowledged.pop_front();
+                if let (Some(Body::Data(bytes)), Some(buffer)) =
+                    (outgoing.unacknowledged.pop_front(), &mut self.buffer)
+                {
+                    buffer.see_acknowledged(bytes.0.len());
+                }
             }
             (outgoing.tries, outgoing.resend_at) = (0, (left > 0).then_some(wire.now + RESEND));
             outgoing.waited = Span::ZERO;
@@ -268,7 +291,12 @@ impl Connection {
     fn deliver(&mut self, body: &Body, wire: &mut Wire<'_>) {
         self.incoming.received += 1;
         match body {
-            Body::Data(bytes) => self.incoming.bytes.extend(&*bytes.0),
+            Body::Data(bytes) => {
+                self.incoming.bytes.extend(&*bytes.0);
+                if let Some(buffer) = &mut self.buffer {
+                    buffer.see_received(bytes.0.len(), wire.now);
+                }
+            }
             Body::Close => self.incoming.is_closed = true,
             Body::Window(read) => return self.outgoing.unread -= *read as usize,
             _ => return,
@@ -295,6 +323,10 @@ impl Connection {
             self.send(PROBE, wire);
         }
         if self.incoming.ack_at.is_some_and(|due| due <= wire.now) {
+            if let Some(buffer) = &mut self.buffer {
+                // Otherwise the acknowledgement has waited in vain.
+                buffer.is_interactive &= buffer.must_acknowledge();
+            }
             self.transmit(0, Body::Ack, wire);
         }
     }
@@ -312,6 +344,9 @@ impl Connection {
     #[inline]
     fn transmit(&mut self, number: u32, body: Body, wire: &mut Wire<'_>) {
         (self.incoming.ack_at, self.incoming.acknowledged) = (None, self.incoming.received);
+        if let Some(buffer) = &mut self.buffer {
+            buffer.owed = 0;
+        }
         wire.output.send(self.ends.peer, self.packet(number, body));
     }
 
@@ -366,7 +401,7 @@ impl Connection {
             false => drop(self.incoming.bytes.drain(..count)),
         }
         self.incoming.read += count;
-        if self.incoming.read >= WINDOW / 4 {
+        if self.incoming.read >= if self.buffer.is_some() { buffer::REPORTED } else { WINDOW / 4 } {
             let read = std::mem::take(&mut self.incoming.read);
             self.send(Body::Window(read as u32), wire);
         }
@@ -407,7 +442,8 @@ impl Connection {
     /// Ends the stream to the peer.
     pub fn shut_down(&mut self, wire: &mut Wire<'_>) {
         if !std::mem::replace(&mut self.outgoing.is_closed, true) {
-            self.send(Body::Close, wire);
+            self.has_closed_first = !self.incoming.is_closed;
+            if self.has_unsent() { self.flush(false, wire) } else { self.send(Body::Close, wire) }
         }
     }
 

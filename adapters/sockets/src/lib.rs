@@ -6,6 +6,7 @@
 //! | `packet` `message` | what travels over the network; the bytes of the application in it |
 //! | `ports` | which sockets may have the same port |
 //! | `tcp` `connection` | the listeners and connections of a machine; one end of a connection |
+//! | `connection/buffer` `tcp/closed` | for executables: when Linux sends; what stays of closed connections |
 //! | `udp` | the UDP sockets of a machine |
 //! | `wire` | how sockets send packets, and wake what waits for them |
 

@@ -1,6 +1,8 @@
 //! The listeners and connections of a machine, and their timers.
 
-pub use crate::connection::{Connection, Ends, Keepalive, Timeouts};
+mod closed;
+
+pub use crate::connection::{Connection, Ends, Keepalive, MSS, Timeouts, Tuning};
 pub use crate::packet::SocketId;
 
 use crate::address::receiver;
@@ -23,6 +25,10 @@ pub struct Tcp {
     listeners: BTreeMap<Binding, Listener>,
     /// When connections may have to send something. An entry can be too early, or outdated.
     timers: BinaryHeap<Reverse<(Time, SocketId)>>,
+    /// The newest one is first.
+    waiting: VecDeque<closed::Waiting>,
+    /// Whether its connections have the buffers of Linux.
+    is_buffered: bool,
 }
 
 #[derive(Clone, Default)]
@@ -37,7 +43,26 @@ impl Tcp {
     pub fn new(rng: &mut Rng) -> Tcp {
         let (connections, accepted, listeners, timers) = Default::default();
         let (last_id, rng) = (rng.bits() >> 1, Rng::at(rng.bits()));
-        Tcp { last_id, rng, connections, accepted, listeners, timers }
+        Tcp {
+            last_id,
+            rng,
+            connections,
+            accepted,
+            listeners,
+            timers,
+            waiting: VecDeque::new(),
+            is_buffered: false,
+        }
+    }
+
+    pub fn with_buffers(rng: &mut Rng) -> Tcp {
+        Tcp { is_buffered: true, ..Tcp::new(rng) }
+    }
+
+    pub fn limit_backlog(&mut self, binding: Binding, limit: usize) {
+        if let Some(listener) = self.listeners.get_mut(&binding) {
+            listener.limit = Some(limit);
+        }
     }
 
     /// Listens on a port. Sockets with the same binding share one backlog.
@@ -94,7 +119,7 @@ impl Tcp {
     fn add(&mut self, mut ends: Ends, wire: &mut Wire<'_>) -> Ends {
         self.last_id += 1;
         ends.id = self.last_id;
-        self.connections.insert(ends.id, Connection::new(ends, wire));
+        self.connections.insert(ends.id, Connection::new(ends, self.is_buffered, wire));
         let _ = self.with(ends.id, wire, |_, _| ());
         ends
     }
@@ -131,6 +156,13 @@ impl Tcp {
             }
             _ => self.pass_on(is_local, segment, wire),
         };
+        // A reset in either direction ends TIME_WAIT.
+        if !self.waiting.is_empty()
+            && matches!(segment.body, Body::Data(_) | Body::Reset)
+            && !self.connections.contains_key(&segment.to)
+        {
+            self.waiting.retain(|it| it.id != segment.to);
+        }
         if !is_known && let Some(reset) = segment.reset() {
             wire.output.send(from, reset);
         }

@@ -1,5 +1,7 @@
 //! futex(2), without the operations for priority inheritance.
 
+mod robust;
+
 use super::time::{Unit, absolute};
 use crate::abi::*;
 use crate::kernel::thread::{Futex, State, Wait};

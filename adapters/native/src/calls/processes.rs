@@ -117,6 +117,7 @@ impl Kernel {
 
     /// Ends a thread whose process goes on.
     pub(super) fn end_thread(&mut self, id: Id) {
+        self.release_robust_futexes(id);
         let Some(thread) = self.threads.get_mut(&id) else { return };
         let pid = thread.pid;
         if id == pid {

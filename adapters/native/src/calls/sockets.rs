@@ -5,6 +5,7 @@
 //! | this file | creates, binds and connects sockets of all kinds |
 //! | `address` `options` `messages` | `sockaddr`; `setsockopt`; sending and receiving |
 //! | `tcp` `udp` `unix` | what differs between the kinds |
+//! | `tuning` | the sizes of segments, buffers and reads of TCP |
 //! | `interfaces` | the list of network interfaces |
 
 mod address;
@@ -12,23 +13,27 @@ mod interfaces;
 mod messages;
 mod options;
 mod tcp;
+mod tuning;
 mod udp;
 mod unix;
 
 pub use messages::Header;
 
+use crate::Choice;
 use crate::abi::*;
 use crate::kernel::descriptor::{Object, OpenFile};
 use crate::kernel::pipe::Stream;
 use crate::kernel::socket::{Role, Socket, SocketAddress, binding_of};
 use crate::kernel::{Kernel, Result, require};
-use sim_core::Rng;
+use sim_core::{Rng, Time};
 use sockets::Binding;
 use sockets::ports::Usage;
 use std::net::SocketAddrV4;
 use std::rc::Rc;
 
 const FLAGS: c_int = SOCK_CLOEXEC | SOCK_NONBLOCK;
+/// The default of `somaxconn`.
+const LONGEST_BACKLOG: u32 = 4_096;
 
 impl Kernel {
     pub(super) fn socket(&mut self, family: c_int, kind: c_int, protocol: c_int) -> Result<Fd> {
@@ -60,6 +65,10 @@ impl Kernel {
                     self.network.route(address).is_some_and(|(to, _)| self.network.is_own(to));
                 require(is_own, EADDRNOTAVAIL)?;
                 require(socket.inet().port() == 0, EINVAL)?;
+                let usage = Usage { binding: binding_of(address), ..socket.usage() };
+                let is_held = socket.kind == SOCK_STREAM
+                    && self.network.tcp.is_in_time_wait(&usage, Time(self.clock.now));
+                require(!(is_held && self.takes(Choice::TimeWait)), EADDRINUSE)?;
                 self.take_port(&open_file, address)?;
                 self.turn.has_listened |=
                     socket.kind == SOCK_DGRAM && address.port() != 0 && !address.ip().is_loopback();
@@ -108,13 +117,12 @@ impl Kernel {
         })
     }
 
-    /// The queue has no limit.
-    pub(super) fn listen(&mut self, fd: Fd) -> Result {
+    pub(super) fn listen(&mut self, fd: Fd, backlog: c_int) -> Result {
         let open_file = self.open_file(fd)?;
         let socket = open_file.socket()?;
         require([SOCK_STREAM, SOCK_SEQPACKET].contains(&socket.kind), EOPNOTSUPP)?;
         let role = match socket.role() {
-            _ if socket.listens() => return Ok(0),
+            role if socket.listens() => role,
             Role::Fresh if socket.family == AF_INET => self.listen_tcp(&open_file)?,
             Role::Fresh if *socket.local.borrow() != SocketAddress::Unix(Vec::new()) => {
                 socket.set_peer_process(self.pid());
@@ -122,6 +130,13 @@ impl Kernel {
             }
             _ => return Err(EINVAL),
         };
+        socket.backlog.set((backlog as u32).min(LONGEST_BACKLOG) as usize);
+        // On Linux, each socket with `SO_REUSEPORT` has its own queue.
+        if let Role::TcpListener(binding) = role
+            && !socket.has(SO_REUSEPORT)
+        {
+            self.network.tcp.limit_backlog(binding, socket.backlog.get());
+        }
         socket.role.replace(role);
         Ok(0)
     }
@@ -134,7 +149,7 @@ impl Kernel {
         let next = match listener.role() {
             Role::TcpListener(binding) => self.accept_tcp(binding),
             Role::UnixListener(queue) => {
-                let next = queue.borrow_mut().0.pop_front();
+                let next = queue.borrow_mut().0.pop_front().inspect(|_| _ = self.wake_waiters());
                 next.map(|(peer, stream)| {
                     (Role::Pair(stream), listener.local.borrow().clone(), peer)
                 })
@@ -173,7 +188,7 @@ impl Kernel {
                 self.connect_udp(&open_file, to)
             }
             SocketAddress::Inet(to) => self.connect_tcp(&open_file, to),
-            SocketAddress::Unix(name) => self.connect_unix(socket, name),
+            SocketAddress::Unix(name) => self.connect_unix(&open_file, name),
             SocketAddress::Netlink(_) => Ok(0),
         }
     }
@@ -241,11 +256,13 @@ impl Kernel {
     }
 
     pub(super) fn socket_ioctl(&mut self, socket: &Socket, request: Ioctl, at: Address) -> Result {
+        socket.was_measured.update(|before| before || request == FIONREAD);
         let count = match (request, socket.role()) {
             (FIONREAD, Role::Tcp(id)) => self.network.tcp.connection(id).map(|it| it.available()),
             (FIONREAD, Role::Pair(stream)) => stream.reads.map(|pipe| pipe.borrow().bytes.len()),
             (FIONREAD, _) if socket.listens() => return Err(EINVAL),
             (FIONREAD, _) => self.next_datagram(socket, true).map(|(_, bytes)| bytes.len()),
+            (TIOCOUTQ, Role::Tcp(id)) => self.network.tcp.connection(id).map(|it| it.queued()),
             (TIOCOUTQ, _) => None,
             _ => return self.interface_ioctl(request, at),
         };

@@ -109,8 +109,8 @@ pub const TABLE: &[Group] = table! {
         socketpair(family: Int, kind: Flags, protocol: Int, at: Address) Full
             => k.socketpair(family, kind, protocol, at);
         bind(fd: Fd, at: SocketName, length: Size) Full => k.bind(fd, Buffer { at, length });
-        listen(fd: Fd, _backlog: Int) Partial("The backlog is ignored: the queue has no limit.")
-            => k.listen(fd);
+        listen(fd: Fd, backlog: Int) Partial("With `SO_REUSEPORT`, the queue has no limit.")
+            => k.listen(fd, backlog);
         accept(fd: Fd, at: Address, length_at: Address) Full
             => k.accept(fd, ResultBuffer { at, length_at }, 0);
         accept4(fd: Fd, at: Address, length_at: Address, flags: Flags) Full
@@ -128,8 +128,8 @@ pub const TABLE: &[Group] = table! {
             Partial("Most options read as 0 until they are set. `TCP_INFO` has only the state.")
             => k.getsockopt(fd, (level, name), at, length_at);
         setsockopt(fd: Fd, level: Int, name: Int, at: Data, length: Int)
-            Partial("Only timeouts, keepalive, a linger time of 0 and the reuse of ports have an \
-                effect. Multicast is refused.")
+            Partial("Only timeouts, keepalive, a linger time of 0, the reuse of ports, and for TCP \
+                `SO_SNDBUF`, `TCP_NODELAY` and `TCP_QUICKACK` have their effect. Multicast is refused.")
             => k.setsockopt(fd, (level, name), at, length);
         sendto(fd: Fd, data: Data, size: Size, flags: Flags, at: SocketName, length: Size)
             Partial(SEND)
@@ -340,10 +340,9 @@ pub const TABLE: &[Group] = table! {
         futex(at: Address, command: FutexCommand, value: Uint, fourth: Word, to: Address, last: Bits)
             Partial("No priority inheritance. Processes share a futex only at the same address.")
             => k.futex(at, command, value, fourth, to, last);
-        set_robust_list(_at: Address, _length: Size)
-            Ignored("A robust mutex stays locked when its owner ends, so the next thread that \
-                locks it hangs.")
-            => Ok(0);
+        set_robust_list(at: Address, length: Size)
+            Partial("The caller of `execve` keeps its locks.")
+            => k.set_robust_list(at, length);
         sched_yield() Full => Ok(0);
         clone(flags: Flags, stack: Address, in_parent: Address, in_child: Address, tls: Address)
             Partial("Only threads, and processes as from `fork` or `vfork`. The exit signal is \

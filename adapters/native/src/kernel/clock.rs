@@ -1,18 +1,18 @@
 //! The clocks of a machine. During a turn, they run a little ahead of those of the world.
 
-use crate::Clocks;
+use crate::{Clocks, UPTIME};
 
 pub const SECOND: u64 = 1_000_000_000;
 /// Longer times mean "never", so that sums cannot overflow.
 pub const FOR_EVER: u64 = 1 << 62;
-/// The monotonic clock at the time 0 of the world. Programs subtract timeouts from it.
-const START: u64 = 1_000 * SECOND;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Clock {
     /// The monotonic time, in nanoseconds.
     pub now: u64,
     pub wall_offset: i64,
+    /// A time of the world, and the monotonic time then. None: [`UPTIME`] at the time 0.
+    pub origin: Option<(u64, u64)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,15 +26,17 @@ pub enum Deadline {
 impl Clock {
     /// Catches up with the world, and returns the monotonic time of the world.
     pub fn follow(&mut self, Clocks { now, wall }: Clocks) -> u64 {
-        let world = START + now.min(FOR_EVER);
+        let (start, uptime) = self.origin.unwrap_or((0, UPTIME));
+        let world = uptime + now.min(FOR_EVER).saturating_sub(start);
         self.now = self.now.max(world);
         self.wall_offset = wall.min(FOR_EVER) as i64 - world as i64;
         world
     }
 
     /// A monotonic time on the clock of the world.
-    pub fn in_world(time: u64) -> Option<u64> {
-        (time < FOR_EVER).then(|| time.saturating_sub(START))
+    pub fn in_world(&self, time: u64) -> Option<u64> {
+        let (start, uptime) = self.origin.unwrap_or((0, UPTIME));
+        (time < FOR_EVER).then(|| start + time.saturating_sub(uptime))
     }
 
     pub fn wall(&self) -> u64 {

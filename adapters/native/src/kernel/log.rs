@@ -1,6 +1,6 @@
 //! Stores the log of system calls and signals.
 
-use super::clock::{Clock, SECOND};
+use super::clock::SECOND;
 use super::signals::signal_name;
 use super::{Id, Kernel};
 use crate::MOST_CALL_LOG;
@@ -61,7 +61,7 @@ impl Kernel {
     /// The start of a line: the time, the process, the thread and its name.
     pub fn line_head(&self, id: Id) -> String {
         let thread = &self.threads[&id];
-        let time = seconds(Clock::in_world(self.clock.now).unwrap_or(u64::MAX));
+        let time = seconds(self.clock.in_world(self.clock.now).unwrap_or(u64::MAX));
         format!("{time} [{}/{id} {}]", thread.pid, thread.printable_name())
     }
 

@@ -1,6 +1,7 @@
 //! The network of a machine. Packets for other machines leave with the turn; its own ones arrive at once.
 
 use super::descriptor::OpenFile;
+use super::socket::Role;
 use super::{Kernel, Result};
 use crate::Host;
 use crate::abi::*;
@@ -52,7 +53,7 @@ impl Network {
             host,
             aliases: Vec::new(),
             preferred: Vec::new(),
-            tcp: Tcp::new(&mut rng),
+            tcp: Tcp::with_buffers(&mut rng),
             udp,
             rng,
             bound,
@@ -116,6 +117,21 @@ impl Kernel {
         work: impl FnOnce(&mut Connection, &mut Wire<'_>) -> R,
     ) -> Result<R> {
         self.on_wire(|network, wire| network.tcp.with(id, wire, work)).or(Err(ENOTCONN))
+    }
+
+    pub fn remains(&self) -> (Tcp, Vec<(NodeId, Packet)>) {
+        let (mut tcp, mut sent, mut tasks) = (self.network.tcp.clone(), Vec::new(), Vec::new());
+        let wire = &mut Wire::new(Time(self.clock.now), &mut sent, &mut tasks);
+        for open_file in self.network.bound.iter().filter_map(Weak::upgrade) {
+            if let Ok(socket) = open_file.socket()
+                && let Role::Tcp(id) = socket.role()
+            {
+                tcp.close(id, socket.usage(), socket.resets_at_close(), wire);
+            }
+        }
+        tcp.abandon(&|peer| self.network.is_own(peer), wire);
+        sent.retain(|(to, _)| !self.network.is_own(*to));
+        (tcp, sent)
     }
 
     /// Takes the packets that have arrived, and sends those that are due. Returns when the next one is due.

@@ -104,6 +104,9 @@ impl Kernel {
 
     /// `status` is that of `wait4`: the exit code in the second byte, or the signal in the first one.
     pub fn end_process(&mut self, pid: Id, status: c_int) {
+        Vec::from_iter(self.threads_of(pid))
+            .into_iter()
+            .for_each(|id| self.release_robust_futexes(id));
         self.kill(pid);
         let Some(process) = self.processes.get_mut(&pid) else { return };
         (process.status, process.memory) = (Some(status), 0);

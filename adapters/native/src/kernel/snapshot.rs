@@ -67,6 +67,7 @@ impl Kernel {
     }
 
     pub fn reseed(&mut self, seed: u64) {
+        self.seed = seed;
         // A new machine uses other streams, so its own seed repeats none of its random numbers.
         let [entropy, scheduler, network, ports] = [3, 4, 5, 6].map(|it| Rng::named(seed, it));
         let is_calm = self.network.host.is_some_and(|host| host.id.is_client());

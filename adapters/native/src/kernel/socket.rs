@@ -56,6 +56,10 @@ pub struct Socket {
     pub is_shut: Cell<[bool; 2]>,
     /// The stamp of its last shutdown or refusal.
     pub changed: Cell<u64>,
+    /// Whether the program has ever looked at bytes without reading them.
+    pub was_measured: Cell<bool>,
+    /// The argument of `listen`. One connection more than this can wait.
+    pub backlog: Cell<usize>,
 }
 
 pub fn binding_of(address: SocketAddrV4) -> Binding {
@@ -88,6 +92,8 @@ impl Socket {
             is_refused,
             is_shut,
             changed,
+            was_measured: Cell::new(false),
+            backlog: Cell::new(0),
         }
     }
 
@@ -118,6 +124,11 @@ impl Socket {
         }
     }
 
+    /// Whether it lingers, but for no time.
+    pub fn resets_at_close(&self) -> bool {
+        matches!(self.option(SOL_SOCKET, SO_LINGER)[0], 1..=0xffff_ffff)
+    }
+
     pub fn has(&self, name: c_int) -> bool {
         self.option(SOL_SOCKET, name)[0] != 0
     }
@@ -131,7 +142,7 @@ fn events_of(connection: &Connection) -> c_short {
     let cannot_write = connection.error().is_some() || connection.closed()[1];
     when(connection.available() > 0, POLLIN)
         | when(connection.has_ended(), POLLIN | POLLRDHUP)
-        | when(connection.ends.peer_id != 0 && connection.room() > 0 || cannot_write, POLLOUT)
+        | when(connection.ends.peer_id != 0 && connection.is_writable() || cannot_write, POLLOUT)
         | when(connection.is_hung_up(), POLLHUP)
         | when(connection.has_new_error(), POLLERR)
 }
@@ -194,16 +205,9 @@ impl Kernel {
                 self.on_wire(|network, wire| network.tcp.stop_listening(at, wire))
             }
             Role::Udp(at) => self.network.udp.close(at),
-            Role::Tcp(id) => {
-                // It lingers, but for no time.
-                let resets = matches!(socket.option(SOL_SOCKET, SO_LINGER)[0], 1..=0xffff_ffff);
-                let _ = self.with_connection(id, |connection, wire| {
-                    if resets {
-                        connection.reset(wire);
-                    }
-                    connection.close(wire);
-                });
-            }
+            Role::Tcp(id) => self.on_wire(|network, wire| {
+                network.tcp.close(id, socket.usage(), socket.resets_at_close(), wire)
+            }),
             Role::UnixListener(queue) => {
                 for (_, stream) in queue.take().0 {
                     self.close_pair(&stream);

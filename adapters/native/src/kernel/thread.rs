@@ -25,6 +25,8 @@ pub struct Thread {
     pub saved_mask: Option<u64>,
     /// The futex that is cleared at its end.
     pub clear_tid: Address,
+    /// The list of the robust mutexes that it holds.
+    pub robust_list: Address,
     pub name: [u8; 16],
     /// The virtual time in which it has run.
     pub work: u64,
@@ -91,6 +93,7 @@ impl Thread {
             mask: 0,
             saved_mask: None,
             clear_tid: Address::NULL,
+            robust_list: Address::NULL,
             name: [0; 16],
             work: 0,
             polls: 0,

@@ -4,6 +4,7 @@
 use super::sys::Words;
 use super::vdso;
 use rustix::fs::{FallocateFlags, MemfdFlags, SeekFrom};
+use rustix::process::{Resource, getrlimit};
 use std::fs::File;
 use std::io;
 use std::ops::Range;
@@ -20,6 +21,8 @@ pub const CLOCK: u64 = VDSO + 4096;
 pub const SCRATCH: u64 = CLOCK + 4096;
 pub const END: u64 = SCRATCH + 4096;
 
+const LENGTH: u64 = 1 << 55;
+
 pub struct Shared {
     pub(super) file: File,
     clock: Words,
@@ -28,7 +31,13 @@ pub struct Shared {
 impl Shared {
     pub fn new() -> io::Result<Shared> {
         let file = File::from(rustix::fs::memfd_create("splitbrain", MemfdFlags::CLOEXEC)?);
-        file.set_len(1 << 55)?;
+        // Linux would end this process with SIGXFSZ.
+        if getrlimit(Resource::Fsize).current.is_some_and(|limit| limit < LENGTH) {
+            return Err(io::Error::other(
+                "the size of files is limited; run `ulimit -f unlimited`",
+            ));
+        }
+        file.set_len(LENGTH)?;
         file.write_all_at(&vdso::image(), 0)?;
         let clock = Words::map(file.as_fd(), CLOCK - VDSO)?;
         Ok(Shared { file, clock })

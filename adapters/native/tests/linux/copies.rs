@@ -48,6 +48,7 @@ fn in_short_turns(name: &str, mut between: impl FnMut(&mut Machine)) -> (Vec<Tur
     let mut files = FileSystem::default();
     machine.turn(clocks(LEAD), &mut FileSystem::default());
     machine.log_calls(true);
+    machine.choose(native::Choice::ALL);
     machine.spawn(&world::command(name), true).expect("it starts");
     let (mut turns, mut now, mut replayed) = (Vec::<Turn>::new(), 0, FileSystem::default());
     while turns.last().is_none_or(|turn| turn.end.is_none()) {

@@ -1,8 +1,8 @@
 //! Runs each sequence on Linux and in the simulation, and compares what they print.
 
-use crate::{copies, guests, jobs, network, sequences, trace, world};
+use crate::{choices, copies, guests, jobs, network, sequences, trace, world};
 use libtest_mimic::{Arguments, Trial};
-use native::End;
+use native::{Choice, End};
 use std::process::{Command, ExitCode, Stdio};
 
 fn on_linux(name: &str) -> String {
@@ -21,7 +21,10 @@ fn compare(name: &str) {
     let real = on_linux(name);
     assert!(!real.is_empty());
     for seed in 0..3 {
-        let run = world::run(name, seed);
+        let mut machine = world::start(name, seed);
+        // With its usual settings, Linux always takes `TimeWait`.
+        machine.choose(if seed == 0 { &[Choice::TimeWait] } else { Choice::ALL });
+        let run = world::finish(&mut machine, &mut Default::default());
         let differences = real.lines().zip(run.stdout.lines()).filter(|(real, ours)| real != ours);
         let differences = differences.map(|(real, ours)| format!("\nLinux: {real}\n ours: {ours}"));
         assert!(
@@ -40,9 +43,10 @@ pub fn main() -> ExitCode {
     match Vec::from_iter(arguments.iter().map(String::as_str))[..] {
         ["--child", ..] => sequences::as_child(&arguments),
         ["--sequence", name] => {
-            let mut all = sequences::all()
-                .into_iter()
-                .chain([copies::ALL, guests::ALL, jobs::ALL, network::ALL, trace::ALL].concat());
+            let mut all = sequences::all().into_iter().chain(
+                [choices::ALL, copies::ALL, guests::ALL, jobs::ALL, network::ALL, trace::ALL]
+                    .concat(),
+            );
             all.find(|(known, _)| *known == name).expect("a sequence").1();
         }
         _ => {
@@ -61,6 +65,7 @@ pub fn main() -> ExitCode {
             });
             let own = guests::TESTS
                 .iter()
+                .chain(choices::TESTS)
                 .chain(copies::TESTS)
                 .chain(jobs::TESTS)
                 .chain(network::TESTS)

@@ -5,12 +5,15 @@
 //! | `sequences` | each prints the same on Linux and in the simulation |
 //! | `guests` | what only the simulation does: it repeats, it has limits, and it keeps guests from the host |
 //! | `network` | the same for sockets, several machines and jobs |
+//! | `choices` | the choices on connections, and what stays after a kill |
 //! | `jobs` | signals for jobs, tests in a folder of the host, host names, and the device for rules |
 //! | `copies` | snapshots of machines, new seeds, and the edits of a turn |
 //! | `trace` | the log of calls, and the reports on threads |
 
 #![allow(clippy::disallowed_methods, clippy::disallowed_types)] // guests use the threads and clocks that are simulated
 
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod choices;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod copies;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]

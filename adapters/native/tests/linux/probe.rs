@@ -506,3 +506,23 @@ pub fn library_interfaces() -> Vec<(String, [u8; 4])> {
     }
     all
 }
+
+/// Returns the address of a robust mutex in shared memory.
+pub fn new_robust_mutex() -> i64 {
+    let page = map(1, READ_WRITE, MAP_SHARED, -1);
+    let attributes = (page + 128) as *mut pthread_mutexattr_t;
+    // SAFETY: both lie in the new page.
+    unsafe {
+        pthread_mutexattr_init(attributes);
+        pthread_mutexattr_setpshared(attributes, PTHREAD_PROCESS_SHARED);
+        pthread_mutexattr_setrobust(attributes, PTHREAD_MUTEX_ROBUST);
+        pthread_mutex_init(page as _, attributes);
+    }
+    page
+}
+
+/// Returns 0 or the number of the error.
+pub fn lock_mutex(mutex: i64) -> i32 {
+    // SAFETY: the address comes from `new_robust_mutex`.
+    unsafe { pthread_mutex_lock(mutex as _) }
+}

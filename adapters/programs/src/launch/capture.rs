@@ -14,6 +14,8 @@ use std::time::Duration;
 /// A packet with its time in nanoseconds since 1970, its sender and its receiver.
 type Captured = (u64, [NodeId; 2], Packet);
 
+const UNKNOWN: u64 = 0;
+
 thread_local!(static PACKETS: RefCell<Option<Vec<Captured>>> = const { RefCell::new(None) });
 
 /// Calls `run`, and returns the packets of its servers and clients as the bytes of a pcap file.
@@ -51,6 +53,18 @@ pub fn see_sent(time: u64, from: NodeId, packets: &[(NodeId, Packet)]) {
     for (to, packet) in packets.iter().filter(|(_, packet)| !is_reset(packet)) {
         record(time, [from, *to], packet);
     }
+}
+
+/// The last packets of killed programs get their time from the fault that follows.
+pub fn see_killed(from: NodeId, packets: &[(NodeId, Packet)]) {
+    see_sent(UNKNOWN, from, packets);
+}
+
+pub fn see_fault(time: u64) {
+    PACKETS.with_borrow_mut(|packets| {
+        let newest = packets.iter_mut().flatten().rev();
+        newest.take_while(|it| it.0 == UNKNOWN).for_each(|it| it.0 = time);
+    });
 }
 
 /// A reset is recorded when it arrives: the world sends those of a killed process, which has no turn.

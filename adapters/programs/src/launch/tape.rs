@@ -18,11 +18,12 @@ use sim_core::NodeId;
 use sim_core::drive::replay::Fold;
 use sim_core::sorted::{VecMap, VecSet};
 use sockets::Packet;
+use sockets::tcp::Tcp;
 use std::cell::RefCell;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 
 /// A machine has the number of the input that created it.
 type Slot = usize;
@@ -34,7 +35,7 @@ enum Answer {
     Wake(Option<u64>),
     Turn(Box<(Turn, Edits)>),
     Pages(Unwritten),
-    Resets(Vec<(NodeId, Packet)>),
+    Remains(Box<Mutex<Tcp>>, Vec<(NodeId, Packet)>),
 }
 
 impl Answer {
@@ -50,6 +51,7 @@ impl Answer {
                 size_of::<(Turn, Edits)>() + texts.chain(packets).sum::<usize>() + both.1.bytes()
             }
             Answer::Pages(pages) => pages.bytes(),
+            Answer::Remains(_, packets) => packets.iter().map(|it| it.1.size() as usize).sum(),
             _ => 0,
         };
         size_of::<Answer>() + content

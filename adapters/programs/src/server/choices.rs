@@ -1,23 +1,90 @@
 //! Which of Linux's legal answers a run gets.
 
+use super::lives::Lives;
 use super::options::Options;
 use native::Choice;
 use sim_core::sorted::VecSet;
 
 #[derive(Default)]
 pub struct Choices {
+    chosen: Vec<Choice>,
     /// Those that have changed an answer in this run.
     pub taken: VecSet<Choice>,
+    pub lives: Lives,
+}
+
+/// How many of four seeds make it.
+fn share(choice: Choice) -> usize {
+    match choice {
+        Choice::UnsortedListings | Choice::TimeWait => 3,
+        _ => 2,
+    }
+}
+
+/// Each four seeds in a row have the exact share, so that a short search misses no choice.
+fn is_drawn(choice: Choice, seed: u64) -> bool {
+    choice.stream(seed / 4).choose(&[0, 1, 2, 3], share(choice)).contains(&(seed % 4))
 }
 
 impl Choices {
     /// To leave some out changes nothing else that the seed draws.
-    pub fn new(_seed: u64, _options: &Options, _without: &[Choice]) -> Choices {
-        Choices::default()
+    pub fn new(seed: u64, options: &Options, without: &[Choice]) -> Choices {
+        let is_never =
+            |it: &Choice| options.never.iter().any(|name| name == "all" || name == it.name());
+        let mut chosen = Choice::ALL.to_vec();
+        chosen.retain(|it| is_drawn(*it, seed) && !is_never(it) && !without.contains(it));
+        Choices { chosen, ..Choices::default() }
+    }
+
+    /// Clients and tests are not under test. They get only what changes the input of servers.
+    pub fn of_machine(&self, is_under_test: bool) -> Vec<Choice> {
+        self.chosen
+            .iter()
+            .copied()
+            .filter(|it| is_under_test || *it == Choice::SmallSegments)
+            .collect()
     }
 }
 
 /// Checks the key `never`.
-pub fn check(_options: &Options) -> Result<(), String> {
-    Ok(())
+pub fn check(options: &Options) -> Result<(), String> {
+    let names = Vec::from_iter(Choice::ALL.iter().map(|it| it.name()));
+    match options.never.iter().find(|name| *name != "all" && !names.contains(&name.as_str())) {
+        Some(name) => Err(format!(
+            "`never` has the unknown choice {name:?}; write \"{}\" or \"all\"",
+            names.join("\", \"")
+        )),
+        None => Ok(()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn never(name: &str) -> Options {
+        Options { never: vec![name.into()], ..Options::default() }
+    }
+
+    #[test]
+    fn leaving_out_a_choice_keeps_the_others() {
+        for choice in Choice::ALL {
+            let mut count = 0;
+            for seed in 0..4 {
+                let mut others = Choices::new(seed, &Options::default(), &[]).chosen;
+                count += usize::from(others.contains(choice));
+                others.retain(|it| it != choice);
+                assert_eq!(Choices::new(seed, &Options::default(), &[*choice]).chosen, others);
+                assert_eq!(Choices::new(seed, &never(choice.name()), &[]).chosen, others);
+                assert_eq!(Choices::new(seed, &never("all"), &[]).chosen, []);
+            }
+            assert_eq!(count, share(*choice));
+        }
+    }
+
+    #[test]
+    fn an_unknown_name_gets_the_known_ones() {
+        assert!(check(&never("short-read")).is_err_and(|why| why.contains("\"short-reads\"")));
+        assert_eq!(check(&never("all")).and(check(&never("time-wait"))), Ok(()));
+    }
 }

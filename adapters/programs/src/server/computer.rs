@@ -2,15 +2,15 @@
 
 use super::cost::Cost;
 use super::process::{Ctx, Stop, Wake};
-use super::progress;
+use super::progress::{self, Progress};
 use super::roles::Start;
 use super::rules::Line;
 use super::start::Phase;
 use crate::launch::tape::Taped;
 use crate::launch::{capture, dump};
 use crate::workload::run;
-use native::{Clocks, End, Host, Job, MOST_MEMORY, Machine, Turn};
-use sim_core::{Highlight, NodeId, Rng, Time};
+use native::{Choice, Clocks, End, Host, Job, MOST_MEMORY, Machine, Turn, UPTIME};
+use sim_core::{Highlight, NodeId, Rng, Span, Time};
 use sockets::Packet;
 
 /// Wall clocks start with the year 2025, so that the times in a log are those of the run.
@@ -38,6 +38,10 @@ fn draw(key: u64, id: NodeId) -> (u64, u64) {
     (rng.bits(), rng.below(100_000))
 }
 
+fn choices_of(id: NodeId, progress: &Progress) -> Vec<Choice> {
+    progress.choices.of_machine(!id.is_client() && progress.tester != Some(id))
+}
+
 impl Computer {
     pub fn new(processors: Option<u32>, ctx: &mut Ctx) -> Result<Computer, Stop> {
         progress::with(|it| {
@@ -56,6 +60,17 @@ impl Computer {
                 it.installed.hidden.iter().for_each(|path| machine.hide(path));
                 Ok(machine)
             })?;
+            let choices = choices_of(id, it);
+            if phase == Phase::Own {
+                machine.choose(&choices);
+            }
+            it.choices.lives.begin(id, &machine, ctx.now(), || {
+                if !choices.contains(&Choice::ShortUptime) {
+                    return UPTIME;
+                }
+                it.choices.taken.insert(Choice::ShortUptime);
+                Choice::ShortUptime.stream(seed).within(Span::secs(3), Span::secs(30)).0
+            });
             let cost = Cost::of(match it.roles.nodes.get(id.index()) {
                 _ if id.is_client() => "the clients".into(),
                 Some(role) if NodeId::labelled(&id.to_string()).is_none() => {
@@ -84,7 +99,17 @@ impl Computer {
             let (seed, ahead) = draw(key, self.id);
             self.machine.reseed(seed);
             self.epoch += ahead;
+            if phase == Phase::Own {
+                self.machine.choose(&progress::with(|it| choices_of(self.id, it)));
+            }
         }
+    }
+
+    /// Returns the packets with which Linux closes the connections of killed programs.
+    pub fn kill(&self) -> Vec<(NodeId, Packet)> {
+        let packets = progress::with(|it| it.choices.lives.kill(self.id, &self.machine));
+        capture::see_killed(self.id, &packets);
+        packets
     }
 
     pub fn threads(&self) -> String {
@@ -127,6 +152,7 @@ impl Computer {
             ctx.files().wipe();
             (turn.packets, turn.wake) = Default::default();
         }
+        progress::with(|it| it.choices.taken.extend(turn.choices.iter().copied()));
         self.has_reported_setup = false;
         turn.rules.iter().for_each(|line| self.read_rule(line, ctx));
         for refusal in &turn.refusals {

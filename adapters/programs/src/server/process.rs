@@ -168,6 +168,7 @@ impl Foreign for Server {
         progress::with(|it| it.start.new_seed.take())
     }
     fn on_fault(step: &FaultStep<'_>) -> Option<Wake> {
+        capture::see_fault(EPOCH + step.at.0);
         progress::with(|it| it.see_fault(step));
         step.kind.is_for_servers().then_some(Wake)
     }
@@ -194,10 +195,10 @@ impl Foreign for Server {
         self.as_node(|it, supervisor| {
             supervisor.past(|past| past.unwritten = Some(it.machine.unwritten()))
         });
-        self.0.as_ref().map_or(Vec::new(), |running| running.get().0.machine.resets())
+        self.0.as_ref().map_or(Vec::new(), |running| running.get().0.kill())
     }
     fn reject(packet: &Packet) -> Option<Packet> {
-        packet.reset()
+        progress::with(|it| it.choices.lives.answer(packet))
     }
     fn boot_library(options: &Options, ctx: &mut Ctx) -> Option<Self> {
         Some(Server::boot(options, &[], ctx))

@@ -1,5 +1,5 @@
-//! The options of socket(7), ip(7) and tcp(7). All are stored. Those for timeouts, for lingering and for the reuse of
-//! ports have an effect; the others tune what the simulation does not have.
+//! The options of socket(7), ip(7) and tcp(7). All are stored. Those for timeouts, lingering, sending and the reuse
+//! of ports have an effect; the others tune what the simulation does not have.
 
 use crate::abi::*;
 use crate::calls::time::Unit;
@@ -107,6 +107,10 @@ impl Kernel {
         };
         socket.options.borrow_mut().insert(name, [first, second]);
         self.set_timeouts(socket);
+        self.tune(socket, 0, 0);
+        if let ((SOL_TCP, TCP_QUICKACK), 1.., Role::Tcp(id)) = (name, first, socket.role()) {
+            self.with_connection(id, |it, wire| it.acknowledge_quickly(wire))?;
+        }
         Ok(0)
     }
 
@@ -133,6 +137,9 @@ impl Kernel {
             (SOL_TCP, TCP_INFO) => {
                 number(if self.is_connected(socket) { ESTABLISHED } else { CLOSED })
             }
+            (SOL_SOCKET, SO_SNDBUF) => self
+                .small_buffer(socket, SOCKET_CAPACITY)
+                .map_or(value(socket, name), |size| [size as u64, 0]),
             _ => value(socket, name),
         });
         bytes.resize(length, 0);

@@ -8,7 +8,6 @@ use crate::kernel::socket::{ANYWHERE, Role, SocketAddress, binding_of};
 use crate::kernel::{Kernel, Result, require};
 use sockets::tcp::SocketId;
 use sockets::{Binding, Scope};
-use std::io::IoSlice;
 use std::net::SocketAddrV4;
 use std::rc::Rc;
 use std::task::{Poll, Waker};
@@ -81,9 +80,13 @@ impl Kernel {
     ) -> Result {
         let peeks = flags & MSG_PEEK != 0;
         let before = if peeks { 0 } else { self.thread().progress as usize };
+        let socket = open_file.socket()?;
+        socket.was_measured.update(|before| before || peeks);
+        let short = self.short_read(socket, parts.length(), flags);
         let (count, has_ended, has_failed) = self.with_connection(id, |connection, wire| {
             let mut count = 0;
             if let Poll::Ready(Ok(bytes)) = connection.poll_peek(Waker::noop()) {
+                let bytes = &bytes[..short.unwrap_or(bytes.len())];
                 let rest = parts.behind(before);
                 count = if flags & MSG_TRUNC == 0 {
                     rest.scatter(bytes)?
@@ -91,6 +94,10 @@ impl Kernel {
                     bytes.len().min(rest.length())
                 };
                 connection.consume(if peeks { 0 } else { count }, wire);
+            }
+            if short.is_some() {
+                // Edge-triggered `epoll` must report the rest.
+                connection.waiters()[0].wake(wire);
             }
             Result::Ok((count, connection.closed()[0], connection.error().is_some()))
         })??;
@@ -111,6 +118,9 @@ impl Kernel {
         flags: c_int,
     ) -> Result {
         let mut done = self.thread().progress as usize;
+        self.tune(open_file.socket()?, parts.length().saturating_sub(done), flags);
+        // A local peer acknowledges at once, which must not make the buffer look larger.
+        let mut has_filled = false;
         loop {
             let connection = self.network.tcp.connection(id).ok_or(ENOTCONN)?;
             let is_over = connection.error().is_some() || connection.closed()[1];
@@ -122,16 +132,15 @@ impl Kernel {
             if is_over || done >= parts.length() {
                 return Ok(done as i64);
             }
-            if room == 0 || connection.ends.peer_id == 0 {
+            if room == 0 || has_filled || connection.ends.peer_id == 0 {
                 return self
                     .wait_to_write(open_file, flags)
                     .or_else(|error| self.stop_at(done, error));
             }
             match parts.gather(done as u64, room) {
                 Ok(bytes) => {
-                    done += self.with_connection(id, |it, wire| {
-                        it.write(&[IoSlice::new(&bytes)], room, wire)
-                    })?
+                    self.with_connection(id, |it, wire| it.push(&bytes, wire))?;
+                    (done, has_filled) = (done + bytes.len(), bytes.len() == room);
                 }
                 Err(error) => return self.stop_at(done, error),
             }

@@ -78,12 +78,16 @@ impl Kernel {
         require(open_file.socket()?.kind == kind, EPROTOTYPE).map(|()| open_file)
     }
 
-    pub(super) fn connect_unix(&mut self, socket: &Socket, name: Vec<u8>) -> Result {
+    pub(super) fn connect_unix(&mut self, open_file: &OpenFile, name: Vec<u8>) -> Result {
+        let socket = open_file.socket()?;
         let target = self.socket_at(&name, socket.kind)?;
         let target = target.socket()?;
         let peer = match (socket.role(), target.role()) {
             (Role::Mailbox(_), _) => SocketAddress::Unix(name),
             (Role::Fresh, Role::UnixListener(queue)) => {
+                if queue.borrow().0.len() > target.backlog.get() {
+                    return self.wait_to_write(open_file, 0);
+                }
                 let [own, other] = ends(socket.kind);
                 let mut queue = queue.borrow_mut();
                 queue.0.push_back((socket.local.borrow().clone(), other));

@@ -41,6 +41,74 @@ sequences!(
         show!(SYS_bind, fd, &other_family, 16);
     }
 
+    fn time_wait_holds_the_port_of_the_end_that_closes_first() {
+        for (reuses, server_is_first) in [(0, true), (1, true), (0, false)] {
+            let [listener, next] = [fresh(SOCK_STREAM), fresh(SOCK_STREAM)];
+            set_option(listener, SOL_SOCKET, SO_REUSEADDR, reuses);
+            set_option(next, SOL_SOCKET, SO_REUSEADDR, 1);
+            must!(SYS_bind, listener, &free_port(), 16);
+            must!(SYS_listen, listener, 1);
+            let address = local(listener);
+            let (client, server) = (dial(&address), must!(SYS_accept, listener, NULL, NULL));
+            let (first, second) = if server_is_first { (server, client) } else { (client, server) };
+            close(first);
+            await_byte(second);
+            close(second);
+            nap(50);
+            close(listener);
+            show!(SYS_bind, next, &address, 16);
+        }
+    }
+
+    fn a_full_backlog_delays_connections() {
+        let (listener, address) = bound(SOCK_STREAM);
+        must!(SYS_listen, listener, 1);
+        let connects = |timeout: i32| {
+            let fd = fresh(SOCK_STREAM | SOCK_NONBLOCK);
+            raw!(SYS_connect, fd, &address, 16);
+            nap(20);
+            raw!(SYS_poll, &mut watch(fd, POLLOUT), 1, timeout)
+        };
+        see!([9_000, 9_000, 50].map(connects));
+        must!(SYS_listen, listener, 9);
+        see!(connects(9_000));
+    }
+
+    fn a_small_send_buffer_takes_a_part() {
+        let (fd, bytes) = (connection().0, vec![0_u8; 200_000]);
+        set_option(fd, SOL_SOCKET, SO_SNDBUF, 4_096);
+        let count = raw!(SYS_sendto, fd, &bytes[..], bytes.len(), MSG_DONTWAIT, NULL, 0);
+        see!((4_096..200_000).contains(&count));
+    }
+
+    fn a_second_small_write_waits_for_a_delayed_ack() {
+        for (no_delay, flags) in [(0, 0), (1, 0), (0, MSG_MORE)] {
+            let (a, b) = connection();
+            set_option(a, SOL_TCP, TCP_NODELAY, no_delay);
+            let is_slow = |_: &i32| {
+                let start = now(CLOCK_MONOTONIC);
+                must!(SYS_sendto, a, c"a", 1, flags, NULL, 0);
+                poke(a);
+                receive_all(b, 2);
+                poke(b);
+                await_byte(a);
+                now(CLOCK_MONOTONIC) - start > 30 * MS
+            };
+            see!((0..12).filter(is_slow).count() > 5);
+        }
+    }
+
+    fn a_killed_peer_ends_the_stream() {
+        let (a, b) = connection();
+        let child = fork(|| nap(20_000));
+        close(b);
+        must!(SYS_kill, child, SIGKILL);
+        reap(child);
+        await_event(a, POLLIN);
+        put(a, "a");
+        get(a, 1);
+    }
+
     fn addresses() {
         let (listener, address) = listening(0);
         let (client, mut peer, mut length) = (dial(&address), [0u8; 16], 99);

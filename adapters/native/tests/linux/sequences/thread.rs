@@ -44,6 +44,17 @@ sequences!(
         see!(total.into_inner().unwrap());
     }
 
+    fn robust_mutex() {
+        let [of_thread, of_child] = [new_robust_mutex(), new_robust_mutex()];
+        see!(thread(move || lock_mutex(of_thread)).join().unwrap(), lock_mutex(of_thread));
+        let (reader, writer) = pipe(0);
+        let child = fork(|| (lock_mutex(of_child), poke(writer), nap(20_000)));
+        await_byte(reader);
+        later(move || must!(SYS_kill, child, SIGKILL));
+        see!(lock_mutex(of_child));
+        show!(SYS_set_robust_list, NULL, 1);
+    }
+
     fn channel() {
         let (sender, receiver) = mpsc::sync_channel(0);
         takes(10, || see!(receiver.recv_timeout(Duration::from_millis(10))));

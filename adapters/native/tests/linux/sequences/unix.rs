@@ -49,6 +49,17 @@ fn take(socket: i64, room: i64, flags: i32) -> i64 {
 }
 
 sequences!(
+    fn a_full_backlog() {
+        let listener = named(SOCK_STREAM, "s");
+        must!(SYS_listen, listener, 1);
+        let connect = |flags: i32| {
+            show!(SYS_connect, must!(SYS_socket, AF_UNIX, SOCK_STREAM | flags, 0), &path("s"), 110)
+        };
+        (0..3).for_each(|_| _ = connect(SOCK_NONBLOCK));
+        later(move || must!(SYS_accept, listener, NULL, NULL));
+        connect(0);
+    }
+
     fn connection_by_path() {
         for (kind, name) in [(SOCK_STREAM, "s"), (SOCK_SEQPACKET, "p")] {
             let (listener, a) = (server(kind, name), client(kind, &format!("./{name}")));

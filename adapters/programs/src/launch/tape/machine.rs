@@ -2,10 +2,11 @@
 
 use super::{Answer, PLAYER, Slot, State, Tape, store};
 use crate::launch::{dump, threads};
-use native::{Clocks, Command, Job, Machine, Signal, Turn, Unwritten};
+use native::{Choice, Clocks, Command, Job, Machine, Signal, Turn, Unwritten};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
+use sockets::tcp::Tcp;
 use std::hash::{Hash, Hasher as _};
 use std::sync::Arc;
 
@@ -123,9 +124,26 @@ impl Taped {
         }
     }
 
-    pub fn resets(&self) -> Vec<(NodeId, Packet)> {
-        let answer = self.ask("resets", |it| Some(Answer::Resets(it.resets())));
-        if let Some(Answer::Resets(all)) = answer.as_deref() { all.clone() } else { Vec::new() }
+    pub fn remains(&self) -> Option<(Tcp, Vec<(NodeId, Packet)>)> {
+        let answer = self.ask("remains", |it| {
+            let (connections, packets) = it.remains();
+            Some(Answer::Remains(Box::new(connections.into()), packets))
+        });
+        let Answer::Remains(connections, packets) = answer.as_deref()? else { return None };
+        Some((connections.lock().ok()?.clone(), packets.clone()))
+    }
+
+    /// The connections must follow from earlier inputs and marks.
+    pub fn inherit(&self, connections: Tcp) {
+        self.tell("inherit", |it| it.inherit(connections));
+    }
+
+    pub fn set_uptime(&self, at: u64, uptime: u64) {
+        self.tell(("uptime", at, uptime), |it| it.set_uptime(at, uptime));
+    }
+
+    pub fn choose(&self, choices: &[Choice]) {
+        self.tell(("choose", choices), |it| it.choose(choices));
     }
 
     /// Where its threads wait. Unless this `is_needed`, no program is executed only to learn it.
