@@ -36,6 +36,13 @@ impl Choices {
         Choices { chosen, ..Choices::default() }
     }
 
+    /// A server that exits after this may have failed at its first request, and not at its settings.
+    pub fn has_cut_a_message(&self) -> bool {
+        [Choice::SmallSegments, Choice::SmallBuffers, Choice::ShortReads]
+            .iter()
+            .any(|it| self.taken.contains(it))
+    }
+
     /// Clients and tests are not under test. They get only what changes the input of servers.
     pub fn of_machine(&self, is_under_test: bool) -> Vec<Choice> {
         self.chosen

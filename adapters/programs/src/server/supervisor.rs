@@ -273,7 +273,8 @@ impl Supervisor {
     }
 
     fn is_starting(&self, ctx: &Ctx) -> bool {
-        let is_new = ctx.now() < self.service.start + START && !progress::with(|it| it.has_served);
+        let is_new = ctx.now() < self.service.start + START
+            && !progress::with(|it| it.has_served || it.choices.has_cut_a_message());
         self.past(|past| past.starts <= 1) && (!self.is_ready || is_new)
     }
 
