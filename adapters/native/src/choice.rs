@@ -14,6 +14,7 @@ pub enum Choice {
     ShortReads,
     TimeWait,
     ShortUptime,
+    ThreadSwitches,
 }
 
 impl Choice {
@@ -24,6 +25,7 @@ impl Choice {
         Choice::ShortReads,
         Choice::TimeWait,
         Choice::ShortUptime,
+        Choice::ThreadSwitches,
     ];
 
     /// Its own random numbers.
@@ -40,6 +42,7 @@ impl Choice {
             Choice::ShortReads => "short-reads",
             Choice::TimeWait => "time-wait",
             Choice::ShortUptime => "short-uptime",
+            Choice::ThreadSwitches => "thread-switches",
         }
     }
 
@@ -47,6 +50,9 @@ impl Choice {
     pub fn about(self) -> &'static str {
         match self {
             Choice::UnsortedListings => "a directory lists its names in any order",
+            Choice::ThreadSwitches => {
+                "a thread is interrupted at a lock or another atomic instruction"
+            }
             Choice::SmallSegments => {
                 "a write of more than 1448 bytes to a connection arrives in several parts"
             }

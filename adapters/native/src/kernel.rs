@@ -13,11 +13,13 @@
 //! | `overlay` `rules` | directories of the host that guests can change; the device for their own rules |
 //! | `disk` `mapped` | changes of the simulated disk; files that are mapped into memory |
 //! | `status` `locks` | what `stat` shows of a file; locks on files |
+//! | `breakpoints` | switches threads between two calls |
 //! | `choices` | which of Linux's legal answers the machine may give |
 //! | `epoll` `segments` | instances of `epoll`; the shared memory of System V |
 //! | `snapshot` `edits` | copies of the machine; the record of what a turn does to the disk |
 //! | `log` `crash_points` | the log of system calls; the moments at which a crash is worth trying |
 
+mod breakpoints;
 mod choices;
 pub mod clock;
 pub mod crash_points;
@@ -135,6 +137,10 @@ pub struct Kernel {
     /// What it may do, and whether it has done it.
     pub choices: VecMap<Choice, choices::Chosen>,
     seed: u64,
+    /// The loops that get a breakpoint.
+    pub loops: Vec<crate::Loop>,
+    /// Stalls at breakpoints have used their share of the time before this.
+    stalls_paid_until: u64,
     rules: Rules,
     /// The simulated inode of each file of the host.
     pub inodes: BTreeMap<(u64, u64), u64>,
@@ -186,6 +192,8 @@ impl Kernel {
             crash_points: CrashPoints::default(),
             choices: VecMap::new(),
             seed,
+            loops: Vec::new(),
+            stalls_paid_until: 0,
             rules: Rules::default(),
             inodes: BTreeMap::new(),
             host_files: BTreeSet::new(),

@@ -134,10 +134,23 @@ pub struct Turn {
     /// The choices that have changed an answer for the first time.
     #[doc(hidden)]
     pub choices: Vec<Choice>,
+    /// With [`End::NeverWaits`]: the loop that may only have waited. See [`Machine::interrupt_loops`].
+    #[doc(hidden)]
+    pub endless_loop: Option<Loop>,
     /// When it needs the next turn even without input, on its monotonic clock.
     pub wake: Option<u64>,
     /// Why it gets no further turn.
     pub end: Option<End>,
+}
+
+/// An instruction of a loop in a file of the host.
+#[doc(hidden)]
+#[non_exhaustive]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub struct Loop {
+    path: String,
+    offset: u64,
+    code: [u8; 8],
 }
 
 /// What a thread does. It prints as a sentence, such as `thread "main" (1042) waits in pause()`.

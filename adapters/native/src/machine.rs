@@ -2,7 +2,7 @@
 
 use crate::kernel::Kernel;
 use crate::kernel::network::host_name;
-use crate::{Choice, Clocks, Command, Host, Job, Signal, ThreadReport, Turn};
+use crate::{Choice, Clocks, Command, Host, Job, Loop, Signal, ThreadReport, Turn};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -118,6 +118,13 @@ impl Machine {
     #[doc(hidden)]
     pub fn choose(&mut self, choices: &[Choice]) {
         self.0.choose(choices);
+    }
+
+    /// From now on, other threads can run in each round of these loops.
+    #[doc(hidden)]
+    pub fn interrupt_loops(&mut self, loops: &[Loop]) {
+        self.0.loops = loops.to_vec();
+        self.0.review_breakpoints();
     }
 
     /// Before its first turn: its monotonic clock showed `uptime`, at least a second, when [`Clocks::now`] was `at`.

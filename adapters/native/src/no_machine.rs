@@ -2,7 +2,7 @@
 
 #![allow(missing_docs)] // see `machine.rs`
 
-use crate::{Choice, Clocks, Command, Host, Job, Signal, ThreadReport, Turn};
+use crate::{Choice, Clocks, Command, Host, Job, Loop, Signal, ThreadReport, Turn};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -76,6 +76,8 @@ impl Machine {
     /// From now on, it may do these things.
     #[doc(hidden)]
     pub fn choose(&mut self, _: &[Choice]) {}
+    #[doc(hidden)]
+    pub fn interrupt_loops(&mut self, _: &[Loop]) {}
     #[doc(hidden)]
     pub fn set_uptime(&mut self, _: u64, _: u64) {}
     #[doc(hidden)]

@@ -7,9 +7,11 @@
 //! | `tracee` `memory` | a traced thread; the memory of its process |
 //! | `shared` `vdso` | the memory that guests share with us; the code in it, with the clock functions |
 //! | `spin` | proves that a loop without calls only waits |
+//! | `code` | finds the atomic instructions of a file, and sets breakpoints |
 //! | `copy` `regions` | copies of processes; copies of the memory that they share |
 //! | `core` | keeps us and our guests on one core |
 
+mod code;
 mod copy;
 mod core;
 mod filter;
@@ -23,12 +25,13 @@ mod sys;
 mod tracee;
 mod vdso;
 
+pub use code::{Site, atomic_sites};
 pub use copy::{Caller, Image};
 pub use core::Core;
 #[cfg(test)]
 pub use filter::OWN_MEMORY;
 pub use launch::{TICK, USER, launch, prepare, start_ticks};
-pub use memory::{Memory, bytes_of, text_of, words};
+pub use memory::{Mapping, Memory, bytes_of, text_of, words};
 pub use shared::{SCRATCH, SHARED_FD, Shared};
-pub use spin::{Spin, find_spin};
+pub use spin::{Spin, find_spin, head_of_loop, step_over};
 pub use tracee::{Registers, SignalInfo, Stop, Tracee};

@@ -6,6 +6,7 @@
 //! | `program` | finds out what a program is, builds it, and decides whether it may start |
 //! | `guest` `stage` | a running program: natively, as WebAssembly, in lock step, or in real time; where it starts |
 //! | `tape` | answers for machines from earlier runs, and copies to continue from |
+//! | `loops` | runs a seed again if a thread spins in a loop that counts |
 //! | `output` | its lines |
 //! | `dump` | copies the simulated disks and the logs of calls into a folder |
 //! | `capture` | records the packets of servers as a pcap file |
@@ -14,6 +15,7 @@
 pub mod capture;
 pub mod dump;
 pub mod guest;
+pub mod loops;
 pub mod options;
 pub mod output;
 pub mod program;

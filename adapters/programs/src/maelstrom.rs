@@ -23,7 +23,7 @@ pub use node::Node;
 
 use crate::launch::dump::Dump;
 use crate::launch::options::Options;
-use crate::launch::program;
+use crate::launch::{loops, program};
 use crate::workload::{READS_AT_THE_END, run, with_workloads};
 use common::{Configured, Description, Job, Protocol};
 use sim_core::fault::FaultKind;
@@ -63,7 +63,9 @@ impl Protocol for Node {
                 ];
                 adapter.around_run = |job, trace, go_on, simulate| {
                     let is_traced = trace.as_ref().is_some_and(|trace| !trace.is_outline());
-                    shared::around(job, is_traced, || simulate(job, trace, go_on))
+                    loops::around(|| {
+                        shared::around(job, is_traced, || simulate(job, trace.clone(), go_on))
+                    })
                 };
             })
     }

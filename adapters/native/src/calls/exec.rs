@@ -64,6 +64,7 @@ impl Kernel {
         let pid = self.pid();
         let process = self.process();
         process.borrows_memory = false;
+        process.breakpoints = Default::default();
         for action in &mut process.actions {
             let handler = if action.has_handler() { SIG_DFL as u64 } else { action.handler };
             *action = Action { handler, ..Action::default() };

@@ -67,6 +67,9 @@ impl Kernel {
             ..Thread::new(real, pid, registers)
         };
         self.threads.insert(id, thread);
+        if self.threads_of(parent).count() <= 2 {
+            self.breakpoints().is_current = false;
+        }
         if !is_thread {
             let copy = self.process().clone();
             let process = Process {

@@ -15,6 +15,7 @@ impl Kernel {
     pub fn choose(&mut self, choices: &[Choice]) {
         let chosen = |it: &Choice| (*it, Chosen { is_taken: false, rng: it.stream(self.seed) });
         self.choices = choices.iter().map(chosen).collect();
+        self.review_breakpoints();
     }
 
     /// Whether it may do this. Ask only where that changes an answer, because reports then name the choice.

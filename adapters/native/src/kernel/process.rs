@@ -1,5 +1,6 @@
 //! A process, and its end.
 
+use super::breakpoints::Breakpoints;
 use super::descriptor::Descriptor;
 use super::signals::{Action, Pending, Signal};
 use super::thread::{State, Wait};
@@ -39,6 +40,7 @@ pub struct Process {
     pub borrows_memory: bool,
     /// The virtual time in which its threads have run.
     pub work: u64,
+    pub breakpoints: Breakpoints,
     pub is_stopped: bool,
     /// The status of its last stop or continuation, until `wait4` has reported it.
     pub stop_status: Option<c_int>,
@@ -69,6 +71,7 @@ impl Process {
             memory: 0,
             borrows_memory: false,
             work: 0,
+            breakpoints: Breakpoints::default(),
             is_stopped: false,
             stop_status: None,
             status: None,

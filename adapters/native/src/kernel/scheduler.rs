@@ -1,4 +1,4 @@
-//! Chooses the thread that runs next. It can change before and after each call.
+//! Chooses the thread that runs next. It can change before and after each call, and at breakpoints.
 
 use super::clock::Deadline;
 use super::thread::{State, Wait};
@@ -16,9 +16,9 @@ const MOST_WORK: u64 = 500_000;
 const PATIENCE: u32 = 16;
 const LONGEST_REST: u64 = 1_000_000;
 /// Threads are set aside for at most one part in this many of the time, so that a busy machine keeps its throughput.
-const STALL_SHARE: u64 = 5;
+pub(super) const STALL_SHARE: u64 = 5;
 /// Unused stall time accumulates over at most this many nanoseconds.
-const STALL_MEMORY: u64 = 200_000_000;
+pub(super) const STALL_MEMORY: u64 = 200_000_000;
 
 /// How a machine treats its threads. The seed chooses one of these.
 #[derive(Clone, Copy)]
@@ -215,6 +215,10 @@ impl Kernel {
             Err(error) => thread.registers.rax = -error.number().unwrap_or(libc::EINTR) as u64,
         }
         (thread.state, thread.deadline, thread.progress) = (State::Ready, None, 0);
+        thread.rounds = 0;
+        if matches!(Sysno::new(call as usize), Some(Sysno::mmap | Sysno::shmat)) {
+            self.breakpoints().is_current = false;
+        }
         // The mask of a call applies to the signal that has interrupted it.
         if result == Err(EINTR) && !self.deliver_signals() {
             return;

@@ -6,8 +6,9 @@ use super::scheduler::{Effect, LEAD};
 use super::signals::bit;
 use super::thread::{State, Wait};
 use crate::abi::*;
-use crate::real::{Spin, Stop, TICK, find_spin};
+use crate::real::{Spin, Stop, TICK, find_spin, step_over};
 use crate::{End, MOST_MEMORY};
+use sim_core::Rng;
 
 /// The virtual time of a slice, apart from its looks at the clock, in nanoseconds.
 const SLICE: u64 = 1_000;
@@ -32,6 +33,7 @@ enum SliceEnd {
 impl Kernel {
     /// Lets the current thread continue with its registers.
     pub(super) fn resume(&mut self) {
+        self.set_breakpoints();
         let thread = self.thread();
         thread.real.set_registers(&thread.registers);
         self.run_slice();
@@ -69,13 +71,24 @@ impl Kernel {
                 self.end_busy(self.current, "ran in an endless loop without system calls".into());
             }
             SliceEnd::Spin(spin) => {
+                let length = spin.length();
                 (thread.state, thread.spin) = (State::Waits(Wait::Spin(slices)), Some(spin));
                 thread.deadline = Some(clock.after(Some(SPIN_REST)));
                 thread.busy_slices += SPIN_WORK;
                 self.scheduler.work += SPIN_WORK;
+                self.move_in_loop(length);
             }
             SliceEnd::Machine => {}
         }
+    }
+
+    /// Takes fewer steps than this. If a loop always rested at the same place, it might always hold a lock there.
+    pub(super) fn move_in_loop(&mut self, limit: usize) {
+        let steps = Rng::named(self.seed, self.clock.now).index(limit);
+        let thread = self.thread();
+        let after = (0..steps).map_while(|_| step_over(thread.real)).last();
+        thread.registers = after.unwrap_or(thread.registers);
+        self.clock.now = self.shared.clock().clamp(self.clock.now, self.clock.now + LEAD);
     }
 
     fn run_until_stop(&mut self, known: Option<&Spin>) -> SliceEnd {
@@ -127,6 +140,7 @@ impl Kernel {
         if self.processes.values().map(|process| process.memory).sum::<u64>() > MOST_MEMORY {
             self.end(End::OutOfMemory);
         } else if ticks > MOST_TICKS {
+            self.turn.endless_loop = self.find_loop();
             let limit = MOST_TICKS * TICK / SECOND;
             self.end_busy(self.current, format!("ran for {limit} s of CPU time without blocking"));
         } else if in_second > MOST_BUSY_TICKS {
@@ -140,6 +154,9 @@ impl Kernel {
 
     /// An instruction of the current thread has caused a signal.
     fn fault(&mut self, signal: c_int) {
+        if signal == SIGTRAP && self.stop_at_breakpoint() {
+            return;
+        }
         if self.emulate(signal) {
             return self.consider_rest(if signal == SIGSEGV {
                 Effect::Looked

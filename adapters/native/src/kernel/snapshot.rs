@@ -114,6 +114,7 @@ impl Kernel {
             overlay: self.overlay.clone(),
             provided: self.provided.clone(),
             crash_points: self.crash_points.clone(),
+            loops: self.loops.clone(),
             choices: self.choices.clone(),
             synced: self.synced.clone(),
             rules: self.rules.clone(),

@@ -32,6 +32,8 @@ pub struct Thread {
     pub work: u64,
     /// How often it has looked for something to do, since it has waited or worked.
     pub polls: u32,
+    /// How often it has passed the breakpoint of a loop since its last call.
+    pub rounds: u32,
     /// Its very short sleeps since it has written something.
     pub naps: u64,
     /// The loop without calls in which it was last seen.
@@ -97,6 +99,7 @@ impl Thread {
             name: [0; 16],
             work: 0,
             polls: 0,
+            rounds: 0,
             naps: 0,
             spin: None,
             busy_slices: 0,

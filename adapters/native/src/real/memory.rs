@@ -1,5 +1,6 @@
 //! The memory of a guest. A bad address gives `EFAULT`, as in Linux.
 
+use super::shared::{END, VDSO};
 use super::tracee::Tracee;
 use crate::abi::*;
 use nix::sys::ptrace;
@@ -22,9 +23,16 @@ pub struct Mapping {
     /// Its offset in the [shared file](super::Shared), if it is a part of that.
     pub offset: Option<u64>,
     pub is_stack: bool,
+    /// The path and the offset, if it is read-only code from a file of the host.
+    pub code: Option<(String, u64)>,
 }
 
 impl Mapping {
+    /// Whether the guest can use it to work with other processes.
+    pub fn is_shared_data(&self) -> bool {
+        self.is_shared && self.is_writable && !(VDSO..END).contains(&self.addresses.start)
+    }
+
     pub(super) fn parse(line: &str) -> Option<Mapping> {
         let number = |digits: &str| u64::from_str_radix(digits, 16).ok();
         let mut fields = line.split_whitespace();
@@ -32,7 +40,9 @@ impl Mapping {
         let access = fields.next()?;
         let offset = number(fields.next()?);
         let name = fields.nth(2);
+        let path = line.find('/').filter(|_| access == "r-xp" && !line.ends_with("(deleted)"));
         Some(Mapping {
+            code: path.map(|at| line[at..].to_owned()).zip(offset),
             addresses: number(start)?..number(end)?,
             is_writable: access.contains('w'),
             is_shared: access.contains('s'),

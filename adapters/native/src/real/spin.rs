@@ -9,6 +9,7 @@ use crate::abi::Address;
 use libc::{SIGSTOP, SIGTRAP};
 use nix::sys::ptrace::{self, regset::NT_PRFPREG};
 use sim_core::drive::replay::Fold;
+use sim_core::sorted::VecMap;
 use std::hash::{Hash as _, Hasher as _};
 use std::os::unix::fs::FileExt as _;
 
@@ -73,17 +74,48 @@ fn follows(tracee: Tracee, states: &[u64]) -> Result<bool, Stop> {
     Ok(true)
 }
 
+/// Whether code starts with `pushf`, `popf`, `int3` or `syscall`.
+pub(super) fn notices_step(code: &[u8]) -> bool {
+    matches!(code, [0x9c | 0x9d | 0xcc, ..] | [0x0f, 0x05, ..])
+}
+
+/// The registers after one more instruction, if that is an ordinary one.
+pub fn step_over(tracee: Tracee) -> Option<Registers> {
+    advance(tracee).ok()?.then(|| tracee.registers())?
+}
+
+/// For a loop whose state does not repeat: its least address in its outermost function. Only addresses that it passes
+/// again and again count, so that the moment of the tick does not matter.
+pub fn head_of_loop(tracee: Tracee) -> Option<u64> {
+    const LOOKS: u64 = 4;
+    const STEPS: usize = 5_000;
+    // For each address: in how many looks in a row it was seen, and with which highest stack pointer.
+    let mut seen = VecMap::<u64, (u64, u64)>::new();
+    for look in 0..LOOKS {
+        for _ in 0..STEPS {
+            let Registers { rip, rsp, .. } = step_over(tracee)?;
+            let (looks, stack) = seen.entry(rip).or_default();
+            (*looks, *stack) = (*looks + u64::from(*looks == look), rsp.max(*stack));
+        }
+    }
+    let steady = seen.iter().filter(|(_, (looks, _))| *looks == LOOKS);
+    steady.min_by_key(|(_, (_, stack))| !stack).map(|(at, _)| *at)
+}
+
 /// The state after one more instruction. None if that instruction would notice the step.
 fn step(tracee: Tracee) -> Result<Option<u64>, Stop> {
+    Ok(if advance(tracee)? { state(tracee) } else { None })
+}
+
+fn advance(tracee: Tracee) -> Result<bool, Stop> {
     let mut code = [0; 2];
     Memory(tracee).read_some(Address(tracee.registers().ok_or(Stop::Dying)?.rip), &mut code);
-    // `pushf`, `int3` and `syscall`
-    if matches!(code, [0x9c | 0xcc, _] | [0x0f, 0x05]) {
-        return Ok(None);
+    if notices_step(&code) {
+        return Ok(false);
     }
     loop {
         match tracee.step() {
-            Stop::Signal(SIGTRAP) => return Ok(state(tracee)),
+            Stop::Signal(SIGTRAP) => return Ok(true),
             Stop::Signal(SIGSTOP) => {}
             other => return Err(other),
         }

@@ -1,6 +1,6 @@
 //! Runs each sequence on Linux and in the simulation, and compares what they print.
 
-use crate::{choices, copies, guests, jobs, network, sequences, trace, world};
+use crate::{choices, copies, guests, jobs, network, sequences, switches, trace, world};
 use libtest_mimic::{Arguments, Trial};
 use native::{Choice, End};
 use std::process::{Command, ExitCode, Stdio};
@@ -44,8 +44,16 @@ pub fn main() -> ExitCode {
         ["--child", ..] => sequences::as_child(&arguments),
         ["--sequence", name] => {
             let mut all = sequences::all().into_iter().chain(
-                [choices::ALL, copies::ALL, guests::ALL, jobs::ALL, network::ALL, trace::ALL]
-                    .concat(),
+                [
+                    choices::ALL,
+                    copies::ALL,
+                    guests::ALL,
+                    jobs::ALL,
+                    network::ALL,
+                    switches::ALL,
+                    trace::ALL,
+                ]
+                .concat(),
             );
             all.find(|(known, _)| *known == name).expect("a sequence").1();
         }
@@ -69,6 +77,7 @@ pub fn main() -> ExitCode {
                 .chain(copies::TESTS)
                 .chain(jobs::TESTS)
                 .chain(network::TESTS)
+                .chain(switches::TESTS)
                 .chain(trace::TESTS)
                 .map(|(name, test)| trial(name, Box::new(test)));
             // Some containers forbid tracing. CI must not.

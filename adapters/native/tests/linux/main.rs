@@ -6,6 +6,7 @@
 //! | `guests` | what only the simulation does: it repeats, it has limits, and it keeps guests from the host |
 //! | `network` | the same for sockets, several machines and jobs |
 //! | `choices` | the choices on connections, and what stays after a kill |
+//! | `switches` | thread switches at atomic instructions, and in loops |
 //! | `jobs` | signals for jobs, tests in a folder of the host, host names, and the device for rules |
 //! | `copies` | snapshots of machines, new seeds, and the edits of a turn |
 //! | `trace` | the log of calls, and the reports on threads |
@@ -31,6 +32,8 @@ mod network;
 mod probe;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod sequences;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod switches;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod trace;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]

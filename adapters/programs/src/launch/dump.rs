@@ -64,6 +64,15 @@ pub fn dump_calls(folder: &Path, run: impl FnOnce() -> io::Result<()>) -> io::Re
     files.values_mut().try_for_each(BufWriter::flush)
 }
 
+/// Before a run starts again.
+pub fn forget_calls() {
+    CALLS.with_borrow_mut(|calls| {
+        let Some(Calls { folder, files, .. }) = calls else { return };
+        // If a file stays, the next write reports it.
+        std::mem::take(files).keys().for_each(|name| _ = fs::remove_file(folder.join(name)));
+    });
+}
+
 pub fn wants_calls() -> bool {
     CALLS.with_borrow(Option::is_some)
 }

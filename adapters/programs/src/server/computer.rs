@@ -7,7 +7,7 @@ use super::roles::Start;
 use super::rules::Line;
 use super::start::Phase;
 use crate::launch::tape::Taped;
-use crate::launch::{capture, dump};
+use crate::launch::{capture, dump, loops};
 use crate::workload::run;
 use native::{Choice, Clocks, End, Host, Job, MOST_MEMORY, Machine, Turn, UPTIME};
 use sim_core::{Highlight, NodeId, Rng, Span, Time};
@@ -24,6 +24,8 @@ pub struct Computer {
     /// The phase from whose seed it draws.
     phase: Phase,
     cost: Cost,
+    /// The number of loops that it interrupts.
+    loops: usize,
     /// What its wall clock adds to that of the world. Programs seed generators with the time, so no two are equal.
     epoch: u64,
     /// When the timer of the process expires.
@@ -85,6 +87,7 @@ impl Computer {
                 machine,
                 phase,
                 cost,
+                loops: 0,
                 epoch,
                 alarm: Time::NEVER,
                 has_reported_setup: false,
@@ -142,11 +145,15 @@ impl Computer {
 
     pub fn turn(&mut self, ctx: &mut Ctx) -> Turn {
         self.follow_phase();
+        if let Some(loops) = loops::due(ctx.true_now().0, &mut self.loops) {
+            self.machine.interrupt_loops(&loops);
+        }
         let clocks = Clocks { now: ctx.now().0, wall: self.epoch.saturating_add(ctx.wall().0) };
         let phase = progress::with(|it| it.phase(ctx.true_now()));
         let (mut turn, took) =
             self.cost.measure(phase, || self.machine.turn(self.id, clocks, ctx.files()));
         progress::with(|it| it.uncopied += took);
+        loops::see(&turn, ctx.true_now().0);
         if turn.end.is_some() {
             // How far it came before a limit depends on the host, so nothing of it may reach the digest.
             ctx.files().wipe();

@@ -1,7 +1,8 @@
 //! An executable in virtual time: the crate `native` answers its system calls.
 
 use super::{DirtyPages, Guest};
-use crate::launch::{dump, threads};
+use crate::launch::{dump, loops, threads};
+use native::Choice;
 use sim_core::files::FileSystem;
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -12,6 +13,9 @@ use wasi_host::{Clocks, Input, Turn};
 const TRIAL_TURNS: usize = 1_000;
 /// It also ends if the program sleeps for longer than this, in nanoseconds.
 const TRIAL_SLEEP: u64 = 5_000_000;
+
+/// One start in this many has thread switches.
+const SWITCHING: u64 = 4;
 
 pub use native::HOME;
 
@@ -38,7 +42,10 @@ impl Executable {
         super::child::allow_many_pipes();
         let mut machine = native::Machine::start(&self.0, name, seed)?;
         machine.log_calls(dump::wants_calls());
-        Ok(Native { name: name.into(), machine, refusals: Vec::new() })
+        if Choice::ThreadSwitches.stream(!seed).below(SWITCHING) == 0 {
+            machine.choose(&[Choice::ThreadSwitches]);
+        }
+        Ok(Native { name: name.into(), loops: 0, machine, refusals: Vec::new() })
     }
 
     /// Starts it once, and returns the files of the host that it loads before it waits for input.
@@ -62,6 +69,8 @@ pub struct Native {
     name: String,
     machine: native::Machine,
     refusals: Vec<String>,
+    /// The number of loops that it interrupts.
+    loops: usize,
 }
 
 impl Guest for Native {
@@ -73,8 +82,12 @@ impl Guest for Native {
             Input::Synced(sync) => self.machine.synced(sync),
             Input::Time => {}
         }
-        let native::Turn { stdout, stderr, refusals, wake, end, .. } =
-            self.machine.turn(clocks, files);
+        if let Some(loops) = loops::due(clocks.now, &mut self.loops) {
+            self.machine.interrupt_loops(&loops);
+        }
+        let turn = self.machine.turn(clocks, files);
+        loops::see(&turn, clocks.now);
+        let native::Turn { stdout, stderr, refusals, wake, end, .. } = turn;
         self.refusals.extend(refusals);
         dump::write_calls(&self.name, &mut self.machine);
         Turn { stdout, stderr, wake, end }

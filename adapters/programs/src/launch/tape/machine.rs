@@ -2,7 +2,7 @@
 
 use super::{Answer, PLAYER, Slot, State, Tape, store};
 use crate::launch::{dump, threads};
-use native::{Choice, Clocks, Command, Job, Machine, Signal, Turn, Unwritten};
+use native::{Choice, Clocks, Command, Job, Loop, Machine, Signal, Turn, Unwritten};
 use sim_core::NodeId;
 use sim_core::files::FileSystem;
 use sockets::Packet;
@@ -140,6 +140,10 @@ impl Taped {
 
     pub fn set_uptime(&self, at: u64, uptime: u64) {
         self.tell(("uptime", at, uptime), |it| it.set_uptime(at, uptime));
+    }
+
+    pub fn interrupt_loops(&self, loops: &[Loop]) {
+        self.tell(("loops", loops), |it| it.interrupt_loops(loops));
     }
 
     pub fn choose(&self, choices: &[Choice]) {

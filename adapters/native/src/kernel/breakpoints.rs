@@ -1,0 +1,191 @@
+//! Switches threads between two calls: around atomic instructions, and in loops that count while they wait.
+//!
+//! Each atomic instruction stops a thread once. From time to time, the seed sets one of the used breakpoints again.
+//! So a hot lock costs no more than a rare one, and gets no more attention.
+
+use super::scheduler::{Effect, STALL_MEMORY, STALL_SHARE};
+use super::thread::{State, Wait};
+use super::{Id, Kernel};
+use crate::real::{Mapping, Site, atomic_sites, head_of_loop, step_over};
+use crate::{Choice, Loop};
+use sim_core::sorted::VecMap;
+use std::ops::Range;
+use std::os::unix::fs::FileExt as _;
+use std::sync::Arc;
+
+/// A breakpoint is set again before one slice in this many, if this much time for stalls is left, in nanoseconds.
+const RENEWAL: u64 = 4;
+const LEAST_CREDIT: u64 = 1_000_000;
+const LONGEST_STALL: u64 = 10_000_000;
+/// A loop with this many rounds and no call does not wait, but computes. A round takes up to 1 ms.
+const MOST_ROUNDS: u32 = 5_000;
+
+/// Those in the memory of one process.
+#[derive(Clone, Default)]
+pub struct Breakpoints {
+    /// False if the process may have new code, or a first rival.
+    pub is_current: bool,
+    files: Vec<Code>,
+    /// The sites that threads have reached, and that have no breakpoint now.
+    used: Vec<Site>,
+    /// How often threads pass an address before one is set aside there. All callers of `lock` share its sites.
+    passes: VecMap<u64, u64>,
+    /// These stay for ever.
+    loops: Vec<Site>,
+}
+
+/// The atomic instructions of a mapping.
+#[derive(Clone)]
+struct Code {
+    addresses: Range<u64>,
+    offset: u64,
+    sites: Arc<[Site]>,
+}
+
+impl Code {
+    fn site_at(&self, at: u64) -> Option<Site> {
+        let offset =
+            self.addresses.contains(&at).then(|| at - self.addresses.start + self.offset)?;
+        let place = self.sites.binary_search_by_key(&offset, |it| it.at).ok()?;
+        Some(Site { at, ..self.sites[place] })
+    }
+}
+
+impl Kernel {
+    /// The process in whose memory the current thread runs.
+    fn owner(&self) -> Id {
+        let process = &self.processes[&self.pid()];
+        process.parent.filter(|_| process.borrows_memory).unwrap_or(self.pid())
+    }
+
+    pub fn breakpoints(&mut self) -> &mut Breakpoints {
+        let owner = self.owner();
+        &mut self.processes.get_mut(&owner).expect("a parent exists").breakpoints
+    }
+
+    pub fn review_breakpoints(&mut self) {
+        self.processes.values_mut().for_each(|it| it.breakpoints.is_current = false);
+    }
+
+    fn draw_switch(&mut self, limit: u64) -> u64 {
+        self.draw(Choice::ThreadSwitches, limit).unwrap_or(0)
+    }
+
+    /// The time for which threads may be set aside now.
+    fn credit(&self) -> u64 {
+        self.clock.now.saturating_sub(self.stalls_paid_until).min(STALL_MEMORY) / STALL_SHARE
+    }
+
+    /// Before a slice.
+    pub(super) fn set_breakpoints(&mut self) {
+        let switches = self.choices.contains_key(&Choice::ThreadSwitches);
+        if self.threads.len() < 2 || !switches && self.loops.is_empty() {
+            return;
+        }
+        if !std::mem::replace(&mut self.breakpoints().is_current, true) {
+            self.cover_new_code(switches);
+        }
+        let used = self.breakpoints().used.len() as u64;
+        if used > 0 && self.credit() >= LEAST_CREDIT && self.draw_switch(RENEWAL) == 0 {
+            let [place, bits] = [used, 4].map(|limit| self.draw_switch(limit));
+            let (passes, memory) = (self.draw_switch(1 << bits), self.memory());
+            let all = self.breakpoints();
+            let site = all.used.swap_remove(place as usize);
+            if site.set(memory, true) {
+                all.passes.insert(site.at, passes);
+            }
+        }
+    }
+
+    fn cover_new_code(&mut self, switches: bool) {
+        let memory = self.memory();
+        let mappings = memory.mappings();
+        let has_rivals = self.threads_of(self.owner()).nth(1).is_some()
+            || mappings.iter().any(Mapping::is_shared_data);
+        for Mapping { addresses, code, .. } in mappings {
+            let Some((path, offset)) = code else { continue };
+            let set = |site: &Site| {
+                let site = Site { at: addresses.start + site.at.checked_sub(offset)?, ..*site };
+                (addresses.contains(&site.at) && site.set(memory, true)).then_some(site)
+            };
+            let loops = self.loops.iter().filter(|it| it.path == path);
+            let loops =
+                Vec::from_iter(loops.filter_map(|it| set(&Site { at: it.offset, code: it.code })));
+            let all = self.breakpoints();
+            all.loops.extend(loops);
+            let is_known = all.files.iter().any(|it| it.addresses == addresses);
+            if switches && has_rivals && !is_known {
+                let sites = atomic_sites(&path);
+                sites.iter().for_each(|site| _ = set(site));
+                all.files.push(Code { addresses, offset, sites });
+            }
+        }
+    }
+
+    /// Handles the `SIGTRAP` of the current thread, if it comes from one of our breakpoints.
+    pub(super) fn stop_at_breakpoint(&mut self) -> bool {
+        let (at, memory) = (self.thread().registers.rip.wrapping_sub(1), self.memory());
+        let all = self.breakpoints();
+        let in_loop = all.loops.iter().copied().find(|it| it.at == at);
+        let mut sites = in_loop.into_iter().chain(all.files.iter().filter_map(|it| it.site_at(at)));
+        let Some(site) = sites.find(|it| it.set(memory, false)) else { return false };
+        let passes = all.passes.remove(&at).unwrap_or(0);
+        let thread = self.thread();
+        (thread.registers.rip, thread.state) = (at, State::Ready);
+        if in_loop.is_some() {
+            self.pass(site);
+            self.count_round();
+        } else if passes > 0 && self.pass(site) {
+            self.breakpoints().passes.insert(at, passes - 1);
+        } else {
+            self.breakpoints().used.push(site);
+            self.set_aside();
+        }
+        true
+    }
+
+    /// Runs the instruction, and sets its breakpoint again. If it faults, it does so again in the next slice.
+    fn pass(&mut self, site: Site) -> bool {
+        let thread = self.thread();
+        thread.real.set_registers(&thread.registers);
+        let Some(registers) = step_over(thread.real) else { return false };
+        thread.registers = registers;
+        site.set(self.memory(), true)
+    }
+
+    fn set_aside(&mut self) {
+        self.takes(Choice::ThreadSwitches);
+        let credit = self.credit();
+        let longest = credit.min(LONGEST_STALL) >> self.draw_switch(5);
+        let span = self.draw_switch(longest);
+        self.stalls_paid_until = self.clock.now - (credit - span) * STALL_SHARE;
+        let deadline = self.clock.after(Some(span));
+        let thread = self.thread();
+        (thread.state, thread.deadline) = (State::Waits(Wait::Processor), Some(deadline));
+    }
+
+    fn count_round(&mut self) {
+        self.thread().rounds += 1;
+        if self.scheduler.slices.is_multiple_of(7) {
+            self.move_in_loop(256);
+        }
+        match self.thread().rounds {
+            ..MOST_ROUNDS => self.consider_rest(Effect::Looked),
+            _ => self.end_busy(
+                self.current,
+                "ran in a loop that no other thread ended within 5 s".into(),
+            ),
+        }
+    }
+
+    /// The loop in which the current thread has reached the limit of work, if another thread could end it.
+    pub(super) fn find_loop(&mut self) -> Option<Loop> {
+        (self.threads.len() > 1).then_some(())?;
+        let at = head_of_loop(self.thread().real)?;
+        let mapping = self.memory().mappings().into_iter().find(|it| it.addresses.contains(&at))?;
+        let (path, start) = mapping.code?;
+        let (offset, mut code) = (start + at - mapping.addresses.start, [0; 8]);
+        std::fs::File::open(&path).ok()?.read_exact_at(&mut code, offset).ok()?;
+        Some(Loop { path, offset, code })
+    }
+}

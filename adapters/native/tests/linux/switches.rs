@@ -1,0 +1,116 @@
+//! Thread switches between two calls: at atomic instructions, and in loops.
+
+use crate::guests::listed;
+use crate::probe::*;
+use crate::world::{self, Run};
+use native::{Choice, End};
+use sim_core::files::FileSystem;
+use std::hint::black_box;
+use std::sync::Mutex;
+
+/// Two threads take this step 40 times each.
+fn in_two_threads(step: fn()) {
+    let work = move || (0..40).for_each(|_| _ = (step(), nap(1)));
+    [thread(work), thread(work)].into_iter().for_each(|it| it.join().unwrap());
+}
+
+fn run(guest: &str, seed: u64, choices: &[Choice]) -> Run {
+    let mut machine = world::start(guest, seed);
+    machine.choose(choices);
+    world::finish(&mut machine, &mut FileSystem::default())
+}
+
+/// In how many of 8 seeds an update is lost.
+fn losses(guest: &str, choices: &[Choice]) -> usize {
+    let runs = (0..8).map(|seed| run(guest, seed, choices));
+    runs.inspect(|it| assert_eq!(it.end, Some(End::Exited(0))))
+        .filter(|it| !it.stdout.ends_with("80\n"))
+        .count()
+}
+
+static TOTAL: Mutex<u32> = Mutex::new(0);
+static WORD: AtomicU32 = AtomicU32::new(0);
+
+listed!(ALL:
+    fn two_lock_sections() {
+        in_two_threads(|| {
+            let old = *TOTAL.lock().unwrap();
+            *TOTAL.lock().unwrap() = old + 1;
+        });
+        see!(TOTAL.lock().unwrap());
+    }
+
+    fn one_lock_section() {
+        in_two_threads(|| *TOTAL.lock().unwrap() += 1);
+        see!(TOTAL.lock().unwrap());
+    }
+
+    fn load_and_store() {
+        in_two_threads(|| WORD.store(WORD.load(SeqCst) + 1, SeqCst));
+        see!(WORD.load(SeqCst));
+    }
+
+    fn racing_processes() {
+        let page = map(1, READ_WRITE, MAP_SHARED, -1);
+        let work = || for _ in 0..40 {
+            let old = load(page, 2).parse::<u32>().unwrap();
+            WORD.fetch_add(1, SeqCst);
+            store(page, &format!("{:02}", old + 1));
+            nap(1);
+        };
+        store(page, "00");
+        [fork(work), fork(work)].into_iter().for_each(reap);
+        say(&load(page, 2));
+    }
+
+    fn counting_loop() {
+        later(|| WORD.store(1, SeqCst));
+        let mut rounds = 0_u64;
+        while WORD.load(SeqCst) == 0 {
+            rounds = black_box(rounds + 1);
+        }
+        see!(rounds);
+    }
+
+    fn spinning_with_a_lock() {
+        later(|| *TOTAL.lock().unwrap() = 1);
+        while let Ok(total) = TOTAL.lock() && *total == 0 {
+            (0..10).for_each(|it| _ = black_box(it));
+        }
+    }
+);
+
+listed!(TESTS:
+    fn switches_find_races_between_two_calls() {
+        for guest in ["two_lock_sections", "load_and_store", "racing_processes"] {
+            assert_eq!(losses(guest, &[]), 0, "{guest}");
+            assert!(losses(guest, &[Choice::ThreadSwitches]) >= 4, "{guest}");
+        }
+        assert_eq!(losses("one_lock_section", &[Choice::ThreadSwitches]), 0);
+    }
+
+    fn copies_keep_their_breakpoints() {
+        for guest in ["two_lock_sections", "racing_processes"] {
+            assert!(!crate::copies::compare(guest).ends_with("80\n"), "{guest}");
+        }
+    }
+
+    fn a_spinning_thread_does_not_always_rest_inside_its_lock() {
+        assert_eq!(run("spinning_with_a_lock", 0, &[]).end, Some(End::Exited(0)));
+    }
+
+    fn long_a_loop_that_counts_ends_in_the_next_run() {
+        let find = || {
+            let (mut machine, mut files) = (world::start("counting_loop", 0), FileSystem::default());
+            (0..1_000).find_map(|it| machine.turn(world::clocks(it * 100_000), &mut files).endless_loop).unwrap()
+        };
+        let loops = [find(), find()];
+        assert_eq!(loops[0], loops[1]);
+        let [first, second] = loops.map(|it| {
+            let mut machine = world::start("counting_loop", 0);
+            machine.interrupt_loops(&[it]);
+            world::finish(&mut machine, &mut FileSystem::default())
+        });
+        assert_eq!((&first, &first.end), (&second, &Some(End::Exited(0))));
+    }
+);
