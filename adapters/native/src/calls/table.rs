@@ -280,8 +280,8 @@ pub const TABLE: &[Group] = table! {
         mremap() Linux;
         mmap(at: Address, length: Size, access: Word, flags: Word, fd: Fd, offset: Size)
             Partial("Plain anonymous mappings pass to Linux. `MAP_HUGETLB` gives `ENOMEM`. \
-                `MAP_POPULATE` and `MAP_LOCKED` have no effect. Access beyond the end of a \
-                simulated file raises no `SIGBUS`.")
+                `MAP_POPULATE` and `MAP_LOCKED` have no effect. A read beyond the end of a \
+                simulated file raises no `SIGBUS`, and a write there ends the machine a little later.")
             => k.mmap(at, length, access, flags, fd, offset);
         msync(at: Address, length: Size, flags: Flags) Full => k.msync(at, length, flags);
         madvise(at: Address, length: Size, advice: Int)

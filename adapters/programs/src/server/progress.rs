@@ -48,7 +48,7 @@ pub struct Progress {
     pub(super) hosts: Vec<(String, NodeId)>,
     /// The nodes of each service.
     pub(super) groups: Vec<Vec<NodeId>>,
-    group_names: Vec<String>,
+    pub(super) group_names: Vec<String>,
     pub(super) start: SharedStart,
     /// Whether it is an attempt to shrink a failure. No report shows it, and the next one is almost the same.
     pub(super) is_attempt: bool,
@@ -240,8 +240,8 @@ impl Progress {
             && (self.start.phase == Phase::Own || self.first_random.is_none())
     }
 
-    pub(super) fn service_of(&self, node: NodeId) -> Option<&str> {
-        Some(&self.group_names[self.groups.iter().position(|nodes| nodes.contains(&node))?])
+    pub(super) fn group_of(&self, node: NodeId) -> Option<usize> {
+        self.groups.iter().position(|nodes| nodes.contains(&node))
     }
 
     /// The nodes that clients ask.

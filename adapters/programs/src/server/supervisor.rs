@@ -151,7 +151,9 @@ impl Supervisor {
         }
         self.past(|past| past.is_ready = self.is_ready);
         let point = turn.crash_point.filter(|_| serves).map(|point| self.name_crash_point(point));
-        progress::with(|it| it.crash_points.reach(self.id, ctx.true_now(), point));
+        progress::with(|it| {
+            it.crash_points.reach((self.id, it.group_of(self.id)), ctx.true_now(), point)
+        });
         let next = self
             .start_service(computer, ctx)?
             .min(self.start_command(computer, ctx)?)
@@ -167,7 +169,9 @@ impl Supervisor {
             () if !self.is_ready && self.role.on_exit != OnExit::Done => progress::STARTS,
             () => "",
         };
-        let service = progress::with(|it| it.service_of(self.id).map(|name| format!(" in {name}")));
+        let service = progress::with(|it| {
+            it.group_of(self.id).map(|group| format!(" in {}", it.group_names[group]))
+        });
         point + &service.unwrap_or_default() + when
     }
 

@@ -36,6 +36,7 @@ struct Pass {
 
 #[derive(Default)]
 struct Point {
+    service: Option<usize>,
     passes: u64,
     tried: Vec<FaultKind>,
 }
@@ -49,6 +50,8 @@ pub struct CrashPoints {
     /// By their places in the plan.
     faults: VecMap<u32, Waiting>,
     points: VecMap<String, Point>,
+    /// The number of points of each service. A database has many, but must not take all faults.
+    sizes: VecMap<Option<usize>, u64>,
     /// Where the last step has ended.
     current: Option<Pass>,
     chosen: Vec<(FaultId, Time, NodeId, String)>,
@@ -80,14 +83,22 @@ impl CrashPoints {
     }
 
     /// After each step of a node.
-    pub fn reach(&mut self, node: NodeId, at: Time, name: Option<String>) {
+    pub fn reach(
+        &mut self,
+        (node, service): (NodeId, Option<usize>),
+        at: Time,
+        name: Option<String>,
+    ) {
         self.current = name.filter(|_| at < self.until).map(|name| Pass { node, at, name });
         let Some(Pass { name, .. }) = &mut self.current else { return };
         if self.points.len() >= MOST_POINTS && !self.points.contains_key(name) {
             *name = Vec::from_iter(name.split(' ').take(2).chain(["*"])).join(" ");
         }
         self.since.get_or_insert(at);
-        self.points.entry(name.clone()).or_default().passes += 1;
+        let point =
+            self.points.entry(name.clone()).or_insert(Point { service, ..Point::default() });
+        *self.sizes.entry(service).or_default() += u64::from(point.passes == 0);
+        point.passes += 1;
     }
 
     /// Whether the fault at this place of the plan takes the current point.
@@ -100,11 +111,11 @@ impl CrashPoints {
             fault.found = fits.then(|| pass.clone());
             return fits;
         }
-        let Point { passes, tried } = &self.points[&pass.name];
+        let Point { service, passes, tried } = &self.points[&pass.name];
         let most = if fault.kind == FaultKind::TornCrash { TORN_TRIES } else { 1 };
         let interval = pass.at.since(self.since.unwrap_or_default()).0 / (passes + 1);
         let (all, mut rng) = (
-            WAIT.0 * self.points.len() as u64,
+            WAIT.0 * self.sizes[service] * self.sizes.len() as u64,
             Rng::named(self.seed, stable_hash(&(fault.id, pass.at))),
         );
         let is_due = tried.iter().filter(|kind| **kind == fault.kind).count() < most
