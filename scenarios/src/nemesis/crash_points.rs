@@ -50,7 +50,7 @@ pub(crate) fn add(
         CrashPoints::All => {
             (Span::millis([10, 30, 100][rng.index(3)]).0, rng.below(duration.0 / 2 + 1))
         }
-        _ => (usual / [2, 4, 8][rng.index(3)], 0),
+        _ => (usual / [3, 6, 12][rng.index(3)], 0),
     };
     // Under many other faults, a server does little, and reaches few of its points.
     if how == CrashPoints::All || written.is_none() && rng.below(2) == 0 {

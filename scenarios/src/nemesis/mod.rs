@@ -200,9 +200,13 @@ pub fn draw(
         patterns.outcasts(&mut rng(17));
         patterns.power_failures(nemesis, &mut rng(18));
         if cluster.words.adapter().services.is_some() {
-            patterns.lost_clients(nemesis, &mut rng(23));
-            patterns.restless_clocks(&mut rng(24));
+            let has_long_lives = seed % 8 == 3;
+            patterns.lost_clients(nemesis, has_long_lives, &mut rng(23));
+            patterns.restless_clocks(has_long_lives, &mut rng(24));
             patterns.troubled_machine(several == 0, &mut rng(25));
+            if has_long_lives {
+                patterns.long_lives();
+            }
         }
         // A real server needs longer to start than these patterns let it live.
         if !cluster.words.adapter().starts_slowly {

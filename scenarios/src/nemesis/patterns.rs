@@ -16,6 +16,7 @@
 //! - **Restless clocks**: the wall clock of a real server jumps often, so that some jumps fall into a short lease.
 //! - **A troubled machine**: a real server hangs, or its disk is full or fails, and then it loses power. Only the restart
 //!   shows what it has made of an error, and its peers wait for answers that will never come.
+//! - **Long lives**: no real server restarts, so that leaks and mistakes in its memory have time to show.
 
 use super::{ClusterInfo, NAMED, UNBOUNDED, between, moments};
 use crate::format::Nemesis;
@@ -210,7 +211,7 @@ impl Patterns<'_> {
     }
 
     /// In one of three seeds, during the whole run. The node of the tests is only cut off.
-    pub(super) fn lost_clients(&mut self, nemesis: &Nemesis, rng: &mut Rng) {
+    pub(super) fn lost_clients(&mut self, nemesis: &Nemesis, always: bool, rng: &mut Rng) {
         use FaultKind::{Crash, Cut, Kill, OneWayCut};
         let ClusterInfo { nodes, clients, duration, .. } = *self.cluster;
         let all = Vec::from_iter(
@@ -218,7 +219,7 @@ impl Patterns<'_> {
         );
         // A single node can be cut off from its clients, too.
         let allowed = super::allowed(nemesis, &ClusterInfo { nodes: nodes + 1, ..*self.cluster });
-        if all.is_empty() || rng.below(3) > 0 {
+        if all.is_empty() || rng.below(3) > 0 && !always {
             return;
         }
         let mut at = Time::ZERO + nemesis.every.draw(rng);
@@ -239,8 +240,8 @@ impl Patterns<'_> {
     }
 
     /// In one of four seeds, for a part of the run. Each jump is soon undone.
-    pub(super) fn restless_clocks(&mut self, rng: &mut Rng) {
-        if !self.allowed.contains(&FaultKind::ClockJump) || rng.below(4) > 0 {
+    pub(super) fn restless_clocks(&mut self, always: bool, rng: &mut Rng) {
+        if !self.allowed.contains(&FaultKind::ClockJump) || rng.below(4) > 0 && !always {
             return;
         }
         let (node, mut at) = (self.node(rng), Time(rng.below(self.cluster.duration.0 / 2 + 1)));
@@ -276,6 +277,18 @@ impl Patterns<'_> {
                 if rng.below(2) == 0 || *kind == FaultKind::Freeze { Span::ZERO } else { longest };
             let crash = Fault::Crash { nodes: nodes.clone(), disk: DiskLoss::Synced };
             self.add(at + lasts + later, None, crash, Lasts::For(Span::millis(20)));
+        }
+    }
+
+    /// Removes the faults that end a server, unless there are no others.
+    pub(super) fn long_lives(&mut self) {
+        let is_client = |target: &Target| matches!(target, Target::Node(node) if node.is_client());
+        let stays = |one: &mut PlannedFault| {
+            !one.fault.kind().general().is_crash()
+                || one.fault.nodes().is_some_and(|it| it.iter().all(is_client))
+        };
+        if self.strikes.iter_mut().any(stays) {
+            self.strikes.retain_mut(stays);
         }
     }
 

@@ -30,7 +30,7 @@ impl FileSystem {
         let (rng, waiting) = (&mut Rng::named(key, 0), self.uncommitted());
         let (way, place) = (rng.below(3), rng.index(waiting.len() + 1));
         let until = waiting.get(place).filter(|_| way > 0).map_or(u64::MAX, |it| it.number);
-        if way == 1 && self.rules == DiskRules::Posix {
+        if self.rules == DiskRules::Posix && rng.below(2) == 0 {
             self.store_any_names(rng);
         } else {
             self.commit(until);
@@ -43,10 +43,12 @@ impl FileSystem {
     /// Only the changes of one name keep their order.
     fn store_any_names(&mut self, rng: &mut Rng) {
         let (mut stored, mut missing, mut is_over) = (Vec::new(), VecSet::new(), false);
-        for relink in std::mem::take(&mut self.journal) {
+        // Most mistakes show if the later changes overtake a single one.
+        let single = (rng.below(4) > 0).then(|| rng.index(self.journal.len().max(2) - 1));
+        for (place, relink) in std::mem::take(&mut self.journal).into_iter().enumerate() {
             let depends = relink.names().any(|name| missing.contains(name))
                 || relink.moves_directory && !missing.is_empty();
-            if is_over || depends || rng.below(3) == 0 {
+            if is_over || depends || single.map_or_else(|| rng.below(3) == 0, |it| it == place) {
                 missing.extend(relink.names().cloned());
                 is_over |= relink.moves_directory;
                 self.journal.push(relink);

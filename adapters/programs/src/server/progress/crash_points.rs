@@ -57,12 +57,14 @@ pub struct CrashPoints {
     chosen: Vec<(FaultId, Time, NodeId, String)>,
 }
 
-/// A torn crash differs from the others where bytes are unsynced. And each crash leads to the points of a start, so
-/// these would take most faults before the program has any data.
+/// A torn crash or a kill differs from a power cut only where a change is unsynced. And each crash leads to the points
+/// of a start, so these would take most faults before the program has any data.
 fn weighted(chance: u64, point: &str, kind: FaultKind) -> u64 {
-    let can_tear = kind == FaultKind::TornCrash
-        && (point.starts_with("before sync") || point.starts_with("after write"));
-    chance * if can_tear { 3 } else { 1 } / if point.ends_with(STARTS) { 4 } else { 1 }
+    let is_unsynced = ["before sync", "after write", "after rename", "after remove"]
+        .iter()
+        .any(|it| point.starts_with(it));
+    chance * if is_unsynced && kind != FaultKind::Crash { 3 } else { 1 }
+        / if point.ends_with(STARTS) { 4 } else { 1 }
 }
 
 impl CrashPoints {
@@ -116,7 +118,7 @@ impl CrashPoints {
         let interval = pass.at.since(self.since.unwrap_or_default()).0 / (passes + 1);
         let (all, mut rng) = (
             WAIT.0 * self.sizes[service] * self.sizes.len() as u64,
-            Rng::named(self.seed, stable_hash(&(fault.id, pass.at))),
+            Rng::named(self.seed, stable_hash(&(fault.id, &pass.name, passes))),
         );
         let is_due = tried.iter().filter(|kind| **kind == fault.kind).count() < most
             && rng.below(all)

@@ -5,9 +5,6 @@ use native::Choice;
 use sim_core::files::DiskRules;
 use sim_core::outcome::{Outcome, Verdict};
 
-/// If a failure disappears without any one of more choices than this, they have only changed its timing.
-const MOST_NEEDED: usize = 2;
-
 /// What a machine has done in a run, although it need not.
 #[derive(Default)]
 pub struct Harshness {
@@ -59,28 +56,16 @@ pub fn needs(
     all
 }
 
-fn needed(taken: &[Choice], fails_without: &dyn Fn(&[Choice]) -> bool) -> Vec<String> {
-    if taken.is_empty() || fails_without(taken) {
-        return Vec::new();
+/// Each choice also changes the timing, on which a failure may depend. So one counts only if it is enough by itself.
+fn needed(taken: &[Choice], fails_without: &dyn Fn(&[Choice]) -> bool) -> Option<String> {
+    if taken.is_empty() || fails_without(Choice::ALL) {
+        return None;
     }
-    let needed =
-        Vec::from_iter(taken.iter().filter(|one| !fails_without(&[**one])).take(MOST_NEEDED + 1));
-    let describe = |it: &Choice| format!("`{}`: on Linux, {}", it.name(), it.about());
-    match needed.len() {
-        0 => {
-            let others =
-                |one: &Choice| Vec::from_iter(taken.iter().copied().filter(|it| it != one));
-            let enough = taken.iter().find(|one| fails_without(&others(one)));
-            Vec::from_iter(
-                enough.map(|it| {
-                    format!("This seed fails only with a choice such as {}.", describe(it))
-                }),
-            )
-        }
-        1..=MOST_NEEDED => needed
-            .iter()
-            .map(|it| format!("This seed fails only with the choice {}.", describe(it)))
-            .collect(),
-        _ => Vec::new(),
-    }
+    let others = |one: &Choice| Vec::from_iter(Choice::ALL.iter().copied().filter(|it| it != one));
+    let choice = taken.iter().find(|one| taken.len() == 1 || fails_without(&others(one)))?;
+    let (name, about) = (choice.name(), choice.about());
+    Some(format!(
+        "This seed needs the choice `{name}`: it fails with this one alone, and passes with none. \
+         On Linux, {about}."
+    ))
 }
