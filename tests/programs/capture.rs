@@ -64,17 +64,19 @@ fn a_capture_has_handshakes_retransmissions_resets_and_datagrams() {
     assert_eq!(datagrams, [65_507]);
 
     let headers = Vec::from_iter(segments.iter().map(|(header, _)| header));
-    let [refused, refusal, syn, syn_ack, ack, .., reset] = headers[..] else {
+    let [refused, refusal, syn, syn_ack, ack, .., last_fin, last_ack] = headers[..] else {
         panic!("{headers:?}")
     };
     let fin = *headers.iter().find(|header| header.fin).unwrap();
-    for (first, answer) in [(refused, refusal), (syn, syn_ack), (syn_ack, ack), (fin, reset)] {
+    for (first, answer) in
+        [(refused, refusal), (syn, syn_ack), (syn_ack, ack), (fin, last_fin), (last_fin, last_ack)]
+    {
         assert!((first.syn || first.fin) && answer.ack);
         assert_eq!(answer.acknowledgment_number, first.sequence_number.wrapping_add(1));
         assert_eq!(answer.destination_port, first.source_port);
     }
-    assert!(refusal.rst && reset.rst && !syn.ack);
-    assert_eq!(reset.sequence_number, ack.acknowledgment_number);
+    assert!(refusal.rst && last_fin.fin && !syn.ack);
+    assert_eq!(last_fin.sequence_number, ack.acknowledgment_number);
 
     let place =
         |header: &TcpHeader| header.sequence_number.wrapping_sub(ack.sequence_number) as usize;

@@ -17,7 +17,7 @@ class Client:
     def __getattr__(self, name: str) -> Callable[..., object]:
         def ask(*arguments: int) -> object:
             with socket.create_connection((self.node, 7000), timeout=0.9) as link:
-                link.sendall(json.dumps([name, *arguments]).encode())
+                link.sendall(json.dumps([name, *arguments]).encode() + b"\n")
                 return json.loads(link.recv(999))
 
         return ask

@@ -84,7 +84,7 @@ with socket.create_server(("0.0.0.0", 7000)) as server:
         try:
             with server.accept()[0] as link:
                 link.settimeout(0.2)
-                name, *arguments = json.loads(link.recv(999))
+                name, *arguments = json.loads(link.makefile().readline())
                 link.sendall(json.dumps(getattr(store, name)(*arguments)).encode())
         except (OSError, json.JSONDecodeError) as error:
             print(repr(error))
