@@ -13,8 +13,11 @@ use std::ops::Range;
 use std::os::unix::fs::FileExt as _;
 use std::sync::Arc;
 
-/// A breakpoint is set again before one slice in this many, if this much time for stalls is left, in nanoseconds.
-const RENEWAL: u64 = 4;
+/// A breakpoint is set again before one slice in this many. The number grows by one after each `RENEWALS_PER_STEP`, so
+/// that a short run has enough switches, and a long one stays cheap.
+const RENEWAL: Range<u64> = 4..48;
+const RENEWALS_PER_STEP: u64 = 24;
+/// It is set again only if this much time for stalls is left, in nanoseconds.
 const LEAST_CREDIT: u64 = 1_000_000;
 const LONGEST_STALL: u64 = 10_000_000;
 /// A loop with this many rounds and no call does not wait, but computes. A round takes up to 1 ms.
@@ -30,6 +33,7 @@ pub struct Breakpoints {
     used: Vec<Site>,
     /// How often threads pass an address before one is set aside there. All callers of `lock` share its sites.
     passes: VecMap<u64, u64>,
+    renewals: u64,
     /// These stay for ever.
     loops: Vec<Site>,
 }
@@ -86,10 +90,13 @@ impl Kernel {
             self.cover_new_code(switches);
         }
         let used = self.breakpoints().used.len() as u64;
-        if used > 0 && self.credit() >= LEAST_CREDIT && self.draw_switch(RENEWAL) == 0 {
+        let rarity =
+            RENEWAL.end.min(RENEWAL.start + self.breakpoints().renewals / RENEWALS_PER_STEP);
+        if used > 0 && self.credit() >= LEAST_CREDIT && self.draw_switch(rarity) == 0 {
             let [place, bits] = [used, 4].map(|limit| self.draw_switch(limit));
             let (passes, memory) = (self.draw_switch(1 << bits), self.memory());
             let all = self.breakpoints();
+            all.renewals += 1;
             let site = all.used.swap_remove(place as usize);
             if site.set(memory, true) {
                 all.passes.insert(site.at, passes);
@@ -104,19 +111,23 @@ impl Kernel {
             || mappings.iter().any(Mapping::is_shared_data);
         for Mapping { addresses, code, .. } in mappings {
             let Some((path, offset)) = code else { continue };
-            let set = |site: &Site| {
+            let place = |site: &Site| {
                 let site = Site { at: addresses.start + site.at.checked_sub(offset)?, ..*site };
-                (addresses.contains(&site.at) && site.set(memory, true)).then_some(site)
+                addresses.contains(&site.at).then_some(site)
             };
             let loops = self.loops.iter().filter(|it| it.path == path);
-            let loops =
-                Vec::from_iter(loops.filter_map(|it| set(&Site { at: it.offset, code: it.code })));
+            let loops = Vec::from_iter(
+                loops.filter_map(|it| place(&Site { at: it.offset, code: it.code })),
+            );
             let all = self.breakpoints();
-            all.loops.extend(loops);
+            for site in loops {
+                site.set(memory, true);
+                all.loops.extend((!all.loops.contains(&site)).then_some(site));
+            }
             let is_known = all.files.iter().any(|it| it.addresses == addresses);
             if switches && has_rivals && !is_known {
                 let sites = atomic_sites(&path);
-                sites.iter().for_each(|site| _ = set(site));
+                sites.iter().filter_map(place).for_each(|site| _ = site.set(memory, true));
                 all.files.push(Code { addresses, offset, sites });
             }
         }

@@ -8,9 +8,9 @@ use sim_core::files::FileSystem;
 use std::hint::black_box;
 use std::sync::Mutex;
 
-/// Two threads take this step 40 times each.
+/// Two threads take this step 150 times each.
 fn in_two_threads(step: fn()) {
-    let work = move || (0..40).for_each(|_| _ = (step(), nap(1)));
+    let work = move || (0..150).for_each(|_| _ = (step(), nap(1)));
     [thread(work), thread(work)].into_iter().for_each(|it| it.join().unwrap());
 }
 
@@ -24,7 +24,7 @@ fn run(guest: &str, seed: u64, choices: &[Choice]) -> Run {
 fn losses(guest: &str, choices: &[Choice]) -> usize {
     let runs = (0..8).map(|seed| run(guest, seed, choices));
     runs.inspect(|it| assert_eq!(it.end, Some(End::Exited(0))))
-        .filter(|it| !it.stdout.ends_with("80\n"))
+        .filter(|it| !it.stdout.ends_with("300\n"))
         .count()
 }
 
@@ -52,15 +52,15 @@ listed!(ALL:
 
     fn racing_processes() {
         let page = map(1, READ_WRITE, MAP_SHARED, -1);
-        let work = || for _ in 0..40 {
-            let old = load(page, 2).parse::<u32>().unwrap();
+        let work = || for _ in 0..150 {
+            let old = load(page, 3).parse::<u32>().unwrap();
             WORD.fetch_add(1, SeqCst);
-            store(page, &format!("{:02}", old + 1));
+            store(page, &format!("{:03}", old + 1));
             nap(1);
         };
-        store(page, "00");
+        store(page, "000");
         [fork(work), fork(work)].into_iter().for_each(reap);
-        say(&load(page, 2));
+        say(&load(page, 3));
     }
 
     fn counting_loop() {
@@ -91,7 +91,7 @@ listed!(TESTS:
 
     fn copies_keep_their_breakpoints() {
         for guest in ["two_lock_sections", "racing_processes"] {
-            assert!(!crate::copies::compare(guest).ends_with("80\n"), "{guest}");
+            assert!(!crate::copies::compare(guest).ends_with("300\n"), "{guest}");
         }
     }
 
