@@ -8,9 +8,14 @@ use sim_core::files::FileSystem;
 use std::hint::black_box;
 use std::sync::Mutex;
 
+/// Rivals wake up together, so that even a short stall lets one overtake the other.
+fn await_beat() {
+    must!(SYS_nanosleep, &span(10 * MS - library_now(CLOCK_MONOTONIC) % (10 * MS)), NULL);
+}
+
 /// Two threads take this step 150 times each.
 fn in_two_threads(step: fn()) {
-    let work = move || (0..150).for_each(|_| _ = (step(), nap(1)));
+    let work = move || (0..150).for_each(|_| _ = (step(), await_beat()));
     [thread(work), thread(work)].into_iter().for_each(|it| it.join().unwrap());
 }
 
@@ -56,7 +61,7 @@ listed!(ALL:
             let old = load(page, 3).parse::<u32>().unwrap();
             WORD.fetch_add(1, SeqCst);
             store(page, &format!("{:03}", old + 1));
-            nap(1);
+            await_beat();
         };
         store(page, "000");
         [fork(work), fork(work)].into_iter().for_each(reap);
