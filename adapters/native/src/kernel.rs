@@ -74,7 +74,7 @@ use sim_core::Rng;
 use sim_core::files::{FileId, FileSystem};
 use sim_core::sorted::{VecMap, VecSet};
 use std::cell::RefCell;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 use thread::Thread;
 use timers::{Timer, TimerKey};
@@ -143,7 +143,7 @@ pub struct Kernel {
     stalls_paid_until: u64,
     rules: Rules,
     /// The simulated inode of each file of the host.
-    pub inodes: BTreeMap<(u64, u64), u64>,
+    pub inodes: VecMap<(u64, u64), u64>,
     pub host_files: BTreeSet<String>,
     refusals: BTreeSet<String>,
     pub turn: Turn,
@@ -195,7 +195,7 @@ impl Kernel {
             loops: Vec::new(),
             stalls_paid_until: 0,
             rules: Rules::default(),
-            inodes: BTreeMap::new(),
+            inodes: VecMap::new(),
             host_files: BTreeSet::new(),
             refusals: BTreeSet::new(),
             turn: Turn::default(),

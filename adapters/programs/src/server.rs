@@ -40,7 +40,6 @@ pub use installed::is_allowed;
 pub use process::Server;
 
 use crate::launch::dump::Dump;
-use crate::launch::loops;
 use crate::workload::{self, NODES_RECOVER, READS_AT_THE_END, WRITES_AGAIN, run};
 use common::catalogue::base_options;
 use common::{Configured, Description, Protocol};
@@ -99,9 +98,7 @@ impl Protocol for Server {
                     !job.record && installed.is_ok_and(|it| it.proofs.must_repeat(outcome))
                 };
                 adapter.around_run = |job, trace, go_on, simulate| {
-                    loops::around(|| {
-                        progress::around(job, |job| simulate(job, trace.clone(), go_on))
-                    })
+                    progress::around(job, |job| simulate(job, trace.clone(), go_on))
                 };
             })
     }

@@ -133,7 +133,7 @@ impl Kernel {
             Ok(list.map(|(name, id)| (name.to_owned(), (self.kind_of(id) >> 12) as u8)))
         };
         let mut entries =
-            std::collections::BTreeMap::from([(".".to_owned(), DT_DIR), ("..".to_owned(), DT_DIR)]);
+            sim_core::sorted::VecMap::from([(".".to_owned(), DT_DIR), ("..".to_owned(), DT_DIR)]);
         match file.source {
             Source::Disk(id) => {
                 let own = on_disk(id)?;

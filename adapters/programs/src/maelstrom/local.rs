@@ -8,7 +8,6 @@ use sim_core::random::{Stream, key};
 use sim_core::settings::{NetworkSettings, Transport};
 use sim_core::sorted::VecMap;
 use sim_core::{NodeId, Rng, Span, SpanRange, Time};
-use std::collections::BTreeMap;
 
 pub struct Local {
     key: u64,
@@ -19,7 +18,7 @@ pub struct Local {
     /// Each sender has its own random numbers.
     rngs: VecMap<NodeId, Rng>,
     /// When the last message from one address to another arrives.
-    last: BTreeMap<(Address, Address), Time>,
+    last: VecMap<(Address, Address), Time>,
 }
 
 impl Default for Local {
@@ -37,7 +36,7 @@ impl Local {
             is_ordered: network.transport != Transport::Datagram,
             of_clients,
             rngs: VecMap::new(),
-            last: BTreeMap::new(),
+            last: VecMap::new(),
         }
     }
 

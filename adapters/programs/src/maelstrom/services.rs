@@ -4,6 +4,7 @@ use crate::json::text;
 use crate::maelstrom::address::{Address, Service};
 use serde_json::{Value, json};
 use sim_core::Rng;
+use sim_core::sorted::VecMap;
 use std::collections::BTreeMap;
 
 /// `seq-kv` answers from one of its last this many states.
@@ -88,7 +89,7 @@ struct Sequential {
     /// The recent values of each key, with the number of the state that they started.
     versions: BTreeMap<String, Vec<(u64, Value)>>,
     newest: u64,
-    seen: BTreeMap<Address, u64>,
+    seen: VecMap<Address, u64>,
 }
 
 impl Sequential {

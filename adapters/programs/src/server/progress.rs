@@ -15,7 +15,7 @@ use super::roles::Roles;
 use super::rules::Rules;
 use super::start::{Phase, SharedStart};
 use crate::launch::program::permission;
-use crate::launch::{capture, dump, tape};
+use crate::launch::{capture, dump, loops, tape};
 use crate::workload::{Cluster, run};
 use common::catalogue::{added_options, base_options};
 use common::{FirstRandom, Job, RunOutput};
@@ -128,7 +128,7 @@ pub(super) fn around(job: &Job<'_>, simulate: impl Fn(&Job<'_>) -> RunOutput) ->
     let is_page = permission::check_unsealed().is_err();
     let is_cold = job.record || is_page || dump::wants_calls() || installed.proofs.is_unsteady();
     let key = (options, format!("{:?}", job.settings.costs));
-    let run = |without: &Harshness| {
+    let once = |without: &Harshness| {
         tape::around(&key, is_cold, || {
             sim_core::id::name_nodes_from(1);
             capture::start_run();
@@ -141,6 +141,7 @@ pub(super) fn around(job: &Job<'_>, simulate: impl Fn(&Job<'_>) -> RunOutput) ->
             (output, harshness)
         })
     };
+    let run = |without: &Harshness| loops::around(|| once(without));
     let (mut output, harshness) = run(&Harshness::default());
     if job.record {
         installed.proofs.see_cold_run(&output.outcome);

@@ -5,8 +5,8 @@ use super::operations::Delivery;
 use super::recovery::RETRY;
 use super::{Load, Op};
 use crate::json::Json;
+use sim_core::sorted::VecMap;
 use sim_core::{Ending, RequestId, Span, Time};
-use std::collections::BTreeMap;
 
 /// The result of a dequeue that found no job.
 pub const EMPTY: &str = "null";
@@ -16,7 +16,7 @@ const AFTER_REPEAT: Span = Span::millis(20);
 #[derive(Default)]
 pub struct Jobs {
     /// For each job: its successful enqueues, less its deliveries.
-    owed: BTreeMap<i64, i64>,
+    owed: VecMap<i64, i64>,
     /// At the end of the recovery time: the last dequeue that found no job, and whether another one got a job.
     last_empty: Option<RequestId>,
     has_backlog: bool,

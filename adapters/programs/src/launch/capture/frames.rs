@@ -1,11 +1,11 @@
 //! Turns simulated packets into IPv4 packets. Each fits into one: sockets split a long write into segments of 16 KiB.
 
 use etherparse::{PacketBuilder, TcpHeader, TcpOptionElement};
+use sim_core::sorted::VecMap;
 use sim_core::{NodeId, Rng};
 use sockets::address::ip_of;
 use sockets::tcp::SocketId;
 use sockets::{Body, Endpoint, Packet, Segment};
-use std::collections::BTreeMap;
 use std::io;
 
 const TIME_TO_LIVE: u8 = 64;
@@ -21,12 +21,12 @@ type Socket = (NodeId, SocketId);
 #[derive(Default)]
 pub struct Frames {
     /// The port of each socket that has connected. Only its first segment has it.
-    ports: BTreeMap<Socket, u16>,
+    ports: VecMap<Socket, u16>,
     /// For the two ends of a connection: the last socket that has connected between them.
-    newest: BTreeMap<[Endpoint; 2], Socket>,
+    newest: VecMap<[Endpoint; 2], Socket>,
     /// The simulation counts segments, and TCP bytes. This is the sequence number of each segment that a socket has
     /// sent, and that of its next one.
-    numbers: BTreeMap<Socket, Vec<u32>>,
+    numbers: VecMap<Socket, Vec<u32>>,
 }
 
 impl Frames {

@@ -8,7 +8,6 @@ use checkers::model::TimedViolation;
 use serde_json::Value;
 use sim_core::NodeId;
 use sim_core::sorted::{VecMap, VecSet};
-use std::collections::BTreeMap;
 
 /// The property that the final reads end.
 pub const FINAL_READS: &str = "final-reads";
@@ -20,7 +19,7 @@ pub struct Clients {
     /// The clients that have crashed, and have not restarted.
     pub down: VecSet<NodeId>,
     /// For each log, the highest offset that a `send` got.
-    pub sent: BTreeMap<i64, i64>,
+    pub sent: VecMap<i64, i64>,
     /// The body of the request that each client waits for.
     pub asked: VecMap<NodeId, Value>,
     /// The node for which a client has just given this request to its library. The step shows no effect for that.
