@@ -60,7 +60,7 @@ fn separates(sides: &[Vec<NodeId>], is_one_way: bool) -> String {
         }
         _ => {
             let all = sides.concat();
-            let overlap = BTreeSet::from_iter(&all).len() < all.len();
+            let overlap = BTreeSet::from_iter(all.iter().copied()).len() < all.len();
             let does = if overlap { "leaves only the links within" } else { "separates" };
             let group =
                 |side: &Vec<NodeId>| Vec::from_iter(side.iter().map(NodeId::to_string)).join(" ");

@@ -133,6 +133,7 @@ pub(crate) fn headline(summary: &Summary) -> String {
     if summary.verdict() == Verdict::Holds {
         text += &unanswered(summary);
         text += &never_ended(summary);
+        text.extend(crate::text::untried_crash_points(summary).map(|left| format!("; {left}")));
         text.extend(not_judged(summary).map(|open| format!("; {open}")));
     }
     text
@@ -224,7 +225,8 @@ pub fn caveats(outcome: &Outcome) -> String {
     let mut parts =
         Caveats { runs: 1, unserved, unpromised, is_real_time: outcome.is_real_time }.phrases();
     if of_run(outcome) == Verdict::NotJudged {
-        let kinds: BTreeSet<_> = outcome.findings.iter().flat_map(|one| &one.beyond).collect();
+        let kinds: BTreeSet<_> =
+            outcome.findings.iter().flat_map(|one| &one.beyond).copied().collect();
         let kinds: Vec<String> = kinds.iter().map(|kind| format!("`{kind}`")).collect();
         parts.insert(0, format!("nothing is promised under {}", join(&kinds)));
     }

@@ -36,18 +36,25 @@ impl Notes {
         self.add(TRIED, is_tried.then(|| name.to_owned()));
     }
 
+    /// The number of crash points that no crash has hit.
+    #[doc(hidden)]
+    pub fn untried_crash_points(&self) -> usize {
+        let count = |key| self.0.get(key).map_or(0, BTreeSet::len);
+        count(REACHED).saturating_sub(count(TRIED))
+    }
+
     fn crash_points(&self) -> Option<String> {
         let (reached, tried) = (self.0.get(REACHED)?, self.0.get(TRIED)?);
         let left = reached.iter().filter(|it| !tried.contains(*it));
         let left = Vec::from_iter(left.take(MOST_NODES).map(|name| format!("`{name}`")));
         let (reached, tried) = (reached.len(), tried.len());
-        let such = if reached > tried + MOST_NODES { "points such as " } else { "" };
+        let such = if reached > tried + MOST_NODES { "ones include" } else { "so far:" };
         Some(match left.is_empty() {
             true => format!(
                 "crashes were tried at all {reached} crash points that the programs reached"
             ),
             false => format!(
-                "crashes were tried at {tried} of {reached} crash points, but not at {such}{}",
+                "crashes were tried at {tried} of {reached} crash points; untried {such} {}",
                 join(&left)
             ),
         })

@@ -92,6 +92,10 @@ pub struct Summary {
     /// What a reader should know about a program, such as the calls that were refused.
     #[serde(default, skip_serializing_if = "Notes::is_empty")]
     pub notes: Notes,
+    /// If the scenario asks for all crash points: the number of those that no run has tried.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[doc(hidden)]
+    pub untried_crash_points: Option<usize>,
     /// The products of which the protocol is a model, and the one whose settings the runs had.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub product: Option<ProductSummary>,

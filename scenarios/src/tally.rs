@@ -10,6 +10,7 @@ pub(crate) use expected::{mark_open, show, unit};
 
 use crate::fingerprint::fingerprint;
 use crate::format::Expect;
+use crate::nemesis::crash_points::CrashPoints;
 use crate::run::Runner;
 use no_effect::Reasons;
 use serde::{Deserialize, Serialize};
@@ -410,6 +411,8 @@ impl Collector {
             chosen: Vec::new(),
             is_real_time: runner.is_real_time(),
             notes: self.notes.clone(),
+            untried_crash_points: (runner.scenario.keys.crash_points == Some(CrashPoints::All))
+                .then(|| self.notes.untried_crash_points()),
             product: warnings::product(runner),
             nodes: self.nodes.iter().copied().collect(),
             duration: runner.scenario.duration,

@@ -28,7 +28,7 @@ mod write_back;
 pub use change::Change;
 
 use crate::drive::replay::Fold;
-use crate::sorted::{VecMap, VecSet};
+use crate::sorted::VecMap;
 use crate::time::Time;
 use content::{Content, Edit};
 use journal::{InodeChange, Name, Relink};
@@ -115,7 +115,7 @@ pub struct FileSystem {
     committed: u64,
     /// The syncs that are running, by their numbers, and those that have failed.
     syncs: VecMap<u64, Running>,
-    failed: VecSet<u64>,
+    failed: VecMap<u64, FileId>,
     now: Time,
     /// The memory that changes have taken since it was last counted.
     uncounted: usize,
@@ -144,7 +144,7 @@ impl Default for FileSystem {
             rules: DiskRules::Posix,
             inodes: Vec::new(),
             committed: 0,
-            failed: VecSet::new(),
+            failed: VecMap::new(),
             now: Time::ZERO,
             uncounted: 0,
             is_used_up: false,

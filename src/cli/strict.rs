@@ -25,7 +25,9 @@ pub fn require(summary: &mut Summary) {
             format!("not in {} of {} runs", one.unpromised, summary.seeds.run),
         )
     });
-    let all = found.into_iter().chain(settings).chain(form);
+    let points = reports::text::untried_crash_points(summary)
+        .map(|left| ("every crash point is tried", left));
+    let all = found.into_iter().chain(settings).chain(form).chain(points);
     summary.expectations.extend(all.map(|(text, missing)| Expectation {
         scope: "strict".into(),
         text: text.into(),

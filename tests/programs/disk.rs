@@ -12,6 +12,8 @@ pub fn all() -> Vec<Test> {
         Native long_all_crash_points_are_tried_and_a_shrunk_failure_names_its_own,
         Native a_repair_runs_before_each_later_start,
         Collection a_store_behind_a_mapped_file_and_unaligned_direct_writes_fail,
+        Collection each_open_file_learns_of_a_failed_sync_once,
+        Native a_fault_that_no_call_meets_and_untried_points_fail_a_strict_run,
         Nothing models_refuse_what_is_for_files,
     ]
 }
@@ -113,6 +115,35 @@ fn a_store_behind_a_mapped_file_and_unaligned_direct_writes_fail() {
         let service =
             format!("sleep 2; /usr/bin/python3 -Sc \"import mmap, os; {open}; {action}\" || exit");
         has(&run(&Room::new(), &service, &[]).ended(1).out, &[part]);
+    }
+}
+
+fn each_open_file_learns_of_a_failed_sync_once() {
+    let room = Room::new();
+    let program = [
+        "import ctypes, os",
+        "a, b = (os.open('a', os.O_RDWR | os.O_CREAT) for _ in 'ab'); os.write(a, b'1'); sync = ctypes.CDLL(None).fsync",
+        "assert [sync(a), sync(a), sync(os.open('a', 0)), sync(b), sync(b)] == [-1, 0, 0, -1, 0]",
+    ];
+    let service = format!(
+        "sleep 2; /usr/bin/python3 -Sc \"{}\" || rule always false once",
+        program.join("; ")
+    );
+    run(&room, &service, &["faults = [{ at = '1s', io-error = 'all' }]"]).ended(0);
+    run(&room, &service, &[]).ended(1);
+}
+
+fn a_fault_that_no_call_meets_and_untried_points_fail_a_strict_run() {
+    for (line, part) in [
+        (
+            "faults = [{ at = '1ms', io-error = { nodes = 'db', files = 'b' } }]",
+            "no such file was synced",
+        ),
+        ("nemesis.crash-points = 'all'", "crash points were not tried"),
+    ] {
+        let room = Room::new();
+        write(&room, "sleep 3; echo new > a; sync a", &[line]);
+        has(&room.run("--allow sh run s.toml --strict").ended(1).out, &[part]);
     }
 }
 

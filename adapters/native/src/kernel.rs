@@ -126,6 +126,8 @@ pub struct Kernel {
     uncounted: u64,
     /// The syncs that have ended since the last turn.
     pub synced: Vec<u64>,
+    /// The open files whose next sync must report an error, by their ids.
+    owed_errors: Vec<u64>,
     mapped: VecMap<FileId, Mapped>,
     /// If the program lies below `/data` on the host: the entry of `/data` that contains it.
     own_folder: Option<String>,
@@ -184,6 +186,7 @@ impl Kernel {
             files: Files::default(),
             uncounted: 0,
             synced: Vec::new(),
+            owed_errors: Vec::new(),
             mapped: VecMap::new(),
             own_folder: None,
             overlay: Overlay::default(),

@@ -66,6 +66,7 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     // The cause is most likely soon after the first operation involved, or else soon before the end.
     let focus =
         rows.iter().filter(|row| row.weight == Named).map(|row| row.at).fold(end, Time::min);
+    let focus = last_seen(&breach.why, steps).map_or(focus, |at| at.max(focus));
     let trail = Trail::of(breach, trace, &lines_of_servers(trace, steps.len()));
     let (all_events, focus) = (rows.len(), trail.as_ref().map_or(focus, |it| it.from));
     // All else that happened in a long run would only hide the way of the value.
@@ -74,6 +75,18 @@ fn chosen(breach: &SeedViolation, trace: &Trace) -> (Vec<Row>, usize, Time) {
     rows.truncate(MAX_EVENTS);
     rows.compact_sort_by_key(|row| row.at);
     (rows, all_events, focus)
+}
+
+/// When a read last had the element that was lost.
+fn last_seen(why: &str, steps: &[TraceStep]) -> Option<Time> {
+    let element = *values(why.strip_prefix("lost-element")?).first()?;
+    let has_it = |effect: &TraceEffect| match effect {
+        TraceEffect::Return { text, .. } => {
+            text.split_once('[').is_some_and(|(_, list)| has_value(list, element))
+        }
+        _ => false,
+    };
+    steps.iter().rfind(|step| step.effects.iter().any(has_it)).map(|step| step.at)
 }
 
 /// Events with the same text are one row.

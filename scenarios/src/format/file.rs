@@ -383,6 +383,13 @@ impl<'t> File<'t> {
                     .help("write swarm = true, which aims faults at syncs"),
             );
         }
+        if !written.get_ref().is_str() {
+            found.say(
+                Draft::at(written.span(), "`crash-points` needs a word")
+                    .help("write \"all\", \"some\" or \"none\""),
+            );
+            return None;
+        }
         value(written, found)
     }
 

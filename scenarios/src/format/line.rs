@@ -379,7 +379,10 @@ impl Moment {
         let (event, place) = (self.event.get_ref(), self.event.span());
         let missing = bounds.protocols.iter().find(|entry| !has_event(**entry, event));
         if let Some(entry) = missing {
-            let (protocol, events) = (entry.name(), &entry.events());
+            let (protocol, events) = (entry.name(), &mut entry.events());
+            events.extend(
+                entry.adapter().services.map(|_| sim_core::foreign::CRASH_POINT.to_owned()),
+            );
             let wrong = Draft::at(place, format!("{protocol} has no event `{}`", clip(event, 60)));
             found.say(wrong.help(event_suggestion(event, events)));
         }

@@ -61,7 +61,15 @@ pub(crate) fn add(
     // If they all hit one node, the others keep what they believe about it.
     let victim = Target::Node(NodeId(rng.below(cluster.nodes.into()) as u32));
     let by = Vec::from_iter((how != CrashPoints::All && rng.below(2) == 0).then_some(victim));
+    // A disk can also fail at a point. Later crashes show the result.
+    let has_errors = how != CrashPoints::All && rng.below(3) > 0;
+    let errors = Vec::from_iter(
+        [FaultKind::IoError, FaultKind::FullDisk]
+            .into_iter()
+            .filter(|it| has_errors && allowed.contains(it)),
+    );
     while at.0 < duration.0 {
+        let kinds = if !errors.is_empty() && rng.below(3) == 0 { &errors } else { &kinds };
         let mut fault = kinds[rng.index(kinds.len())].fault();
         fault.nodes().into_iter().for_each(|nodes| nodes.push(Target::Doer));
         let down = rng.within(Span::millis(1), Span((every / 4).max(Span::millis(2).0)));

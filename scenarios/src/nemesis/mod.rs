@@ -162,8 +162,10 @@ pub fn draw(
     let stream = key(seed, Stream::Nemesis);
     let allowed = allowed(nemesis, cluster);
     let liars = Liars::draw(cluster, nemesis.beyond, &mut Rng::named(stream, u64::MAX));
+    let has_long_lives = seed % 8 == 3;
     let several = match nemesis.swarm {
-        true => several(cluster, &allowed, &mut Rng::named(stream, u64::MAX - 5)),
+        true => several(cluster, &allowed, &mut Rng::named(stream, u64::MAX - 5))
+            .max(has_long_lives.into()),
         false => 1,
     };
     let mut strikes = Vec::new();
@@ -200,12 +202,11 @@ pub fn draw(
         patterns.outcasts(&mut rng(17));
         patterns.power_failures(nemesis, &mut rng(18));
         if cluster.words.adapter().services.is_some() {
-            let has_long_lives = seed % 8 == 3;
             patterns.lost_clients(nemesis, has_long_lives, &mut rng(23));
             patterns.restless_clocks(has_long_lives, &mut rng(24));
-            patterns.troubled_machine(several == 0, &mut rng(25));
-            if has_long_lives {
-                patterns.long_lives();
+            match has_long_lives {
+                true => patterns.long_lives(),
+                false => patterns.troubled_machine(several == 0, &mut rng(25)),
             }
         }
         // A real server needs longer to start than these patterns let it live.

@@ -155,7 +155,10 @@ fn common_sections() -> Sections {
     let faults = &keys["faults"]["items"];
     let is_kind = |key: &str| list(&faults["oneOf"]).any(|one| one["required"][0] == key);
     for name in ["faults", "messages", "operations"] {
-        all.insert(name.to_owned(), rows(&keys[name]["items"], &whole, is_kind));
+        all.insert(
+            name.to_owned(),
+            rows(&keys[name]["items"], &whole, |key| name == "faults" && is_kind(key)),
+        );
     }
     let on = rows(&faults["properties"]["on"]["anyOf"][1], &whole, |_| false);
     let top = rows(&whole, &whole, |key| {

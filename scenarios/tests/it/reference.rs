@@ -410,6 +410,8 @@ fn the_page_lists_what_protocols_and_runs_have() {
 
     let events = words.iter().flat_map(|one| one.events()).filter(|event| !event.contains(' '));
     let listed = names("Event").into_iter().filter(|event| !event.contains(' '));
+    // Only real servers have it.
+    let events = events.chain([sim_core::foreign::CRASH_POINT.to_owned()]);
     assert_eq!(listed.map(str::to_owned).collect::<BTreeSet<_>>(), events.collect());
 
     let known: Vec<&str> = words.iter().map(|one| one.name()).collect();

@@ -4,7 +4,7 @@ use super::{Change, DiskRules, FileId, FileSystem, ROOT, Relink};
 use crate::fault::DiskLoss;
 use crate::random::Rng;
 use crate::sorted::VecSet;
-use crate::time::Time;
+use crate::time::{Span, Time};
 
 impl FileSystem {
     /// The process ends. The next one finds what the disk has kept.
@@ -82,10 +82,13 @@ impl FileSystem {
             };
             let (path, age, s) =
                 (self.path(id), self.age(loss.since), if loss.bytes == 1 { "" } else { "s" });
-            what.push(format!(
-                "unsynced writes to `{path}` ({} byte{s}, up to {age}; {why})",
-                loss.bytes
-            ));
+            what.push(match loss.is_truncation {
+                true => format!("the truncation of `{path}` ({age}; {why})"),
+                false => format!(
+                    "unsynced writes to `{path}` ({} byte{s}, up to {age}; {why})",
+                    loss.bytes
+                ),
+            });
         }
         what.extend(
             in_memory
@@ -119,7 +122,8 @@ impl FileSystem {
     }
 
     fn age(&self, since: Time) -> String {
-        format!("{} old", self.now.since(since).short())
+        // A step takes no time here, but its calls do.
+        format!("{} old", self.now.since(since).max(Span::micros(1)).short())
     }
 
     fn describe(&self, relink: &Relink, syncing: &[FileId]) -> String {

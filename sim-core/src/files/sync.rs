@@ -30,7 +30,13 @@ impl FileSystem {
     /// Whether this sync has ended with an I/O error.
     #[doc(hidden)]
     pub fn has_failed(&self, sync: u64) -> bool {
-        self.failed.contains(&sync)
+        self.failed.contains_key(&sync)
+    }
+
+    /// The file of such a sync.
+    #[doc(hidden)]
+    pub fn failed_file(&self, sync: u64) -> Option<FileId> {
+        self.failed.get(&sync).copied()
     }
 
     /// Ends all running syncs, and returns their numbers. This is for tests of adapters without a world.
@@ -56,8 +62,9 @@ impl FileSystem {
                 .is_some_and(|it| it.fail(number, range.unwrap_or(0..usize::MAX)))
         {
             // The other syncs of the file have waited for the same pages.
-            self.failed
-                .extend(self.syncs.iter().filter(|(_, it)| it.id == id).map(|(number, _)| *number));
+            self.failed.extend(
+                self.syncs.iter().filter(|(_, it)| it.id == id).map(|(number, _)| (*number, id)),
+            );
         }
     }
 

@@ -99,7 +99,7 @@ fn a_rename_is_atomic_but_can_overtake_the_content() {
     assert_eq!(torn(&files), [b"new".to_vec(), b"old".to_vec()].into());
     let lost = files.after(DiskLoss::Synced, 0).changes.pop().unwrap().to_string();
     assert!(
-        lost.ends_with("the rename of `b` to `a` (0ns old; the directory `.` was not synced)"),
+        lost.ends_with("the rename of `b` to `a` (1us old; the directory `.` was not synced)"),
         "{lost}"
     );
     files.sync_now(".");

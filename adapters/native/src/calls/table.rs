@@ -22,7 +22,8 @@ const OPEN: &str = "`O_TMPFILE` gives `EOPNOTSUPP`, and `O_DIRECT` only checks t
     open a symbolic link itself.";
 const STAT: &str = "The times of status change and birth equal that of modification. Holes count \
     as blocks.";
-const STATFS: &str = "Always reports an ext4 of 64 GiB, half of it free.";
+const STATFS: &str =
+    "Reports an ext4 of 64 GiB. At first half of it is free, and nothing during `full-disk`.";
 const MODE: &str = "Permissions to read and write are stored, but never checked.";
 const ONE_USER: &str = "There is one user and one group. Other ids give `EPERM`.";
 const ATTRIBUTES: &str = "The file system has no extended attributes.";

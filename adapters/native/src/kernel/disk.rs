@@ -1,8 +1,8 @@
 //! Changes of the simulated disk: its room, the times of its files, and their mapped copies.
 
 use super::paths::{Found, SHARED_MEMORY, WRITABLE};
-use super::thread::{State, Wait};
-use super::{Kernel, Result, require};
+use super::thread::{State, Thread, Wait};
+use super::{Id, Kernel, Result, require};
 use crate::abi::*;
 use crate::real::{bytes_of, text_of};
 use sim_core::files::{FileId, LARGEST_FILE};
@@ -48,21 +48,42 @@ impl Kernel {
     }
 
     fn end_sync(&mut self, sync: u64) {
-        for thread in self.threads.values_mut() {
-            if let State::Waits(Wait::Syncs(syncs, result)) = &mut thread.state {
-                if syncs.contains(&sync) && self.files.has_failed(sync) {
-                    // `sync` cannot report an error.
-                    if thread.registers.orig_rax != SYS_sync as u64 {
-                        *result = (-libc::EIO).into();
-                    }
-                    self.turn.found_disk_full = true;
-                }
-                syncs.retain(|number| *number != sync);
-                if syncs.is_empty() {
-                    thread.state = State::Returns(*result);
-                }
+        let waits = |it: &Thread| matches!(&it.state, State::Waits(Wait::Syncs(all, _)) if all.contains(&sync));
+        let Some(id) = self.threads.iter().find(|(_, it)| waits(it)).map(|(id, _)| *id) else {
+            return;
+        };
+        let fails = self.must_report_error(id, sync);
+        self.turn.found_disk_full |= fails;
+        if let Some(thread) = self.threads.get_mut(&id)
+            && let State::Waits(Wait::Syncs(syncs, result)) = &mut thread.state
+        {
+            // `sync` cannot report an error.
+            if fails && thread.registers.orig_rax != SYS_sync as u64 {
+                *result = (-libc::EIO).into();
+            }
+            syncs.retain(|number| *number != sync);
+            if syncs.is_empty() {
+                thread.state = State::Returns(*result);
             }
         }
+    }
+
+    /// Linux reports an error once to each `open` of the file that existed at its time (lib/errseq.c).
+    fn must_report_error(&mut self, thread: Id, sync: u64) -> bool {
+        let failed = self.files.failed_file(sync);
+        if failed.is_some() {
+            let all = self.processes.values().flat_map(|it| it.descriptors.values());
+            self.owed_errors.extend(
+                all.filter(|it| it.open_file.on_disk() == failed).map(|it| it.open_file.id),
+            );
+        }
+        let Thread { pid, registers, .. } = &self.threads[&thread];
+        let own = self.processes[pid].descriptors.get(&Fd(registers.rdi as c_int));
+        let own = own
+            .filter(|_| ![SYS_sync, SYS_syncfs, SYS_msync].contains(&(registers.orig_rax as i64)));
+        let before = self.owed_errors.len();
+        self.owed_errors.retain(|id| own.is_none_or(|it| it.open_file.id != *id));
+        failed.is_some() || self.owed_errors.len() < before
     }
 
     /// The number of an error of the disk.

@@ -8,6 +8,7 @@ use super::thread::{State, Thread};
 use super::{Id, Kernel};
 use crate::abi::*;
 use crate::real::{Caller, Core, Image, Shared};
+use sim_core::CompactSort;
 use sim_core::Rng;
 use sim_core::sorted::VecMap;
 use std::cell::RefCell;
@@ -53,7 +54,7 @@ impl Kernel {
         }
         let kernel = self.without_threads(None)?;
         let mut threads = Vec::from_iter(self.threads.clone());
-        threads.sort_by_key(|(id, thread)| (thread.pid, *id));
+        threads.compact_sort_by_key(|(id, thread)| (thread.pid, *id));
         let callers = |threads: &[(Id, Thread)]| {
             Vec::from_iter(threads.iter().map(|(_, it)| Caller(it.real, it.registers)))
         };
@@ -117,6 +118,7 @@ impl Kernel {
             loops: self.loops.clone(),
             choices: self.choices.clone(),
             synced: self.synced.clone(),
+            owed_errors: self.owed_errors.clone(),
             rules: self.rules.clone(),
             inodes: self.inodes.clone(),
             host_files: self.host_files.clone(),

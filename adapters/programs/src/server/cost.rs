@@ -2,6 +2,7 @@
 
 #![allow(clippy::disallowed_types, clippy::disallowed_methods)] // it measures real time
 
+use sim_core::CompactSort;
 use sim_core::sorted::VecMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -59,7 +60,7 @@ fn describe(spent: VecMap<(String, &str), Duration>, runs: u64) -> Option<String
         let mut sums = VecMap::<String, Duration>::new();
         spent.iter().for_each(|(own, time)| *sums.entry(key(own)).or_default() += *time);
         let mut sums = Vec::from_iter(sums);
-        sums.sort_by_key(|(_, time)| std::cmp::Reverse(*time));
+        sums.compact_sort_by_key(|(_, time)| std::cmp::Reverse(*time));
         let share = |(name, time): &(String, Duration)| {
             format!("{name} {:.0} %", 100.0 * time.div_duration_f64(total))
         };

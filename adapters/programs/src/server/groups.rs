@@ -3,6 +3,7 @@
 use super::options::Options;
 use crate::workload::MOST_NODES;
 use common::Services;
+use sim_core::CompactSort;
 use sim_core::NodeId;
 
 /// The name of the version with which a node has started.
@@ -69,7 +70,7 @@ pub fn nodes_named(names: &str, options: &Options, count: u32) -> Result<Vec<Nod
             }
         }
     }
-    nodes.sort();
+    nodes.compact_sort_by(Ord::cmp);
     nodes.dedup();
     match nodes.last() {
         None => Err("it names no node; write names such as \"n1 n2\"".into()),

@@ -59,6 +59,8 @@ pub struct Progress {
     pub(super) disk_rules: DiskRules,
     /// Whether a fault has occurred whose effect depends on them.
     has_tested_disk: bool,
+    /// The faults of disks that no call has met so far, with their nodes.
+    unfelt: Vec<(FaultId, FaultKind, Vec<NodeId>)>,
     pub(super) rules: Rules,
     pub(super) operator: Operator,
     is_application: bool,
@@ -333,6 +335,13 @@ impl Progress {
         is_random && !has_started
     }
 
+    /// Returns whether it is the first one of its fault.
+    pub(super) fn see_disk_error(&mut self, node: NodeId) -> bool {
+        let before = self.unfelt.len();
+        self.unfelt.retain(|(id, _, nodes)| !(self.active.contains(id) && nodes.contains(&node)));
+        self.unfelt.len() < before
+    }
+
     pub(super) fn see_success(&mut self, at: Time) {
         self.has_served = true;
         self.is_tested |= !self.active.is_empty() && at <= self.healed;
@@ -358,6 +367,9 @@ impl Progress {
         }
         if step.phase == FaultPhase::Strikes {
             self.highlights.extend(self.crash_points.see_fault(step));
+            if [FaultKind::FullDisk, FaultKind::IoError].contains(&step.kind) {
+                self.unfelt.push((step.id, step.kind, step.hit.to_vec()));
+            }
             self.has_tested_disk |= step.hit.iter().any(|node| !node.is_client())
                 && [FaultKind::Crash, FaultKind::TornCrash, FaultKind::FullDisk]
                     .contains(&step.kind);

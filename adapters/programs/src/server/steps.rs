@@ -5,6 +5,7 @@ use super::placeholders::Placeholders;
 use super::roles::{Start, in_key, pattern, table};
 use crate::launch::program::permission::as_word;
 use regex_lite::Regex;
+use sim_core::CompactSort;
 use sim_core::{Rng, SpanRange};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -169,7 +170,7 @@ pub fn read_template(folder: &str) -> Result<(Vec<TestCommand>, Option<String>),
     let files = entries.flatten();
     let mut names =
         Vec::from_iter(files.map(|entry| entry.file_name().to_string_lossy().into_owned()));
-    names.sort();
+    names.compact_sort_by(Ord::cmp);
     let all = Vec::from_iter(names.iter().filter_map(|name| {
         let (_, stage, company) = *PREFIXES.iter().find(|(prefix, ..)| name.starts_with(prefix))?;
         Some(TestCommand {

@@ -108,6 +108,13 @@ impl Supervisor {
         let finds_damage = self.past(|past| {
             std::mem::take(&mut past.is_disturbed) || past.damage.is_some() && !self.is_ready
         });
+        if turn.found_disk_full && progress::with(|it| it.see_disk_error(self.id)) {
+            highlight(
+                "errors of disks",
+                format!("a call of {} meets the fault of its disk", self.id),
+                ctx,
+            );
+        }
         if turn.found_disk_full || finds_damage {
             self.excused_until = Some(ctx.now() + EXCUSE);
         }
@@ -341,8 +348,9 @@ impl Supervisor {
             return Ok(());
         }
         let is_starting = if is_job { matches!(end, End::Exited(126 | 127)) } else { is_starting };
-        // To stop is a correct answer to a full or damaged disk.
-        let is_excused = self.excused_until.take().is_some_and(|until| ctx.now() <= until);
+        // To stop is a correct answer to a full or damaged disk. A wild pointer after an error is not.
+        let is_excused = self.excused_until.take().is_some_and(|until| ctx.now() <= until)
+            && (!describe(end).contains("SIGSEGV") || self.past(|past| past.damage.is_some()));
         if !is_excused
             && (is_job
                 || self.role.on_exit == OnExit::Fail

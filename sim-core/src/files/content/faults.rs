@@ -14,6 +14,8 @@ pub struct Loss {
     /// The time of the first change that was not safe.
     pub since: Time,
     pub has_sync_failed: bool,
+    /// Whether the file is longer again.
+    pub is_truncation: bool,
 }
 
 impl Content {
@@ -120,8 +122,14 @@ impl Content {
                 new.iter().zip(old).filter(|(new, old)| new != old).count()
             };
         }
+        let is_truncation = self.visible.len() < self.durable.len();
         self.visible.clone_from(&self.durable);
-        (bytes > 0).then_some(Loss { bytes, since, has_sync_failed: failed_since.is_some() })
+        (bytes > 0).then_some(Loss {
+            bytes,
+            since,
+            is_truncation,
+            has_sync_failed: failed_since.is_some(),
+        })
     }
 
     /// The offset of a random stored byte outside of the holes.

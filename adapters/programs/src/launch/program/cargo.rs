@@ -2,6 +2,7 @@
 
 use super::compiler;
 use serde_json::Value;
+use sim_core::CompactSort;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -24,7 +25,7 @@ pub fn build(path: &Path) -> Result<PathBuf, String> {
         Some((source, PathBuf::from(message["executable"].as_str()?)))
     };
     let mut programs = Vec::from_iter(messages.lines().filter_map(program));
-    programs.sort();
+    programs.compact_sort_by(Ord::cmp);
     let (named, is_source) = (path.canonicalize().ok(), super::kind::ending(path) == "rs");
     let chosen = match &programs[..] {
         [only] if !is_source => Some(only),

@@ -2,6 +2,7 @@
 
 use super::kind::ending;
 use crate::launch::guest::Language;
+use sim_core::CompactSort;
 use sim_core::drive::replay::Fold;
 use std::hash::Hasher as _;
 use std::io::Read as _;
@@ -51,6 +52,6 @@ fn entries_of(directory: &Path) -> Vec<PathBuf> {
     let entries = directory.read_dir().into_iter().flatten().flatten();
     let own = entries.filter(|entry| is_own(&entry.file_name().to_string_lossy()));
     let mut paths = Vec::from_iter(own.map(|entry| entry.path()));
-    paths.sort();
+    paths.compact_sort_by(Ord::cmp);
     paths
 }

@@ -11,6 +11,8 @@ use sim_core::{FaultStep, Highlight, NodeId, Rng, Span, Time};
 
 /// The mean time for which a fault waits. Several then wait at once, so that one is ready for a rare point.
 const WAIT: Span = Span::millis(1_500);
+/// A point is rare if this much time lies between its passes.
+const RARE: Span = Span::millis(400);
 /// How often a run tries a point with one kind of crash. Each torn crash leaves other bytes.
 const TORN_TRIES: usize = 3;
 /// Names of files that we cannot recognise as random would make ever more points.
@@ -32,6 +34,7 @@ struct Pass {
     node: NodeId,
     at: Time,
     name: String,
+    is_open: bool,
 }
 
 #[derive(Default)]
@@ -47,6 +50,7 @@ pub struct CrashPoints {
     /// The time of the first pass, and the time at which faults end.
     since: Option<Time>,
     until: Time,
+    last_crash: Time,
     /// By their places in the plan.
     faults: VecMap<u32, Waiting>,
     points: VecMap<String, Point>,
@@ -63,7 +67,7 @@ fn weighted(chance: u64, point: &str, kind: FaultKind) -> u64 {
     let is_unsynced = ["before sync", "after write", "after rename", "after remove"]
         .iter()
         .any(|it| point.starts_with(it));
-    chance * if is_unsynced && kind != FaultKind::Crash { 3 } else { 1 }
+    chance * if is_unsynced && kind != FaultKind::Crash || !kind.is_crash() { 3 } else { 1 }
         / if point.ends_with(STARTS) { 4 } else { 1 }
 }
 
@@ -91,7 +95,8 @@ impl CrashPoints {
         at: Time,
         name: Option<String>,
     ) {
-        self.current = name.filter(|_| at < self.until).map(|name| Pass { node, at, name });
+        self.current =
+            name.filter(|_| at < self.until).map(|name| Pass { node, at, name, is_open: false });
         let Some(Pass { name, .. }) = &mut self.current else { return };
         if self.points.len() >= MOST_POINTS && !self.points.contains_key(name) {
             *name = Vec::from_iter(name.split(' ').take(2).chain(["*"])).join(" ");
@@ -101,6 +106,8 @@ impl CrashPoints {
             self.points.entry(name.clone()).or_insert(Point { service, ..Point::default() });
         *self.sizes.entry(service).or_default() += u64::from(point.passes == 0);
         point.passes += 1;
+        self.current =
+            self.current.take().map(|pass| Pass { is_open: self.is_open(&pass), ..pass });
     }
 
     /// Whether the fault at this place of the plan takes the current point.
@@ -113,35 +120,74 @@ impl CrashPoints {
             fault.found = fits.then(|| pass.clone());
             return fits;
         }
-        let Point { service, passes, tried } = &self.points[&pass.name];
-        let most = if fault.kind == FaultKind::TornCrash { TORN_TRIES } else { 1 };
-        let interval = pass.at.since(self.since.unwrap_or_default()).0 / (passes + 1);
-        let (all, mut rng) = (
-            WAIT.0 * self.sizes[service] * self.sizes.len() as u64,
-            Rng::named(self.seed, stable_hash(&(fault.id, &pass.name, passes))),
-        );
-        let is_due = tried.iter().filter(|kind| **kind == fault.kind).count() < most
-            && rng.below(all)
-                < (weighted(interval, &pass.name, fault.kind) / (1 + tried.len() as u64))
-                    .min(all / 2);
-        fault.found = self.current.take_if(|_| is_due);
+        let (id, kind) = (fault.id, fault.kind);
+        let is_due = pass.is_open && self.draws(pass, id, kind);
+        if let Some(fault) = self.faults.get_mut(&place) {
+            fault.found = self.current.take_if(|_| is_due);
+        }
         is_due
+    }
+
+    fn draws(&self, pass: &Pass, id: FaultId, kind: FaultKind) -> bool {
+        let point = &self.points[&pass.name];
+        let (most, fits) = match kind {
+            FaultKind::TornCrash => (TORN_TRIES, true),
+            FaultKind::IoError => (1, pass.name.starts_with("before sync")),
+            FaultKind::FullDisk => {
+                (1, ["before write", "before create"].iter().any(|it| pass.name.starts_with(it)))
+            }
+            _ => (1, true),
+        };
+        let all = WAIT.0 * self.sizes[&point.service] * self.sizes.len() as u64;
+        let chance = weighted(self.interval(point, pass.at).0, &pass.name, kind)
+            / (1 + point.tried.len() as u64);
+        fits && point.tried.iter().filter(|it| **it == kind).count() < most
+            && Rng::named(self.seed, stable_hash(&(id, &pass.name, point.passes))).below(all)
+                < chance.min(all / 2)
+    }
+
+    /// An estimate of the time between two passes.
+    fn interval(&self, point: &Point, now: Time) -> Span {
+        Span(now.since(self.since.unwrap_or_default()).0 / (point.passes + 1))
+    }
+
+    /// Whether any fault may take this pass.
+    fn is_open(&self, Pass { name, at, .. }: &Pass) -> bool {
+        let is_rare = |(name, point): &(&String, &Point)| {
+            self.interval(point, *at) >= RARE && !name.ends_with(STARTS)
+        };
+        let (point, rare) = (&self.points[name], || self.points.iter().filter(is_rare));
+        if is_rare(&(name, point)) {
+            // Rare points come in a row, as in a compaction. The first ones must not take all crashes.
+            let row = rare().filter(|(_, it)| it.service == point.service).count() as u64;
+            return Rng::named(self.seed, stable_hash(&(name, point.passes)))
+                .below((row / 3).clamp(1, 6))
+                == 0;
+        }
+        // Some work begins only after a long life. So half of the seeds keep their faults for the rare points.
+        let is_patient = matches!(self.seed % 8, 0 | 1 | 6 | 7);
+        !is_patient
+            || at.since(self.last_crash).0 > self.until.0 / 3
+            || self.last_crash > Time::ZERO && rare().next().is_none()
     }
 
     /// For a fault that occurs: its id and its point, which reports add to its sentence.
     pub fn see_fault(&mut self, step: &FaultStep<'_>) -> Option<Highlight> {
         let fault = self.faults.values_mut().find(|it| it.id == step.id)?;
-        let Pass { node, at, name } = fault.found.take()?;
+        let Pass { node, at, name, .. } = fault.found.take()?;
         self.points.get_mut(&name)?.tried.push(fault.kind);
+        if fault.kind.is_crash() {
+            self.last_crash = at;
+        }
         let text = format!("{} `{name}`", step.id);
         self.chosen.extend(fault.wanted.is_empty().then_some((step.id, at, node, name)));
         Some(Highlight { at: step.at, text, kind: "crash points" })
     }
 
     pub fn report(self, outcome: &mut Outcome) {
-        self.points
-            .iter()
-            .for_each(|(name, it)| outcome.notes.add_crash_point(name, !it.tried.is_empty()));
+        self.points.iter().for_each(|(name, it)| {
+            outcome.notes.add_crash_point(name, it.tried.iter().any(|kind| kind.is_crash()))
+        });
         outcome.crash_points = self.chosen;
     }
 }

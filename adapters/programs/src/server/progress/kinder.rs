@@ -2,6 +2,7 @@
 
 use super::Progress;
 use native::Choice;
+use sim_core::Time;
 use sim_core::files::DiskRules;
 use sim_core::outcome::{Outcome, Verdict};
 
@@ -41,11 +42,15 @@ pub fn needs(
             Harshness { disk: false, .. } => None,
             _ if fails_without(true, &[]) => Some("This also occurs with the rules of ext4."),
             _ => Some(
-                "The disk had weaker rules than ext4, which POSIX allows. On ext4, this seed keeps the property. To \
-                 search only there, write file-system = \"ext4\" in [server].",
+                "The disk had weaker rules than ext4, which POSIX allows. This seed does not fail on ext4, but others \
+                 may. To search only there, write file-system = \"ext4\" in [server].",
             ),
         };
-        let choices = needed(&harshness.choices, &|some| fails_without(false, some));
+        let choices = needed(
+            &harshness.choices,
+            outcome.fired.by(finding.at.unwrap_or(Time::NEVER)).next().is_some(),
+            &|some| fails_without(false, some),
+        );
         all.extend(
             disk.map(str::to_owned)
                 .into_iter()
@@ -57,15 +62,21 @@ pub fn needs(
 }
 
 /// Each choice also changes the timing, on which a failure may depend. So one counts only if it is enough by itself.
-fn needed(taken: &[Choice], fails_without: &dyn Fn(&[Choice]) -> bool) -> Option<String> {
+fn needed(
+    taken: &[Choice],
+    has_faults: bool,
+    fails_without: &dyn Fn(&[Choice]) -> bool,
+) -> Option<String> {
     if taken.is_empty() || fails_without(Choice::ALL) {
         return None;
     }
     let others = |one: &Choice| Vec::from_iter(Choice::ALL.iter().copied().filter(|it| it != one));
     let choice = taken.iter().find(|one| taken.len() == 1 || fails_without(&others(one)))?;
     let (name, about) = (choice.name(), choice.about());
+    let is_timing = has_faults && [Choice::ShortReads, Choice::ThreadSwitches].contains(choice);
+    let doubt =
+        if is_timing { " But the choice may only have changed what a fault hit." } else { "" };
     Some(format!(
-        "This seed needs the choice `{name}`: it fails with this one alone, and passes with none. \
-         On Linux, {about}."
+        "This seed fails with the choice `{name}` alone, and passes with none. On Linux, {about}.{doubt}"
     ))
 }

@@ -5,7 +5,8 @@ use crate::server::roles::Roles;
 use crate::workload::{FINAL_READS, NODES_RECOVER};
 use common::RunOutput;
 use sim_core::NodeId;
-use sim_core::outcome::{Finding, LIKELY_CAUSE, Verdict};
+use sim_core::fault::FaultKind;
+use sim_core::outcome::{Finding, LIKELY_CAUSE, NoEffect, Verdict};
 
 /// The property that the servers, the commands and the clients ran. A run lists it only if they did not.
 const STARTED: &str = "started";
@@ -19,6 +20,14 @@ impl Progress {
                 .retain(|one| ["no-panic", NODES_RECOVER.name].contains(&&*one.property));
         }
         std::mem::take(&mut self.crash_points).report(outcome);
+        for (id, kind, _) in std::mem::take(&mut self.unfelt) {
+            let why = match kind {
+                FaultKind::IoError => "no such file was synced with new bytes",
+                _ => "no call needed more space",
+            };
+            outcome.idle.push(id.to_string());
+            outcome.no_effect.push(NoEffect { id, kind, why: why.into() });
+        }
         std::mem::take(&mut self.rules).report(outcome, trace.as_mut());
         if let Some(trace) = trace {
             (trace.is_of_servers, trace.details.tester) = (true, self.tester);

@@ -2,6 +2,7 @@
 
 use super::load::{Load, Workload};
 use super::op::{Op, Step};
+use sim_core::CompactSort;
 use sim_core::Rng;
 
 /// Each operation with an unknown result can double the search for an order, so a register takes only this many.
@@ -152,7 +153,7 @@ impl Drawn {
             return Op::Poll;
         }
         let mut keys = Vec::from_iter((0..3).map(|_| self.key(load, rng)));
-        keys.sort_unstable();
+        keys.compact_sort_by(Ord::cmp);
         keys.dedup();
         if rng.below(4) == 0 { Op::Resume(keys) } else { Op::Assign(keys) }
     }
