@@ -26,7 +26,10 @@ const QUICK: [&str; 8] = [
 const BATCHES: [&str; 6] = ["0..2", "2..4", "4..8", "8..12", "12..16", "16..20"];
 
 pub fn all() -> Vec<Test> {
-    let mut all: Vec<Test> = tests![Collection slow_collection_nine_of_ten_mistakes_are_found];
+    let mut all: Vec<Test> = tests![
+        Collection long_a_story_names_the_choice_that_a_failure_needs,
+        Collection slow_collection_nine_of_ten_mistakes_are_found,
+    ];
     for name in QUICK {
         all.push(named("long", name, only_the_wrong_form_fails));
     }
@@ -85,6 +88,12 @@ fn only_the_wrong_form_fails(server: &str) {
     let room = room();
     assert!(is_found(&room, server), "20 seeds did not find the mistake of {server}");
     the_right_form_holds(&room, server, "3");
+}
+
+fn long_a_story_names_the_choice_that_a_failure_needs() {
+    let (room, words) = (room(), "pairs.toml@no-reuseaddr --seeds 2");
+    has(&run(&room, words).ended(1).out, &["fails with the choice `time-wait` alone"]);
+    run(&room, &format!("{words} --set server.never=[\"time-wait\"]")).ended(0);
 }
 
 fn the_correct_server_holds(server: &str) {

@@ -23,7 +23,8 @@ const POWER_CUT: &str = "faults = [{ at = '2s', crash = 'db', for = '1s' }]";
 /// A service that does this work once, and demands at each later start that `a` has the line `new`.
 fn once(work: &str) -> String {
     format!(
-        "if [ -e seen ]; then grep -qx new a || rule always false kept; else : > seen; sync; {work}; fi"
+        "if [ -e seen ]; then rule always $(grep -qx new a && echo true || echo false) kept
+        else : > seen; sync; {work}; fi"
     )
 }
 
@@ -34,9 +35,10 @@ fn a_failure_says_what_was_lost_and_whether_ext4_loses_it() {
         "has lost `data/a` (2s old; the directory `data` was not synced)",
         "weaker rules than ext4",
     ];
-    for rules in
-        [posix, "server.journal = false", "seed = 1\nnemesis = { swarm = true, kinds = ['delay'] }"]
-    {
+    write(&room, &service, &[POWER_CUT, "nemesis = { swarm = true, kinds = ['delay'] }"]);
+    room.run("--allow sh run s.toml --seed 0").ended(0);
+    has(&room.run("--allow sh run s.toml --seed 1").ended(1).out, &parts);
+    for rules in [posix, "server.journal = false"] {
         has(&run(&room, &service, &[POWER_CUT, rules]).ended(1).out, &parts);
     }
     for rules in ["", "server.journal = true"] {
@@ -68,7 +70,9 @@ fn damage_hits_a_file_of_its_pattern_and_shows_after_a_kill() {
         let damage = format!("{{ at = '1s', damage = {{ nodes = 'db', files = '{pattern}' }} }}");
         let faults = format!("faults = [{damage}, {{ at = '2s', kill = 'db', for = '1s' }}]");
         has(
-            &run(&Room::new(), &service, &[&faults]).ended(i32::from(pattern == "a*")).out,
+            &run(&Room::new(), &service, &[&faults, "expect.holds = ['kept']"])
+                .ended(i32::from(pattern == "a*"))
+                .out,
             &[part],
         );
     }

@@ -182,7 +182,13 @@ fn long_a_later_exit_is_a_violation_unless_it_is_expected() {
         &["code 101, and started again"],
     );
     has(
-        &run(&room, "", &[&POWER_CUT.replace("crash", "full-disk")]).ended(0).out,
+        &run(
+            &room,
+            "",
+            &[&POWER_CUT.replace("crash", "full-disk"), "server.file-system = 'posix'"],
+        )
+        .ended(0)
+        .out,
         &["after a fault of the disk"],
     );
 }

@@ -24,7 +24,9 @@ fn with_copies(room: &Room, most: &str, words: &str) -> Said {
 
 fn a_failing_seed_is_executed_twice_whatever_is_shown_of_it() {
     let room = room();
-    run(&room, "no-sync", &["clients.load = 'g-set'", POWER_CUT]).ended(1);
+    // With choices, the story needs a further run without them.
+    run(&room, "no-sync", &["clients.load = 'g-set'", "server.never = ['all']", POWER_CUT])
+        .ended(1);
     let all = "run s.toml --seed 0 --report p.html --export pcap=p.pcap --export jepsen-edn=h.edn --junit j.xml";
     has(
         &with_copies(&room, "0", all).ended(1).err,

@@ -84,7 +84,10 @@ fn primary(listener: &TcpListener, mistake: &str) -> io::Result<()> {
         (File::options().create(true).append(true).open("log")?, State::default());
     // A torn crash can leave a part of the last line.
     log.write_all(b"\n")?;
+    // After a failed sync, pages that can be read may not be on the disk.
+    File::options().write(true).open("log")?.write_all(&fs::read("log")?)?;
     log.sync_all()?;
+    File::open(".")?.sync_all()?;
     for line in fs::read_to_string("log")?
         .lines()
         .filter(|line| line.ends_with('}') && !line.contains('\0'))

@@ -51,6 +51,7 @@ pub struct CrashPoints {
     since: Option<Time>,
     until: Time,
     last_crash: Time,
+    crashes: u32,
     /// By their places in the plan.
     faults: VecMap<u32, Waiting>,
     points: VecMap<String, Point>,
@@ -61,13 +62,16 @@ pub struct CrashPoints {
     chosen: Vec<(FaultId, Time, NodeId, String)>,
 }
 
+fn is_unsynced(point: &str) -> bool {
+    ["before sync", "after write", "after rename", "after remove"]
+        .iter()
+        .any(|it| point.starts_with(it))
+}
+
 /// A torn crash or a kill differs from a power cut only where a change is unsynced. And each crash leads to the points
 /// of a start, so these would take most faults before the program has any data.
 fn weighted(chance: u64, point: &str, kind: FaultKind) -> u64 {
-    let is_unsynced = ["before sync", "after write", "after rename", "after remove"]
-        .iter()
-        .any(|it| point.starts_with(it));
-    chance * if is_unsynced && kind != FaultKind::Crash || !kind.is_crash() { 3 } else { 1 }
+    chance * if is_unsynced(point) && kind != FaultKind::Crash || !kind.is_crash() { 3 } else { 1 }
         / if point.ends_with(STARTS) { 4 } else { 1 }
 }
 
@@ -160,15 +164,16 @@ impl CrashPoints {
         if is_rare(&(name, point)) {
             // Rare points come in a row, as in a compaction. The first ones must not take all crashes.
             let row = rare().filter(|(_, it)| it.service == point.service).count() as u64;
-            return Rng::named(self.seed, stable_hash(&(name, point.passes)))
-                .below((row / 3).clamp(1, 6))
-                == 0;
+            let odds = (row / 3).clamp(1, 6)
+                * (1 + 4 * point.tried.len() as u64)
+                * if is_unsynced(name) { 1 } else { 2 };
+            return Rng::named(self.seed, stable_hash(&(name, point.passes))).below(odds) == 0;
         }
-        // Some work begins only after a long life. So half of the seeds keep their faults for the rare points.
-        let is_patient = matches!(self.seed % 8, 0 | 1 | 6 | 7);
+        // Some work begins only after a long life. So in half of the seeds, some lives end only at a rare point.
+        let is_patient = matches!(self.seed % 8, 0 | 1 | 6 | 7) && self.crashes.is_multiple_of(3);
         !is_patient
             || at.since(self.last_crash).0 > self.until.0 / 3
-            || self.last_crash > Time::ZERO && rare().next().is_none()
+            || self.crashes > 0 && rare().next().is_none()
     }
 
     /// For a fault that occurs: its id and its point, which reports add to its sentence.
@@ -177,7 +182,7 @@ impl CrashPoints {
         let Pass { node, at, name, .. } = fault.found.take()?;
         self.points.get_mut(&name)?.tried.push(fault.kind);
         if fault.kind.is_crash() {
-            self.last_crash = at;
+            (self.last_crash, self.crashes) = (at, self.crashes + 1);
         }
         let text = format!("{} `{name}`", step.id);
         self.chosen.extend(fault.wanted.is_empty().then_some((step.id, at, node, name)));
