@@ -451,9 +451,14 @@ fn no_unfinished_work_is_left() {
             // The simulated machines of programs have a directory with this name.
             let is_simulated = |word: &str| {
                 word.contains("tmp")
-                    && ["wasi", "native"]
-                        .iter()
-                        .any(|it| path.starts_with(root().join("adapters").join(it)))
+                    && [
+                        "adapters/wasi",
+                        "adapters/native",
+                        "examples/servers",
+                        "tests/programs/collection",
+                    ]
+                    .iter()
+                    .any(|it| path.starts_with(root().join(it)))
             };
             let words =
                 words.iter().filter(|word| line.contains(word.as_str()) && !is_simulated(word));

@@ -126,7 +126,8 @@ fn each_open_file_learns_of_a_failed_sync_once() {
     let room = Room::new();
     let program = [
         "import ctypes, os",
-        "a, b = (os.open('a', os.O_RDWR | os.O_CREAT) for _ in 'ab'); os.write(a, b'1'); sync = ctypes.CDLL(None).fsync",
+        "a, b = (os.open('a', os.O_RDWR | os.O_CREAT) for _ in 'ab'); os.write(a, b'1')",
+        "sync = ctypes.CDLL(None).fsync",
         "assert [sync(a), sync(a), sync(os.open('a', 0)), sync(b), sync(b)] == [-1, 0, 0, -1, 0]",
     ];
     let service = format!(

@@ -14,8 +14,8 @@
 //! - **A long absence**: one node is away for most of the run, and then has much to catch up.
 //! - **Lost clients**: a client of real servers dies, or is cut off, so that it does not learn the result of a request.
 //! - **Restless clocks**: the wall clock of a real server jumps often, so that some jumps fall into a short lease.
-//! - **A troubled machine**: a real server hangs, or its disk is full or fails, and then it loses power. Only the restart
-//!   shows what it has made of an error, and its peers wait for answers that will never come.
+//! - **A troubled machine**: a real server hangs, or its disk is full or fails, and then it loses power. Only the
+//!   restart shows what it has made of an error, and its peers wait for answers that will never come.
 //! - **Long lives**: no real server restarts, so that leaks and mistakes in its memory have time to show.
 
 use super::{ClusterInfo, NAMED, UNBOUNDED, between, moments};

@@ -329,9 +329,10 @@ fn the_defaults_of_the_page_are_those_of_the_reader() {
     for row in of(&rows, "Argument") {
         let Some(default) = row.default() else { continue };
         for fault in of(&rows, "Fault").filter(|it| codes(&it.cells[2]).contains(&row.name())) {
-            // Only the command has real servers.
-            if sim_core::fault::FaultKind::named(fault.name())
-                .is_some_and(|kind| kind.is_for_servers())
+            // Only the command has real servers and files.
+            if fault.name() == "damage"
+                || sim_core::fault::FaultKind::named(fault.name())
+                    .is_some_and(|kind| kind.is_for_servers())
             {
                 continue;
             }

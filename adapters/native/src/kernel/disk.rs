@@ -71,7 +71,8 @@ impl Kernel {
     /// Linux reports an error once to each `open` of the file that existed at its time (lib/errseq.c).
     fn must_report_error(&mut self, thread: Id, sync: u64) -> bool {
         let failed = self.files.failed_file(sync);
-        if failed.is_some() {
+        if let Some(id) = failed {
+            self.keep_dirty(id);
             let all = self.processes.values().flat_map(|it| it.descriptors.values());
             self.owed_errors.extend(
                 all.filter(|it| it.open_file.on_disk() == failed).map(|it| it.open_file.id),

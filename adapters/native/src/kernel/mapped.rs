@@ -121,6 +121,14 @@ impl Kernel {
         }
     }
 
+    /// After a failed sync. A store makes a page dirty again even if it changes no byte, and we cannot see that one.
+    pub(super) fn keep_dirty(&mut self, id: FileId) {
+        for (id, offset, bytes) in self.pages_of(id, 0..self.length_of(id)).0 {
+            let length = (bytes.len() as u64).min(self.length_of(id).saturating_sub(offset));
+            self.files.write_anyway(id, offset, &bytes[..length as usize]);
+        }
+    }
+
     /// Linux sends SIGBUS at once for a store behind the last page of a file. We notice it only later.
     pub(super) fn check_end(&mut self, id: FileId) {
         let behind = self.pages_of(id, self.length_of(id).next_multiple_of(PAGE as u64)..SLOT);

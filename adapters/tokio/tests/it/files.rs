@@ -44,9 +44,14 @@ fn crashes(disks: &[&str]) -> String {
 fn a_kill_keeps_unsynced_writes_until_the_power_fails_and_destructors_write_nothing() {
     let lines = crashes(&["kept", "synced"]);
     assert_eq!(log::<Appends>(&lines, 0), ["synced written", "synced"]);
-    let text = "has lost `b` (the directory `.` was not synced) and unsynced writes to `a`".into();
-    let lost = TraceEffect::File { text, lost: true };
-    assert!(run::<Appends>(&lines, 0).effects().any(|effect| *effect == lost));
+    let parts = [
+        "has lost `b` (",
+        "old; the directory `.` was not synced) and unsynced writes to `a` (8 bytes",
+    ];
+    assert!(run::<Appends>(&lines, 0).effects().any(|effect| match effect {
+        TraceEffect::File { text, lost: true } => parts.iter().all(|part| text.contains(part)),
+        _ => false,
+    }));
 }
 
 #[test]
