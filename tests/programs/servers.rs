@@ -79,7 +79,8 @@ fn long_a_lost_write_is_explained_dumped_and_shrunk() {
         &[changes[0], &POWER_CUT.replace("'n1'", "{ nodes = 'n1', disk = 'kept' }")],
     )
     .ended(0);
-    let strict = run(&room, "", &[changes[0], "server.journal = false", POWER_CUT]);
+    let strict =
+        run(&room, "no-directory-sync", &[changes[0], "server.journal = false", POWER_CUT]);
     has(&strict.ended(1).out, &["the directory `data` was not synced"]);
     let story = [
         "lost-element",

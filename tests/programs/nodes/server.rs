@@ -87,7 +87,9 @@ fn primary(listener: &TcpListener, mistake: &str) -> io::Result<()> {
     // After a failed sync, pages that can be read may not be on the disk.
     File::options().write(true).open("log")?.write_all(&fs::read("log")?)?;
     log.sync_all()?;
-    File::open(".")?.sync_all()?;
+    if mistake != "no-directory-sync" {
+        File::open(".")?.sync_all()?;
+    }
     for line in fs::read_to_string("log")?
         .lines()
         .filter(|line| line.ends_with('}') && !line.contains('\0'))

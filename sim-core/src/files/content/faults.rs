@@ -63,7 +63,14 @@ impl Content {
         // In order, the disk gets the first edits and the beginning of the next one. Otherwise each sector, or each
         // page, is written at a moment of its own.
         let (whole, unit) = (rng.index(edits.len() + 1), [SECTOR, PAGE][rng.index(2)]);
+        // One hole among complete writes is hard to notice, and chance alone would rarely make it.
+        let hole = edits.get(whole).map(|(_, edit)| edit.range()).filter(|_| key % 2 == 0);
         let count_at = |offset: usize| {
+            if let Some(hole) = &hole {
+                let is_inside =
+                    (hole.start / unit..hole.end.div_ceil(unit)).contains(&(offset / unit));
+                return if is_inside { whole } else { edits.len() };
+            }
             let mut rng = Rng::named(key, (offset / unit) as u64);
             [0, edits.len(), rng.index(edits.len() + 1)][rng.index(3)]
         };
